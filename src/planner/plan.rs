@@ -77,7 +77,7 @@ pub struct Plan {
     /// The reasons and blocks of each host in the policy.
     pub desired: BTreeMap<HostName, DesiredState>,
     pub transitions: Transitions,
-    /// What follows from them, as of [`Plan::refresh_states`].
+    /// Where each host stands between on and off, as of [`Plan::refresh_states`].
     pub states: BTreeMap<HostName, HostState>,
     pub moves: Vec<PlannedMove>,
     /// The planned wakes ahead of the next windows.
@@ -87,13 +87,13 @@ pub struct Plan {
     pub blocked: Vec<Blocked>,
     /// Problems that block no action. They appear only on the list of problems.
     pub findings: Vec<Blocked>,
-    /// What keeps the hosts on that have the vote, or carry guests, because they cannot go off.
+    /// The obstacles of hosts that cannot go off, and therefore have the vote or carry guests.
     pub stuck_voters: Vec<Blocked>,
     /// Guests that should run and do not, each with the host that wants it.
     pub missing_guests: Vec<(Vmid, HostName)>,
     /// Why doors stay closed, by the holders of their leases. The service adds these.
     pub closed_doors: BTreeMap<String, Blocked>,
-    /// The doors at the addresses of their guests, likewise.
+    /// The doors at the addresses of their guests. The service adds these too.
     pub door_addresses: BTreeMap<String, DoorAddressView>,
     /// What hosts on their way off wait for, if they do not go on in this turn.
     pub waits: BTreeMap<HostName, Blocked>,
@@ -182,76 +182,102 @@ pub fn plan(
 ) -> Plan {
     let mut ctx = build_context(policy, seen, ledger, now.civil, before);
     // The pool also chooses the voters.
-    let (pool, pooled) = pool::pool(&mut ctx, &before.pool);
-    let needed = needs::start_needed(&mut ctx);
+    let (pool, pool_output) = pool::pool(&mut ctx, &before.pool);
+    let needs_output = needs::start_needed(&mut ctx);
     let vote_outlook = VoteOutlook::new(&ctx);
-    let mut all =
-        questions::ask(&ctx, &vote_outlook).and(warnings::report(&ctx)).and(pooled).and(needed);
-    all.add(hooks::report(&ctx));
+    let mut collected = questions::ask(&ctx, &vote_outlook);
+    collected.add(warnings::report(&ctx));
+    collected.add(pool_output);
+    collected.add(needs_output);
+    collected.add(hooks::report(&ctx));
     let wakes = wake::wake(&mut ctx);
-    all.add(wakes.output);
-    let mut plan = Plan { pool, vote_outlook, next_packets: wakes.next, ..Plan::default() };
-    // Without complete data nothing is moved or switched off. What is under way continues.
-    if let Err(blocker) = may_act(&ctx) {
-        all.add(StageOutput::objections([&blocker]));
-        plan.transitions.sleeping = power_off::begun(&ctx);
-        all.add(drop_unwanted(&ctx, &all, |operation| wake::is_abandoned(&ctx, operation)));
-    } else if !clock_allows_stops(&ctx) {
-        all.blocked.push(blocked!("clock_unsure"));
-        plan.transitions.sleeping = power_off::begun(&ctx);
-        all.add(start_only(&ctx));
-        all.entries.extend(reports::lost_backups::judge(&ctx));
-        all.add(drop_unwanted(&ctx, &all, |operation| {
-            matches!(operation.purpose, Move::Wake(_) | Move::Place(..))
-        }));
-    } else {
-        stop_and_move(&mut ctx, &mut plan, &mut all);
-        report_and_look_ahead(&ctx, &mut plan, &mut all);
-        all.add(drop_unwanted(&ctx, &all, |_| true));
-    }
+    collected.add(wakes.output);
+
+    let mut plan = Plan { pool, vote_outlook, next_packets: wakes.next_packets, ..Plan::default() };
+    act_as_far_as_safe(&mut ctx, &mut plan, &mut collected);
     note_revisit_times(&ctx);
-    for until in all.blocked.iter().filter_map(|block| block.until) {
+    for until in collected.blocked.iter().filter_map(|block| block.until) {
         ctx.replan_if_future(until);
     }
-    reports::lost_backups::report(&ctx, &mut all, &mut plan.findings);
-    plan.findings.extend(reports::watchdog::report(&ctx));
-    plan.coming_sleeps = hosts::coming_sleeps::report(&ctx, &before.coming_sleeps);
-    plan.ahead = ahead::estimates(&ctx);
-    plan.in_use = reports::guest_use::guests_in_use(&ctx);
-    plan.findings.extend(crate::reasons::sending::constant_senders(&ctx));
-    plan.findings.extend(crate::reasons::wake_card::obstacles_of_tested_hosts(&ctx));
-    plan.stuck_voters = reports::stuck_voters::report(&ctx, &plan.vote_outlook);
-    plan.findings.extend(reports::upkeep::report(&ctx));
-    plan.upkeep = reports::upkeep::windows(&ctx);
-    (plan.awaited, plan.watched_macs) = (signal::awaited(&ctx), watched_macs(&ctx));
+    report_in_every_turn(&ctx, before, &mut plan, &mut collected);
+
     (plan.questions, plan.revisit_at) = ctx.into_questions_and_revisit();
-    (plan.desired, plan.ends) = (ctx.desired, ctx.ends);
-    (plan.moves, plan.entries, plan.blocked) = (all.moves, all.entries, all.blocked);
-    plan.not_moved = all.not_moved;
+    plan.desired = ctx.desired;
+    plan.ends = ctx.ends;
+    plan.moves = collected.moves;
+    plan.entries = collected.entries;
+    plan.blocked = collected.blocked;
+    plan.not_moved = collected.not_moved;
     plan.recent_objections = before.objections.after(&plan.objections, now.civil);
     plan.refresh_states(seen, ledger, now.civil);
     plan
 }
 
+/// Runs the stages that the data and the clock can be trusted for, and ends the operations that are
+/// left over.
+fn act_as_far_as_safe(ctx: &mut PlanContext<'_>, plan: &mut Plan, collected: &mut StageOutput) {
+    let dropped = if let Err(blocker) = may_act(ctx) {
+        // Without complete data nothing is moved or switched off. What is under way continues.
+        collected.add(StageOutput::objections([&blocker]));
+        plan.transitions.sleeping = power_off::begun(ctx);
+        drop_unwanted(ctx, collected, |operation| wake::is_abandoned(ctx, operation))
+    } else if !clock_allows_stops(ctx) {
+        collected.blocked.push(blocked!("clock_unsure"));
+        plan.transitions.sleeping = power_off::begun(ctx);
+        collected.add(start_only(ctx));
+        collected.entries.extend(reports::lost_backups::judge(ctx));
+        drop_unwanted(ctx, collected, |operation| {
+            matches!(operation.purpose, Move::Wake(_) | Move::Place(..))
+        })
+    } else {
+        stop_and_move(ctx, plan, collected);
+        report_and_look_ahead(ctx, plan, collected);
+        drop_unwanted(ctx, collected, |_| true)
+    };
+    collected.add(dropped);
+}
+
+/// The findings and outlooks that are made even in a turn in which nothing may be moved.
+fn report_in_every_turn(
+    ctx: &PlanContext<'_>,
+    before: &PreviousTurn,
+    plan: &mut Plan,
+    collected: &mut StageOutput,
+) {
+    reports::lost_backups::report(ctx, collected, &mut plan.findings);
+    plan.findings.extend(reports::watchdog::report(ctx));
+    plan.coming_sleeps = hosts::coming_sleeps::report(ctx, &before.coming_sleeps);
+    plan.ahead = ahead::estimates(ctx);
+    plan.in_use = reports::guest_use::guests_in_use(ctx);
+    plan.findings.extend(crate::reasons::sending::constant_senders(ctx));
+    plan.findings.extend(crate::reasons::wake_card::obstacles_of_tested_hosts(ctx));
+    plan.stuck_voters = reports::stuck_voters::report(ctx, &plan.vote_outlook);
+    plan.findings.extend(reports::upkeep::report(ctx));
+    plan.upkeep = reports::upkeep::windows(ctx);
+    plan.awaited = signal::awaited(ctx);
+    plan.watched_macs = watched_macs(ctx);
+}
+
 /// The stages that stop guests, drain and power off hosts, and place guests. The later ones amend
-/// the moves that `all` has from the earlier ones.
-fn stop_and_move(ctx: &mut PlanContext<'_>, plan: &mut Plan, all: &mut StageOutput) {
+/// the moves that `collected` has from the earlier ones.
+fn stop_and_move(ctx: &mut PlanContext<'_>, plan: &mut Plan, collected: &mut StageOutput) {
     let (stops, stopping) = timed::stop(ctx);
-    all.add(stops);
+    collected.add(stops);
     ctx.stopping = stopping;
     power_off::find_joint_sleeps(ctx);
     let mut promised = Reservations::in_flight(ctx);
-    let off = power_off::power_off(ctx, &mut promised);
-    all.add(off.output);
-    plan.objections = off.objections;
-    (plan.waits, plan.transitions.sleeping) = (off.waits, off.sleeping);
+    let power_offs = power_off::power_off(ctx, &mut promised);
+    collected.add(power_offs.output);
+    plan.objections = power_offs.objections;
+    plan.waits = power_offs.waits;
+    plan.transitions.sleeping = power_offs.sleeping;
     ctx.follow(&plan.transitions);
-    all.add(place::place(ctx, &mut promised));
-    plan.migrated_at = pacing::begin(ctx, &mut all.moves);
-    copies::start_one_for_each_mac(ctx, &mut all.moves);
-    preempt::make_room(ctx, &mut all.moves);
-    needs::stop_users_first(ctx, &mut all.moves);
-    target::name_optional_mounts(ctx, &mut all.moves);
+    collected.add(place::place(ctx, &mut promised));
+    plan.migrated_at = pacing::begin(ctx, &mut collected.moves);
+    copies::start_one_for_each_mac(ctx, &mut collected.moves);
+    preempt::make_room(ctx, &mut collected.moves);
+    needs::stop_users_first(ctx, &mut collected.moves);
+    target::name_optional_mounts(ctx, &mut collected.moves);
 }
 
 /// Starts the guests that should run, and leaves every running guest as it is.
@@ -276,19 +302,19 @@ fn clock_allows_stops(ctx: &PlanContext<'_>) -> bool {
     ctx.seen.clock_is_trusted() || (idle && !ctx.is_clock_in_doubt())
 }
 
-/// The stages that plan no move, but say what follows from the moves and blocks in `all`.
-fn report_and_look_ahead(ctx: &PlanContext<'_>, plan: &mut Plan, all: &mut StageOutput) {
-    let overdue = overdue::report(ctx, all);
-    all.blocked.extend(overdue);
+/// The stages that plan no move, but say what follows from the moves and blocks in `collected`.
+fn report_and_look_ahead(ctx: &PlanContext<'_>, plan: &mut Plan, collected: &mut StageOutput) {
+    let overdue = overdue::report(ctx, collected);
+    collected.blocked.extend(overdue);
     plan.missing_guests = overdue::missing_guests(ctx);
-    all.entries.extend(reports::lost_backups::judge(ctx));
+    collected.entries.extend(reports::lost_backups::judge(ctx));
     plan.findings.extend(reports::checks::report(ctx));
-    all.blocked.extend(reports::checks::votes_in_disorder(ctx));
-    all.add(harm::report(ctx).into_iter().collect());
-    all.blocked.extend(outage::report(ctx, &all.blocked));
+    collected.blocked.extend(reports::checks::votes_in_disorder(ctx));
+    collected.add(harm::report(ctx).into_iter().collect());
+    collected.blocked.extend(outage::report(ctx, &collected.blocked));
     plan.forecasts = forecast::look_ahead(ctx);
-    all.entries.extend(ahead::entries(ctx, &all.moves));
-    let filling = ctx.desired.keys().filter(|host| ahead::filling(ctx, &all.moves, host));
+    collected.entries.extend(ahead::entries(ctx, &collected.moves));
+    let filling = ctx.desired.keys().filter(|host| ahead::filling(ctx, &collected.moves, host));
     plan.transitions.filling = filling.cloned().collect();
 }
 
@@ -327,7 +353,9 @@ pub fn work_against_reboot(
     host: &HostName,
 ) -> (Option<Blocker>, BTreeSet<Question>) {
     let ctx = build_context(policy, seen, ledger, now.civil, &PreviousTurn::default());
-    (constraints::inhibit::against_reboot(&ctx, host), ctx.into_questions_and_revisit().0)
+    let work = constraints::inhibit::against_reboot(&ctx, host);
+    let (questions, _) = ctx.into_questions_and_revisit();
+    (work, questions)
 }
 
 /// Which guest is not back in service on a host that was undrained at `since`, and what must be
@@ -343,7 +371,8 @@ pub fn guest_not_back(
     let ctx = build_context(policy, seen, ledger, seen.at.civil, &PreviousTurn::default());
     let moves = Vec::from_iter(plan.moves.iter().map(|planned| &planned.purpose));
     let missing = reports::returning_guests::first_missing(&ctx, &moves, host, since);
-    (missing, ctx.into_questions_and_revisit().0)
+    let (questions, _) = ctx.into_questions_and_revisit();
+    (missing, questions)
 }
 
 /// Runs `judge` on a single observation, for commands that have no journal.
@@ -354,11 +383,12 @@ pub fn plan_without_journal<T>(
 ) -> T {
     let mut ledger = Ledger::default();
     for host in seen.hosts.keys() {
-        let processor = seen.readiness(host, None).and_then(|(_, it)| it.processor.clone());
+        let processor =
+            seen.readiness(host, None).and_then(|(_, readiness)| readiness.processor.clone());
         let record = ledger.hosts.entry(host.clone()).or_default();
         record.processor = processor;
         record.equipment =
-            seen.equipment.get(host).map(|it| it.equipment.clone()).unwrap_or_default();
+            seen.equipment.get(host).map(|observed| observed.equipment.clone()).unwrap_or_default();
     }
     judge(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
 }
@@ -384,8 +414,8 @@ pub fn voters_of_proposal(
     votes: BTreeMap<HostName, u32>,
     evidence: &spot_model::Evidence,
 ) -> VoteOutlook {
-    let all = votes.keys().cloned().collect();
-    let ledger = crate::detect::ledger_with_votes((0, votes), evidence, all);
+    let hosts = votes.keys().cloned().collect();
+    let ledger = crate::detect::ledger_with_votes((0, votes), evidence, hosts);
     VoteOutlook::new(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
         .without_obstacles()
 }
@@ -421,13 +451,13 @@ fn may_act(ctx: &PlanContext<'_>) -> PlanResult {
 /// request in flight: a running migration is finished, never aborted.
 fn drop_unwanted(
     ctx: &PlanContext<'_>,
-    all: &StageOutput,
+    collected: &StageOutput,
     may_drop: impl Fn(&Operation) -> bool,
 ) -> StageOutput {
     let mut output = StageOutput::default();
     for operation in ctx.ledger.operations.values() {
-        if operation.open() && may_drop(operation) && is_left_over(ctx, all, operation) {
-            let because = why_dropped(ctx, all, &operation.purpose);
+        if operation.open() && may_drop(operation) && is_left_over(ctx, collected, operation) {
+            let because = why_dropped(ctx, collected, &operation.purpose);
             output.add(StageOutput::ending(operation.id, OperationStage::Dropped, because));
         }
     }
@@ -435,10 +465,10 @@ fn drop_unwanted(
 }
 
 /// Whether no stage goes on with an operation or ends it, and it has no request in flight.
-fn is_left_over(ctx: &PlanContext<'_>, all: &StageOutput, operation: &Operation) -> bool {
-    let wanted = all.moves.iter().any(|planned| planned.purpose == operation.purpose)
-        || arriving(ctx, &operation.purpose, operation.since);
-    let ended = all
+fn is_left_over(ctx: &PlanContext<'_>, collected: &StageOutput, operation: &Operation) -> bool {
+    let wanted = collected.moves.iter().any(|planned| planned.purpose == operation.purpose)
+        || is_arriving(ctx, &operation.purpose, operation.since);
+    let ended = collected
         .entries
         .iter()
         .any(|entry| matches!(entry, Entry::Progress { id, .. } if *id == operation.id));
@@ -446,10 +476,10 @@ fn is_left_over(ctx: &PlanContext<'_>, all: &StageOutput, operation: &Operation)
 }
 
 /// The sentence of the first block that stands against a move, or else that it is not needed.
-fn why_dropped(ctx: &PlanContext<'_>, all: &StageOutput, purpose: &Move) -> String {
+fn why_dropped(ctx: &PlanContext<'_>, collected: &StageOutput, purpose: &Move) -> String {
     // Any block on a host that should sleep explains why its drain ends.
     let is_drain_for_sleep = matches!(purpose, Move::Drain(host) if !ctx.wanted(host));
-    let block = all.blocked.iter().find(|block| {
+    let block = collected.blocked.iter().find(|block| {
         block.host.as_ref() == Some(purpose.host())
             && (block.guest == purpose.guest() || is_drain_for_sleep)
     });
@@ -457,9 +487,9 @@ fn why_dropped(ctx: &PlanContext<'_>, all: &StageOutput, purpose: &Move) -> Stri
 }
 
 /// Whether a guest has reached its target, and only PVE's report that it runs is missing.
-fn arriving(ctx: &PlanContext<'_>, purpose: &Move, since: Timestamp) -> bool {
-    let Move::Place(guest, host) = purpose else { return false };
-    ctx.guest(*guest).is_some_and(|it| it.host == *host) && ctx.now < since + ARRIVAL_TIMEOUT
+fn is_arriving(ctx: &PlanContext<'_>, purpose: &Move, since: Timestamp) -> bool {
+    let Move::Place(vmid, host) = purpose else { return false };
+    ctx.guest(*vmid).is_some_and(|guest| guest.host == *host) && ctx.now < since + ARRIVAL_TIMEOUT
 }
 
 /// Notes the next times at which the plan may change by itself.
@@ -469,7 +499,8 @@ fn note_revisit_times(ctx: &PlanContext<'_>) {
     for (host, desired) in ctx.desired.iter().filter(|(host, _)| !ctx.is_always_on(host)) {
         let lead = if ctx.ledger.host(host).member { SHORTEST_SLEEP } else { ctx.lead(host) };
         for opens in schedule::openings(ctx, host) {
-            edges.extend([opens].into_iter().chain(opens.checked_sub(lead)));
+            edges.push(opens);
+            edges.extend(opens.checked_sub(lead));
         }
         for backups in ctx.next(host).iter().filter(|window| window.for_backups) {
             let lead = schedule::lead_of_servers(ctx, host, backups.policy);
@@ -480,5 +511,7 @@ fn note_revisit_times(ctx: &PlanContext<'_>) {
         edges.extend(ctx.ledger.host(host).off_bookings.iter().map(|off| off.from));
         edges.extend(desired.pauses.iter().filter_map(|pause| pause.drops_at().or(pause.until)));
     }
-    edges.into_iter().for_each(|at| _ = ctx.replan_if_future(at));
+    for at in edges {
+        ctx.replan_if_future(at);
+    }
 }

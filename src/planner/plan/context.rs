@@ -25,11 +25,11 @@ use crate::reasons::{
 /// Which answers of the cluster a judgement rests on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Freshness {
-    /// Fresh ones, for a request.
+    /// Fresh answers are asked for, because a request may follow.
     Fresh,
-    /// The last ones, which are renewed rarely: a judgement that every quiet turn makes.
+    /// The last answers are used and rarely renewed, because every quiet turn makes this judgement.
     Cached,
-    /// The last ones, and none is asked for: an outlook.
+    /// The last answers are used and none is asked for, because this is only an outlook.
     CachedOnly,
 }
 
@@ -113,11 +113,12 @@ pub struct IncomingGuests {
 pub struct NeedsState {
     /// Stopped guests that are started because another one needs them.
     pub to_start: BTreeSet<Vmid>,
-    /// Stopped guests that start as soon as what they need is ready. It is kept running.
+    /// Stopped guests that start as soon as the guests that they need are ready. Those are kept
+    /// running meanwhile.
     pub about_to_start: BTreeSet<Vmid>,
-    /// Hosts that go to sleep together, so that they do not wait for each other's guests to stop …
+    /// Hosts that go to sleep together, so that they do not wait for each other's guests to stop.
     pub sleeping_together: BTreeSet<HostName>,
-    /// … and the guests that stop with them.
+    /// The guests that stop with those hosts.
     pub stopping_together: BTreeSet<Vmid>,
     /// Hosts that may go to sleep together, once the missing answers about them have arrived.
     pub undecided_sleeps: BTreeSet<HostName>,
@@ -216,12 +217,18 @@ impl<'a> PlanContext<'a> {
     /// Notes that an answer is missing or about to expire, unless it is the configuration of a
     /// guest and enough are being read already.
     pub fn ask(&self, question: Question) {
-        let of_guest = |one: &&Question| matches!(one, Question::Guest(_));
-        let mut questions = self.questions.borrow_mut();
-        let many = || questions.iter().filter(of_guest).count() >= MOST_CONFIGURATIONS_PER_TURN;
-        if self.wants(&question) && !(of_guest(&&question) && many()) {
-            questions.insert(question);
+        if !self.should_ask(&question) {
+            return;
         }
+        let is_configuration = |question: &Question| matches!(question, Question::Guest(_));
+        let mut questions = self.questions.borrow_mut();
+        if is_configuration(&question) {
+            let being_read = questions.iter().filter(|asked| is_configuration(asked)).count();
+            if being_read >= MOST_CONFIGURATIONS_PER_TURN {
+                return;
+            }
+        }
+        questions.insert(question);
     }
 
     pub fn ask_facts(&self, guest: Vmid) {
@@ -235,20 +242,23 @@ impl<'a> PlanContext<'a> {
         }
     }
 
-    fn wants(&self, question: &Question) -> bool {
-        let moved = || {
-            let Question::Guest(vmid) = question else { return false };
-            let here = self.guest(*vmid).and_then(|guest| guest.facts(self.seen));
-            self.seen.guest_facts(*vmid).is_some() && here.is_none()
-        };
+    /// Whether the present [`Freshness`] lets `question` be asked.
+    fn should_ask(&self, question: &Question) -> bool {
         match self.freshness.get() {
             Freshness::Fresh => true,
             Freshness::Cached => {
                 self.seen.age(question).is_none_or(|age| age > CACHED_ANSWERS_RENEWED_AFTER)
-                    || moved()
+                    || self.is_answer_from_former_host(question)
             }
             Freshness::CachedOnly => false,
         }
+    }
+
+    /// Whether `question` is for the configuration of a guest that has moved since it was read.
+    fn is_answer_from_former_host(&self, question: &Question) -> bool {
+        let Question::Guest(vmid) = question else { return false };
+        let on_present_host = self.guest(*vmid).and_then(|guest| guest.facts(self.seen));
+        self.seen.guest_facts(*vmid).is_some() && on_present_host.is_none()
     }
 
     /// Runs `judge` with the given demand on the age of answers, then restores the previous one.
@@ -264,18 +274,18 @@ impl<'a> PlanContext<'a> {
         self.freshness.get() == Freshness::Fresh
     }
 
-    /// How old an answer may be that has to be at most `fresh` for a request.
+    /// The greatest age at which an answer is used: `fresh` if a request may follow, otherwise any.
     pub fn oldest(&self, fresh: Duration) -> Duration {
         if self.is_for_a_request() { fresh } else { Duration::MAX }
     }
 
     /// Whether `at` is in the future; if so, the plan is made again then.
     pub fn replan_if_future(&self, at: Timestamp) -> bool {
-        let ahead = self.now < at;
-        if ahead {
-            self.revisit.set(Some(self.revisit.get().map_or(at, |known| known.min(at))));
+        let is_future = self.now < at;
+        if is_future {
+            self.revisit.set(Some(self.revisit.get().map_or(at, |earliest| earliest.min(at))));
         }
-        ahead
+        is_future
     }
 
     /// Blocks with `why` while `until` is in the future, and schedules a new plan for that time.
@@ -330,17 +340,19 @@ impl<'a> PlanContext<'a> {
 
     /// Adds a reason whose end needs no announcement.
     pub fn add_reason(&mut self, host: &HostName, reason: Reason) {
+        let is_machine = self.facts.seen.is_machine(host);
         let reasons = &mut self.desired.entry(host.clone()).or_default().reasons;
-        let (seen, machine) = (self.facts.seen, self.facts.seen.is_machine(host));
-        reasons.retain(|other| !machine || other.source != ReasonSource::Notice);
-        if reasons.is_empty() && (machine || !seen.is_member(host)) {
+        if is_machine {
+            reasons.retain(|other| other.source != ReasonSource::Notice);
+        }
+        if reasons.is_empty() && (is_machine || !self.facts.seen.is_member(host)) {
             let ended = AnnouncedEnd { at: Some(self.facts.now), ..AnnouncedEnd::default() };
             self.ends.insert(host.clone(), ended);
         }
         reasons.push(reason);
     }
 
-    /// Whether a reason keeps `host` on for longer than this, and at least long enough for guests.
+    /// Whether a reason keeps `host` on for longer than `length`, and at least long enough for guests.
     pub fn lasts(&self, host: &HostName, length: Duration) -> bool {
         self.reasons(host).iter().any(|reason| {
             reason.lasts(self.now) && reason.until.is_none_or(|until| until > self.now + length)
@@ -371,7 +383,8 @@ impl<'a> PlanContext<'a> {
         (brings || self.returns_after_test(host, guest)) && self.open_to_guests(host)
     }
 
-    /// Whether `guest` was moved or stopped for a test wake of `host`, which is over and stays on.
+    /// Whether `guest` was moved or stopped for a test wake of `host`, the test is over, and the
+    /// host stays on.
     pub fn returns_after_test(&self, host: &HostName, guest: Vmid) -> bool {
         let left = self.ledger.guest(guest).left_for_test.as_ref();
         left.is_some_and(|(from, at)| from == host && self.now < *at + PROOF_WITHIN)
@@ -390,12 +403,12 @@ impl<'a> PlanContext<'a> {
 
     /// Whether a host has a reason to be on and is being woken or not quite ready.
     pub fn is_coming_up(&self, host: &HostName) -> bool {
-        let open = !self.left_alone(host)
+        let may_get_guests = !self.left_alone(host)
             && !self.drained_by_command(host)
             && !is_outside(self.seen, host);
         let waking =
             matches!(self.state(host), HostState::Waking(_)) || self.being_woken.contains(host);
-        open && self.wanted(host) && waking
+        may_get_guests && self.wanted(host) && waking
     }
 
     /// Guests with a request in flight, or about to have one.
@@ -421,7 +434,7 @@ impl<'a> PlanContext<'a> {
         let starts = self.ledger.requested().filter(|request| !request.migrates());
         starts
             .filter_map(Request::guest_and_destination)
-            .filter(move |(_, on)| *on == host)
+            .filter(move |(_, destination)| *destination == host)
             .map(|(guest, _)| guest)
     }
 

@@ -26,8 +26,9 @@ impl Plan {
     pub fn main_reason(&self, host: &HostName, mode: Mode) -> MainReason<'_> {
         let Some(desired) = self.desired.get(host) else { return MainReason::GoingOff };
         let is_sent_off = desired.commanded() && !desired.wanted();
-        let drained = desired.drained.as_ref().filter(|_| !is_sent_off);
-        if let Some(cause) = desired.left_alone.as_ref().or(drained) {
+        if let Some(cause) = &desired.left_alone {
+            MainReason::SetAside(cause)
+        } else if !is_sent_off && let Some(cause) = &desired.drained {
             MainReason::SetAside(cause)
         } else if let Some(reason) = desired.strongest() {
             MainReason::Needed(reason)

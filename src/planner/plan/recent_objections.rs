@@ -9,7 +9,8 @@ use spot_model::HostName;
 
 use crate::reasons::Blocked;
 
-/// Longer than another try takes. After that, something else keeps the host on.
+/// How long an objection is remembered. This is longer than another try takes, so if the host is
+/// still on after that, something else keeps it on.
 const RETENTION: Duration = Duration::from_mins(30);
 
 /// The last objection to the sleep of each host, and when it was made.
@@ -17,7 +18,7 @@ const RETENTION: Duration = Duration::from_mins(30);
 pub struct RecentObjections(BTreeMap<HostName, (Timestamp, Blocked)>);
 
 impl RecentObjections {
-    /// Those that count after a turn with these `objections`.
+    /// The objections that are remembered after a turn with these `objections`.
     pub(super) fn after(&self, objections: &BTreeMap<HostName, Blocked>, now: Timestamp) -> Self {
         let mut recent = self.0.clone();
         recent.retain(|_, (made, _)| now < *made + RETENTION);

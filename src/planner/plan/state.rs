@@ -23,9 +23,9 @@ const MAX_UP_ANSWER_AGE: Duration = Duration::from_secs(90);
 /// What a plan has decided for hosts that are on.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Transitions {
-    /// They are on their way off.
+    /// The hosts that are on their way off.
     pub sleeping: BTreeSet<HostName>,
-    /// Guests are on their way to them.
+    /// The hosts to which guests are on their way.
     pub filling: BTreeSet<HostName>,
 }
 
@@ -148,43 +148,60 @@ impl Transitions {
         ledger: &Ledger,
         now: Timestamp,
     ) -> HostState {
-        let (record, observed) = (ledger.host(host), seen.hosts.get(host));
-        let Some(member) = observed.and_then(|observed| observed.member) else {
-            return HostState::Unknown;
-        };
-        let progress = ledger.power_off_progress(host);
-        if !member {
-            let called = ledger.waking(host).is_some_and(|wake| wake.wake_rounds > 0);
-            return match record.presence() {
-                _ if is_outside(seen, host) => HostState::Waking(WakeStage::Booting),
-                _ if called => HostState::Waking(WakeStage::SendingPackets),
-                Presence::Lost => HostState::Lost,
-                // The journal does not know how it left. Only a power-off by `spot` is certain.
-                Presence::On if !progress.is_requested() => HostState::Lost,
-                Presence::Off | Presence::On | Presence::Unseen => HostState::Off,
-            };
+        let Some(observed) = seen.hosts.get(host) else { return HostState::Unknown };
+        let Some(is_member) = observed.member else { return HostState::Unknown };
+        if !is_member {
+            return state_of_absent_host(host, seen, ledger);
         }
-        let young = record.since.is_none_or(|since| now < since + BOOT_GRACE)
-            && observed.and_then(|observed| observed.uptime_seconds) <= Some(BOOT_GRACE.as_secs());
-        let settles = record.ready.is_some_and(|ready| now < ready + SETTLING_TIME);
-        // PVE lists a guest at its target before it has arrived.
-        let leaves = |it: &Request| it.guest().is_some() && it.hosts()[0] == host;
-        let empty = || {
-            !ledger.requested().any(leaves)
-                && !seen.guests_on(host).any(|(_, guest)| !guest.template && guest.status.may_run())
-        };
-        match self.sleeping.contains(host) {
-            _ if progress.is_requested() => HostState::ShuttingDown(PowerOffStage::PoweringOff),
-            _ if ledger.shows_shutdown(host, &seen.tasks, now) => HostState::ShutByOthers,
-            _ if young && record.ready.is_none() => HostState::Waking(WakeStage::Booting),
-            true if empty() => HostState::ShuttingDown(PowerOffStage::Confirming),
-            true if progress.has_begun() => HostState::ShuttingDown(PowerOffStage::Draining),
-            true => HostState::ShuttingDown(PowerOffStage::Checking),
-            false if settles && self.filling.contains(host) => {
-                HostState::Waking(WakeStage::Settling)
-            }
-            false => HostState::On,
+        let record = ledger.host(host);
+        let has_just_booted = record.since.is_none_or(|since| now < since + BOOT_GRACE)
+            && observed.uptime_seconds.is_none_or(|uptime| uptime <= BOOT_GRACE.as_secs());
+        let is_newly_ready = record.ready.is_some_and(|ready| now < ready + SETTLING_TIME);
+        if ledger.power_off_progress(host).is_requested() {
+            HostState::ShuttingDown(PowerOffStage::PoweringOff)
+        } else if ledger.shows_shutdown(host, &seen.tasks, now) {
+            HostState::ShutByOthers
+        } else if has_just_booted && record.ready.is_none() {
+            HostState::Waking(WakeStage::Booting)
+        } else if self.sleeping.contains(host) {
+            HostState::ShuttingDown(stage_before_power_off(host, seen, ledger))
+        } else if is_newly_ready && self.filling.contains(host) {
+            HostState::Waking(WakeStage::Settling)
+        } else {
+            HostState::On
         }
+    }
+}
+
+/// The state of a host that is not a member of the cluster.
+fn state_of_absent_host(host: &HostName, seen: &Observation, ledger: &Ledger) -> HostState {
+    if is_outside(seen, host) {
+        return HostState::Waking(WakeStage::Booting);
+    }
+    if ledger.waking(host).is_some_and(|wake| wake.wake_rounds > 0) {
+        return HostState::Waking(WakeStage::SendingPackets);
+    }
+    match ledger.host(host).presence() {
+        Presence::Lost => HostState::Lost,
+        // The journal does not know how it left. Only a power-off by `spot` is certain.
+        Presence::On if !ledger.power_off_progress(host).is_requested() => HostState::Lost,
+        Presence::Off | Presence::On | Presence::Unseen => HostState::Off,
+    }
+}
+
+/// How far a host has come that is on its way off, but whose power-off is not requested yet.
+fn stage_before_power_off(host: &HostName, seen: &Observation, ledger: &Ledger) -> PowerOffStage {
+    // PVE lists a guest at its target before it has arrived, so the requests count too.
+    let is_for_guest_here =
+        |request: &Request| request.guest().is_some() && request.hosts()[0] == host;
+    let has_guests = ledger.requested().any(is_for_guest_here)
+        || seen.guests_on(host).any(|(_, guest)| !guest.template && guest.status.may_run());
+    if !has_guests {
+        PowerOffStage::Confirming
+    } else if ledger.power_off_progress(host).has_begun() {
+        PowerOffStage::Draining
+    } else {
+        PowerOffStage::Checking
     }
 }
 

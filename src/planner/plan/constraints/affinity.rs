@@ -20,7 +20,7 @@ pub fn kept_together<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Vec<Guest<'
     if guest.ha.is_none() {
         return Vec::new();
     }
-    let partners = named(ctx, guest.vmid).into_iter().filter_map(|vmid| ctx.guest(vmid));
+    let partners = listed_partners(ctx, guest.vmid).into_iter().filter_map(|vmid| ctx.guest(vmid));
     partners.filter(|partner| partner.status.may_run()).collect()
 }
 
@@ -39,7 +39,7 @@ pub fn beside<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Vec<Guest<'a>> {
 }
 
 /// The HA resources that move along with a guest, as PVE lists them.
-fn named(ctx: &PlanContext<'_>, vmid: Vmid) -> BTreeSet<Vmid> {
+fn listed_partners(ctx: &PlanContext<'_>, vmid: Vmid) -> BTreeSet<Vmid> {
     let sids = ctx.seen.guest_facts(vmid).into_iter().flat_map(|facts| &facts.dependents);
     let guests = sids.filter_map(|sid| sid.split_once(':')?.1.parse().ok().map(Vmid));
     guests.filter(|partner| *partner != vmid).collect()
@@ -47,41 +47,48 @@ fn named(ctx: &PlanContext<'_>, vmid: Vmid) -> BTreeSet<Vmid> {
 
 /// Whether a guest is leaving its host, or about to, because a partner was asked to migrate.
 pub fn follows(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    let vmid = guest.vmid;
-    if guest.ha.is_none() {
-        return false;
-    }
-    let together = |other: Vmid| {
-        other != vmid && (named(ctx, other).contains(&vmid) || named(ctx, vmid).contains(&other))
-    };
-    let asked = ctx.ledger.requested().any(|request| {
+    guest.ha.is_some() && (is_partner_migrating(ctx, guest) || has_partner_just_left(ctx, guest))
+}
+
+fn is_partner_migrating(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    ctx.ledger.requested().any(|request| {
         matches!(request, Request::Migrate { guest: other, from, .. }
-            if *from == guest.host && together(*other))
-    });
-    asked
-        || ctx.ledger.guests.iter().any(|(other, record)| {
-            record.placed.as_ref().is_some_and(|placed| {
-                let lately = ctx.now < placed.at + HA_FOLLOW_TIMEOUT;
-                let there =
-                    ctx.seen.guests.get(other).is_some_and(|observed| observed.host == placed.to);
-                lately && there && placed.from == guest.host && together(*other)
-            })
-        })
+            if *from == guest.host && are_partners(ctx, guest.vmid, *other))
+    })
+}
+
+fn has_partner_just_left(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    ctx.ledger.guests.iter().any(|(other, record)| {
+        let Some(migration) = &record.placed else { return false };
+        let is_recent = ctx.now < migration.at + HA_FOLLOW_TIMEOUT;
+        let has_arrived =
+            ctx.seen.guests.get(other).is_some_and(|observed| observed.host == migration.to);
+        is_recent
+            && has_arrived
+            && migration.from == guest.host
+            && are_partners(ctx, guest.vmid, *other)
+    })
+}
+
+fn are_partners(ctx: &PlanContext<'_>, vmid: Vmid, other: Vmid) -> bool {
+    other != vmid
+        && (listed_partners(ctx, other).contains(&vmid)
+            || listed_partners(ctx, vmid).contains(&other))
 }
 
 /// Whether the partners of a guest can migrate with it.
 pub fn partners_may_go(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult {
-    let mut all = Ok(());
+    let mut verdict = Ok(());
     for partner in along(ctx, guest, target) {
         match migratable(ctx, partner) {
             Err(Blocker::Intrinsic(obstacle)) => {
-                let who =
+                let partner_stays =
                     phrase!(CAUSES, "partner_stays", kind = partner.kind, partner = partner.vmid);
-                return Err(Blocker::temporary(format!("{who}, {}", obstacle.sentence)));
+                return Err(Blocker::temporary(format!("{partner_stays}, {}", obstacle.sentence)));
             }
-            Err(unknown) => all = Err(unknown),
+            Err(blocker) => verdict = Err(blocker),
             Ok(_) => {}
         }
     }
-    all
+    verdict
 }

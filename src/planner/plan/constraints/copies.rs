@@ -27,20 +27,16 @@ pub fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
         return Ok(());
     }
     if let Some(original) = original_of(ctx, guest) {
-        return stays_off(ctx, guest.vmid, original).lasting();
+        return block_of_copy(ctx, guest.vmid, original).lasting();
     }
     let mut twins = with_same_mac(ctx, guest.vmid).into_iter();
-    match twins.find(|twin| may_be_running(ctx, *twin)).map(|twin| twin.vmid) {
-        None => Ok(()),
-        // Nobody waits for batch work, so that is no cause for a warning.
-        Some(other) if guest.preemptible() => {
-            stays_off(ctx, guest.vmid, Original::SameMac(other)).lasting()
-        }
-        Some(other) => {
-            watch_macs(ctx, [guest.vmid, other]);
-            blocked!("guest_waits/mac", guest = guest.vmid, other).host(&guest.host).lasting()
-        }
+    let Some(twin) = twins.find(|twin| may_be_running(ctx, *twin)) else { return Ok(()) };
+    // Nobody waits for batch work, so that is no cause for a warning.
+    if guest.preemptible() {
+        return block_of_copy(ctx, guest.vmid, Original::SameMac(twin.vmid)).lasting();
     }
+    watch_macs(ctx, [guest.vmid, twin.vmid]);
+    blocked!("guest_waits/mac", guest = guest.vmid, other = twin.vmid).host(&guest.host).lasting()
 }
 
 fn is_commanded(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
@@ -49,7 +45,7 @@ fn is_commanded(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
     })
 }
 
-fn stays_off(ctx: &PlanContext<'_>, guest: Vmid, original: Original) -> Blocked {
+fn block_of_copy(ctx: &PlanContext<'_>, guest: Vmid, original: Original) -> Blocked {
     match original {
         Original::SameName(other) => blocked!("guest_copy", guest, other),
         Original::SameMac(other) => {
@@ -92,6 +88,7 @@ pub fn ensure_macs_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     are_read
 }
 
+/// Whether the configuration of a new guest was read after its last task; if not, it is asked for.
 /// A restore writes the configuration last, and PVE's report shows the name later still.
 fn ensure_new_guest_read(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
     let tasks = ctx.seen.tasks.iter().filter(|task| task.guest == Some(vmid));
@@ -124,15 +121,16 @@ pub fn start_one_for_each_mac(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) 
 
 /// The copies that stay off although `spot` starts guests like them.
 pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
-    let stopped = ctx.guests().filter(|guest| guest.record.runs().is_none());
-    let copies = stopped.filter(|guest| looks_startable(ctx, *guest)).filter_map(|guest| {
-        let original = original_of(ctx, guest)?;
-        if is_commanded(ctx, guest.vmid) {
-            return None;
+    let mut blocks = Vec::new();
+    for guest in ctx.guests().filter(|guest| guest.record.runs().is_none()) {
+        if looks_startable(ctx, guest)
+            && let Some(original) = original_of(ctx, guest)
+            && !is_commanded(ctx, guest.vmid)
+        {
+            blocks.push(block_of_copy(ctx, guest.vmid, original));
         }
-        Some(stays_off(ctx, guest.vmid, original))
-    });
-    copies.collect()
+    }
+    blocks
 }
 
 /// Whether its rule or its name might lead the owner to expect that `spot` starts it.

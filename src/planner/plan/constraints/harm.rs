@@ -12,9 +12,9 @@ use crate::ledger::{AttemptKind, Harm, LeaseOrigin};
 use crate::plan::context::PlanContext;
 use crate::reasons::{Blocked, Guest, PlanResult, blocked, for_guest};
 
-/// While a move is barred, the guest's configuration is read this often to see whether it changed …
+/// While a move is barred, the guest's configuration is read this often to see whether it changed.
 const CONFIGURATION_READ_EVERY: Duration = Duration::from_mins(30);
-/// … and the versions of both hosts this often.
+/// The versions of both hosts are read this often meanwhile.
 const VERSIONS_READ_EVERY: Duration = Duration::from_hours(6);
 /// After this many failures in a row a migration counts as failing even while it is tried again.
 const FAILING_FROM: u32 = 3;
@@ -38,14 +38,16 @@ fn barred(ctx: &PlanContext<'_>, guest: Guest<'_>, to: &HostName, harm: &Harm) -
     if is_commanded(ctx, guest, harm) {
         return None;
     }
-    let (why, command, guest) = (&harm.why, command_for(guest, to, harm), guest.vmid);
-    match harm.retry_at() {
-        None => Some(blocked!("guest_waits/harmed_twice", guest, to, why, command)),
-        Some(retry) => ctx.replan_if_future(retry).then(|| {
-            let at = format!("{retry:.0}");
-            blocked!("guest_waits/harmed", guest, to, why, at, command).until(retry)
-        }),
+    let why = &harm.why;
+    let command = command_for(guest, to, harm);
+    let Some(retry) = harm.retry_at() else {
+        return Some(blocked!("guest_waits/harmed_twice", guest = guest.vmid, to, why, command));
+    };
+    if !ctx.replan_if_future(retry) {
+        return None;
     }
+    let at = format!("{retry:.0}");
+    Some(blocked!("guest_waits/harmed", guest = guest.vmid, to, why, at, command).until(retry))
 }
 
 /// The command that asks for the move: a guest is fetched to a host that it prefers, and leaves
@@ -59,8 +61,8 @@ fn command_for(guest: Guest<'_>, to: &HostName, harm: &Harm) -> Text {
     text!(CAUSES, "remedy/down", host = source)
 }
 
-/// Whether one of these commands was given after the harm. A door or a wake-up packet does not
-/// count, because nobody has looked at the cause for it.
+/// Whether the owner has asked for the guest, or sent its host off, after the harm. A door or a
+/// wake-up packet does not count, because it does not show that anybody has looked at the cause.
 fn is_commanded(ctx: &PlanContext<'_>, guest: Guest<'_>, harm: &Harm) -> bool {
     let by_command = for_guest(ctx, guest.vmid).filter(|lease| {
         matches!(lease.origin, LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength)
@@ -92,16 +94,19 @@ pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
 /// Migrations that keep failing without harm and are being tried again. Their blocks stand
 /// meanwhile, so that the owner gets no all-clear and no new warning for every try.
 fn failing_migrations(ctx: &PlanContext<'_>) -> Vec<Blocked> {
-    let failing = ctx.ledger.in_flight().filter_map(|(operation, _, asked)| {
-        let Request::Migrate { guest, from, to, .. } = &asked.request else { return None };
-        let failure = ctx.ledger.guest(*guest).failures.get(&AttemptKind::Guest)?;
-        let host = if matches!(operation.purpose, Move::Drain(_)) { from } else { to };
-        let because = failure.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
-        let why = format!(
-            "its move failed {times} times in a row{because}; spot is trying again",
-            times = failure.times
-        );
-        (failure.times >= FAILING_FROM).then(|| waits(*guest, host, why))
-    });
-    failing.collect()
+    let mut blocks = Vec::new();
+    for (operation, _, in_flight) in ctx.ledger.in_flight() {
+        if let Request::Migrate { guest, from, to, .. } = &in_flight.request
+            && let Some(failure) = ctx.ledger.guest(*guest).failures.get(&AttemptKind::Guest)
+            && failure.times >= FAILING_FROM
+        {
+            let host = if matches!(operation.purpose, Move::Drain(_)) { from } else { to };
+            let times = failure.times;
+            let because = failure.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
+            let why =
+                format!("its move failed {times} times in a row{because}; spot is trying again");
+            blocks.push(waits(*guest, host, why));
+        }
+    }
+    blocks
 }

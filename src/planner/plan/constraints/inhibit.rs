@@ -14,7 +14,7 @@ use jiff::Timestamp;
 use spot_messages::{BlockCode, about};
 use spot_model::upkeep::ScanKind;
 use spot_model::{
-    Answer, BackupJob, BackupSelection, CLOCK_SKEW, GuestFacts, HostName, ObservedGuest,
+    Answer, BackupJob, BackupSelection, CLOCK_SKEW, GuestFacts, HaStatus, HostName, ObservedGuest,
     ObservedReplication, ObservedTask, Question, TaskKind, Vmid,
 };
 use spot_policy::{BusyWhen, Host, Inhibitor, Serves};
@@ -27,19 +27,19 @@ use crate::plan::context::PlanContext;
 use crate::reasons::storage::MOUNTED;
 use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked, outage};
 
-/// How long an answer that found nothing is valid …
+/// How long an answer that found nothing is valid.
 pub(in crate::plan) const CLEAR_FOR: Duration = Duration::from_secs(100);
-/// … and the age at which it is renewed while the host is being drained: a person may log in at any
-/// time.
-const RENEWED: Duration = Duration::from_secs(15);
-/// How long an answer that found something stands before it is asked for again …
-const SELDOM: Duration = Duration::from_secs(300);
-/// … and a question without an answer: the host asked may just have left.
-const UNREAD_FOR: Duration = Duration::from_secs(60);
-/// A backup that begins within this time is waited for, because moving guests takes minutes …
-const IMMINENT: Duration = Duration::from_secs(1800);
-/// … or within this time, if the drain has begun already.
-const AT_ONCE: Duration = Duration::from_secs(300);
+/// Such an answer is renewed at this age while the host is being drained, because a person may log
+/// in at any time.
+const CLEAR_RENEWED_AFTER: Duration = Duration::from_secs(15);
+/// How long an answer that found something stands before it is asked for again.
+const FINDING_RENEWED_AFTER: Duration = Duration::from_secs(300);
+/// A question that failed is asked again sooner, because the host asked may just have left.
+const FAILURE_RENEWED_AFTER: Duration = Duration::from_secs(60);
+/// A backup that begins within this time is waited for, because moving guests takes minutes.
+const BACKUP_AWAITED_WITHIN: Duration = Duration::from_secs(1800);
+/// The same once the drain has begun.
+const BACKUP_AWAITED_IN_DRAIN_WITHIN: Duration = Duration::from_secs(300);
 /// How long a host without Ceph counts as such: Ceph is not installed faster than this.
 const WITHOUT_CEPH_FOR: Duration = Duration::from_secs(540);
 /// Ceph's monitors notice the loss of one of them within this time.
@@ -52,7 +52,7 @@ const RESILVER_HOLDS_FOR: Duration = Duration::from_hours(72);
 /// How long a host without ZFS pools counts as such.
 const WITHOUT_POOLS_FOR: Duration = Duration::from_secs(540);
 /// How often the tasks of a machine are read while one runs: it goes off soon after the last.
-const TASKS_AGAIN: Duration = Duration::from_secs(60);
+const MACHINE_TASKS_READ_EVERY: Duration = Duration::from_secs(60);
 
 /// What stands against a power-off of `host`. `empty` adds what concerns only a host without
 /// guests: the HA manager's watchdog.
@@ -65,6 +65,7 @@ pub fn inhibitors(
     inhibitors_of(Absence::Sleep, ctx, host, settings, empty)
 }
 
+/// Why a host is about to be away.
 #[derive(PartialEq, Eq)]
 enum Absence {
     Sleep,
@@ -80,27 +81,33 @@ fn inhibitors_of(
     empty: bool,
 ) -> Vec<Blocker> {
     let is_sleep = absence == Absence::Sleep;
-    let machine = ctx.seen.machines.get(host);
-    let mut all: Vec<PlanResult> = Vec::new();
-    let mut check = |inhibitor, applies: bool, check: &dyn Fn() -> PlanResult| {
-        all.extend((applies && !settings.uninhibited.contains(&inhibitor)).then(check));
+    let mut verdicts: Vec<PlanResult> = Vec::new();
+    let mut check = |inhibitor: Inhibitor, judge: &dyn Fn() -> PlanResult| {
+        if !settings.uninhibited.contains(&inhibitor) {
+            verdicts.push(judge());
+        }
     };
     // Most inhibitors concern PVE only. For a machine, only its own tasks are checked.
-    let (pve, lists_tasks) = (machine.is_none(), machine.is_some_and(|it| it.lists_tasks));
-
-    check(Inhibitor::Tasks, lists_tasks, &|| machine_tasks(ctx, host));
-    check(Inhibitor::StayTag, pve, &|| untagged(ctx, host));
-    check(Inhibitor::Backups, pve, &|| no_backup(ctx, host));
-    check(Inhibitor::Backups, pve, &|| backup_soon(ctx, host));
-    check(Inhibitor::Tasks, pve, &|| no_foreign_task(ctx, host));
-    check(Inhibitor::Replication, pve, &|| replication(ctx, host));
-    check(Inhibitor::Ceph, pve, &|| ceph(ctx, host, is_sleep && hook_to_come(ctx, host)));
-    check(Inhibitor::Zfs, pve && !(is_sleep && must_go_off(ctx, host)), &|| zfs(ctx, host));
-    check(Inhibitor::Ha, pve, &|| ha(ctx, host, empty));
-    check(Inhibitor::Locks, pve, &|| no_lock(ctx, host));
-    all.extend(settings.busy_while.iter().map(|check| busy(ctx, host, check)));
-    all.extend(serves(ctx, host, settings, empty));
-    all.into_iter().filter_map(Result::err).collect()
+    if let Some(machine) = ctx.seen.machines.get(host) {
+        if machine.lists_tasks {
+            check(Inhibitor::Tasks, &|| machine_tasks(ctx, host));
+        }
+    } else {
+        check(Inhibitor::StayTag, &|| untagged(ctx, host));
+        check(Inhibitor::Backups, &|| no_backup(ctx, host));
+        check(Inhibitor::Backups, &|| backup_soon(ctx, host));
+        check(Inhibitor::Tasks, &|| no_foreign_task(ctx, host));
+        check(Inhibitor::Replication, &|| replication(ctx, host));
+        check(Inhibitor::Ceph, &|| ceph(ctx, host, is_sleep && hook_to_come(ctx, host)));
+        if !(is_sleep && must_go_off(ctx, host)) {
+            check(Inhibitor::Zfs, &|| zfs(ctx, host));
+        }
+        check(Inhibitor::Ha, &|| ha(ctx, host, empty));
+        check(Inhibitor::Locks, &|| no_lock(ctx, host));
+    }
+    verdicts.extend(settings.busy_while.iter().map(|check| busy_while(ctx, host, check)));
+    verdicts.extend(serves(ctx, host, settings, empty));
+    verdicts.into_iter().filter_map(Result::err).collect()
 }
 
 /// Whether `spot down` or an outage wants the host off. Neither waits for a scrub or a resilver,
@@ -128,12 +135,28 @@ pub(in crate::plan) fn against_reboot(ctx: &PlanContext<'_>, host: &HostName) ->
     })
 }
 
+/// What is read for an inhibitor of a host, to name it if it cannot be read.
+struct Subject<'a> {
+    host: &'a HostName,
+    /// For a sentence: `the backup jobs`.
+    what: &'a str,
+    code: BlockCode,
+}
+
+impl Subject<'_> {
+    /// An inhibitor that cannot be read counts as active.
+    fn unreadable<T>(&self, why: &str) -> PlanResult<T> {
+        let blocked = blocked!("unread", host = self.host, what = self.what, why);
+        Blocked { code: self.code.clone(), ..blocked }.part(&Blocked::UNREAD).lasting()
+    }
+}
+
 /// Judges the answer to a question while it is fresh enough for its result, and asks again before
 /// it expires.
-fn asked(
+fn judge_answer(
     ctx: &PlanContext<'_>,
     question: Question,
-    (host, what, code): (&HostName, &str, BlockCode),
+    subject: &Subject<'_>,
     judge: impl FnOnce(&Answer) -> PlanResult,
 ) -> PlanResult {
     let Some(stamped) = ctx.seen.answers.get(&question) else {
@@ -141,49 +164,48 @@ fn asked(
         return Err(Blocker::AwaitingData);
     };
     let age = ctx.seen.turn_began.since(stamped.asked);
-    let found = match &stamped.answer {
+    let verdict = match &stamped.answer {
         Ok(answer) => judge(answer),
-        Err(gap) => unread(host, what, code, &gap.why),
+        Err(gap) => subject.unreadable(&gap.why),
     };
-    let good_for = match (&stamped.answer, &found) {
-        (Err(_), _) => UNREAD_FOR,
-        (Ok(_), Err(_)) => SELDOM,
-        (Ok(_), Ok(())) => RENEWED,
+    let renewed_after = match (&stamped.answer, &verdict) {
+        (Err(_), _) => FAILURE_RENEWED_AFTER,
+        (Ok(_), Err(_)) => FINDING_RENEWED_AFTER,
+        (Ok(_), Ok(())) => CLEAR_RENEWED_AFTER,
     };
-    if age > good_for {
+    if age > renewed_after {
         ctx.ask(question);
     }
-    // A block that was already reported stays until the new answer arrives. Otherwise it would be
-    // lifted and reported again each time.
-    let reported = |blocker: &Blocker| {
-        blocker.blocked().is_some_and(|it| ctx.ledger.blocked.contains_key(&it.key()))
+    let is_valid = match &verdict {
+        Ok(()) => age <= CLEAR_FOR,
+        // An outdated finding is not reported before the question was asked again. But a block that
+        // was already reported stays until the new answer arrives. Otherwise it would be lifted and
+        // reported again each time.
+        Err(blocker) => {
+            age <= renewed_after + CLEAR_FOR
+                || blocker
+                    .blocked()
+                    .is_some_and(|block| ctx.ledger.blocked.contains_key(&block.key()))
+        }
     };
-    // An outdated finding is not reported: the question is asked again first.
-    let stands =
-        found.as_ref().is_err_and(|blocker| age <= good_for + CLEAR_FOR || reported(blocker));
-    if stands || age <= CLEAR_FOR { found } else { Err(Blocker::AwaitingData) }
+    if is_valid { verdict } else { Err(Blocker::AwaitingData) }
 }
 
 /// Whether a hook is still to run before the sleep. It may set Ceph's flag or disable a storage, so
 /// those are judged after it.
 pub(super) fn hook_to_come(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let next = |it: &Host| ctx.ledger.host(host).hooks.next_before_off(&it.before_off).is_some();
-    ctx.policy.host(host).is_some_and(next)
+    let Some(settings) = ctx.policy.host(host) else { return false };
+    ctx.ledger.host(host).hooks.next_before_off(&settings.before_off).is_some()
 }
 
 /// Waits for an answer that is newer than the last hook of `host`.
 fn read_since_hooks(ctx: &PlanContext<'_>, host: &HostName, question: &Question) -> PlanResult {
     let ended = ctx.ledger.host(host).hooks.ended_at;
-    if ctx.seen.answers.get(question).is_none_or(|known| Some(known.asked.civil) >= ended) {
+    if ctx.seen.answers.get(question).is_none_or(|read| Some(read.asked.civil) >= ended) {
         return Ok(());
     }
     ctx.ask(question.clone());
     Err(Blocker::AwaitingData)
-}
-
-/// What cannot be read counts as active.
-fn unread(host: &HostName, what: &str, code: BlockCode, why: &str) -> PlanResult {
-    Blocked { code, ..blocked!("unread", host, what, why) }.part(&Blocked::UNREAD).lasting()
 }
 
 /// The tag with which an owner keeps a guest, and so its host, where it is.
@@ -191,50 +213,62 @@ pub const STAY_TAG: &str = "spot-stay";
 
 pub fn untagged(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let tagged = ctx.running_on(host).find(|guest| guest.tags.contains(STAY_TAG));
-    tagged.map_or(Ok(()), |it| blocked!("spot_stay", host, guest = it.vmid).lasting())
+    tagged.map_or(Ok(()), |guest| blocked!("spot_stay", host, guest = guest.vmid).lasting())
 }
 
 /// A guest locked by another program or person. (Hibernated guests are always locked, and
 /// migrations by `spot` have their own lock.)
 fn no_lock(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    ctx.guests_on(host).try_for_each(|guest| {
-        let Some(lock) = guest.busy_lock() else { return Ok(()) };
+    for guest in ctx.guests_on(host) {
+        let Some(lock) = guest.busy_lock() else { continue };
         // A running backup has its own sentence.
         let already_reported = guest.locked_by_backup() && no_backup(ctx, host).is_err();
-        let ours = ctx.ledger.has_request_for(guest.vmid) || follows(ctx, guest);
-        if already_reported || ours { Ok(()) } else { locked(guest, lock).lasting() }
-    })
+        let is_ours = ctx.ledger.has_request_for(guest.vmid) || follows(ctx, guest);
+        if !already_reported && !is_ours {
+            return locked(guest, lock).lasting();
+        }
+    }
+    Ok(())
 }
 
-fn running<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a ObservedTask> {
+fn running_tasks<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a ObservedTask> {
     // The task list of a host that is off no longer changes.
-    let up = move |task: &&ObservedTask| ctx.seen.is_member(&task.host);
-    ctx.seen.tasks.iter().filter(|task| task.running()).filter(up)
+    let is_on_member = move |task: &&ObservedTask| ctx.seen.is_member(&task.host);
+    ctx.seen.tasks.iter().filter(|task| task.running()).filter(is_on_member)
 }
 
 fn no_backup(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let here = running(ctx).any(|task| task.kind == TaskKind::Backup && task.host == *host);
-    if here { blocked!("backup_running", host).lasting() } else { Ok(()) }
+    let is_running =
+        running_tasks(ctx).any(|task| task.kind == TaskKind::Backup && task.host == *host);
+    if is_running { blocked!("backup_running", host).lasting() } else { Ok(()) }
 }
 
 /// Whether a guest that prefers another host may leave before its backup: PVE lists a host's guests
 /// when the backup begins, and a guest that has left before its turn is not backed up at all.
 pub fn backed_up(ctx: &PlanContext<'_>, vmid: Vmid, guest: &ObservedGuest) -> PlanResult {
     let host = &guest.host;
-    ctx.ask_every(Question::BackupJobs, SELDOM);
-    ctx.seen.age(&Question::BackupJobs).ok_or(Blocker::AwaitingData)?;
+    ctx.ask_every(Question::BackupJobs, FINDING_RENEWED_AFTER);
+    if ctx.seen.age(&Question::BackupJobs).is_none() {
+        return Err(Blocker::AwaitingData);
+    }
     let jobs = &ctx.ledger.backups.jobs;
-    let its = |job: &BackupJob| job.enabled && job.covers(host, vmid, guest.pool.as_deref());
+    let covers_guest =
+        |job: &BackupJob| job.enabled && job.covers(host, vmid, guest.pool.as_deref());
     // The backup task of a single guest bears its number.
-    let several = |task: &ObservedTask| {
+    let is_backup_of_several = |task: &ObservedTask| {
         task.host == *host && task.kind == TaskKind::Backup && task.guest.is_none()
     };
-    if running(ctx).any(several) && (jobs.is_empty() || jobs.iter().any(its)) {
+    if running_tasks(ctx).any(is_backup_of_several)
+        && (jobs.is_empty() || jobs.iter().any(covers_guest))
+    {
         return Err(Blocker::temporary(format!(
             "the backup running on {host} may not have reached it yet"
         )));
     }
-    if next_run(ctx, jobs, AT_ONCE, &its).or_else(|| awaited(ctx, Some(host), &its)).is_some() {
+    if next_run(ctx, jobs, BACKUP_AWAITED_IN_DRAIN_WITHIN, &covers_guest)
+        .or_else(|| due_backup(ctx, Some(host), &covers_guest))
+        .is_some()
+    {
         return Err(Blocker::temporary(format!("its backup on {host} is about to begin")));
     }
     Ok(())
@@ -245,29 +279,32 @@ fn backup_soon(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     if ctx.guests_on(host).next().is_none() {
         return Ok(());
     }
-    let theirs = |job: &BackupJob| covers_guests_of(ctx, host, job);
+    let covers_guests = |job: &BackupJob| covers_guests_of(ctx, host, job);
     let within = backups_awaited_within(ctx, host);
-    let soon = |(job, at): (&BackupJob, Timestamp)| {
-        blocked!("backup_soon", host, job = job.id, at = format!("{at:.0}")).lasting()
-    };
-    asked(ctx, Question::BackupJobs, (host, "the backup jobs", BlockCode::BackupSoon), |answer| {
+    let subject = Subject { host, what: "the backup jobs", code: BlockCode::BackupSoon };
+    judge_answer(ctx, Question::BackupJobs, &subject, |answer| {
         let Answer::BackupJobs(jobs) = answer else { return Ok(()) };
-        awaited(ctx, Some(host), &theirs)
-            .or_else(|| next_run(ctx, jobs, within, &theirs))
-            .map_or(Ok(()), soon)
+        let next = due_backup(ctx, Some(host), &covers_guests)
+            .or_else(|| next_run(ctx, jobs, within, &covers_guests));
+        let Some((job, at)) = next else { return Ok(()) };
+        blocked!("backup_soon", host, job = job.id, at = format!("{at:.0}")).lasting()
     })
 }
 
 fn covers_guests_of(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
-    let here = job.node.as_ref().is_none_or(|node| node == host);
+    let runs_here = job.node.as_ref().is_none_or(|node| node == host);
     // If PVE does not list the guests of a pool, any guest may belong to it.
-    let untold = matches!(&job.whose, BackupSelection::Pool(pool) if !shows_pool(ctx, pool));
-    here && ctx.guests_on(host).any(|it| untold || job.whose.includes(it.vmid, it.pool.as_deref()))
+    let is_pool_hidden =
+        matches!(&job.whose, BackupSelection::Pool(pool) if !shows_pool(ctx, pool));
+    runs_here
+        && ctx
+            .guests_on(host)
+            .any(|guest| is_pool_hidden || job.whose.includes(guest.vmid, guest.pool.as_deref()))
 }
 
 /// A drain that has begun continues, unless the backup is only minutes away.
 fn backups_awaited_within(ctx: &PlanContext<'_>, host: &HostName) -> Duration {
-    if ctx.ledger.draining(host) { AT_ONCE } else { IMMINENT }
+    if ctx.ledger.draining(host) { BACKUP_AWAITED_IN_DRAIN_WITHIN } else { BACKUP_AWAITED_WITHIN }
 }
 
 /// Whether the next run of `job` is so near that `host` does not sleep before it.
@@ -276,16 +313,18 @@ pub(in crate::plan) fn waits_for_next_run(
     host: &HostName,
     job: &BackupJob,
 ) -> bool {
-    let is_within = |time| job.next_run.is_some_and(|at| at <= ctx.now + time);
+    let Some(settings) = ctx.policy.host(host) else { return false };
+    let begins_within = |time: Duration| job.next_run.is_some_and(|at| at <= ctx.now + time);
     let is_on = ctx.seen.is_member(host) && !ctx.ledger.power_off_progress(host).is_requested();
-    let Some(settings) = ctx.policy.host(host).filter(|_| is_on && is_within(IMMINENT)) else {
+    if !is_on || !begins_within(BACKUP_AWAITED_WITHIN) {
         return false;
-    };
-    let storage =
-        job.storage.clone().map(|name| Serves::Storage { name, busy_when: BusyWhen::Backups });
-    storage.is_some_and(|storage| settings.serves.contains(&storage))
+    }
+    let serves_its_storage = job.storage.clone().is_some_and(|name| {
+        settings.serves.contains(&Serves::Storage { name, busy_when: BusyWhen::Backups })
+    });
+    serves_its_storage
         || (!settings.uninhibited.contains(&Inhibitor::Backups)
-            && is_within(backups_awaited_within(ctx, host))
+            && begins_within(backups_awaited_within(ctx, host))
             && covers_guests_of(ctx, host, job))
 }
 
@@ -295,70 +334,78 @@ pub(in crate::plan) fn backup_soon_at(
     host: &HostName,
     at: Timestamp,
 ) -> Option<Blocker> {
-    ctx.policy.host(host).filter(|settings| !settings.uninhibited.contains(&Inhibitor::Backups))?;
-    let within = at.duration_since(ctx.now).unsigned_abs() + IMMINENT;
-    let theirs = |job: &BackupJob| covers_guests_of(ctx, host, job);
-    let (job, due) = next_run(ctx, &ctx.ledger.backups.jobs, within, &theirs)?;
+    if ctx.policy.host(host)?.uninhibited.contains(&Inhibitor::Backups) {
+        return None;
+    }
+    let within = at.duration_since(ctx.now).unsigned_abs() + BACKUP_AWAITED_WITHIN;
+    let covers_guests = |job: &BackupJob| covers_guests_of(ctx, host, job);
+    let (job, due) = next_run(ctx, &ctx.ledger.backups.jobs, within, &covers_guests)?;
     Some(Blocker::Lasting(blocked!("backup_soon", host, job = job.id, at = format!("{due:.0}"))))
 }
 
-type Jobs<'a> = &'a dyn Fn(&BackupJob) -> bool;
+type JobFilter<'a> = &'a dyn Fn(&BackupJob) -> bool;
 
-/// One of `these` jobs that is due, unless its backup has begun `on` that host.
-fn awaited<'a>(
+/// A relevant job that is due, unless its backup has begun on `host`.
+fn due_backup<'a>(
     ctx: &PlanContext<'a>,
-    on: Option<&HostName>,
-    these: Jobs<'_>,
+    host: Option<&HostName>,
+    is_relevant: JobFilter<'_>,
 ) -> Option<(&'a BackupJob, Timestamp)> {
-    let begun = |due: Timestamp| {
+    let has_begun = |due: Timestamp| {
         let mut backups = ctx.seen.tasks.iter().filter(|task| task.kind == TaskKind::Backup);
-        backups.any(|task| Some(&task.host) == on && task.started + CLOCK_SKEW >= due)
+        backups.any(|task| Some(&task.host) == host && task.started + CLOCK_SKEW >= due)
     };
-    ctx.ledger.backups.awaited(ctx.now).find(|(job, at)| these(job) && !begun(*at))
+    ctx.ledger.backups.awaited(ctx.now).find(|(job, at)| is_relevant(job) && !has_begun(*at))
 }
 
-/// The first of `these` jobs to begin `within` this time.
+/// The first relevant job to begin `within` this time.
 fn next_run<'a>(
     ctx: &PlanContext<'_>,
     jobs: &'a [BackupJob],
     within: Duration,
-    these: Jobs<'_>,
+    is_relevant: JobFilter<'_>,
 ) -> Option<(&'a BackupJob, Timestamp)> {
-    let runs = jobs.iter().filter_map(|job| Some((job, job.next_run.filter(|_| job.enabled)?)));
-    let soon = runs.filter(|(job, at)| ctx.now < *at && *at <= ctx.now + within && these(job));
+    let runs = jobs.iter().filter(|job| job.enabled).filter_map(|job| Some((job, job.next_run?)));
+    let soon =
+        runs.filter(|(job, at)| ctx.now < *at && *at <= ctx.now + within && is_relevant(job));
     soon.min_by_key(|(_, at)| *at)
 }
 
 /// Any task on the host that `spot` did not start. (Backups have their own sentence.) A console
 /// counts for a day.
 fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    // Guests that the HA manager moves along with one of ours are ours too.
-    let along = |task: &ObservedTask| {
-        let guest = task.guest.and_then(|guest| ctx.guest(guest));
-        task.moves() && guest.is_some_and(|guest| follows(ctx, guest))
-    };
-    let ours = |task: &ObservedTask| {
-        ctx.ledger.in_flight().any(|(_, _, asked)| {
-            // Tasks that the HA manager starts for us belong to root, and an answer may have been
-            // lost.
-            let same_kind = match asked.request.migrates() {
-                true => task.moves(),
-                false => asked.request.task() == Some(task.kind),
-            };
-            asked.upid() == Some(&task.upid) || (same_kind && asked.request.guest() == task.guest)
-        })
-    };
-    let mut tasks = running(ctx).filter(|task| task.forgotten_at().is_none_or(|at| ctx.now < at));
-    let task = tasks.find(|task| {
-        task.host == *host && task.kind != TaskKind::Backup && !ours(task) && !along(task)
+    let foreign = running_tasks(ctx).find(|task| {
+        task.forgotten_at().is_none_or(|at| ctx.now < at)
+            && task.host == *host
+            && task.kind != TaskKind::Backup
+            && !is_for_our_request(ctx, task)
+            && !moves_partner_along(ctx, task)
     });
-    task.map_or(Ok(()), |task| blocked!("task_running", host, task = task.label).lasting())
+    foreign.map_or(Ok(()), |task| blocked!("task_running", host, task = task.label).lasting())
+}
+
+/// A task is also recognised by its kind and its guest, because the tasks that the HA manager
+/// starts for `spot` belong to root, and the answer with the UPID may have been lost.
+fn is_for_our_request(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
+    ctx.ledger.in_flight().any(|(_, _, in_flight)| {
+        let request = &in_flight.request;
+        let same_kind =
+            if request.migrates() { task.moves() } else { request.task() == Some(task.kind) };
+        in_flight.upid() == Some(&task.upid) || (same_kind && request.guest() == task.guest)
+    })
+}
+
+/// Whether the HA manager moves the guest of `task` along with one that `spot` migrates.
+fn moves_partner_along(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
+    let guest = task.guest.and_then(|vmid| ctx.guest(vmid));
+    task.moves() && guest.is_some_and(|guest| follows(ctx, guest))
 }
 
 fn machine_tasks(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let question = Question::MachineTasks(host.clone());
-    ctx.ask_every(question.clone(), TASKS_AGAIN);
-    asked(ctx, question, (host, "the task list", BlockCode::TaskRunning), |answer| {
+    ctx.ask_every(question.clone(), MACHINE_TASKS_READ_EVERY);
+    let subject = Subject { host, what: "the task list", code: BlockCode::TaskRunning };
+    judge_answer(ctx, question, &subject, |answer| {
         let Answer::MachineTasks(tasks) = answer else { return Ok(()) };
         tasks
             .first()
@@ -366,45 +413,50 @@ fn machine_tasks(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     })
 }
 
-fn busy(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> PlanResult {
+fn busy_while(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> PlanResult {
     let question = Question::Check { host: host.clone(), check: check.to_owned() };
-    asked(ctx, question, (host, "a check", BlockCode::BusyWhile), |answer| {
+    let subject = Subject { host, what: "a check", code: BlockCode::BusyWhile };
+    judge_answer(ctx, question, &subject, |answer| {
         let busy = matches!(answer, Answer::Check(true));
         if busy { blocked!("busy_while", host, check).lasting() } else { Ok(()) }
     })
 }
 
 fn replication(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let (what, code) = ("the replication", BlockCode::ReplicationRunning);
-    asked(ctx, Question::Replications, (host, what, code.clone()), |answer| {
-        let Answer::Replications(all) = answer else { return Ok(()) };
-        let its =
-            |job: &&ObservedReplication| job.running && (job.from == *host || job.to == *host);
-        let Some(ObservedReplication { guest, from, to, .. }) = all.jobs.iter().find(its) else {
-            return Ok(());
-        };
+    let subject = Subject { host, what: "the replication", code: BlockCode::ReplicationRunning };
+    judge_answer(ctx, Question::Replications, &subject, |answer| {
+        let Answer::Replications(replications) = answer else { return Ok(()) };
+        let mut jobs = replications.jobs.iter();
+        let running = jobs.find(|job| job.running && (job.from == *host || job.to == *host));
+        let Some(ObservedReplication { guest, from, to, .. }) = running else { return Ok(()) };
         let blocked = blocked!("replication_running", host, guest = *guest, from, to);
         Blocked { guest: None, ..blocked }.lasting()
     })?;
-    // A host that is starting or shutting down replicates nothing.
-    let stays = |other: &HostName| ctx.seen.is_member(other) && !ctx.state(other).in_transition();
-    let Some(Answer::Replications(all)) = ctx.seen.last_answer(&Question::Replications) else {
+    let Some(Answer::Replications(replications)) = ctx.seen.last_answer(&Question::Replications)
+    else {
         return Ok(());
     };
-    let silent = all.unread.iter().find(|(other, _)| stays(other));
-    silent.map_or(Ok(()), |(_, why)| unread(host, what, code, why))
+    for (other, why) in &replications.unread {
+        // A host that is starting or shutting down replicates nothing.
+        if ctx.seen.is_member(other) && !ctx.state(other).in_transition() {
+            return subject.unreadable(why);
+        }
+    }
+    Ok(())
 }
 
 /// A running scrub or resilver.
 fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let (record, question) = (ctx.ledger.host(host), Question::Pools(host.clone()));
+    let record = ctx.ledger.host(host);
+    let question = Question::Pools(host.clone());
     let health = record.upkeep.health.updated_by(ctx.seen, host);
     let has_no_pools =
         health.pools.is_empty() && ctx.seen.answer(&question, WITHOUT_POOLS_FOR).is_some();
     if has_no_pools {
         return Ok(());
     }
-    asked(ctx, question, (host, "its ZFS pools", BlockCode::Unread), |_| {
+    let subject = Subject { host, what: "its ZFS pools", code: BlockCode::Unread };
+    judge_answer(ctx, question, &subject, |_| {
         for (pool, kind, since) in health.running_scans() {
             let limit = match kind {
                 ScanKind::Scrub => SCRUB_HOLDS_FOR,
@@ -421,28 +473,37 @@ fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
 }
 
 fn ceph(ctx: &PlanContext<'_>, host: &HostName, hook_may_set_flag: bool) -> PlanResult {
-    let (question, unread) = (Question::Ceph(host.clone()), (host, "Ceph", BlockCode::Ceph));
-    let serves = |known: &Answer| matches!(known, Answer::Ceph(seen) if !seen.daemons.is_empty());
-    if ctx.seen.answer(&question, WITHOUT_CEPH_FOR).is_some_and(|known| !serves(known)) {
+    let question = Question::Ceph(host.clone());
+    let has_daemons =
+        |answer: &Answer| matches!(answer, Answer::Ceph(ceph) if !ceph.daemons.is_empty());
+    if ctx.seen.answer(&question, WITHOUT_CEPH_FOR).is_some_and(|answer| !has_daemons(answer)) {
         return Ok(());
     }
     read_since_hooks(ctx, host, &question)?;
-    asked(ctx, question.clone(), unread, |answer| {
-        let Answer::Ceph(seen) = answer else { return Ok(()) };
-        match (&seen.needed, !seen.misses_noout() || hook_may_set_flag) {
-            (Some((daemon, words)), _) => blocked!("ceph", host, daemon, words).lasting(),
-            (None, false) => {
-                blocked!("ceph/flag", host, daemons = seen.daemons.join(", ")).lasting()
-            }
-            (None, true) => Ok(()),
+    let subject = Subject { host, what: "Ceph", code: BlockCode::Ceph };
+    judge_answer(ctx, question.clone(), &subject, |answer| {
+        let Answer::Ceph(ceph) = answer else { return Ok(()) };
+        if let Some((daemon, words)) = &ceph.needed {
+            blocked!("ceph", host, daemon, words).lasting()
+        } else if ceph.misses_noout() && !hook_may_set_flag {
+            blocked!("ceph/flag", host, daemons = ceph.daemons.join(", ")).lasting()
+        } else {
+            Ok(())
         }
     })?;
-    // Hosts that left after the answer still counted in it.
-    let left = ctx.ledger.hosts.values().filter(|record| !record.member);
-    let counts = left.filter_map(|record| record.since).max().map(|at| at + CEPH_MISSES_AFTER);
-    let asked = ctx.seen.answers.get(&question).map(|known| known.asked.civil);
-    let Some(counts) = counts.filter(|_| asked < counts) else { return Ok(()) };
-    if !ctx.replan_if_future(counts) {
+    read_since_last_host_left(ctx, question)
+}
+
+/// Waits for an answer from after Ceph has noticed the last host that left. An earlier answer still
+/// counts on the daemons of that host.
+fn read_since_last_host_left(ctx: &PlanContext<'_>, question: Question) -> PlanResult {
+    let absent = ctx.ledger.hosts.values().filter(|record| !record.member);
+    let Some(left_at) = absent.filter_map(|record| record.since).max() else { return Ok(()) };
+    let noticed_at = left_at + CEPH_MISSES_AFTER;
+    if ctx.seen.answers.get(&question).is_some_and(|read| read.asked.civil >= noticed_at) {
+        return Ok(());
+    }
+    if !ctx.replan_if_future(noticed_at) {
         ctx.ask(question);
     }
     Err(Blocker::AwaitingData)
@@ -454,47 +515,63 @@ fn ha(ctx: &PlanContext<'_>, host: &HostName, empty: bool) -> PlanResult {
     if ctx.seen.in_maintenance.contains(host) {
         return blocked!("maintenance", host).lasting();
     }
-    let unread = (host, "the HA manager's view", BlockCode::Ha);
-    asked(ctx, Question::HaStatus, unread, |answer| {
+    let subject = Subject { host, what: "the HA manager's view", code: BlockCode::Ha };
+    judge_answer(ctx, Question::HaStatus, &subject, |answer| {
         let Answer::HaStatus(status) = answer else { return Ok(()) };
-        if status.hosts.get(host).is_some_and(|word| word == "maintenance") {
+        if status.hosts.get(host).is_some_and(|state| state == "maintenance") {
             return blocked!("maintenance", host).lasting();
         }
-        let stuck = status.immovable_on(host);
-        if let Some(mode) = status.disarmed_mode().filter(|_| !stuck.is_empty()) {
-            return blocked!("ha/disarmed", host, mode, sids = stuck.join(", ")).lasting();
-        }
-        let remaining = status.ha_managed(host).filter(|it| remains_active(ctx, host, *it, empty));
-        let sids: Vec<&str> = remaining.map(|(sid, _)| sid).collect();
-        if let Some(first) = sids.first() {
-            return ha_services(host, &sids, first, status.shutdown_policy.as_deref()).lasting();
-        }
-        if !status.armed(host) {
-            return Ok(());
-        }
-        let managed = ctx.guests_on(host).filter(|guest| guest.ha.is_some());
-        let (leaving, staying): (Vec<_>, Vec<_>) =
-            managed.partition(|it| leaves_with_drain(ctx, *it));
-        // A drain does not move a guest that the HA manager has given up, so no other guest is
-        // stopped in vain for it.
-        let given_up = |guest: &Guest<'_>| matches!(guest.ha.as_deref(), Some("error" | "stopped"));
-        if let Some(guest) = staying.into_iter().find(given_up) {
-            return keeps_watchdog_armed(guest).lasting();
-        }
-        if !empty || !leaving.is_empty() {
-            return Ok(());
-        }
-        ctx.ask_every(Question::HaStatus, UNREAD_FOR);
-        blocked!("ha/armed", host).until(disarmed_at(ctx, host)).temporary()
+        no_ha_service_remains(ctx, host, status, empty)?;
+        if status.armed(host) { armed_watchdog(ctx, host, empty) } else { Ok(()) }
     })
 }
 
-/// Whether an active service of the HA manager will still be on `host` after its drain, which
-/// leaves a guest where it is that should run and does not.
+fn no_ha_service_remains(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    status: &HaStatus,
+    empty: bool,
+) -> PlanResult {
+    let immovable = status.immovable_on(host);
+    if let Some(mode) = status.disarmed_mode()
+        && !immovable.is_empty()
+    {
+        return blocked!("ha/disarmed", host, mode, sids = immovable.join(", ")).lasting();
+    }
+    let remaining: Vec<&str> = status
+        .ha_managed(host)
+        .filter(|(sid, state)| remains_active(ctx, host, sid, state, empty))
+        .map(|(sid, _)| sid)
+        .collect();
+    let Some(first) = remaining.first() else { return Ok(()) };
+    block_of_ha_services(host, &remaining, first, status.shutdown_policy.as_deref()).lasting()
+}
+
+/// Judges a host whose watchdog is armed. Its drain may go on, but its power-off waits.
+fn armed_watchdog(ctx: &PlanContext<'_>, host: &HostName, empty: bool) -> PlanResult {
+    let managed = ctx.guests_on(host).filter(|guest| guest.ha.is_some());
+    let (leaving, staying): (Vec<_>, Vec<_>) =
+        managed.partition(|guest| leaves_with_drain(ctx, *guest));
+    // A drain does not move a guest that the HA manager has given up. That is reported now, so that
+    // no other guest is stopped in vain.
+    let is_given_up = |guest: &Guest<'_>| matches!(guest.ha.as_deref(), Some("error" | "stopped"));
+    if let Some(guest) = staying.into_iter().find(is_given_up) {
+        return keeps_watchdog_armed(guest).lasting();
+    }
+    if !empty || !leaving.is_empty() {
+        return Ok(());
+    }
+    ctx.ask_every(Question::HaStatus, FAILURE_RENEWED_AFTER);
+    blocked!("ha/armed", host).until(disarmed_at(ctx, host)).temporary()
+}
+
+/// Whether an active service of the HA manager will still be on `host` after its drain. A drain
+/// does not move a guest that should run and is stopped.
 fn remains_active(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    (sid, state): (&str, &str),
+    sid: &str,
+    state: &str,
     empty: bool,
 ) -> bool {
     let number = sid.split_once(':').and_then(|(_, number)| number.parse().ok());
@@ -516,7 +593,12 @@ fn disarmed_at(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
     Some(last + WATCHDOG_IDLE_DELAY).filter(|until| *until > ctx.now)
 }
 
-fn ha_services(host: &HostName, sids: &[&str], sid: &str, policy: Option<&str>) -> Blocked {
+fn block_of_ha_services(
+    host: &HostName,
+    sids: &[&str],
+    sid: &str,
+    policy: Option<&str>,
+) -> Blocked {
     let what = match policy {
         Some("migrate") => "it would wait until it has moved them",
         Some("failover") => "they would stop and start elsewhere",
@@ -535,7 +617,7 @@ fn ha_services(host: &HostName, sids: &[&str], sid: &str, policy: Option<&str>) 
 
 /// The hosts on which a guest is being restored, which may read or write any storage.
 pub(super) fn restores<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a HostName> {
-    running(ctx).filter(|task| task.kind == TaskKind::Restore).map(|task| &task.host)
+    running_tasks(ctx).filter(|task| task.kind == TaskKind::Restore).map(|task| &task.host)
 }
 
 /// Services that the host provides to others, according to the policy.
@@ -543,7 +625,7 @@ fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, empty: bool) 
     let mut verdicts = Vec::new();
     for served in &settings.serves {
         match served {
-            // 0: the cluster has no QDevice.
+            // A QDevice without votes means that the cluster has none.
             Serves::Qnetd if matches!(ctx.ledger.device, Some((_, 0, _))) => {}
             Serves::Qnetd => verdicts.push(blocked!("serves_qnetd", host).lasting()),
             Serves::Storage { name, busy_when } => {
@@ -551,9 +633,10 @@ fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, empty: bool) 
                     BusyWhen::Guests => guests_use(ctx, host, name, empty),
                     BusyWhen::Backups => backups_use(ctx, host, name),
                 });
-                verdicts.extend(restores(ctx).find(|on| *on != host).map(|on| {
-                    blocked!("serves_backups/restore", host, storage = name, on).lasting()
-                }));
+                if let Some(on) = restores(ctx).find(|on| *on != host) {
+                    let blocked = blocked!("serves_backups/restore", host, storage = name, on);
+                    verdicts.push(blocked.lasting());
+                }
                 verdicts.push(mounted(ctx, host, name));
             }
         }
@@ -584,25 +667,25 @@ pub(super) fn storage_user<'a>(
     let mut unknown = Vec::new();
     for guest in guests.filter(|guest| guest.status.may_run() && ctx.seen.is_member(&guest.host)) {
         let stamped = ctx.seen.answers.get(&Question::Guest(guest.vmid));
-        let age = stamped.map(|one| ctx.seen.turn_began.since(one.asked));
-        match stamped.map(|one| &one.answer) {
+        let age = stamped.map(|read| ctx.seen.turn_began.since(read.asked));
+        match stamped.map(|read| &read.answer) {
             Some(Ok(Answer::Guest(config))) if uses(config) => {
-                if age > Some(SELDOM) {
+                if age > Some(FINDING_RENEWED_AFTER) {
                     ctx.ask_facts(guest.vmid);
                 }
                 return Ok(Some(guest));
             }
-            Some(Ok(Answer::Guest(_))) if age <= Some(SELDOM) => {}
+            Some(Ok(Answer::Guest(_))) if age <= Some(FINDING_RENEWED_AFTER) => {}
             // PVE does not answer for a guest that is being hibernated or moved. Giving up the
             // sleep for that would start the guests again that have just been stopped.
             Some(Err(_)) if ctx.ledger.has_request_for(guest.vmid) => unknown.push(guest.vmid),
             Some(Err(gap)) => {
-                if age > Some(RENEWED) {
+                if age > Some(CLEAR_RENEWED_AFTER) {
                     ctx.ask_facts(guest.vmid);
                 }
                 let what = "what other guests have on its storage";
-                return unread(host, what, BlockCode::ServesGuests, &gap.to_string())
-                    .map(|()| None);
+                let subject = Subject { host, what, code: BlockCode::ServesGuests };
+                return subject.unreadable(&gap.to_string());
             }
             Some(Ok(_)) | None => unknown.push(guest.vmid),
         }
@@ -619,21 +702,20 @@ pub(super) fn storage_user<'a>(
 /// PVE does not list the target storage of a running backup, so any backup on another host may use
 /// this one. A backup that is due is known from its job.
 fn backups_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> PlanResult {
-    let elsewhere = running(ctx).find(|task| task.kind == TaskKind::Backup && task.host != *host);
+    let elsewhere =
+        running_tasks(ctx).find(|task| task.kind == TaskKind::Backup && task.host != *host);
     if let Some(task) = elsewhere {
         return blocked!("serves_backups", host, storage, on = task.host).lasting();
     }
-    let due = |(job, at): (&BackupJob, Timestamp)| {
+    let writes_to_storage = |job: &BackupJob| job.storage.as_deref() == Some(storage);
+    let subject = Subject { host, what: "the backup jobs", code: BlockCode::ServesBackups };
+    judge_answer(ctx, Question::BackupJobs, &subject, |answer| {
+        let Answer::BackupJobs(jobs) = answer else { return Ok(()) };
+        let next = due_backup(ctx, None, &writes_to_storage)
+            .or_else(|| next_run(ctx, jobs, BACKUP_AWAITED_WITHIN, &writes_to_storage));
+        let Some((job, at)) = next else { return Ok(()) };
         blocked!("serves_backups/due", host, storage, job = job.id, at = format!("{at:.0}"))
             .lasting()
-    };
-    let to_it = |job: &BackupJob| job.storage.as_deref() == Some(storage);
-    let unread = (host, "the backup jobs", BlockCode::ServesBackups);
-    asked(ctx, Question::BackupJobs, unread, |answer| {
-        let Answer::BackupJobs(jobs) = answer else { return Ok(()) };
-        awaited(ctx, None, &to_it)
-            .or_else(|| next_run(ctx, jobs, IMMINENT, &to_it))
-            .map_or(Ok(()), due)
     })
 }
 
@@ -658,12 +740,13 @@ pub(super) fn unmounted_elsewhere(
         return Ok(());
     }
     read_since_hooks(ctx, host, &Question::Storages)?;
-    let unread = (host, "who mounts the storage", BlockCode::StorageMounted);
-    asked(ctx, Question::Storages, unread, |answer| {
+    let subject = Subject { host, what: "who mounts the storage", code: BlockCode::StorageMounted };
+    judge_answer(ctx, Question::Storages, &subject, |answer| {
         let Answer::Storages(storages) = answer else { return Ok(()) };
-        let config =
-            storages.get(storage).filter(|it| !it.disabled && MOUNTED.contains(&&*it.kind));
-        let Some(config) = config else { return Ok(()) };
+        let Some(config) = storages.get(storage) else { return Ok(()) };
+        if config.disabled || !MOUNTED.contains(&config.kind.as_str()) {
+            return Ok(());
+        }
         let members = ctx.seen.members();
         let mut mounting = members.iter().filter(|member| {
             *member != host && config.hosts.as_ref().is_none_or(|hosts| hosts.contains(*member))

@@ -16,8 +16,9 @@ const NAMES_CHECKED_EVERY: Duration = Duration::from_secs(2);
 /// read while the host is off, so a failure from that time does not count.
 pub fn is_configuration_read(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> bool {
     let ready = ctx.ledger.host(host).ready;
-    let known = ctx.seen.answers.get(&Question::Guest(vmid));
-    let is_read = known.is_some_and(|read| read.answer.is_ok() || Some(read.asked.civil) >= ready);
+    let last_read = ctx.seen.answers.get(&Question::Guest(vmid));
+    let is_read =
+        last_read.is_some_and(|read| read.answer.is_ok() || Some(read.asked.civil) >= ready);
     if !is_read {
         ctx.ask_facts(vmid);
     }
@@ -28,8 +29,9 @@ pub fn is_configuration_read(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName)
 /// and which of them gives way.
 pub fn are_names_known(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let ready = ctx.ledger.host(host).ready;
-    let may_come = ready.is_some_and(|ready| ctx.now < ready + NAMES_REPORTED_WITHIN);
-    let is_awaited = may_come && ctx.guests_on(host).any(|guest| guest.traits().name.is_none());
+    let may_still_be_reported = ready.is_some_and(|ready| ctx.now < ready + NAMES_REPORTED_WITHIN);
+    let is_awaited =
+        may_still_be_reported && ctx.guests_on(host).any(|guest| guest.traits().name.is_none());
     if is_awaited {
         ctx.replan_if_future(ctx.now + NAMES_CHECKED_EVERY);
     }

@@ -16,9 +16,10 @@ pub struct Margin {
 
 impl Margin {
     pub const NONE: Margin = Margin { memory: 0, cpu: 0 };
-    /// Guests return to a host that was full. Memory in use is steadier than the processors' load.
+    /// For guests that return to a host that was full. The margin for memory is smaller, because
+    /// its use is steadier than the processors' load.
     pub const RETURN: Margin = Margin { memory: 3, cpu: 10 };
-    /// Guests leave a full host.
+    /// For guests that leave a full host.
     pub const RELIEF: Margin = Margin { memory: 10, cpu: 10 };
 }
 
@@ -32,50 +33,54 @@ pub struct Excess {
 
 impl Excess {
     pub fn of(facts: &Facts<'_>, host: &HostName, when: &WhenFull, margin: Margin) -> Excess {
-        Excess::over(facts, host, (when.memory_percent, when.cpu_percent), margin)
+        Excess::over(facts, host, when.memory_percent, when.cpu_percent, margin)
     }
 
     /// Against the lowest of all limits that name `host`.
     pub fn of_all(facts: &Facts<'_>, host: &HostName, margin: Margin) -> Excess {
         let memory = facts.policy.limits(host).filter_map(|when| when.memory_percent).min();
         let cpu = facts.policy.limits(host).filter_map(|when| when.cpu_percent).min();
-        Excess::over(facts, host, (memory, cpu), margin)
+        Excess::over(facts, host, memory, cpu, margin)
     }
 
     fn over(
         facts: &Facts<'_>,
         host: &HostName,
-        (memory, cpu): (Option<u32>, Option<u32>),
+        memory_percent: Option<u32>,
+        cpu_percent: Option<u32>,
         margin: Margin,
     ) -> Excess {
-        let observed = facts.seen.hosts.get(host);
-        // Preemptible guests are asked to finish before another host is woken.
-        let batch = facts.preemptible_use(host, |_| true);
-        let over = |used: u64, total: u64, percent: u32| {
+        let mut excess = Excess { bytes: None, millicores: None };
+        let Some(observed) = facts.seen.hosts.get(host) else { return excess };
+        // Preemptible guests do not count, because they are asked to finish before another host is
+        // woken.
+        let (batch_bytes, batch_millicores) = facts.preemptible_use(host, |_| true);
+        let above_limit = |used: u64, total: u64, percent: u32| {
             used.cast_signed() - (total / 100 * u64::from(percent)).cast_signed()
         };
-        Excess {
-            bytes: memory.zip(observed.and_then(|observed| observed.memory)).map(
-                |(percent, it)| {
-                    let used =
-                        it.used_bytes.saturating_sub(batch.0) + timed::waiting_bytes(facts, host);
-                    over(used, it.total_bytes, percent.saturating_sub(margin.memory))
-                },
-            ),
-            millicores: cpu.zip(observed.and_then(|observed| observed.cpu)).map(|(percent, it)| {
-                let used = it.used_millicores.saturating_sub(batch.1);
-                over(used, u64::from(it.cores) * 1000, percent.saturating_sub(margin.cpu))
-            }),
+        if let (Some(percent), Some(memory)) = (memory_percent, observed.memory) {
+            let used =
+                memory.used_bytes.saturating_sub(batch_bytes) + timed::waiting_bytes(facts, host);
+            let percent = percent.saturating_sub(margin.memory);
+            excess.bytes = Some(above_limit(used, memory.total_bytes, percent));
         }
+        if let (Some(percent), Some(cpu)) = (cpu_percent, observed.cpu) {
+            let used = cpu.used_millicores.saturating_sub(batch_millicores);
+            let percent = percent.saturating_sub(margin.cpu);
+            excess.millicores = Some(above_limit(used, u64::from(cpu.cores) * 1000, percent));
+        }
+        excess
     }
 
     pub fn full(&self) -> bool {
-        self.bytes.is_some_and(|bytes| bytes >= 0) || self.millicores.is_some_and(|used| used >= 0)
+        self.bytes.is_some_and(|bytes| bytes >= 0)
+            || self.millicores.is_some_and(|millicores| millicores >= 0)
     }
 }
 
 /// Whether all hosts in `when` that are on are full.
 pub fn full(facts: &Facts<'_>, when: &WhenFull) -> bool {
-    let mut on = when.hosts.iter().filter(|host| facts.seen.is_member(host)).peekable();
-    on.peek().is_some() && on.all(|host| Excess::of(facts, host, when, Margin::NONE).full())
+    let mut members = when.hosts.iter().filter(|host| facts.seen.is_member(host)).peekable();
+    members.peek().is_some()
+        && members.all(|host| Excess::of(facts, host, when, Margin::NONE).full())
 }

@@ -62,17 +62,20 @@ pub fn device_allows_stop(
     guest: Vmid,
     leaving: Option<&HostName>,
 ) -> PlanResult {
-    match (ctx.policy.quorum().qnetd, ctx.ledger.device) {
-        (Some(Qnetd::Guest(server)), _) if server == guest => {
-            blocked!("obstacle/qnetd").guest(guest).intrinsic()
-        }
-        (None, Some((_, votes, true)))
-            if !a_host_serves_qnetd(ctx) && device_votes_are_needed(ctx, votes, leaving) =>
-        {
-            blocked!("obstacle/qnetd_maybe").guest(guest).intrinsic()
-        }
-        (Some(_) | None, _) => Ok(()),
+    let qnetd = ctx.policy.quorum().qnetd;
+    if matches!(qnetd, Some(Qnetd::Guest(server)) if server == guest) {
+        return blocked!("obstacle/qnetd").guest(guest).intrinsic();
     }
+    // If the policy does not say where the QDevice's server runs, it may be in any guest.
+    if qnetd.is_none()
+        && let Some((_, votes, is_voting)) = ctx.ledger.device
+        && is_voting
+        && !a_host_serves_qnetd(ctx)
+        && device_votes_are_needed(ctx, votes, leaving)
+    {
+        return blocked!("obstacle/qnetd_maybe").guest(guest).intrinsic();
+    }
+    Ok(())
 }
 
 fn a_host_serves_qnetd(ctx: &PlanContext<'_>) -> bool {
@@ -138,10 +141,9 @@ fn ha_manager_status<'a>(ctx: &PlanContext<'a>) -> PlanResult<&'a HaStatus> {
     if ctx.seen.answer(&question, HA_STATUS_RENEWED_AFTER).is_none() {
         ctx.ask(question.clone());
     }
-    let known = ctx.seen.answers.get(&question);
-    match known
-        .filter(|answer| ctx.seen.turn_began.since(answer.asked) <= ctx.oldest(HA_STATUS_VALID_FOR))
-    {
+    let max_age = ctx.oldest(HA_STATUS_VALID_FOR);
+    let last_read = ctx.seen.answers.get(&question);
+    match last_read.filter(|read| ctx.seen.turn_began.since(read.asked) <= max_age) {
         Some(StampedAnswer { answer: Ok(Answer::HaStatus(status)), .. }) => Ok(status),
         Some(StampedAnswer { answer: Err(gap), .. }) => Err(Blocker::temporary(gap.to_string())),
         Some(_) | None => Err(Blocker::AwaitingData),
@@ -159,18 +161,19 @@ fn ha_leaves_it_there(status: &HaStatus, guest: Guest<'_>, target: &HostName) ->
 
 /// The obstacle of a guest that the HA manager would move away again.
 fn moved_back_obstacle(vmid: Vmid, back: &HaMoveBack) -> Blocked {
-    let (name, not_to) = (&back.place.name, &back.not_to);
+    let name = &back.place.name;
+    let not_to = &back.not_to;
     if let Some(word) = &back.place.unknown {
         return blocked!("obstacle/unknown_rule", guest = vmid, name, word);
     }
-    let (by, mend) = match (back.to.is_some(), back.place.by_group) {
-        (true, true) => ("group", phrase!(CAUSES, "remedy/group_failback", name)),
-        (true, false) => ("rule", phrase!(CAUSES, "remedy/failback", vmid)),
-        (false, true) => ("group", phrase!(CAUSES, "remedy/group_nodes", not_to, name)),
-        (false, false) if back.place.avoids => {
-            ("rule", phrase!(CAUSES, "remedy/rule_avoids", not_to, name))
-        }
-        (false, false) => ("rule", phrase!(CAUSES, "remedy/rule_nodes", not_to, name)),
+    let by_group = back.place.by_group;
+    let by = if by_group { "group" } else { "rule" };
+    let mend = match back.to {
+        Some(_) if by_group => phrase!(CAUSES, "remedy/group_failback", name),
+        Some(_) => phrase!(CAUSES, "remedy/failback", vmid),
+        None if by_group => phrase!(CAUSES, "remedy/group_nodes", not_to, name),
+        None if back.place.avoids => phrase!(CAUSES, "remedy/rule_avoids", not_to, name),
+        None => phrase!(CAUSES, "remedy/rule_nodes", not_to, name),
     };
     let obstacle = match &back.to {
         Some(to) => blocked!("obstacle/taken_back", not_to, to, by, name, mend),
@@ -181,8 +184,10 @@ fn moved_back_obstacle(vmid: Vmid, back: &HaMoveBack) -> Blocked {
 
 /// Whether the HA manager can move a guest to `target` now.
 fn ha_sees_target(status: &HaStatus, target: &HostName) -> PlanResult {
+    if status.ignores() {
+        return Ok(());
+    }
     match status.hosts.get(target).map(String::as_str) {
-        _ if status.ignores() => Ok(()),
         Some("online") => Ok(()),
         Some("maintenance") => {
             Err(Blocker::temporary(format!("{target} is in the HA manager's maintenance mode")))
@@ -200,16 +205,21 @@ pub fn may_go(
     how: Migration,
     target: &HostName,
 ) -> PlanResult {
-    let status = guest.ha.as_ref().map(|_| ha_manager_status(ctx)).transpose()?;
-    status.map_or(Ok(()), |status| ha_leaves_it_there(status, guest, target))?;
+    if guest.ha.is_none() {
+        return target_allows(ctx, guest, how, target);
+    }
+    let status = ha_manager_status(ctx)?;
+    ha_leaves_it_there(status, guest, target)?;
     target_allows(ctx, guest, how, target)?;
-    status.map_or(Ok(()), |status| ha_sees_target(status, target))
+    ha_sees_target(status, target)
 }
 
 /// The lasting obstacle that keeps a guest from migrating to `target`, as far as known.
 pub fn never_goes(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Option<Blocker> {
-    let way = may_repeat(ctx, guest, target).and_then(|()| migratable(ctx, guest));
-    way.and_then(|(how, _)| may_go(ctx, guest, how, target)).err().filter(Blocker::is_lasting)
+    let verdict = may_repeat(ctx, guest, target)
+        .and_then(|()| migratable(ctx, guest))
+        .and_then(|(how, _)| may_go(ctx, guest, how, target));
+    verdict.err().filter(Blocker::is_lasting)
 }
 
 /// What is known to keep a guest from one of the hosts that its rule prefers, although it could
@@ -259,7 +269,7 @@ fn target_allows(
         return Err(Blocker::temporary("PVE is replicating its disks".to_owned()));
     }
     storages_allow(ctx.seen, guest, facts, target)?;
-    has_bridges(ctx, guest, (facts, how), target)?;
+    has_bridges(ctx, guest, facts, how, target)?;
     has_hook_script(ctx, guest, facts, target)?;
     if how != Migration::Live {
         return Ok(());
@@ -280,15 +290,17 @@ pub fn may_arrive(
     how: Migration,
     target: &HostName,
 ) -> PlanResult {
-    let died = ctx.ledger.host(target).failure(AttemptKind::Arrival);
-    let died = died.filter(|died| how == Migration::Live && !asked_since(ctx, vmid, died.at));
-    let died = died.filter(|died| ctx.replan_if_future(died.until(AttemptKind::Arrival)));
-    died.map_or(Ok(()), |_| {
-        Err(Blocker::temporary(format!(
+    if how == Migration::Live
+        && let Some(failure) = ctx.ledger.host(target).failure(AttemptKind::Arrival)
+        && !asked_since(ctx, vmid, failure.at)
+        && ctx.replan_if_future(failure.until(AttemptKind::Arrival))
+    {
+        return Err(Blocker::temporary(format!(
             "a VM stopped after its last live migration to {target} (try `qm migrate {vmid} \
              {target} --online`)"
-        )))
-    })
+        )));
+    }
+    Ok(())
 }
 
 /// Whether a running VM can continue on the processor of `target`. If one of the two is unknown, it
@@ -303,9 +315,9 @@ fn processor_allows(
         return Ok(());
     }
     let here = &guest.host;
-    let known = |host: &HostName| ctx.ledger.host(host).processor.as_ref();
-    let (Some(from), Some(to)) = (known(here), known(target)) else {
-        let unseen = if known(here).is_none() { here } else { target };
+    let processor_of = |host: &HostName| ctx.ledger.host(host).processor.as_ref();
+    let (Some(from), Some(to)) = (processor_of(here), processor_of(target)) else {
+        let unseen = if processor_of(here).is_none() { here } else { target };
         ctx.ask(Question::Readiness(unseen.clone()));
         return Err(Blocker::temporary(format!("the processor of {unseen} is not known yet")));
     };
@@ -326,16 +338,16 @@ pub fn facts<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a GuestFac
         ctx.ask_facts(guest.vmid);
     }
     // Changes of the configuration apply from the next start on.
-    let uptime = guest.uptime_seconds.filter(|_| guest.status == RunState::Running);
-    let started_since = ctx.seen.age(&question).zip(uptime).is_some_and(|(age, uptime)| {
-        age > ctx.oldest(Duration::from_secs(uptime) + REPORTED_WITHIN)
-    });
+    let started_since = guest.status == RunState::Running
+        && ctx.seen.age(&question).zip(guest.uptime_seconds).is_some_and(|(age, uptime)| {
+            age > ctx.oldest(Duration::from_secs(uptime) + REPORTED_WITHIN)
+        });
     let seen: &'a Observation = ctx.seen;
     let Some(Answer::Guest(facts)) = seen.answer(&question, ctx.oldest(FACTS_VALID_FOR)) else {
         return None;
     };
-    let here = facts.on.as_ref().is_none_or(|on| *on == guest.host);
-    if started_since || !here {
+    let was_read_on_its_host = facts.on.as_ref().is_none_or(|on| *on == guest.host);
+    if started_since || !was_read_on_its_host {
         // The guest has migrated or restarted since.
         ctx.ask_facts(guest.vmid);
         return None;

@@ -52,8 +52,8 @@ pub fn is_unneeded(
     no_backup_or_restore(ctx, guest, interruption)?;
     is_unmounted(ctx, guest, interruption, goes_first)?;
     // This comes last, because it waits for the configurations of all other running guests.
-    let known = BTreeSet::from_iter(ctx.dependencies.users_of(guest.vmid));
-    let others = ctx.guests().filter(|other| !known.contains(&other.vmid));
+    let known_users = BTreeSet::from_iter(ctx.dependencies.users_of(guest.vmid));
+    let others = ctx.guests().filter(|other| !known_users.contains(&other.vmid));
     disk_user(ctx, guest, others)?.map_or(Ok(()), |user| needed_by(ctx, guest, user, interruption))
 }
 
@@ -132,21 +132,21 @@ fn no_backup_or_restore(
     interruption: Interruption,
 ) -> PlanResult {
     let served = server.served_storages();
-    let backups = ctx.ledger.backups.running.values().filter_map(|backup| {
+    let backup = ctx.ledger.backups.running.values().find_map(|backup| {
         let storage = served.iter().find(|name| backup.storages.contains(*name))?;
-        Some((
-            format!("serves storage {storage}, to which a backup on {on} writes", on = backup.host),
-            phrase!(CAUSES, "remedy/backup_ends"),
-        ))
+        Some((storage, &backup.host))
     });
-    let restores = served.iter().zip(restores(ctx)).map(|(storage, on)| {
-        (
-            format!("serves storage {storage}, which a restore on {on} may use"),
-            phrase!(CAUSES, "remedy/restore_ends"),
-        )
-    });
-    let Some((why, remedy)) = backups.chain(restores).next() else { return Ok(()) };
-    let blocked = still_needed(server, interruption, why).remedy(remedy);
+    let blocked = if let Some((storage, on)) = backup {
+        let why = format!("serves storage {storage}, to which a backup on {on} writes");
+        still_needed(server, interruption, why).remedy(phrase!(CAUSES, "remedy/backup_ends"))
+    } else if let Some(storage) = served.first()
+        && let Some(on) = restores(ctx).next()
+    {
+        let why = format!("serves storage {storage}, which a restore on {on} may use");
+        still_needed(server, interruption, why).remedy(phrase!(CAUSES, "remedy/restore_ends"))
+    } else {
+        return Ok(());
+    };
     if interruption == Interruption::Restart { blocked.intrinsic() } else { blocked.temporary() }
 }
 
@@ -178,7 +178,8 @@ fn is_unmounted(
     })
 }
 
-/// A mount of its storage as a predicate of `server`, and what ends it.
+/// Words the mount of a storage of `server` by another host. The first text continues a sentence
+/// about `server`, and the second is the remedy.
 pub fn mounted_by(
     ctx: &PlanContext<'_>,
     server: Guest<'_>,
@@ -198,7 +199,7 @@ pub fn serves_other_hosts(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
     })
 }
 
-/// `why` is a predicate of the guest: `is needed by guest 141`.
+/// `why` continues a sentence about the guest: `is needed by guest 141`.
 fn still_needed(guest: Guest<'_>, interruption: Interruption, why: String) -> Blocked {
     match interruption {
         Interruption::Drain => blocked!("guest_needed", guest = guest.vmid, host = guest.host, why),

@@ -53,30 +53,25 @@ fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> PlanRes
         return Ok(());
     }
     let servers = ctx.dependencies.servers().filter_map(|(_, vmid)| ctx.guest(vmid));
-    let mut servers = servers.filter(|it| it.vmid != user.vmid && serves_disks(ctx, *it));
+    let mut servers =
+        servers.filter(|server| server.vmid != user.vmid && serves_disks(ctx, *server));
     let Some(server) = servers.find(|server| is_ready(ctx, *server, user).is_err()) else {
         return Ok(());
     };
     ctx.ask_every(configuration, CONFIGURATION_RETRIED_AFTER);
-    waits(
-        user.vmid,
-        &user.host,
-        format!(
-            "its configuration cannot be read, and it may need guest {needed}",
-            needed = server.vmid
-        ),
-    )
-    .temporary()
+    let why = format!("its configuration cannot be read, and it may need guest {}", server.vmid);
+    waits(user.vmid, &user.host, why).temporary()
 }
 
 /// A circle, or a needed guest that does not exist or cannot be told from another.
-pub fn fault_of_needs(ctx: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
-    let (guest, host) = (user.vmid, &user.host);
-    if ctx.dependencies.is_in_circle(guest) {
-        let guests = list(ctx.dependencies.circle_of(guest));
+pub fn fault_of_needs(facts: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
+    let guest = user.vmid;
+    let host = &user.host;
+    if facts.dependencies.is_in_circle(guest) {
+        let guests = list(facts.dependencies.circle_of(guest));
         return Some(blocked!("needs_circle", guests).guest(guest).host(host));
     }
-    let UnknownNeed { needed, candidates } = ctx.dependencies.unknown_needs().get(&guest)?;
+    let UnknownNeed { needed, candidates } = facts.dependencies.unknown_needs().get(&guest)?;
     let fault = if candidates.is_empty() {
         blocked!("needs_unknown", guest, needed)
     } else {
@@ -107,16 +102,19 @@ pub fn left_stopped(
     needed: Guest<'_>,
     user: Guest<'_>,
 ) -> Option<LeftStopped> {
-    let (vmid, host) = (needed.vmid, &needed.host);
+    let vmid = needed.vmid;
+    let host = &needed.host;
     let start_it = phrase!(CAUSES, "remedy/up_guest", vmid).into();
     if ctx.needs.to_start.contains(&vmid) {
         return None;
     }
     // Batch work keeps no guest running, so it relies only on one that runs on anyway.
-    let kept_down = match is_batch_work(ctx, user) {
-        true => timed::down(ctx, needed),
-        false => timed::rested(ctx, needed)
-            .filter(|_| !is_running(ctx, user) || !is_running(ctx, needed)),
+    let kept_down = if is_batch_work(ctx, user) {
+        timed::down(ctx, needed)
+    } else if is_running(ctx, user) && is_running(ctx, needed) {
+        None
+    } else {
+        timed::rested(ctx, needed)
     };
     if let Some(because) = kept_down {
         let why = format!("it needs guest {vmid}, which is to be stopped: {because}");
@@ -143,13 +141,14 @@ pub fn left_stopped(
 }
 
 /// A guest that a person stopped stays off, unless `spot up` has asked for it or its user since.
-pub(super) fn was_stopped_manually(ctx: &Facts<'_>, needed: Guest<'_>, user: Guest<'_>) -> bool {
+pub(super) fn was_stopped_manually(facts: &Facts<'_>, needed: Guest<'_>, user: Guest<'_>) -> bool {
     let stopped = needed.record.last.as_ref().filter(|last| last.what == GuestState::Off);
-    let by_command = for_guest(ctx, user.vmid).filter(|lease| {
+    let by_command = for_guest(facts, user.vmid).filter(|lease| {
         matches!(lease.origin, LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength)
     });
-    let last_request = by_command.chain(for_guest(ctx, needed.vmid)).map(|lease| lease.since).max();
-    stopped.is_some_and(|stop| last_request < Some(stop.at)) && !timed::should_run(ctx, needed)
+    let last_request =
+        by_command.chain(for_guest(facts, needed.vmid)).map(|lease| lease.since).max();
+    stopped.is_some_and(|stop| last_request < Some(stop.at)) && !timed::should_run(facts, needed)
 }
 
 /// The state of the host of `needed`, if no guest is started there for `user`.
@@ -186,14 +185,9 @@ pub fn why_not_woken(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) 
 
 fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> PlanResult {
     let vmid = needed.vmid;
-    let started = needed.record.runs().filter(|_| runs_on(ctx, needed, user)).map(|last| last.at);
-    let Some(started) = started else {
-        let blocked =
-            waits(user.vmid, &user.host, format!("it needs guest {vmid}, which does not run yet"));
-        let expected = expected_start(ctx, needed, user);
-        let is_in_turn = expected.is_some() && failed(ctx, vmid, AttemptKind::Guest).is_none();
-        let blocked = if is_in_turn { blocked.part(&Blocked::IN_TURN) } else { blocked };
-        return blocked.until(expected).temporary();
+    let started = match needed.record.runs() {
+        Some(run) if keeps_running(ctx, needed, user) => run.at,
+        Some(_) | None => return not_running_yet(ctx, needed, user).temporary(),
     };
     let Some(missing) = missing_for_readiness(ctx, needed, started, &user.host)? else {
         return Ok(());
@@ -208,9 +202,19 @@ fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> PlanRe
     blocked.until(started + READY_TIMEOUT).temporary()
 }
 
+/// The block of a `user` that waits for the start of `needed`.
+fn not_running_yet(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> Blocked {
+    let why = format!("it needs guest {}, which does not run yet", needed.vmid);
+    let expected = expected_start(ctx, needed, user);
+    let blocked = waits(user.vmid, &user.host, why).until(expected);
+    let is_in_turn = expected.is_some() && failed(ctx, needed.vmid, AttemptKind::Guest).is_none();
+    if is_in_turn { blocked.part(&Blocked::IN_TURN) } else { blocked }
+}
+
 /// Whether `needed` runs, and is not about to stop.
-fn runs_on(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> bool {
-    let (vmid, state) = (needed.vmid, ctx.state(&needed.host));
+fn keeps_running(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> bool {
+    let vmid = needed.vmid;
+    let state = ctx.state(&needed.host);
     let has_stop_task = ctx.seen.tasks.iter().any(|task| {
         let stops = matches!(task.kind, TaskKind::Stop | TaskKind::Hibernate);
         stops && task.guest == Some(vmid) && task.running()
@@ -236,8 +240,8 @@ fn expected_start(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> 
     let waits_since = its_block.map_or(ctx.now, |(_, block)| block.since);
     let requested = for_guest(ctx, user.vmid).map(|lease| lease.since).max();
     let woken = ctx.ledger.waking(&needed.host).map(|wake| wake.since);
-    let since =
-        Some(waits_since).max(requested).max(woken).max(ctx.ledger.host(&needed.host).ready)?;
+    let ready = ctx.ledger.host(&needed.host).ready;
+    let since = [requested, woken, ready].into_iter().flatten().fold(waits_since, Ord::max);
     Some(since + READY_TIMEOUT).filter(|until| ctx.now < *until)
 }
 
@@ -256,16 +260,15 @@ pub fn missing_for_readiness(
     // A storage that PVE has not reported yet may pass for active, but not while its server boots.
     let may_be_booting = ctx.now < started + READY_TIMEOUT;
     let mut unconfirmed = storages.iter().filter(|storage| !storage.available);
-    if let Some(inactive) = unconfirmed.find(|it| may_be_booting || !ctx.seen.is_active(it)) {
+    if let Some(inactive) =
+        unconfirmed.find(|storage| may_be_booting || !ctx.seen.is_active(storage))
+    {
         return Ok(Some(phrase!(CAUSES, "storage_inactive", name = inactive.name, target = host)));
     }
     if let Some(condition) = needed.rule.and_then(|rule| rule.ready_when.as_ref()) {
         let signal = ctx.seen.signals.get(&condition.signal);
         if let Some((why, _)) = signal.and_then(|signal| signal.fault.as_ref()) {
-            return Ok(Some(format!(
-                "signal {signal} cannot be read ({why})",
-                signal = condition.signal
-            )));
+            return Ok(Some(format!("signal {} cannot be read ({why})", condition.signal)));
         }
         let reading = signal.and_then(|signal| signal.last.as_ref());
         let holds = reading.is_some_and(|(value, _)| condition.holds(value) == Some(true));

@@ -19,46 +19,58 @@ pub fn holders<'a>(
     host: &HostName,
     coming: impl Iterator<Item = Vmid>,
 ) -> Vec<Guest<'a>> {
-    let Some(needs) = needs(ctx, vmid) else { return Vec::new() };
-    let shares = |other: &Vmid| {
-        *other != vmid && ctx.seen.guest_facts(*other).is_some_and(|it| it.shares_card(needs))
+    let Some(wanting) = facts_if_it_has_cards(ctx, vmid) else { return Vec::new() };
+    let shares_card = |other: &Vmid| {
+        *other != vmid
+            && ctx.seen.guest_facts(*other).is_some_and(|facts| facts.shares_card(wanting))
     };
-    let others = occupants(ctx, host).chain(coming).filter(shares);
+    let others = occupants(ctx, host).chain(coming).filter(shares_card);
     others.filter_map(|other| ctx.guest(other)).collect()
 }
 
 /// Whether `holder` stops so that `guest` gets its card: it is batch work, or it would be shut down
 /// now anyway if its host were not on for `guest`.
 pub fn gives_way(ctx: &PlanContext<'_>, holder: Guest<'_>, guest: Guest<'_>) -> bool {
+    !guest.preemptible() && (finishes(ctx, holder) || would_be_shut_down(ctx, holder, guest))
+}
+
+/// Whether `holder` would be shut down now if its host were not on for `guest`.
+fn would_be_shut_down(ctx: &PlanContext<'_>, holder: Guest<'_>, guest: Guest<'_>) -> bool {
     let host = &holder.host;
-    let unused = |settings| inhibitors(ctx, host, settings, false).is_empty();
-    let anyway = || {
-        ctx.reasons(host).iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid))
-            && holder.status.can_shut_down()
-            && left_over(ctx, holder)
-            && may_shut_down(ctx, holder).is_ok()
-            && ctx.policy.host(host).is_some_and(unused)
-    };
-    !guest.preemptible() && (finishes(ctx, holder) || anyway())
+    let has_no_inhibitor = |settings| inhibitors(ctx, host, settings, false).is_empty();
+    ctx.reasons(host).iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid))
+        && holder.status.can_shut_down()
+        && left_over(ctx, holder)
+        && may_shut_down(ctx, holder).is_ok()
+        && ctx.policy.host(host).is_some_and(has_no_inhibitor)
 }
 
 /// Whether the host of a guest is on only for other single guests, and its rule lets it stop now.
 pub fn left_over(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let reasons = ctx.reasons(&guest.host);
-    let others =
+    let is_for_another_guest =
         |reason: &Reason| matches!(reason.guests, GuestScope::Only(other) if other != guest.vmid);
-    let stops = guest.may_be_shut_down() && !guest.has_schedule();
-    stops && !may_be_waited_for(ctx, guest) && !reasons.is_empty() && reasons.iter().all(others)
+    let may_stop = guest.may_be_shut_down() && !guest.has_schedule();
+    may_stop
+        && !may_be_waited_for(ctx, guest)
+        && !reasons.is_empty()
+        && reasons.iter().all(is_for_another_guest)
 }
 
 /// Whether it is known who has the cards that `vmid` needs on `host`; if not, that is asked for.
 pub fn known(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> bool {
-    let others = needs(ctx, vmid).into_iter().flat_map(|_| occupants(ctx, host));
-    // Counting asks for all of them at once.
-    others.filter(|other| !is_configuration_read(ctx, *other, host)).count() == 0
+    if facts_if_it_has_cards(ctx, vmid).is_none() {
+        return true;
+    }
+    // The loop does not end early, so that all missing configurations are asked for at once.
+    let mut are_all_read = true;
+    for other in occupants(ctx, host) {
+        are_all_read &= is_configuration_read(ctx, other, host);
+    }
+    are_all_read
 }
 
-fn needs<'a>(ctx: &PlanContext<'a>, vmid: Vmid) -> Option<&'a GuestFacts> {
+fn facts_if_it_has_cards<'a>(ctx: &PlanContext<'a>, vmid: Vmid) -> Option<&'a GuestFacts> {
     ctx.seen.guest_facts(vmid).filter(|facts| !facts.cards.is_empty())
 }
 

@@ -63,16 +63,16 @@ enum CpuRequirement {
 
 /// PVE's default is `kvm64`. A custom type (`custom-…`) may pass through the host's processor, and
 /// no token can read its definition, so it counts as `host`.
-fn asks(cpu: Option<&str>) -> CpuRequirement {
+fn requirement_of(cpu: Option<&str>) -> CpuRequirement {
     let Some(cpu) = cpu else { return CpuRequirement::Nothing };
     if matches!(cpu, "host" | "max") || cpu.starts_with("custom-") {
         return CpuRequirement::Alike;
     }
-    let begins = |names: &[&str]| names.iter().any(|name| cpu.starts_with(name));
-    if begins(&INTEL) {
+    let begins_with_one_of = |names: &[&str]| names.iter().any(|name| cpu.starts_with(name));
+    if begins_with_one_of(&INTEL) {
         return CpuRequirement::MadeBy(CpuVendor::Intel);
     }
-    if begins(&AMD) {
+    if begins_with_one_of(&AMD) {
         return CpuRequirement::MadeBy(CpuVendor::Amd);
     }
     let levels: [(&str, &[&[&'static str]]); 4] = [
@@ -89,7 +89,7 @@ fn asks(cpu: Option<&str>) -> CpuRequirement {
 
 /// Whether a guest's processor type depends on the processor; if not, none is asked for.
 pub fn matters(facts: &GuestFacts) -> bool {
-    match asks(facts.cpu.as_deref()) {
+    match requirement_of(facts.cpu.as_deref()) {
         CpuRequirement::Nothing => false,
         CpuRequirement::Alike | CpuRequirement::MadeBy(_) | CpuRequirement::Flags(_) => true,
     }
@@ -104,38 +104,36 @@ pub fn unlike(
     target: &HostName,
 ) -> Option<String> {
     let cpu = facts.cpu.as_deref().unwrap_or("kvm64");
-    match asks(facts.cpu.as_deref()) {
+    match requirement_of(facts.cpu.as_deref()) {
         CpuRequirement::Nothing => None,
         CpuRequirement::Alike => {
-            let other = other(from, to)?;
-            let whose = if cpu.starts_with("custom-") {
-                "has a custom CPU type, which may depend on the CPU of its host".to_owned()
+            let difference = difference(from, to)?;
+            let dependence = if cpu.starts_with("custom-") {
+                "has a custom CPU type, which may depend on the CPU of its host"
             } else {
-                "uses the CPU model of its host".to_owned()
+                "uses the CPU model of its host"
             };
-            Some(format!("{whose} (cpu: {cpu}), and {target} has another ({other})"))
+            Some(format!("{dependence} (cpu: {cpu}), and {target} has another ({difference})"))
         }
         CpuRequirement::MadeBy(maker) => {
             let there = to.maker().filter(|there| *there != maker)?;
             Some(format!("uses a CPU from {maker} (cpu: {cpu}), but {target} has one from {there}"))
         }
-        CpuRequirement::Flags(flags) => {
+        CpuRequirement::Flags(mut flags) => {
             // A flag that the present host does not report either says nothing about the other one.
-            let lacks = |flag: &&&str| from.flags.contains(**flag) && !to.flags.contains(**flag);
-            let lacking: Vec<&str> = flags.iter().filter(lacks).copied().collect();
-            (!lacking.is_empty()).then(|| {
-                format!(
-                    "has a CPU type ({cpu}) that {target} cannot provide: it lacks {join}",
-                    join = lacking.join(", ")
-                )
-            })
+            flags.retain(|flag| from.flags.contains(*flag) && !to.flags.contains(*flag));
+            if flags.is_empty() {
+                return None;
+            }
+            let lacking = flags.join(", ");
+            Some(format!("has a CPU type ({cpu}) that {target} cannot provide: it lacks {lacking}"))
         }
     }
 }
 
 /// How two processors differ, in short.
-fn other(from: &CpuModel, to: &CpuModel) -> Option<String> {
-    const NAMED: usize = 4;
+fn difference(from: &CpuModel, to: &CpuModel) -> Option<String> {
+    const FLAGS_NAMED_AT_MOST: usize = 4;
     let vendors = (from.vendor.as_deref(), to.vendor.as_deref());
     let vendor_differs = matches!(vendors, (Some(here), Some(there)) if here != there);
     if from.model != to.model || vendor_differs {
@@ -146,13 +144,10 @@ fn other(from: &CpuModel, to: &CpuModel) -> Option<String> {
     if differing.is_empty() {
         return None;
     }
-    let more = differing.len().saturating_sub(NAMED);
-    differing.truncate(NAMED);
+    let more = differing.len().saturating_sub(FLAGS_NAMED_AT_MOST);
+    differing.truncate(FLAGS_NAMED_AT_MOST);
     let and_more = if more > 0 { format!(" and {more} more flags") } else { String::new() };
-    Some(format!(
-        "the same model, but they differ in {join}{and_more}",
-        join = differing.join(", ")
-    ))
+    Some(format!("the same model, but they differ in {}{and_more}", differing.join(", ")))
 }
 
 #[cfg(test)]

@@ -15,17 +15,18 @@ use crate::reasons::{Guest, GuestScope, PlanResult, ReasonSource, blocked};
 /// The HA manager moves the partners of a guest along, so their use counts too.
 pub fn use_allows_move(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult {
     let bringing = || ctx.reasons(target).iter().filter(|reason| reason.brings(guest.vmid));
-    let is_asked_for =
-        bringing().any(|it| it.commanded() && it.guests == GuestScope::Only(guest.vmid));
+    let is_asked_for = bringing()
+        .any(|reason| reason.commanded() && reason.guests == GuestScope::Only(guest.vmid));
+    if is_asked_for {
+        return Ok(());
+    }
     let relieves = bringing().any(|reason| matches!(reason.source, ReasonSource::Pressure { .. }));
-    let waits = |moved: Guest<'_>| {
+    for moved in std::iter::once(guest).chain(along(ctx, guest, target)) {
         let restarts = moved.kind == GuestKind::Ct && moved.rule.is_some_and(|rule| rule.restart);
         let may_wait = restarts && (!relieves || use_settings(moved).is_some());
-        (may_wait && use_state(ctx, moved) != UseState::Unused).then_some(moved.vmid)
-    };
-    let in_use = waits(guest).or_else(|| along(ctx, guest, target).into_iter().find_map(waits));
-    match in_use.filter(|_| !is_asked_for) {
-        Some(vmid) => blocked!("guest_in_use", host = target, guest = vmid).temporary(),
-        None => Ok(()),
+        if may_wait && use_state(ctx, moved) != UseState::Unused {
+            return blocked!("guest_in_use", host = target, guest = moved.vmid).temporary();
+        }
     }
+    Ok(())
 }

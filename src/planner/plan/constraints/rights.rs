@@ -13,39 +13,37 @@ use crate::plan::context::PlanContext;
 use crate::reasons::{Blocked, blocked};
 
 /// Rights rarely change, and one request a day costs nothing.
-const AGAIN: Duration = Duration::from_secs(24 * 3600);
-/// The missing rights are probably being granted, or the data of the cluster was incomplete.
-const AGAIN_WHEN_AMISS: Duration = Duration::from_secs(300);
+const READ_EVERY: Duration = Duration::from_secs(24 * 3600);
+/// They are read more often while some are missing, because the owner is probably granting them,
+/// and while the data of the cluster is incomplete.
+const READ_EVERY_WHILE_AMISS: Duration = Duration::from_secs(300);
 
 /// Each missing right. The rights are read when due.
 ///
 /// `spot setup` gives no right to power off a host that `is_kept_on`, so none is missed for it.
 pub fn missing(ctx: &PlanContext<'_>, is_kept_on: impl Fn(&HostName) -> bool) -> Vec<Blocked> {
-    let permissions = ctx.seen.permissions();
-    let is_needless = |lacking: &MissingPrivilege| {
-        let mut hosts = ctx.seen.hosts.iter();
-        lacking.privilege == "Sys.PowerMgmt"
-            && hosts
-                .any(|(host, it)| lacking.path == format!("/nodes/{}", it.node) && is_kept_on(host))
+    let Some(permissions) = ctx.seen.permissions() else {
+        ask_for_rights(ctx, READ_EVERY_WHILE_AMISS);
+        return Vec::new();
     };
-    let missing = permissions.map(|permissions| {
-        let all = home(ctx).missing(permissions);
-        Vec::from_iter(all.into_iter().filter(|lacking| !is_needless(lacking)))
-    });
-    let amiss =
-        missing.as_ref().is_none_or(|missing| !missing.is_empty()) || !ctx.seen.is_complete();
-    let again = if amiss { AGAIN_WHEN_AMISS } else { AGAIN };
-    if ctx.seen.quorate.is_some() {
-        ctx.ask_every(Question::Permissions, again);
+    let is_needless = |lacking: &MissingPrivilege| {
+        lacking.privilege == "Sys.PowerMgmt"
+            && ctx.seen.hosts.iter().any(|(host, observed)| {
+                lacking.path == format!("/nodes/{}", observed.node) && is_kept_on(host)
+            })
+    };
+    let scope = rights_scope(ctx);
+    let mut missing = scope.missing(permissions);
+    missing.retain(|lacking| !is_needless(lacking));
+    let is_amiss = !missing.is_empty() || !ctx.seen.is_complete();
+    ask_for_rights(ctx, if is_amiss { READ_EVERY_WHILE_AMISS } else { READ_EVERY });
+
+    let lacks_right_to_read = missing.iter().any(|lacking| is_read_only(lacking.privilege));
+    if permissions.read_only() && !lacks_right_to_read {
+        return vec![blocked!("right_missing/read_only", hosts = scope.sleepers.join(" "))];
     }
-    let blind =
-        missing.iter().flatten().any(|lacking: &MissingPrivilege| is_read_only(lacking.privilege));
-    if permissions.is_some_and(|ours| ours.read_only()) && !blind {
-        return vec![blocked!("right_missing/read_only", hosts = home(ctx).sleepers.join(" "))];
-    }
-    let token = permissions.map(|permissions| permissions.token.as_str()).unwrap_or_default();
-    let blocks = missing.into_iter().flatten().map(|lacking| {
-        let grant = lacking.grant(token);
+    let blocks = missing.into_iter().map(|lacking| {
+        let grant = lacking.grant(permissions.token.as_str());
         blocked!(
             "right_missing",
             privilege = lacking.privilege,
@@ -55,6 +53,13 @@ pub fn missing(ctx: &PlanContext<'_>, is_kept_on: impl Fn(&HostName) -> bool) ->
         )
     });
     blocks.collect()
+}
+
+/// The rights are not asked for while the cluster does not answer at all.
+fn ask_for_rights(ctx: &PlanContext<'_>, every: Duration) {
+    if ctx.seen.quorate.is_some() {
+        ctx.ask_every(Question::Permissions, every);
+    }
 }
 
 /// A pool named by a rule whose members PVE does not show to the API token: its guests would match
@@ -71,20 +76,19 @@ pub fn hidden_pool(ctx: &PlanContext<'_>) -> Option<Blocked> {
 /// Whether PVE shows the members of `pool` to the API token, judged by its rights or by a guest
 /// shown in it.
 pub fn shows_pool(ctx: &PlanContext<'_>, pool: &str) -> bool {
-    let shown = || ctx.seen.guests.values().any(|guest| guest.pool.as_deref() == Some(pool));
     match ctx.seen.permissions() {
-        Some(ours) => ours.allow(&format!("/pool/{pool}"), "Pool.Audit"),
-        None => shown(),
+        Some(permissions) => permissions.allow(&format!("/pool/{pool}"), "Pool.Audit"),
+        None => ctx.seen.guests.values().any(|guest| guest.pool.as_deref() == Some(pool)),
     }
 }
 
 /// The features in use that need rights, as far as observed.
-fn home(ctx: &PlanContext<'_>) -> RightsScope {
-    let mut home = RightsScope::default();
+fn rights_scope(ctx: &PlanContext<'_>) -> RightsScope {
+    let mut scope = RightsScope::default();
     for (host, observed) in ctx.seen.hosts.iter().filter(|(_, observed)| observed.listed) {
         match ctx.policy.host(host).map(|settings| settings.tier) {
-            Some(Tier::Medium | Tier::High) => home.sleepers.push(observed.node.clone()),
-            Some(Tier::Low) | None => home.always_on.push(observed.node.clone()),
+            Some(Tier::Medium | Tier::High) => scope.sleepers.push(observed.node.clone()),
+            Some(Tier::Low) | None => scope.always_on.push(observed.node.clone()),
         }
     }
     if ctx.policy.guest_rules().iter().any(|rule| rule.otherwise.hibernates()) {
@@ -92,7 +96,7 @@ fn home(ctx: &PlanContext<'_>) -> RightsScope {
         let mut names: Vec<String> = names.collect();
         names.sort();
         names.dedup();
-        home.states = Some(names);
+        scope.states = Some(names);
     }
-    home
+    scope
 }

@@ -18,15 +18,15 @@ pub fn fallback_hosts<'a>(
 ) -> impl Iterator<Item = (&'a HostName, u32)> + use<'a> {
     let policy = ctx.policy;
     let preferred = guest.rule.map_or(&[][..], |rule| &rule.prefer);
-    let any = may_go_anywhere(ctx, guest);
-    let tiers = [Tier::Low, Tier::Medium, Tier::High].into_iter().filter(move |_| any);
-    let others = tiers.flat_map(move |tier| {
+    let tiers: &'static [Tier] =
+        if may_go_anywhere(ctx, guest) { &[Tier::Low, Tier::Medium, Tier::High] } else { &[] };
+    let others = tiers.iter().copied().flat_map(move |tier| {
         let hosts = policy.hosts().iter().filter(move |(_, host)| host.tier == tier);
         hosts.map(|(name, _)| name).filter(move |name| !preferred.contains(name))
     });
-    let last = u32::try_from(preferred.len()).unwrap_or(u32::MAX);
-    let all = preferred.iter().zip(0..).chain(others.map(move |name| (name, last)));
-    all.filter(move |(host, _)| **host != guest.host)
+    let last_rank = u32::try_from(preferred.len()).unwrap_or(u32::MAX);
+    let ranked = preferred.iter().zip(0..).chain(others.map(move |name| (name, last_rank)));
+    ranked.filter(move |(host, _)| **host != guest.host)
 }
 
 /// Whether a guest may also go to hosts that its rule does not prefer.
@@ -73,17 +73,15 @@ pub fn backoff(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> PlanResul
         let because = failed.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
         let times = failed.times;
         let times = if times == 1 { String::new() } else { format!(" {times} times in a row") };
-        waits(
-            guest,
-            host,
-            format!("its last request failed{times}{because}; spot retries after {pause}"),
-        )
+        let why = format!("its last request failed{times}{because}; spot retries after {pause}");
+        waits(guest, host, why)
     })
 }
 
 /// A failure of a guest, unless a lease for it is newer.
 pub fn failed<'a>(ctx: &PlanContext<'a>, guest: Vmid, tried: AttemptKind) -> Option<&'a Failure> {
-    ctx.ledger.guest(guest).failures.get(&tried).filter(|it| !asked_since(ctx, guest, it.at))
+    let failure = ctx.ledger.guest(guest).failures.get(&tried)?;
+    if asked_since(ctx, guest, failure.at) { None } else { Some(failure) }
 }
 
 /// Whether a person has asked for this guest since then.
@@ -95,9 +93,9 @@ pub fn asked_since(facts: &Facts<'_>, guest: Vmid, since: Timestamp) -> bool {
 /// was refused before is tried again. A command dated by a clock that was ahead would stay newer
 /// than every further failure, so it does not count.
 pub fn sent_off_since(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> bool {
-    let asked = facts.ledger.host(host).down_since();
-    let asked = asked.max(facts.ledger.test_wakes.get(host).copied());
-    asked.is_some_and(|asked| (since..=facts.now).contains(&asked))
+    let down = facts.ledger.host(host).down_since();
+    let test_wake = facts.ledger.test_wakes.get(host).copied();
+    down.max(test_wake).is_some_and(|commanded| (since..=facts.now).contains(&commanded))
 }
 
 /// A guest that could not be stopped, and when that is tried again: a person's command tries at
@@ -108,16 +106,20 @@ pub fn could_not_stop<'a>(
     guest: Guest<'a>,
     tried: AttemptKind,
 ) -> Option<(&'a Failure, Timestamp)> {
-    let (failed, host) = (guest.record.failures.get(&tried)?, &guest.host);
-    let closes = || {
-        let open = ctx.policy.opening(host, failed.at, &ctx.backups);
-        let next = || ctx.policy.next_opening(host, failed.at, &ctx.backups);
-        open.or_else(next).and_then(|(_, opening)| opening.closes)
-    };
-    let closes = if tried == AttemptKind::Stop { closes() } else { None };
-    let until = closes.unwrap_or_else(|| failed.until(tried));
-    let stands = !sent_off_since(ctx, host, failed.at) && ctx.replan_if_future(until);
-    stands.then_some((failed, until))
+    let failed = guest.record.failures.get(&tried)?;
+    let host = &guest.host;
+    let window_closes =
+        if tried == AttemptKind::Stop { next_window_end(ctx, host, failed.at) } else { None };
+    let until = window_closes.unwrap_or_else(|| failed.until(tried));
+    let still_waits = !sent_off_since(ctx, host, failed.at) && ctx.replan_if_future(until);
+    still_waits.then_some((failed, until))
+}
+
+/// When the window of `host` closes that is open `at` that time, or else the next one.
+fn next_window_end(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> Option<Timestamp> {
+    let open = ctx.policy.opening(host, at, &ctx.backups);
+    let (_, opening) = open.or_else(|| ctx.policy.next_opening(host, at, &ctx.backups))?;
+    opening.closes
 }
 
 /// The cause for a guest whose shutdown has failed, and is tried again `at` that time.

@@ -11,7 +11,8 @@ use crate::plan::context::PlanContext;
 use crate::reasons::{Guest, PlanResult, blocked, timed};
 
 pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
-    let (vmid, host) = (guest.vmid, &guest.host);
+    let vmid = guest.vmid;
+    let host = &guest.host;
     let runs_on = |why: String| blocked!("guest_runs_on", guest = vmid, why).host(host);
     if ctx.ledger.has_request_for(vmid) {
         return Ok(());
@@ -21,12 +22,14 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     }
     unlocked(guest, guest.lock.as_deref())?;
     if let Err(blocker) = device_allows_stop(ctx, vmid, None) {
-        // To shut it down manually might end the quorum, so the remedy is that of the cause.
+        // The usual remedy is a manual shutdown, which might end the quorum. So the remedy of the
+        // cause is given instead.
         let remedy = blocker.blocked().map(|cause| cause.remedy.clone());
         return runs_on(blocker.to_string()).remedy(remedy.unwrap_or_default()).temporary();
     }
     if let Some((failed, until)) = could_not_stop(ctx, guest, AttemptKind::Stop) {
-        let (why, at) = (failed.because.as_deref().unwrap_or("no answer"), format!("{until:.0}"));
+        let why = failed.because.as_deref().unwrap_or("no answer");
+        let at = format!("{until:.0}");
         return runs_on(ignored_shutdown(guest, why, &at)).until(until).temporary();
     }
     backoff(ctx, vmid, host)?;

@@ -25,18 +25,19 @@ pub fn must_leave(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Option<
     }
     let question = Question::HaStatus;
     ctx.ask_every(question.clone(), HA_STATUS_READ_EVERY);
-    ctx.seen
-        .age(&question)
-        .filter(|age| *age <= HA_STATUS_VALID_FOR)
-        .ok_or(Blocker::AwaitingData)?;
+    if ctx.seen.age(&question).is_none_or(|age| age > HA_STATUS_VALID_FOR) {
+        return Err(Blocker::AwaitingData);
+    }
     // The inhibitor and the safety check report an answer that is missing.
     let Some(Answer::HaStatus(status)) = ctx.seen.last_answer(&question) else { return Ok(None) };
-    let (host, sid) = (&guest.host, guest.kind.service_id(guest.vmid));
+    let host = &guest.host;
+    let sid = guest.kind.service_id(guest.vmid);
     if status.fences_for_stopped(&sid) {
         return Ok(Some(blocked!("ha/stopped", guest = guest.vmid, host, sid)));
     }
     let settings = ctx.policy.host(host);
-    let minds_watchdog = settings.is_some_and(|it| !it.uninhibited.contains(&Inhibitor::Ha));
+    let minds_watchdog =
+        settings.is_some_and(|settings| !settings.uninhibited.contains(&Inhibitor::Ha));
     let holds_watchdog = minds_watchdog && status.armed(host) && !ctx.drained_by_command(host);
     Ok(holds_watchdog.then(|| keeps_watchdog_armed(guest)))
 }

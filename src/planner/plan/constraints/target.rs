@@ -1,8 +1,8 @@
 //! What a guest needs to start on another host, beyond memory and storages: its architecture, its
 //! bridges, its hook script and its machine version.
 //!
-//! PVE checks none of them before it moves a container or a stopped VM. What is not known stands
-//! against nothing: the move goes on, and is undone if the guest does not start.
+//! PVE checks none of them before it moves a container or a stopped VM. What is not known is no
+//! obstacle: the move goes on, and is undone if the guest does not start.
 
 use std::time::Duration;
 
@@ -37,7 +37,8 @@ pub fn has_same_architecture(
 pub fn has_bridges(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
-    (facts, how): (&GuestFacts, Migration),
+    facts: &GuestFacts,
+    how: Migration,
     target: &HostName,
 ) -> PlanResult {
     let Equipment { bridges, bridges_without_vlans, .. } = &ctx.ledger.host(target).equipment;
@@ -110,9 +111,9 @@ fn await_first_report(ctx: &PlanContext<'_>, target: &HostName) -> PlanResult {
 }
 
 /// Asks for the report of a host, which shows its equipment, unless one was asked for lately.
-pub(super) fn read_report_if_older(ctx: &PlanContext<'_>, host: &HostName, than: Duration) {
-    if can_report(ctx, host) && report_age(ctx, host).is_none_or(|age| age > than) {
-        ctx.ask_every(Question::Evidence(host.clone()), than);
+pub(super) fn read_report_if_older(ctx: &PlanContext<'_>, host: &HostName, max_age: Duration) {
+    if can_report(ctx, host) && report_age(ctx, host).is_none_or(|age| age > max_age) {
+        ctx.ask_every(Question::Evidence(host.clone()), max_age);
     }
 }
 
@@ -134,7 +135,7 @@ pub fn has_hook_script(
     let Some(script) = facts.hook_script.as_ref().filter(|script| !script.is_on.is_empty()) else {
         return Ok(());
     };
-    let read_at = ctx.seen.answers.get(&Question::Guest(guest.vmid)).map(|it| it.asked.civil);
+    let read_at = ctx.seen.answers.get(&Question::Guest(guest.vmid)).map(|read| read.asked.civil);
     let read_while_off = ctx.open_to_guests(target) && read_at < ctx.ledger.host(target).ready;
     if read_while_off && ctx.is_for_a_request() {
         ctx.ask_facts(guest.vmid);
@@ -154,13 +155,8 @@ pub fn name_optional_mounts(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) {
             let Request::Migrate { guest, to, .. } = request else { continue };
             let facts = ctx.seen.guest_facts(*guest);
             if let Some(facts) = facts.filter(|facts| !facts.optional_mounts.is_empty()) {
-                let note = phrase!(
-                    CAUSES,
-                    "without_mounts",
-                    guest,
-                    mounts = list(&facts.optional_mounts),
-                    to
-                );
+                let mounts = list(&facts.optional_mounts);
+                let note = phrase!(CAUSES, "without_mounts", guest, mounts, to);
                 planned.because = format!("{}; {note}", planned.because);
             }
         }

@@ -14,21 +14,22 @@ const FAILED_STARTS: u32 = 3;
 
 pub fn why_unstartable(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
     // The wake may reveal the guest that `needs` names, because PVE shows names only then.
-    let are_names_known = || facts.guests().all(|other| other.traits().name.is_some());
-    fault_of_needs(facts, guest)
-        .filter(|_| are_names_known())
-        .or_else(|| stopped_need(facts, guest))
+    if let Some(fault) = fault_of_needs(facts, guest)
+        && facts.guests().all(|other| other.traits().name.is_some())
+    {
+        return Some(fault);
+    }
+    stopped_need(facts, guest)
         .or_else(|| running_twin(facts, guest))
         .or_else(|| failing_start(facts, guest))
 }
 
 fn stopped_need(facts: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
-    facts.dependencies.transitive_needs_of(user.vmid).into_iter().find_map(|vmid| {
-        let needed = facts.guest(vmid)?;
-        let why = was_stopped_manually(facts, needed, user)
-            .then(|| phrase!(CAUSES, "needs/stopped", needed = vmid))?;
-        Some(waits(user.vmid, &user.host, why).remedy(phrase!(CAUSES, "remedy/up_guest", vmid)))
-    })
+    let vmid = facts.dependencies.transitive_needs_of(user.vmid).into_iter().find(|vmid| {
+        facts.guest(*vmid).is_some_and(|needed| was_stopped_manually(facts, needed, user))
+    })?;
+    let why = phrase!(CAUSES, "needs/stopped", needed = vmid);
+    Some(waits(user.vmid, &user.host, why).remedy(phrase!(CAUSES, "remedy/up_guest", vmid)))
 }
 
 fn running_twin(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
@@ -40,10 +41,12 @@ fn running_twin(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
 
 /// The next try is made after the same pause as on a host that is on.
 fn failing_start(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
-    let (vmid, failure) = (guest.vmid, guest.record.failures.get(&AttemptKind::Guest)?);
+    let failure = guest.record.failures.get(&AttemptKind::Guest)?;
     let keeps_failing = failure.to.is_none() && failure.times >= FAILED_STARTS;
-    (keeps_failing && facts.now < failure.until(AttemptKind::Guest)).then(|| {
-        let why = format!("its last {times} starts have failed", times = failure.times);
-        waits(vmid, &guest.host, why).remedy(phrase!(CAUSES, "remedy/up_guest", vmid))
-    })
+    if !keeps_failing || facts.now >= failure.until(AttemptKind::Guest) {
+        return None;
+    }
+    let why = format!("its last {} starts have failed", failure.times);
+    let remedy = phrase!(CAUSES, "remedy/up_guest", vmid = guest.vmid);
+    Some(waits(guest.vmid, &guest.host, why).remedy(remedy))
 }

@@ -40,9 +40,12 @@ pub struct DrainStep {
 impl DrainStep {
     /// Turns this step into the planned move of one drain operation.
     pub fn planned(self, host: &HostName, because: &str) -> StageOutput {
-        let moving = |requests| StageOutput::moving(Move::Drain(host.clone()), because, requests);
-        StageOutput { not_moved: self.not_moved, ..StageOutput::objections(&self.objections) }
-            .and(self.requests.map(moving).unwrap_or_default())
+        let mut output = StageOutput::objections(&self.objections);
+        output.not_moved = self.not_moved;
+        if let Some(requests) = self.requests {
+            output.add(StageOutput::moving(Move::Drain(host.clone()), because, requests));
+        }
+        output
     }
 }
 
@@ -62,8 +65,8 @@ enum DrainProgress {
 pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName) -> DrainStep {
     // Capacity is promised only if the drain goes ahead: a blocked one must not take room from
     // others.
-    let mut booked = promised.clone();
-    let mut departures = departures(ctx, &mut booked, host);
+    let mut promised_with_drain = promised.clone();
+    let mut departures = departures(ctx, &mut promised_with_drain, host);
     if ctx.drained_by_command(host)
         && !departures.is_empty()
         && starts_at_boot_are_unreported(ctx, host)
@@ -76,17 +79,47 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
         };
     }
     spare_guests_in_use(ctx, &mut departures);
+    let objections = objections(ctx, host, &departures);
+    let requests = match progress(ctx, host, &departures, &objections) {
+        DrainProgress::Empty | DrainProgress::Blocked => None,
+        DrainProgress::Waits => Some(Vec::new()),
+        DrainProgress::SomeLeave => possible_migrations(ctx, host, &departures)
+            .or_else(|| possible_stops(ctx, host, &departures)),
+        DrainProgress::AllLeave => Some(next_requests(ctx, host, &departures)),
+    };
+    if requests.is_some() {
+        *promised = promised_with_drain;
+    }
+    DrainStep { requests, objections, not_moved: why_not_moved(ctx, &departures) }
+}
+
+/// Why guests do not leave `host`, with the main cause first.
+fn objections(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    departures: &[GuestEvacuation<'_>],
+) -> Vec<Blocker> {
     let blockers = departures.iter().filter_map(|(_, departure)| departure.as_ref().err());
     let mut objections: Vec<Blocker> =
         blockers.filter(|blocker| **blocker != Blocker::AwaitingData).cloned().collect();
-    if objections.len() > 1 {
-        // The first objection is reported as the cause. Other guests may be on this host only
-        // because one that can never leave keeps it on anyway.
-        let cause = ctx.with_freshness(Freshness::CachedOnly, || stuck(ctx, host));
-        let is_cause = |block: &Blocked| cause.is_some() && block.guest == cause;
+    // The first objection is reported as the cause. Other guests may be on this host only because
+    // one that can never leave keeps it on anyway.
+    if objections.len() > 1
+        && let Some(stuck_guest) = ctx.with_freshness(Freshness::CachedOnly, || stuck(ctx, host))
+    {
+        let is_cause = |block: &Blocked| block.guest == Some(stuck_guest);
         objections.sort_by_key(|objection| !objection.blocked().is_some_and(is_cause));
     }
-    let progress = if departures.is_empty() {
+    objections
+}
+
+fn progress(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    departures: &[GuestEvacuation<'_>],
+    objections: &[Blocker],
+) -> DrainProgress {
+    if departures.is_empty() {
         if has_guest_request_in_flight(ctx, host) {
             DrainProgress::Waits
         } else {
@@ -99,23 +132,22 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
         DrainProgress::Waits
     } else {
         DrainProgress::AllLeave
-    };
-    let requests = match progress {
-        DrainProgress::Empty | DrainProgress::Blocked => None,
-        DrainProgress::Waits => Some(Vec::new()),
-        DrainProgress::SomeLeave => possible_migrations(ctx, host, &departures)
-            .or_else(|| possible_stops(ctx, host, &departures)),
-        DrainProgress::AllLeave => Some(next_requests(ctx, host, &departures)),
-    };
-    if requests.is_some() {
-        *promised = booked;
     }
+}
+
+/// Why each guest that is stopped does not migrate instead.
+fn why_not_moved(
+    ctx: &PlanContext<'_>,
+    departures: &[GuestEvacuation<'_>],
+) -> BTreeMap<Vmid, NotMoved> {
     // On a standalone host nobody expects a migration.
-    let explained = departures.iter().filter(|_| ctx.seen.standalone.is_none());
-    let not_moved = explained.filter_map(|(guest, departure)| {
+    if ctx.seen.standalone.is_some() {
+        return BTreeMap::new();
+    }
+    let causes = departures.iter().filter_map(|(guest, departure)| {
         Some((guest.vmid, departure.as_ref().ok()?.not_moved()?.clone()))
     });
-    DrainStep { requests, objections, not_moved: not_moved.collect() }
+    causes.collect()
 }
 
 /// Whether PVE starts the `onboot` guests of `host`, or may not have reported the last of them yet.
@@ -158,19 +190,20 @@ fn possible_migrations(
     (!requests.is_empty() || has_outgoing_migration(ctx, host)).then_some(requests)
 }
 
-/// After those migrations, the guests that stop by their rule do so beside those that stay. While a
-/// guest only waits, they run on, so that all stop in their order.
+/// After those migrations, the guests whose rule lets them stop are stopped, even though others
+/// stay. As long as a guest is only delayed, none is stopped, so that all stop in their order.
 fn possible_stops(
     ctx: &PlanContext<'_>,
     host: &HostName,
     departures: &[GuestEvacuation<'_>],
 ) -> Option<Vec<Request>> {
-    let mut blockers = departures.iter().filter_map(|(guest, departure)| {
-        departure.as_ref().err().filter(|_| !is_being_stopped(ctx, guest.vmid))
+    let is_decided = departures.iter().all(|(guest, departure)| match departure {
+        Ok(_) => true,
+        Err(blocker) => blocker.is_lasting() || is_being_stopped(ctx, guest.vmid),
     });
-    let is_decided = blockers.all(Blocker::is_lasting);
     let requests = if is_decided { stop_requests(ctx, host, departures) } else { Vec::new() };
-    let awaits_data = departures.iter().any(|(_, it)| matches!(it, Err(Blocker::AwaitingData)));
+    let awaits_data =
+        departures.iter().any(|(_, departure)| matches!(departure, Err(Blocker::AwaitingData)));
     (!requests.is_empty() || (awaits_data && ctx.ledger.draining(host))).then_some(requests)
 }
 
@@ -209,9 +242,11 @@ fn can_migrate_now(ctx: &PlanContext<'_>, (guest, departure): &GuestEvacuation<'
 /// All migrations whose target is decided. Pacing selects those that begin now.
 fn migration_requests(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>]) -> Vec<Request> {
     let mut migrations: Vec<(Guest<'_>, Request)> = Vec::new();
-    for (guest, departure) in departures.iter().filter(|it| can_migrate_now(ctx, it)) {
+    for (guest, departure) in
+        departures.iter().filter(|evacuation| can_migrate_now(ctx, evacuation))
+    {
         if let Ok(Departure::Migrate { to, how, local_disks }) = departure {
-            migrations.push((*guest, migration(ctx, *guest, to, (*how, *local_disks))));
+            migrations.push((*guest, migration(ctx, *guest, to, *how, *local_disks)));
         }
     }
     // A guest between its windows goes first: it moves in seconds, and after the others it would

@@ -32,13 +32,15 @@ pub fn start_needed(ctx: &mut PlanContext<'_>) -> StageOutput {
         if !is_active(ctx, *user) {
             continue;
         }
-        let keeps_running = !is_batch_work(ctx, *user);
+        let keeps_needs_running = !is_batch_work(ctx, *user);
         let stopped = stopped_needs(ctx, *user);
         reasons.extend(stopped.iter().filter_map(|needed| reason_for_host(ctx, *needed, *user)));
         let stopped = Vec::from_iter(stopped.iter().map(|needed| needed.vmid));
-        if keeps_running {
-            let waiting = (!is_running(ctx, *user)).then_some(user.vmid);
-            ctx.needs.about_to_start.extend(stopped.iter().copied().chain(waiting));
+        if keeps_needs_running {
+            ctx.needs.about_to_start.extend(&stopped);
+            if !is_running(ctx, *user) {
+                ctx.needs.about_to_start.insert(user.vmid);
+            }
         }
         ctx.needs.to_start.extend(stopped);
     }
@@ -117,11 +119,16 @@ fn add_reasons(ctx: &mut PlanContext<'_>, reasons: Vec<(HostName, Reason)>) {
             ctx.add_reason(&host, reason);
         }
     }
-    for server in ctx.policy.hosts().keys().filter(|_| !hosts.is_empty()) {
+    if hosts.is_empty() {
+        return;
+    }
+    for server in ctx.policy.hosts().keys() {
         if ctx.desired_state(server).is_some_and(|desired| !desired.off_for_test_wake) {
             let mut reasons = storage::reasons(ctx, server, &ctx.desired);
             reasons.retain(|reason| !ctx.reasons(server).contains(reason));
-            reasons.into_iter().for_each(|reason| ctx.add_reason(server, reason));
+            for reason in reasons {
+                ctx.add_reason(server, reason);
+            }
         }
     }
 }
@@ -138,6 +145,7 @@ fn report(ctx: &PlanContext<'_>, users: &[Guest<'_>]) -> StageOutput {
         let LeftStopped { why, remedy } = first_left_stopped(ctx, *user)?;
         Some(blocked!("runs_without", guest = user.vmid, why).host(&user.host).remedy(remedy))
     });
+    // `and` drops the duplicates.
     StageOutput::default().and(faults.chain(deprived).collect())
 }
 
@@ -160,7 +168,7 @@ pub fn stop_users_first(ctx: &PlanContext<'_>, moves: &mut Vec<PlannedMove>) {
         let purpose = Move::Stop(user.vmid, user.host.clone());
         let is_planned = moves.iter().any(|planned| {
             planned.purpose == purpose
-                || planned.requests.iter().any(|it| it.guest() == Some(user.vmid))
+                || planned.requests.iter().any(|request| request.guest() == Some(user.vmid))
         });
         if !is_planned {
             let may_stop_now = !ctx.ledger.has_request_for(user.vmid)
@@ -179,7 +187,7 @@ pub fn stop_users_first(ctx: &PlanContext<'_>, moves: &mut Vec<PlannedMove>) {
 
 fn interrupted_guest(request: &Request) -> Option<Vmid> {
     let restarts = matches!(request, Request::Migrate { how: Migration::Restart, .. });
-    request.guest().filter(|_| restarts || request.stops_guest())
+    if restarts || request.stops_guest() { request.guest() } else { None }
 }
 
 /// Collects the batch work that needs `needed`, itself or through other batch work.

@@ -43,7 +43,8 @@ pub fn migration(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
     to: &HostName,
-    (how, local_disks): (Migration, bool),
+    how: Migration,
+    local_disks: bool,
 ) -> Request {
     Request::Migrate {
         guest: guest.vmid,
@@ -60,9 +61,9 @@ pub fn migration(
 /// What a host can send and receive, as far as measured.
 pub fn link(facts: &Facts<'_>, host: &HostName) -> Link {
     let pace = facts.ledger.host(host).link_pace.unwrap_or(UNMEASURED_BYTES_PER_SECOND);
-    let most = facts.policy.migrations().bandwidth.unwrap_or(u64::MAX);
+    let limit = facts.policy.migrations().bandwidth.unwrap_or(u64::MAX);
     let at_once = facts.policy.migrations().per_host;
-    Link { bytes_per_second: pace.min(most) as f64, at_once }
+    Link { bytes_per_second: pace.min(limit) as f64, at_once }
 }
 
 /// The time a migration takes in addition to its transfer.
@@ -80,8 +81,8 @@ pub fn volume(
 ) -> u64 {
     let memory = match how {
         Migration::Live => ctx.guest(guest).map_or(0, |guest| {
-            let all = beside(ctx, guest).into_iter().chain([guest]);
-            all.filter_map(|one| ctx.memory(one)).sum()
+            let moved = beside(ctx, guest).into_iter().chain([guest]);
+            moved.filter_map(|guest| ctx.memory(guest)).sum()
         }),
         // The guest is stopped, so only its disks are transferred.
         Migration::Restart | Migration::Offline => 0,
@@ -97,9 +98,10 @@ pub fn migrate(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Pl
     if how == Migration::Restart {
         is_unneeded(ctx, guest, Interruption::Restart, &|dependent| is_yielding(ctx, dependent))?;
     }
-    let mut partners = along(ctx, guest, target).into_iter();
-    partners.try_for_each(|partner| may_be_taken_along(ctx, partner))?;
-    Ok(migration(ctx, guest, target, (how, local_disks)))
+    for partner in along(ctx, guest, target) {
+        may_be_taken_along(ctx, partner)?;
+    }
+    Ok(migration(ctx, guest, target, how, local_disks))
 }
 
 /// The HA manager restarts a container that it moves with another guest, so nothing may need it.
@@ -109,65 +111,78 @@ fn may_be_taken_along(ctx: &PlanContext<'_>, partner: Guest<'_>) -> PlanResult {
     }
     is_unneeded(ctx, partner, Interruption::Restart, &|_| false).map_err(|blocker| {
         let Blocker::Intrinsic(need) = blocker else { return blocker };
-        let who = phrase!(CAUSES, "partner_stays", kind = partner.kind, partner = partner.vmid);
-        Blocker::temporary(format!("{who}, {}", need.sentence))
+        let partner_stays =
+            phrase!(CAUSES, "partner_stays", kind = partner.kind, partner = partner.vmid);
+        Blocker::temporary(format!("{partner_stays}, {}", need.sentence))
     })
 }
 
 /// Keeps, of all planned migrations, those that begin now, and returns when all will have ended.
 pub fn begin(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) -> Option<Timestamp> {
     let planned = moves.iter().flat_map(|planned| &planned.requests);
-    let all = planned.chain(ctx.ledger.requested()).filter(|request| request.migrates());
-    let hosts: Vec<HostName> =
-        all.flat_map(Request::hosts).collect::<BTreeSet<_>>().into_iter().cloned().collect();
+    let migrations = planned.chain(ctx.ledger.requested()).filter(|request| request.migrates());
+    let hosts: BTreeSet<HostName> = migrations.flat_map(Request::hosts).cloned().collect();
     if hosts.is_empty() {
         return None;
     }
-    let numbers: BTreeMap<&HostName, usize> =
-        hosts.iter().enumerate().map(|(number, host)| (host, number)).collect();
+    let link_index: BTreeMap<&HostName, usize> =
+        hosts.iter().enumerate().map(|(index, host)| (host, index)).collect();
     let links: Vec<Link> = hosts.iter().map(|host| link(ctx, host)).collect();
-    let transfer = |request: &Request, class: u32| {
-        let Request::Migrate { guest, from, to, how, local_disks, .. } = request else {
-            return None;
-        };
-        let bytes = volume(ctx, *guest, to, *how, *local_disks) as f64;
-        Some(Transfer { from: numbers[from], to: numbers[to], bytes, class })
-    };
-    let (mut waiting, mut where_from) = (Vec::new(), Vec::new());
-    for (index, planned) in moves.iter().enumerate() {
+
+    let mut waiting = Vec::new();
+    for planned in moves.iter() {
         let class = class(ctx, &planned.purpose);
-        for (at, request) in planned.requests.iter().enumerate() {
-            if let Some(transfer) = transfer(request, class) {
-                waiting.push(transfer);
-                where_from.push((index, at));
-            }
+        for request in &planned.requests {
+            waiting.extend(transfer(ctx, &link_index, request, class));
         }
     }
-    let running: Vec<Transfer> = ctx
-        .ledger
-        .in_flight()
-        .filter_map(|(_, _, asked)| {
-            let mut transfer = transfer(&asked.request, 0)?;
-            let (from, to) = (links[transfer.from], links[transfer.to]);
-            let since = ctx.now.duration_since(asked.requested_at).as_secs_f64().max(0.0);
-            let pace = from.bytes_per_second.min(to.bytes_per_second);
-            transfer.bytes = (transfer.bytes - since * pace).max(transfer.bytes * LEFT_AT_LEAST);
-            Some(transfer)
-        })
-        .collect();
-    let each = bandwidth(ctx).map(|bytes| bytes as f64);
-    let network = Network { links: &links, each, overhead: overhead() };
+    let mut running = Vec::new();
+    for (_, _, in_flight) in ctx.ledger.in_flight() {
+        if let Some(whole) = transfer(ctx, &link_index, &in_flight.request, 0) {
+            let seconds = ctx.now.duration_since(in_flight.requested_at).as_secs_f64().max(0.0);
+            running.push(rest_after(whole, &links, seconds));
+        }
+    }
+    let speed_limit = bandwidth(ctx).map(|bytes| bytes as f64);
+    let network = Network { links: &links, each: speed_limit, overhead: overhead() };
     let schedule = network.schedule(&waiting, &running);
-    let now: BTreeSet<(usize, usize)> =
-        schedule.begin.into_iter().map(|index| where_from[index]).collect();
-    for (index, planned) in moves.iter_mut().enumerate() {
-        let mut at = 0;
+    keep_migrations(moves, &schedule.begin);
+    ctx.now.checked_add(schedule.lasts).ok()
+}
+
+/// The transfer that a request causes, if it is a migration.
+fn transfer(
+    ctx: &PlanContext<'_>,
+    link_index: &BTreeMap<&HostName, usize>,
+    request: &Request,
+    class: u32,
+) -> Option<Transfer> {
+    let Request::Migrate { guest, from, to, how, local_disks, .. } = request else { return None };
+    let bytes = volume(ctx, *guest, to, *how, *local_disks) as f64;
+    Some(Transfer { from: link_index[from], to: link_index[to], bytes, class })
+}
+
+/// What is estimated to be left of a transfer that has been running for these `seconds`.
+fn rest_after(whole: Transfer, links: &[Link], seconds: f64) -> Transfer {
+    let pace = links[whole.from].bytes_per_second.min(links[whole.to].bytes_per_second);
+    let bytes = (whole.bytes - seconds * pace).max(whole.bytes * LEFT_AT_LEAST);
+    Transfer { bytes, ..whole }
+}
+
+/// Removes all migrations from `moves` but those that are `kept`. They are counted from 0 through
+/// all moves.
+fn keep_migrations(moves: &mut [PlannedMove], kept: &[usize]) {
+    let mut index = 0;
+    for planned in moves {
         planned.requests.retain(|request| {
-            at += 1;
-            !request.migrates() || now.contains(&(index, at - 1))
+            if !request.migrates() {
+                return true;
+            }
+            let is_kept = kept.contains(&index);
+            index += 1;
+            is_kept
         });
     }
-    ctx.now.checked_add(schedule.lasts).ok()
 }
 
 /// Drains first, then the guests of the first rule, of the second …

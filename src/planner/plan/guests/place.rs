@@ -42,7 +42,7 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
     let mut output = StageOutput::default();
     let mut preferences: BTreeMap<usize, Vec<Preference<'_>>> = BTreeMap::new();
     let mut starts: BTreeMap<&HostName, Vec<PendingStart<'_>>> = BTreeMap::new();
-    let mut spare: Vec<PendingStart<'_>> = Vec::new();
+    let mut batch_starts: Vec<PendingStart<'_>> = Vec::new();
     for guest in ctx.guests() {
         let vmid = guest.vmid;
         if moving.contains(&vmid) {
@@ -69,40 +69,70 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
                 let number = guest.rule.map_or(usize::MAX, |rule| ctx.policy.rule_number(rule));
                 preferences.entry(number).or_default().push(preference);
             }
-        } else if let Some(pending) = start::wanted(ctx, guest).filter(|pending| {
-            pending.asked || !guest.preemptible() || ctx.needs.to_start.contains(&vmid)
-        }) {
-            // A guest that was asked for starts on the host of its lease, which would fetch it back
-            // from any other.
-            let preference = preference.filter(|_| !pending.asked);
-            let better = preference.into_iter().flat_map(|preference| preference.better);
-            let target = better
-                .map(|(host, _)| host)
-                .find(|host| can_start_on(ctx, promised, guest, host))
-                .or(pending.fetch_to.clone());
-            let next = target.as_ref().unwrap_or(&guest.host);
-            if let Some(host) = awaited_hosts(ctx, &pending, next)
-                .find(|host| can_start_on(ctx, promised, guest, host))
-            {
-                let purpose = Move::Place(vmid, host.clone());
-                output.add(StageOutput::moving(purpose, why_preferred(guest, host), vec![]));
-                continue;
-            }
-            match target {
-                Some(host) => output.add(start::fetch(ctx, promised, &pending, &host)),
-                None => starts.entry(&guest.seen.host).or_default().push(pending),
+        } else if let Some(pending) = ordinary_start(ctx, guest) {
+            match where_to_start(ctx, promised, &pending, preference) {
+                StartPlace::Here => starts.entry(&guest.seen.host).or_default().push(pending),
+                StartPlace::Elsewhere(host) => {
+                    output.add(start::fetch(ctx, promised, &pending, &host));
+                }
+                StartPlace::OnceAwake(host) => {
+                    let because = why_preferred(guest, &host);
+                    output.add(StageOutput::moving(Move::Place(vmid, host), because, vec![]));
+                }
             }
         } else {
             output.blocked.extend(start::report_hibernated(ctx, guest));
-            spare.extend(preempt::wanted(ctx, guest));
+            batch_starts.extend(preempt::wanted(ctx, guest));
         }
     }
     for (host, waiting) in starts {
         output.add(start::start(ctx, promised, host, waiting));
     }
     output.add(fill_preferred_hosts(ctx, promised, preferences));
-    output.add(preempt::start(ctx, promised, spare));
+    output.add(preempt::start(ctx, promised, batch_starts));
     output
+}
+
+/// The start of a stopped guest that should run, unless it is batch work that only fills spare
+/// capacity.
+fn ordinary_start<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStart<'a>> {
+    let pending = start::wanted(ctx, guest)?;
+    let is_needed = ctx.needs.to_start.contains(&guest.vmid);
+    (pending.asked || is_needed || !guest.preemptible()).then_some(pending)
+}
+
+/// Where a stopped guest is started.
+enum StartPlace {
+    Here,
+    /// It moves to this host first.
+    Elsewhere(HostName),
+    /// It waits for this host, which is being woken.
+    OnceAwake(HostName),
+}
+
+fn where_to_start(
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
+    pending: &PendingStart<'_>,
+    preference: Option<Preference<'_>>,
+) -> StartPlace {
+    let guest = pending.guest;
+    let mut target = pending.fetch_to.clone();
+    // A guest that was asked for starts on the host of its lease, which would fetch it back from
+    // any other.
+    if !pending.asked
+        && let Some(preference) = preference
+    {
+        let mut better = preference.better.into_iter().map(|(host, _)| host);
+        target = better.find(|host| can_start_on(ctx, promised, guest, host)).or(target);
+    }
+    let next = target.as_ref().unwrap_or(&guest.host);
+    let awaited =
+        awaited_hosts(ctx, pending, next).find(|host| can_start_on(ctx, promised, guest, host));
+    if let Some(host) = awaited {
+        return StartPlace::OnceAwake(host.clone());
+    }
+    target.map_or(StartPlace::Here, StartPlace::Elsewhere)
 }
 
 /// Whether a stopped guest can be moved to `host` for its start. It does not wait for a host that
@@ -146,12 +176,16 @@ struct Preference<'a> {
     /// Better hosts, the best first, with their rank.
     better: Vec<(HostName, u32)>,
     /// The rank of its present host.
-    here: u32,
+    present_rank: u32,
     /// Whether it leaves because its host is full.
     relieves: bool,
 }
 
 impl Preference<'_> {
+    fn best_host(&self) -> &HostName {
+        &self.better[0].0
+    }
+
     /// Why it moves to `host`.
     fn because(&self, host: &HostName) -> String {
         if self.relieves {
@@ -172,8 +206,10 @@ fn preference<'a>(
     }
     let preferred_hosts = guest.preferred_hosts();
     let ranked = || (0u32..).zip(preferred_hosts);
-    let here = ranked().find(|(_, host)| **host == guest.host).map(|(rank, _)| rank);
-    let here = here.unwrap_or_else(|| u32::try_from(preferred_hosts.len()).unwrap_or(u32::MAX));
+    let present_rank = match ranked().find(|(_, host)| **host == guest.host) {
+        Some((rank, _)) => rank,
+        None => u32::try_from(preferred_hosts.len()).unwrap_or(u32::MAX),
+    };
     // A guest that was put here manually stays until a newer reason wants it elsewhere.
     let home = guest.record.home.as_ref();
     let put_here_at = home.filter(|home| home.host == guest.host).and_then(|home| home.since);
@@ -184,18 +220,18 @@ fn preference<'a>(
     };
     let better: Vec<(HostName, u32)> = ranked()
         .filter(|(rank, host)| {
-            *rank < here && has_newer_reason(host) && ctx.takes(host, guest.vmid)
+            *rank < present_rank && has_newer_reason(host) && ctx.takes(host, guest.vmid)
         })
         .filter(|(_, host)| !works_against_pool(ctx, promised, guest, host))
         .map(|(rank, host)| (host.clone(), rank))
         .collect();
-    let first = better.first()?;
+    let (_, best_rank) = better.first()?;
     // If an even better host is coming up, the guest waits for it, so that it does not move twice.
-    let mut liked_more = ranked().filter(|(rank, _)| *rank < first.1);
-    if liked_more.any(|(_, host)| ctx.is_coming_up(host) && has_newer_reason(host)) {
+    let mut even_better = ranked().filter(|(rank, _)| rank < best_rank);
+    if even_better.any(|(_, host)| ctx.is_coming_up(host) && has_newer_reason(host)) {
         return None;
     }
-    Some(Preference { guest, here, relieves: false, better })
+    Some(Preference { guest, present_rank, relieves: false, better })
 }
 
 /// Whether a move to a better host would work against the pool.
@@ -205,22 +241,34 @@ fn works_against_pool(
     guest: Guest<'_>,
     to: &HostName,
 ) -> bool {
-    let mut brings = ctx.reasons(to).iter().filter(|reason| reason.brings(guest.vmid));
-    let helps = brings.all(|reason| matches!(reason.source, ReasonSource::Pressure { .. }))
+    let mut bringing = ctx.reasons(to).iter().filter(|reason| reason.brings(guest.vmid));
+    let is_only_a_helper = bringing
+        .all(|reason| matches!(reason.source, ReasonSource::Pressure { .. }))
         && !ctx.returns_after_test(to, guest.vmid);
-    // A guest does not return if that would fill the host and so wake a helper host.
-    let fills = || {
-        let limited = ctx.is_always_on(to) && ctx.policy.limits(to).next().is_some();
-        let within = || promised.clone().within_limits(Some(Margin::NONE));
-        let candidate = || Candidate::new(guest, vec![(to.clone(), 0)]);
-        limited && guest.record.placed.is_some() && fit(ctx, &within(), &[candidate()]).is_err()
-    };
-    relief::helps(ctx, &guest.host, to) || (helps && relief::moved_recently(ctx, guest)) || fills()
+    relief::helps(ctx, &guest.host, to)
+        || (is_only_a_helper && relief::moved_recently(ctx, guest))
+        || would_fill_again(ctx, promised, guest, to)
+}
+
+/// A guest does not return to an always-on host if that would fill it and so wake a helper host.
+fn would_fill_again(
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
+    guest: Guest<'_>,
+    to: &HostName,
+) -> bool {
+    let has_limits = ctx.is_always_on(to) && ctx.policy.limits(to).next().is_some();
+    if !has_limits || guest.record.placed.is_none() {
+        return false;
+    }
+    let within_limits = promised.clone().within_limits(Some(Margin::NONE));
+    let candidate = Candidate::new(guest, vec![(to.clone(), 0)]);
+    fit(ctx, &within_limits, &[candidate]).is_err()
 }
 
 /// A guest that leaves a full host.
 fn relief_preference<'a>(guest: Guest<'a>, helper: &HostName) -> Preference<'a> {
-    Preference { guest, here: 1, relieves: true, better: vec![(helper.clone(), 0)] }
+    Preference { guest, present_rank: 1, relieves: true, better: vec![(helper.clone(), 0)] }
 }
 
 /// Fills hosts with the guests that prefer them: rule after rule in the policy's order, the guests
@@ -236,25 +284,24 @@ fn fill_preferred_hosts<'a>(
     let mut checked: BTreeMap<HostName, usize> = BTreeMap::new();
     for mut preferences in preferences.into_values() {
         preferences.retain_mut(|preference| {
-            let may = drop_failed_targets(ctx, preference)
-                .and_then(|()| use_allows_move(ctx, preference.guest, &preference.better[0].0));
-            output.add(StageOutput::objections(may.as_ref().err()));
-            may.is_ok()
+            let verdict = drop_failed_targets(ctx, preference)
+                .and_then(|()| use_allows_move(ctx, preference.guest, preference.best_host()));
+            output.add(StageOutput::objections(verdict.as_ref().err()));
+            verdict.is_ok()
         });
-        preferences.iter_mut().for_each(|preference| drop_impossible_targets(ctx, preference));
-        for (preference, placements) in better_placements(ctx, promised, &preferences) {
-            // Its rule keeps it away from there.
-            if matches!(placements, Ok(Placement::Stays)) && kept_apart(ctx, preference) {
-                continue;
-            }
-            let placed = placements.and_then(|placement| match placement {
-                Placement::At(target) => Ok(target),
-                Placement::Stays | Placement::Stopped => {
-                    Err(why_no_room(ctx, promised, preference))
+        for preference in &mut preferences {
+            drop_impossible_targets(ctx, preference);
+        }
+        for (preference, placement) in better_placements(ctx, promised, &preferences) {
+            let target = match placement {
+                Ok(Placement::At(target)) => target,
+                // Its rule keeps it away from the better hosts, so there is nothing to report.
+                Ok(Placement::Stays) if kept_apart(ctx, preference) => continue,
+                Ok(Placement::Stays | Placement::Stopped) => {
+                    let why = why_no_room(ctx, promised, preference);
+                    output.add(report_unplaced(ctx, preference, why));
+                    continue;
                 }
-            });
-            let target = match placed {
-                Ok(target) => target,
                 Err(why) => {
                     output.add(report_unplaced(ctx, preference, why));
                     continue;
@@ -300,7 +347,8 @@ fn report_unplaced(
     preference: &Preference<'_>,
     why: Blocker,
 ) -> StageOutput {
-    let (vmid, target) = (preference.guest.vmid, preference.better[0].0.clone());
+    let vmid = preference.guest.vmid;
+    let target = preference.best_host().clone();
     let unknown = match migratable(ctx, preference.guest) {
         Err(Blocker::AwaitingData) => true,
         Ok(_) => {
@@ -319,8 +367,8 @@ fn report_unplaced(
 
 fn candidate<'a>(ctx: &PlanContext<'a>, preference: &Preference<'a>) -> Candidate<'a> {
     Candidate {
-        stays: Some(preference.here),
-        along: along(ctx, preference.guest, &preference.better[0].0),
+        stays: Some(preference.present_rank),
+        along: along(ctx, preference.guest, preference.best_host()),
         ..Candidate::new(preference.guest, preference.better.clone())
     }
 }
@@ -336,19 +384,19 @@ fn better_placements<'w, 'a>(
     if let Ok(placements) = place_all(ctx, promised, &candidates) {
         return preferences.iter().zip(placements.into_iter().map(Ok)).collect();
     }
-    let alone = |candidate: &Candidate<'_>| {
+    let place_alone = |candidate: &Candidate<'_>| {
         let placed = place_all(ctx, promised, std::slice::from_ref(candidate));
         placed.map_err(first_cause)?.pop().ok_or(Blocker::AwaitingData)
     };
-    preferences.iter().zip(candidates.iter().map(alone)).collect()
+    preferences.iter().zip(candidates.iter().map(place_alone)).collect()
 }
 
 /// Whether another guest of its `apart` group runs on every better host.
 fn kept_apart(ctx: &PlanContext<'_>, preference: &Preference<'_>) -> bool {
-    let ours = preference.guest.apart();
-    let other = |guest: Guest<'_>| guest.status.may_run() && guest.apart() == ours;
+    let group = preference.guest.apart();
+    let runs_in_group = |guest: Guest<'_>| guest.status.may_run() && guest.apart() == group;
     let mut better = preference.better.iter();
-    ours.is_some() && better.all(|(host, _)| ctx.guests_on(host).any(other))
+    group.is_some() && better.all(|(host, _)| ctx.guests_on(host).any(runs_in_group))
 }
 
 /// Why a guest stays although a better host is on.
@@ -372,10 +420,10 @@ fn plan_migration(
     let vmid = preference.guest.vmid;
     let because = preference.because(&target);
     let purpose = Move::Place(vmid, target.clone());
-    let ahead = checked.entry(target.clone()).or_default();
-    match migration_request(ctx, preference.guest, &target, *ahead) {
+    let checked_before = checked.entry(target.clone()).or_default();
+    match migration_request(ctx, preference.guest, &target, *checked_before) {
         Ok(requests) => {
-            *ahead += 1;
+            *checked_before += 1;
             StageOutput::moving(purpose, because, requests)
         }
         // The move is wanted, but waits for an answer or for its turn.
@@ -392,15 +440,14 @@ fn migration_request(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
     target: &HostName,
-    ahead: usize,
+    checked_before: usize,
 ) -> PlanResult<Vec<Request>> {
     let vmid = guest.vmid;
     // Guests that `spot` migrates, or that the HA manager moves along, are on their way.
-    let others = guest
-        .lock
-        .as_deref()
-        .filter(|_| !guest.locked_by_migration() && !ctx.ledger.has_request_for(vmid));
-    if let Some(lock) = others {
+    if let Some(lock) = guest.lock.as_deref()
+        && !guest.locked_by_migration()
+        && !ctx.ledger.has_request_for(vmid)
+    {
         return Err(Blocker::temporary(format!("it is locked ({lock})")));
     }
     // A guest that a person asked for does not wait for its backup.
@@ -408,13 +455,17 @@ fn migration_request(
     if !asked {
         backed_up(ctx, vmid, &guest)?;
     }
-    if guest.lock.is_some() || ahead >= CHECKED_FOR_EACH_TARGET {
+    if guest.lock.is_some() || checked_before >= CHECKED_FOR_EACH_TARGET {
         return Err(Blocker::AwaitingData);
     }
     match migrate(ctx, guest, target) {
-        // One that waits for an answer counts among the first.
+        Ok(request) => {
+            partners_may_go(ctx, guest, target)?;
+            Ok(vec![request])
+        }
+        // A guest that waits for an answer counts among those that were checked for its target.
         Err(Blocker::AwaitingData) => Ok(vec![]),
-        request => request.and_then(|it| partners_may_go(ctx, guest, target).map(|()| vec![it])),
+        Err(blocker) => Err(blocker),
     }
 }
 
@@ -424,16 +475,17 @@ fn cannot_come(vmid: Vmid, host: &HostName, obstacle: &Blocked) -> Blocked {
 }
 
 fn why_preferred(guest: Guest<'_>, host: &HostName) -> String {
-    let ruled = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
-    if ruled { format!("its rule prefers {host}") } else { format!("it belongs on {host}") }
+    let is_in_rule = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
+    if is_in_rule { format!("its rule prefers {host}") } else { format!("it belongs on {host}") }
 }
 
 /// Removes hosts to which an earlier move did harm, and says why if none is left.
 fn drop_failed_targets(ctx: &PlanContext<'_>, preference: &mut Preference<'_>) -> PlanResult {
-    let (guest, first) = (preference.guest, preference.better[0].0.clone());
+    let guest = preference.guest;
+    let best_host = preference.best_host().clone();
     preference.better.retain(|(host, _)| may_repeat(ctx, guest, host).is_ok());
     match preference.better.first() {
         Some((host, _)) => backoff(ctx, guest.vmid, host),
-        None => may_repeat(ctx, guest, &first),
+        None => may_repeat(ctx, guest, &best_host),
     }
 }

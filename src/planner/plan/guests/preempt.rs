@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use spot_messages::{BlockCode, phrase};
+use spot_model::request::Request;
 use spot_model::{HostName, RunState, Vmid};
 
 use super::start::{self, PendingStart};
@@ -71,8 +72,8 @@ pub fn start(
     for pending in waiting {
         let host = pending.fetch_to.clone().unwrap_or_else(|| pending.guest.host.clone());
         let candidate = Candidate::new(pending.guest, vec![(host.clone(), 0)]);
-        let known = pci_cards::known(ctx, pending.guest.vmid, &host);
-        if !known || fit(ctx, promised, &[candidate]).is_err() {
+        let are_cards_known = pci_cards::known(ctx, pending.guest.vmid, &host);
+        if !are_cards_known || fit(ctx, promised, &[candidate]).is_err() {
             continue;
         }
         output.add(match &pending.fetch_to {
@@ -97,38 +98,64 @@ pub fn make_room(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) {
         return;
     }
     let promised = Reservations::in_flight(ctx);
-    let mut needed_bytes: BTreeMap<HostName, u64> = BTreeMap::new();
+    let mut arriving_bytes: BTreeMap<HostName, u64> = BTreeMap::new();
     let mut stopping = ctx.in_flight_guests();
     for planned in moves {
         let mut shutdowns = Vec::new();
         planned.requests.retain(|request| {
-            let Some((vmid, host)) = request.guest_and_destination() else { return true };
-            let Some(arriving) = ctx.guest(vmid).filter(|guest| !guest.preemptible()) else {
-                return true;
-            };
-            let (card_holders, batch) = guests_giving_way(ctx, arriving, host);
-            if batch.is_empty() && card_holders.is_empty() {
-                return true;
-            }
-            if !pci_cards::known(ctx, vmid, host) {
-                return false;
-            }
-            let needed_bytes = needed_bytes.entry(host.clone()).or_default();
-            *needed_bytes += ctx.memory(arriving).unwrap_or(0);
-            let missing_bytes =
-                needed_bytes.saturating_sub(free_bytes(ctx, &promised, host).unwrap_or(0));
-            let has_room = missing_bytes == 0 && card_holders.is_empty();
-            let freed: u64 = card_holders.iter().filter_map(|holder| ctx.memory(*holder)).sum();
-            let for_memory = fewest_to_free(ctx, batch, missing_bytes.saturating_sub(freed));
-            for guest in card_holders.into_iter().chain(for_memory) {
-                if stopping.insert(guest.vmid) {
-                    shutdowns.push(shutdown(ctx, guest));
+            match room_for(ctx, &promised, &mut arriving_bytes, request) {
+                Room::Free => true,
+                Room::Unknown => false,
+                Room::TakenBy(guests) => {
+                    for guest in guests {
+                        if stopping.insert(guest.vmid) {
+                            shutdowns.push(shutdown(ctx, guest));
+                        }
+                    }
+                    false
                 }
             }
-            has_room
         });
         planned.requests.extend(shutdowns);
     }
+}
+
+/// Whether a request must wait for guests that give way.
+enum Room<'a> {
+    Free,
+    /// It is not known yet who has the PCI cards that its guest needs.
+    Unknown,
+    /// These guests must stop first.
+    TakenBy(Vec<Guest<'a>>),
+}
+
+/// `arriving_bytes` sums up the memory of the guests that this turn brings to each host.
+fn room_for<'a>(
+    ctx: &PlanContext<'a>,
+    promised: &Reservations,
+    arriving_bytes: &mut BTreeMap<HostName, u64>,
+    request: &Request,
+) -> Room<'a> {
+    let Some((vmid, host)) = request.guest_and_destination() else { return Room::Free };
+    let Some(arriving) = ctx.guest(vmid).filter(|guest| !guest.preemptible()) else {
+        return Room::Free;
+    };
+    let (card_holders, batch) = guests_giving_way(ctx, arriving, host);
+    if batch.is_empty() && card_holders.is_empty() {
+        return Room::Free;
+    }
+    if !pci_cards::known(ctx, vmid, host) {
+        return Room::Unknown;
+    }
+    let needed_bytes = arriving_bytes.entry(host.clone()).or_default();
+    *needed_bytes += ctx.memory(arriving).unwrap_or(0);
+    let missing_bytes = needed_bytes.saturating_sub(free_bytes(ctx, promised, host).unwrap_or(0));
+    if missing_bytes == 0 && card_holders.is_empty() {
+        return Room::Free;
+    }
+    let freed: u64 = card_holders.iter().filter_map(|holder| ctx.memory(*holder)).sum();
+    let for_memory = fewest_to_free(ctx, batch, missing_bytes.saturating_sub(freed));
+    Room::TakenBy(card_holders.into_iter().chain(for_memory).collect())
 }
 
 /// The guests on `host` that stop for `arriving`: those that have its PCI card, and the other batch

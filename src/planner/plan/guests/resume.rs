@@ -18,14 +18,16 @@ use crate::reasons::{Guest, for_guest, outage};
 const SUSPEND_DETECTION_LAG: Duration = Duration::from_secs(60);
 
 pub fn resume(ctx: &PlanContext<'_>, guest: Guest<'_>) -> StageOutput {
-    let (vmid, host) = (guest.vmid, &guest.host);
-    if !(is_requested(ctx, guest) || ctx.needs.to_start.contains(&vmid))
-        || ctx.is_being_emptied(host)
-    {
+    let vmid = guest.vmid;
+    let host = &guest.host;
+    let is_wanted = is_requested(ctx, guest) || ctx.needs.to_start.contains(&vmid);
+    if !is_wanted || ctx.is_being_emptied(host) {
         return StageOutput::default();
     }
-    let may_resume = backoff(ctx, vmid, host).and_then(|()| unlocked(guest, guest.busy_lock()));
-    if let Err(blocker) = may_resume.and_then(|()| needs::are_ready(ctx, guest)) {
+    let may_resume = backoff(ctx, vmid, host)
+        .and_then(|()| unlocked(guest, guest.busy_lock()))
+        .and_then(|()| needs::are_ready(ctx, guest));
+    if let Err(blocker) = may_resume {
         return StageOutput::objections([&blocker]);
     }
     let request = Request::ResumeGuest { guest: vmid, host: host.clone() };

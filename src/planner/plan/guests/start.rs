@@ -21,7 +21,7 @@ use crate::plan::constraints::affinity::along;
 use crate::plan::constraints::harm::may_repeat;
 use crate::plan::constraints::known::{are_names_known, is_configuration_read};
 use crate::plan::constraints::rules::{backoff, unlocked, waits};
-use crate::plan::constraints::{copies, needs, pci_cards};
+use crate::plan::constraints::{copies, machines, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
 use crate::reasons::{
@@ -33,7 +33,7 @@ const STARTALL_BEGINS_WITHIN: Duration = Duration::from_secs(900);
 /// The longest `startup: up=` delay that is taken into account.
 const LONGEST_DELAY: Duration = Duration::from_secs(3600);
 /// How often a host is asked whether PVE has finished its own starts, while a guest waits for it.
-const STARTALL_AGAIN: Duration = Duration::from_secs(2);
+const STARTALL_CHECKED_EVERY: Duration = Duration::from_secs(2);
 /// How many guests with the same order number are started at once on one host, as in PVE's own bulk
 /// calls.
 const STARTS_AT_ONCE: usize = 4;
@@ -91,7 +91,7 @@ fn wanted_for_itself<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<Pend
 
 /// The host that is on for this guest alone, because a person has asked for it since it stopped.
 fn requesting_host<'c>(ctx: &'c PlanContext<'_>, guest: Guest<'_>) -> Option<&'c HostName> {
-    let stopped_at = guest.record.last.as_ref().map(|last| last.at);
+    let stopped_at = guest.record.last_event_at();
     ctx.desired.keys().find(|host| {
         ctx.reasons(host).iter().any(|reason| {
             let still_stands = Some(reason.since) > stopped_at
@@ -143,7 +143,7 @@ fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 fn was_stopped_in_vain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.record.failures.get(&AttemptKind::Restart).is_some_and(|failed| {
         let to_another_host = failed.to.as_ref().is_some_and(|to| *to != guest.host);
-        let last_change = guest.record.last.as_ref().map(|last| last.at);
+        let last_change = guest.record.last_event_at();
         let stopped_for_it = last_change <= Some(failed.at + REPORTED_WITHIN);
         to_another_host && stopped_for_it && ctx.now < failed.until(AttemptKind::Restart)
     })
@@ -155,6 +155,7 @@ fn is_host_in_use_again(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     starts_for_use_at(ctx, guest).is_some_and(|at| !ctx.replan_if_future(at))
 }
 
+/// When a guest starts because its host is in use, if the host is.
 fn starts_for_use_at(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp> {
     let host = &guest.host;
     let leases: Vec<&Lease> =
@@ -165,13 +166,16 @@ fn starts_for_use_at(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestam
     let record = ctx.ledger.host(host);
     let hibernated = matches!(guest.record.stopped(), Some((_, StopCause::Hibernated)));
     let only_by_button = leases.iter().all(|lease| lease.origin.is_manual());
-    let on_since = record.booted.max(record.came_up).filter(|_| hibernated && only_by_button);
-    Some(on_since.map_or(ctx.now, |since| since + HIBERNATED_WAITS))
+    match record.booted.max(record.came_up) {
+        Some(on_since) if hibernated && only_by_button => Some(on_since + HIBERNATED_WAITS),
+        Some(_) | None => Some(ctx.now),
+    }
 }
 
 /// Says why a hibernated guest does not resume right after the power button.
 pub fn report_hibernated(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
-    let (vmid, host) = (guest.vmid, &guest.host);
+    let vmid = guest.vmid;
+    let host = &guest.host;
     if !ctx.should_run(guest) || guest.preemptible() || !ctx.open_to_guests(host) {
         return None;
     }
@@ -197,37 +201,42 @@ pub fn report_host_off(
     promised: &Reservations,
     guest: Guest<'_>,
 ) -> Option<Blocked> {
-    let (vmid, host) = (guest.vmid, &guest.host);
+    let vmid = guest.vmid;
+    let host = &guest.host;
     if !ctx.should_run(guest) || guest.preemptible() || ctx.is_coming_up(host) {
         return None;
     }
-    let off = |command: String| {
-        let lately = ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting);
-        if lately {
+    let state_and_remedy = |command: String| {
+        if ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting) {
             format!("was shut down or rebooted manually; if it stays off, run `{command}`")
         } else {
             format!("is off; run `{command}`")
         }
     };
     if guest.has_schedule() {
-        let off = off(phrase!(CAUSES, "remedy/up_guest", vmid));
-        return Some(waits(vmid, host, format!("its window is open, and its host ({host}) {off}")));
+        let is_off = state_and_remedy(phrase!(CAUSES, "remedy/up_guest", vmid));
+        return Some(waits(
+            vmid,
+            host,
+            format!("its window is open, and its host ({host}) {is_off}"),
+        ));
     }
     if guest.pinned() {
         return None;
     }
     let mut others = guest.preferred_hosts().iter();
-    let on =
+    let target =
         others.find(|other| ctx.takes(other, vmid) && has_room(ctx, promised, guest, other))?;
-    let named = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
-    let command = if named {
+    let is_in_rule = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
+    let command = if is_in_rule {
         phrase!(CAUSES, "remedy/up_guest", vmid)
     } else {
         phrase!(CAUSES, "remedy/up", host)
     };
     let wake_failed = ctx.ledger.host(host).failure(AttemptKind::Wake).is_some();
-    let off = if wake_failed { "does not come up".to_owned() } else { off(command) };
-    let why = format!("it cannot move to {on} from {host}, which {off}");
+    let is_off =
+        if wake_failed { "does not come up".to_owned() } else { state_and_remedy(command) };
+    let why = format!("it cannot move to {target} from {host}, which {is_off}");
     Some(waits(vmid, host, why))
 }
 
@@ -241,21 +250,24 @@ pub fn fetch(
     let purpose = Move::Place(pending.guest.vmid, host.clone());
     let guest = pending.guest;
     let because = match guest.record.stranded_on(&guest.host) {
-        Some(_) => format!("it does not run on {host}", host = guest.host),
+        Some(_) => format!("it does not run on {}", guest.host),
         None if pending.asked => "it was requested".to_owned(),
         None => "it belongs there".to_owned(),
     };
     if let Err(blocker) = may_start(ctx, guest) {
         return StageOutput::objections([&blocker]);
     }
-    let request = migrate(ctx, guest, host);
-    let why = match request.and_then(|it| reserve_room(ctx, promised, guest, host).map(|()| it)) {
+    let migration = migrate(ctx, guest, host).and_then(|request| {
+        reserve_room(ctx, promised, guest, host)?;
+        Ok(request)
+    });
+    let why = match migration {
         Ok(request) => return StageOutput::moving(purpose, because, vec![request]),
         Err(blocker) if blocker == Blocker::AwaitingData || ctx.unmeasured(host) => {
             return StageOutput::moving(purpose, because, vec![]);
         }
         Err(Blocker::Intrinsic(Blocked { sentence, remedy, .. })) => {
-            format!("it {sentence} and is stopped on {from}; {remedy}", from = guest.host)
+            format!("it {sentence} and is stopped on {}; {remedy}", guest.host)
         }
         Err(blocker) => blocker.to_string(),
     };
@@ -270,39 +282,7 @@ pub fn start(
     waiting: Vec<PendingStart<'_>>,
 ) -> StageOutput {
     let mut output = StageOutput::default();
-    let mut startable: Vec<(u32, PendingStart<'_>)> = Vec::new();
-    let has_names = are_names_known(ctx, host);
-    for pending in waiting {
-        let vmid = pending.guest.vmid;
-        let place = Move::Place(vmid, host.clone());
-        // The guest's configuration must be read first: it has the start order and the devices that
-        // the guest needs.
-        let ensure_macs_read = copies::ensure_macs_read(ctx, pending.guest);
-        if !is_configuration_read(ctx, vmid, host)
-            || !ensure_macs_read
-            || !pci_cards::known(ctx, vmid, host)
-            || !has_names
-            || has_just_started(ctx, pending.guest)
-        {
-            output.add(StageOutput::moving(
-                place,
-                "its configuration is read first".to_owned(),
-                vec![],
-            ));
-            continue;
-        }
-        match may_start(ctx, pending.guest) {
-            Err(blocker) => {
-                // Its memory stays reserved.
-                let _ = reserve_room(ctx, promised, pending.guest, host);
-                output.add(StageOutput::objections([&blocker]));
-            }
-            Ok(()) => {
-                startable.push((if pending.asked { 0 } else { startup_order(ctx, vmid) }, pending))
-            }
-        }
-    }
-    startable.sort_by_key(|(order, pending)| (*order, pending.guest.vmid));
+    let mut startable = startable_in_order(ctx, promised, host, waiting, &mut output);
     // The host's figures are missing, or count a starting guest in addition to its promised memory.
     let memory_is_unclear = ctx.unmeasured(host) || ctx.starting(host).next().is_some();
     // A guest without room does not delay the others.
@@ -320,30 +300,73 @@ pub fn start(
         ctx.ask(Question::Readiness(host.clone()));
     }
     let in_turn = if startall_is_known { starts_in_turn(ctx, host, &startable) } else { 0 };
-    let mut delayed = false;
-    for (at, (_, pending)) in startable.iter().enumerate() {
-        let begins = at < in_turn && !delayed;
+    let mut follows_a_delay = false;
+    for (position, (_, pending)) in startable.iter().enumerate() {
+        let vmid = pending.guest.vmid;
+        let begins = position < in_turn && !follows_a_delay;
         let has_room = reserve_room(ctx, promised, pending.guest, host).is_ok();
-        let (guest, kind) = (pending.guest.vmid, pending.guest.kind);
-        let start = Request::StartGuest { guest, kind, host: host.clone() };
+        let start =
+            Request::StartGuest { guest: vmid, kind: pending.guest.kind, host: host.clone() };
         let requests = if begins && has_room { vec![start] } else { vec![] };
-        delayed |= begins && startup_delay(ctx, guest) > Duration::ZERO;
-        let because = match (pending.asked, pending.guest.has_schedule()) {
-            (true, _) => "it was requested".to_owned(),
-            (false, _) if ctx.needs.to_start.contains(&guest) => {
-                "another guest needs it".to_owned()
-            }
-            (false, true) => "its window is open".to_owned(),
-            (false, false) => "it was running before".to_owned(),
-        };
-        output.add(StageOutput::moving(Move::Place(guest, host.clone()), because, requests));
+        follows_a_delay |= begins && startup_delay(ctx, vmid) > Duration::ZERO;
+        let purpose = Move::Place(vmid, host.clone());
+        output.add(StageOutput::moving(purpose, why_started(ctx, pending), requests));
     }
     output
 }
 
+/// Those of the `waiting` guests that may start, each with its order number and sorted by it. What
+/// the others wait for is added to `output`.
+fn startable_in_order<'a>(
+    ctx: &PlanContext<'_>,
+    promised: &mut Reservations,
+    host: &HostName,
+    waiting: Vec<PendingStart<'a>>,
+    output: &mut StageOutput,
+) -> Vec<(u32, PendingStart<'a>)> {
+    let mut startable = Vec::new();
+    let has_names = are_names_known(ctx, host);
+    for pending in waiting {
+        let vmid = pending.guest.vmid;
+        // The guest's configuration must be read first: it has the start order and the devices that
+        // the guest needs.
+        let are_macs_read = copies::ensure_macs_read(ctx, pending.guest);
+        if !is_configuration_read(ctx, vmid, host)
+            || !are_macs_read
+            || !pci_cards::known(ctx, vmid, host)
+            || !has_names
+            || has_just_started(ctx, pending.guest)
+        {
+            let purpose = Move::Place(vmid, host.clone());
+            output.add(StageOutput::moving(purpose, "its configuration is read first", vec![]));
+        } else if let Err(blocker) = may_start(ctx, pending.guest) {
+            // Its memory stays reserved.
+            let _ = reserve_room(ctx, promised, pending.guest, host);
+            output.add(StageOutput::objections([&blocker]));
+        } else {
+            let order = if pending.asked { 0 } else { startup_order(ctx, vmid) };
+            startable.push((order, pending));
+        }
+    }
+    startable.sort_by_key(|(order, pending)| (*order, pending.guest.vmid));
+    startable
+}
+
+fn why_started(ctx: &PlanContext<'_>, pending: &PendingStart<'_>) -> &'static str {
+    if pending.asked {
+        "it was requested"
+    } else if ctx.needs.to_start.contains(&pending.guest.vmid) {
+        "another guest needs it"
+    } else if pending.guest.has_schedule() {
+        "its window is open"
+    } else {
+        "it was running before"
+    }
+}
+
 /// Whether a guest was started a moment ago, which PVE's report does not show yet.
 fn has_just_started(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    let start = ctx.seen.start_of(guest.vmid, guest.record.last.as_ref().map(|last| last.at));
+    let start = ctx.seen.start_of(guest.vmid, guest.record.last_event_at());
     let by_task = start.map(|task| task.ended_at.unwrap_or(task.started));
     let by_journal = guest.record.runs().map(|run| run.at);
     by_task.max(by_journal).is_some_and(|started| ctx.replan_if_future(started + REPORTED_WITHIN))
@@ -362,7 +385,7 @@ fn starts_in_turn(
     host: &HostName,
     startable: &[(u32, PendingStart<'_>)],
 ) -> usize {
-    let Some((first, pending)) = startable.first() else { return 0 };
+    let Some((first_order, pending)) = startable.first() else { return 0 };
     if pending.asked {
         return startable.iter().take_while(|(_, pending)| pending.asked).count();
     }
@@ -370,7 +393,7 @@ fn starts_in_turn(
     for guest in ctx.starting(host) {
         starting += 1;
         if !is_configuration_read(ctx, guest, host)
-            || startup_order(ctx, guest) < *first
+            || startup_order(ctx, guest) < *first_order
             || startup_delay(ctx, guest) > Duration::ZERO
         {
             return 0;
@@ -386,8 +409,8 @@ fn starts_in_turn(
             return 0;
         }
     }
-    let alike = startable.iter().take_while(|(order, _)| order == first).count();
-    alike.min(STARTS_AT_ONCE.saturating_sub(starting))
+    let of_same_order = startable.iter().take_while(|(order, _)| order == first_order).count();
+    of_same_order.min(STARTS_AT_ONCE.saturating_sub(starting))
 }
 
 /// An unavailable storage on `host` that the guest needs: a start without it would only fail.
@@ -400,7 +423,8 @@ fn missing_storage<'a>(ctx: &'a PlanContext<'_>, vmid: Vmid, host: &HostName) ->
 }
 
 fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
-    let (vmid, host) = (guest.vmid, &guest.host);
+    let vmid = guest.vmid;
+    let host = &guest.host;
     // Without quorum PVE starts no guest, so nothing else needs to be checked.
     if ctx.seen.quorate == Some(false) {
         return waits(vmid, host, phrase!(CAUSES, "no_quorum")).temporary();
@@ -412,7 +436,7 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     }
     copies::may_start(ctx, guest)?;
     needs::are_ready(ctx, guest)?;
-    let asleep = crate::plan::constraints::machines::storage_asleep(ctx, vmid);
+    let asleep = machines::storage_asleep(ctx, vmid);
     if let Some(name) = asleep.or_else(|| missing_storage(ctx, vmid, host)) {
         return waits(vmid, host, phrase!(CAUSES, "storage_inactive", name, target = host))
             .temporary();
@@ -453,9 +477,9 @@ fn had_capacity(
     else {
         return false;
     };
-    let runs = ctx.seen.guests_on(host).filter(|(_, other)| other.status.may_run());
-    let mut all = runs.map(|(other, _)| *other).chain(promised.guests_bound_for(host));
-    *how != StopCause::Died && all.all(|other| other == vmid || beside.contains(&other))
+    let running = ctx.seen.guests_on(host).filter(|(_, other)| other.status.may_run());
+    let mut neighbours = running.map(|(other, _)| *other).chain(promised.guests_bound_for(host));
+    *how != StopCause::Died && neighbours.all(|other| other == vmid || beside.contains(&other))
 }
 
 /// Whether PVE is still starting `onboot` guests on a host that came up; if so, it is asked again
@@ -464,7 +488,7 @@ pub fn startall_runs(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let runs = startall_over(ctx, host) == Some(false);
     if runs {
         ctx.ask(Question::Readiness(host.clone()));
-        ctx.replan_if_future(ctx.now + STARTALL_AGAIN);
+        ctx.replan_if_future(ctx.now + STARTALL_CHECKED_EVERY);
     }
     runs
 }

@@ -38,7 +38,8 @@ enum NextToStop {
     Unresponsive(Vmid),
     /// The guests with the highest start order among those that still run.
     StartOrder(u32),
-    /// All of those wait, so the guests that need others go ahead, again by their start order.
+    /// The guests with the highest start order all wait for their users. So the guests that need
+    /// others go ahead, again by their start order.
     UsersFirst(u32),
 }
 
@@ -47,38 +48,48 @@ impl StopTurn {
         let stopping = departures.iter().filter(|evacuation| is_to_stop(ctx, evacuation));
         let stopping: Vec<Guest<'_>> = stopping.map(|(guest, _)| *guest).collect();
         let mut turn = StopTurn::among(ctx, &stopping, Interruption::Drain);
-        let mut free = stopping.iter().filter(|guest| !turn.waiting.contains(&guest.vmid));
-        if let Some(guest) = free.find(|guest| has_failed_to_stop(**guest)) {
+        let mut not_waiting = stopping.iter().filter(|guest| !turn.waiting.contains(&guest.vmid));
+        if let Some(guest) = not_waiting.find(|guest| has_failed_to_stop(**guest)) {
             turn.next = NextToStop::Unresponsive(guest.vmid);
         }
         turn
     }
 
-    pub fn among(ctx: &PlanContext<'_>, guests: &[Guest<'_>], why: Interruption) -> StopTurn {
-        let waiting = guests.iter().filter(|guest| waits_for_dependents(ctx, **guest, why));
+    pub fn among(
+        ctx: &PlanContext<'_>,
+        guests: &[Guest<'_>],
+        interruption: Interruption,
+    ) -> StopTurn {
+        let waiting =
+            guests.iter().filter(|guest| waits_for_dependents(ctx, **guest, interruption));
         let waiting: BTreeSet<Vmid> = waiting.map(|guest| guest.vmid).collect();
-        let all = guests.iter().map(|guest| guest.vmid);
-        let free = all.clone().filter(|vmid| !waiting.contains(vmid));
-        let last_order = highest_order(ctx, all);
-        let next = if free.clone().any(|vmid| startup_order(ctx, vmid) == last_order)
+        let vmids = guests.iter().map(|guest| guest.vmid);
+        let not_waiting = vmids.clone().filter(|vmid| !waiting.contains(vmid));
+        let last_order = highest_order(ctx, vmids);
+        let next = if not_waiting.clone().any(|vmid| startup_order(ctx, vmid) == last_order)
             || waiting.is_empty()
         {
             NextToStop::StartOrder(last_order)
         } else {
-            NextToStop::UsersFirst(highest_order(ctx, free.filter(|vmid| needs_others(ctx, *vmid))))
+            NextToStop::UsersFirst(highest_order(
+                ctx,
+                not_waiting.filter(|vmid| needs_others(ctx, *vmid)),
+            ))
         };
         StopTurn { waiting, next }
     }
 
     pub fn includes(&self, ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
-        !self.waiting.contains(&vmid)
-            && match self.next {
-                NextToStop::Unresponsive(first) => vmid == first,
-                NextToStop::StartOrder(order) => startup_order(ctx, vmid) >= order,
-                NextToStop::UsersFirst(order) => {
-                    needs_others(ctx, vmid) && startup_order(ctx, vmid) >= order
-                }
+        if self.waiting.contains(&vmid) {
+            return false;
+        }
+        match self.next {
+            NextToStop::Unresponsive(first) => vmid == first,
+            NextToStop::StartOrder(order) => startup_order(ctx, vmid) >= order,
+            NextToStop::UsersFirst(order) => {
+                needs_others(ctx, vmid) && startup_order(ctx, vmid) >= order
             }
+        }
     }
 }
 

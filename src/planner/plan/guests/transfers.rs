@@ -7,6 +7,7 @@
 //! first is started. It applies to this turn only: the next turn plans the rest again from what it
 //! observes.
 
+use std::cmp::Ordering;
 use std::time::Duration;
 
 /// Above this number nothing is simulated: the time of a simulation grows with the square.
@@ -56,7 +57,7 @@ struct QueuedTransfer {
 
 struct RunningTransfer {
     transfer: Transfer,
-    left: f64,
+    bytes_left: f64,
     /// Remaining seconds of its overhead.
     overhead_left: f64,
 }
@@ -70,7 +71,25 @@ impl QueuedTransfer {
 impl RunningTransfer {
     /// The seconds until its overhead is over, or else until its last byte is sent at this `rate`.
     fn seconds_to_next_change(&self, rate: f64) -> f64 {
-        if self.overhead_left > 0.0 { self.overhead_left } else { self.left / rate }
+        if self.overhead_left > 0.0 { self.overhead_left } else { self.bytes_left / rate }
+    }
+
+    /// Lets these `seconds` pass, which must not go beyond its next change.
+    fn advance(&mut self, seconds: f64, rate: f64) {
+        if self.overhead_left > 0.0 {
+            self.overhead_left -= seconds;
+        } else {
+            self.bytes_left -= rate * seconds;
+        }
+        // Less than a millisecond is a rounding error.
+        if self.overhead_left < 1e-3 {
+            self.overhead_left = 0.0;
+        }
+    }
+
+    /// Less than a byte is a rounding error.
+    fn goes_on(&self) -> bool {
+        self.bytes_left >= 1.0 || self.overhead_left > 0.0
     }
 }
 
@@ -81,71 +100,108 @@ pub struct TransferSchedule {
     pub begin: Vec<usize>,
 }
 
+/// The result of simulating one way of scheduling.
+struct Simulation {
+    /// The time until the last transfer has ended.
+    seconds: f64,
+    /// The indexes of the waiting transfers that begin at once.
+    begin: Vec<usize>,
+}
+
+/// Whether a transfer may begin on a link that others fill already.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum FullLinks {
+    /// It may not: it would only slow down the others and occupy a slot that is of use later.
+    Spared,
+    Shared,
+}
+
+/// What decides which of the waiting transfers gets a free slot first.
+struct Priority {
+    class: u32,
+    /// How long the busier of its two hosts stays busy, in seconds.
+    busier_host: f64,
+    /// The same for the other host.
+    other_host: f64,
+    seconds_alone: f64,
+    /// Its place in the queue.
+    position: usize,
+}
+
+impl Priority {
+    /// The lowest class first, and within a class the most work first.
+    fn compare(&self, other: &Priority) -> Ordering {
+        self.class
+            .cmp(&other.class)
+            .then(other.busier_host.total_cmp(&self.busier_host))
+            .then(other.other_host.total_cmp(&self.other_host))
+            .then(other.seconds_alone.total_cmp(&self.seconds_alone))
+            .then(self.position.cmp(&other.position))
+    }
+}
+
 impl Network<'_> {
     /// The schedule that ends first, given the transfers that are `running` (with their remaining
     /// bytes).
     pub fn schedule(&self, waiting: &[Transfer], running: &[Transfer]) -> TransferSchedule {
-        let begun: Vec<RunningTransfer> = running.iter().map(|entry| self.begin(*entry)).collect();
+        let begun: Vec<RunningTransfer> =
+            running.iter().map(|transfer| self.begin(*transfer)).collect();
         // A lower bound: no order of transfers can end before the busiest host has finished.
         let lower_bound =
             self.busy_seconds(&self.queue(waiting), &begun).into_iter().fold(0.0, f64::max);
-        let (seconds, begin) = if waiting.len() > SIMULATED_AT_MOST {
-            let picked = self.take_beginning(&mut self.queue(waiting), &begun, false);
-            (lower_bound, picked.into_iter().map(|entry| entry.index).collect())
+        let Simulation { seconds, begin } = if waiting.len() > SIMULATED_AT_MOST {
+            let beginning =
+                self.take_beginning(&mut self.queue(waiting), &begun, FullLinks::Shared);
+            let begin = beginning.iter().map(|queued| queued.index).collect();
+            Simulation { seconds: lower_bound, begin }
         } else {
-            let careful = self.simulate(waiting, running, true);
-            let eager = (careful.0 > lower_bound * GOOD_ENOUGH)
-                .then(|| self.simulate(waiting, running, false));
-            eager.filter(|eager| eager.0 < careful.0).unwrap_or(careful)
+            let careful = self.simulate(waiting, running, FullLinks::Spared);
+            if careful.seconds > lower_bound * GOOD_ENOUGH {
+                let eager = self.simulate(waiting, running, FullLinks::Shared);
+                if eager.seconds < careful.seconds { eager } else { careful }
+            } else {
+                careful
+            }
         };
         TransferSchedule { lasts: Duration::from_secs_f64(seconds.clamp(0.0, 1e9)), begin }
     }
 
-    /// Simulates a schedule to its end and returns that end, with the transfers that begin at once.
+    /// Simulates a schedule to its end.
     fn simulate(
         &self,
         waiting: &[Transfer],
         running: &[Transfer],
-        spare_full_links: bool,
-    ) -> (f64, Vec<usize>) {
+        full_links: FullLinks,
+    ) -> Simulation {
         let mut running: Vec<RunningTransfer> =
-            running.iter().map(|entry| self.begin(*entry)).collect();
+            running.iter().map(|transfer| self.begin(*transfer)).collect();
         let mut waiting = self.queue(waiting);
-        let mut first: Option<Vec<usize>> = None;
-        let mut now = 0.0;
+        let mut beginning = self.take_beginning(&mut waiting, &running, full_links);
+        let begin = beginning.iter().map(|queued| queued.index).collect();
+        let mut seconds = 0.0;
         loop {
-            let begun = self.take_beginning(&mut waiting, &running, spare_full_links);
-            first.get_or_insert_with(|| begun.iter().map(|entry| entry.index).collect());
-            running.extend(begun.into_iter().map(|entry| self.begin(entry.transfer)));
+            running.extend(beginning.iter().map(|queued| self.begin(queued.transfer)));
             if running.is_empty() {
-                return (now, first.unwrap_or_default());
+                return Simulation { seconds, begin };
             }
             let rates = self.rates(&running);
             let step = running
                 .iter()
                 .zip(&rates)
-                .map(|(entry, rate)| entry.seconds_to_next_change(*rate))
+                .map(|(active, rate)| active.seconds_to_next_change(*rate))
                 .fold(f64::MAX, f64::min);
-            now += step;
-            for (entry, rate) in running.iter_mut().zip(&rates) {
-                if entry.overhead_left > 0.0 {
-                    entry.overhead_left -= step;
-                } else {
-                    entry.left -= rate * step;
-                }
+            seconds += step;
+            for (active, rate) in running.iter_mut().zip(&rates) {
+                active.advance(step, *rate);
             }
-            // Less than a byte or a millisecond is a rounding error.
-            running
-                .iter_mut()
-                .filter(|entry| entry.overhead_left < 1e-3)
-                .for_each(|entry| entry.overhead_left = 0.0);
-            running.retain(|entry| entry.left >= 1.0 || entry.overhead_left > 0.0);
+            running.retain(RunningTransfer::goes_on);
+            beginning = self.take_beginning(&mut waiting, &running, full_links);
         }
     }
 
     fn begin(&self, transfer: Transfer) -> RunningTransfer {
-        let left = transfer.bytes.max(1.0);
-        RunningTransfer { transfer, left, overhead_left: self.overhead.as_secs_f64() }
+        let bytes_left = transfer.bytes.max(1.0);
+        RunningTransfer { transfer, bytes_left, overhead_left: self.overhead.as_secs_f64() }
     }
 
     fn queue(&self, waiting: &[Transfer]) -> Vec<QueuedTransfer> {
@@ -159,24 +215,29 @@ impl Network<'_> {
 
     /// Bytes per second of a transfer that has both links to itself.
     fn speed_alone(&self, transfer: &Transfer) -> f64 {
-        let links = self.links[transfer.from]
+        let link_speed = self.links[transfer.from]
             .bytes_per_second
             .min(self.links[transfer.to].bytes_per_second);
-        self.each.map_or(links, |each| each.min(links)).max(1.0)
+        self.limited(link_speed)
+    }
+
+    /// The speed of a transfer whose links allow `link_speed`.
+    fn limited(&self, link_speed: f64) -> f64 {
+        self.each.map_or(link_speed, |limit| limit.min(link_speed)).max(1.0)
     }
 
     /// The speed of each running transfer: an equal share of the slower link.
     fn rates(&self, running: &[RunningTransfer]) -> Vec<f64> {
         let mut sharing = vec![0u32; self.links.len()];
-        for entry in running.iter().filter(|entry| entry.overhead_left <= 0.0) {
-            sharing[entry.transfer.from] += 1;
-            sharing[entry.transfer.to] += 1;
+        for active in running.iter().filter(|active| active.overhead_left <= 0.0) {
+            sharing[active.transfer.from] += 1;
+            sharing[active.transfer.to] += 1;
         }
         let share =
             |host: usize| self.links[host].bytes_per_second / f64::from(sharing[host].max(1));
-        let rate = |entry: &RunningTransfer| {
-            let links = share(entry.transfer.from).min(share(entry.transfer.to));
-            self.each.map_or(links, |each| each.min(links)).max(1.0)
+        let rate = |active: &RunningTransfer| {
+            let link_speed = share(active.transfer.from).min(share(active.transfer.to));
+            self.limited(link_speed)
         };
         running.iter().map(rate).collect()
     }
@@ -185,94 +246,112 @@ impl Network<'_> {
     /// transfers through its slots.
     fn busy_seconds(&self, waiting: &[QueuedTransfer], running: &[RunningTransfer]) -> Vec<f64> {
         let mut bytes = vec![0.0; self.links.len()];
-        let mut slots = vec![0.0; self.links.len()];
-        let mut add = |transfer: &Transfer, left: f64, seconds_alone: f64| {
+        let mut slot_seconds = vec![0.0; self.links.len()];
+        let mut add = |transfer: &Transfer, bytes_left: f64, seconds_alone: f64| {
             for host in [transfer.from, transfer.to] {
-                bytes[host] += left;
-                slots[host] += seconds_alone;
+                bytes[host] += bytes_left;
+                slot_seconds[host] += seconds_alone;
             }
         };
-        for entry in waiting {
-            add(&entry.transfer, entry.transfer.bytes, entry.seconds_alone);
+        for queued in waiting {
+            add(&queued.transfer, queued.transfer.bytes, queued.seconds_alone);
         }
-        for entry in running {
-            add(
-                &entry.transfer,
-                entry.left,
-                entry.overhead_left + entry.left / self.speed_alone(&entry.transfer),
-            );
+        for RunningTransfer { transfer, bytes_left, overhead_left } in running {
+            add(transfer, *bytes_left, overhead_left + bytes_left / self.speed_alone(transfer));
         }
-        let load = |(host, link): (usize, &Link)| {
-            let over = bytes[host] / link.bytes_per_second.max(1.0);
-            over.max(slots[host] / f64::from(link.at_once.max(1)))
+        let busy_seconds = |(host, link): (usize, &Link)| {
+            let by_link = bytes[host] / link.bytes_per_second.max(1.0);
+            by_link.max(slot_seconds[host] / f64::from(link.at_once.max(1)))
         };
-        self.links.iter().enumerate().map(load).collect()
+        self.links.iter().enumerate().map(busy_seconds).collect()
     }
 
     /// The unused speed of each link.
     fn unused_speeds(&self, running: &[RunningTransfer]) -> Vec<f64> {
-        let mut left: Vec<f64> = self.links.iter().map(|link| link.bytes_per_second).collect();
-        for entry in running {
-            let Transfer { from, to, .. } = entry.transfer;
-            let gets = self.speed_alone(&entry.transfer).min(left[from]).min(left[to]).max(0.0);
-            left[from] -= gets;
-            left[to] -= gets;
+        let mut unused: Vec<f64> = self.links.iter().map(|link| link.bytes_per_second).collect();
+        for active in running {
+            let Transfer { from, to, .. } = active.transfer;
+            let speed =
+                self.speed_alone(&active.transfer).min(unused[from]).min(unused[to]).max(0.0);
+            unused[from] -= speed;
+            unused[to] -= speed;
         }
-        left
+        unused
     }
 
-    /// Removes the transfers that begin now from `waiting`. With `spare_full_links` none begins on
-    /// a full link: it would only slow down the others and occupy a slot that is of use later.
+    /// Removes the transfers that begin now from `waiting`, and returns them.
     fn take_beginning(
         &self,
         waiting: &mut Vec<QueuedTransfer>,
         running: &[RunningTransfer],
-        spare_full_links: bool,
+        full_links: FullLinks,
     ) -> Vec<QueuedTransfer> {
+        let mut slots = self.free_slots(running);
+        if !waiting.iter().any(|queued| queued.has_free_slots(&slots)) {
+            return Vec::new();
+        }
+        let mut begins = vec![false; waiting.len()];
+        let mut unused = self.unused_speeds(running);
+        for Priority { position, .. } in self.by_priority(waiting, running, &slots) {
+            let transfer = &waiting[position].transfer;
+            let speed_alone = self.speed_alone(transfer);
+            let speed = speed_alone.min(unused[transfer.from]).min(unused[transfer.to]);
+            let is_worth_it =
+                full_links == FullLinks::Shared || speed >= speed_alone * WORTH_BEGINNING;
+            if is_worth_it && waiting[position].has_free_slots(&slots) {
+                for host in [transfer.from, transfer.to] {
+                    slots[host] -= 1;
+                    unused[host] -= speed.max(0.0);
+                }
+                begins[position] = true;
+            }
+        }
+        let mut beginning = Vec::new();
+        for (queued, begins_now) in std::mem::take(waiting).into_iter().zip(begins) {
+            if begins_now {
+                beginning.push(queued);
+            } else {
+                waiting.push(queued);
+            }
+        }
+        beginning
+    }
+
+    /// How many more transfers each host may take part in.
+    fn free_slots(&self, running: &[RunningTransfer]) -> Vec<u32> {
         let mut slots: Vec<u32> = self.links.iter().map(|link| link.at_once).collect();
-        for entry in running {
-            for host in [entry.transfer.from, entry.transfer.to] {
+        for active in running {
+            for host in [active.transfer.from, active.transfer.to] {
                 slots[host] = slots[host].saturating_sub(1);
             }
         }
-        if !waiting.iter().any(|entry| entry.has_free_slots(&slots)) {
-            return Vec::new();
-        }
-        let loads = self.busy_seconds(waiting, running);
-        let urgency = |entry: &QueuedTransfer| {
-            let (from, to) = (loads[entry.transfer.from], loads[entry.transfer.to]);
-            (from.max(to), from.min(to), entry.seconds_alone)
-        };
-        let mut queue: Vec<(u32, (f64, f64, f64), usize)> = waiting
-            .iter()
-            .enumerate()
-            .filter(|(_, entry)| entry.has_free_slots(&slots))
-            .map(|(at, entry)| (entry.transfer.class, urgency(entry), at))
-            .collect();
-        queue.sort_by(|first, second| {
-            let ((a, b, c), (x, y, z)) = (first.1, second.1);
-            let urgent = x.total_cmp(&a).then(y.total_cmp(&b)).then(z.total_cmp(&c));
-            first.0.cmp(&second.0).then(urgent).then(first.2.cmp(&second.2))
-        });
-        let mut chosen = vec![false; waiting.len()];
-        let mut left = self.unused_speeds(running);
-        for (_, _, at) in queue {
-            let entry = &waiting[at].transfer;
-            let pace = self.speed_alone(entry);
-            let gets = pace.min(left[entry.from]).min(left[entry.to]);
-            let worth = !spare_full_links || gets >= pace * WORTH_BEGINNING;
-            if worth && waiting[at].has_free_slots(&slots) {
-                for host in [entry.from, entry.to] {
-                    slots[host] -= 1;
-                    left[host] -= gets.max(0.0);
-                }
-                chosen[at] = true;
+        slots
+    }
+
+    /// The waiting transfers that have free `slots` at both hosts, the most urgent first.
+    fn by_priority(
+        &self,
+        waiting: &[QueuedTransfer],
+        running: &[RunningTransfer],
+        slots: &[u32],
+    ) -> Vec<Priority> {
+        let busy_seconds = self.busy_seconds(waiting, running);
+        let mut priorities = Vec::new();
+        for (position, queued) in waiting.iter().enumerate() {
+            if queued.has_free_slots(slots) {
+                let source = busy_seconds[queued.transfer.from];
+                let target = busy_seconds[queued.transfer.to];
+                priorities.push(Priority {
+                    class: queued.transfer.class,
+                    busier_host: source.max(target),
+                    other_host: source.min(target),
+                    seconds_alone: queued.seconds_alone,
+                    position,
+                });
             }
         }
-        let (begun, left): (Vec<_>, Vec<_>) =
-            std::mem::take(waiting).into_iter().enumerate().partition(|(at, _)| chosen[*at]);
-        *waiting = left.into_iter().map(|(_, entry)| entry).collect();
-        begun.into_iter().map(|(_, entry)| entry).collect()
+        priorities.sort_by(Priority::compare);
+        priorities
     }
 }
 

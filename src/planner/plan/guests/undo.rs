@@ -26,7 +26,8 @@ fn first_harm(record: &GuestRecord) -> Option<&Harm> {
 
 /// The host to which a guest goes that does not run where `spot` has moved it.
 pub fn retreat(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<HostName> {
-    let (harm, first) = (guest.record.stranded_on(&guest.host)?, first_harm(guest.record)?);
+    let harm = guest.record.stranded_on(&guest.host)?;
+    let first = first_harm(guest.record)?;
     let old_host = &first.from;
     if guest.pinned() || guest.lock.is_some() {
         return None;
@@ -39,13 +40,16 @@ pub fn retreat(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<HostName> {
     {
         return None;
     }
-    let is_untried = |host: &&HostName| guest.record.stranded_on(host).is_none();
-    let mut others = guest.preferred_hosts().iter().filter(is_untried);
-    let other = others.find(|host| ctx.takes_in(host) && may_ever_go(ctx, guest, host));
+    let is_untried = |host: &HostName| guest.record.stranded_on(host).is_none();
+    for host in guest.preferred_hosts() {
+        if is_untried(host) && ctx.takes_in(host) && may_ever_go(ctx, guest, host) {
+            return Some(host.clone());
+        }
+    }
     // A guest returns to the host where it ran, even if that host was about to sleep.
     let ran_there = first.how != Migration::Offline;
     let takes_it_back = ctx.takes_in(old_host) || (ran_there && ctx.open_to_guests(old_host));
-    other.or(Some(old_host).filter(is_untried).filter(|_| takes_it_back)).cloned()
+    (takes_it_back && is_untried(old_host)).then(|| old_host.clone())
 }
 
 /// Whether a guest is stopped because its move to another host failed. It is started again, even on
@@ -55,7 +59,8 @@ pub fn has_retreated(guest: Guest<'_>) -> bool {
 }
 
 /// A guest that left `host` running and has not run since, with the host that it is on. It may have
-/// to come back, which is impossible once `host` is off. A battery does not last for that.
+/// to come back, which is impossible once `host` is off. In an outage no guest is waited for,
+/// because the battery would not last.
 pub fn may_return(ctx: &PlanContext<'_>, host: &HostName) -> Option<(Vmid, HostName)> {
     let mut elsewhere =
         ctx.guests().filter(|guest| guest.host != *host && guest.record.should_run());

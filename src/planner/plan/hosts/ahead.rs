@@ -14,7 +14,7 @@ use jiff::Timestamp;
 use spot_messages::phrase;
 use spot_model::request::{Move, Request};
 use spot_model::{GuestKind, HostName, RunState, Tier};
-use spot_policy::{Host, ScheduledWindow, WakeAhead};
+use spot_policy::{Host, WakeAhead};
 
 use super::wake::end_of_min_off;
 use crate::ledger::{Entry, ExpectedWake, HostRecord};
@@ -97,35 +97,37 @@ fn lead(
 ) -> Duration {
     let record = facts.ledger.host(host);
     // Once the wake has begun, its estimate is fixed.
-    let began = expected(facts, host).filter(|expected| expected.opens > facts.now);
-    let began = began.map(|expected| expected.opens.duration_since(expected.began).unsigned_abs());
+    let begun = expected(facts, host).filter(|expected| expected.opens > facts.now);
+    let fixed_lead = begun.map(|wake| wake.opens.duration_since(wake.began).unsigned_abs());
     let lead = match settings.ahead {
         WakeAhead::By(lead) => lead,
         WakeAhead::Auto => {
             let filling = fillings.get(host).map_or(0, |filling| filling.seconds);
-            let more = Duration::from_secs(filling + record.late_seconds());
-            (storage_boots_in(facts, host) + boots_in(record, settings) + more).min(LONGEST_LEAD)
+            let after_boot = Duration::from_secs(filling + record.late_seconds());
+            (storage_boot_time(facts, host) + boot_time(record, settings) + after_boot)
+                .min(LONGEST_LEAD)
         }
     };
-    lead.max(began.unwrap_or_default())
+    lead.max(fixed_lead.unwrap_or_default())
 }
 
 /// The expected boot time of the machines that are woken before `host`, for its storages.
-fn storage_boots_in(facts: &Facts<'_>, host: &HostName) -> Duration {
-    let boots = |machine: &HostName| {
-        let settings = facts.policy.host(machine).filter(|it| it.tier != Tier::Low)?;
+fn storage_boot_time(facts: &Facts<'_>, host: &HostName) -> Duration {
+    let boot_time_of = |machine: &HostName| {
+        let settings = facts.policy.host(machine).filter(|settings| settings.tier != Tier::Low)?;
         let record = facts.ledger.host(machine);
         // The first boot of another host may be measured while `host` waits for it. The lead time
         // must not shrink then, because that would cancel the wake.
-        let lately =
+        let has_just_booted =
             record.member && record.since.is_some_and(|since| facts.now < since + JUST_BOOTED_FOR);
-        Some(boots_in(record, settings).max(if lately { FIRST_BOOT } else { Duration::ZERO }))
+        let at_least = if has_just_booted { FIRST_BOOT } else { Duration::ZERO };
+        Some(boot_time(record, settings).max(at_least))
     };
-    servers(facts, host).filter_map(boots).max().unwrap_or_default()
+    servers(facts, host).filter_map(boot_time_of).max().unwrap_or_default()
 }
 
 /// The expected boot time of a host.
-fn boots_in(record: &HostRecord, settings: &Host) -> Duration {
+fn boot_time(record: &HostRecord, settings: &Host) -> Duration {
     let known = record.boot_seconds().map(|seconds| Duration::from_secs(seconds) + BOOT_VARIES);
     known.unwrap_or(FIRST_BOOT).min(settings.boot_within)
 }
@@ -139,10 +141,10 @@ fn expected<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a ExpectedWake> 
 
 /// The estimate for the next window of every host that is woken for it.
 pub fn estimates(ctx: &PlanContext<'_>) -> BTreeMap<HostName, WakeEstimate> {
-    let one = |(host, settings): (&HostName, &Host)| {
-        Some((host.clone(), announced(ctx, host, settings)?))
-    };
-    ctx.policy.hosts().iter().filter_map(one).collect()
+    let hosts = ctx.policy.hosts().iter();
+    hosts
+        .filter_map(|(host, settings)| Some((host.clone(), announced(ctx, host, settings)?)))
+        .collect()
 }
 
 /// The estimate, unless it is known by now that this wake will not happen.
@@ -195,20 +197,12 @@ fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<W
     if record.drained().is_some() || ctx.left_alone(host) {
         return None;
     }
-    let boot = boots_in(record, settings);
-    // No wake is announced for a window that opens during a pause.
-    let paused = ctx.desired_state(host).and_then(|desired| desired.paused());
-    let follows = |opens| paused.is_none_or(|it| it.until.is_some_and(|until| until <= opens));
-    let window = ctx.next_opening(host).filter(|it| follows(it.opening.opens));
-    let window = window.map(|it| (it.opening.opens, it.policy.to_owned()));
-    let booked =
-        record.bookings.iter().map(|it| (it.since, phrase!(REASONS, "booked", by = it.by)));
-    let (opens, policy) = booked.chain(window).min()?;
+    let (opens, policy) = next_window_or_booking(ctx, host)?;
     let filling = ctx.incoming_guests(host);
     let mut estimate = WakeEstimate {
         policy,
         opens,
-        boot_seconds: boot.as_secs(),
+        boot_seconds: boot_time(record, settings).as_secs(),
         guests: filling.guests,
         move_seconds: filling.seconds,
         late_seconds: record.late_seconds(),
@@ -227,6 +221,23 @@ fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<W
     Some(estimate)
 }
 
+/// When the next window or booking of `host` begins, with the name of its policy or its author.
+fn next_window_or_booking(ctx: &PlanContext<'_>, host: &HostName) -> Option<(Timestamp, String)> {
+    // No wake is announced for a window that opens during a pause.
+    let pause = ctx.desired_state(host).and_then(|desired| desired.paused());
+    let is_after_pause = |opens: Timestamp| {
+        pause.is_none_or(|pause| pause.until.is_some_and(|until| until <= opens))
+    };
+    let window = ctx
+        .next_opening(host)
+        .filter(|window| is_after_pause(window.opening.opens))
+        .map(|window| (window.opening.opens, window.policy.to_owned()));
+    let bookings = ctx.ledger.host(host).bookings.iter();
+    let booked =
+        bookings.map(|booking| (booking.since, phrase!(REASONS, "booked", by = booking.by)));
+    booked.chain(window).min()
+}
+
 /// Journal entries for learning: a wake that began ahead of a window by an estimate, and one whose
 /// guests have all arrived.
 pub fn entries(ctx: &PlanContext<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
@@ -235,12 +246,15 @@ pub fn entries(ctx: &PlanContext<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
         let record = ctx.ledger.host(host);
         // Guests wait for the host's first memory report before they move, and for PVE's own starts
         // before they start.
-        let filled = || {
-            let starts = startall_runs(ctx, host);
-            record.ready.is_some() && !ctx.unmeasured(host) && !filling(ctx, moves, host) && !starts
+        let is_filled = || {
+            let is_starting_guests = startall_runs(ctx, host);
+            record.ready.is_some()
+                && !ctx.unmeasured(host)
+                && !filling(ctx, moves, host)
+                && !is_starting_guests
         };
         match expected(ctx, host) {
-            Some(expected) if !expected.served && filled() => {
+            Some(expected) if !expected.served && is_filled() => {
                 let took = ctx.now.duration_since(expected.began).as_secs();
                 entries.push(Entry::WakeServed {
                     host: host.clone(),
@@ -250,7 +264,7 @@ pub fn entries(ctx: &PlanContext<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
                 });
             }
             Some(_) => {}
-            None => entries.extend(beginning(ctx, host, settings)),
+            None => entries.extend(entry_of_beginning_wake(ctx, host, settings)),
         }
     }
     entries
@@ -258,30 +272,33 @@ pub fn entries(ctx: &PlanContext<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
 
 /// Whether a guest is on its way to the host, or waits for its turn.
 pub fn filling(ctx: &PlanContext<'_>, moves: &[PlannedMove], host: &HostName) -> bool {
-    let placed = |purpose: &Move| matches!(purpose, Move::Place(_, to) if to == host);
-    let planned = moves.iter().any(|planned| placed(&planned.purpose));
-
-    planned
-        || ctx
-            .ledger
-            .requested()
-            .filter_map(Request::guest_and_destination)
-            .any(|(_, to)| to == host)
+    let is_planned =
+        moves.iter().any(|planned| matches!(&planned.purpose, Move::Place(_, to) if to == host));
+    let mut in_flight = ctx.ledger.requested().filter_map(Request::guest_and_destination);
+    is_planned || in_flight.any(|(_, to)| to == host)
 }
 
-fn beginning(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<Entry> {
-    let record = ctx.ledger.host(host);
-    let called = ctx.ledger.waking(host);
-    let called = called.is_some_and(|wake| wake.fingerprint.is_some());
+fn entry_of_beginning_wake(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &Host,
+) -> Option<Entry> {
+    let has_sent_packets = ctx.ledger.waking(host).is_some_and(|wake| wake.fingerprint.is_some());
     let reasons = ctx.reasons(host);
-    let early = !reasons.is_empty() && reasons.iter().all(|one| one.source == ReasonSource::Ahead);
-    if record.member || !called || !early {
+    let is_only_ahead =
+        !reasons.is_empty() && reasons.iter().all(|reason| reason.source == ReasonSource::Ahead);
+    if ctx.ledger.host(host).member || !has_sent_packets || !is_only_ahead {
         return None;
     }
-    let WakeEstimate { policy, opens, boot_seconds, guests, move_seconds, late_seconds, .. } =
-        estimate(ctx, host, settings)?;
-    let (host, move_seconds) = (host.clone(), move_seconds + late_seconds);
-    Some(Entry::WakeEstimated { host, policy, opens, boot_seconds, guests, move_seconds })
+    let estimate = estimate(ctx, host, settings)?;
+    Some(Entry::WakeEstimated {
+        host: host.clone(),
+        policy: estimate.policy,
+        opens: estimate.opens,
+        boot_seconds: estimate.boot_seconds,
+        guests: estimate.guests,
+        move_seconds: estimate.move_seconds + estimate.late_seconds,
+    })
 }
 
 /// What each sleeping host must do between its boot and its next window, and how long that takes.
@@ -300,84 +317,86 @@ pub fn fillings(facts: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
 
 /// How many guests will move to each sleeping host whose window opens soon, and how long that
 /// takes.
-fn incoming_guests(ctx: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
-    let soon: BTreeSet<&HostName> = ctx
+fn incoming_guests(facts: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
+    let opening_soon: BTreeSet<&HostName> = facts
         .policy
         .hosts()
         .iter()
-        .filter(|(host, settings)| settings.tier != Tier::Low && opens_soon(ctx, host))
+        .filter(|(host, settings)| settings.tier != Tier::Low && opens_soon(facts, host))
         .map(|(host, _)| host)
         .collect();
-    if soon.is_empty() {
+    if opening_soon.is_empty() {
         return BTreeMap::new();
     }
     let mut coming: BTreeMap<&HostName, Vec<Guest<'_>>> = BTreeMap::new();
-    for guest in ctx.guests() {
-        if let Some(to) = goes_to(ctx, &soon, guest) {
+    for guest in facts.guests() {
+        if let Some(to) = goes_to(facts, &opening_soon, guest) {
             coming.entry(to).or_default().push(guest);
         }
     }
-    let mut parked: BTreeMap<&HostName, (u32, Duration)> = BTreeMap::new();
-    for (vmid, record) in &ctx.ledger.guests {
+    // The guests that will be started on each host: their number, and their startup delays.
+    let mut stopped: BTreeMap<&HostName, (u32, Duration)> = BTreeMap::new();
+    for (vmid, record) in &facts.ledger.guests {
         if let Some((last, _)) = record.stopped() {
-            let (guests, delays) = parked.entry(&last.host).or_default();
-            let facts = ctx.seen.guest_facts(*vmid);
-            let delay = facts.and_then(|facts| facts.startup_seconds).unwrap_or(0);
+            let (guests, delays) = stopped.entry(&last.host).or_default();
+            let config = facts.seen.guest_facts(*vmid);
+            let delay = config.and_then(|config| config.startup_seconds).unwrap_or(0);
             *guests += 1;
             *delays += Duration::from_secs(delay.into());
         }
     }
     let filling = |host: &HostName| {
         let guests = coming.get(host).map(Vec::as_slice).unwrap_or_default();
-        let (put_away, delays) = parked.get(host).copied().unwrap_or_default();
-        let starts = if put_away > 0 { STARTS_TAKE + delays } else { Duration::ZERO };
+        let (to_start, delays) = stopped.get(host).copied().unwrap_or_default();
+        let starts = if to_start > 0 { STARTS_TAKE + delays } else { Duration::ZERO };
         IncomingGuests {
-            guests: u32::try_from(guests.len()).unwrap_or(u32::MAX).saturating_add(put_away),
-            seconds: (moves_take(ctx, host, guests) + starts).as_secs(),
+            guests: u32::try_from(guests.len()).unwrap_or(u32::MAX).saturating_add(to_start),
+            seconds: (time_for_moves(facts, host, guests) + starts).as_secs(),
         }
     };
-    soon.into_iter().map(|host| (host.clone(), filling(host))).collect()
+    opening_soon.into_iter().map(|host| (host.clone(), filling(host))).collect()
 }
 
-fn opens_soon(ctx: &Facts<'_>, host: &HostName) -> bool {
-    let next = || ctx.next_opening(host);
+fn opens_soon(facts: &Facts<'_>, host: &HostName) -> bool {
     // A window for backups brings no guests.
-    let soon = |one: &ScheduledWindow<'_>| one.opening.opens <= ctx.now + LOOKS_AHEAD;
-    ctx.seen.is_absent(host) && next().is_some_and(|one| !one.for_backups && soon(&one))
+    facts.seen.is_absent(host)
+        && facts.next_opening(host).is_some_and(|window| {
+            !window.for_backups && window.opening.opens <= facts.now + LOOKS_AHEAD
+        })
 }
 
 /// The sleeping host to which a running guest will move, unless a better one is on.
 fn goes_to<'a>(
-    ctx: &Facts<'a>,
-    soon: &BTreeSet<&'a HostName>,
+    facts: &Facts<'a>,
+    opening_soon: &BTreeSet<&'a HostName>,
     guest: Guest<'a>,
 ) -> Option<&'a HostName> {
     if guest.status != RunState::Running || guest.pinned() || may_restart(guest, true).is_err() {
         return None;
     }
-    let wanted = |host: &HostName| ctx.is_always_on(host) || !ctx.open(host).is_empty();
+    let is_wanted = |host: &HostName| facts.is_always_on(host) || !facts.open(host).is_empty();
     for host in guest.preferred_hosts() {
-        if let Some(host) = soon.get(host) {
+        if let Some(host) = opening_soon.get(host) {
             return Some(*host);
         }
-        if *host == guest.host || wanted(host) {
+        if *host == guest.host || is_wanted(host) {
             return None;
         }
     }
     None
 }
 
-/// How long it takes until all of them have arrived.
-fn moves_take(ctx: &Facts<'_>, target: &HostName, guests: &[Guest<'_>]) -> Duration {
+/// How long it takes until all `guests` have arrived at `target`.
+fn time_for_moves(facts: &Facts<'_>, target: &HostName, guests: &[Guest<'_>]) -> Duration {
     let from: BTreeSet<&HostName> = guests.iter().map(|guest| &guest.host).collect();
     let sources: Vec<&HostName> = from.into_iter().collect();
-    let mut links: Vec<Link> = sources.iter().map(|host| link(ctx, host)).collect();
-    links.push(link(ctx, target));
+    let mut links: Vec<Link> = sources.iter().map(|host| link(facts, host)).collect();
+    links.push(link(facts, target));
     let mut restarts = Duration::ZERO;
     let mut transfers = Vec::new();
     for guest in guests {
         let bytes = match guest.kind {
-            GuestKind::Vm => ctx.memory(*guest).unwrap_or(0),
+            GuestKind::Vm => facts.memory(*guest).unwrap_or(0),
             GuestKind::Ct => {
                 restarts += RESTART_TAKES;
                 0
@@ -387,8 +406,8 @@ fn moves_take(ctx: &Facts<'_>, target: &HostName, guests: &[Guest<'_>]) -> Durat
         let to = sources.len();
         transfers.push(Transfer { from, to, bytes: bytes as f64, class: 0 });
     }
-    let each = bandwidth(ctx).map(|bytes| bytes as f64);
-    let at_once = ctx.policy.migrations().per_host.max(1);
-    Network { links: &links, each, overhead: overhead() }.schedule(&transfers, &[]).lasts
-        + restarts / at_once
+    let speed_limit = bandwidth(facts).map(|bytes| bytes as f64);
+    let network = Network { links: &links, each: speed_limit, overhead: overhead() };
+    let at_once = facts.policy.migrations().per_host.max(1);
+    network.schedule(&transfers, &[]).lasts + restarts / at_once
 }

@@ -27,7 +27,7 @@ const SHORTEST_WITH_FULL_NOTICE: Duration = Duration::from_hours(1);
 const SHORTEST_ANNOUNCED: Duration = Duration::from_mins(20);
 /// The announcement waits this long for missing answers, because it must not be lost.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
-const LOOKS_AGAIN: Duration = Duration::from_secs(2);
+const ANSWERS_CHECKED_EVERY: Duration = Duration::from_secs(2);
 /// What stands against a sleep may come and go, so older answers are read again.
 const READ_AGAIN_AFTER: Duration = Duration::from_mins(5);
 
@@ -68,7 +68,7 @@ pub(in crate::plan) fn report(ctx: &PlanContext<'_>, before: &ComingSleeps) -> C
         let sleep = if needed_again.contains(host) {
             ComingSleep::new(SleepVerdict::NeededAgain, ctx.now)
         } else {
-            of_host(ctx, host, end, before.get(host))?
+            judge_sleep(ctx, host, end, before.get(host))?
         };
         let follows_window = follows_window(ctx, host, end);
         Some((host.clone(), ComingSleep { follows_window, ..sleep }))
@@ -81,47 +81,48 @@ fn follows_window(ctx: &PlanContext<'_>, host: &HostName, end: Timestamp) -> boo
     window.and_then(|(_, window)| window.closes).is_some_and(|closes| closes <= end)
 }
 
-fn of_host(
+fn judge_sleep(
     ctx: &PlanContext<'_>,
     host: &HostName,
     end: Timestamp,
     before: Option<&ComingSleep>,
 ) -> Option<ComingSleep> {
-    let (settings, desired) = (ctx.policy.host(host)?, ctx.desired_state(host)?);
-    let known = before.cloned().unwrap_or(ComingSleep::new(SleepVerdict::Unread, ctx.now));
-    if ctx.now < known.next_read {
-        return Some(known);
+    let settings = ctx.policy.host(host)?;
+    let desired = ctx.desired_state(host)?;
+    let previous = before.cloned().unwrap_or(ComingSleep::new(SleepVerdict::Unread, ctx.now));
+    if ctx.now < previous.next_read {
+        return Some(previous);
     }
-    let mut found = inhibitors(ctx, host, settings, false);
+    let mut blockers = inhibitors(ctx, host, settings, false);
     // By then its reasons are over, and a lease no longer counts as a command of the owner.
     let afterwards = DesiredState { reasons: Vec::new(), ..desired.clone() };
-    found.extend(may_go_off(ctx, host, settings, &afterwards).err());
-    found.extend(backup_soon_at(ctx, host, end));
-    found.extend(may_try_again(ctx, host).err());
-    found.extend(may_evict_again(ctx, host).err());
-    found.extend(below_hourly_limit(ctx, host).err());
-    found.extend(wake_card_is_read(ctx, host).err());
+    blockers.extend(may_go_off(ctx, host, settings, &afterwards).err());
+    blockers.extend(backup_soon_at(ctx, host, end));
+    blockers.extend(may_try_again(ctx, host).err());
+    blockers.extend(may_evict_again(ctx, host).err());
+    blockers.extend(below_hourly_limit(ctx, host).err());
+    blockers.extend(wake_card_is_read(ctx, host).err());
     let mut blocks =
-        found.iter().filter_map(Blocker::blocked).filter(|block| block.code != BlockCode::Busy);
+        blockers.iter().filter_map(Blocker::blocked).filter(|block| block.code != BlockCode::Busy);
     if let Some(block) = blocks.find(|block| block.until.is_none_or(|until| end < until)) {
         return Some(ComingSleep::new(
             SleepVerdict::Inhibited(block.clone()),
             ctx.now + READ_AGAIN_AFTER,
         ));
     }
-    let asked_at = known.asked_at.unwrap_or(ctx.now);
-    if found.contains(&Blocker::AwaitingData) && ctx.now < asked_at + ANSWER_TIMEOUT {
-        ctx.replan_if_future(ctx.now + LOOKS_AGAIN);
-        return Some(ComingSleep { asked_at: Some(asked_at), ..known });
+    let asked_at = previous.asked_at.unwrap_or(ctx.now);
+    if blockers.contains(&Blocker::AwaitingData) && ctx.now < asked_at + ANSWER_TIMEOUT {
+        ctx.replan_if_future(ctx.now + ANSWERS_CHECKED_EVERY);
+        return Some(ComingSleep { asked_at: Some(asked_at), ..previous });
     }
     Some(ComingSleep::new(SleepVerdict::Free, ctx.now + NOTICE_BEFORE_SLEEP))
 }
 
 /// The hosts that a window, a booking or upkeep will keep on `at` that time, as things stand.
 fn scheduled_at(ctx: &PlanContext<'_>, at: Timestamp) -> BTreeSet<HostName> {
-    let mut then = Facts::new(ctx.policy, ctx.seen, ctx.ledger, at);
-    then.leads.clone_from(&ctx.leads);
-    let (desired, ..) = desires(&then, &ctx.ends);
+    let mut facts_then = Facts::new(ctx.policy, ctx.seen, ctx.ledger, at);
+    facts_then.leads.clone_from(&ctx.leads);
+    let (desired, ..) = desires(&facts_then, &ctx.ends);
     let is_scheduled = |reason: &Reason| {
         reason.code == ReasonCode::Ahead
             || matches!(
@@ -138,7 +139,7 @@ fn wake_card_is_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let report = ctx.seen.report_question(host);
     // A reboot may have brought another driver.
     let since = ctx.ledger.host(host).answering.max(Some(ctx.now - READ_AGAIN_AFTER));
-    let is_read = ctx.seen.answers.get(&report).is_some_and(|it| Some(it.asked.civil) >= since);
+    let is_read = ctx.seen.answers.get(&report).is_some_and(|read| Some(read.asked.civil) >= since);
     if is_read || ctx.seen.is_machine(host) {
         return Ok(());
     }
@@ -170,7 +171,9 @@ pub fn is_end_announced(
         // Every pause in the use would be announced otherwise.
         let is_spike = since.is_some_and(|since| end <= since + SPIKES_DELAY_AT_MOST);
         end <= now + END_OF_USE_ANNOUNCED && !is_spike
-    } else if let Some(since) = since.filter(|_| code.by_person()) {
+    } else if let Some(since) = since
+        && code.by_person()
+    {
         let is_half_over = now.duration_since(since) >= end.duration_since(now);
         let is_deliberate = matches!(code, ReasonCode::LeaseAwake | ReasonCode::ByHand);
         since + SHORTEST_WITH_FULL_NOTICE <= end

@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use spot_messages::phrase;
 use spot_model::request::{Move, Request};
-use spot_model::{Answer, BackupJob, HookPoint, HostName, Question, Vmid};
+use spot_model::{Answer, BackupJob, HookPoint, HookRun, HostName, Question, Vmid};
 use spot_policy::Host;
 
 use super::hourly_limit::below_hourly_limit;
@@ -25,10 +25,11 @@ use super::refusal_facts::fingerprint;
 use super::undone::may_evict_again;
 use crate::ledger::{AttemptKind, StopCause, Wants};
 use crate::plan::constraints::inhibit::{CLEAR_FOR, inhibitors};
+use crate::plan::constraints::machines;
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::constraints::rules::sent_off_since;
 use crate::plan::context::{PlanContext, StageOutput};
-use crate::plan::guests::drain::{DrainStep, drain};
+use crate::plan::guests::drain::drain;
 use crate::plan::guests::undo::may_return;
 use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::guests_to_stop;
@@ -52,7 +53,7 @@ pub struct PowerOffOutput {
     pub output: StageOutput,
     /// Hosts on their way off.
     pub sleeping: BTreeSet<HostName>,
-    /// What those wait for that do not go on in this turn.
+    /// What each of those hosts waits for, if it makes no progress in this turn.
     pub waits: BTreeMap<HostName, Blocked>,
     /// The first objection to the drain or the power-off of each host.
     pub objections: BTreeMap<HostName, Blocked>,
@@ -71,29 +72,13 @@ impl PowerOffOutput {
 /// that a person drained.
 pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOffOutput {
     let mut off = PowerOffOutput::default();
-    for (host, desired) in &ctx.desired {
-        let Some(drained) = desired.drained.as_ref().filter(|_| ctx.seen.is_member(host)) else {
-            continue;
-        };
-        if desired.left_alone.is_some() || should_be_off(ctx, host, desired) {
-            continue;
-        }
-        off.add(
-            host,
-            match may_evict_again(ctx, host) {
-                Ok(()) => drain(ctx, promised, host).planned(host, &drained.sentence),
-                Err(blocker) => StageOutput::objections([&blocker]),
-            },
-        );
-        off.add(host, StageOutput::objections(&votes_suffice(ctx, host, &BTreeSet::new()).err()));
-    }
+    plan_commanded_drains(ctx, promised, &mut off);
+    // While these hosts go off, no other is drained for a power-off that the votes then forbid.
     let mut going: BTreeSet<HostName> = BTreeSet::new();
     for host in candidates(ctx) {
-        let (Some(settings), Some(desired)) = (ctx.policy.host(&host), ctx.desired_state(&host))
-        else {
-            continue;
-        };
-        let (output, step) = match stopping(ctx, &host) {
+        let Some(settings) = ctx.policy.host(&host) else { continue };
+        let Some(desired) = ctx.desired_state(&host) else { continue };
+        let (output, step) = match power_off_in_flight(ctx, &host) {
             Some(output) => (output, PowerOffStep::Goes),
             None => next_step(ctx, promised, &host, settings, desired, &going),
         };
@@ -105,13 +90,12 @@ pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOff
         };
         if sleeps {
             off.sleeping.insert(host.clone());
-            let waits = output
-                .blocked
-                .first()
-                .filter(|_| matches!(step, PowerOffStep::Waits | PowerOffStep::WaitsBriefly));
-            off.waits.extend(waits.map(|blocked| (host.clone(), blocked.clone())));
+            if matches!(step, PowerOffStep::Waits | PowerOffStep::WaitsBriefly)
+                && let Some(block) = output.blocked.first()
+            {
+                off.waits.insert(host.clone(), block.clone());
+            }
         }
-        // While one host goes off, no other is drained for a power-off that the votes forbid.
         let refused = !under_way && was_refused(ctx, &host);
         let goes_soon = matches!(step, PowerOffStep::WaitsBriefly) && ctx.runs_no_guest(&host);
         if (sleeps && !refused) || goes_soon {
@@ -120,6 +104,31 @@ pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOff
         off.add(&host, output);
     }
     off
+}
+
+/// Drains the hosts that a person has drained and that `spot` is not to power off.
+fn plan_commanded_drains(
+    ctx: &PlanContext<'_>,
+    promised: &mut Reservations,
+    off: &mut PowerOffOutput,
+) {
+    for (host, desired) in &ctx.desired {
+        let Some(drained) = &desired.drained else { continue };
+        if !ctx.seen.is_member(host)
+            || desired.left_alone.is_some()
+            || should_be_off(ctx, host, desired)
+        {
+            continue;
+        }
+        let output = match may_evict_again(ctx, host) {
+            Ok(()) => drain(ctx, promised, host).planned(host, &drained.sentence),
+            Err(blocker) => StageOutput::objections([&blocker]),
+        };
+        off.add(host, output);
+        if let Err(blocker) = votes_suffice(ctx, host, &BTreeSet::new()) {
+            off.add(host, StageOutput::objections([&blocker]));
+        }
+    }
 }
 
 /// Notes the hosts that go to sleep together although guests of one need guests of another. Each of
@@ -178,11 +187,11 @@ fn is_needed_by_others(ctx: &PlanContext<'_>, host: &HostName, hosts: &BTreeSet<
 
 /// What a host without a reason to be on does in this turn.
 enum PowerOffStep {
-    /// It goes on, or its answers are on their way.
+    /// It makes progress, or its answers are on their way.
     Goes,
-    /// Something prevents it that may end …
+    /// Something prevents its power-off, but may end.
     Waits,
-    /// … or that ends by itself within minutes.
+    /// Something prevents its power-off, and ends by itself within minutes.
     WaitsBriefly,
     /// A guest does not leave.
     Stays,
@@ -197,73 +206,90 @@ fn next_step(
     desired: &DesiredState,
     going: &BTreeSet<HostName>,
 ) -> (StageOutput, PowerOffStep) {
-    let rest = Move::PowerOff(host.clone());
     if let Some(run) = &ctx.ledger.host(host).hooks.running {
-        let with = format!("its hook {hook} runs", hook = run.hook);
-        return match run.point {
-            HookPoint::BeforeOff => (StageOutput::moving(rest, with, vec![]), PowerOffStep::Goes),
-            HookPoint::AfterOn => {
-                (StageOutput::blocked(blocked!("busy", host, with)), PowerOffStep::Waits)
-            }
-        };
+        return step_during_hook(host, run);
     }
     if let Err(blocker) = may_evict_again(ctx, host) {
         return (StageOutput::objections([&blocker]), PowerOffStep::Stays);
     }
-    let may =
-        may_go_off(ctx, host, settings, desired).and_then(|()| votes_suffice(ctx, host, going));
-    let may = may.and_then(|()| may_try_again(ctx, host));
-    let may = may.and_then(|()| below_hourly_limit(ctx, host));
-    if let Err(blocker) = may.and_then(|()| members_answer(ctx, host)) {
+    let verdict = may_go_off(ctx, host, settings, desired)
+        .and_then(|()| votes_suffice(ctx, host, going))
+        .and_then(|()| may_try_again(ctx, host))
+        .and_then(|()| below_hourly_limit(ctx, host))
+        .and_then(|()| members_answer(ctx, host));
+    if let Err(blocker) = verdict {
         return (StageOutput::objections([&blocker]), PowerOffStep::Waits);
     }
     // A guest that stays keeps its host on. Nothing else needs to be read as long as it does.
-    let mut with_guests = promised.clone();
-    let drain = drain(ctx, &mut with_guests, host);
-    let objections = &drain.objections;
-    if drain.requests.is_none() && !objections.is_empty() {
+    let mut promised_with_drain = promised.clone();
+    let drain = drain(ctx, &mut promised_with_drain, host);
+    if drain.requests.is_none() && !drain.objections.is_empty() {
         let guest_stays =
-            ctx.drained_by_command(host) || objections.iter().any(Blocker::is_lasting);
-        return (
-            StageOutput::objections(objections),
-            if guest_stays { PowerOffStep::Stays } else { PowerOffStep::Waits },
-        );
+            ctx.drained_by_command(host) || drain.objections.iter().any(Blocker::is_lasting);
+        let step = if guest_stays { PowerOffStep::Stays } else { PowerOffStep::Waits };
+        return (StageOutput::objections(&drain.objections), step);
     }
     let mut inhibitors = inhibitors(ctx, host, settings, ctx.runs_no_guest(host));
     inhibitors.extend(starts_have_ended(ctx, host).err());
     inhibitors.extend(backup_jobs_are_read(ctx, host).err());
-    let output = StageOutput::objections(&inhibitors);
-    if !output.blocked.is_empty() {
-        let passes = !inhibitors.iter().any(Blocker::is_lasting);
-        return (output, if passes { PowerOffStep::WaitsBriefly } else { PowerOffStep::Waits });
-    }
-    // What is under way for the host continues while answers are missing.
     if !inhibitors.is_empty() {
-        let requests = ctx.ledger.draining(host).then(Vec::new);
-        let (drain, because) = (
-            DrainStep { requests, ..DrainStep::default() },
-            "spot checks whether anything still needs it".to_owned(),
-        );
-        let drain = drain.planned(host, &because);
-        return (StageOutput::moving(rest, because, vec![]).and(drain), PowerOffStep::Goes);
+        return step_while_inhibited(ctx, host, &inhibitors);
     }
-    // A pause from before the host came up is not the cause of this power-off.
-    let record = ctx.ledger.host(host);
-    let explains = record.paused_since().is_none_or(|since| Some(since) >= record.came_up);
-    // A drain alone switches nothing off, so it is not named as the cause.
-    let main_cause = DesiredState { drained: None, ..desired.clone() }
-        .texts()
-        .into_iter()
-        .next()
-        .filter(|_| explains);
-    let because =
-        main_cause.map_or_else(|| phrase!(REASONS, "nothing"), |main_cause| main_cause.sentence);
-    *promised = with_guests;
-    let output = match drain.requests {
-        None => StageOutput::moving(rest, because, vec![Request::PowerOff { host: host.clone() }]),
-        Some(_) => drain.planned(host, &because),
+    *promised = promised_with_drain;
+    let because = why_it_goes_off(ctx, host, desired);
+    let output = if drain.requests.is_some() {
+        drain.planned(host, &because)
+    } else {
+        let request = Request::PowerOff { host: host.clone() };
+        StageOutput::moving(Move::PowerOff(host.clone()), because, vec![request])
     };
     (output, PowerOffStep::Goes)
+}
+
+fn step_during_hook(host: &HostName, run: &HookRun) -> (StageOutput, PowerOffStep) {
+    let hook_runs = format!("its hook {} runs", run.hook);
+    match run.point {
+        HookPoint::BeforeOff => {
+            let output = StageOutput::moving(Move::PowerOff(host.clone()), hook_runs, vec![]);
+            (output, PowerOffStep::Goes)
+        }
+        HookPoint::AfterOn => {
+            (StageOutput::blocked(blocked!("busy", host, with = hook_runs)), PowerOffStep::Waits)
+        }
+    }
+}
+
+/// The step of a host with `inhibitors`, which may also be answers that are still missing.
+fn step_while_inhibited(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    inhibitors: &[Blocker],
+) -> (StageOutput, PowerOffStep) {
+    let objections = StageOutput::objections(inhibitors);
+    if !objections.blocked.is_empty() {
+        let lasts = inhibitors.iter().any(Blocker::is_lasting);
+        return (objections, if lasts { PowerOffStep::Waits } else { PowerOffStep::WaitsBriefly });
+    }
+    // What is under way for the host continues while answers are missing.
+    let because = "spot checks whether anything still needs it";
+    let mut output = StageOutput::moving(Move::PowerOff(host.clone()), because, vec![]);
+    if ctx.ledger.draining(host) {
+        output.add(StageOutput::moving(Move::Drain(host.clone()), because, vec![]));
+    }
+    (output, PowerOffStep::Goes)
+}
+
+/// The sentence with the main cause of a power-off.
+fn why_it_goes_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> String {
+    let record = ctx.ledger.host(host);
+    // A pause from before the host came up is not the cause of this power-off.
+    let has_older_pause = record.paused_since().is_some_and(|since| Some(since) < record.came_up);
+    // A drain alone switches nothing off, so it is not named as the cause.
+    let causes = DesiredState { drained: None, ..desired.clone() }.texts();
+    match causes.into_iter().next() {
+        Some(main_cause) if !has_older_pause => main_cause.sentence,
+        Some(_) | None => phrase!(REASONS, "nothing"),
+    }
 }
 
 /// The hosts that keep their stage in a turn that plans nothing.
@@ -279,19 +305,21 @@ fn was_refused(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let refused =
         ctx.ledger.refused().any(|key| key.host.as_ref() == Some(host) && key.guest.is_none());
     let declined = ctx.ledger.host(host).declined.as_ref();
-    let declined = declined.is_some_and(|it| ctx.now < it.again + REFUSAL_COUNTS_FOR);
-    (refused || declined) && !ctx.ledger.power_off_progress(host).is_requested()
+    let declined_lately =
+        declined.is_some_and(|declined| ctx.now < declined.again + REFUSAL_COUNTS_FOR);
+    (refused || declined_lately) && !ctx.ledger.power_off_progress(host).is_requested()
 }
 
 /// The last refusal stands until the next try.
 pub(in crate::plan) fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let Some(declined) = &ctx.ledger.host(host).declined else { return Ok(()) };
-    // The remedy of several refusals is a line of policy.
+    // Several kinds of refusal are remedied by a change of the policy.
     let new_policy = ctx.ledger.policy_in_force_since() > Some(declined.since);
-    let changed = |on: u64| {
-        new_policy || (ctx.seen.is_complete() && on != fingerprint(host, ctx.seen, ctx.ledger))
+    let has_changed = |refused_on: u64| {
+        new_policy
+            || (ctx.seen.is_complete() && refused_on != fingerprint(host, ctx.seen, ctx.ledger))
     };
-    if sent_off_since(ctx, host, declined.since) || declined.rests_on.is_some_and(changed) {
+    if sent_off_since(ctx, host, declined.since) || declined.rests_on.is_some_and(has_changed) {
         return Ok(());
     }
     // A battery does not last through the long pause that spares the guests.
@@ -305,23 +333,26 @@ pub(in crate::plan) fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> 
 /// A host joins the cluster some seconds before its API answers. The safety check needs the report
 /// of every member, and its refusal would stand for minutes.
 fn members_answer(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let silent = |other: &HostName| {
-        let record = ctx.ledger.host(other);
-        let awaited = record.answering.is_none() && ctx.seen.hosts[other].has_url;
-        let joined = record.since.filter(|_| awaited);
-        joined.is_some_and(|at| ctx.replan_if_future(at + API_TIMEOUT))
+    let is_api_awaited = |member: &HostName| {
+        let record = ctx.ledger.host(member);
+        record.answering.is_none()
+            && ctx.seen.hosts[member].has_url
+            && record.since.is_some_and(|joined| ctx.replan_if_future(joined + API_TIMEOUT))
     };
-    let starting = ctx.seen.members().into_iter().find(silent);
-    starting.filter(|_| !ctx.seen.is_machine(host)).map_or(Ok(()), |other| {
-        blocked!("busy", host, with = phrase!(CAUSES, "starting", host = other)).temporary()
-    })
+    if let Some(member) = ctx.seen.members().into_iter().find(is_api_awaited)
+        && !ctx.seen.is_machine(host)
+    {
+        let with = phrase!(CAUSES, "starting", host = member);
+        return blocked!("busy", host, with).temporary();
+    }
+    Ok(())
 }
 
 /// A guest that is being started may keep its host on, so no drain begins before it runs.
 fn starts_have_ended(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let there =
+    let starts_guest_there =
         |request: &Request| matches!(request, Request::StartGuest { host: on, .. } if on == host);
-    let waits = !ctx.ledger.draining(host) && ctx.ledger.requested().any(there);
+    let waits = !ctx.ledger.draining(host) && ctx.ledger.requested().any(starts_guest_there);
     if waits { Err(Blocker::AwaitingData) } else { Ok(()) }
 }
 
@@ -347,14 +378,15 @@ fn candidates(ctx: &PlanContext<'_>) -> Vec<HostName> {
 }
 
 /// A power-off in flight; reported when it takes long.
-fn stopping(ctx: &PlanContext<'_>, host: &HostName) -> Option<StageOutput> {
+fn power_off_in_flight(ctx: &PlanContext<'_>, host: &HostName) -> Option<StageOutput> {
     let power_off = Request::PowerOff { host: host.clone() };
-    let mut in_flight = ctx.ledger.in_flight();
-    let asked = in_flight.find(|(_, _, asked)| asked.request == power_off)?.2.requested_at;
+    let (_, _, in_flight) =
+        ctx.ledger.in_flight().find(|(_, _, in_flight)| in_flight.request == power_off)?;
+    let since = in_flight.requested_at;
     let mut output =
         StageOutput::moving(Move::PowerOff(host.clone()), "it is shutting down".to_owned(), vec![]);
-    if !ctx.replan_if_future(asked + SLOW_STOP) {
-        output.add(StageOutput::blocked(blocked!("slow_stop", host, since = asked)));
+    if !ctx.replan_if_future(since + SLOW_STOP) {
+        output.add(StageOutput::blocked(blocked!("slow_stop", host, since)));
     }
     Some(output)
 }
@@ -370,47 +402,55 @@ pub(in crate::plan) fn may_go_off(
     match ctx.state(host) {
         HostState::ShutByOthers => return blocked!("busy/shut", host).temporary(),
         HostState::Waking(_) => return busy("it is still starting".to_owned()),
-        _ if record.undecided() => return busy("its boot time is not known yet".to_owned()),
         HostState::On
         | HostState::ShuttingDown(_)
         | HostState::Off
         | HostState::Lost
         | HostState::Unknown => {}
     }
-    crate::plan::constraints::machines::may_go_off(ctx, host, desired)?;
-    let commanded = desired.commanded();
+    if record.undecided() {
+        return busy("its boot time is not known yet".to_owned());
+    }
+    machines::may_go_off(ctx, host, desired)?;
     if let Some((guest, on)) = may_return(ctx, host) {
         return busy(format!("guest {guest} has moved to {on} but does not run there yet"));
-    } else if let Some(guest) = to_be_restarted(ctx, host).filter(|_| !commanded) {
+    }
+    let commanded = desired.commanded();
+    if let Some(guest) = to_be_restarted(ctx, host)
+        && !commanded
+    {
         return busy(format!(
             "guest {guest} stopped when the host went off, and is started again first"
         ));
     }
-
     if !commanded {
         backups_known(ctx, host)?;
-    }
-    if let Some(obstacle) = wake_card::obstacle(ctx, host).filter(|_| !commanded) {
-        return obstacle.lasting();
+        if let Some(obstacle) = wake_card::obstacle(ctx, host) {
+            return obstacle.lasting();
+        }
     }
     let at_once = desired.commanded_off(record) || outage::affecting(ctx, host, None).is_some();
-    if let Some(since) = record.booted.max(record.came_up).filter(|_| !at_once) {
+    if !at_once && let Some(since) = record.booted.max(record.came_up) {
         ctx.not_before(since + settings.min_on, || blocked!("min_on", host))?;
     }
-    let Some(failed) = record.failure(AttemptKind::PowerOff) else { return Ok(()) };
+    pause_after_failure(ctx, host)
+}
+
+/// After a power-off has failed, the next one waits.
+fn pause_after_failure(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
+    let Some(failed) = ctx.ledger.host(host).failure(AttemptKind::PowerOff) else { return Ok(()) };
     // The owner may have removed the cause, so a command after the failure does not wait.
     if sent_off_since(ctx, host, failed.at + Duration::from_millis(1)) {
         return Ok(());
     }
-    let why = failed.because.as_ref().filter(|_| ctx.seen.is_machine(host));
-    ctx.not_before(failed.until(AttemptKind::PowerOff), || match why {
-        Some(why) => blocked!(MACHINES, "stop_failing", host, why),
-        None => blocked!("stop_failing", host),
+    ctx.not_before(failed.until(AttemptKind::PowerOff), || match &failed.because {
+        Some(why) if ctx.seen.is_machine(host) => blocked!(MACHINES, "stop_failing", host, why),
+        Some(_) | None => blocked!("stop_failing", host),
     })
 }
 
-/// A host that is woken for backups sleeps only by jobs that were just read. Waiting for them must
-/// not call off a drain.
+/// A host that is woken for backups sleeps only if the backup jobs were just read. While they are
+/// being read nothing is reported, because that would call off a drain.
 fn backup_jobs_are_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     if ctx.policy.backups(host).next().is_none() {
         return Ok(());
@@ -422,7 +462,7 @@ fn backup_jobs_are_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
 
 /// A host that is on for PVE's backups stays on while their schedule is unknown.
 fn backups_known(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let untimed = |job: &BackupJob| {
+    let block_if_untimed = |job: &BackupJob| {
         let storage = job.storage.as_ref()?;
         if !job.untimed() {
             return None;
@@ -433,7 +473,7 @@ fn backups_known(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     };
     let why = match ctx.seen.answers.get(&Question::BackupJobs).map(|read| &read.answer) {
         Some(Ok(Answer::BackupJobs(jobs))) => {
-            return jobs.iter().find_map(untimed).map_or(Ok(()), Blocked::temporary);
+            return jobs.iter().find_map(block_if_untimed).map_or(Ok(()), Blocked::temporary);
         }
         Some(Ok(_)) | None => return Ok(()),
         Some(Err(gap)) => &gap.why,
@@ -467,17 +507,20 @@ fn to_be_restarted(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
 fn votes_suffice(ctx: &PlanContext<'_>, host: &HostName, going: &BTreeSet<HostName>) -> PlanResult {
     let voteless = ctx.ledger.votes.as_ref().is_some_and(|(_, votes)| votes.get(host) == Some(&0));
     let members = ctx.seen.members();
-    let mut stay = &members - going;
-    stay.retain(|other| {
+    let mut staying = &members - going;
+    staying.retain(|other| {
         other != host && !ctx.drained_by_command(other) && !ctx.seen.in_maintenance.contains(other)
     });
-    let Some(count) = ctx.ledger.vote_count(&stay, true) else { return Ok(()) };
+    let Some(count) = ctx.ledger.vote_count(&staying, true) else { return Ok(()) };
     let needed = count.needed.saturating_add(ctx.policy.quorum().spare);
     if count.present >= needed || voteless || ctx.seen.is_machine(host) {
         return Ok(());
     }
-    let gone = members.difference(&stay).filter(|other| *other != host);
-    let gone: String = gone.map(|other| format!(" and {other}, which is leaving,")).collect();
+    let leaving = members.difference(&staying).filter(|other| *other != host);
+    let and_others: String =
+        leaving.map(|other| format!(" and {other}, which is leaving,")).collect();
     let remaining = spot_model::quorum::votes(count.present);
-    blocked!("votes_short", hosts = format!("{host}{gone}"), remaining, needed).host(host).lasting()
+    blocked!("votes_short", hosts = format!("{host}{and_others}"), remaining, needed)
+        .host(host)
+        .lasting()
 }

@@ -15,39 +15,48 @@ use crate::ledger::Ledger;
 
 #[derive(Hash)]
 struct RefusalFacts<'a> {
-    /// The hosts that count for quorum; below, what else the votes depend on.
+    /// The hosts that count for quorum. The next four fields are what else the votes depend on.
     members: BTreeSet<HostName>,
-    aside: BTreeSet<&'a HostName>,
+    set_aside: BTreeSet<&'a HostName>,
     quorate: Option<bool>,
     config_version: Option<u64>,
     device: Option<(u64, u32, bool)>,
     /// Guests on the host, with state and lock.
     guests: Vec<(Vmid, &'a str, Option<&'a String>)>,
     /// When the last task for a guest ended there. The guest itself may be hidden.
-    worked: Option<Timestamp>,
+    last_task_ended: Option<Timestamp>,
     /// Whether some guests may be hidden from the API token.
-    blind: bool,
+    has_blind_spots: bool,
 }
 
 /// A hash of the observed facts behind a refused power-off of `host`. When it changes, the
 /// power-off is worth trying again.
 pub fn fingerprint(host: &HostName, seen: &Observation, ledger: &Ledger) -> u64 {
-    let there = |task: &&ObservedTask| task.host == *host && task.guest.is_some();
+    let is_for_guest_there = |task: &&ObservedTask| task.host == *host && task.guest.is_some();
     let guests = seen.guests_on(host);
     // A host that is back soon after its shutdown counts as leaving until it reports its uptime.
     let leaving =
         seen.hosts.keys().filter(|host| seen.is_member(host) && seen.is_shutting_down(host));
-    let grounds = RefusalFacts {
+    let facts = RefusalFacts {
         members: seen.members(),
-        aside: ledger.drained().chain(&seen.in_maintenance).chain(leaving).collect(),
+        set_aside: ledger.drained().chain(&seen.in_maintenance).chain(leaving).collect(),
         quorate: seen.quorate,
         config_version: seen.config_version,
         device: ledger.device,
-        guests: guests.map(|(vmid, it)| (*vmid, it.status.word(), it.lock.as_ref())).collect(),
-        worked: seen.tasks.iter().filter(there).filter_map(|task| task.ended_at).max(),
-        blind: seen.permissions().is_some_and(|ours| !ours.blind_spots().is_empty()),
+        guests: guests
+            .map(|(vmid, guest)| (*vmid, guest.status.word(), guest.lock.as_ref()))
+            .collect(),
+        last_task_ended: seen
+            .tasks
+            .iter()
+            .filter(is_for_guest_there)
+            .filter_map(|task| task.ended_at)
+            .max(),
+        has_blind_spots: seen
+            .permissions()
+            .is_some_and(|permissions| !permissions.blind_spots().is_empty()),
     };
     let mut hasher = DefaultHasher::new();
-    grounds.hash(&mut hasher);
+    facts.hash(&mut hasher);
     hasher.finish()
 }

@@ -14,7 +14,8 @@ use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
 use crate::reasons::{Blocker, PlanResult, Reason, ReasonSource, Urgency, blocked, outage};
 
-/// How often a silent host is asked at its own address, and how long after it fell silent at first.
+/// A silent host is asked at its own address this often, the first time this long after it fell
+/// silent.
 const ASKED_EVERY: Duration = Duration::from_secs(30);
 /// A silence is noticed within this time, so a request this much older may have been made during it.
 const NOTICED_WITHIN: Duration = Duration::from_mins(1);
@@ -28,10 +29,13 @@ pub(super) fn may_be_running(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// Whether a standalone host counts as lost only because PVE does not answer there. It may run on,
 /// unless the power has failed since.
 pub(super) fn is_only_silent(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let is_standalone = ctx.seen.standalone.as_ref().is_some_and(|only| only.host == *host);
     let lost =
         ctx.ledger.host(host).off.filter(|off| off.by == LeaveCause::Vanished && !off.in_order);
-    is_standalone && lost.is_some_and(|lost| !outage::power_returned_after(ctx, lost.at))
+    is_standalone(ctx, host) && lost.is_some_and(|lost| !outage::power_returned_after(ctx, lost.at))
+}
+
+fn is_standalone(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.seen.standalone.as_ref().is_some_and(|standalone| standalone.host == *host)
 }
 
 /// Asks a host that may be running whether PVE answers there, if only with an error.
@@ -64,8 +68,8 @@ pub(super) fn may_be_under_repair(
         && !reasons.iter().any(|reason| began_after(reason, since))
 }
 
-/// Whether a host that may be running is woken now. The block of the whole cluster says what a host
-/// waits for that has none of its own.
+/// Whether a host that may be running is woken now. If it only waits, it gets no block of its own,
+/// because the block of the whole cluster says why.
 pub(super) fn may_wake(ctx: &PlanContext<'_>, host: &HostName, reasons: &[Reason]) -> PlanResult {
     let since = fell_silent(ctx, host);
     // For the first minute its API may only be restarting.
@@ -90,15 +94,15 @@ fn unexplained_since(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp
     }
     // No other host keeps the tasks of a standalone one. If it is always on, it is woken in any
     // case, because it gets no new reasons.
-    let is_standalone = ctx.seen.standalone.as_ref().is_some_and(|only| only.host == *host);
-    if !is_standalone || !ctx.seen.is_absent(host) || ctx.is_always_on(host) {
+    if !is_standalone(ctx, host) || !ctx.seen.is_absent(host) || ctx.is_always_on(host) {
         return None;
     }
     let lost = ctx.ledger.host(host).off.filter(|off| off.by == LeaveCause::Vanished)?;
     Some(lost.at)
 }
 
-/// The journal has no such time in the first turn of a silence, nor for a machine.
+/// When `host` fell silent. That is now in the first turn of a silence and for a machine, because
+/// the journal has no such time then.
 fn fell_silent(ctx: &PlanContext<'_>, host: &HostName) -> Timestamp {
     match ctx.ledger.unseen_since() {
         Some(since) if !ctx.seen.is_machine(host) => since,

@@ -13,8 +13,8 @@ const DEAD_API_ASKED_EVERY: Duration = Duration::from_mins(1);
 
 /// A host that was ready and is still a member, but whose own API no longer answers.
 pub(super) fn dead_api(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
-    let ready = ctx.ledger.host(host).ready.filter(|_| ctx.state(host).serves())?;
-    if ctx.seen.seen_from.as_ref() == Some(host) {
+    let ready = ctx.ledger.host(host).ready?;
+    if !ctx.state(host).serves() || ctx.seen.seen_from.as_ref() == Some(host) {
         return None;
     }
     let question = Question::Membership(host.clone());
@@ -23,12 +23,14 @@ pub(super) fn dead_api(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked
         blocked!("not_ready/api", host, why)
     } else {
         // After a restart of the service, the fault stands until the host has answered.
-        let mut reported = ctx.ledger.blocked.iter();
-        reported.find(|(key, block)| {
+        let was_reported = ctx.ledger.blocked.iter().any(|(key, block)| {
             key.code == BlockCode::NotReady
                 && key.host.as_ref() == Some(host)
                 && block.since > ready
-        })?;
+        });
+        if !was_reported {
+            return None;
+        }
         blocked!("not_ready/api", host, why = "spot is asking it again")
     };
     ctx.ask_every(question, DEAD_API_ASKED_EVERY);

@@ -12,7 +12,7 @@ use spot_policy::Host;
 
 use super::questions::overdue;
 use super::silent::{self, may_be_running, may_be_under_repair};
-use super::ways::{self, EVERY, FIRST_PACKETS, NextWakeAction, pause_after};
+use super::ways::{self, FIRST_PACKETS, NextWakeAction, WAKE_REPEATED_EVERY, pause_after};
 use crate::detect::{SILENT_FOR, wake_failed};
 use crate::ledger::{AttemptKind, Failure, LeaveCause};
 use crate::plan::constraints::machines::storage_first;
@@ -20,15 +20,15 @@ use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::{HostState, is_outside};
 use crate::reasons::ways::PROOF_WITHIN;
 use crate::reasons::{
-    DesiredState, Facts, PlanResult, Reason, ReasonSource, Urgency, Wish, blocked, pause_against,
-    wake_blocks,
+    Blocked, DesiredState, Facts, PlanResult, Reason, ReasonSource, Urgency, Wish, blocked,
+    pause_against, wake_blocks,
 };
 
 #[derive(Default)]
 pub struct WakeOutput {
     pub output: StageOutput,
     /// The earliest time at which the next packets can be due.
-    pub next: Option<Timestamp>,
+    pub next_packets: Option<Timestamp>,
 }
 
 /// Wakes every host that is off and has a reason to be on, and notes them in the context.
@@ -48,34 +48,17 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
         {
             continue;
         }
-        let absent = ctx.seen.is_absent(host);
-        let host_output = match ctx.state(host) {
-            HostState::Off | HostState::Lost => plan_packets(ctx, host, settings, desired),
-            HostState::Waking(_) if absent => plan_packets(ctx, host, settings, desired),
-            // A gap in the data neither ends a wake nor prevents one: the only host that was on may
-            // have died, and a packet does no harm.
-            HostState::Unknown => plan_despite_gap(ctx, host, settings, desired),
-            HostState::On | HostState::Waking(_) => await_ready(ctx, host, settings, desired),
-            HostState::ShuttingDown(_) => {
-                leaving(host, "it is shutting down; spot wakes it once it is off".to_owned())
-            }
-            HostState::ShutByOthers => {
-                leaving(host, "it is being shut down or rebooted manually".to_owned())
-            }
-        };
-        let waits = storage_first(ctx, host, desired)
-            .is_err_and(|blocker| host_output.blocked.first() == blocker.blocked());
-        let sends = host_output.moves.iter().any(|planned| !planned.requests.is_empty());
-        if sends {
-            wakes.next = Some(ctx.now + FIRST_PACKETS[1]);
-        }
-        if !host_output.moves.is_empty() {
-            ctx.being_woken.insert(host.clone());
+        let host_output = plan_for_host(ctx, host, settings, desired);
+        if host_output.moves.iter().any(|planned| !planned.requests.is_empty()) {
+            wakes.next_packets = Some(ctx.now + FIRST_PACKETS[1]);
         }
         // A host that waits for its storage is on its way too, and so is a machine that must
         // finish its shutdown first.
-        let goes = matches!(ctx.state(host), HostState::ShuttingDown(_) | HostState::ShutByOthers);
-        if waits || (goes && ctx.seen.is_machine(host)) {
+        let waits_for_storage = storage_first(ctx, host, desired)
+            .is_err_and(|blocker| host_output.blocked.first() == blocker.blocked());
+        let is_machine_shutting_down = ctx.seen.is_machine(host)
+            && matches!(ctx.state(host), HostState::ShuttingDown(_) | HostState::ShutByOthers);
+        if !host_output.moves.is_empty() || waits_for_storage || is_machine_shutting_down {
             ctx.being_woken.insert(host.clone());
         }
         wakes.output.add(host_output);
@@ -83,16 +66,34 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
     wakes
 }
 
+/// What is done in this turn for a host that has a reason to be on.
+fn plan_for_host(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &Host,
+    desired: &DesiredState,
+) -> StageOutput {
+    let leaving = |with: &str| StageOutput::blocked(blocked!("busy/leaving", host, with));
+    match ctx.state(host) {
+        HostState::Off | HostState::Lost => plan_packets(ctx, host, settings, desired),
+        HostState::Waking(_) if ctx.seen.is_absent(host) => {
+            plan_packets(ctx, host, settings, desired)
+        }
+        // A gap in the data neither ends a wake nor prevents one: the only host that was on may
+        // have died, and a packet does no harm.
+        HostState::Unknown => plan_despite_gap(ctx, host, settings, desired),
+        HostState::On | HostState::Waking(_) => await_ready(ctx, host, settings, desired),
+        HostState::ShuttingDown(_) => leaving("it is shutting down; spot wakes it once it is off"),
+        HostState::ShutByOthers => leaving("it is being shut down or rebooted manually"),
+    }
+}
+
 /// Whether this is a wake whose host has no reason to be on and has had its time to boot. It ends
 /// even during a gap in the data, or the next reason would find a wake that has run out.
 pub fn is_abandoned(ctx: &PlanContext<'_>, operation: &Operation) -> bool {
     let Move::Wake(host) = &operation.purpose else { return false };
-    let late = |settings: &Host| ctx.now >= operation.since + settings.boot_within;
-    !ctx.wanted(host) && ctx.policy.host(host).is_none_or(late)
-}
-
-fn leaving(host: &HostName, with: String) -> StageOutput {
-    StageOutput::blocked(blocked!("busy/leaving", host, with))
+    let had_time_to_boot = |settings: &Host| ctx.now >= operation.since + settings.boot_within;
+    !ctx.wanted(host) && ctx.policy.host(host).is_none_or(had_time_to_boot)
 }
 
 /// Whether an always-on host that is off is left to its owner to switch on: it has no address, or
@@ -114,11 +115,11 @@ fn plan_despite_gap(
     if !may_be_running(ctx, host) {
         return plan_packets(ctx, host, settings, desired);
     }
-    if let Some(open) = ctx.ledger.waking(host)
+    if let Some(wake) = ctx.ledger.waking(host)
         && silent::answers_itself(ctx, host)
     {
         let because = format!("{host} is on, but its state cannot be read");
-        return StageOutput::ending(open.id, OperationStage::Dropped, because);
+        return StageOutput::ending(wake.id, OperationStage::Dropped, because);
     }
     match silent::may_wake(ctx, host, &desired.reasons) {
         Ok(()) => plan_packets(ctx, host, settings, desired),
@@ -136,38 +137,40 @@ fn await_ready(
     if ctx.ledger.host(host).ready.is_some() {
         return StageOutput::default();
     }
-    let open = ctx.ledger.waking(host);
+    let wake = ctx.ledger.waking(host);
     if !overdue(ctx, host, settings) {
-        let going =
-            open.map(|_| StageOutput::moving(Move::Wake(host.clone()), because(desired), vec![]));
-        return going.unwrap_or_default();
+        return match wake {
+            Some(_) => StageOutput::moving(Move::Wake(host.clone()), first_reason(desired), vec![]),
+            None => StageOutput::default(),
+        };
     }
-    let why = match ctx.seen.answers.get(&Question::Readiness(host.clone())) {
-        _ if ctx.seen.quorate == Some(false) => phrase!(CAUSES, "no_quorum"),
-        None => "it has not answered yet".to_owned(),
-        Some(stamped) => match &stamped.answer {
-            Err(gap) => gap.why.clone(),
-            Ok(Answer::Readiness(ready)) if !ready.quorate => "it has no quorum itself".to_owned(),
-            Ok(Answer::Readiness(ready)) if !ready.storages_missing.is_empty() => {
-                format!(
-                    "storages are missing there: {join}",
-                    join = ready.storages_missing.join(", ")
-                )
-            }
-            Ok(_) => "it answers; spot checks it once more".to_owned(),
-        },
-    };
-    let ending = open.map(|it| {
-        StageOutput::ending(
-            it.id,
-            OperationStage::Dropped,
-            format!("{host} is on but not ready; spot keeps checking"),
-        )
-    });
-    StageOutput::blocked(blocked!("not_ready", host, why)).and(ending.unwrap_or_default())
+    let why = why_not_ready(ctx, host);
+    let mut output = StageOutput::blocked(blocked!("not_ready", host, why));
+    if let Some(wake) = wake {
+        let because = format!("{host} is on but not ready; spot keeps checking");
+        output.add(StageOutput::ending(wake.id, OperationStage::Dropped, because));
+    }
+    output
 }
 
-fn because(desired: &DesiredState) -> String {
+fn why_not_ready(ctx: &PlanContext<'_>, host: &HostName) -> String {
+    if ctx.seen.quorate == Some(false) {
+        return phrase!(CAUSES, "no_quorum");
+    }
+    let Some(stamped) = ctx.seen.answers.get(&Question::Readiness(host.clone())) else {
+        return "it has not answered yet".to_owned();
+    };
+    match &stamped.answer {
+        Err(gap) => gap.why.clone(),
+        Ok(Answer::Readiness(ready)) if !ready.quorate => "it has no quorum itself".to_owned(),
+        Ok(Answer::Readiness(ready)) if !ready.storages_missing.is_empty() => {
+            format!("storages are missing there: {}", ready.storages_missing.join(", "))
+        }
+        Ok(_) => "it answers; spot checks it once more".to_owned(),
+    }
+}
+
+fn first_reason(desired: &DesiredState) -> String {
     desired.reasons.first().map(|reason| reason.sentence.clone()).unwrap_or_default()
 }
 
@@ -180,12 +183,12 @@ fn up_already(
     desired: &DesiredState,
 ) -> StageOutput {
     let purpose = Move::Wake(host.clone());
-    let Some(open) = ctx.ledger.operation(&purpose) else { return StageOutput::default() };
-    if ctx.replan_if_future(open.since + settings.boot_within) {
-        return StageOutput::moving(purpose, because(desired), vec![]);
+    let Some(wake) = ctx.ledger.operation(&purpose) else { return StageOutput::default() };
+    if ctx.replan_if_future(wake.since + settings.boot_within) {
+        return StageOutput::moving(purpose, first_reason(desired), vec![]);
     }
     StageOutput::ending(
-        open.id,
+        wake.id,
         OperationStage::Dropped,
         format!("{host} is on but outside the cluster"),
     )
@@ -204,54 +207,62 @@ fn plan_packets(
     if let Err(blocker) = may_wake(ctx, host, settings, desired) {
         return StageOutput::objections([&blocker]);
     }
-    let purpose = Move::Wake(host.clone());
-    let open = ctx.ledger.operation(&purpose);
-    let next = match settings.wake.by.is_empty() {
-        true => packets(ctx, host, settings),
-        false => ways::next(ctx, host, settings),
+    let wake = ctx.ledger.waking(host);
+    let next = if settings.wake.by.is_empty() {
+        next_by_packets(ctx, host, settings)
+    } else {
+        ways::next(ctx, host, settings)
     };
-    let requests = match (next, open) {
+    let requests = match (next, wake) {
         (NextWakeAction::Send(request), _) => vec![request],
         (NextWakeAction::Wait, _) => vec![],
         // None of the host's ways is defined in spot.yaml. That is reported elsewhere.
         (NextWakeAction::Exhausted, None) => return StageOutput::default(),
-        (NextWakeAction::Exhausted, Some(open)) => {
-            let limit = about(settings.boot_within);
-            let partly =
-                open.partial_failure.as_ref().map_or(String::new(), |why| format!(" ({why})"));
-            let because = match open.ways.as_slice() {
-                [] => format!("{host} did not come up within {limit}{partly}"),
-                tried => {
-                    format!(
-                        "{host} did not come up by {ways}",
-                        ways = list(tried.iter().map(|it| &it.way))
-                    )
-                }
-            };
-            let failed = Failure::again(last_failure(ctx, host, desired), ctx.now, None);
-            let entries = wake_failed(ctx, host, &because, failed.times);
-            let follows = StageOutput {
-                entries,
-                ..StageOutput::objections(&backoff(ctx, host, &failed).err())
-            };
-            return StageOutput::ending(open.id, OperationStage::Failed, because).and(follows);
+        (NextWakeAction::Exhausted, Some(wake)) => {
+            return end_as_failed(ctx, host, settings, desired, wake);
         }
     };
-    let unsent = open.and_then(|open| {
-        let why = open.send_error.as_ref()?;
-        Some(match open.ways.last().filter(|tried| tried.way != PACKET) {
-            Some(tried) => blocked!(MACHINES, "not_sent", host, way = tried.way, why),
-            None => blocked!("not_sent", host, why),
-        })
-    });
-    StageOutput {
-        blocked: unsent.into_iter().collect(),
-        ..StageOutput::moving(purpose, because(desired), requests)
+    let mut output = StageOutput::moving(Move::Wake(host.clone()), first_reason(desired), requests);
+    output.blocked.extend(wake.and_then(|wake| report_send_error(host, wake)));
+    output
+}
+
+/// Ends a wake that has had its time, and reports the pause before the next one.
+fn end_as_failed(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &Host,
+    desired: &DesiredState,
+    wake: &Operation,
+) -> StageOutput {
+    let because = if wake.ways.is_empty() {
+        let limit = about(settings.boot_within);
+        let partly = wake.partial_failure.as_ref().map_or(String::new(), |why| format!(" ({why})"));
+        format!("{host} did not come up within {limit}{partly}")
+    } else {
+        let ways = list(wake.ways.iter().map(|attempt| &attempt.way));
+        format!("{host} did not come up by {ways}")
+    };
+    let failure = Failure::again(last_failure(ctx, host, desired), ctx.now, None);
+    let entries = wake_failed(ctx, host, &because, failure.times);
+    let mut output = StageOutput::ending(wake.id, OperationStage::Failed, because);
+    output.entries.extend(entries);
+    if let Err(blocker) = backoff(ctx, host, &failure) {
+        output.add(StageOutput::objections([&blocker]));
     }
+    output
+}
+
+fn report_send_error(host: &HostName, wake: &Operation) -> Option<Blocked> {
+    let why = wake.send_error.as_ref()?;
+    Some(match wake.ways.last().filter(|attempt| attempt.way != PACKET) {
+        Some(attempt) => blocked!(MACHINES, "not_sent", host, way = attempt.way, why),
+        None => blocked!("not_sent", host, why),
+    })
 }
 
 /// The next step of a wake by packets alone.
-fn packets(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeAction {
+fn next_by_packets(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeAction {
     let send = || {
         NextWakeAction::Send(Request::Wake {
             host: host.clone(),
@@ -259,14 +270,15 @@ fn packets(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeA
             step: None,
         })
     };
-    let Some(open) = ctx.ledger.waking(host) else { return send() };
+    let Some(wake) = ctx.ledger.waking(host) else { return send() };
     // A wake fails only after enough time and enough packets. Time alone would fail it too early if
     // the clock steps forward.
-    let packets = settings.boot_within.as_secs() / EVERY.as_secs() / 2;
-    if ctx.now >= open.since + settings.boot_within && u64::from(open.wake_rounds) >= packets {
+    let fewest_rounds = settings.boot_within.as_secs() / WAKE_REPEATED_EVERY.as_secs() / 2;
+    if ctx.now >= wake.since + settings.boot_within && u64::from(wake.wake_rounds) >= fewest_rounds
+    {
         return NextWakeAction::Exhausted;
     }
-    let due = open.last_wake_round.map_or(open.since, |last| last + pause_after(open.wake_rounds));
+    let due = wake.last_wake_round.map_or(wake.since, |last| last + pause_after(wake.wake_rounds));
     if ctx.replan_if_future(due) { NextWakeAction::Wait } else { send() }
 }
 
@@ -294,13 +306,12 @@ fn may_wake(
     // An open window, a command and a rescue do not wait for `min_off`; an early start for a window
     // and a signal do.
     let early = sources().all(|source| source.urgency() == Urgency::Early);
-    if let Some(end) = end_of_min_off(ctx, host, settings).filter(|_| early) {
+    if early && let Some(end) = end_of_min_off(ctx, host, settings) {
         ctx.not_before(end, || blocked!("min_off", host))?;
     }
     // The host may still be shutting down, and then its packet would prove nothing.
-    if let Some(off) =
-        record.off.filter(|_| sources().any(|source| *source == ReasonSource::TestWake))
-    {
+    let is_test = sources().any(|source| *source == ReasonSource::TestWake);
+    if is_test && let Some(off) = record.off {
         ctx.not_before(off.at + SILENT_FOR, || blocked!("not_silent_yet", host))?;
     }
     last_failure(ctx, host, desired).map_or(Ok(()), |failed| backoff(ctx, host, failed))
@@ -338,10 +349,10 @@ fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> PlanResu
 fn is_woken_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
     let mut reasons = ctx.reasons(host).to_vec();
     reasons.retain(|reason| lasts_until(ctx, reason, at));
-    let then = Facts::new(ctx.policy, ctx.seen, ctx.ledger, at);
+    let facts_then = Facts::new(ctx.policy, ctx.seen, ctx.ledger, at);
     !reasons.is_empty()
         && !may_be_under_repair(ctx, host, &reasons)
-        && wake_blocks::may_wake(&then, host, &reasons).is_ok()
+        && wake_blocks::may_wake(&facts_then, host, &reasons).is_ok()
 }
 
 /// Whether a reason still holds `at` that time, unless something new occurs.
@@ -371,15 +382,16 @@ fn last_failure<'a>(
     host: &HostName,
     desired: &DesiredState,
 ) -> Option<&'a Failure> {
-    let failed = ctx.ledger.host(host).failure(AttemptKind::Wake)?;
-    let since = failed.at;
-    let newer = |reason: &Reason| {
-        reason.source.urgency() != Urgency::Vital && reason.since > since && reason.since <= ctx.now
-    };
+    let failure = ctx.ledger.host(host).failure(AttemptKind::Wake)?;
+    let has_newer_reason = desired.reasons.iter().any(|reason| {
+        reason.source.urgency() != Urgency::Vital
+            && reason.since > failure.at
+            && reason.since <= ctx.now
+    });
     // Quorum was lost with a host that has left since then.
     let mut others = ctx.ledger.hosts.iter().filter(|(other, _)| *other != host);
-    let lost = ctx.seen.quorate == Some(false)
-        && others.any(|(_, record)| record.off.is_some_and(|off| off.at > since));
-    let policy = ctx.ledger.policy_in_force_since() > Some(since);
-    (!(desired.reasons.iter().any(newer) || lost || policy)).then_some(failed)
+    let has_lost_quorum = ctx.seen.quorate == Some(false)
+        && others.any(|(_, record)| record.off.is_some_and(|off| off.at > failure.at));
+    let has_newer_policy = ctx.ledger.policy_in_force_since() > Some(failure.at);
+    if has_newer_reason || has_lost_quorum || has_newer_policy { None } else { Some(failure) }
 }

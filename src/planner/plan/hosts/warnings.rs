@@ -31,104 +31,129 @@ const MAX_DRAIN_TIME: Duration = Duration::from_mins(20);
 pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
     let mut blocked = Vec::new();
     for host in ctx.policy.hosts().keys() {
-        blocked.extend(of_host(ctx, host));
+        blocked.extend(host_warnings(ctx, host));
     }
     for host in ctx.ledger.frozen() {
-        let mut seen = ctx.seen.hosts.iter();
-        let known = ctx.policy.host(host).is_some()
-            || seen.any(|(name, observed)| name == host || observed.node == host.as_str());
-        if !known && ctx.seen.is_complete() {
+        let mut observed_hosts = ctx.seen.hosts.iter();
+        let is_known = ctx.policy.host(host).is_some()
+            || observed_hosts
+                .any(|(name, observed)| name == host || observed.node == host.as_str());
+        if !is_known && ctx.seen.is_complete() {
             blocked.push(blocked!("frozen_unknown", host));
         }
     }
     // The safety check would tell this only once a host is to be powered off.
-    let unknown =
+    let without_url =
         ctx.seen.hosts.iter().filter(|(_, observed)| observed.listed && !observed.has_url);
-    blocked.extend(unknown.map(|(host, observed)| {
+    for (host, observed) in without_url {
         let address = observed.address.as_deref().unwrap_or("ADDRESS");
         let address = if address.contains(':') { format!("[{address}]") } else { address.into() };
-        blocked!("no_url", host, address)
-    }));
-    blocked.extend(guests(ctx));
+        blocked.push(blocked!("no_url", host, address));
+    }
+    blocked.extend(guest_warnings(ctx));
+    blocked.extend(slow_requests(ctx));
     blocked.extend(ctx.guests().filter_map(|guest| fence(ctx, guest)));
     blocked.extend(copies::report(ctx));
-    blocked.extend(short_stays(ctx));
-    blocked.extend(votes(ctx));
+    blocked.extend(ctx.guests().filter_map(|guest| short_stay(ctx, guest)));
+    blocked.extend(vote_warnings(ctx));
     StageOutput { blocked, ..StageOutput::default() }
 }
 
-fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
-    let (mut blocked, record) = (Vec::new(), ctx.ledger.host(host));
-    let machine = ctx.seen.is_machine(host);
-    let is_unknown = ctx.seen.quorate.is_some() && !ctx.seen.knows(host);
-    if is_unknown {
+fn host_warnings(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
+    let mut blocked = Vec::new();
+    if is_unknown_to_cluster(ctx, host) {
         blocked.push(blocked!("unknown_host", host));
     }
     if ctx.seen.in_maintenance.contains(host) {
         blocked.push(blocked!("maintenance", host));
     }
-    if let Some(mark) =
-        record.drained().filter(|mark| !ctx.replan_if_future(mark.since + DRAIN_FORGOTTEN_AFTER))
+    if let Some(drain) = ctx.ledger.host(host).drained()
+        && !ctx.replan_if_future(drain.since + DRAIN_FORGOTTEN_AFTER)
     {
-        let days = about(ctx.now.duration_since(mark.since).unsigned_abs());
-        blocked.push(blocked!("drained_long", host, length = days));
+        let length = about(ctx.now.duration_since(drain.since).unsigned_abs());
+        blocked.push(blocked!("drained_long", host, length));
     }
     blocked.extend(unresponsive::dead_api(ctx, host));
     blocked.extend(unread_signals(ctx, host));
     blocked.extend(cheapest::unpriced(ctx, host));
-    let state = ctx.state(host);
-    let gone = matches!(state, HostState::Off | HostState::Lost);
-    let on = matches!(state, HostState::On | HostState::Waking(_));
-    // The host is frozen in a state that contradicts its reasons.
-    let wanted = ctx.wanted(host);
-    if record.frozen().is_some() && if wanted { gone } else { on } {
-        blocked.push(if wanted {
-            blocked!("host_frozen/off", host)
-        } else {
-            blocked!("host_frozen", host)
-        });
-    }
-    if is_outside(ctx.seen, host) {
-        blocked.push(blocked!("outside", host));
-    } else if record.presence() == Presence::Lost && !record.off.is_some_and(|off| off.in_order) {
-        blocked.push(match machine {
-            true => blocked!(MACHINES, "host_missing", host),
-            false if ctx.seen.standalone.is_some() => blocked!("host_missing/standalone", host),
-            false if was_lost_in_power_cut(ctx, host) => {
-                blocked!("host_missing", host).part(&Blocked::POWER_CUT)
-            }
-            false => blocked!("host_missing", host),
-        });
-    }
-    if let (false, Some(then), Some(now)) =
-        (record.member, record.config_version_at_leave, ctx.ledger.config_version)
-        && now > then
-        && record.since.is_some()
-        && !machine
-// A host that was removed from the cluster is not meant to rejoin.
-&& !is_unknown
-    {
-        blocked.push(blocked!("config_rose", host, then, now));
-    }
+    blocked.extend(frozen_against_reasons(ctx, host));
+    blocked.extend(missing_from_cluster(ctx, host));
+    blocked.extend(outdated_corosync_conf(ctx, host));
     if let Some(stuck) = unresponsive::stuck_in_reboot(ctx, host) {
         blocked.push(stuck);
-    } else if gone && left_to_owner(ctx, host) {
+    } else if is_off_or_lost(ctx, host) && left_to_owner(ctx, host) {
         blocked.push(blocked!("low_absent", host));
     }
-    // Its schedule would keep it on.
-    let paused = ctx.desired_state(host).and_then(|desired| desired.paused());
-    if let Some(paused) =
-        paused.filter(|paused| paused.by == PausedBy::Shutdown && !ctx.wanted(host))
-        && !ctx.open(host).is_empty()
-    {
-        let drained = ctx.drained_by_command(host);
-        blocked.push(if drained {
-            blocked!("off_while_emptied", host)
-        } else {
-            shut_down_manually(ctx, host, paused)
-        });
-    }
+    blocked.extend(off_during_window(ctx, host));
     blocked
+}
+
+fn is_unknown_to_cluster(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.seen.quorate.is_some() && !ctx.seen.knows(host)
+}
+
+fn is_off_or_lost(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    matches!(ctx.state(host), HostState::Off | HostState::Lost)
+}
+
+/// A host that is frozen in a state that contradicts its reasons.
+fn frozen_against_reasons(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
+    let is_frozen = ctx.ledger.host(host).frozen().is_some();
+    let is_on = matches!(ctx.state(host), HostState::On | HostState::Waking(_));
+    if is_frozen && ctx.wanted(host) && is_off_or_lost(ctx, host) {
+        Some(blocked!("host_frozen/off", host))
+    } else if is_frozen && !ctx.wanted(host) && is_on {
+        Some(blocked!("host_frozen", host))
+    } else {
+        None
+    }
+}
+
+/// A host that is on outside the cluster, or has left it without a shutdown.
+fn missing_from_cluster(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
+    if is_outside(ctx.seen, host) {
+        return Some(blocked!("outside", host));
+    }
+    let record = ctx.ledger.host(host);
+    if record.presence() != Presence::Lost || record.off.is_some_and(|off| off.in_order) {
+        return None;
+    }
+    Some(if ctx.seen.is_machine(host) {
+        blocked!(MACHINES, "host_missing", host)
+    } else if ctx.seen.standalone.is_some() {
+        blocked!("host_missing/standalone", host)
+    } else if was_lost_in_power_cut(ctx, host) {
+        blocked!("host_missing", host).part(&Blocked::POWER_CUT)
+    } else {
+        blocked!("host_missing", host)
+    })
+}
+
+/// A host that cannot rejoin, because corosync.conf has changed while it was off.
+fn outdated_corosync_conf(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
+    let record = ctx.ledger.host(host);
+    let has_left = !record.member && record.since.is_some();
+    // A host that was removed from the cluster is not meant to rejoin.
+    if !has_left || ctx.seen.is_machine(host) || is_unknown_to_cluster(ctx, host) {
+        return None;
+    }
+    let its_version = record.config_version_at_leave?;
+    let version = ctx.ledger.config_version?;
+    (version > its_version)
+        .then(|| blocked!("config_rose", host, then = its_version, now = version))
+}
+
+/// A host that was shut down manually although its schedule would keep it on.
+fn off_during_window(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
+    let pause = ctx.desired_state(host)?.paused()?;
+    if pause.by != PausedBy::Shutdown || ctx.wanted(host) || ctx.open(host).is_empty() {
+        return None;
+    }
+    Some(if ctx.drained_by_command(host) {
+        blocked!("off_while_emptied", host)
+    } else {
+        shut_down_manually(ctx, host, pause)
+    })
 }
 
 /// Says when a host that was shut down manually can be switched on again.
@@ -142,9 +167,10 @@ fn shut_down_manually(ctx: &PlanContext<'_>, host: &HostName, pause: &ActivePaus
     if let Some(at) = pause.drops_at() {
         ends += &format!(". From {at:.0}, the quorum or new demand such as a door can wake it");
     }
-    let block = match ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting) {
-        true => blocked!("shut_by_hand/lately", host, ends),
-        false => blocked!("shut_by_hand", host, ends),
+    let block = if ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting) {
+        blocked!("shut_by_hand/lately", host, ends)
+    } else {
+        blocked!("shut_by_hand", host, ends)
     };
     block.until(pause.until)
 }
@@ -163,11 +189,12 @@ fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     let mut asleep = BTreeSet::new();
     for rule in ctx.policy.rules().iter().filter(|rule| rule.hosts.contains(host)) {
         for name in rule.conditions().map(|condition| &condition.signal) {
-            match ctx.seen.signals.get(name).filter(|signal| signal.fault.is_some()) {
-                Some(signal) if sleeps_with_host(ctx, signal) => _ = asleep.insert(name),
-                Some(_) => return unread,
-                None => {}
+            let faulty = ctx.seen.signals.get(name).filter(|signal| signal.fault.is_some());
+            let Some(signal) = faulty else { continue };
+            if !sleeps_with_host(ctx, signal) {
+                return unread;
             }
+            asleep.insert(name);
         }
     }
     if asleep.is_empty() {
@@ -177,13 +204,17 @@ fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     }
 }
 
+/// Whether a signal fell silent just as a host was shut down.
 fn sleeps_with_host(ctx: &PlanContext<'_>, signal: &Signal) -> bool {
-    let (Some((_, read)), Some((_, silent))) = (&signal.last, &signal.fault) else { return false };
+    let Some((_, last_read_at)) = &signal.last else { return false };
+    let Some((_, silent_since)) = &signal.fault else { return false };
     let mut offs = ctx.ledger.hosts.values().filter_map(|record| record.off);
     !signal.ups
         && offs.any(|off| {
             let intended = matches!(off.by, LeaveCause::BySpot | LeaveCause::ByOthers);
-            intended && *read <= off.gone.unwrap_or(off.at) && off.at <= *silent + MAX_DRAIN_TIME
+            intended
+                && *last_read_at <= off.gone.unwrap_or(off.at)
+                && off.at <= *silent_since + MAX_DRAIN_TIME
         })
 }
 
@@ -203,50 +234,57 @@ fn is_missed(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     !rule.knock && ((may_go_anywhere(ctx, guest) && !rule.pinned) || hosts.any(brings))
 }
 
-fn guests(ctx: &PlanContext<'_>) -> Vec<Blocked> {
+/// Guests that are locked, off or paused, and stay so until the owner acts.
+fn guest_warnings(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let mut blocked = Vec::new();
-    for (guest, record) in &ctx.ledger.guests {
-        let left = record.failures.contains_key(&AttemptKind::Guest) || record.should_run();
-        let off = record.last.as_ref().is_some_and(|last| last.what == GuestState::Off);
-        let paused = record.failures.contains_key(&AttemptKind::Arrival);
-        if !left && !off && !paused {
+    for (&vmid, record) in &ctx.ledger.guests {
+        let may_be_left_locked =
+            record.failures.contains_key(&AttemptKind::Guest) || record.should_run();
+        let is_recorded_as_off =
+            record.last.as_ref().is_some_and(|last| last.what == GuestState::Off);
+        let has_failed_to_arrive = record.failures.contains_key(&AttemptKind::Arrival);
+        if !may_be_left_locked && !is_recorded_as_off && !has_failed_to_arrive {
             continue;
         }
-        let Some(observed) = ctx.guest(*guest) else { continue };
+        let Some(guest) = ctx.guest(vmid) else { continue };
         // A migration that fails because its host loses power leaves its lock behind; until the
         // owner removes it, the guest cannot start.
-        let left_locked = left && observed.locked_by_migration();
-        if left_locked && ctx.seen.is_member(&observed.host) && !ctx.ledger.has_request_for(*guest)
+        if may_be_left_locked
+            && guest.locked_by_migration()
+            && ctx.seen.is_member(&guest.host)
+            && !ctx.ledger.has_request_for(vmid)
         {
-            blocked.push(locked(observed, "migrate"));
+            blocked.push(locked(guest, "migrate"));
         }
-        let asked = ctx.asked_for(*guest) || ctx.needs.to_start.contains(guest);
-        // Batch work that is done starts again by itself.
-        let batch = observed.preemptible();
-        let stays_off =
-            off && !asked && !batch && !ctx.should_run(observed) && is_missed(ctx, observed);
-        if stays_off && matches!(observed.status, RunState::Stopped | RunState::Unknown) {
-            blocked.push(blocked!("guest_off", guest = *guest).host(&observed.host));
-        }
-        if let RunState::Other(state) = &observed.status
-            && paused
+        if is_recorded_as_off
+            && !will_be_started(ctx, guest)
+            && is_missed(ctx, guest)
+            && matches!(guest.status, RunState::Stopped | RunState::Unknown)
         {
-            blocked.push(blocked!(
-                "guest_left_paused",
-                host = observed.host,
-                guest = *guest,
-                state
-            ));
+            blocked.push(blocked!("guest_off", guest = vmid).host(&guest.host));
+        }
+        if has_failed_to_arrive && let RunState::Other(state) = &guest.status {
+            blocked.push(blocked!("guest_left_paused", host = guest.host, guest = vmid, state));
         }
     }
-    for (_, _, asked) in ctx.ledger.in_flight() {
-        let late = !ctx.replan_if_future(asked.requested_at + SLOW_REQUEST);
-        if let Some(guest) = asked.request.guest().filter(|_| late) {
-            let why = format!(
-                "after an hour there is no result yet ({request})",
-                request = asked.request
-            );
-            let host = asked.request.hosts().first().map(|host| (*host).clone());
+    blocked
+}
+
+fn will_be_started(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let is_asked_for = ctx.asked_for(guest.vmid) || ctx.needs.to_start.contains(&guest.vmid);
+    // Batch work that is done starts again by itself.
+    is_asked_for || guest.preemptible() || ctx.should_run(guest)
+}
+
+/// The requests for guests that have had no result for too long.
+fn slow_requests(ctx: &PlanContext<'_>) -> Vec<Blocked> {
+    let mut blocked = Vec::new();
+    for (_, _, in_flight) in ctx.ledger.in_flight() {
+        let request = &in_flight.request;
+        let is_late = !ctx.replan_if_future(in_flight.requested_at + SLOW_REQUEST);
+        if is_late && let Some(guest) = request.guest() {
+            let why = format!("after an hour there is no result yet ({request})");
+            let host = request.hosts().first().map(|host| (*host).clone());
             blocked.push(Blocked { host, ..blocked!("guest_waits", guest, why) });
         }
     }
@@ -260,46 +298,50 @@ fn fence(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
         .then(|| blocked!("host_fenced", fenced, guest = guest.vmid, to = guest.host))
 }
 
-/// Guests that do not move to the host they prefer, because its window is too short for that.
-fn short_stays(ctx: &PlanContext<'_>) -> Vec<Blocked> {
-    let stays = ctx.guests().filter_map(|guest| {
-        let host = guest.rule?.prefer.first().filter(|host| **host != guest.host)?;
-        let desired = ctx.desired_state(host)?;
-        let ready = ctx.ledger.host(host).ready?;
-        let lasted = |reason: &Reason| {
-            reason.guests == GuestScope::All && reason.lasts(reason.since.max(ready))
-        };
-        // Nobody expects migrations from a lease of a few minutes.
-        let invites_guests = |reason: &Reason| {
-            let is_lease = matches!(reason.source, ReasonSource::Lease { .. } | ReasonSource::Use);
-            reason.guests == GuestScope::All && (!is_lease || reason.lasts(reason.since))
-        };
-        let short = desired.reasons.iter().any(invites_guests)
-            && !desired.brings(guest.vmid, ctx.now)
-            && !desired.reasons.iter().any(lasted);
-        let moves = guest.status.may_run() && !guest.pinned() && ctx.open_to_guests(host);
-        let blocked = || blocked!("guest_cannot_come/short", host, guest = guest.vmid);
-        (short && moves).then(|| blocked().until(desired.until()))
-    });
-    stays.collect()
+/// A guest that does not move to the host it prefers, because its window is too short for that.
+fn short_stay(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
+    let host = guest.rule?.prefer.first().filter(|host| **host != guest.host)?;
+    let desired = ctx.desired_state(host)?;
+    let ready = ctx.ledger.host(host).ready?;
+    let was_long_enough =
+        |reason: &Reason| reason.guests == GuestScope::All && reason.lasts(reason.since.max(ready));
+    // Nobody expects migrations from a lease of a few minutes.
+    let invites_guests = |reason: &Reason| {
+        let is_lease = matches!(reason.source, ReasonSource::Lease { .. } | ReasonSource::Use);
+        reason.guests == GuestScope::All && (!is_lease || reason.lasts(reason.since))
+    };
+    let is_too_short = desired.reasons.iter().any(invites_guests)
+        && !desired.brings(guest.vmid, ctx.now)
+        && !desired.reasons.iter().any(was_long_enough);
+    let could_move = guest.status.may_run() && !guest.pinned() && ctx.open_to_guests(host);
+    if !is_too_short || !could_move {
+        return None;
+    }
+    Some(blocked!("guest_cannot_come/short", host, guest = guest.vmid).until(desired.until()))
 }
 
-fn votes(ctx: &PlanContext<'_>) -> Vec<Blocked> {
-    let rescues = ctx.quorum_hosts.reported_only.iter().map(|host| blocked!("rescue_told", host));
-    let in_vain = ctx.quorum_hosts.in_vain.then(|| {
+fn vote_warnings(ctx: &PlanContext<'_>) -> Vec<Blocked> {
+    let rescuers = ctx.quorum_hosts.reported_only.iter();
+    let mut blocked: Vec<Blocked> = rescuers.map(|host| blocked!("rescue_told", host)).collect();
+    if ctx.quorum_hosts.in_vain {
         let votes = ctx.ledger.votes.as_ref().map(|(_, votes)| votes);
-        let mut hosts = votes.into_iter().flatten().filter(|(_, votes)| **votes > 0);
-        match hosts.find(|(host, _)| pause_against(ctx, host, Wish::QUORUM).is_some()) {
+        let mut voters = votes.into_iter().flatten().filter(|(_, votes)| **votes > 0);
+        let paused = voters.find(|(host, _)| pause_against(ctx, host, Wish::QUORUM).is_some());
+        blocked.push(match paused {
             Some((host, _)) => blocked!("rescue_impossible/by_hand", host),
             None => blocked!("rescue_impossible"),
-        }
-    });
+        });
+    }
     // The loss of the QDevice changes neither members nor quorum until a host leaves.
-    let silent = matches!(ctx.ledger.device, Some((_, 1.., false)));
-    // It is still the same problem when another host reports it.
-    let reported = ctx.ledger.blocked.keys().find(|key| key.code == BlockCode::DeviceSilent);
-    let first_witness = reported.and_then(|key| key.host.as_ref());
-    let silent = first_witness.or(ctx.seen.seen_from.as_ref()).filter(|_| silent);
-    let silent = silent.map(|host| blocked!("device_silent", host));
-    rescues.chain(in_vain).chain(silent).collect()
+    let is_device_silent =
+        ctx.ledger.device.is_some_and(|(_, votes, is_voting)| votes > 0 && !is_voting);
+    if is_device_silent {
+        // It is still the same problem when another host reports it.
+        let reported = ctx.ledger.blocked.keys().find(|key| key.code == BlockCode::DeviceSilent);
+        let first_witness = reported.and_then(|key| key.host.as_ref());
+        if let Some(host) = first_witness.or(ctx.seen.seen_from.as_ref()) {
+            blocked.push(blocked!("device_silent", host));
+        }
+    }
+    blocked
 }

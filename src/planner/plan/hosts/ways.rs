@@ -33,16 +33,16 @@ pub const FIRST_PACKETS: [Duration; 5] = [
     Duration::from_secs(30),
 ];
 /// The interval of all later packets, and of the requests to a BMC or plug.
-pub const EVERY: Duration = Duration::from_secs(30);
-/// How often BMCs and meters are read during a wake …
+pub const WAKE_REPEATED_EVERY: Duration = Duration::from_secs(30);
+/// How often BMCs and meters are read during a wake.
 const WAKE_READ_INTERVAL: Duration = Duration::from_secs(10);
-/// … and how long their reading counts.
+/// How long such a reading counts.
 const READING_COUNTS: Duration = Duration::from_secs(20);
-/// How often a meter is read for the energy that a host uses …
+/// How often a meter is read for the energy that a host uses.
 const METER_READ_INTERVAL: Duration = Duration::from_secs(25);
-/// … or a BMC, which writes every login to its log, …
+/// A BMC is read less often for that, because it writes every login to its log.
 const BMC_MEASURED_EVERY: Duration = Duration::from_secs(240);
-/// … and how long its figure stands without a newer one.
+/// How long the figure of a meter or BMC stands without a newer one.
 pub const MAX_METER_READING_AGE: Duration = Duration::from_secs(600);
 
 /// What a wake does in this turn.
@@ -58,7 +58,7 @@ pub fn pause_after(rounds: u32) -> Duration {
     let sent = rounds as usize;
     match (FIRST_PACKETS.get(sent), FIRST_PACKETS.get(sent.saturating_sub(1))) {
         (Some(next), Some(last)) => *next - *last,
-        (None, _) | (_, None) => EVERY,
+        (None, _) | (_, None) => WAKE_REPEATED_EVERY,
     }
 }
 
@@ -94,59 +94,74 @@ fn in_order<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Vec<&'a String> {
 }
 
 fn is_button(ctx: &PlanContext<'_>, way: &str) -> bool {
-    ctx.seen.ways.get(way).is_some_and(|seen| seen.kind == PowerDeviceKind::Button)
+    ctx.seen.ways.get(way).is_some_and(|device| device.kind == PowerDeviceKind::Button)
 }
 
+/// The next step of a wake by the ways that the policy names.
 pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeAction {
-    let open = ctx.ledger.waking(host);
-    let tried = open.map_or(&[][..], |open| &open.ways);
+    let wake = ctx.ledger.waking(host);
+    let attempts = wake.map_or(&[][..], |wake| &wake.ways);
     let ways = in_order(ctx, host);
-    let sees_off = |way: &&&String| ctx.seen.ways.get(**way).is_some_and(|seen| seen.sees_off);
-    let off: Vec<&&String> =
-        ways.iter().filter(sees_off).filter(|way| shows_off(ctx, way)).collect();
-    let following = ways.iter().find(|way| tried.iter().all(|tried| tried.way != ***way));
-    let send = |way: &str, cut| NextWakeAction::Send(request(host, settings, way, cut));
-    let pass_on = || following.map_or(NextWakeAction::Exhausted, |way| send(way, false));
-    let Some(now) = tried.last().filter(|now| ways.contains(&&now.way)) else {
-        return pass_on();
+    let mut showing_off = ways.clone();
+    showing_off.retain(|way| can_see_off(ctx, way) && shows_off(ctx, way));
+    let untried =
+        ways.iter().copied().find(|way| attempts.iter().all(|attempt| attempt.way != **way));
+    let switch_on = |way: &str| NextWakeAction::Send(request(host, settings, way, false));
+    let try_next_way = || untried.map_or(NextWakeAction::Exhausted, |way| switch_on(way));
+    let Some(attempt) = attempts.last().filter(|attempt| ways.contains(&&attempt.way)) else {
+        return try_next_way();
     };
-    let kind = ctx.seen.ways.get(&now.way).map(|seen| seen.kind);
-    let minute_after = |at: Timestamp| !ctx.replan_if_future(at + OFF_PROVEN_AFTER);
-    let in_vain = now.accepted_at.is_some_and(minute_after);
-    if kind == Some(PowerDeviceKind::Plug)
-        && in_vain
-        && now.cut.is_none()
-        && off.contains(&&&now.way)
-    {
-        return send(&now.way, true);
+
+    let way = &attempt.way;
+    let kind = ctx.seen.ways.get(way).map(|device| device.kind);
+    let is_a_minute_ago = |at: Timestamp| !ctx.replan_if_future(at + OFF_PROVEN_AFTER);
+    let had_time_to_start = attempt.accepted_at.is_some_and(is_a_minute_ago);
+    let is_uncut_plug = kind == Some(PowerDeviceKind::Plug) && attempt.cut.is_none();
+    if is_uncut_plug && had_time_to_start && showing_off.contains(&way) {
+        return NextWakeAction::Send(request(host, settings, way, true));
     }
-    let unreached = now.rounds == now.undelivered && minute_after(now.since);
+    let is_unreachable = attempt.rounds == attempt.undelivered && is_a_minute_ago(attempt.since);
     // Another way may see the host off a moment before this plug does.
-    let may_cut = now.cut.is_none() && kind == Some(PowerDeviceKind::Plug) && sees_off(&&&now.way);
-    let failed = unreached || (in_vain && !off.is_empty() && !may_cut);
-    let over = !ctx.replan_if_future(now.cut.unwrap_or(now.since) + settings.boot_within);
-    if over || (failed && following.is_some()) {
-        return pass_on();
+    let may_be_cut = is_uncut_plug && can_see_off(ctx, way);
+    let has_failed =
+        is_unreachable || (had_time_to_start && !showing_off.is_empty() && !may_be_cut);
+    let time_is_up =
+        !ctx.replan_if_future(attempt.cut.unwrap_or(attempt.since) + settings.boot_within);
+    if time_is_up || (has_failed && untried.is_some()) {
+        return try_next_way();
     }
-    if ctx.ledger.cut_plugs.contains(&now.way) {
+    if ctx.ledger.cut_plugs.contains(way) {
         return NextWakeAction::Wait;
     }
-    let last = open.and_then(|open| open.last_wake_round).unwrap_or(now.since);
-    let still_off = ctx.seen.power(&now.way, READING_COUNTS).is_some_and(|it| it.off_for.is_some());
-    match pause(now, kind, still_off) {
-        Some(pause) if !ctx.replan_if_future(last + pause) => send(&now.way, false),
+
+    let last_round = wake.and_then(|wake| wake.last_wake_round).unwrap_or(attempt.since);
+    let still_off =
+        ctx.seen.power(way, READING_COUNTS).is_some_and(|power| power.off_for.is_some());
+    match pause(attempt, kind, still_off) {
+        Some(pause) if !ctx.replan_if_future(last_round + pause) => switch_on(way),
         Some(_) | None => NextWakeAction::Wait,
     }
 }
 
+/// Whether the device of a way can tell that its host is off.
+fn can_see_off(ctx: &PlanContext<'_>, way: &str) -> bool {
+    ctx.seen.ways.get(way).is_some_and(|device| device.sees_off)
+}
+
 /// The pause before a way is asked again; `None` if it is not.
-fn pause(tried: &WakeAttempt, kind: Option<PowerDeviceKind>, still_off: bool) -> Option<Duration> {
+fn pause(
+    attempt: &WakeAttempt,
+    kind: Option<PowerDeviceKind>,
+    still_off: bool,
+) -> Option<Duration> {
     match kind {
-        None => Some(pause_after(tried.rounds)),
-        Some(PowerDeviceKind::Bmc) => (tried.accepted_at.is_none() || still_off).then_some(EVERY),
-        Some(PowerDeviceKind::Plug) => tried.accepted_at.is_none().then_some(EVERY),
+        None => Some(pause_after(attempt.rounds)),
+        Some(PowerDeviceKind::Bmc) => {
+            (attempt.accepted_at.is_none() || still_off).then_some(WAKE_REPEATED_EVERY)
+        }
+        Some(PowerDeviceKind::Plug) => attempt.accepted_at.is_none().then_some(WAKE_REPEATED_EVERY),
         Some(PowerDeviceKind::Button | PowerDeviceKind::Meter) => {
-            (tried.rounds == tried.undelivered).then_some(EVERY)
+            (attempt.rounds == attempt.undelivered).then_some(WAKE_REPEATED_EVERY)
         }
     }
 }
@@ -169,24 +184,26 @@ pub fn measure(ctx: &PlanContext<'_>) {
         let Some(way) = settings.watts.from.as_ref().filter(|way| measures(ctx.seen, way)) else {
             continue;
         };
-        let bmc = ctx.seen.ways.get(way).is_some_and(|way| way.asks_bmc);
+        let is_bmc = ctx.seen.ways.get(way).is_some_and(|device| device.asks_bmc);
         // The draw changes most when the host has just gone on or off.
-        let steady = ctx.ledger.host(host).since.is_none_or(|at| at + BMC_MEASURED_EVERY < ctx.now);
-        let every = if bmc && steady { BMC_MEASURED_EVERY } else { METER_READ_INTERVAL };
+        let is_steady =
+            ctx.ledger.host(host).since.is_none_or(|at| at + BMC_MEASURED_EVERY < ctx.now);
+        let every = if is_bmc && is_steady { BMC_MEASURED_EVERY } else { METER_READ_INTERVAL };
         ctx.ask_every(Question::Power(way.clone()), every);
     }
 }
 
 fn measures(seen: &Observation, way: &str) -> bool {
-    seen.ways.get(way).is_some_and(|way| way.measures)
+    seen.ways.get(way).is_some_and(|device| device.measures)
 }
 
 /// The ways that a policy names, and `spot.yaml` does not, each with its block.
 pub fn unknown_ways<'p>(policy: &'p Policy, seen: &Observation) -> Vec<(&'p String, Blocked)> {
     let mut blocked = Vec::new();
     for (host, settings) in policy.hosts() {
-        let switches =
-            |way: &str| seen.ways.get(way).is_some_and(|way| way.kind != PowerDeviceKind::Meter);
+        let switches = |way: &str| {
+            seen.ways.get(way).is_some_and(|device| device.kind != PowerDeviceKind::Meter)
+        };
         for way in settings.wake.by.iter().filter(|way| *way != PACKET && !switches(way)) {
             blocked.push((way, blocked!(MACHINES, "way_unknown", host, way)));
         }
