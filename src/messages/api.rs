@@ -3,7 +3,6 @@
 use super::Row;
 
 pub const ROWS: &[Row] = &[
-    // Requests.
     ("no_route", "the API has no {method} {path}", "/api/v1/openapi.json lists all routes"),
     (
         "too_many",

@@ -98,9 +98,10 @@ pub fn is_problem_code(code: &str) -> bool {
 
 /// What ends that reason for a host to be as it is, by its code; mostly a command.
 pub fn ends_by(code: &ReasonCode, host: &dyn Display) -> Text {
-    let known = REASONS.iter().find(|(known, ..)| *known == code.as_str());
-    let host = [("host", text::Value::Plain(host))];
-    known.map_or_else(Text::default, |(_, _, remedy)| sentence::offering(remedy, &host))
+    match REASONS.iter().find(|(name, ..)| *name == code.as_str()) {
+        Some((_, _, remedy)) => sentence::offering(remedy, &[("host", text::Value::Plain(host))]),
+        None => Text::default(),
+    }
 }
 
 /// `host1`, `host1 and host2`, `host1, host2 and host3`.
@@ -108,7 +109,7 @@ pub fn list(names: impl IntoIterator<Item = impl ToString>) -> String {
     let names: Vec<String> = names.into_iter().map(|name| name.to_string()).collect();
     match names.as_slice() {
         [] => String::new(),
-        [one] => one.clone(),
+        [only] => only.clone(),
         [first @ .., last] => format!("{} and {last}", first.join(", ")),
     }
 }
@@ -125,26 +126,34 @@ pub fn about(length: Duration) -> String {
 
 /// A duration exact to the minute: `4 h 30 min`, `2 days 6 h`.
 pub fn exactly(length: Duration) -> String {
-    let minutes = (length.as_secs() + 30) / 60;
-    let days = if minutes < 2 * 1440 { 0 } else { minutes / 1440 };
-    let left = minutes - days * 1440;
-    let hours = if left < 120 && days == 0 { 0 } else { left / 60 };
-    let parts = [(days, "days"), (hours, "h"), (left - hours * 60, "min")];
-    let parts = parts.iter().filter(|(number, _)| *number > 0);
-    let parts: Vec<String> = parts.map(|(number, unit)| format!("{number} {unit}")).collect();
-    if length.as_secs() < 120 { about(length) } else { parts.join(" ") }
+    const MINUTES_A_DAY: u64 = 24 * 60;
+    if length.as_secs() < 120 {
+        return about(length);
+    }
+    // The largest unit is used only from two of it on: `90 min`, `36 h`.
+    let mut minutes = (length.as_secs() + 30) / 60;
+    let days = if minutes < 2 * MINUTES_A_DAY { 0 } else { minutes / MINUTES_A_DAY };
+    minutes -= days * MINUTES_A_DAY;
+    let hours = if minutes < 120 && days == 0 { 0 } else { minutes / 60 };
+    minutes -= hours * 60;
+    let parts: Vec<String> = [(days, "days"), (hours, "h"), (minutes, "min")]
+        .into_iter()
+        .filter(|(number, _)| *number > 0)
+        .map(|(number, unit)| format!("{number} {unit}"))
+        .collect();
+    parts.join(" ")
 }
 
 /// The duration of a wake ahead of a window: `boot 2 min, 3 guests 7 min`.
 pub fn takes(boot_seconds: u64, guests: u32, move_seconds: u64) -> String {
-    let about = |seconds: u64| match seconds {
+    let rounded_up = |seconds: u64| match seconds {
         0..120 => format!("{seconds} s"),
-        minutes => format!("{} min", minutes.div_ceil(60)),
+        _ => format!("{} min", seconds.div_ceil(60)),
     };
-    let boot = format!("boot {}", about(boot_seconds));
+    let boot = format!("boot {}", rounded_up(boot_seconds));
     match guests {
         0 => boot,
-        1 => format!("{boot}, 1 guest {}", about(move_seconds)),
-        many => format!("{boot}, {many} guests {}", about(move_seconds)),
+        1 => format!("{boot}, 1 guest {}", rounded_up(move_seconds)),
+        many => format!("{boot}, {many} guests {}", rounded_up(move_seconds)),
     }
 }

@@ -1,7 +1,7 @@
 //! The macros that fill in a row of a table: `phrase!(CAUSES, "off", command)`.
 //!
 //! The compiler checks each call: the row exists, and the call names exactly its placeholders. A
-//! value has the name of its placeholder (`host`), or is given one (`host = &one.host`).
+//! value has the name of its placeholder (`host`), or is given one (`host = &guest.host`).
 //! A row with a command in brackets can only become a [`Text`], and the command must exist.
 
 use std::fmt::Display;
@@ -89,6 +89,8 @@ macro_rules! phrase {
     ($($row:tt)*) => { $crate::filled!(sentence, $($row)*).1 };
 }
 
+/// The value of a placeholder in a call: the expression that is given for it, or else the variable
+/// with its name.
 #[macro_export]
 macro_rules! value {
     ($name:ident) => {
@@ -119,7 +121,7 @@ pub const fn remedied(rows: &[Row], name: &str, fields: &[&str]) -> Row {
 
 /// The row, if it offers no command, which would be lost in a string.
 pub const fn plain(row: Row) -> Row {
-    let offers = offer(row.1, 0).is_some() || offer(row.2, 0).is_some();
+    let offers = next_offer(row.1, 0).is_some() || next_offer(row.2, 0).is_some();
     assert!(!offers, "this sentence offers a command: use `text!` or `remedied!`");
     row
 }
@@ -128,8 +130,9 @@ const fn find(rows: &[Row], name: &str) -> Row {
     let mut at = 0;
     while at < rows.len() {
         let known = rows[at].0;
-        // The compiler interprets this for every sentence, and a call costs it most.
-        if known.len() == name.len() && same(known.as_bytes(), 0, known.len(), name) {
+        // The compiler interprets this for every sentence, and calls are slow there. Comparing the
+        // lengths first avoids most of them.
+        if known.len() == name.len() && is_word(known.as_bytes(), 0, known.len(), name) {
             return rows[at];
         }
         at += 1;
@@ -140,39 +143,50 @@ const fn find(rows: &[Row], name: &str) -> Row {
 const fn checked(row: Row, fields: &[&str]) -> Row {
     let mut at = 0;
     while at < fields.len() {
-        let used = names(row.1, fields[at]) || names(row.2, fields[at]);
+        let used = has_placeholder(row.1, fields[at]) || has_placeholder(row.2, fields[at]);
         assert!(used, "the sentence has no placeholder for one of these values");
         at += 1;
     }
-    let filled = given(row.1, fields) && given(row.2, fields);
+    let filled = has_all_values(row.1, fields) && has_all_values(row.2, fields);
     assert!(filled, "a placeholder of the sentence has no value");
     offers_exist(row.1);
     offers_exist(row.2);
     row
 }
 
+/// Fails the build if a pair of brackets holds no known command.
 const fn offers_exist(text: &str) {
     let mut at = 0;
-    while let Some((_, to, ..)) = offer(text, at) {
-        at = to;
+    while let Some(found) = next_offer(text, at) {
+        at = found.close;
     }
 }
 
-/// The brackets around the next command, its verb, and whether it follows `until`.
-const fn offer(text: &str, mut from: usize) -> Option<(usize, usize, Verb, bool)> {
+/// A command in brackets.
+#[derive(Clone, Copy)]
+struct Offer {
+    /// The positions of its two brackets.
+    open: usize,
+    close: usize,
+    verb: Verb,
+    /// Whether it begins with `until`.
+    until: bool,
+}
+
+const fn next_offer(text: &str, mut from: usize) -> Option<Offer> {
     let text = text.as_bytes();
     while from < text.len() {
         if text[from] == b'[' {
-            let (until, at) = match after(text, from + 1, "until ") {
+            let (until, at) = match end_of_word(text, from + 1, "until ") {
                 Some(at) => (true, at),
                 None => (false, from + 1),
             };
-            if let Some(at) = after(text, at, "spot ") {
+            if let Some(at) = end_of_word(text, at, "spot ") {
                 let mut to = at;
                 while text[to] != b']' {
                     to += 1;
                 }
-                return Some((from, to, verb(text, at), until));
+                return Some(Offer { open: from, close: to, verb: verb(text, at), until });
             }
         }
         from += 1;
@@ -181,33 +195,33 @@ const fn offer(text: &str, mut from: usize) -> Option<(usize, usize, Verb, bool)
 }
 
 const fn verb(text: &[u8], at: usize) -> Verb {
-    if after(text, at, "undo {host} --from").is_some() {
+    if end_of_word(text, at, "undo {host} --from").is_some() {
         return Verb::CancelBooking;
     }
-    let mut one = 0;
-    while one < Verb::ALL.len() {
-        if let Some(at) = after(text, at, Verb::ALL[one].typed())
-            && after(text, at, " {host}").is_some()
+    let mut index = 0;
+    while index < Verb::ALL.len() {
+        if let Some(at) = end_of_word(text, at, Verb::ALL[index].typed())
+            && end_of_word(text, at, " {host}").is_some()
         {
-            return Verb::ALL[one];
+            return Verb::ALL[index];
         }
-        one += 1;
+        index += 1;
     }
     panic!("the brackets of this sentence hold no command for its host")
 }
 
 /// Where `word` ends, if it begins there.
-const fn after(text: &[u8], from: usize, word: &str) -> Option<usize> {
+const fn end_of_word(text: &[u8], from: usize, word: &str) -> Option<usize> {
     let to = from + word.len();
-    if to <= text.len() && same(text, from, to, word) { Some(to) } else { None }
+    if to <= text.len() && is_word(text, from, to, word) { Some(to) } else { None }
 }
 
 /// Whether all placeholders of `text` are among `fields`.
-const fn given(text: &str, fields: &[&str]) -> bool {
+const fn has_all_values(text: &str, fields: &[&str]) -> bool {
     let mut at = 0;
-    while let Some((from, to)) = placeholder(text.as_bytes(), at) {
+    while let Some((from, to)) = next_placeholder(text.as_bytes(), at) {
         let mut field = 0;
-        while field < fields.len() && !same(text.as_bytes(), from, to, fields[field]) {
+        while field < fields.len() && !is_word(text.as_bytes(), from, to, fields[field]) {
             field += 1;
         }
         if field == fields.len() {
@@ -219,10 +233,10 @@ const fn given(text: &str, fields: &[&str]) -> bool {
 }
 
 /// Whether `text` has the placeholder `field`.
-const fn names(text: &str, field: &str) -> bool {
+const fn has_placeholder(text: &str, field: &str) -> bool {
     let mut at = 0;
-    while let Some((from, to)) = placeholder(text.as_bytes(), at) {
-        if same(text.as_bytes(), from, to, field) {
+    while let Some((from, to)) = next_placeholder(text.as_bytes(), at) {
+        if is_word(text.as_bytes(), from, to, field) {
             return true;
         }
         at = to;
@@ -230,9 +244,10 @@ const fn names(text: &str, field: &str) -> bool {
     false
 }
 
-/// Whether `text` has `word` from there to there.
-const fn same(text: &[u8], from: usize, to: usize, word: &str) -> bool {
-    let (word, mut at) = (word.as_bytes(), 0);
+/// Whether `text[from..to]` is `word`.
+const fn is_word(text: &[u8], from: usize, to: usize, word: &str) -> bool {
+    let word = word.as_bytes();
+    let mut at = 0;
     while at < word.len() && from + at < to && text[from + at] == word[at] {
         at += 1;
     }
@@ -241,7 +256,7 @@ const fn same(text: &[u8], from: usize, to: usize, word: &str) -> bool {
 
 /// Where the name of the next placeholder begins and ends. Other braces are text:
 /// `wake: {proven: true}`.
-const fn placeholder(text: &[u8], mut at: usize) -> Option<(usize, usize)> {
+const fn next_placeholder(text: &[u8], mut at: usize) -> Option<(usize, usize)> {
     while at < text.len() {
         at += 1;
         let from = at;
@@ -255,60 +270,63 @@ const fn placeholder(text: &[u8], mut at: usize) -> Option<(usize, usize)> {
     None
 }
 
-/// The code, without the suffix of the row, and the sentences with their values. Braces in these
-/// stay.
+/// The code, without the suffix of the row, and the sentences with their values. Braces within a
+/// value are not taken for placeholders.
 pub fn fill(
     (code, sentence, remedy): Row,
-    with: &[(&str, &dyn Display)],
+    values: &[(&str, &dyn Display)],
 ) -> (&'static str, String, String) {
-    let with: Vec<_> = with.iter().map(|(name, value)| (*name, Value::Plain(*value))).collect();
-    (bare(code), filled(sentence, &with), filled(remedy, &with))
+    let values: Vec<_> = values.iter().map(|(name, value)| (*name, Value::Plain(*value))).collect();
+    (without_suffix(code), filled(sentence, &values), filled(remedy, &values))
 }
 
-pub fn fill_text((_, sentence, _): Row, with: &[(&str, Value<'_>)]) -> Text {
-    offering(sentence, with)
+pub fn fill_text((_, sentence, _): Row, values: &[(&str, Value<'_>)]) -> Text {
+    offering(sentence, values)
 }
 
 pub fn fill_remedy(
     (code, sentence, remedy): Row,
-    with: &[(&str, Value<'_>)],
+    values: &[(&str, Value<'_>)],
 ) -> (&'static str, String, Text) {
-    (bare(code), filled(sentence, with), offering(remedy, with))
+    (without_suffix(code), filled(sentence, values), offering(remedy, values))
 }
 
-fn bare(code: &str) -> &str {
+fn without_suffix(code: &str) -> &str {
     code.split('/').next().unwrap_or(code)
 }
 
-fn filled(text: &str, with: &[(&str, Value<'_>)]) -> String {
+fn filled(text: &str, values: &[(&str, Value<'_>)]) -> String {
     let mut written = TextParts::default();
-    write(&mut written, text, with);
+    write(&mut written, text, values);
     written.text
 }
 
-pub(crate) fn offering(text: &str, with: &[(&str, Value<'_>)]) -> Text {
-    let (mut written, mut after) = (TextParts::default(), 0);
-    while let Some((from, to, verb, until)) = offer(text, after) {
-        write(&mut written, &text[after..from], with);
+/// Fills `text`, and marks the commands that it has in brackets.
+pub(crate) fn offering(text: &str, values: &[(&str, Value<'_>)]) -> Text {
+    let mut written = TextParts::default();
+    let mut done = 0;
+    while let Some(Offer { open, close, verb, until }) = next_offer(text, done) {
+        write(&mut written, &text[done..open], values);
         let begins = written.text.len();
-        write(&mut written, &text[from + 1..to], with);
-        let offer = SuggestedCommand { verb, host: filled("{host}", with), until };
-        written.offers.push((begins..written.text.len(), offer));
-        after = to + 1;
+        write(&mut written, &text[open + 1..close], values);
+        let command = SuggestedCommand { verb, host: filled("{host}", values), until };
+        written.offers.push((begins..written.text.len(), command));
+        done = close + 1;
     }
-    write(&mut written, &text[after..], with);
+    write(&mut written, &text[done..], values);
     written.into()
 }
 
-fn write(written: &mut TextParts, text: &str, with: &[(&str, Value<'_>)]) {
-    let mut after = 0;
-    while let Some((from, to)) = placeholder(text.as_bytes(), after) {
-        written.text += &text[after..from - 1];
-        let value = with.iter().find(|(name, _)| *name == &text[from..to]);
-        value.into_iter().for_each(|(_, value)| written.push(value));
-        after = to + 1;
+fn write(written: &mut TextParts, text: &str, values: &[(&str, Value<'_>)]) {
+    let mut done = 0;
+    while let Some((from, to)) = next_placeholder(text.as_bytes(), done) {
+        written.text += &text[done..from - 1];
+        if let Some((_, value)) = values.iter().find(|(name, _)| *name == &text[from..to]) {
+            written.push(value);
+        }
+        done = to + 1;
     }
-    written.text += &text[after..];
+    written.text += &text[done..];
 }
 
 #[cfg(test)]

@@ -133,13 +133,16 @@ fn shifted<T: Clone>(
 impl Text {
     /// The same sentence, with each part as `word` gives it. Its spans and offers stay.
     pub fn reworded(&self, mut word: impl FnMut(&str, Span) -> String) -> Text {
-        let (mut written, mut start) = (TextParts::default(), 0);
+        let mut written = TextParts::default();
+        let mut start = 0;
         for (piece, offer) in self.pieces() {
             let begins = written.text.len();
             for (words, span) in self.spans_within(start..start + piece.len()) {
                 written.push_span(&word(words, span), span);
             }
-            written.offers.extend(offer.map(|offer| (begins..written.text.len(), offer.clone())));
+            if let Some(offer) = offer {
+                written.offers.push((begins..written.text.len(), offer.clone()));
+            }
             start += piece.len();
         }
         written.into()
@@ -157,7 +160,8 @@ impl Text {
     }
 
     fn spans_within(&self, range: Range<usize>) -> Vec<(&str, Span)> {
-        let (mut spans, mut after) = (Vec::new(), range.start);
+        let mut spans = Vec::new();
+        let mut after = range.start;
         for (place, span) in self.0.spans.iter().filter(|(place, _)| range.contains(&place.start)) {
             spans.extend(reader::read(&self[after..place.start]));
             spans.push((&self[place.clone()], *span));
@@ -169,7 +173,8 @@ impl Text {
 
     /// Its pieces in order, as the command line shows them, each with the command that it is.
     pub fn pieces(&self) -> Vec<(&str, Option<&SuggestedCommand>)> {
-        let (mut pieces, mut after) = (Vec::new(), 0);
+        let mut pieces = Vec::new();
+        let mut after = 0;
         for (place, offer) in &self.0.offers {
             pieces.push((&self[after..place.start], None));
             pieces.push((&self[place.clone()], Some(offer)));

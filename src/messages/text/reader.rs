@@ -20,7 +20,8 @@ const UNIT_COMMANDS: [(&str, UnitCommand); 6] = [
 
 /// The parts of `text` in order. None is empty.
 pub(super) fn read(text: &str) -> Vec<(&str, Span)> {
-    let (mut parts, mut after) = (Vec::new(), 0);
+    let mut parts = Vec::new();
+    let mut after = 0;
     for (start, _) in text.char_indices() {
         let (before, rest) = text.split_at(start);
         if start < after || before.ends_with(char::is_alphanumeric) {
