@@ -32,7 +32,6 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("remedy/in_state", "resume or stop guest {vmid}", ""),
-    ("remedy/leave_on", "leave it on", ""),
     ("remedy/needed", "stop guest {user}, or run guest {vmid} on a host that is always on", ""),
     (
         "remedy/or_shutdown",

@@ -6,21 +6,12 @@ pub const ROWS: &[Row] = &[
     // Done.
     ("up", "{host} stays on for {length} (until {until}){guests}", ""),
     (
-        "up/longer",
-        "your earlier lease keeps {host} on until {until}; to end both sooner: spot release {host}",
-        "",
-    ),
-    (
         "hour/longer",
         "{host} stays on until {until}, because a lease or window lasts until then",
         "",
     ),
-    ("up/paused", "after that {host} stays off{until}, because its schedule is still paused", ""),
     ("up/drained", ", drained [until spot undrain {host}]", ""),
-    ("up/hooks", "these hooks of {host} run now, because one has failed: {hooks}", ""),
     ("down", "{host} is set to stay off until {until}", ""),
-    ("down/window", "{host} is set to stay off until policy {policy} opens at {until}", ""),
-    ("down/booked", "the booking by {by} from {from} still applies, and wakes {host} then", ""),
     (
         "down/voter",
         "{voter} stays on until another host replaces it for the quorum: [spot up {host}]",
@@ -31,9 +22,6 @@ pub const ROWS: &[Row] = &[
     ("down/open", "{host} is set to stay off until you wake it: [spot up {host}]", ""),
     ("others/end", "this ends {leases}", ""),
     ("others/stand", "{host} stays on for {leases}", ""),
-    ("others/drain", "this also affects {leases}", ""),
-    ("others/button", "the lease{until} that began when it was switched on outside spot", ""),
-    ("others/found", "the lease{until} that began when spot found it on", ""),
     ("replaces", "this replaces {earlier}", ""),
     ("undo/lease", "{host} stays on for {lease}", ""),
     (
@@ -61,23 +49,6 @@ pub const ROWS: &[Row] = &[
         "{host} will be powered off and woken once; if no packet wakes it, switch it on manually",
         "",
     ),
-    (
-        "prove/disarmed",
-        "Wake-on-LAN is disabled on card {card} of {host}, so the test will probably fail. To enable it, run `ethtool -s {card} wol g` on {host}",
-        "",
-    ),
-    (
-        "prove/unsupported",
-        "card {card} of {host} does not support magic packets, so the test will probably fail",
-        "",
-    ),
-    ("prove/unplugged", "card {card} of {host} has no link, so the test will probably fail", ""),
-    (
-        "interrupts_scan",
-        "this interrupts the {kind} of the ZFS pool {pool} on {host} until its next boot",
-        "",
-    ),
-    ("dry", "this command is real, even in dry-run mode: {what}", ""),
     (
         "dry/acts",
         "this command is real, even in dry-run mode. In a dry run, only spot up wakes a host again",
@@ -110,12 +81,6 @@ pub const ROWS: &[Row] = &[
         "spot itself runs on {host}",
         "to move its guests away: [spot drain {host}]; to let it sleep, move spot to a host that is always on",
     ),
-    ("outage", "{condition} (policy {policy}), and {host} will use the battery", ""),
-    (
-        "outage/refused",
-        "nothing is started on {host} while {condition} (policy {policy})",
-        "wait until that is over, or remove `over_leases` from the policy",
-    ),
     ("booking/cancel", "to take this back: [spot undo {host} --from {from}]", ""),
     ("booking/stays", "{booking} stays; to take it back: [spot undo {host} --from {from}]", ""),
     (
@@ -133,9 +98,6 @@ pub const ROWS: &[Row] = &[
         "{by} booked {host} to be off until {until}",
         "[spot up {host}], or [spot undo {host} --from now]",
     ),
-    ("up/before", "that would end before it begins ({from})", "name a later end"),
-    ("others/later", "{by} has booked {host} from {from}", ""),
-    ("release/booking", "the booking by {by} for {host} from {from} is cancelled", ""),
     ("past", "{until} is in the past", "give a later end, or a length: --for 4h"),
     (
         "no_address",
@@ -156,11 +118,6 @@ pub const ROWS: &[Row] = &[
     ("in_use", "{host} is on for {leases}", "[spot undo {host}] first"),
     ("in_use/others", "{host} is on for {leases}", "[spot undo {host} --yes] first"),
     ("in_use/drained", "{host} is drained", "[spot undrain {host}] first"),
-    (
-        "job/leased",
-        "{by} is using {host}, so it must not reboot now",
-        "wait until that lease has ended",
-    ),
     (
         "job/unchecked",
         "{host} is not on and drained, so spot cannot check whether it may reboot",

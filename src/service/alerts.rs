@@ -22,7 +22,7 @@ use spot_planner::detect::LOST_AFTER;
 use spot_planner::ledger::{BY_HAND, EndedLease, StopCause, Wants};
 use spot_planner::reasons::Blocked;
 pub use spot_planner::status::{AlertKind, Severity};
-use spot_planner::status::{BlockView, HostView, NOTHING, PolicyView, Problem, ReasonView, Status};
+use spot_planner::status::{BlockView, HostView, NOTHING, Problem, ReasonView, Status};
 
 /// How often the warnings that are still open are named.
 pub const REMINDER_INTERVAL: Duration = Duration::from_hours(7 * 24);
@@ -60,7 +60,7 @@ pub struct Alert {
 
 impl Alert {
     /// The alert as its code defines it; `None` if that code is never sent.
-    fn defined(key: AlertKey, (sentence, remedy): (String, impl Into<Text>)) -> Option<Alert> {
+    fn defined(key: AlertKey, sentence: String, remedy: impl Into<Text>) -> Option<Alert> {
         let code = BlockCode::from(key.topic.code());
         let AlertRule { kind, severity, after } = code.definition().alert?;
         Some(Alert {
@@ -105,7 +105,7 @@ impl From<&Problem> for AlertKey {
 impl From<&BlockView> for AlertKey {
     fn from(block: &BlockView) -> AlertKey {
         // A guest that was left off is the same news on whichever host it lies.
-        let host = block.host.as_ref().filter(|_| block.code != BlockCode::GuestOff);
+        let host = if block.code == BlockCode::GuestOff { None } else { block.host.as_ref() };
         // A guest's wait is one problem, whatever it waits for.
         let part = if waits_for_its_turn(block) { None } else { block.part.clone() };
         AlertKey {
@@ -117,20 +117,19 @@ impl From<&BlockView> for AlertKey {
     }
 }
 
-/// The list has already waited for as long as the problem might have passed.
+/// The alert is due at once, because the list of problems has already waited out its delay.
 impl From<&Problem> for Alert {
     fn from(problem: &Problem) -> Alert {
         let Problem { kind, severity, sentence, remedy, .. } = problem.clone();
-        let (key, is_event, is_forecast) = (problem.into(), false, false);
         Alert {
-            key,
+            key: problem.into(),
             kind,
             severity,
             sentence,
             remedy,
             after: AT_ONCE,
-            is_event,
-            is_forecast,
+            is_event: false,
+            is_forecast: false,
             cause: None,
         }
     }
@@ -144,7 +143,7 @@ pub enum AlertTopic {
     NoQuorum,
     Rescue,
     Trouble,
-    /// A different fault is sent again.
+    /// It is sent again if the policy is then refused for another fault.
     PolicyRefused,
     PolicyUnreached,
     PolicyTaken {
@@ -159,12 +158,12 @@ pub enum AlertTopic {
 }
 
 impl AlertTopic {
-    fn of_all(self) -> AlertKey {
+    fn cluster_key(self) -> AlertKey {
         AlertKey { topic: self, host: None, guest: None, part: None }
     }
 
-    fn of(self, host: &HostView) -> AlertKey {
-        AlertKey { host: Some(host.name.to_string()), ..self.of_all() }
+    fn host_key(self, host: &HostView) -> AlertKey {
+        AlertKey { host: Some(host.name.to_string()), ..self.cluster_key() }
     }
 
     /// Its name in a story.
@@ -208,13 +207,12 @@ const MAX_EVENT_AGE: Duration = Duration::from_mins(10);
 
 /// The events in this status. `began` is the first turn of the running service.
 pub fn events(status: &Status, began: Timestamp) -> Vec<Alert> {
-    let lately = |at: Timestamp| is_news(at, status);
-    let holds = status.holds.iter().filter(|hold| hold.code.has(Flag::Event));
-    let mut found = Vec::from_iter(holds.filter_map(|hold| block_alert(hold, status)));
-    found.extend(status.hosts.iter().flat_map(|host| event_alerts(host, began, &lately)));
+    let blocks = status.holds.iter().filter(|block| block.code.has(Flag::Event));
+    let mut found = Vec::from_iter(blocks.filter_map(|block| block_alert(block, status)));
+    found.extend(status.hosts.iter().flat_map(|host| host_events(host, began, status)));
     found.extend(status.hosts.iter().filter_map(|host| power_off_alert(host, status)));
     found.extend(status.guests.iter().filter_map(|guest| use_limit_alert(guest, status)));
-    found.extend(commit_alert(&status.policy, &lately));
+    found.extend(commit_alert(status));
     found
 }
 
@@ -226,111 +224,134 @@ fn is_news(at: Timestamp, status: &Status) -> bool {
 pub fn states(status: &Status) -> Vec<Alert> {
     let mut found = Vec::new();
     if status.quorate == Some(false) {
-        found.extend(Alert::defined(AlertTopic::NoQuorum.of_all(), no_quorum(status)));
+        found.extend(no_quorum_alert(status));
     }
     if let Some(trouble) = &status.trouble {
-        let said = (trouble.sentence.clone(), trouble.remedy.clone());
-        found.extend(Alert::defined(AlertTopic::Trouble.of_all(), said));
+        let key = AlertTopic::Trouble.cluster_key();
+        found.extend(Alert::defined(key, trouble.sentence.clone(), trouble.remedy.clone()));
     }
     if let Some(why) = &status.policy.refused {
-        let said = advice!(NOTICES, "refused", why);
-        found.extend(Alert::defined(AlertTopic::PolicyRefused.of_all(), said));
+        let (sentence, remedy) = advice!(NOTICES, "refused", why);
+        found.extend(Alert::defined(AlertTopic::PolicyRefused.cluster_key(), sentence, remedy));
     }
     if let Some(why) = &status.policy.unreached {
-        let said = advice!(NOTICES, "unreached", why);
-        found.extend(Alert::defined(AlertTopic::PolicyUnreached.of_all(), said));
+        let (sentence, remedy) = advice!(NOTICES, "unreached", why);
+        found.extend(Alert::defined(AlertTopic::PolicyUnreached.cluster_key(), sentence, remedy));
     }
-    let lately = |at: Timestamp| is_news(at, status);
-    // A host that stands in for a drained or tested one is what the owner asked for.
-    let asked_for = status.quorate == Some(true)
-        && status
-            .hosts
-            .iter()
-            .any(|host| (host.draining || host.testing_wake) && !host.state.is_down())
-        && status.hosts.iter().all(|host| host.state != StateCode::Lost);
     for host in &status.hosts {
-        let name = &host.name;
-        // One that is woken at once shows as starting, but its guests have crashed all the same. A
-        // machine beside the cluster may only be rebooting.
-        let missing = |hold: &BlockView| hold.code == BlockCode::HostMissing;
-        let just_lost =
-            host.node.is_some() && host.since.is_some_and(lately) && host.holds.iter().any(missing);
-        // A voter that is shut down in order counts as lost until the quorum is back. The plan
-        // knows the difference for every host of the policy.
-        let left_in_order = host.tier.is_some() && !host.holds.iter().any(missing);
-        if (host.state == StateCode::Lost && !left_in_order) || just_lost {
-            let mut parts = host.holds.iter().filter_map(|hold| hold.part.as_deref());
-            let said = if parts.any(|part| part == Blocked::POWER_CUT) {
-                (
-                    format!("there was a power cut, and {name} has not come back on by itself"),
-                    format!(
-                        "spot tries to wake {name} if it is needed; if it stays off, switch it on"
-                    ),
-                )
-            } else if host.always_on() {
-                (format!("{name} went off unexpectedly"), format!("check {name}, and switch it on"))
-            } else {
-                (
-                    format!("{name} went off unexpectedly"),
-                    format!("check {name}; switch it on, or spot up {name}"),
-                )
-            };
-            found.extend(Alert::defined(AlertTopic::Lost.of(host), said).map(|alert| Alert {
-                after: if status.standalone { REBOOT_GRACE - LOST_AFTER } else { alert.after },
-                ..alert
-            }));
+        if went_off_unexpectedly(host, status) {
+            found.extend(lost_host_alert(host, status));
         }
-        // Only a host that `spot` wakes: another one may be frozen, or have no MAC address. A voter
-        // keeps its reason during a test wake, although the others have the quorum.
-        let is_tested = host.testing_wake && status.quorate == Some(true);
-        // A lost host has its own warning, and is still called when another one has replaced it.
-        let is_woken = host.wake.is_some() && !is_tested && !host.holds.iter().any(missing);
-        let rescue = |reason: &&ReasonView| reason.code == ReasonCode::Rescue && is_woken;
-        for reason in host.reasons.iter().filter(rescue) {
-            let said = (
-                format!("spot is waking {name}, because {why}", why = reason.sentence),
-                String::new(),
-            );
-            found.extend(Alert::defined(AlertTopic::Rescue.of(host), said).map(|alert| Alert {
-                severity: if asked_for { Severity::Remark } else { alert.severity },
-                ..alert
-            }));
+        if is_being_woken(host, status) {
+            let rescues = host.reasons.iter().filter(|reason| reason.code == ReasonCode::Rescue);
+            found.extend(rescues.filter_map(|reason| rescue_alert(host, reason, status)));
         }
     }
-    let holds = status.holds.iter().filter(|hold| !hold.code.has(Flag::Event));
-    found.extend(holds.filter_map(|hold| block_alert(hold, status)));
+    let blocks = status.holds.iter().filter(|block| !block.code.has(Flag::Event));
+    found.extend(blocks.filter_map(|block| block_alert(block, status)));
     found
 }
 
-/// The loss of the quorum, with the hosts that have just left the cluster.
-fn no_quorum(status: &Status) -> (String, String) {
-    let sentence =
-        "the cluster has lost its quorum, so no guest can be started or changed".to_owned();
-    let remedy = "spot quorum shows whose votes are missing".to_owned();
-    let gone = status.hosts.iter().filter(|host| {
-        let is_new = host.since.is_some_and(|since| is_news(since, status));
-        host.node.is_some() && host.state == StateCode::Lost && is_new
-    });
-    match list(gone.map(|host| &host.name)) {
-        hosts if hosts.is_empty() => (sentence, remedy),
-        hosts => (format!("{sentence}; {hosts} went down just before"), remedy),
-    }
+/// Whether the plan reports that a host has left without a shutdown.
+fn is_missing(host: &HostView) -> bool {
+    host.holds.iter().any(|block| block.code == BlockCode::HostMissing)
 }
 
-pub(crate) fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
-    let mut alert = Alert::defined(hold.into(), (hold.sentence.clone(), hold.remedy.clone()))?;
+fn has_just_changed_state(host: &HostView, status: &Status) -> bool {
+    host.since.is_some_and(|since| is_news(since, status))
+}
+
+fn went_off_unexpectedly(host: &HostView, status: &Status) -> bool {
+    // A node that is woken at once shows as starting, but its guests have crashed all the same. A
+    // machine beside the cluster may only be rebooting.
+    let was_just_lost =
+        host.node.is_some() && has_just_changed_state(host, status) && is_missing(host);
+    // A voter that is shut down in order counts as lost until the quorum is back. The plan knows
+    // the difference for every host of the policy.
+    let left_in_order = host.tier.is_some() && !is_missing(host);
+    (host.state == StateCode::Lost && !left_in_order) || was_just_lost
+}
+
+fn lost_host_alert(host: &HostView, status: &Status) -> Option<Alert> {
+    let name = &host.name;
+    let had_power_cut =
+        host.holds.iter().any(|block| block.part.as_deref() == Some(Blocked::POWER_CUT));
+    let sentence = if had_power_cut {
+        format!("there was a power cut, and {name} has not come back on by itself")
+    } else {
+        format!("{name} went off unexpectedly")
+    };
+    let remedy = if had_power_cut {
+        format!("spot tries to wake {name} if it is needed; if it stays off, switch it on")
+    } else if host.always_on() {
+        format!("check {name}, and switch it on")
+    } else {
+        format!("check {name}; switch it on, or spot up {name}")
+    };
+    let mut alert = Alert::defined(AlertTopic::Lost.host_key(host), sentence, remedy)?;
+    if status.standalone {
+        alert.after = REBOOT_GRACE - LOST_AFTER;
+    }
+    Some(alert)
+}
+
+/// Whether `spot` is waking a host, so that a rescue of the quorum is worth an alert. A host that
+/// is needed for a rescue may also be frozen, or have no MAC address.
+fn is_being_woken(host: &HostView, status: &Status) -> bool {
+    // A voter keeps its reason during a test wake, although the others have the quorum.
+    let is_tested = host.testing_wake && status.quorate == Some(true);
+    // A lost host has its own warning, and is still woken when another one has replaced it.
+    host.wake.is_some() && !is_tested && !is_missing(host)
+}
+
+fn rescue_alert(host: &HostView, reason: &ReasonView, status: &Status) -> Option<Alert> {
+    let sentence = format!("spot is waking {}, because {}", host.name, reason.sentence);
+    let mut alert = Alert::defined(AlertTopic::Rescue.host_key(host), sentence, "")?;
+    if is_rescue_asked_for(status) {
+        alert.severity = Severity::Remark;
+    }
+    Some(alert)
+}
+
+/// Whether a rescue only replaces the vote of a host that the owner has drained or is testing.
+fn is_rescue_asked_for(status: &Status) -> bool {
+    let is_set_aside =
+        |host: &HostView| (host.draining || host.testing_wake) && !host.state.is_down();
+    status.quorate == Some(true)
+        && status.hosts.iter().any(is_set_aside)
+        && status.hosts.iter().all(|host| host.state != StateCode::Lost)
+}
+
+/// The loss of the quorum, with the hosts that have just left the cluster.
+fn no_quorum_alert(status: &Status) -> Option<Alert> {
+    let just_lost = status.hosts.iter().filter(|host| {
+        host.node.is_some() && host.state == StateCode::Lost && has_just_changed_state(host, status)
+    });
+    let just_lost = list(just_lost.map(|host| &host.name));
+    let mut sentence =
+        "the cluster has lost its quorum, so no guest can be started or changed".to_owned();
+    if !just_lost.is_empty() {
+        sentence += &format!("; {just_lost} went down just before");
+    }
+    let remedy = "spot quorum shows whose votes are missing";
+    Alert::defined(AlertTopic::NoQuorum.cluster_key(), sentence, remedy)
+}
+
+pub(crate) fn block_alert(block: &BlockView, status: &Status) -> Option<Alert> {
+    let mut alert = Alert::defined(block.into(), block.sentence.clone(), block.remedy.clone())?;
     // The reminder of a long drain stands for all of its guests.
-    if waits_for_undrain(hold) && !is_interrupted(hold, status) {
+    if waits_for_undrain(block) && !is_interrupted(block, status) {
         return None;
     }
-    // After a day would be too late for a host that costs power: a daily window resets the time.
-    if concerns_unneeded_host(hold, status, &StateCode::On) {
+    // A host that wastes power is reported sooner than after a day, because a daily window ends
+    // its block before that.
+    if concerns_unneeded_host(block, status, &StateCode::On) {
         alert.after = alert.after.min(WASTES_POWER_FOR);
     }
-    // No host causes it: a hook script may enable the job's storage, which the API does not always
-    // show. PVE itself reports a job that fails.
-    let is_uncertain = hold.code == BlockCode::BackupMissed && hold.host.is_none();
-    if is_uncertain || is_intended(hold, status) {
+    // If no host is the cause, the backup may still work: a hook script may enable the job's
+    // storage, which the API does not always show. PVE itself reports a job that fails.
+    let is_uncertain = block.code == BlockCode::BackupMissed && block.host.is_none();
+    if is_uncertain || is_intended(block, status) {
         alert.severity = Severity::Remark;
     }
     Some(alert)
@@ -352,7 +373,7 @@ struct Wording {
 }
 
 /// An event that is sent once.
-fn happened(key: AlertKey, kind: AlertKind, severity: Severity, wording: Wording) -> Alert {
+fn event_alert(key: AlertKey, kind: AlertKind, severity: Severity, wording: Wording) -> Alert {
     Alert {
         key,
         kind,
@@ -368,14 +389,11 @@ fn happened(key: AlertKey, kind: AlertKind, severity: Severity, wording: Wording
 
 /// Events that may need a reaction: a host was found on, started by itself, or lost a lease that
 /// another person or program ended.
-fn event_alerts(
-    host: &HostView,
-    began: Timestamp,
-    lately: &dyn Fn(Timestamp) -> bool,
-) -> Vec<Alert> {
-    let new_reasons = host.reasons.iter().filter(|reason| reason.since.is_some_and(lately));
+fn host_events(host: &HostView, began: Timestamp, status: &Status) -> Vec<Alert> {
+    let is_new = |reason: &&ReasonView| reason.since.is_some_and(|since| is_news(since, status));
+    let new_reasons = host.reasons.iter().filter(is_new);
     let arrivals = new_reasons.filter_map(|reason| arrival_alert(host, reason, began));
-    let ended = host.ended.iter().filter(|ended| lately(ended.at));
+    let ended = host.ended.iter().filter(|ended| is_news(ended.at, status));
     arrivals.chain(ended.map(|ended| ended_lease_alert(host, ended))).collect()
 }
 
@@ -402,7 +420,7 @@ fn arrival_alert(host: &HostView, reason: &ReasonView, began: Timestamp) -> Opti
     let sentence =
         format!("{name} stays on at least until {until:.0}, because {}", reason.sentence);
     let wording = Wording { sentence, remedy };
-    Some(happened(topic.of(host), AlertKind::Hosts, Severity::Warning, wording))
+    Some(event_alert(topic.host_key(host), AlertKind::Hosts, Severity::Warning, wording))
 }
 
 fn ended_lease_alert(host: &HostView, ended: &EndedLease) -> Alert {
@@ -414,32 +432,33 @@ fn ended_lease_alert(host: &HostView, ended: &EndedLease) -> Alert {
         (Severity::Warning, format!("{ended_by} ended the lease of {by} for {name}"))
     };
     let remedy = format!("if it is still needed, run spot up {name}");
-    let key = AlertTopic::LeaseEnded { holder: by.clone() }.of(host);
-    let alert = happened(key, AlertKind::Hosts, severity, Wording { sentence, remedy });
+    let key = AlertTopic::LeaseEnded { holder: by.clone() }.host_key(host);
+    let alert = event_alert(key, AlertKind::Hosts, severity, Wording { sentence, remedy });
     Alert { after: UNDONE_WITHIN, ..alert }
 }
 
 /// A commit that changes when hosts run or where guests go, sent while it can still be reverted.
-fn commit_alert(policy: &PolicyView, lately: &dyn Fn(Timestamp) -> bool) -> Option<Alert> {
+fn commit_alert(status: &Status) -> Option<Alert> {
+    let policy = &status.policy;
     let commit = policy.commit.clone()?;
     let author = policy.author.as_ref()?;
     let changes: Vec<&str> =
         policy.changes.iter().map(String::as_str).filter(|change| *change != NOTHING).collect();
-    if !lately(policy.taken?) || changes.is_empty() {
+    if !is_news(policy.taken?, status) || changes.is_empty() {
         return None;
     }
     let subject = policy.subject.as_deref().unwrap_or("a commit");
     let sentence =
         format!("the commit \"{subject}\" by {author} is in force: {}", changes.join("; "));
     let wording = Wording { sentence, remedy: String::new() };
-    let key = AlertTopic::PolicyTaken { commit }.of_all();
-    Some(happened(key, AlertKind::Policies, Severity::Remark, wording))
+    let key = AlertTopic::PolicyTaken { commit }.cluster_key();
+    Some(event_alert(key, AlertKind::Policies, Severity::Remark, wording))
 }
 
 /// Whether a block concerns a host that should be off, and is in this state.
-fn concerns_unneeded_host(hold: &BlockView, status: &Status, state: &StateCode) -> bool {
+fn concerns_unneeded_host(block: &BlockView, status: &Status, state: &StateCode) -> bool {
     status.hosts.iter().any(|host| {
-        hold.host.as_ref() == Some(&host.name)
+        block.host.as_ref() == Some(&host.name)
             && host.state == *state
             && host.desired == Some(Wants::Off)
     })
@@ -447,10 +466,10 @@ fn concerns_unneeded_host(hold: &BlockView, status: &Status, state: &StateCode) 
 
 /// Whether a guest waits only because its host is off as the policy says, for example on a date in
 /// `except`.
-fn is_intended(hold: &BlockView, status: &Status) -> bool {
-    hold.code == BlockCode::GuestWaits
-        && concerns_unneeded_host(hold, status, &StateCode::Off)
-        && !is_interrupted(hold, status)
+fn is_intended(block: &BlockView, status: &Status) -> bool {
+    block.code == BlockCode::GuestWaits
+        && concerns_unneeded_host(block, status, &StateCode::Off)
+        && !is_interrupted(block, status)
 }
 
 /// Whether a guest waits only for what an ordinary start takes, such as PVE's startup delays.
@@ -459,15 +478,16 @@ pub(crate) fn waits_for_its_turn(block: &BlockView) -> bool {
 }
 
 /// Whether a guest waits for nothing but the end of a drain.
-fn waits_for_undrain(hold: &BlockView) -> bool {
-    let mut commands = hold.remedy.pieces().into_iter().filter_map(|(_, command)| command);
-    hold.code == BlockCode::GuestWaits && commands.any(|command| command.verb == Verb::Undrain)
+fn waits_for_undrain(block: &BlockView) -> bool {
+    let mut commands = block.remedy.pieces().into_iter().filter_map(|(_, command)| command);
+    block.code == BlockCode::GuestWaits && commands.any(|command| command.verb == Verb::Undrain)
 }
 
 /// Whether the guest of a block went down with its host or died, and so was not meant to stop.
-fn is_interrupted(hold: &BlockView, status: &Status) -> bool {
+fn is_interrupted(block: &BlockView, status: &Status) -> bool {
     status.guests.iter().any(|guest| {
         let how = guest.put_away.as_ref().map(|stopped| stopped.how);
-        hold.guest == Some(guest.vmid) && matches!(how, Some(StopCause::WithHost | StopCause::Died))
+        block.guest == Some(guest.vmid)
+            && matches!(how, Some(StopCause::WithHost | StopCause::Died))
     })
 }

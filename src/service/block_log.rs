@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_gate::Refusal;
+use spot_model::Question;
 use spot_model::request::Move;
-use spot_model::{HostName, Question};
 use spot_planner::ledger::{BlockKey, BlockRecord, Entry, Ledger};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::Blocked;
@@ -20,10 +20,17 @@ use spot_planner::reasons::Blocked;
 const REPORTED_DAILY: Duration = Duration::from_secs(24 * 3600);
 
 /// A refusal in the form of a block of the plan.
-pub(super) fn blocked(refusal: &Refusal) -> Blocked {
+pub(super) fn as_block(refusal: &Refusal) -> Blocked {
     let BlockKey { code, host, guest } = BlockKey::of(refusal.code.into(), &refusal.request);
-    let (sentence, remedy) = (refusal.sentence.clone(), refusal.remedy.clone());
-    Blocked { code, host, guest, part: None, until: refusal.until, sentence, remedy }
+    Blocked {
+        code,
+        host,
+        guest,
+        part: None,
+        until: refusal.until,
+        sentence: refusal.sentence.clone(),
+        remedy: refusal.remedy.clone(),
+    }
 }
 
 /// The refusals that currently apply: those of this turn, and those reported earlier while the plan
@@ -36,37 +43,69 @@ pub(super) fn refusals(
     ledger: &Ledger,
     now: Timestamp,
 ) -> Vec<Blocked> {
-    let reported = ledger.blocked.iter().filter_map(|(key, standing)| {
-        let (BlockKey { code, host, guest }, on) = (key.clone(), key.host.as_ref()?);
-        let declined = ledger.host(on).declined.as_ref().map(|it| Blocked::declined(on, it));
-        if let Some(last) = declined.filter(|it| it.key() == *key && waits(refusals, key)) {
-            return Some(last);
+    let subject = |block: &Blocked| (block.host.clone(), block.guest);
+    let mut blocks: Vec<Blocked> =
+        refusals.iter().filter(|refusal| !refusal.waiting).map(as_block).collect();
+    let refused_now: BTreeSet<_> = blocks.iter().map(subject).collect();
+    for (key, record) in ledger.blocked.iter() {
+        let earlier = abandoned_power_off(key, refusals, ledger)
+            .or_else(|| refusal_awaiting_answers(key, record, plan, now));
+        if let Some(earlier) = earlier
+            && !refused_now.contains(&subject(&earlier))
+        {
+            blocks.push(earlier);
         }
-        let (remedy, until) =
-            standing.advice.clone().filter(|(_, until)| until.is_none_or(|at| now < at))?;
-        let its =
-            |purpose: &Move| purpose.guest().map_or(purpose.host() == on, |it| Some(it) == guest);
-        let awaits = plan.moves.iter().any(|one| one.requests.is_empty() && its(&one.purpose));
-        let logged = plan.blocked.iter().any(|one| one.key() == *key);
-        (awaits && !logged).then(|| Blocked {
-            code,
-            host,
-            guest,
-            part: None,
-            until,
-            sentence: standing.sentence.clone(),
-            remedy,
-        })
-    });
-    let mut all = Vec::from_iter(refusals.iter().filter(|one| !one.waiting).map(blocked));
-    let judged: BTreeSet<_> = all.iter().map(|one| (one.host.clone(), one.guest)).collect();
-    all.extend(reported.filter(|one| !judged.contains(&(one.host.clone(), one.guest))));
-    all
+    }
+    blocks
+}
+
+/// The refusal that ended the last power-off of a host, while the next attempt waits for answers.
+fn abandoned_power_off(key: &BlockKey, refusals: &[Refusal], ledger: &Ledger) -> Option<Blocked> {
+    let host = key.host.as_ref()?;
+    let block = Blocked::declined(host, ledger.host(host).declined.as_ref()?);
+    (block.key() == *key && gate_awaits_answers(refusals, key)).then_some(block)
+}
+
+/// A journaled refusal that has not run out, while the plan waits for answers about the same move.
+fn refusal_awaiting_answers(
+    key: &BlockKey,
+    record: &BlockRecord,
+    plan: &Plan,
+    now: Timestamp,
+) -> Option<Blocked> {
+    let host = key.host.as_ref()?;
+    let (remedy, until) = record.advice.clone()?;
+    if until.is_some_and(|until| until <= now) {
+        return None;
+    }
+    let is_same_move = |purpose: &Move| match purpose.guest() {
+        Some(guest) => key.guest == Some(guest),
+        None => purpose.host() == host,
+    };
+    let awaits_answers = plan
+        .moves
+        .iter()
+        .any(|planned| planned.requests.is_empty() && is_same_move(&planned.purpose));
+    let is_in_plan = plan.blocked.iter().any(|block| block.key() == *key);
+    if !awaits_answers || is_in_plan {
+        return None;
+    }
+    let BlockKey { code, host, guest } = key.clone();
+    let sentence = record.sentence.clone();
+    Some(Blocked { code, host, guest, part: None, until, sentence, remedy })
 }
 
 /// Whether the safety check waits for answers about the same request.
-fn waits(refusals: &[Refusal], key: &BlockKey) -> bool {
-    refusals.iter().any(|one| one.waiting && BlockKey::of(key.code.clone(), &one.request) == *key)
+fn gate_awaits_answers(refusals: &[Refusal], key: &BlockKey) -> bool {
+    refusals
+        .iter()
+        .any(|refusal| refusal.waiting && BlockKey::of(key.code.clone(), &refusal.request) == *key)
+}
+
+/// Whether the plan waits for answers about the same host or guest.
+fn plan_awaits_answers(plan: &Plan, key: &BlockKey) -> bool {
+    key.guest.is_some_and(|guest| plan.questions.contains(&Question::Guest(guest)))
+        || key.host.as_ref().is_some_and(|host| plan.awaits(&Move::PowerOff(host.clone())))
 }
 
 /// The entries that record every change.
@@ -74,55 +113,71 @@ pub(super) fn changes(
     plan: &Plan,
     refusals: &[Refusal],
     ledger: &Ledger,
-    whole: bool,
-    at: Timestamp,
+    is_observation_complete: bool,
+    now: Timestamp,
 ) -> Vec<Entry> {
-    // The plan waits for answers about this host or guest.
-    let asked = |host: &HostName| plan.awaits(&Move::PowerOff(host.clone()));
-    let awaited = |key: &BlockKey| {
-        let guest = key.guest.map(Question::Guest);
-        guest.is_some_and(|guest| plan.questions.contains(&guest))
-            || key.host.as_ref().is_some_and(asked)
-            || waits(refusals, key)
-    };
-    let mut now: BTreeMap<BlockKey, BTreeSet<String>> = BTreeMap::new();
-    for one in &plan.blocked {
-        now.entry(one.key()).or_default().insert(one.sentence.clone());
+    let mut current: BTreeMap<BlockKey, BTreeSet<String>> = BTreeMap::new();
+    for block in &plan.blocked {
+        current.entry(block.key()).or_default().insert(block.sentence.clone());
     }
     let mut entries = Vec::new();
-    for (key, sentences) in &now {
+    for (key, sentences) in &current {
         let sentence = sentences.iter().cloned().collect::<Vec<_>>().join("; ");
-        let same =
-            |standing: &&BlockRecord| key.code.is_reported_once() || standing.sentence == sentence;
-        let refusal = refusals.iter().find(|one| !one.waiting && blocked(one).key() == *key);
-        let BlockKey { code, host, guest } = key.clone();
-        entries.push(match (ledger.blocked.get(key).filter(same), refusal.cloned()) {
-            // A block that has kept a host on for this long is reported again, because its owner
-            // pays for it.
-            (Some(standing), _)
-                if code.keeps_on() && at >= standing.reported_at + REPORTED_DAILY =>
-            {
-                let for_seconds = u64::try_from(at.duration_since(standing.since).as_secs()).ok();
-                Entry::Blocked { code, host, guest, sentence, for_seconds }
+        match ledger.blocked.get(key) {
+            Some(record) if key.code.is_reported_once() || record.sentence == sentence => {
+                entries.extend(daily_reminder(key, sentence, record, now));
             }
-            (Some(_), _) => continue,
-            (None, Some(Refusal { request, remedy, until, .. })) => {
-                Entry::Refused { request, clause: code, sentence, advice: Some((remedy, until)) }
-            }
-            (None, None) => Entry::Blocked { code, host, guest, sentence, for_seconds: None },
-        });
+            Some(_) | None => entries.push(first_report(key, sentence, refusals)),
+        }
     }
-    let gone = |key: &BlockKey| whole && !now.contains_key(key) && !awaited(key);
-    for (key, standing) in ledger.blocked.iter().filter(|(key, _)| gone(key)) {
-        let BlockKey { code, host, guest } = key.clone();
-        entries.push(Entry::BlockLifted { code, host, guest, sentence: standing.sentence.clone() });
+    if !is_observation_complete {
+        return entries;
+    }
+    for (key, record) in ledger.blocked.iter() {
+        let is_lifted = !current.contains_key(key)
+            && !plan_awaits_answers(plan, key)
+            && !gate_awaits_answers(refusals, key);
+        if is_lifted {
+            let BlockKey { code, host, guest } = key.clone();
+            let sentence = record.sentence.clone();
+            entries.push(Entry::BlockLifted { code, host, guest, sentence });
+        }
     }
     entries
+}
+
+/// The entry for a block that is new, or whose sentence has changed.
+fn first_report(key: &BlockKey, sentence: String, refusals: &[Refusal]) -> Entry {
+    let BlockKey { code, host, guest } = key.clone();
+    let refusal =
+        refusals.iter().find(|refusal| !refusal.waiting && as_block(refusal).key() == *key);
+    match refusal.cloned() {
+        Some(Refusal { request, remedy, until, .. }) => {
+            Entry::Refused { request, clause: code, sentence, advice: Some((remedy, until)) }
+        }
+        None => Entry::Blocked { code, host, guest, sentence, for_seconds: None },
+    }
+}
+
+/// A block that keeps a host on is reported again every day, because its owner pays for it.
+fn daily_reminder(
+    key: &BlockKey,
+    sentence: String,
+    record: &BlockRecord,
+    now: Timestamp,
+) -> Option<Entry> {
+    if !key.code.keeps_on() || now < record.reported_at + REPORTED_DAILY {
+        return None;
+    }
+    let BlockKey { code, host, guest } = key.clone();
+    let for_seconds = u64::try_from(now.duration_since(record.since).as_secs()).ok();
+    Some(Entry::Blocked { code, host, guest, sentence, for_seconds })
 }
 
 #[cfg(test)]
 mod tests {
     use spot_messages::BlockCode;
+    use spot_model::HostName;
     use spot_model::request::Request;
     use spot_planner::detect::apply;
     use spot_planner::ledger::DeclinedPowerOff;

@@ -140,7 +140,11 @@ impl HostFacts<'_> {
             || self.policy.host(self.name).is_some_and(|settings| !settings.serves.is_empty());
         let backups = self.ledger.backups.runs(self.now, |job| {
             let is_foreign = job.node.as_ref().is_some_and(|node| node != self.name);
-            BTreeSet::from_iter((is_foreign && !serves).then(|| self.name.clone()))
+            if is_foreign && !serves {
+                BTreeSet::from([self.name.clone()])
+            } else {
+                BTreeSet::new()
+            }
         });
         self.policy.opening(self.name, self.now, &backups).is_some()
             || self.policy.signalled(self.name, self.now).any(|rule| self.holds(rule.condition))
@@ -189,7 +193,7 @@ fn verdicts<'a>(
     ledger: &Ledger,
     now: Timestamp,
 ) -> Vec<(&'a HostName, Result<(), StaysOn>)> {
-    let suspended_guests = &guests::rested(policy, seen, ledger, true);
+    let suspended_guests = &guests::with_suspended_leases(policy, seen, ledger);
     let mut verdicts = Vec::new();
     for (name, rules) in policy.hosts() {
         let record = ledger.host(name);
@@ -284,6 +288,11 @@ fn never(policy: &Policy, seen: &Observation) -> BTreeSet<HostName> {
 
 /// Hosts for which an inhibitor is switched off.
 fn ignoring(policy: &Policy, inhibitor: Inhibitor) -> BTreeSet<HostName> {
-    let off = |host: &Host| host.uninhibited.contains(&inhibitor);
-    policy.hosts().iter().filter(|(_, host)| off(host)).map(|(name, _)| name.clone()).collect()
+    let ignores_it = |host: &Host| host.uninhibited.contains(&inhibitor);
+    policy
+        .hosts()
+        .iter()
+        .filter(|(_, host)| ignores_it(host))
+        .map(|(name, _)| name.clone())
+        .collect()
 }

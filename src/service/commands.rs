@@ -33,16 +33,18 @@ mod undo;
 
 use std::collections::BTreeSet;
 
-use instructions::describe_lease;
+use instructions::describe_leases;
 use jiff::Timestamp;
 use progress::host_id;
 pub(super) use progress::{ProgressTracker, TurnSnapshot, confirmations};
 use release::ReleaseScope;
 use spot_messages::{Text, text};
+use spot_model::operation::OutOfOrder;
 use spot_model::request::Request;
 use spot_model::{
     Here, HostName, Mode, Moment, Observation, Question, Tier, Vmid, WakeCard, WolState,
 };
+use spot_planner::detect;
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger};
 use spot_planner::reasons::{Facts, active};
 use spot_planner::status::CommandWant;
@@ -51,7 +53,7 @@ use spot_policy::{Host, Policy};
 use super::{Command, CommandReply, GuestRef};
 
 /// The maximum number of hosts in one command: corosync supports no more than 32 anyway.
-const HOSTS: usize = 32;
+const HOSTS_AT_MOST: usize = 32;
 /// The maximum length of a `because`, which is shown on one line.
 const BECAUSE_CHARACTERS: usize = 200;
 
@@ -87,20 +89,22 @@ pub(super) struct Accepted {
 }
 
 impl Accepted {
-    fn one(entry: Entry, sentence: Text) -> Accepted {
-        Accepted { entries: vec![entry], ..Accepted::said(sentence) }
+    fn recording(entry: Entry, sentence: Text) -> Accepted {
+        Accepted { entries: vec![entry], ..Accepted::saying(sentence) }
     }
 
-    fn said(sentence: Text) -> Accepted {
+    fn saying(sentence: Text) -> Accepted {
         Accepted { sentences: vec![sentence], ..Accepted::default() }
     }
 
-    fn names(&mut self, others: Text) {
-        self.sentences.push(others.clone());
-        self.others.push(others);
+    /// Adds a sentence that names other users who need the host.
+    fn mention_others(&mut self, sentence: Text) {
+        self.sentences.push(sentence.clone());
+        self.others.push(sentence);
     }
 
-    fn followed(mut self, id: String) -> Accepted {
+    /// Lets the client wait for the end of the command with this id.
+    fn with_follow_id(mut self, id: String) -> Accepted {
         self.follow.push(id);
         self
     }
@@ -130,147 +134,142 @@ struct LeaseRequest<'a> {
 impl CommandContext<'_> {
     pub(super) fn evaluate(
         &self,
-        ask: &Command,
-        asker: Requester<'_>,
+        command: &Command,
+        requester: Requester<'_>,
     ) -> Result<Accepted, CommandReply> {
-        let by = asker.by;
-        let granted = match ask {
+        let by = requester.by;
+        let accepted = match command {
             Command::Up { hosts, guest, from, until, for_seconds, because, alone } => {
                 let from = from.filter(|from| *from > self.now.civil);
-                let end = self.end(from, *until, *for_seconds)?;
-                let origin = if end.is_some() {
-                    LeaseOrigin::Requested
-                } else {
-                    LeaseOrigin::RequestedWithoutLength
+                let end = self.requested_end(from, *until, *for_seconds)?;
+                let origin = match end {
+                    Some(_) => LeaseOrigin::Requested,
+                    None => LeaseOrigin::RequestedWithoutLength,
                 };
-                let because = one_line(because.as_deref())?;
                 let lease_request = LeaseRequest {
                     end,
-                    because,
+                    because: one_line(because.as_deref())?,
                     alone: *alone,
                     by,
                     origin,
                     from,
-                    confirmed: asker.confirmed,
+                    confirmed: requester.confirmed,
                 };
-                let mut granted = Accepted::default();
-                if let Some(guest) = guest {
-                    self.guests_are_seen()?;
-                    granted.add(self.ask_for_guest(self.number(guest)?, &lease_request)?);
-                }
-                if !hosts.is_empty() || guest.is_none() {
-                    granted.add(self.each(hosts, |name, host| {
-                        let granted = self.up_with_hooks(name, host, &lease_request);
-                        // A host that is on anyway does not keep the others from being woken.
-                        if hosts.len() > 1 && host.tier == Tier::Low && self.seen.is_member(name) {
-                            return granted
-                                .or(Ok(Accepted::said(format!("{name} is always on").into())));
-                        }
-                        granted
-                    })?);
-                }
-                self.with_command_number(granted)
+                self.up_command(hosts, guest.as_ref(), &lease_request)?
             }
             Command::Down { hosts, until, for_seconds, leave_others } => {
-                let end = self.end(None, *until, *for_seconds)?;
-                self.each(hosts, |name, host| self.down(name, host, end, asker, *leave_others))?
+                let end = self.requested_end(None, *until, *for_seconds)?;
+                self.for_each_host(hosts, |name, host| {
+                    self.down(name, host, end, requester, *leave_others)
+                })?
             }
-            Command::Drain { host, leave_others } => self.drain(host, asker, *leave_others)?,
+            Command::Drain { host, leave_others } => self.drain(host, requester, *leave_others)?,
             Command::BookOff { hosts, from, until, for_seconds } => {
-                self.book_off(hosts, *from, (*until, *for_seconds), by)?
+                self.book_off(hosts, *from, *until, *for_seconds, by)?
             }
             Command::CancelBooking { host, from, key } => {
-                self.cancel_booking(host, *from, key.as_deref(), asker)?
+                self.cancel_booking(host, *from, key.as_deref(), requester)?
             }
-            Command::StopGuest { guest } => self.stop_guest(self.number(guest)?, asker)?,
-            Command::Undo { host } => self.undo(host, asker)?,
-            Command::UndoDown { host } => self.undo_down(host, asker)?,
-            Command::EndOnly { command, shown } => self.end_only_shown(command, shown, asker)?,
+            Command::StopGuest { guest } => {
+                self.stop_guest(self.guest_number(guest)?, requester)?
+            }
+            Command::Undo { host } => self.undo(host, requester)?,
+            Command::UndoDown { host } => self.undo_down(host, requester)?,
+            Command::EndOnly { command, shown } => {
+                self.end_only_shown(command, shown, requester)?
+            }
             Command::Undrain { host } => self.undrain(host, by, |_| true)?,
-            Command::Release { host } => self.release(host, asker, ReleaseScope::All)?,
+            Command::Release { host } => self.release(host, requester, ReleaseScope::All)?,
             Command::ReleaseOwn { host, repeatable } => {
-                self.release(host, asker, ReleaseScope::Own { repeatable: *repeatable })?
+                self.release(host, requester, ReleaseScope::Own { repeatable: *repeatable })?
             }
             Command::ReleaseGuest { guest } => self.release_guest(*guest, by)?,
             Command::Freeze { host } => self.freeze(host, by)?,
             Command::Unfreeze { host } => self.unfreeze(host, by)?,
-            Command::TestWake { host } => self.test_wake(host, asker)?,
+            Command::TestWake { host } => self.test_wake(host, requester)?,
             Command::AnotherHour { host, goes_off } => self.another_hour(host, *goes_off, by)?,
             Command::MakeLink { host, goes_off, digest } => {
                 self.make_link(host, *goes_off, digest)?
             }
             Command::UseLink { digest } => self.use_link(digest, by)?,
-            Command::Job { number, step } => self.job(*number, step, asker)?,
+            Command::Job { number, step } => self.job(*number, step, requester)?,
             // A preview is shown but never carried out.
             Command::Preview { of } => return self.evaluate(of, Requester { by, confirmed: true }),
         };
-        let read_only = self.seen.permissions().is_some_and(|ours| ours.read_only());
-        let members = self.seen.members();
-        if let Some(host) =
-            ask.hosts_to_drain().iter().find(|host| read_only && members.contains(*host))
+        self.ensure_token_may_write(command)?;
+        if self.mode == Mode::DryRun && !requester.confirmed && acts_in_dry_run(command, &accepted)
         {
-            return Err(CommandReply::refused(
-                format!("spot's API token can only read, so {host} stays as it is"),
-                format!("spot rights {host}"),
-            ));
+            let what = accepted.sentences.join("; ");
+            let sentence = format!("this command is real, even in dry-run mode: {what}");
+            return Err(CommandReply::Confirm { sentence });
         }
-        let acts = matches!(
-            ask,
-            Command::Up { .. }
-                | Command::Down { .. }
-                | Command::StopGuest { .. }
-                | Command::Drain { .. }
-                | Command::TestWake { .. }
-        );
-        let restores_leases = granted
-            .entries
-            .iter()
-            .any(|entry| matches!(entry, Entry::LeaseOrPause { tag, .. } if tag.is_restored));
-        if self.mode == Mode::DryRun && (acts || restores_leases) && !asker.confirmed {
-            let what = granted.sentences.join("; ");
-            return Err(CommandReply::Confirm { sentence: text!(REPLIES, "dry", what).into() });
-        }
-        Ok(granted)
+        Ok(accepted)
     }
 
-    fn each(
+    /// A token that can only read cannot drain or power off a host that is on.
+    fn ensure_token_may_write(&self, command: &Command) -> Result<(), CommandReply> {
+        if !self.seen.permissions().is_some_and(|permissions| permissions.read_only()) {
+            return Ok(());
+        }
+        let members = self.seen.members();
+        match command.hosts_to_drain().iter().find(|host| members.contains(*host)) {
+            Some(host) => Err(CommandReply::refused(
+                format!("spot's API token can only read, so {host} stays as it is"),
+                format!("spot rights {host}"),
+            )),
+            None => Ok(()),
+        }
+    }
+
+    /// The ledger as it would be if `entries` were journaled.
+    pub(super) fn ledger_after<'e>(
+        &self,
+        entries: impl IntoIterator<Item = &'e Entry>,
+    ) -> Result<Ledger, OutOfOrder> {
+        let mut ledger = self.ledger.clone();
+        for entry in entries {
+            detect::apply(&mut ledger, self.now.civil, entry)?;
+        }
+        Ok(ledger)
+    }
+
+    /// Judges a command for each of `hosts`, and joins the results.
+    fn for_each_host(
         &self,
         hosts: &[HostName],
-        one: impl Fn(&HostName, &Host) -> Result<Accepted, CommandReply>,
+        judge: impl Fn(&HostName, &Host) -> Result<Accepted, CommandReply>,
     ) -> Result<Accepted, CommandReply> {
         if hosts.is_empty() {
+            return Err(CommandReply::refused("no host was named", self.known_hosts()));
+        }
+        if hosts.len() > HOSTS_AT_MOST {
             return Err(CommandReply::refused(
-                "no host was named",
-                format!("{known}", known = self.known_hosts()),
+                format!("{} hosts at once are too many", hosts.len()),
+                format!("name at most {HOSTS_AT_MOST}"),
             ));
         }
-        if hosts.len() > HOSTS {
-            return Err(CommandReply::refused(
-                format!("{count} hosts at once are too many", count = hosts.len()),
-                format!("name at most {HOSTS}"),
-            ));
-        }
-        let mut all = Accepted::default();
-        for (place, name) in hosts.iter().enumerate() {
-            if !hosts[..place].contains(name) {
-                all.add(one(name, self.known_host(name)?)?);
+        let mut accepted = Accepted::default();
+        for (index, name) in hosts.iter().enumerate() {
+            let is_repeated = hosts[..index].contains(name);
+            if !is_repeated {
+                accepted.add(judge(name, self.known_host(name)?)?);
             }
         }
-        Ok(all)
+        Ok(accepted)
     }
 
     /// The settings of a host, if both the policy and the cluster know it.
     fn known_host(&self, name: &HostName) -> Result<&Host, CommandReply> {
         let Some(policy) = self.policy else { return Err(refused!("no_policy")) };
         let Some(host) = policy.host(name) else {
-            return Err(match self.number(&GuestRef::Name(name.to_string())) {
+            return Err(match self.guest_number(&GuestRef::Name(name.to_string())) {
                 Ok(_) => CommandReply::refused(
                     format!("{name} is a guest, not a host"),
                     format!("spot up --guest {name}, or spot down --guest {name}"),
                 ),
                 Err(_) => CommandReply::refused(
                     format!("no policy names a host {name}"),
-                    format!("{known}", known = self.known_hosts()),
+                    self.known_hosts(),
                 ),
             });
         };
@@ -285,7 +284,7 @@ impl CommandContext<'_> {
     }
 
     /// While no guest is seen, nothing tells which host a guest needs.
-    fn guests_are_seen(&self) -> Result<(), CommandReply> {
+    fn ensure_guests_are_seen(&self) -> Result<(), CommandReply> {
         let is_blind = self.seen.guests.is_empty() && !self.seen.is_complete();
         match self.seen.gaps.first() {
             Some(gap) if is_blind => Err(CommandReply::refused(
@@ -296,41 +295,38 @@ impl CommandContext<'_> {
         }
     }
 
-    fn known_hosts(&self) -> Text {
+    /// The remedy for a missing or unknown name of a host.
+    fn known_hosts(&self) -> String {
         let hosts = self.policy.into_iter().flat_map(|policy| policy.hosts().keys());
         let names: Vec<&str> = hosts.map(HostName::as_str).collect();
         if names.is_empty() {
-            return Text::from(
-                "write a policy first; policies/homelab.yaml is an example to start from",
-            );
+            "write a policy first; policies/homelab.yaml is an example to start from".to_owned()
+        } else {
+            format!("known hosts: {}; spot status shows them", names.join(", "))
         }
-        Text::from(format!(
-            "known hosts: {hosts}; spot status shows them",
-            hosts = names.join(", ")
-        ))
     }
 
-    fn unfrozen(&self, name: &HostName) -> Result<(), CommandReply> {
+    fn ensure_not_frozen(&self, name: &HostName) -> Result<(), CommandReply> {
         match self.ledger.host(name).frozen() {
-            Some(mark) => Err(refused!("is_frozen", host = name, by = mark.by)),
+            Some(freeze) => Err(refused!("is_frozen", host = name, by = freeze.by)),
             None => Ok(()),
         }
     }
 
-    fn not_low(&self, name: &HostName, host: &Host) -> Result<(), CommandReply> {
+    fn ensure_not_low(&self, name: &HostName, host: &Host) -> Result<(), CommandReply> {
         match host.tier {
             Tier::Low => Err(refused!("is_low", host = name)),
             Tier::Medium | Tier::High => Ok(()),
         }
     }
 
-    fn not_here(&self, name: &HostName) -> Result<(), CommandReply> {
-        let lives_on = match self.here {
+    fn ensure_not_own_host(&self, name: &HostName) -> Result<(), CommandReply> {
+        let own_host = match self.here {
             Here::Host(host) => Some(host),
             Here::Guest(vmid) => self.seen.guests.get(vmid).map(|guest| &guest.host),
             Here::Outside | Here::Unknown => None,
         };
-        if lives_on == Some(name) {
+        if own_host == Some(name) {
             return Err(refused!("own_host", host = name));
         }
         Ok(())
@@ -351,113 +347,141 @@ impl CommandContext<'_> {
     /// The leases of manually started guests that are migrating to `name`, each with the host that
     /// holds it until the guest has arrived.
     fn arriving_leases(&self, name: &HostName) -> impl Iterator<Item = (&HostName, &Lease)> {
-        let coming = self.ledger.requested().filter_map(move |request| {
+        let migrations = self.ledger.requested().filter_map(move |request| {
             let Request::Migrate { guest, from, to, .. } = request else { return None };
             (to == name).then_some((*guest, from))
         });
-        coming.flat_map(move |(guest, from)| {
-            let its =
-                move |one: &&Lease| one.origin == LeaseOrigin::Start && one.guest == Some(guest);
-            self.ledger.host(from).leases.iter().filter(its).map(move |lease| (from, lease))
+        migrations.flat_map(move |(guest, from)| {
+            let is_for_guest = move |lease: &&Lease| {
+                lease.origin == LeaseOrigin::Start && lease.guest == Some(guest)
+            };
+            self.ledger
+                .host(from)
+                .leases
+                .iter()
+                .filter(is_for_guest)
+                .map(move |lease| (from, lease))
         })
     }
 
     /// The entry by which the user `by` ends a lease of `name`.
     fn end_lease(&self, name: &HostName, lease: &Lease, by: &str) -> Entry {
-        let arriving = self.arriving_leases(name).find(|(_, one)| *one == lease);
-        let other = Some(by.to_owned()).filter(|by| *by != lease.by);
-        lease.ended(arriving.map_or(name, |(from, _)| from), format!("{by} ended it"), other)
+        let arriving = self.arriving_leases(name).find(|(_, arriving)| *arriving == lease);
+        let holding_host = arriving.map_or(name, |(from, _)| from);
+        let other_user = if by == lease.by { None } else { Some(by.to_owned()) };
+        lease.ended(holding_host, format!("{by} ended it"), other_user)
     }
 
-    /// The leases of users other than `by`, and the text that names them; with `starts`, also those
-    /// of guests that were started manually.
-    fn others(&self, name: &HostName, by: &str, starts: bool) -> (Vec<Lease>, String) {
-        let counts = |origin: LeaseOrigin| {
-            origin.asked() || origin == LeaseOrigin::Door || starts && origin == LeaseOrigin::Start
-        };
-        let theirs = |lease: &Lease| lease.by != by && counts(lease.origin);
-        let leases: Vec<Lease> = self.active_leases(name).into_iter().filter(theirs).collect();
-        let (started, asked): (Vec<&Lease>, Vec<&Lease>) =
-            leases.iter().partition(|lease| lease.origin == LeaseOrigin::Start);
-        let mut descriptions =
-            Vec::from_iter(asked.into_iter().map(|lease| describe_lease(name, lease, by)));
-        let guests = BTreeSet::from_iter(started.iter().filter_map(|lease| lease.guest));
-        if guests.len() > 1 {
-            let guests = spot_messages::list(guests.iter().map(|guest| format!("guest {guest}")));
-            descriptions
-                .push(Text::from(format!("the leases of {guests}, which were started manually")));
-        } else {
-            descriptions.extend(started.first().map(|lease| describe_lease(name, lease, by)));
-        }
-        (leases, descriptions.join(" and "))
+    /// The leases of users other than `by`, of doors, and of guests that were started manually.
+    fn leases_of_others(&self, name: &HostName, by: &str) -> Vec<Lease> {
+        let mut leases = self.active_leases(name);
+        leases.retain(|lease| {
+            let counts = lease.origin.asked()
+                || matches!(lease.origin, LeaseOrigin::Door | LeaseOrigin::Start);
+            counts && lease.by != by
+        });
+        leases
     }
 
     /// The scrubs and resilvers that run on `host`. A command does not wait for them.
     fn interrupted_scans(&self, host: &HostName) -> Vec<Text> {
+        if !self.seen.is_member(host) {
+            return Vec::new();
+        }
         let health = self.ledger.host(host).upkeep.health.updated_by(self.seen, host);
-        let running = health.running_scans().filter(|_| self.seen.is_member(host));
-        running.map(|(pool, kind, _)| text!(REPLIES, "interrupts_scan", kind, pool, host)).collect()
+        let mut sentences = Vec::new();
+        for (pool, kind, _) in health.running_scans() {
+            sentences.push(Text::from(format!(
+                "this interrupts the {kind} of the ZFS pool {pool} on {host} until its next boot"
+            )));
+        }
+        sentences
     }
 
-    fn test_wake(&self, name: &HostName, asker: Requester<'_>) -> Result<Accepted, CommandReply> {
-        let (host, by) = (self.known_host(name)?, asker.by);
-        self.not_low(name, host)?;
-        self.unfrozen(name)?;
-        self.not_here(name)?;
+    fn test_wake(
+        &self,
+        name: &HostName,
+        requester: Requester<'_>,
+    ) -> Result<Accepted, CommandReply> {
+        let host = self.known_host(name)?;
+        let by = requester.by;
+        self.ensure_not_low(name, host)?;
+        self.ensure_not_frozen(name)?;
+        self.ensure_not_own_host(name)?;
         if !host.can_wake() {
             return Err(refused!("no_address", host = name));
         }
         if self.ledger.host(name).drained().is_some() {
             return Err(refused!("in_use/drained", host = name));
         }
-        let asked = |lease: &Lease| !lease.origin.is_manual();
-        if self.active_leases(name).iter().any(asked) {
+        if self.active_leases(name).iter().any(|lease| !lease.origin.is_manual()) {
+            // The refusal names the user's own leases too, and by the user's name.
+            let leases = describe_leases(name, &self.leases_of_others(name, ""), "");
             // `release` without a confirmation ends only the leases of the same user.
-            let (others, _) = self.others(name, by, true);
-            let (_, descriptions) = self.others(name, "", true);
-            return Err(match others.as_slice() {
-                [] => refused!("in_use", host = name, leases = descriptions),
-                _ => refused!("in_use/others", host = name, leases = descriptions),
+            return Err(if self.leases_of_others(name, by).is_empty() {
+                refused!("in_use", host = name, leases)
+            } else {
+                refused!("in_use/others", host = name, leases)
             });
         }
         let id = host_id(CommandWant::TestWake, name);
         if self.ledger.test_wakes.contains_key(name) {
-            return Ok(Accepted::said(Text::from(format!(
-                "the test wake of {name} is already running"
-            )))
-            .followed(id));
+            let sentence = format!("the test wake of {name} is already running");
+            return Ok(Accepted::saying(sentence.into()).with_follow_id(id));
         }
-        let proof = Entry::TestWakeRequested { host: name.clone(), by: by.to_owned() };
-        let mut granted = Accepted::one(proof, text!(REPLIES, "prove", host = name));
-        granted.sentences.extend(self.despite_outage(name, None, asker.confirmed)?);
-        granted.sentences.extend(self.interrupted_scans(name));
+        let entry = Entry::TestWakeRequested { host: name.clone(), by: by.to_owned() };
+        let mut accepted = Accepted::recording(entry, text!(REPLIES, "prove", host = name));
+        accepted.sentences.extend(self.outage_warning(name, None, requester.confirmed)?);
+        accepted.sentences.extend(self.interrupted_scans(name));
         let card = self.seen.wake_card(name, &host.macs);
-        granted.sentences.extend(card.and_then(|card| card_warning(name, &card)));
-        Ok(granted.followed(id))
+        accepted.sentences.extend(card.and_then(|card| card_warning(name, &card)));
+        Ok(accepted.with_follow_id(id))
     }
 }
 
+/// Whether a command switches hosts or guests even in a dry run.
+fn acts_in_dry_run(command: &Command, accepted: &Accepted) -> bool {
+    let acts = matches!(
+        command,
+        Command::Up { .. }
+            | Command::Down { .. }
+            | Command::StopGuest { .. }
+            | Command::Drain { .. }
+            | Command::TestWake { .. }
+    );
+    let restores_lease =
+        |entry: &Entry| matches!(entry, Entry::LeaseOrPause { tag, .. } if tag.is_restored);
+    acts || accepted.entries.iter().any(restores_lease)
+}
+
 fn card_warning(host: &HostName, WakeCard { name: card, wol, .. }: &WakeCard) -> Option<Text> {
-    match wol {
-        WolState::Disarmed => Some(text!(REPLIES, "prove/disarmed", host, card)),
-        WolState::Missing => Some(Text::from(format!(
+    let warning = match wol {
+        WolState::Disarmed => format!(
+            "Wake-on-LAN is disabled on card {card} of {host}, so the test will probably fail. To \
+             enable it, run `ethtool -s {card} wol g` on {host}"
+        ),
+        WolState::Missing => format!(
             "no card of {host} has the MAC address of its policy, so the test will probably fail"
-        ))),
-        WolState::Unplugged => Some(text!(REPLIES, "prove/unplugged", host, card)),
-        WolState::Unshown | WolState::Unsupported => {
-            Some(text!(REPLIES, "prove/unsupported", host, card))
+        ),
+        WolState::Unplugged => {
+            format!("card {card} of {host} has no link, so the test will probably fail")
         }
-        WolState::Armed | WolState::Unknown => None,
-    }
+        WolState::Unshown | WolState::Unsupported => format!(
+            "card {card} of {host} does not support magic packets, so the test will probably fail"
+        ),
+        WolState::Armed | WolState::Unknown => return None,
+    };
+    Some(warning.into())
 }
 
 /// The questions to ask again for a command, because the user may just have granted a right,
 /// created a backup job, or removed what kept a guest from leaving.
-pub(super) fn questions_to_refresh(ask: &Command, seen: &Observation) -> BTreeSet<Question> {
-    let hosts = ask.hosts_to_drain();
-    let on = |guest: &Vmid| seen.guests.get(guest).is_some_and(|one| hosts.contains(&one.host));
+pub(super) fn questions_to_refresh(command: &Command, seen: &Observation) -> BTreeSet<Question> {
+    let hosts = command.hosts_to_drain();
+    let must_leave =
+        |vmid: &Vmid| seen.guests.get(vmid).is_some_and(|guest| hosts.contains(&guest.host));
     let may_have_changed = |question: &&Question| match question {
-        Question::Guest(guest) => on(guest),
+        Question::Guest(guest) => must_leave(guest),
         Question::Permissions | Question::BackupJobs => true,
         Question::QemuMachines(_)
         | Question::HaStatus
@@ -469,7 +493,7 @@ pub(super) fn questions_to_refresh(ask: &Command, seen: &Observation) -> BTreeSe
         _ => false,
     };
     let mut questions = BTreeSet::from_iter(seen.answers.keys().filter(may_have_changed).cloned());
-    if matches!(ask, Command::Drain { .. }) {
+    if matches!(command, Command::Drain { .. }) {
         // Its last sentence names what remains on the host.
         questions.extend([Question::Replications, Question::Storages]);
     }

@@ -37,16 +37,19 @@ impl<S: Backend> Service<S> {
     /// A job of the same user and program that has not called since the service started.
     fn dead_predecessor(&self, holder: &str, host: &HostName) -> Option<&str> {
         let ledger = self.store.ledger();
-        ledger
-            .started
-            .filter(|started| *started + HEARTBEAT_TIMEOUT <= self.backend.now().civil)?;
+        let service_started = ledger.started?;
+        if self.backend.now().civil < service_started + HEARTBEAT_TIMEOUT {
+            return None;
+        }
         let leases = &ledger.host(host).leases;
-        let own = leases.iter().find(|lease| lease.by == holder)?;
-        let mut silent = leases.iter().filter(|lease| self.silent_jobs.contains(&lease.by));
-        let dead = silent.find(|lease| {
-            (lease.job_user(), &lease.because, lease.alone, lease.guest)
-                == (own.job_user(), &own.because, own.alone, own.guest)
+        let new_lease = leases.iter().find(|lease| lease.by == holder)?;
+        let dead_lease = leases.iter().find(|lease| {
+            self.silent_jobs.contains(&lease.by)
+                && lease.job_user() == new_lease.job_user()
+                && lease.because == new_lease.because
+                && lease.alone == new_lease.alone
+                && lease.guest == new_lease.guest
         })?;
-        Some(&dead.by)
+        Some(&dead_lease.by)
     }
 }

@@ -1,7 +1,7 @@
 //! Doors at the address of their guest or machine: when `spot` stands in for it, and which of the
 //! requests that it then hears count.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::time::Duration;
 
@@ -54,9 +54,45 @@ struct AddressWatch {
     stood_in: Option<Timestamp>,
 }
 
+/// How things stand for the listener of one door in this turn.
+struct ListenerState {
+    sleep: Sleep,
+    duty: Duty,
+    report: ArpProxyReport,
+    reception: Reception,
+    stop: DoorStop,
+}
+
 impl AddressWatch {
     fn resumed(known: &ClientsOfDoor, stop: DoorStop, now: Timestamp) -> AddressWatch {
         AddressWatch { callers: DoorCallers::resumed(known, stop, now), ..AddressWatch::default() }
+    }
+
+    /// Notes since when the guest itself answers although it counts as off.
+    fn follow_answers(&mut self, state: &ListenerState, now: Timestamp) {
+        let answers_while_off = state.sleep == Sleep::Off
+            && state.duty == Duty::Proxy
+            && state.report == ArpProxyReport::SleeperAnswers;
+        if answers_while_off {
+            self.answers_since.get_or_insert(now);
+        } else {
+            self.answers_since = None;
+        }
+    }
+
+    /// The reconnecting clients that wake nothing until they have been silent.
+    fn clients_to_fall_silent(
+        &self,
+        duty: Duty,
+        known: &ClientsOfDoor,
+        now: Timestamp,
+    ) -> BTreeSet<IpAddr> {
+        if duty == Duty::ProxyWhileStarting {
+            return BTreeSet::new();
+        }
+        let mut clients = self.callers.reconnecting();
+        clients.retain(|client| self.callers.must_fall_silent(*client, known, now));
+        clients
     }
 
     /// Whether the guest has taken its address over after its start, once that is known.
@@ -64,9 +100,12 @@ impl AddressWatch {
         match (duty, report) {
             (_, ArpProxyReport::SleeperAnswers) => Some(true),
             (Duty::Finish, ArpProxyReport::Proxying) => {
-                self.stood_in.take_if(|at| *at + GUEST_ANSWER_TIMEOUT <= now).map(|_| false)
+                let overdue = self.stood_in.take_if(|at| *at + GUEST_ANSWER_TIMEOUT <= now);
+                overdue.is_some().then_some(false)
             }
-            (Duty::Finish, ArpProxyReport::Silent) => self.stood_in.take().map(|_| true),
+            (Duty::Finish, ArpProxyReport::Silent) => {
+                self.stood_in.take().is_some().then_some(true)
+            }
             _ => {
                 let stands_in = duty != Duty::Silent && *report == ArpProxyReport::Proxying;
                 self.stood_in = stands_in.then_some(now);
@@ -99,15 +138,16 @@ impl AddressWatch {
 impl DoorAddresses {
     fn learn_host_addresses(&mut self, seen: &Observation) {
         for (name, host) in seen.hosts.iter().filter(|(name, _)| !seen.is_machine(name)) {
-            let address = host.address.as_ref().and_then(|address| address.parse().ok());
-            self.host_addresses.extend(address.map(|address| (name.clone(), address)));
+            if let Some(address) = host.address.as_ref().and_then(|address| address.parse().ok()) {
+                self.host_addresses.insert(name.clone(), address);
+            }
         }
     }
 
     /// What a door ignores at its address. The hosts probe their storages every ten seconds.
     fn ignored(&self, door: &Door) -> Ignored {
-        let of_apis = door.own_address.iter().flat_map(|own| &own.api_addresses);
-        let hosts = self.host_addresses.values().chain(of_apis);
+        let api_addresses = door.own_address.iter().flat_map(|address| &address.api_addresses);
+        let hosts = self.host_addresses.values().chain(api_addresses);
         let mut ignored = door.ignored.clone();
         ignored.clients.extend(hosts.map(|address| AddressRange::from(*address)));
         ignored
@@ -148,15 +188,15 @@ impl<S: Backend> Service<S> {
         let blank = Observation::blank(now);
         let seen = self.last_observation.as_ref().unwrap_or(&blank);
         let Some(door) = self.doors.get(holder) else { return false };
-        let door = self.context(seen, now).numbered(holder, door);
+        let door = self.context(seen, now).with_guest_number(holder, door);
         let ledger = self.store.ledger();
         let stands_in = match self.door_addresses.orders.borrow().get(Door::name(holder)) {
             Some(order) => matches!(order.duty, Duty::Proxy | Duty::ProxyWhileStarting),
             // Nothing is decided before the first turn, and its plan judges the request.
             None => self.last_observation.is_none() && !ran_last(&door, ledger),
         };
-        let mut ports = door.own_address.iter().flat_map(|own| &own.ports);
-        let is_its_port = ports.any(|it| caller.port.is_some_and(|to| it.contains(to)));
+        let mut ranges = door.own_address.iter().flat_map(|address| &address.ports);
+        let is_its_port = caller.port.is_some_and(|port| ranges.any(|range| range.contains(port)));
         if !stands_in
             || !is_its_port
             || self.door_addresses.ignored(&door).has_client(caller.client)
@@ -186,8 +226,8 @@ impl<S: Backend> Service<S> {
             let ledger = self.store.ledger();
             plan.blocked
                 .extend(door_address::woken_in_vain(holder, door, policy, seen, ledger, now.civil));
-            if let Some(own) = &door.own_address {
-                self.follow_door_address(holder, (door, own), policy, plan, seen, now)?;
+            if let Some(own_address) = &door.own_address {
+                self.follow_door_address(holder, (door, own_address), policy, plan, seen, now)?;
             }
         }
         Ok(())
@@ -196,18 +236,79 @@ impl<S: Backend> Service<S> {
     fn follow_door_address(
         &mut self,
         holder: &str,
-        (door, own): (&Door, &OwnAddress),
+        (door, own_address): (&Door, &OwnAddress),
         policy: &Policy,
         plan: &mut Plan,
         seen: &Observation,
         now: Moment,
     ) -> Result<(), JournalError> {
-        let (name, ledger) = (Door::name(holder), self.store.ledger());
-        let sleeper = door_address::sleeper(name, (door, own), policy, seen, ledger);
-        let sleeper = sleeper.map_err(|unusable| plan.blocked.push(unusable)).ok().flatten();
+        let name = Door::name(holder);
+        let ledger = self.store.ledger();
+        let sleeper = door_address::sleeper(name, (door, own_address), policy, seen, ledger)
+            .unwrap_or_else(|unusable| {
+                plan.blocked.push(unusable);
+                None
+            });
+        let state = self.listener_state(holder, door, policy, plan, seen, now);
+        let known = ledger.door_clients.of(holder).cloned().unwrap_or_default();
+        let watch = self.door_addresses.watches.entry(holder.to_owned());
+        let watch = watch.or_insert_with(|| AddressWatch::resumed(&known, state.stop, now.civil));
+        watch.callers.follow(state.reception, state.stop, door.idle, now.civil);
+        watch.follow_answers(&state, now.civil);
+        let ListenerState { duty, report, .. } = state;
+        if duty == Duty::Proxy
+            && let Some(until) = watch.callers.ignores_all_until(now.civil)
+        {
+            show_closed(plan, holder, door, until);
+        }
+
+        let mut entries = Vec::new();
+        let clients = watch.callers.reconnecting();
+        if clients != known.reconnecting {
+            entries.push(Entry::DoorReconnecting { door: holder.to_owned(), clients });
+        }
+        let reconnecting = watch.clients_to_fall_silent(duty, &known, now.civil);
+        let view = DoorAddressView {
+            address: sleeper.as_ref().map(|sleeper| sleeper.address).or(own_address.address),
+            ports: own_address.ports.iter().map(ToString::to_string).collect(),
+            standing_in: report == ArpProxyReport::Proxying,
+            reconnecting: reconnecting.clone(),
+        };
+        plan.door_addresses.insert(holder.to_owned(), view);
+
+        if let Some(sleeper) = sleeper {
+            if let Some(takes_over) = watch.takes_over(duty, &report, now.civil) {
+                let address = if takes_over { None } else { Some(sleeper.address.into()) };
+                if address != known.unanswered {
+                    entries.push(Entry::DoorUnanswered { door: holder.to_owned(), address });
+                }
+            }
+            plan.blocked.extend(watch.trouble(name, &sleeper, &report, now.civil));
+            plan.blocked.extend(door_address::wrong_address(name, door, &sleeper, seen, ledger));
+            let ports = own_address.ports.clone();
+            let gateway = own_address.gateway;
+            let ignored = self.door_addresses.ignored(door);
+            let order = ArpProxyOrder { duty, sleeper, ports, gateway, ignored, reconnecting };
+            self.door_addresses.decided.insert(name.to_owned(), order);
+        }
+        self.store.record(now, &entries)
+    }
+
+    /// Decides what the listener of a door does. If the door is closed, the plan is told why.
+    fn listener_state(
+        &self,
+        holder: &str,
+        door: &Door,
+        policy: &Policy,
+        plan: &mut Plan,
+        seen: &Observation,
+        now: Moment,
+    ) -> ListenerState {
+        let ledger = self.store.ledger();
         let is_open = door_is_open(door, seen, ledger, plan);
         let sleep = if is_open { Sleep::MayRun } else { door_address::sleep(door, seen, ledger) };
         let duty = self.duty(holder, door, sleep, seen, now);
+        let name = Door::name(holder);
         let report = self.door_addresses.reports.borrow().get(name).cloned().unwrap_or_default();
         let reception = match duty {
             _ if is_open || report == ArpProxyReport::SleeperAnswers => Reception::GuestRuns,
@@ -215,66 +316,27 @@ impl<S: Backend> Service<S> {
             Ok(Duty::Silent | Duty::Finish) => Reception::Unknown,
             Err(_) => Reception::Closed,
         };
-        // A closed door hears no request, so it says unasked why it is closed.
-        let duty = duty.unwrap_or_else(|closed| {
-            if plan.closed_doors.insert(holder.to_owned(), closed.clone()).is_none() {
-                plan.blocked.push(closed);
+        let duty = match duty {
+            Ok(duty) => duty,
+            // A closed door hears no request, so it says unasked why it is closed.
+            Err(closed) => {
+                if plan.closed_doors.insert(holder.to_owned(), closed.clone()).is_none() {
+                    plan.blocked.push(closed);
+                }
+                Duty::Silent
             }
-            Duty::Silent
-        });
-        let stop = match is_open {
-            true => DoorStop::default(),
-            false => DoorStop::of(&Facts::new(policy, seen, ledger, now.civil), door),
         };
-        let known = ledger.door_clients.of(holder).cloned().unwrap_or_default();
-        let watch = self.door_addresses.watches.entry(holder.to_owned());
-        let watch = watch.or_insert_with(|| AddressWatch::resumed(&known, stop, now.civil));
-        watch.callers.follow(reception, stop, door.idle, now.civil);
-        if let Some(until) =
-            watch.callers.ignores_all_until(now.civil).filter(|_| duty == Duty::Proxy)
-        {
-            show_closed(plan, holder, door, until);
-        }
-        let answers =
-            (sleep, duty) == (Sleep::Off, Duty::Proxy) && report == ArpProxyReport::SleeperAnswers;
-        watch.answers_since = answers.then(|| watch.answers_since.unwrap_or(now.civil));
-        let mut news = Vec::new();
-        let mut reconnecting = watch.callers.reconnecting();
-        if known.reconnecting != reconnecting {
-            news.push(Entry::DoorReconnecting {
-                door: holder.to_owned(),
-                clients: reconnecting.clone(),
-            });
-        }
-        reconnecting.retain(|client| {
-            duty != Duty::ProxyWhileStarting
-                && watch.callers.must_fall_silent(*client, &known, now.civil)
-        });
-        let view = DoorAddressView {
-            address: sleeper.as_ref().map(|sleeper| sleeper.address).or(own.address),
-            ports: own.ports.iter().map(ToString::to_string).collect(),
-            standing_in: report == ArpProxyReport::Proxying,
-            reconnecting: reconnecting.clone(),
+        let stop = if is_open {
+            DoorStop::default()
+        } else {
+            DoorStop::of(&Facts::new(policy, seen, ledger, now.civil), door)
         };
-        plan.door_addresses.insert(holder.to_owned(), view);
-        if let Some(sleeper) = sleeper {
-            if let Some(takes_over) = watch.takes_over(duty, &report, now.civil) {
-                let address = (!takes_over).then_some(sleeper.address.into());
-                let entry = Entry::DoorUnanswered { door: holder.to_owned(), address };
-                news.extend((address != known.unanswered).then_some(entry));
-            }
-            plan.blocked.extend(watch.trouble(name, &sleeper, &report, now.civil));
-            plan.blocked.extend(door_address::wrong_address(name, door, &sleeper, seen, ledger));
-            let (ports, gateway) = (own.ports.clone(), own.gateway);
-            let ignored = self.door_addresses.ignored(door);
-            let order = ArpProxyOrder { duty, sleeper, ports, gateway, ignored, reconnecting };
-            self.door_addresses.decided.insert(name.to_owned(), order);
-        }
-        self.store.record(now, &news)
+        ListenerState { sleep, duty, report, reception, stop }
     }
 
-    /// What the listener does, or why the door is closed. An answered client waits for minutes, so
-    /// a closed door answers none, unless it must hear whether their calls continue.
+    /// What the listener does, or why the door is closed. A client that gets an answer waits for
+    /// minutes, so a closed door is silent. The exception is a door that opens again once its
+    /// clients have paused, because it must hear whether they still call.
     fn duty(
         &self,
         holder: &str,
@@ -283,10 +345,12 @@ impl<S: Backend> Service<S> {
         seen: &Observation,
         now: Moment,
     ) -> Result<Duty, Blocked> {
+        if self.settings.mode != Mode::Act {
+            return Ok(Duty::Silent);
+        }
         let context = self.context(seen, now);
         let is_starting = self.store.ledger().door_lease(holder).is_some();
         match sleep {
-            _ if self.settings.mode != Mode::Act => Ok(Duty::Silent),
             Sleep::MayRun => Ok(Duty::Finish),
             Sleep::Unknown => Ok(Duty::Silent),
             Sleep::Off | Sleep::Lost => match context.visit(holder, door) {
@@ -304,8 +368,10 @@ fn show_closed(plan: &mut Plan, holder: &str, door: &Door, until: Timestamp) {
     let why = "its guest or host was just stopped manually, so clients may only be reconnecting";
     let closed = blocked!("door", door = holder, why).until(until);
     let closed = match &door.behind {
-        DoorTarget::Guest(guest) if plan.missing_guests.iter().any(|(it, _)| it == guest) => return,
         DoorTarget::Guest(guest) => {
+            if plan.missing_guests.iter().any(|(missing, _)| missing == guest) {
+                return;
+            }
             closed.guest(*guest).remedy(format!("spot up --guest {guest} starts it at once"))
         }
         DoorTarget::GuestNamed(_) => closed,

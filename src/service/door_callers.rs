@@ -62,8 +62,11 @@ impl DoorCallers {
 
     pub fn follow(&mut self, reception: Reception, stop: DoorStop, idle: Duration, now: Timestamp) {
         self.stop = stop;
-        self.listens_since =
-            (reception == Reception::Listens).then(|| self.listens_since.unwrap_or(now));
+        if reception == Reception::Listens {
+            self.listens_since.get_or_insert(now);
+        } else {
+            self.listens_since = None;
+        }
         match reception {
             Reception::GuestRuns => {
                 self.since_shutdown = SinceShutdown::NothingHeard;
@@ -72,7 +75,7 @@ impl DoorCallers {
             Reception::Listens if self.since_shutdown == SinceShutdown::NothingHeard => {
                 self.since_shutdown = SinceShutdown::HeardFrom(now);
             }
-            Reception::Listens => self.reconnecting.retain(|_, called| now < *called + idle),
+            Reception::Listens => self.reconnecting.retain(|_, last_call| now < *last_call + idle),
             Reception::Closed
                 if matches!(stop.kind, DoorStopKind::Ordinary | DoorStopKind::Ordered) =>
             {
@@ -81,7 +84,9 @@ impl DoorCallers {
             }
             // A client that cannot be heard is not known to be silent.
             Reception::Closed | Reception::Unknown => {
-                self.reconnecting.values_mut().for_each(|called| *called = now);
+                for last_call in self.reconnecting.values_mut() {
+                    *last_call = now;
+                }
             }
         }
     }
@@ -102,8 +107,9 @@ impl DoorCallers {
 
     /// Until when even a new client is ignored, after a person has stopped what was in use.
     pub fn ignores_all_until(&self, now: Timestamp) -> Option<Timestamp> {
-        let by_person = self.stop.kind != DoorStopKind::Lost && self.stop_stands();
-        self.stop.cut_off_until.filter(|until| by_person && now < *until)
+        let until = self.stop.cut_off_until?;
+        let was_stopped_by_person = self.stop.kind != DoorStopKind::Lost && self.stop_stands();
+        (was_stopped_by_person && now < until).then_some(until)
     }
 
     pub fn reconnecting(&self) -> BTreeSet<IpAddr> {
@@ -115,6 +121,7 @@ impl DoorCallers {
         self.stop_stands() || known.is_share(client, now)
     }
 
+    /// Whether the last stop is of a kind that no reconnecting client may undo.
     fn stop_stands(&self) -> bool {
         match self.stop.kind {
             DoorStopKind::Ordinary => false,
@@ -128,7 +135,7 @@ impl DoorCallers {
         let has_just_begun = self.listens_since.is_none_or(|at| now <= at + RECONNECT_PERIOD);
         (has_just_begun && (is_share || self.since_shutdown == SinceShutdown::WasClosed))
             || self.heard_from().is_some_and(|from| now <= from + RECONNECT_PERIOD)
-            || Some(now) < self.stop.cut_off_until
+            || self.stop.cut_off_until.is_some_and(|until| now < until)
     }
 
     /// When clients could first be heard after the shutdown.

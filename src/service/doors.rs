@@ -19,7 +19,7 @@ use crate::journal::JournalError;
 
 /// A waiting client repeats its request. After this time without one the client is gone, and
 /// nothing is started for it.
-const WAITS: Duration = Duration::from_secs(120);
+const CLIENT_GONE_AFTER: Duration = Duration::from_secs(120);
 /// The senders that are noted for one door between two turns; further ones are dropped.
 const CALLERS_A_TURN: usize = 64;
 
@@ -45,10 +45,7 @@ pub struct OpenConnection {
 
 impl Drop for OpenConnection {
     fn drop(&mut self) {
-        self.visits.open().retain(|door, open| {
-            *open -= usize::from(*door == self.door);
-            *open > 0
-        });
+        self.visits.close_connection(&self.door);
         self.visits.record_request(&self.door, false);
     }
 }
@@ -67,7 +64,9 @@ impl DoorVisits {
         let mut calls = self.0.calls.lock().expect("no code panics while it holds them");
         let callers = calls.entry(door.to_owned()).or_default();
         let is_new = callers.len() < CALLERS_A_TURN && !callers.contains(&caller);
-        callers.extend(is_new.then_some(caller));
+        if is_new {
+            callers.push(caller);
+        }
         is_new
     }
 
@@ -78,14 +77,26 @@ impl DoorVisits {
 
     pub(super) fn take_calls(&self) -> Vec<(String, Caller)> {
         let mut calls = self.0.calls.lock().expect("no code panics while it holds them");
-        let by_door = std::mem::take(&mut *calls).into_iter();
-        by_door.flat_map(|(door, all)| all.into_iter().map(move |it| (door.clone(), it))).collect()
+        let mut taken = Vec::new();
+        for (door, callers) in std::mem::take(&mut *calls) {
+            taken.extend(callers.into_iter().map(|caller| (door.clone(), caller)));
+        }
+        taken
     }
 
     /// Notes a connection at `door`.
     pub fn open_connection(&self, door: &str) -> OpenConnection {
         *self.open().entry(door.to_owned()).or_default() += 1;
         OpenConnection { door: door.to_owned(), visits: self.clone() }
+    }
+
+    fn close_connection(&self, door: &str) {
+        let mut open = self.open();
+        let Some(count) = open.get_mut(door) else { return };
+        *count -= 1;
+        if *count == 0 {
+            open.remove(door);
+        }
     }
 
     fn open(&self) -> MutexGuard<'_, BTreeMap<String, usize>> {
@@ -105,14 +116,16 @@ impl DoorVisits {
 impl<S: Backend> Service<S> {
     /// Sets the doors of `spot.yaml`, by their names.
     pub fn set_doors(&mut self, doors: &BTreeMap<String, Door>) {
-        let holder = |(name, door): (&String, &Door)| (Door::holder(name), door.clone());
-        self.doors = doors.iter().map(holder).collect();
+        let by_holder = |(name, door): (&String, &Door)| (Door::holder(name), door.clone());
+        self.doors = doors.iter().map(by_holder).collect();
     }
 
     /// The doors for an observation: guests that `spot.yaml` names by name have their numbers.
     pub(super) fn observed_doors(&self, seen: &Observation) -> BTreeMap<String, Door> {
         let context = self.context(seen, seen.at);
-        let numbered = |(by, door): (&String, &Door)| (by.clone(), context.numbered(by, door));
+        let numbered = |(holder, door): (&String, &Door)| {
+            (holder.clone(), context.with_guest_number(holder, door))
+        };
         self.doors.iter().map(numbered).collect()
     }
 
@@ -125,7 +138,8 @@ impl<S: Backend> Service<S> {
         }
     }
 
-    pub(super) fn visited(&mut self, doors: &BTreeSet<String>, now: Moment) {
+    /// Takes the requests whose senders are not known.
+    pub(super) fn note_visits(&mut self, doors: &BTreeSet<String>, now: Moment) {
         for name in doors {
             if let Some(door) = self.doors.get_mut(&Door::holder(name)) {
                 note_request(door, None, now);
@@ -134,16 +148,17 @@ impl<S: Backend> Service<S> {
     }
 
     /// Takes the requests whose senders are known, unless their doors ignore them.
-    pub(super) fn called(&mut self, calls: &[(String, Caller)], now: Moment) {
+    pub(super) fn note_calls(&mut self, calls: &[(String, Caller)], now: Moment) {
         for (name, caller) in calls {
             let holder = Door::holder(name);
             let counts = match caller.port {
                 Some(_) => self.counts_at_address(&holder, *caller, now),
-                None => {
-                    self.doors.get(&holder).is_some_and(|it| !it.ignored.has_client(caller.client))
-                }
+                None => self
+                    .doors
+                    .get(&holder)
+                    .is_some_and(|door| !door.ignored.has_client(caller.client)),
             };
-            if let Some(door) = self.doors.get_mut(&holder).filter(|_| counts) {
+            if counts && let Some(door) = self.doors.get_mut(&holder) {
                 note_request(door, Some(*caller), now);
             }
         }
@@ -156,15 +171,18 @@ impl<S: Backend> Service<S> {
         now: Moment,
     ) -> Result<BTreeMap<String, Blocked>, JournalError> {
         let context = self.context(seen, now);
-        let (mut entries, mut closed) = (Vec::new(), BTreeMap::new());
+        let mut entries = Vec::new();
+        let mut closed = BTreeMap::new();
         for (holder, door) in &seen.doors {
             let Some(asked) = door.asked.filter(|asked| now.civil < *asked + door.idle) else {
                 continue;
             };
             match context.visit(holder, door) {
-                Ok(opens) if now.civil < asked + WAITS => entries.extend(opens),
+                Ok(opening) if now.civil < asked + CLIENT_GONE_AFTER => entries.extend(opening),
                 Ok(_) => {}
-                Err(blocked) => drop(closed.insert(holder.clone(), blocked)),
+                Err(blocked) => {
+                    closed.insert(holder.clone(), blocked);
+                }
             }
         }
         for entry in &mut entries {
@@ -179,6 +197,8 @@ impl<S: Backend> Service<S> {
 
 fn note_request(door: &mut Door, caller: Option<Caller>, now: Moment) {
     let was_idle = door.in_use_until().is_none_or(|until| until <= now.civil);
-    door.first_caller = door.first_caller.filter(|_| !was_idle).or(caller);
+    if was_idle || door.first_caller.is_none() {
+        door.first_caller = caller;
+    }
     door.asked = Some(now.civil);
 }

@@ -17,17 +17,21 @@ use spot_policy::Policy;
 /// More entries would bury the others in the history.
 const JOURNAL_INTERVAL: Duration = Duration::from_secs(6 * 3600);
 /// After a longer pause between two turns, nobody knows what the hosts did.
-const TURNS_APART: Duration = Duration::from_secs(900);
+const LONGEST_COUNTED_GAP: Duration = Duration::from_secs(900);
 
 #[derive(Default)]
 pub(super) struct EnergyCounter {
-    /// The signal that has the price, and its last value in millionths.
+    /// The name of the signal that has the price.
     pub price_signal: Option<String>,
+    /// The price of a kilowatt-hour in the last turn, in millionths.
     price: Option<i64>,
+    /// When the last turn was, and what each host drew then.
     last: Option<(Moment, BTreeMap<HostName, PowerSample>)>,
-    /// What is not journaled yet: of which month, and since when.
+    /// The month to which `used` belongs.
     month: String,
+    /// Since when `used` has been counted.
     since: Option<Moment>,
+    /// What is not journaled yet.
     used: BTreeMap<HostName, EnergyUse>,
 }
 
@@ -43,26 +47,15 @@ impl EnergyCounter {
     /// Counts the time since the last turn; returns the entry that is due, if any.
     pub fn count(
         &mut self,
-        (policy, plan): (&Policy, &Plan),
-        (seen, ledger): (&Observation, &Ledger),
+        policy: &Policy,
+        plan: &Plan,
+        seen: &Observation,
+        ledger: &Ledger,
         price: Option<&Price>,
         now: Moment,
     ) -> Option<Entry> {
-        if let Some((then, samples)) = self.last.take() {
-            let passed = Some(now.since(then)).filter(|passed| *passed <= TURNS_APART);
-            for (host, sample) in samples {
-                let used = passed.map(|passed| sample.used(passed, self.price)).unwrap_or_default();
-                self.used.entry(host).or_default().add(&used);
-            }
-        }
-        let sample = |(host, settings)| {
-            let state = plan.state(host);
-            let drawing = drawing(host, state, settings, (seen, ledger))?;
-            let more = while_on(settings, ledger.host(host)).map_or(0.0, |on| on - drawing.watts);
-            let saves = (state == HostState::Off).then_some(more.max(0.0));
-            Some((HostName::clone(host), PowerSample { drawing, saves, serves: state.serves() }))
-        };
-        let samples: BTreeMap<_, _> = policy.hosts().iter().filter_map(sample).collect();
+        self.add_time_since_last_turn(now);
+        let samples = power_samples(policy, plan, seen, ledger);
         if samples.is_empty() && self.used.is_empty() {
             return None;
         }
@@ -70,16 +63,30 @@ impl EnergyCounter {
         self.price = self.price_now(seen, price);
         let zone = policy.zone().cloned().unwrap_or(TimeZone::UTC);
         let month = now.civil.to_zoned(zone).strftime("%Y-%m").to_string();
-        let due =
+        let is_due =
             month != self.month || now.since(*self.since.get_or_insert(now)) >= JOURNAL_INTERVAL;
-        let entry = due.then(|| self.take()).flatten();
+        let entry = if is_due { self.take() } else { None };
         self.month = month;
         entry
     }
 
+    fn add_time_since_last_turn(&mut self, now: Moment) {
+        let Some((last_turn, samples)) = self.last.take() else { return };
+        let passed = now.since(last_turn);
+        for (host, sample) in samples {
+            let used = if passed <= LONGEST_COUNTED_GAP {
+                sample.used(passed, self.price)
+            } else {
+                EnergyUse::default()
+            };
+            self.used.entry(host).or_default().add(&used);
+        }
+    }
+
     /// What is not journaled yet, as an entry.
     pub fn take(&mut self) -> Option<Entry> {
-        let (month, used) = (self.month.clone(), std::mem::take(&mut self.used));
+        let month = self.month.clone();
+        let used = std::mem::take(&mut self.used);
         self.since = None;
         (!used.is_empty()).then_some(Entry::EnergyCounted { month, used })
     }
@@ -95,18 +102,37 @@ impl EnergyCounter {
     }
 
     /// The price of `spot.yaml`, or that of its signal at present.
-    pub fn price(&self, given: Option<&Price>) -> Option<Price> {
+    pub fn price(&self, configured: Option<&Price>) -> Option<Price> {
         let per_kwh_millionths = match self.price_signal {
             Some(_) => u64::try_from(self.price?).unwrap_or(0),
-            None => given?.per_kwh_millionths,
+            None => configured?.per_kwh_millionths,
         };
-        Some(Price { per_kwh_millionths, currency: given?.currency.clone() })
+        Some(Price { per_kwh_millionths, currency: configured?.currency.clone() })
     }
 
-    pub fn shown(&self, ledger: &Ledger, price: Option<&Price>) -> EnergyView {
+    pub fn view(&self, ledger: &Ledger, price: Option<&Price>) -> EnergyView {
         let currency = price.map(|price| price.currency.clone());
         EnergyView::of(ledger, Some((&self.month, &self.used)), currency)
     }
+}
+
+/// What each host draws now, as far as that is known.
+fn power_samples(
+    policy: &Policy,
+    plan: &Plan,
+    seen: &Observation,
+    ledger: &Ledger,
+) -> BTreeMap<HostName, PowerSample> {
+    let mut samples = BTreeMap::new();
+    for (host, settings) in policy.hosts() {
+        let state = plan.state(host);
+        let Some(drawing) = drawing(host, state, settings, (seen, ledger)) else { continue };
+        let watts_while_on = while_on(settings, ledger.host(host));
+        let extra_watts = watts_while_on.map_or(0.0, |watts| watts - drawing.watts);
+        let saves = (state == HostState::Off).then_some(extra_watts.max(0.0));
+        samples.insert(host.clone(), PowerSample { drawing, saves, serves: state.serves() });
+    }
+    samples
 }
 
 impl PowerSample {
@@ -118,22 +144,27 @@ impl PowerSample {
     )]
     fn used(&self, passed: Duration, price: Option<i64>) -> EnergyUse {
         let milliseconds = passed.as_millis() as u64;
-        let drawn = |watts: f64| EnergyAmount {
+        let energy = |watts: f64| EnergyAmount {
             milliseconds,
             millijoules: (watts * milliseconds as f64) as u64,
         };
-        // Millijoules times millionths for a kWh, in billionths.
-        let cost = |drawn: EnergyAmount| {
-            price.map(|it| (drawn.millijoules as f64 * it as f64 / 3.6e6) as i64)
+        // The price is in millionths for a kilowatt-hour, and the cost in billionths.
+        let cost = |amount: EnergyAmount| {
+            price.map(|price| (amount.millijoules as f64 * price as f64 / 3.6e6) as i64)
         };
-        let (now, saved) = (drawn(self.drawing.watts), self.saves.map(drawn).unwrap_or_default());
+        let drawn = energy(self.drawing.watts);
+        let saved = self.saves.map(energy).unwrap_or_default();
         let used =
-            EnergyUse { saved, cost: cost(now), saved_cost: cost(saved), ..EnergyUse::default() };
-        match (self.drawing.measured, self.saves, self.serves) {
-            (false, _, _) => EnergyUse { estimated: now, ..used },
-            (true, Some(_), _) => EnergyUse { off: now, ..used },
-            (true, None, true) => EnergyUse { on: now, ..used },
-            (true, None, false) => EnergyUse { between: now, ..used },
+            EnergyUse { saved, cost: cost(drawn), saved_cost: cost(saved), ..EnergyUse::default() };
+        let is_off = self.saves.is_some();
+        if !self.drawing.measured {
+            EnergyUse { estimated: drawn, ..used }
+        } else if is_off {
+            EnergyUse { off: drawn, ..used }
+        } else if self.serves {
+            EnergyUse { on: drawn, ..used }
+        } else {
+            EnergyUse { between: drawn, ..used }
         }
     }
 }

@@ -54,18 +54,19 @@ pub async fn send_cleared<S: Backend>(
     let written_at = backend.now();
     let mut answers: FuturesUnordered<_> =
         intents.into_iter().map(|intent| send(intent, written_at, backend)).collect();
-    let mut written = Ok(());
+    let mut all_written = Ok(());
     while let Some(answer) = answers.next().await {
-        let noted = store.record(backend.now(), &[answer]);
-        written = written.and(noted);
+        let answer_written = store.record(backend.now(), &[answer]);
+        all_written = all_written.and(answer_written);
     }
-    written
+    all_written
 }
 
 /// Sends one request unless its clearance has expired, and returns the entry with its answer.
 async fn send(intent: Intent<'_>, now: Moment, backend: &impl Backend) -> Entry {
     let Intent { operation, request_id, clearance } = intent;
-    let (purpose, request) = (clearance.purpose(), clearance.request());
+    let purpose = clearance.purpose();
+    let request = clearance.request();
     let span = spans::operation(operation, Some(purpose.host()), request.guest());
     let answer = match clearance.expired(now) {
         Some(sentence) => RequestResult::Undelivered { sentence },
@@ -103,14 +104,17 @@ fn prepare_intents<'a>(
     for (request_id, clearance) in (ledger.last_request + 1..).zip(cleared) {
         let purpose = clearance.purpose();
         let open = ledger.operation(purpose).map(|operation| operation.id);
-        let id = open.or_else(|| begun.get(purpose).copied()).unwrap_or_else(|| {
-            last_operation += 1;
-            begun.insert(purpose, last_operation);
-            let because = because.get(purpose).cloned().unwrap_or_default();
-            let id = last_operation;
-            entries.push(Entry::Begun { id, purpose: purpose.clone(), because });
-            id
-        });
+        let id = match open.or_else(|| begun.get(purpose).copied()) {
+            Some(id) => id,
+            None => {
+                last_operation += 1;
+                let id = last_operation;
+                begun.insert(purpose, id);
+                let because = because.get(purpose).cloned().unwrap_or_default();
+                entries.push(Entry::Begun { id, purpose: purpose.clone(), because });
+                id
+            }
+        };
         let by_configured_votes = clearance.by_configured_votes();
         let event = OperationEvent::Intended {
             request_id,

@@ -14,39 +14,39 @@ use spot_planner::status::{ClusterHistory, EntryKind, EntryView, ServiceTrouble,
 use crate::journal::{HistoryFilter, Journal, JournalError, StoredEntry};
 
 /// An entry as shown in the history, to subscribers and in the log.
-pub fn entry_view(kept: &StoredEntry) -> EntryView {
-    let own = Who::from(kept.entry.who());
-    let who = match (&own, &kept.entry, &kept.guest, &kept.host) {
+pub fn entry_view(stored: &StoredEntry) -> EntryView {
+    let named_by_entry = Who::from(stored.entry.who());
+    let who = match (&named_by_entry, &stored.entry, &stored.guest, &stored.host) {
         // The answer to a request names no host itself; the journal knows which one it concerns.
         (Who::Spot, Entry::Progress { .. }, Some(guest), _) => format!("guest {guest}").into(),
         (Who::Spot, Entry::Progress { .. }, None, Some(host)) => host.as_str().into(),
-        _ => own,
+        _ => named_by_entry,
     };
     EntryView {
-        seq: kept.seq,
-        at: kept.at,
+        seq: stored.seq,
+        at: stored.at,
         who,
-        kind: kept.kind.as_str().into(),
-        sentence: kept.entry.to_string(),
-        host: kept.host.clone(),
-        guest: kept.guest,
-        moved: match &kept.entry {
+        kind: stored.kind.as_str().into(),
+        sentence: stored.entry.to_string(),
+        host: stored.host.clone(),
+        guest: stored.guest,
+        moved: match &stored.entry {
             Entry::GuestMoved { from, to, .. } | Entry::GuestMovedAway { from, to, .. } => {
                 Some([from.clone(), to.clone()])
             }
             _ => None,
         },
-        operation: match kept.entry {
+        operation: match stored.entry {
             Entry::Begun { id, .. } | Entry::Progress { id, .. } => Some(id),
             _ => None,
         },
-        is_receipt: matches!(&kept.entry, Entry::Progress { event, .. } if is_receipt(event)),
-        begins: match &kept.entry {
+        is_receipt: matches!(&stored.entry, Entry::Progress { event, .. } if is_receipt(event)),
+        begins: match &stored.entry {
             Entry::Begun { purpose, .. } => Some(purpose.clone()),
             _ => None,
         },
-        packets: matches!(&kept.entry, Entry::Progress { event, .. } if is_packets(event)),
-        is_limit: matches!(&kept.entry, Entry::Blocked { code, .. } if code.is_limit()),
+        packets: matches!(&stored.entry, Entry::Progress { event, .. } if is_packets(event)),
+        is_limit: matches!(&stored.entry, Entry::Blocked { code, .. } if code.is_limit()),
     }
 }
 
@@ -83,14 +83,14 @@ pub fn history(
 }
 
 fn open(journal: &Path) -> Result<Journal, ServiceTrouble> {
-    Journal::read_only(journal).map_err(|fault| troubled(&fault))
+    Journal::read_only(journal).map_err(|fault| as_trouble(&fault))
 }
 
 fn read(journal: &Journal, filter: &HistoryFilter) -> Result<Vec<StoredEntry>, ServiceTrouble> {
-    journal.history(filter).map_err(|fault| troubled(&fault))
+    journal.history(filter).map_err(|fault| as_trouble(&fault))
 }
 
-fn troubled(fault: &JournalError) -> ServiceTrouble {
+fn as_trouble(fault: &JournalError) -> ServiceTrouble {
     ServiceTrouble { sentence: fault.sentence(), remedy: fault.remedy() }
 }
 
@@ -123,32 +123,37 @@ const SEARCHED_AT_ONCE: u32 = 1_000;
 const SEARCHES: usize = 10;
 
 /// Searches past entries, the newest first.
-pub fn search(journal: &Path, wanted: &HistorySearch) -> Result<SearchResults, ServiceTrouble> {
+pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults, ServiceTrouble> {
     let journal = open(journal)?;
-    let words: Vec<String> = wanted.words.iter().map(|word| word.to_lowercase()).collect();
-    let fits = |shown: &EntryView| {
-        let text = format!("{} {}", shown.who, shown.sentence).to_lowercase();
+    let words: Vec<String> = criteria.words.iter().map(|word| word.to_lowercase()).collect();
+    let has_all_words = |view: &EntryView| {
+        let text = format!("{} {}", view.who, view.sentence).to_lowercase();
         words.iter().all(|word| text.contains(word))
     };
-    let mut found = SearchResults { before: wanted.before, ..SearchResults::default() };
+    let mut found = SearchResults { before: criteria.before, ..SearchResults::default() };
     for _ in 0..SEARCHES {
         let filter = HistoryFilter {
-            host: wanted.host.clone(),
-            operation: wanted.operation,
+            host: criteria.host.clone(),
+            operation: criteria.operation,
             before: found.before,
             limit: Some(SEARCHED_AT_ONCE),
             ..HistoryFilter::default()
         };
-        let kept = read(&journal, &filter)?;
-        for one in kept.iter().rev() {
-            if found.entries.len() == wanted.limit {
+        let page = read(&journal, &filter)?;
+        for stored in page.iter().rev() {
+            if found.entries.len() == criteria.limit {
                 return Ok(found);
             }
-            (found.before, found.looked_to) = (Some(one.seq), Some(one.at));
-            found.entries.extend(Some(entry_view(one)).filter(fits));
+            found.before = Some(stored.seq);
+            found.looked_to = Some(stored.at);
+            let view = entry_view(stored);
+            if has_all_words(&view) {
+                found.entries.push(view);
+            }
         }
-        if kept.len() < SEARCHED_AT_ONCE as usize {
-            (found.before, found.looked_to) = (None, None);
+        if page.len() < SEARCHED_AT_ONCE as usize {
+            found.before = None;
+            found.looked_to = None;
             return Ok(found);
         }
     }
@@ -171,6 +176,6 @@ fn past_of(
     from: Timestamp,
 ) -> Result<ClusterHistory, ServiceTrouble> {
     let filter = HistoryFilter { since: Some(from), kinds, ..HistoryFilter::default() };
-    let kept = read(&open(journal)?, &filter)?;
-    Ok(ClusterHistory::of(from, kept.iter().map(|kept| (kept.at, &kept.entry))))
+    let entries = read(&open(journal)?, &filter)?;
+    Ok(ClusterHistory::of(from, entries.iter().map(|stored| (stored.at, &stored.entry))))
 }

@@ -20,15 +20,18 @@ pub(super) fn of_ready_hosts(
     news: &[Entry],
     mode: Mode,
 ) -> Vec<Entry> {
-    let ready = |entry: &Entry| {
-        let Entry::HostReady { host, .. } = entry else { return None };
-        let named = policy.host(host).is_some_and(|settings| !settings.after_on.is_empty());
-        let wanted = named && (mode == Mode::Act || ledger.waking(host).is_some());
+    let mut entries = Vec::new();
+    for entry in news {
+        let Entry::HostReady { host, .. } = entry else { continue };
+        let has_hooks = policy.host(host).is_some_and(|settings| !settings.after_on.is_empty());
+        let is_wanted = has_hooks && (mode == Mode::Act || ledger.waking(host).is_some());
         let hooks = &ledger.host(host).hooks;
         let is_owed = hooks.prepared.is_some() || !hooks.owed.is_empty();
-        (wanted || is_owed).then(|| due(policy, ledger, host, false))
-    };
-    news.iter().filter_map(ready).collect()
+        if is_wanted || is_owed {
+            entries.push(after_on_due(policy, ledger, host, false));
+        }
+    }
+    entries
 }
 
 /// The ends of running hooks. A failure of `before_off` also ends the sleep.
@@ -42,14 +45,18 @@ pub(super) fn ended(
     for (host, record) in &ledger.hosts {
         let Some(run) = &record.hooks.running else { continue };
         let Some(end) = seen.answers.get(&Question::Hook(run.clone())) else { continue };
-        let (hook, failure) = (&run.hook, end.answer.as_ref().err().map(|gap| &gap.why));
+        let hook = &run.hook;
+        let failure = end.answer.as_ref().err().map(|gap| &gap.why);
         entries.push(Entry::HookEnded {
             host: host.clone(),
             hook: hook.clone(),
             failure: failure.cloned(),
         });
-        let sleeps = run.point == HookPoint::BeforeOff && record.hooks.prepared.is_some();
-        if let Some(why) = failure.filter(|_| sleeps && record.member) {
+        let prepares_sleep = run.point == HookPoint::BeforeOff && record.hooks.prepared.is_some();
+        if let Some(why) = failure
+            && prepares_sleep
+            && record.member
+        {
             let blocked = blocked!("hook_failed", host, hook, why);
             let declined = DeclinedPowerOff {
                 code: blocked.code,
@@ -58,7 +65,7 @@ pub(super) fn ended(
                 ..DeclinedPowerOff::after(record.declined.as_ref(), now)
             };
             entries.push(Entry::PowerOffDeclined { host: host.clone(), declined });
-            entries.push(due(policy, ledger, host, true));
+            entries.push(after_on_due(policy, ledger, host, true));
         }
     }
     entries
@@ -69,13 +76,13 @@ pub(super) fn next_after_on(ledger: &Ledger, seen: &Observation, now: Timestamp)
     let mut entries = Vec::new();
     for (host, record) in &ledger.hosts {
         let hooks = &record.hooks;
-        let pauses = hooks.failure.is_some() && hooks.next_try().is_none_or(|at| now < at);
-        let left_alone =
+        let awaits_retry = hooks.failure.is_some() && hooks.next_try().is_none_or(|at| now < at);
+        let is_left_alone =
             record.frozen().is_some() || ledger.power_off_progress(host).is_requested();
         if let Some(hook) = hooks.due.first()
             && hooks.running.is_none()
-            && !pauses
-            && !left_alone
+            && !awaits_retry
+            && !is_left_alone
             && record.ready.is_some()
             && seen.is_member(host)
         {
@@ -89,21 +96,22 @@ pub(super) fn next_after_on(ledger: &Ledger, seen: &Observation, now: Timestamp)
 /// where the plan has given a sleep up.
 pub(super) fn of_sleeps(
     policy: &Policy,
-    (plan, ruling): (&Plan, &Ruling),
-    (seen, ledger): (&Observation, &Ledger),
+    plan: &Plan,
+    ruling: &Ruling,
+    seen: &Observation,
+    ledger: &Ledger,
 ) -> Vec<Entry> {
     let mut entries = Vec::new();
     for (host, record) in &ledger.hosts {
         let sleeps = plan.transitions.sleeping.contains(host)
             || ledger.power_off_progress(host).is_requested();
         if !sleeps && record.prepares_sleep() && seen.is_complete() && seen.is_member(host) {
-            entries.push(due(policy, ledger, host, true));
+            entries.push(after_on_due(policy, ledger, host, true));
         } else if ruling.hooks_cleared.contains(host) && record.hooks.running.is_none() {
             let Some(settings) = policy.host(host) else { continue };
-            let next = record.hooks.next_before_off(&settings.before_off);
-            let begin =
-                |hook: &String| started(host, hook, HookPoint::BeforeOff, &settings.after_on);
-            entries.extend(next.map(begin));
+            if let Some(hook) = record.hooks.next_before_off(&settings.before_off) {
+                entries.push(started(host, hook, HookPoint::BeforeOff, &settings.after_on));
+            }
         }
     }
     entries
@@ -118,7 +126,12 @@ fn started(host: &HostName, hook: &str, point: HookPoint, after_on: &[String]) -
     }
 }
 
-fn due(policy: &Policy, ledger: &Ledger, host: &HostName, given_up: bool) -> Entry {
-    let named = policy.host(host).map_or(&[][..], |settings| &settings.after_on);
-    Entry::HooksDue { host: host.clone(), hooks: ledger.host(host).hooks.owed_and(named), given_up }
+/// Makes the hooks of `after_on` due. With `given_up`, the cause is a sleep that was given up.
+fn after_on_due(policy: &Policy, ledger: &Ledger, host: &HostName, given_up: bool) -> Entry {
+    let after_on = policy.host(host).map_or(&[][..], |settings| &settings.after_on);
+    Entry::HooksDue {
+        host: host.clone(),
+        hooks: ledger.host(host).hooks.owed_and(after_on),
+        given_up,
+    }
 }

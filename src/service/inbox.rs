@@ -1,4 +1,4 @@
-//! Commands and their results: an [`Command`] is either refused with a remedy or turned into
+//! Commands and their results: a [`Command`] is either refused with a remedy or turned into
 //! entries.
 //!
 //! The command line, the page and the tests all use the same commands. A command does not contain
@@ -12,6 +12,7 @@ use spot_backend::revision::Commit;
 use spot_messages::Text;
 use spot_model::door::Caller;
 use spot_model::{HostName, Knock, Vmid};
+use spot_planner::reasons::Blocked;
 use spot_planner::status::{CommandPreview, PlanView};
 use spot_policy::Policy;
 
@@ -36,7 +37,7 @@ pub enum Command {
         #[serde(default)]
         because: Option<String>,
         /// Without the guests that belong there.
-        #[serde(default, skip_serializing_if = "is_default")]
+        #[serde(default, skip_serializing_if = "is_false")]
         alone: bool,
     },
     /// Keeps hosts off until `until`, for so many seconds, or until the next window opens.
@@ -47,7 +48,7 @@ pub enum Command {
         #[serde(default)]
         for_seconds: Option<u64>,
         /// Leases of other users remain in force, and no confirmation is needed.
-        #[serde(default, skip_serializing_if = "is_default")]
+        #[serde(default, skip_serializing_if = "is_false")]
         leave_others: bool,
     },
     /// Keeps hosts off from a later time on. One of the two ends is required.
@@ -92,7 +93,7 @@ pub enum Command {
     #[serde(rename = "empty")]
     Drain {
         host: HostName,
-        #[serde(default, skip_serializing_if = "is_default")]
+        #[serde(default, skip_serializing_if = "is_false")]
         leave_others: bool,
     },
     /// Ends its drain, and nothing else.
@@ -114,7 +115,7 @@ pub enum Command {
     /// Ends the user's own leases for one guest. Only the web UI gives it.
     #[serde(skip)]
     ReleaseGuest {
-        guest: spot_model::Vmid,
+        guest: Vmid,
     },
     Freeze {
         host: HostName,
@@ -226,9 +227,7 @@ impl Command {
             | Command::Preview { .. } => None,
         }
     }
-}
 
-impl Command {
     /// The hosts that it empties, or would empty.
     pub fn hosts_to_drain(&self) -> &[HostName] {
         match self {
@@ -255,11 +254,11 @@ impl Command {
     }
 }
 
-fn is_default(flag: &bool) -> bool {
+fn is_false(flag: &bool) -> bool {
     !flag
 }
 
-/// The service's reply to an [`Command`].
+/// The service's reply to a [`Command`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "said", rename_all = "snake_case")]
 pub enum CommandReply {
@@ -280,7 +279,7 @@ pub enum CommandReply {
     Confirm {
         sentence: String,
     },
-    /// The reply to an [`Command::Preview`]: the sentences, the effects on the guests of each host
+    /// The reply to a [`Command::Preview`]: the sentences, the effects on the guests of each host
     /// that would go off or be drained, and the resulting plan.
     #[serde(rename = "shown")]
     Preview {
@@ -301,9 +300,13 @@ impl CommandReply {
     pub(crate) fn refused(sentence: impl Into<String>, remedy: impl Into<Text>) -> CommandReply {
         CommandReply::Refused { sentence: sentence.into(), remedy: remedy.into() }
     }
+
+    pub(crate) fn blocked_by(block: &Blocked) -> CommandReply {
+        CommandReply::refused(block.sentence.clone(), block.remedy.clone())
+    }
 }
 
-/// An [`Command`] with its user, whether it is confirmed, and where the reply goes.
+/// A [`Command`] with its user, whether it is confirmed, and where the reply goes.
 #[derive(Debug)]
 pub struct Submission {
     pub command: Command,

@@ -4,7 +4,7 @@
 
 use spot_backend::Backend;
 use spot_messages::{BlockCode, Text};
-use spot_model::{HostName, Knock, Moment, Observation, Question, Vmid};
+use spot_model::{HostName, Knock, Moment, Observation, Question};
 use spot_planner::ledger::{Entry, Ledger, Wants};
 use spot_planner::plan::{Plan, PreviousTurn};
 use spot_planner::reasons::{Facts, end_now};
@@ -16,103 +16,106 @@ use super::{Command, CommandReply, Inbox, JobStep, Service, Submission};
 use crate::journal::JournalError;
 
 /// How many policy updates are kept while the journal cannot be written; only the newest matter.
-const NEWS_AT_MOST: usize = 8;
+const POLICY_UPDATES_AT_MOST: usize = 8;
 
 impl<S: Backend> Service<S> {
     /// Journals the start of the service, policy news and commands.
     pub(super) fn process_inbox(&mut self, inbox: Inbox) -> Result<(), JournalError> {
         self.policy_updates.extend(inbox.policy);
-        if self.policy_updates.len() > NEWS_AT_MOST {
+        if self.policy_updates.len() > POLICY_UPDATES_AT_MOST {
             self.policy_updates.pop_front();
         }
-        let in_force = self.policy.as_ref().map(|in_force| in_force.commit.clone());
-        let started = self
+        let commit_before = self.policy.as_ref().map(|in_force| in_force.commit.clone());
+        let journaled = self
             .start()
             .and_then(|()| self.handle_policy_update())
             .and_then(|()| self.resume_timers())
             .and_then(|()| self.report_reachability());
         // A new policy often comes with a new backup job, or with the rights that it needs.
-        if in_force.zip(self.policy.as_ref()).is_some_and(|(before, now)| before != now.commit) {
+        if let Some(commit_before) = commit_before
+            && self.policy.as_ref().is_some_and(|in_force| in_force.commit != commit_before)
+        {
             self.questions.extend([
                 Question::Permissions,
                 Question::BackupJobs,
                 Question::Storages,
             ]);
         }
-        self.called(&inbox.calls, self.backend.now());
-        self.visited(&inbox.visits, self.backend.now());
+        self.note_calls(&inbox.calls, self.backend.now());
+        self.note_visits(&inbox.visits, self.backend.now());
         // Commands are answered even if the journal cannot be written: they are refused then.
         for submission in inbox.commands {
             // A valid policy is not in force until it is journaled.
-            if let (Err(fault), None) = (&started, &self.policy) {
-                let reply = submission.reply_to.map(|answer| (answer, unwritten(fault)));
-                self.pending_replies.extend(reply);
+            if let Err(fault) = &journaled
+                && self.policy.is_none()
+            {
+                self.queue_reply(submission.reply_to, journal_refusal(fault));
                 continue;
             }
-            let before = self.store.new_entries().len();
+            let entries_before = self.store.new_entries().len();
             self.handle_command(submission);
-            let made = &self.store.new_entries()[before..];
-            self.command_of_entry.extend(made.iter().map(|entry| (entry.seq, made[0].seq)));
+            let of_command = &self.store.new_entries()[entries_before..];
+            for entry in of_command {
+                self.command_of_entry.insert(entry.seq, of_command[0].seq);
+            }
         }
         for knock in inbox.knocks {
             self.handle_knock(&Knock { at: knock.at + self.backend.offset(), ..knock });
         }
-        started.and_then(|()| self.save_timers(None))
+        journaled.and_then(|()| self.save_timers(None))
     }
 
+    /// Journals the start of the service, unless an earlier turn has done so.
     fn start(&mut self) -> Result<(), JournalError> {
         self.store.refresh()?;
-        if !self.started {
-            let (ledger, alive) = (self.store.ledger(), self.store.last_alive());
-            self.restart.previous_alive = alive;
-            self.restart.was_killed = ledger.watched;
-            let outage = self.own_outage();
-            let authority = self.store.authority();
-            let entry = Entry::Started {
-                version: env!("CARGO_PKG_VERSION").to_owned(),
-                mode: mode_word(self.settings.mode),
-                holder: authority.holder().to_owned(),
-                term: authority.term(),
-                alive: alive.filter(|alive| Some(*alive) > ledger.noted_at),
-            };
-            let entries: Vec<Entry> = [entry].into_iter().chain(outage).collect();
-            self.store.record(self.backend.now(), &entries)?;
-            self.resume_doors(self.backend.now());
-            let now = self.backend.now().civil;
-            self.questions.extend(detect::questions_after_restart(self.store.ledger(), now));
-            let leases = self.store.ledger().hosts.values().flat_map(|record| &record.leases);
-            let of_jobs = leases.filter(|lease| lease.job_user().is_some());
-            self.silent_jobs = of_jobs.map(|lease| lease.by.clone()).collect();
-            self.started = true;
+        if self.started {
+            return Ok(());
         }
+        let ledger = self.store.ledger();
+        let alive = self.store.last_alive();
+        self.restart.previous_alive = alive;
+        self.restart.was_killed = ledger.watched;
+        let authority = self.store.authority();
+        let mut entries = vec![Entry::Started {
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            mode: mode_word(self.settings.mode),
+            holder: authority.holder().to_owned(),
+            term: authority.term(),
+            alive: alive.filter(|alive| Some(*alive) > ledger.noted_at),
+        }];
+        entries.extend(self.own_outage());
+        self.store.record(self.backend.now(), &entries)?;
+        self.resume_doors(self.backend.now());
+        let now = self.backend.now().civil;
+        self.questions.extend(detect::questions_after_restart(self.store.ledger(), now));
+        let leases = self.store.ledger().hosts.values().flat_map(|record| &record.leases);
+        let job_leases = leases.filter(|lease| lease.job_user().is_some());
+        self.silent_jobs = job_leases.map(|lease| lease.by.clone()).collect();
+        self.started = true;
         Ok(())
     }
 
     /// A magic packet gets no reply; a refusal is only logged.
     fn handle_knock(&mut self, knock: &Knock) {
+        let Knock { from, mac, .. } = knock;
         let now = self.backend.now();
+        let Some(target) = self.watched_macs.borrow().get(mac).cloned() else { return };
         let blank = Observation::blank(now);
-        let Some(called) = self.watched_macs.borrow().get(&knock.mac).cloned() else { return };
-        let granted = match self
-            .context(self.last_observation.as_ref().unwrap_or(&blank), now)
-            .knock(knock, &called)
-        {
-            Ok(granted) => granted.entries,
+        let seen = self.last_observation.as_ref().unwrap_or(&blank);
+        let judged = self.context(seen, now).knock(knock, &target);
+        match judged {
+            Ok(accepted) => {
+                if let Err(fault) = self.store.record(now, &accepted.entries) {
+                    tracing::error!("a knock was not written down: {}", fault.sentence());
+                }
+            }
             Err(CommandReply::Refused { sentence, remedy }) => {
-                let from = &knock.from;
-                return tracing::warn!("{from} knocked for {}: {sentence}; {remedy}", knock.mac);
+                tracing::warn!("{from} knocked for {mac}: {sentence}; {remedy}");
             }
             Err(CommandReply::Confirm { sentence }) => {
-                return tracing::warn!(
-                    "{} knocked for {} in vain: {sentence}",
-                    knock.from,
-                    knock.mac
-                );
+                tracing::warn!("{from} knocked for {mac} in vain: {sentence}");
             }
-            Err(CommandReply::Accepted { .. } | CommandReply::Preview { .. }) => return,
-        };
-        if let Err(fault) = self.store.record(now, &granted) {
-            tracing::error!("a knock was not written down: {}", fault.sentence());
+            Err(CommandReply::Accepted { .. } | CommandReply::Preview { .. }) => {}
         }
     }
 
@@ -129,35 +132,30 @@ impl<S: Backend> Service<S> {
     }
 
     fn handle_command(&mut self, submission: Submission) {
+        let reply = self.journal_command(&submission).unwrap_or_else(|refusal| refusal);
+        self.queue_reply(submission.reply_to, reply);
+    }
+
+    /// Judges a command by the last observation, and journals it if it is accepted.
+    fn journal_command(&mut self, submission: &Submission) -> Result<CommandReply, CommandReply> {
         let now = self.backend.now();
         let blank = Observation::blank(now);
         let seen = self.last_observation.as_ref().unwrap_or(&blank);
-        let anew = questions_to_refresh(&submission.command, seen);
-        let judged = self.judge(&submission, seen, now).map(|mut granted| {
-            if matches!(submission.command, Command::Down { .. })
-                && let Ok(Some(after)) = self.foresee(&granted.entries, seen, now)
-            {
-                granted.sentences.extend(missed_backups(&after.plan, &submission.command));
-            }
-            granted
-        });
-        let said = match judged {
-            Ok(Accepted { entries, mut sentences, afterwards, follow, .. }) => {
-                sentences.extend(afterwards);
-                match self.store.record(now, &entries) {
-                    Ok(()) => {
-                        end_now(&mut self.previous_turn.ends, &entries, now.civil);
-                        let hosts = entries.iter().filter_map(host_to_confirm);
-                        self.questions.extend(hosts.flat_map(|host| confirmations(host, seen)));
-                        CommandReply::Accepted { sentences, follow }
-                    }
-                    Err(fault) => unwritten(&fault),
-                }
-            }
-            Err(said) => said,
-        };
-        self.questions.extend(anew);
-        self.pending_replies.extend(submission.reply_to.map(|answer| (answer, said)));
+        self.questions.extend(questions_to_refresh(&submission.command, seen));
+        let Accepted { entries, mut sentences, afterwards, follow, .. } =
+            self.judge(submission, seen, now)?;
+        if matches!(submission.command, Command::Down { .. })
+            && let Ok(Some(foreseen)) = self.foresee(&entries, seen, now)
+        {
+            sentences.extend(missed_backups(&foreseen.plan, &submission.command));
+        }
+        sentences.extend(afterwards);
+        self.store.record(now, &entries).map_err(|fault| journal_refusal(&fault))?;
+        end_now(&mut self.previous_turn.ends, &entries, now.civil);
+        for host in entries.iter().filter_map(host_to_confirm) {
+            self.questions.extend(confirmations(host, seen));
+        }
+        Ok(CommandReply::Accepted { sentences, follow })
     }
 
     fn judge(
@@ -166,33 +164,36 @@ impl<S: Backend> Service<S> {
         seen: &Observation,
         now: Moment,
     ) -> Result<Accepted, CommandReply> {
-        let asker = Requester { by: &submission.by, confirmed: submission.confirmed };
-        let mut granted = self.context(seen, now).evaluate(&submission.command, asker)?;
+        let requester = Requester { by: &submission.by, confirmed: submission.confirmed };
+        let mut accepted = self.context(seen, now).evaluate(&submission.command, requester)?;
         let needs_plan = |entry: &Entry| {
             matches!(entry, Entry::OffBooked { .. } | Entry::GuestStopRequested { .. })
         };
-        if granted.entries.iter().any(needs_plan)
+        if accepted.entries.iter().any(needs_plan)
             && let Some(policy) = self.policy()
-            && let Some(after) = self.foresee(&granted.entries, seen, now)?
+            && let Some(foreseen) = self.foresee(&accepted.entries, seen, now)?
         {
-            let facts = Facts::new(policy, seen, &after.ledger, now.civil);
-            for entry in &granted.entries {
-                granted.sentences.extend(foreseen_effects(&facts, &after.plan, entry)?);
+            let facts = Facts::new(policy, seen, &foreseen.ledger, now.civil);
+            for entry in &accepted.entries {
+                accepted.sentences.extend(foreseen_effects(&facts, &foreseen.plan, entry)?);
             }
         }
-        Ok(granted)
+        Ok(accepted)
     }
 
     /// A command is refused if the token can only read. The rights may just have been granted, so
     /// they are read again first.
     pub(super) async fn refresh_rights(&mut self, inbox: &Inbox) {
-        let drains = inbox.commands.iter().any(|one| !one.command.hosts_to_drain().is_empty());
-        let Some(seen) = self.last_observation.as_mut().filter(|_| drains) else { return };
-        if seen.permissions().is_some_and(|ours| ours.read_only()) {
+        let needs_rights =
+            inbox.commands.iter().any(|submission| !submission.command.hosts_to_drain().is_empty());
+        if needs_rights
+            && let Some(seen) = &mut self.last_observation
+            && seen.permissions().is_some_and(|permissions| permissions.read_only())
+        {
             self.questions.insert(Question::Permissions);
             let questions = Vec::from_iter(self.questions.iter().cloned());
-            let mut anew = self.backend.observe(&questions).await;
-            seen.answers.extend(anew.answers.remove_entry(&Question::Permissions));
+            let mut fresh = self.backend.observe(&questions).await;
+            seen.answers.extend(fresh.answers.remove_entry(&Question::Permissions));
         }
     }
 
@@ -201,42 +202,46 @@ impl<S: Backend> Service<S> {
     pub(super) fn questions_about_requested_guests(&self, inbox: &Inbox) -> Vec<Question> {
         let Some(seen) = &self.last_observation else { return Vec::new() };
         let context = self.context(seen, self.backend.now());
-        let guests = inbox.commands.iter().filter_map(|submission| match &submission.command {
-            Command::Up { guest, from: None, .. }
-            | Command::Job { step: JobStep::Lease { guest, .. }, .. } => {
-                seen.guests.get(&context.number(guest.as_ref()?).ok()?)
+        let mut questions = Vec::new();
+        for submission in &inbox.commands {
+            let (guest, is_stop) = match &submission.command {
+                Command::Up { guest: Some(guest), from: None, .. }
+                | Command::Job { step: JobStep::Lease { guest: Some(guest), .. }, .. } => {
+                    (guest, false)
+                }
+                Command::StopGuest { guest } => (guest, true),
+                _ => continue,
+            };
+            if let Ok(vmid) = context.guest_number(guest)
+                && let Some(guest) = seen.guests.get(&vmid)
+                && seen.is_member(&guest.host)
+            {
+                questions.push(Question::LiveGuests(guest.host.clone()));
+                if is_stop {
+                    questions.push(Question::Guest(vmid));
+                }
             }
-            Command::StopGuest { guest } => seen.guests.get(&context.number(guest).ok()?),
-            _ => None,
-        });
-        let hosts = guests.map(|guest| &guest.host).filter(|host| seen.is_member(host));
-        let configs = inbox.commands.iter().filter_map(|submission| match &submission.command {
-            Command::StopGuest { guest } => context.number(guest).ok(),
-            _ => None,
-        });
-        let is_readable =
-            |vmid: &Vmid| seen.guests.get(vmid).is_some_and(|guest| seen.is_member(&guest.host));
-        hosts
-            .cloned()
-            .map(Question::LiveGuests)
-            .chain(configs.filter(is_readable).map(Question::Guest))
-            .collect()
+        }
+        questions
     }
 
     /// Takes the previews out of the inbox. They are answered after this turn's observation, which
     /// reads again what they depend on.
     pub(super) fn take_previews(&mut self, inbox: &mut Inbox) -> Vec<Submission> {
-        let is_preview = |one: &mut Submission| matches!(one.command, Command::Preview { .. });
+        let is_preview =
+            |submission: &mut Submission| matches!(submission.command, Command::Preview { .. });
         let previews: Vec<Submission> = inbox.commands.extract_if(.., is_preview).collect();
         if let Some(seen) = &self.last_observation {
             for Submission { command, .. } in &previews {
                 self.questions.extend(questions_to_refresh(command, seen));
                 self.questions.extend(awaited_card_report(command, seen));
                 // PVE's report shows a guest up to ten seconds after its start.
-                let hosts = command.hosts_to_drain().iter();
-                let on = hosts.filter(|host| seen.is_member(host) && !seen.is_machine(host));
-                self.questions.extend(on.clone().cloned().map(Question::Pools));
-                self.questions.extend(on.cloned().map(Question::LiveGuests));
+                for host in command.hosts_to_drain() {
+                    if seen.is_member(host) && !seen.is_machine(host) {
+                        self.questions.insert(Question::Pools(host.clone()));
+                        self.questions.insert(Question::LiveGuests(host.clone()));
+                    }
+                }
             }
         }
         previews
@@ -244,8 +249,8 @@ impl<S: Backend> Service<S> {
 
     pub(super) fn answer_previews(&mut self, previews: Vec<Submission>, seen: &Observation) {
         for submission in previews {
-            let said = self.preview(&submission, seen).unwrap_or_else(|refused| refused);
-            self.pending_replies.extend(submission.reply_to.map(|answer| (answer, said)));
+            let reply = self.preview(&submission, seen).unwrap_or_else(|refusal| refusal);
+            self.queue_reply(submission.reply_to, reply);
         }
     }
 
@@ -257,29 +262,30 @@ impl<S: Backend> Service<S> {
     ) -> Result<CommandReply, CommandReply> {
         let awaits_journal = self.policy.is_none() && !self.policy_updates.is_empty();
         if awaits_journal && let Some(trouble) = self.trouble.clone() {
-            let (sentence, remedy) = (trouble.sentence, trouble.remedy.into());
-            return Err(CommandReply::Refused { sentence, remedy });
+            return Err(CommandReply::refused(trouble.sentence, trouble.remedy));
         }
         let now = self.backend.now();
         let Accepted { entries, mut sentences, others, .. } = self.judge(submission, seen, now)?;
         let ends = self.context(seen, now).names_ended_by(&entries);
-        let (Some(policy), Some(after)) = (self.policy(), self.foresee(&entries, seen, now)?)
+        let (Some(policy), Some(foreseen)) = (self.policy(), self.foresee(&entries, seen, now)?)
         else {
-            let (effects, plan) = Default::default();
+            let effects = Vec::new();
+            let plan = Box::default();
             return Ok(CommandReply::Preview { sentences, others, effects, plan, ends });
         };
-        let Foreseen { ledger, before, plan } = after;
+        let Foreseen { ledger, previous_turn, plan } = foreseen;
         let status = Status::of(Some(policy), seen, &ledger, &plan, &self.service_state());
         let missed = missed_backups(&plan, &submission.command);
         let effect = |host| {
-            let mut effect = CommandPreview::of(policy, seen, &ledger, now, (&before, &plan), host);
-            effect.needed.retain(|sentence| !missed.iter().any(|miss| miss == sentence));
+            let mut effect =
+                CommandPreview::of(policy, seen, &ledger, now, (&previous_turn, &plan), host);
+            effect.needed.retain(|sentence| !missed.iter().any(|backup| backup == sentence));
             effect.reading_card = awaited_card_report(&submission.command, seen).is_some();
             effect
         };
         let effects = entries.iter().filter_map(host_to_drain).map(effect).collect();
         sentences.extend(missed);
-        // The missing guest configurations are read with the next look, for the next preview.
+        // The missing guest configurations are read in the next turn, for the next preview.
         self.questions.extend(plan.questions.iter().cloned());
         let plan = Box::new(PlanView::of(&plan, &status));
         Ok(CommandReply::Preview { sentences, others, effects, plan, ends })
@@ -293,18 +299,16 @@ impl<S: Backend> Service<S> {
         now: Moment,
     ) -> Result<Option<Foreseen>, CommandReply> {
         let Some(policy) = self.policy() else { return Ok(None) };
-        let mut ledger = self.store.ledger().clone();
-        for entry in entries {
-            if let Err(fault) = detect::apply(&mut ledger, now.civil, entry) {
-                let sentence = format!("this conflicts with an operation in progress: {fault}");
-                let remedy = "ask again when that is over: spot status".to_owned();
-                return Err(CommandReply::Refused { sentence, remedy: remedy.into() });
-            }
-        }
-        let mut before = self.previous_turn.clone();
-        end_now(&mut before.ends, entries, now.civil);
-        let plan = plan::plan(policy, seen, &ledger, now, &before);
-        Ok(Some(Foreseen { ledger, before, plan }))
+        let ledger = self.context(seen, now).ledger_after(entries).map_err(|fault| {
+            CommandReply::refused(
+                format!("this conflicts with an operation in progress: {fault}"),
+                "ask again when that is over: spot status",
+            )
+        })?;
+        let mut previous_turn = self.previous_turn.clone();
+        end_now(&mut previous_turn.ends, entries, now.civil);
+        let plan = plan::plan(policy, seen, &ledger, now, &previous_turn);
+        Ok(Some(Foreseen { ledger, previous_turn, plan }))
     }
 }
 
@@ -326,32 +330,26 @@ fn foreseen_effects(
             match obstacle {
                 None => Ok(Vec::new()),
                 // The block promises a later shutdown, but a refused command is not kept.
-                Some(block) if block.code == BlockCode::StillNeeded => Err(CommandReply::Refused {
-                    sentence: format!("guest {guest} is not shut down, because it is still needed"),
-                    remedy: format!("spot why {guest} shows what needs it; try again after that")
-                        .into(),
-                }),
-                Some(block) => Err(CommandReply::Refused {
-                    sentence: block.sentence.clone(),
-                    remedy: block.remedy.clone(),
-                }),
+                Some(block) if block.code == BlockCode::StillNeeded => Err(CommandReply::refused(
+                    format!("guest {guest} is not shut down, because it is still needed"),
+                    format!("spot why {guest} shows what needs it; try again after that"),
+                )),
+                Some(block) => Err(CommandReply::blocked_by(block)),
             }
         }
         _ => Ok(Vec::new()),
     }
 }
 
-fn unwritten(fault: &JournalError) -> CommandReply {
-    let (why, remedy) = (fault.sentence(), fault.remedy());
-    let sentence = format!("spot's journal cannot be written: {why}");
-    let remedy = remedy.to_string();
-    CommandReply::Refused { sentence, remedy: remedy.into() }
+fn journal_refusal(fault: &JournalError) -> CommandReply {
+    let sentence = format!("spot's journal cannot be written: {}", fault.sentence());
+    CommandReply::refused(sentence, fault.remedy())
 }
 
 /// The state after a command that is not journaled yet.
 struct Foreseen {
     ledger: Ledger,
-    before: PreviousTurn,
+    previous_turn: PreviousTurn,
     plan: Plan,
 }
 
@@ -375,10 +373,11 @@ fn missed_backups(plan: &Plan, command: &Command) -> Vec<Text> {
         Command::Down { hosts, .. } => hosts,
         _ => return Vec::new(),
     };
-    let is_missed = |code: &_| matches!(code, BlockCode::BackupMissed | BlockCode::BackupHeldOff);
-    let missed = plan.blocked.iter().filter(|one| is_missed(&one.code));
-    let theirs = missed.filter(|one| one.host.as_ref().is_some_and(|host| hosts.contains(host)));
-    theirs.map(|one| one.sentence.as_str().into()).collect()
+    let missed = plan.blocked.iter().filter(|block| {
+        matches!(block.code, BlockCode::BackupMissed | BlockCode::BackupHeldOff)
+            && block.host.as_ref().is_some_and(|host| hosts.contains(host))
+    });
+    missed.map(|block| block.sentence.as_str().into()).collect()
 }
 
 /// The host that must confirm the success of a command.

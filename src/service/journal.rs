@@ -32,14 +32,14 @@ use lock::{lock, was_here};
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 use rusqlite::{Connection, OpenFlags, OptionalExtension, params};
-use spot_model::operation::OperationEvent;
+use spot_model::operation::{Operation, OperationEvent};
 use spot_model::{HostName, Moment, Vmid};
 use spot_planner::detect;
 use spot_planner::ledger::{Entry, Ledger};
 
-/// When a service was last running: one row, because a power cut that takes `spot` down leaves no
-/// entry.
-const ALIVE: &str = "CREATE TABLE IF NOT EXISTS alive (at INTEGER NOT NULL) STRICT;";
+/// A table with one row, which says when a service was last running. The entries cannot tell that,
+/// because a power cut that takes `spot` down leaves none.
+const ALIVE_TABLE: &str = "CREATE TABLE IF NOT EXISTS alive (at INTEGER NOT NULL) STRICT;";
 /// How often that row is written.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(300);
 /// The number of entries between snapshots: replaying them takes a few milliseconds.
@@ -53,7 +53,7 @@ const KEEP_ENTRIES: u64 = 50_000;
 /// … but never more than this: about 60 MB.
 const MOST_ENTRIES: u64 = 200_000;
 /// A reader may delay a checkpoint briefly, but never a commit.
-const BUSY: Duration = Duration::from_secs(2);
+const BUSY_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The writer, and how often the journal has been opened for writing. Every intent needs it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -120,20 +120,21 @@ impl Journal {
             std::fs::create_dir_all(folder)
                 .map_err(|fault| JournalError::unwritable(&place, &fault))?;
         }
-        let gone = was_here(path) && std::fs::metadata(path).map_or(0, |file| file.len()) == 0;
+        let is_empty = std::fs::metadata(path).map_or(0, |file| file.len()) == 0;
+        let was_lost = was_here(path) && is_empty;
         let lock = lock(path)?;
-        if gone {
+        if was_lost {
             // Nothing is requested on wrong assumptions: unknown facts are looked up or left alone.
             tracing::warn!(
                 "the journal {place} is gone or empty, and a new one begins: leases, freezes and proofs of waking are forgotten, and guests that spot had stopped stay stopped until you start them; to keep them, stop spot and restore the old journal"
             );
         }
         let connection = Connection::open(path).map_err(|fault| JournalError::of(&place, fault))?;
-        let (lock, cluster) = (Some(lock), cluster.to_owned());
-        let mut journal = Journal { connection, lock, place, file: None, cluster };
+        let cluster = cluster.to_owned();
+        let mut journal = Journal { connection, lock: Some(lock), place, file: None, cluster };
         journal.prepare()?;
         journal.check_integrity()?;
-        journal.file = file_of(path);
+        journal.file = file_identity(path);
         journal.acquire(holder)
     }
 
@@ -177,7 +178,7 @@ impl Journal {
             .map_err(|fault| JournalError::of(&place, fault))?;
         let cluster = String::new();
         let mut journal = Journal { connection, lock: None, place, file: None, cluster };
-        journal.connection.busy_timeout(BUSY).map_err(|fault| journal.fault(fault))?;
+        journal.connection.busy_timeout(BUSY_TIMEOUT).map_err(|fault| journal.fault(fault))?;
         journal.recognise()?;
         journal.cluster = journal
             .connection
@@ -202,25 +203,27 @@ impl Journal {
     /// If the file was moved or deleted while open, everything written to it would be lost.
     fn still_there(&self) -> Result<(), JournalError> {
         let Some(opened) = self.file else { return Ok(()) };
-        match file_of(Path::new(&self.place)) {
+        match file_identity(Path::new(&self.place)) {
             Some(found) if found == opened => Ok(()),
             Some(_) | None => Err(JournalError::Gone { place: self.place.clone() }),
         }
     }
 
     fn number(&self, query: &str) -> Result<i64, JournalError> {
-        let mut asked = self.connection.prepare_cached(query).map_err(|fault| self.fault(fault))?;
-        asked.query_row([], |row| row.get(0)).map_err(|fault| self.fault(fault))
+        let mut statement =
+            self.connection.prepare_cached(query).map_err(|fault| self.fault(fault))?;
+        statement.query_row([], |row| row.get(0)).map_err(|fault| self.fault(fault))
     }
 
     fn acquire(self, holder: &str) -> Result<JournalStore, JournalError> {
         let ledger = self.replay()?;
         let authority = Authority { holder: holder.to_owned(), term: ledger.term + 1 };
-        for table in [ALIVE, timers::TABLE, problems::TABLE] {
+        for table in [ALIVE_TABLE, timers::TABLE, problems::TABLE] {
             self.connection.execute_batch(table).map_err(|fault| self.fault(fault))?;
         }
-        let alive = self.number("SELECT coalesce(max(at), 0) FROM alive")?;
-        let alive = ledger.noted_at.max((alive > 0).then(|| instant(alive)));
+        let heartbeat = self.number("SELECT coalesce(max(at), 0) FROM alive")?;
+        let heartbeat = (heartbeat > 0).then(|| from_nanoseconds(heartbeat));
+        let alive = ledger.noted_at.max(heartbeat);
         Ok(JournalStore {
             journal: self,
             authority,
@@ -264,7 +267,7 @@ impl Journal {
         let at = nanoseconds(now.civil);
         let monotonic = i64::try_from(now.monotonic.as_millis()).unwrap_or(i64::MAX);
         let cluster = self.cluster.clone();
-        let mut kept = Vec::with_capacity(drafts.len());
+        let mut appended = Vec::with_capacity(drafts.len());
         let mut write = || -> rusqlite::Result<()> {
             let transaction = self
                 .connection
@@ -279,13 +282,13 @@ impl Journal {
                         at,
                         monotonic,
                         cluster,
-                        stored(authority.term),
+                        to_sql_integer(authority.term),
                         draft.kind,
                         draft.host.as_ref().map(HostName::as_str),
                         draft.guest.map(|guest| guest.0),
                         draft.json.to_string(),
                     ])?;
-                    kept.push(StoredEntry {
+                    appended.push(StoredEntry {
                         seq: u64::try_from(seq).unwrap_or(0),
                         at: now.civil,
                         monotonic: now.monotonic,
@@ -301,7 +304,7 @@ impl Journal {
             transaction.commit()
         };
         write().map_err(|fault| JournalError::of(&self.place, fault))?;
-        Ok(kept)
+        Ok(appended)
     }
 
     /// Writes a snapshot and deletes entries beyond the limits of age and number.
@@ -312,12 +315,12 @@ impl Journal {
             let transaction = self.connection.transaction()?;
             transaction.execute(
                 "INSERT OR REPLACE INTO snapshots (seq, at, ledger) VALUES (?1, ?2, ?3)",
-                params![stored(seq), nanoseconds(now), text],
+                params![to_sql_integer(seq), nanoseconds(now), text],
             )?;
             transaction.execute(
                 "DELETE FROM snapshots WHERE seq NOT IN
                      (SELECT seq FROM snapshots ORDER BY seq DESC LIMIT ?1)",
-                [stored(SNAPSHOTS)],
+                [to_sql_integer(SNAPSHOTS)],
             )?;
             // Entries after the oldest kept snapshot are always kept.
             transaction.execute(
@@ -325,8 +328,8 @@ impl Journal {
                      AND seq <= (SELECT min(seq) FROM snapshots)",
                 params![
                     keep_since,
-                    stored(seq.saturating_sub(KEEP_ENTRIES)),
-                    stored(seq.saturating_sub(MOST_ENTRIES))
+                    to_sql_integer(seq.saturating_sub(KEEP_ENTRIES)),
+                    to_sql_integer(seq.saturating_sub(MOST_ENTRIES))
                 ],
             )?;
             transaction.commit()
@@ -369,26 +372,25 @@ impl JournalStore {
             draft.json["effects"] = serde_json::json!(effects);
             drafts.push(draft);
         }
-        let before = self.last_seq()?;
-        match self.journal.append(&self.authority, now, &drafts) {
-            Ok(kept) => {
-                self.ledger = ledger;
-                let last = kept.last().map_or(before, |kept| kept.seq);
-                self.fresh.extend(kept);
-                if before / SNAPSHOT_EVERY != last / SNAPSHOT_EVERY {
-                    // Nothing is lost without it: replaying takes longer, and the next one is tried
-                    // after the next thousand entries.
-                    if let Err(fault) = self.journal.snapshot(last, now.civil, &self.ledger) {
-                        tracing::warn!("no snapshot was written: {fault}");
-                    }
-                }
-                Ok(())
-            }
+        let seq_before = self.last_seq()?;
+        let appended = match self.journal.append(&self.authority, now, &drafts) {
+            Ok(appended) => appended,
             Err(fault) => {
                 self.stale = true;
-                Err(fault)
+                return Err(fault);
             }
+        };
+        self.ledger = ledger;
+        let last_seq = appended.last().map_or(seq_before, |stored| stored.seq);
+        self.fresh.extend(appended);
+        // Nothing is lost if a snapshot fails: replaying takes longer, and the next one is tried
+        // after the next thousand entries.
+        if seq_before / SNAPSHOT_EVERY != last_seq / SNAPSHOT_EVERY
+            && let Err(fault) = self.journal.snapshot(last_seq, now.civil, &self.ledger)
+        {
+            tracing::warn!("no snapshot was written: {fault}");
         }
+        Ok(())
     }
 
     /// Until when a service was certainly running.
@@ -466,40 +468,43 @@ struct PendingEntry {
 impl PendingEntry {
     fn of(entry: &Entry, ledger: &Ledger) -> PendingEntry {
         let json = serde_json::to_value(entry).expect("an entry is always JSON");
-        let word = |key: &str| json.get(key).and_then(|value| value.as_str());
-        let own_host = word("host").or(word("to")).map(HostName::from);
-        let own_guest = json.get("guest").and_then(serde_json::Value::as_u64);
-        let own_guest = own_guest.and_then(|guest| u32::try_from(guest).ok()).map(Vmid);
+        let text_field = |key: &str| json.get(key).and_then(|value| value.as_str());
         let (host, guest) = match entry {
             Entry::Begun { purpose, .. } => (Some(purpose.host().clone()), None),
             Entry::Refused { request, .. } => (Some(request.hosts()[0].clone()), request.guest()),
-            Entry::Progress { id, event } => match (event, ledger.operations.get(id)) {
-                (OperationEvent::Intended { request, .. }, _) => {
-                    (Some(request.hosts()[0].clone()), request.guest())
-                }
-                (
-                    OperationEvent::Answered { request_id, .. }
-                    | OperationEvent::Settled { request_id, .. },
-                    Some(one),
-                ) => {
-                    let asked = one.in_flight.get(request_id);
-                    let guest = asked.and_then(|asked| asked.request.guest());
-                    (Some(one.purpose.host().clone()), guest)
-                }
-                (OperationEvent::Ended { .. }, Some(one)) => {
-                    (Some(one.purpose.host().clone()), None)
-                }
-                (_, None) => (None, None),
-            },
-            _ => (own_host, own_guest),
+            Entry::Progress { id, event } => subject_of_event(event, ledger.operations.get(id)),
+            _ => {
+                let host = text_field("host").or(text_field("to")).map(HostName::from);
+                let guest = json.get("guest").and_then(serde_json::Value::as_u64);
+                (host, guest.and_then(|guest| u32::try_from(guest).ok()).map(Vmid))
+            }
         };
-        let kind = word("entry").expect("every entry names its kind").to_owned();
+        let kind = text_field("entry").expect("every entry names its kind").to_owned();
         PendingEntry { kind, host, guest, json, entry: entry.clone() }
     }
 }
 
+/// The host and the guest that an event of an operation concerns.
+fn subject_of_event(
+    event: &OperationEvent,
+    operation: Option<&Operation>,
+) -> (Option<HostName>, Option<Vmid>) {
+    let host = operation.map(|operation| operation.purpose.host().clone());
+    match event {
+        OperationEvent::Intended { request, .. } => {
+            (Some(request.hosts()[0].clone()), request.guest())
+        }
+        OperationEvent::Answered { request_id, .. }
+        | OperationEvent::Settled { request_id, .. } => {
+            let in_flight = operation.and_then(|operation| operation.in_flight.get(request_id));
+            (host, in_flight.and_then(|in_flight| in_flight.request.guest()))
+        }
+        OperationEvent::Ended { .. } => (host, None),
+    }
+}
+
 /// SQLite's integers are signed; the numbers stored here never come near the limit.
-fn stored(number: u64) -> i64 {
+fn to_sql_integer(number: u64) -> i64 {
     i64::try_from(number).unwrap_or(i64::MAX)
 }
 
@@ -512,12 +517,12 @@ fn nanoseconds(at: Timestamp) -> i64 {
     })
 }
 
-fn instant(nanoseconds: i64) -> Timestamp {
+fn from_nanoseconds(nanoseconds: i64) -> Timestamp {
     Timestamp::from_nanosecond(i128::from(nanoseconds)).expect("64 bits of nanoseconds fit")
 }
 
 /// Device and inode: the same path may lead to another file by now.
-fn file_of(path: &Path) -> Option<(u64, u64)> {
+fn file_identity(path: &Path) -> Option<(u64, u64)> {
     use std::os::unix::fs::MetadataExt;
     std::fs::metadata(path).ok().map(|file| (file.dev(), file.ino()))
 }

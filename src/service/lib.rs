@@ -74,11 +74,10 @@ use spot_planner::status::{
     Status, plain, stopped_guests, templates,
 };
 use spot_policy::Policy;
-use spot_policy::votes::Votes;
 pub use task_faults::TaskFaults;
 use tokio::sync::{broadcast, oneshot, watch};
 
-use crate::journal::{JournalStore, StoredEntry};
+use crate::journal::{JournalError, JournalStore, StoredEntry};
 
 /// Subscribers that fall this far behind miss entries (the history has them).
 const FOLLOWERS_KEEP: usize = 1_024;
@@ -118,6 +117,13 @@ struct ActivePolicy {
     since: Moment,
 }
 
+/// How often the source of policies has been reached, and when it was last reached.
+#[derive(Default)]
+struct SourceContacts {
+    count: u64,
+    last: Option<Timestamp>,
+}
+
 /// The service: a backend, the journal, a policy, and the state that one turn passes to the next.
 pub struct Service<S: Backend> {
     backend: timekeeping::AdjustedTime<S>,
@@ -128,8 +134,7 @@ pub struct Service<S: Backend> {
     policy_updates: VecDeque<PolicyUpdate>,
     /// The state of the source of policies, if it can be unreachable.
     source: Option<watch::Receiver<Reachability>>,
-    /// How often the source of policies has been reached, and when it was last reached.
-    reached: (u64, Option<Timestamp>),
+    source_contacts: SourceContacts,
     previous_turn: PreviousTurn,
     restart: restart::RestartState,
     /// Doors of `spot.yaml`, by the holders of their leases.
@@ -148,9 +153,7 @@ pub struct Service<S: Backend> {
     energy: energy::EnergyCounter,
     on_causes: on_causes::OnCauses,
     commands: commands::ProgressTracker,
-    /// The hosts that the quorum never allows to be off together, cached with the policy and the
-    /// votes for which they were computed.
-    never_off_together: Option<(Arc<Policy>, Votes, Vec<String>)>,
+    never_off_together: Option<turn::NeverOffTogether>,
     /// Replies sent only after this turn is published, so that the status read next already
     /// contains the command's effect and no outdated block.
     pending_replies: Vec<(oneshot::Sender<CommandReply>, CommandReply)>,
@@ -199,7 +202,7 @@ impl<S: Backend> Service<S> {
             policy: None,
             policy_updates: VecDeque::new(),
             source: None,
-            reached: (0, None),
+            source_contacts: SourceContacts::default(),
             previous_turn: PreviousTurn::default(),
             restart: restart::RestartState::default(),
             doors: BTreeMap::new(),
@@ -234,8 +237,8 @@ impl<S: Backend> Service<S> {
     }
 
     /// Follows the state of the source of policies, and reports its changes.
-    pub fn watch_policy_source(&mut self, reach: watch::Receiver<Reachability>) {
-        self.source = Some(reach);
+    pub fn watch_policy_source(&mut self, reachability: watch::Receiver<Reachability>) {
+        self.source = Some(reachability);
     }
 
     /// Takes the price of a kilowatt-hour from this signal.
@@ -302,10 +305,10 @@ impl<S: Backend> Service<S> {
         }
         self.questions.extend(questions);
         let commands = std::mem::take(&mut inbox.commands);
-        let before = self.single_turn(inbox).await;
+        let first = self.single_turn(inbox).await;
         let mut report = self.single_turn(Inbox { commands, ..Inbox::default() }).await;
-        report.entries.splice(..0, before.entries);
-        report.requests_sent += before.requests_sent;
+        report.entries.splice(..0, first.entries);
+        report.requests_sent += first.requests_sent;
         report
     }
 
@@ -317,107 +320,130 @@ impl<S: Backend> Service<S> {
         let reboot_checks = self.take_reboot_checks(&mut inbox);
         let return_checks = self.take_return_checks(&mut inbox);
         self.refresh_rights(&inbox).await;
-        let taken = self.process_inbox(inbox).and(dead_jobs_ended);
+        let inbox_journaled = self.process_inbox(inbox).and(dead_jobs_ended);
+
         let questions: Vec<Question> = self.questions.iter().cloned().collect();
         let mut seen = self.backend.observe(&questions).await;
-        let taken = taken.and_then(|()| self.check_clock(&mut seen));
-        seen.is_dry_run = self.settings.mode == Mode::DryRun;
-        seen.own_boot = self.backend.booted();
-        let zone = self.policy().and_then(|policy| policy.zone());
-        spot_planner::detect::complete_standalone(&mut seen, self.store.ledger(), zone);
-        self.interruptions.mark(&mut seen, self.store.ledger());
-        seen.doors = self.observed_doors(&seen);
-        self.pause_signals_of_stopped_guests(&seen);
-        self.resume_signals(seen.at.civil);
-        seen.signals = self.signals.seen(self.policy(), seen.at.civil);
-        if let Some(policy) = self.policy() {
-            self.activity = activity::observe(policy, self.store.ledger(), &seen, &self.activity);
-        }
-        seen.activity.clone_from(&self.activity);
-        let concluded = match taken {
+        let journaled = inbox_journaled.and_then(|()| self.check_clock(&mut seen));
+        self.complete_observation(&mut seen);
+
+        let decided = match journaled {
             // While stopping, the state is published but nothing new is requested.
             Ok(()) if self.halting.load(Ordering::Relaxed) => Ok(self.display_only(&seen)),
             Ok(()) => self.decide_and_act(&seen).await,
             Err(fault) => Err(fault),
         };
-        let mut concluded = match concluded {
-            Ok(concluded) => {
-                self.trouble = self.without_policy();
-                concluded
+        let mut result = match decided {
+            Ok(result) => {
+                self.trouble = self.missing_policy_trouble();
+                result
             }
             Err(fault) => {
                 self.door_addresses.silence();
-                let sentence = format!(
-                    "{sentence}; spot sends no commands to any host",
-                    sentence = fault.sentence()
-                );
-                // Logged once, not every turn.
-                if self.trouble.as_ref().is_none_or(|trouble| trouble.sentence != sentence) {
-                    tracing::error!("{sentence}: {}", fault.remedy());
-                }
-                self.trouble = Some(ServiceTrouble { sentence, remedy: fault.remedy() });
+                self.report_journal_fault(&fault);
                 self.display_only(&seen)
             }
         };
-        self.await_plugs(&seen, &mut concluded);
+
+        self.await_plugs(&seen, &mut result);
         self.door_addresses.give_orders();
         self.answer_previews(previews, &seen);
         self.answer_reboot_checks(reboot_checks, &seen);
-        self.answer_return_checks(return_checks, &seen, &concluded.plan);
+        self.answer_return_checks(return_checks, &seen, &result.plan);
         self.tally.record_turn(self.backend.now().since(began));
-        self.publish(seen, concluded)
+        self.publish(seen, result)
+    }
+
+    /// Adds what only the service knows to an observation of the backend.
+    fn complete_observation(&mut self, seen: &mut Observation) {
+        seen.is_dry_run = self.settings.mode == Mode::DryRun;
+        seen.own_boot = self.backend.booted();
+        let zone = self.policy().and_then(|policy| policy.zone());
+        spot_planner::detect::complete_standalone(seen, self.store.ledger(), zone);
+        self.interruptions.mark(seen, self.store.ledger());
+        seen.doors = self.observed_doors(seen);
+        self.pause_signals_of_stopped_guests(seen);
+        self.resume_signals(seen.at.civil);
+        seen.signals = self.signals.seen(self.policy(), seen.at.civil);
+        if let Some(policy) = self.policy() {
+            self.activity = activity::observe(policy, self.store.ledger(), seen, &self.activity);
+        }
+        seen.activity.clone_from(&self.activity);
+    }
+
+    fn report_journal_fault(&mut self, fault: &JournalError) {
+        let sentence = format!("{}; spot sends no commands to any host", fault.sentence());
+        // The same fault is logged once, and not in every turn.
+        if self.trouble.as_ref().is_none_or(|trouble| trouble.sentence != sentence) {
+            tracing::error!("{sentence}: {}", fault.remedy());
+        }
+        self.trouble = Some(ServiceTrouble { sentence, remedy: fault.remedy() });
     }
 
     fn pause_signals_of_stopped_guests(&self, seen: &Observation) {
-        let Some(policy) = self.policy().filter(|_| seen.is_complete()) else { return };
+        let Some(policy) = self.policy() else { return };
+        if !seen.is_complete() {
+            return;
+        }
         let mut paused = signal::of_stopped_guests(policy, seen);
         paused.retain(|name| Some(name) != self.energy.price_signal.as_ref());
         self.signals.pause(paused);
     }
 
-    fn without_policy(&self) -> Option<ServiceTrouble> {
-        self.policy.is_none().then(|| ServiceTrouble {
-            sentence: match &self.store.ledger().policy_refused {
-                Some(sentence) => format!("no policy is in force: {sentence}"),
-                None => "no policy is in force yet".to_owned(),
-            },
-            remedy: phrase!(CAUSES, "remedy/check"),
-        })
+    fn missing_policy_trouble(&self) -> Option<ServiceTrouble> {
+        if self.policy.is_some() {
+            return None;
+        }
+        let sentence = match &self.store.ledger().policy_refused {
+            Some(why) => format!("no policy is in force: {why}"),
+            None => "no policy is in force yet".to_owned(),
+        };
+        Some(ServiceTrouble { sentence, remedy: phrase!(CAUSES, "remedy/check") })
     }
 
     fn service_state(&self) -> ServiceState {
-        let now = self.backend.now();
-        let in_force = self.policy.as_ref();
         ServiceState {
             cluster: self.settings.cluster.clone(),
             mode: self.settings.mode,
             here: self.settings.here.clone(),
-            policy: PolicyView {
-                commit: in_force.map(|in_force| in_force.commit.clone()),
-                age: in_force.map(|in_force| now.since(in_force.since).as_secs()),
-                // Without a policy in force none is newer, and the trouble names the fault.
-                refused: in_force.and_then(|_| self.store.ledger().policy_refused.clone()),
-                reached: self.reached.1,
-                unreached: self.source.as_ref().and_then(|source| source.borrow().trouble.clone()),
-                ..in_force.map(|_| PolicyView::remembered(self.store.ledger())).unwrap_or_default()
-            },
+            policy: self.policy_view(),
             price: self.energy.price(self.settings.price.as_ref()),
             trouble: self.trouble.clone(),
         }
     }
 
-    fn publish(&mut self, seen: Observation, concluded: turn::TurnResult) -> TurnReport {
-        let turn::TurnResult { plan, requests_sent: asked, pace } = concluded;
+    fn policy_view(&self) -> PolicyView {
+        let now = self.backend.now();
+        let reached = self.source_contacts.last;
+        let unreached = self.source.as_ref().and_then(|source| source.borrow().trouble.clone());
+        let Some(in_force) = &self.policy else {
+            // A refused policy is not shown here, because the service's trouble names it.
+            return PolicyView { reached, unreached, ..PolicyView::default() };
+        };
+        let ledger = self.store.ledger();
+        PolicyView {
+            commit: Some(in_force.commit.clone()),
+            age: Some(now.since(in_force.since).as_secs()),
+            refused: ledger.policy_refused.clone(),
+            reached,
+            unreached,
+            ..PolicyView::remembered(ledger)
+        }
+    }
+
+    fn publish(&mut self, seen: Observation, result: turn::TurnResult) -> TurnReport {
+        let turn::TurnResult { plan, requests_sent, pace } = result;
         let now = self.backend.now();
         let ledger = self.store.ledger();
         let service_state = self.service_state();
         let policy = self.policy.as_ref().map(|in_force| in_force.policy.clone());
         let mut status = Status::of(policy.as_deref(), &seen, ledger, &plan, &service_state);
-        status.energy = self.energy.shown(ledger, self.settings.price.as_ref());
-        let shown = PlanView::of(&plan, &status);
-        let backups = policy.as_deref().map_or_else(Vec::new, |policy| {
-            ForeignBackups { policy, seen: &seen, ledger }.runs(now.civil)
-        });
+        status.energy = self.energy.view(ledger, self.settings.price.as_ref());
+        let plan_view = PlanView::of(&plan, &status);
+        let backups = match policy.as_deref() {
+            Some(policy) => ForeignBackups { policy, seen: &seen, ledger }.runs(now.civil),
+            None => Vec::new(),
+        };
         let stopped = stopped_guests(policy.as_deref(), &seen, ledger, &status.guests);
         self.list_problems(&mut status, &plan, &seen, &stopped);
         let entries = self.store.take_new_entries();
@@ -431,38 +457,51 @@ impl<S: Backend> Service<S> {
             now: now.civil,
         });
         self.questions.append(&mut self.commands.questions);
-        for kept in &entries {
-            self.tally.record(&kept.entry);
+        for stored in &entries {
+            self.tally.record(&stored.entry);
         }
-        let links = self.store.ledger().links.clone();
-        let (tally, vote_outlook) = (self.tally.clone(), plan.vote_outlook.clone());
         let published = Arc::new(Published {
             status,
-            plan: shown,
+            plan: plan_view,
             policy,
             backups,
             stopped,
             templates: templates(&seen),
-            tally,
-            links,
-            vote_outlook,
+            tally: self.tally.clone(),
+            links: self.store.ledger().links.clone(),
+            vote_outlook: plan.vote_outlook.clone(),
             upkeep: plan.upkeep.iter().map(Into::into).collect(),
         });
-        for kept in &entries {
-            let shown = entry_view(kept);
-            let span = spans::of_entry(&shown, self.command_of_entry.remove(&kept.seq));
-            tracing::info!(parent: &span, "{}", plain(&shown.describe()));
-            // An error only means that there are no subscribers.
-            let _ = self.entries.send(shown);
-        }
+        self.log_and_broadcast(&entries);
         self.published.send_replace(published.clone());
-        for (answer, said) in self.pending_replies.drain(..) {
+        for (reply_to, reply) in self.pending_replies.drain(..) {
             // A client that has disconnected does not cancel its command.
-            let _ = answer.send(said);
+            let _ = reply_to.send(reply);
         }
         self.last_observation = Some(seen);
         let revisit = now.plus(self.until_next(&plan, pace, now.civil));
-        TurnReport { entries, published, requests_sent: asked, revisit }
+        TurnReport { entries, published, requests_sent, revisit }
+    }
+
+    fn log_and_broadcast(&mut self, entries: &[StoredEntry]) {
+        for stored in entries {
+            let view = entry_view(stored);
+            let span = spans::of_entry(&view, self.command_of_entry.remove(&stored.seq));
+            tracing::info!(parent: &span, "{}", plain(&view.describe()));
+            // An error only means that there are no subscribers.
+            let _ = self.entries.send(view);
+        }
+    }
+
+    /// Keeps a reply until this turn is published, unless nobody waits for it.
+    fn queue_reply(
+        &mut self,
+        reply_to: Option<oneshot::Sender<CommandReply>>,
+        reply: CommandReply,
+    ) {
+        if let Some(reply_to) = reply_to {
+            self.pending_replies.push((reply_to, reply));
+        }
     }
 }
 

@@ -12,7 +12,8 @@ use spot_planner::reasons::watts::while_on;
 use spot_planner::status::week::{CAUSE_JOURNAL_INTERVAL, on_cause};
 use spot_policy::Policy;
 
-/// A cause that rests on answers of the cluster outlasts their renewal for this long at most.
+/// A cause that depends on answers of the cluster disappears from the plan while these are read
+/// again. It still counts for this long at most.
 const ANSWER_GRACE: Duration = Duration::from_secs(30);
 
 #[derive(Default)]
@@ -32,7 +33,8 @@ impl OnCauses {
     )]
     pub fn changes(
         &mut self,
-        (policy, plan): (&Policy, &Plan),
+        policy: &Policy,
+        plan: &Plan,
         ledger: &Ledger,
         mode: Mode,
         now: Timestamp,
@@ -40,19 +42,21 @@ impl OnCauses {
         self.known.retain(|host, (at, _)| {
             ledger.host(host).member && (*at..*at + CAUSE_JOURNAL_INTERVAL).contains(&now)
         });
-        let (mut entries, undecided) = (Vec::new(), std::mem::take(&mut self.undecided));
+        let mut entries = Vec::new();
+        let undecided = std::mem::take(&mut self.undecided);
         for host in plan.desired.keys().filter(|host| ledger.host(host).member) {
             let cause = on_cause(plan, host, mode);
             let known = self.known.get(host).map(|(_, known)| known);
-            let lapsed = known.is_some_and(|known| {
+            let has_lapsed = known.is_some_and(|known| {
                 matches!(known.kind, OnKind::InUse | OnKind::Blocked) && known.kind < cause.kind
             });
             let since = undecided.get(host).copied().unwrap_or(now);
             let may_return = (since..since + ANSWER_GRACE).contains(&now);
-            if lapsed && may_return && !plan.questions.is_empty() {
+            if has_lapsed && may_return && !plan.questions.is_empty() {
                 self.undecided.insert(host.clone(), since);
             } else if known.is_none_or(|known| !known.is_same_as(&cause)) {
-                let watts = policy.host(host).and_then(|it| while_on(it, ledger.host(host)));
+                let watts =
+                    policy.host(host).and_then(|settings| while_on(settings, ledger.host(host)));
                 let watts = watts.map(|watts| watts.round() as u32);
                 entries.push(Entry::OnFor { host: host.clone(), cause, watts });
             }
@@ -60,7 +64,7 @@ impl OnCauses {
         entries
     }
 
-    /// Notes those of `entries` that are its own, once they are on disk.
+    /// Remembers the causes among `entries`, once these are on disk.
     pub fn journaled(&mut self, entries: &[Entry], now: Timestamp) {
         for entry in entries {
             if let Entry::OnFor { host, cause, .. } = entry {

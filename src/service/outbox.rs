@@ -24,7 +24,7 @@ use spot_messages::problems::AT_ONCE;
 use spot_planner::status::{Problem, Status};
 
 /// The most sentences in one notice; further ones are only counted.
-const SENTENCES: usize = 12;
+const SENTENCES_AT_MOST: usize = 12;
 /// The most alerts that are tracked; a cluster with more faults has already been reported.
 const ALERTS_AT_MOST: usize = 500;
 
@@ -36,7 +36,7 @@ pub struct QuietHours {
 }
 
 impl QuietHours {
-    fn holds(&self, time: Time) -> bool {
+    fn contains(&self, time: Time) -> bool {
         if self.from <= self.to {
             self.from <= time && time < self.to
         } else {
@@ -61,14 +61,13 @@ pub struct NoticeContent {
 
 impl NoticeContent {
     fn new(severity: Severity, sentences: Vec<(String, String)>) -> NoticeContent {
-        let (alerts, ended, reminded) = Default::default();
         NoticeContent {
             severity,
             over: false,
             sentences: limit(sentences),
-            alerts,
-            ended,
-            reminded,
+            alerts: Vec::new(),
+            ended: Vec::new(),
+            reminded: Vec::new(),
         }
     }
 }
@@ -109,6 +108,11 @@ impl OpenAlert {
         is_event && !is_forecast && self.notified.is_none() && was_due
     }
 
+    /// Whether it has been gone for so long that it is over.
+    fn is_settled(&self, now: Timestamp) -> bool {
+        self.gone.is_some_and(|gone| gone + SETTLED <= now)
+    }
+
     /// What is remembered of it across a restart. An event is recognised by its latest sentence.
     fn receipt(&self) -> Option<SentAlert> {
         let mut sent = self.notified.clone()?;
@@ -130,6 +134,12 @@ struct SentAlert {
     sentence: String,
 }
 
+/// An alert that was sent and is over.
+struct EndedAlert {
+    sent: SentAlert,
+    over_since: Timestamp,
+}
+
 pub struct Outbox {
     severities: RangeInclusive<Severity>,
     /// When it saw its first status.
@@ -138,8 +148,8 @@ pub struct Outbox {
     quiet: Option<QuietHours>,
     zone: TimeZone,
     open: BTreeMap<AlertKey, OpenAlert>,
-    /// Alerts whose end has not been sent yet, and since when they are over.
-    over: BTreeMap<AlertKey, (SentAlert, Timestamp)>,
+    /// Alerts whose end has not been sent yet.
+    over: BTreeMap<AlertKey, EndedAlert>,
     incidents: u64,
 }
 
@@ -213,7 +223,9 @@ impl Outbox {
     /// Forgets what a restart of the service forgets.
     pub fn restart(&mut self) {
         let sent = self.sent();
-        (self.began, self.open, self.over) = Default::default();
+        self.began = None;
+        self.open.clear();
+        self.over.clear();
         self.resume(sent);
     }
 
@@ -222,7 +234,8 @@ impl Outbox {
         let now = status.at;
         self.follow(status, now);
         self.renew(status);
-        let quiet = self.quiet.is_some_and(|quiet| quiet.holds(self.zone.to_datetime(now).time()));
+        let quiet =
+            self.quiet.is_some_and(|quiet| quiet.contains(self.zone.to_datetime(now).time()));
         let mut contents = self.ended(now, quiet);
         contents.extend(self.begun(now, quiet));
         if !quiet {
@@ -232,23 +245,36 @@ impl Outbox {
     }
 
     fn follow(&mut self, status: &Status, now: Timestamp) {
+        let current = self.current_alerts(status, now);
+        self.mark_gone(&current, status, now);
+        self.close_settled(now);
+        for (key, alert) in current {
+            self.open_or_update(key, alert, now);
+        }
+    }
+
+    /// The events and the raised problems of this status that the channel is meant to send.
+    fn current_alerts(&mut self, status: &Status, now: Timestamp) -> BTreeMap<AlertKey, Alert> {
         let began = *self.began.get_or_insert(now);
-        let wanted = |alert: &Alert| {
+        let is_wanted = |alert: &Alert| {
             self.severities.contains(&alert.severity)
                 && (self.only.is_empty() || self.only.contains(&alert.kind))
         };
         let problems =
             status.problems.iter().filter(|problem| problem.raised.is_some() && !problem.accepted);
-        let standing: BTreeMap<AlertKey, Alert> = events(status, began)
+        events(status, began)
             .into_iter()
             .chain(problems.map(Alert::from))
-            .filter(wanted)
+            .filter(is_wanted)
             .map(|alert| (alert.key.clone(), alert))
-            .collect();
+            .collect()
+    }
+
+    fn mark_gone(&mut self, current: &BTreeMap<AlertKey, Alert>, status: &Status, now: Timestamp) {
         let solved: BTreeSet<AlertKey> = status.solved.iter().map(AlertKey::from).collect();
         let is_observed = status.is_complete();
         for (key, open) in &mut self.open {
-            if standing.contains_key(key) || open.is_owed(now) {
+            if current.contains_key(key) || open.is_owed(now) {
                 continue;
             }
             open.is_solved |= solved.contains(key);
@@ -258,25 +284,31 @@ impl Outbox {
                 open.gone.get_or_insert(now);
             }
         }
-        let over = &mut self.over;
-        self.open.retain(|key, open| {
-            let settled = settled(open, now);
-            if settled && open.is_solved {
-                over.extend(open.notified.take().map(|notified| (key.clone(), (notified, now))));
+    }
+
+    /// Forgets the alerts that are over. The end of one that was sent and solved is still to send.
+    fn close_settled(&mut self, now: Timestamp) {
+        for (key, open) in self.open.extract_if(.., |_, open| open.is_settled(now)) {
+            if open.is_solved
+                && let Some(sent) = open.notified
+            {
+                self.over.insert(key, EndedAlert { sent, over_since: now });
             }
-            !settled
-        });
-        for (key, alert) in standing {
-            let has_room = self.open.len() < ALERTS_AT_MOST;
-            match self.open.get_mut(&key) {
-                Some(open) if open.is_replaced_by(&alert) => *open = OpenAlert::new(alert, now),
-                Some(open) => {
-                    let notified = open.notified.take();
-                    *open = OpenAlert { notified, ..OpenAlert::new(alert, open.since) };
-                }
-                None if has_room => drop(self.open.insert(key, OpenAlert::new(alert, now))),
-                None => {}
+        }
+    }
+
+    fn open_or_update(&mut self, key: AlertKey, alert: Alert, now: Timestamp) {
+        let has_room = self.open.len() < ALERTS_AT_MOST;
+        match self.open.get_mut(&key) {
+            Some(open) if open.is_replaced_by(&alert) => *open = OpenAlert::new(alert, now),
+            Some(open) => {
+                let notified = open.notified.take();
+                *open = OpenAlert { notified, ..OpenAlert::new(alert, open.since) };
             }
+            None if has_room => {
+                self.open.insert(key, OpenAlert::new(alert, now));
+            }
+            None => {}
         }
     }
 
@@ -295,73 +327,77 @@ impl Outbox {
 
     /// The ends of incidents, and the ends that have waited long enough for the rest of theirs.
     fn ended(&mut self, now: Timestamp, quiet: bool) -> Vec<NoticeContent> {
-        let stands = self.open.values().filter(|one| !one.alert.is_event);
-        let notified = stands.filter_map(|one| one.notified.as_ref());
-        let standing: BTreeSet<u64> = notified.map(|notified| notified.incident).collect();
-        // An alert that has returned is not over, even before it is due again.
-        let is_over = |key: &AlertKey| !self.open.contains_key(key);
-        let due = self.over.iter().filter(|(key, (notified, since))| {
-            is_over(key) && (!standing.contains(&notified.incident) || *since + TAKEN_ALONG <= now)
-        });
-        let ended: BTreeSet<u64> = due.map(|(_, (notified, _))| notified.incident).collect();
-        let mut contents = Vec::new();
-        for incident in ended {
-            let its = |key: &AlertKey, notified: &SentAlert| {
-                notified.incident == incident && is_over(key)
-            };
-            let parts = self.over.iter().filter(|(key, (notified, _))| its(key, notified));
-            let ended = parts.clone().map(|(key, _)| key.clone()).collect();
-            let parts = parts.map(|(_, (notified, _))| notified);
-            let Some(severity) = parts.clone().map(|notified| notified.severity).max() else {
-                continue;
-            };
-            if quiet && severity < Severity::Urgent {
-                continue;
-            }
-            let sentences =
-                parts.map(|notified| (notified.sentence.clone(), String::new())).collect();
-            self.over.retain(|key, (notified, _)| !its(key, notified));
-            contents.push(NoticeContent {
-                over: true,
-                ended,
-                ..NoticeContent::new(severity, sentences)
-            });
+        let open_states = self.open.values().filter(|open| !open.alert.is_event);
+        let open_incidents: BTreeSet<u64> =
+            open_states.filter_map(|open| Some(open.notified.as_ref()?.incident)).collect();
+        let due_incidents: BTreeSet<u64> = self
+            .unsent_ends()
+            .filter(|(_, ended)| {
+                !open_incidents.contains(&ended.sent.incident)
+                    || ended.over_since + TAKEN_ALONG <= now
+            })
+            .map(|(_, ended)| ended.sent.incident)
+            .collect();
+        due_incidents.into_iter().filter_map(|incident| self.end_notice(incident, quiet)).collect()
+    }
+
+    /// The alerts whose end may be sent. One that has returned is not over, even before it is due
+    /// again.
+    fn unsent_ends(&self) -> impl Iterator<Item = (&AlertKey, &EndedAlert)> {
+        self.over.iter().filter(|(key, _)| !self.open.contains_key(*key))
+    }
+
+    /// The notice for the alerts of one incident that are over. They are then forgotten.
+    fn end_notice(&mut self, incident: u64, quiet: bool) -> Option<NoticeContent> {
+        let (keys, sent): (Vec<AlertKey>, Vec<SentAlert>) = self
+            .unsent_ends()
+            .filter(|(_, ended)| ended.sent.incident == incident)
+            .map(|(key, ended)| (key.clone(), ended.sent.clone()))
+            .unzip();
+        let severity = sent.iter().map(|alert| alert.severity).max()?;
+        if quiet && severity < Severity::Urgent {
+            return None;
         }
-        contents
+        for key in &keys {
+            self.over.remove(key);
+        }
+        let sentences = sent.into_iter().map(|alert| (alert.sentence, String::new())).collect();
+        Some(NoticeContent { over: true, ended: keys, ..NoticeContent::new(severity, sentences) })
     }
 
     /// One notice with all new alerts, if any of them is due.
     fn begun(&mut self, now: Timestamp, quiet: bool) -> Option<NoticeContent> {
-        let due = |open: &OpenAlert, within: Duration| {
+        let is_due_within = |open: &OpenAlert, within: Duration| {
             let Alert { severity, after, .. } = open.alert;
             let is_news = open.notified.as_ref().is_none_or(|sent| severity > sent.severity);
             let is_loud = !quiet || severity == Severity::Urgent;
-            // Nothing is taken along while its cause may still be undone.
+            // No alert is sent early while the command that caused it may still be undone.
             let must_last = after.saturating_sub(within).max(after.min(UNDONE_WITHIN));
             is_news && is_loud && open.gone.is_none() && open.since + must_last <= now
         };
-        if !self.open.values().any(|one| due(one, Duration::ZERO)) {
+        if !self.open.values().any(|open| is_due_within(open, Duration::ZERO)) {
             return None;
         }
         self.incidents += 1;
         let incident = self.incidents;
-        let mut notified: Vec<&Alert> = Vec::new();
-        for one in self.open.values_mut() {
-            if due(one, TAKEN_ALONG) {
-                let (severity, sentence) = (one.alert.severity, one.alert.sentence.clone());
-                one.notified = Some(SentAlert { at: now, incident, severity, sentence });
-                self.over.remove(&one.alert.key);
-                notified.push(&one.alert);
+        let mut new_alerts: Vec<&Alert> = Vec::new();
+        for open in self.open.values_mut() {
+            if is_due_within(open, TAKEN_ALONG) {
+                let severity = open.alert.severity;
+                let sentence = open.alert.sentence.clone();
+                open.notified = Some(SentAlert { at: now, incident, severity, sentence });
+                self.over.remove(&open.alert.key);
+                new_alerts.push(&open.alert);
             }
         }
         // The most severe first, then in order of their keys.
-        notified.sort_by_key(|alert| std::cmp::Reverse(alert.severity));
-        let severity = notified.iter().map(|alert| alert.severity).max()?;
-        let sentences = notified
+        new_alerts.sort_by_key(|alert| std::cmp::Reverse(alert.severity));
+        let severity = new_alerts.iter().map(|alert| alert.severity).max()?;
+        let sentences = new_alerts
             .iter()
             .map(|alert| (alert.sentence.clone(), alert.remedy.to_string()))
             .collect();
-        let alerts = notified.into_iter().cloned().collect();
+        let alerts = new_alerts.into_iter().cloned().collect();
         Some(NoticeContent { alerts, ..NoticeContent::new(severity, sentences) })
     }
 
@@ -396,13 +432,9 @@ fn still_open(problem: &Problem) -> (String, String) {
     (format!("still open since {since:.0}: {sentence}"), remedy)
 }
 
-fn settled(one: &OpenAlert, now: Timestamp) -> bool {
-    one.gone.is_some_and(|gone| gone + SETTLED <= now)
-}
-
 fn limit(mut sentences: Vec<(String, String)>) -> Vec<(String, String)> {
-    let more = sentences.len().saturating_sub(SENTENCES);
-    sentences.truncate(SENTENCES);
+    let more = sentences.len().saturating_sub(SENTENCES_AT_MOST);
+    sentences.truncate(SENTENCES_AT_MOST);
     if more > 0 {
         let all = "spot status shows all of them".to_owned();
         sentences.push((format!("… and {more} more"), all));

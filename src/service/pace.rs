@@ -7,10 +7,10 @@ use jiff::Timestamp;
 use spot_backend::Backend;
 use spot_model::operation::{InFlight, Operation};
 use spot_model::request::{Move, Request};
-use spot_model::{HostName, Observation, Question};
+use spot_model::{Observation, Question};
 use spot_planner::detect;
-use spot_planner::ledger::{AttemptKind, HostRecord};
-use spot_planner::plan::{HostState, Plan};
+use spot_planner::ledger::{AttemptKind, HostRecord, Ledger};
+use spot_planner::plan::Plan;
 
 use super::Service;
 use super::power_off_watch::PowerOffWatch;
@@ -36,27 +36,29 @@ impl<S: Backend> Service<S> {
     pub(super) fn queue_questions(
         &mut self,
         plan: &Plan,
-        more: BTreeSet<Question>,
+        gate_questions: BTreeSet<Question>,
         seen: &Observation,
     ) -> bool {
         let mut questions = plan.questions.clone();
-        questions.extend(more);
+        questions.extend(gate_questions);
         questions.retain(|question| seen.can_answer(question));
-        let anew = questions.iter().any(|question| self.is_new(question, seen));
+        let has_new_question = questions.iter().any(|question| self.is_new(question, seen));
         let outcomes = detect::questions(self.store.ledger(), seen);
         questions.extend(outcomes.into_iter().filter(|question| seen.can_answer(question)));
         self.questions = questions;
-        anew
+        has_new_question
     }
 
     /// Whether a question is urgent because it was neither asked in this turn nor answered a moment
     /// ago. The question whether a powered-off host has come up is never urgent.
     fn is_new(&self, question: &Question, seen: &Observation) -> bool {
-        let answered = seen.answers.get(question);
-        let lately =
-            answered.is_some_and(|known| seen.turn_began.since(known.asked) < BUSY_INTERVAL);
-        let is_new = !lately && !self.questions.contains(question);
-        is_new && !self.can_wait(question, seen) && !matches!(question, Question::Up(_))
+        let answer = seen.answers.get(question);
+        let was_just_answered =
+            answer.is_some_and(|answer| seen.turn_began.since(answer.asked) < BUSY_INTERVAL);
+        !was_just_answered
+            && !self.questions.contains(question)
+            && !self.can_wait(question, seen)
+            && !matches!(question, Question::Up(_))
     }
 
     /// Whether a question can wait for the next regular turn. While requests are in flight, the
@@ -73,40 +75,35 @@ impl<S: Backend> Service<S> {
         }
     }
 
-    pub(super) fn pace(&self, plan: &Plan, seen: &Observation, waiting: bool) -> Duration {
+    /// The interval until the next turn. `gate_waits` says that the safety check lacks answers.
+    pub(super) fn pace(&self, plan: &Plan, seen: &Observation, gate_waits: bool) -> Duration {
         let ledger = self.store.ledger();
-        let open = || ledger.operations.values().filter(|one| one.open());
-        let confirms = |record: &HostRecord| record.answering.is_some() && record.ready.is_none();
-        let boots = |(host, state): (&HostName, &HostState)| {
-            state.in_transition() && confirms(ledger.host(host))
-        };
-        let wakes = |Operation { purpose, .. }: &Operation| {
-            matches!(purpose, Move::Wake(_)) && !seems_dead(ledger.host(purpose.host()))
-        };
-        let waking = open().any(wakes) || plan.states.iter().any(boots);
-        let in_flight = ledger.in_flight().any(|(_, _, asked)| !is_watched(asked, seen));
-        // A question that could not be answered is not urgent.
-        let grown_old = |question: &Question| match seen.answers.get(question) {
-            Some(known) => known.answer.is_ok() && seen.turn_began.since(known.asked) > OLD_ANSWER,
-            None => true,
-        };
-        let unanswered =
-            self.questions.iter().any(|one| grown_old(one) && !self.can_wait(one, seen));
-        let refused = PowerOffWatch::recently_refused(ledger, seen.at.civil);
-        // A drain that is between two requests goes on as soon as it can.
-        let pauses = |one: &Operation| {
-            matches!(one.purpose, Move::Drain(_))
-                && one.in_flight.is_empty()
-                && plan.awaits(&one.purpose)
-        };
-        if waiting || waking || in_flight || unanswered || refused || open().any(pauses) {
-            return BUSY_INTERVAL;
-        }
-        if open().next().is_some() || plan.states.values().any(|state| state.in_transition()) {
+        let is_busy = gate_waits
+            || is_waking_a_host(plan, ledger)
+            || ledger.in_flight().any(|(_, _, in_flight)| !is_watched(in_flight, seen))
+            || self.awaits_answers(seen)
+            || PowerOffWatch::recently_refused(ledger, seen.at.civil)
+            || is_drain_between_requests(plan, ledger);
+        if is_busy {
+            BUSY_INTERVAL
+        } else if open_operations(ledger).next().is_some()
+            || plan.states.values().any(|state| state.in_transition())
+        {
             WAITING_INTERVAL
         } else {
             QUIET_INTERVAL
         }
+    }
+
+    /// Whether an urgent question has no answer yet, or only an old one.
+    fn awaits_answers(&self, seen: &Observation) -> bool {
+        self.questions.iter().any(|question| {
+            // A question that could not be answered is not urgent.
+            let lacks_answer = seen.answers.get(question).is_none_or(|known| {
+                known.answer.is_ok() && seen.turn_began.since(known.asked) > OLD_ANSWER
+            });
+            lacks_answer && !self.can_wait(question, seen)
+        })
     }
 
     /// The time until the next turn at the latest.
@@ -114,12 +111,37 @@ impl<S: Backend> Service<S> {
         if pace.is_zero() {
             return pace;
         }
-        let edge = plan.revisit_at.into_iter().chain(self.commands.next()).min();
-        let edge = edge.map(|at| at.duration_since(now));
-        let edge =
-            edge.map(|left| if left.is_negative() { Duration::ZERO } else { left.unsigned_abs() });
-        edge.map_or(pace, |edge| edge.min(pace)).max(SOONEST)
+        let next_change = plan.revisit_at.into_iter().chain(self.commands.next()).min();
+        let Some(next_change) = next_change else { return pace.max(SOONEST) };
+        let left = Duration::try_from(next_change.duration_since(now)).unwrap_or(Duration::ZERO);
+        left.min(pace).max(SOONEST)
     }
+}
+
+fn open_operations(ledger: &Ledger) -> impl Iterator<Item = &Operation> {
+    ledger.operations.values().filter(|operation| operation.open())
+}
+
+/// Whether a host is being woken, or already answers and is not ready yet.
+fn is_waking_a_host(plan: &Plan, ledger: &Ledger) -> bool {
+    let has_open_wake = open_operations(ledger).any(|operation| {
+        let purpose = &operation.purpose;
+        matches!(purpose, Move::Wake(_)) && !seems_dead(ledger.host(purpose.host()))
+    });
+    has_open_wake
+        || plan.states.iter().any(|(host, state)| {
+            let record = ledger.host(host);
+            state.in_transition() && record.answering.is_some() && record.ready.is_none()
+        })
+}
+
+/// A drain that is between two requests goes on as soon as it can.
+fn is_drain_between_requests(plan: &Plan, ledger: &Ledger) -> bool {
+    open_operations(ledger).any(|operation| {
+        matches!(operation.purpose, Move::Drain(_))
+            && operation.in_flight.is_empty()
+            && plan.awaits(&operation.purpose)
+    })
 }
 
 /// Whether a host is off, and so many wakes have failed that the next one is not watched closely.
@@ -131,12 +153,12 @@ fn seems_dead(record: &HostRecord) -> bool {
 /// Whether the backend reports the end of this request's task by itself, so that the service need
 /// not poll for it. This holds only for migrations, and not for the last guest of a host, because a
 /// power-off may follow it at once.
-fn is_watched(asked: &InFlight, seen: &Observation) -> bool {
-    let Request::Migrate { from, .. } = &asked.request else { return false };
-    let Some(upid) = asked.upid() else { return false };
+fn is_watched(in_flight: &InFlight, seen: &Observation) -> bool {
+    let Request::Migrate { from, .. } = &in_flight.request else { return false };
+    let Some(upid) = in_flight.upid() else { return false };
     let runs = match seen.answers.get(&Question::Task(upid.clone())) {
         Some(known) => known.task_runs(),
-        None => asked.requested_at >= seen.turn_began.civil,
+        None => in_flight.requested_at >= seen.turn_began.civil,
     };
     // A task that the cluster lists as ended is no longer asked about, so its answer stays old.
     let ended = seen.tasks.iter().any(|task| task.upid == *upid && !task.running());

@@ -18,11 +18,11 @@ use super::turn::TurnResult;
 use super::{Service, execute};
 
 /// Home Assistant may show the new state a moment late, so the first failure is no fault yet.
-const AGAIN_SOON: Duration = Duration::from_secs(3);
+const FIRST_RETRY_DELAY: Duration = Duration::from_secs(3);
 /// The pause after every further failure. It is never given up.
 const RETRY_DELAY: Duration = Duration::from_secs(15);
 
-/// By the request that switched each off.
+/// The plugs that must be switched on again, by the request that switched each off.
 #[derive(Default)]
 pub(super) struct OwedPlugs(BTreeMap<RequestId, OwedPlug>);
 
@@ -49,7 +49,8 @@ impl OwedPlugs {
     /// The entries for those that are on again.
     pub fn restored(&self) -> Vec<Entry> {
         let done = self.0.values().filter(|owed| owed.stage == Restoring::Done);
-        done.map(|it| Entry::PlugRestored { host: it.host.clone(), way: it.way.clone() }).collect()
+        done.map(|owed| Entry::PlugRestored { host: owed.host.clone(), way: owed.way.clone() })
+            .collect()
     }
 }
 
@@ -86,15 +87,19 @@ impl<S: Backend> Service<S> {
 
     /// Follows the ledger; a plug that is new in it is due `after` this time.
     fn note_cut_plugs(&mut self, after: Duration) {
-        let (cut, owed) = (&self.store.ledger().cut_plugs, &mut self.plugs.0);
-        owed.retain(|request, owed| {
-            let listed = cut.iter().any(|(_, plug)| plug.cut_by == *request);
-            let untried = matches!(owed.stage, Restoring::Untried | Restoring::FailedOnce);
-            owed.fed_otherwise |= !listed && untried && self.store.ledger().host(&owed.host).member;
-            listed || owed.fed_otherwise && owed.stage != Restoring::Done
+        let ledger = self.store.ledger();
+        self.plugs.0.retain(|request, owed| {
+            if ledger.cut_plugs.iter().any(|(_, plug)| plug.cut_by == *request) {
+                return true;
+            }
+            let is_barely_tried = matches!(owed.stage, Restoring::Untried | Restoring::FailedOnce);
+            if is_barely_tried && ledger.host(&owed.host).member {
+                owed.fed_otherwise = true;
+            }
+            owed.fed_otherwise && owed.stage != Restoring::Done
         });
-        for (way, plug) in cut.iter() {
-            owed.entry(plug.cut_by).or_insert_with(|| OwedPlug {
+        for (way, plug) in ledger.cut_plugs.iter() {
+            self.plugs.0.entry(plug.cut_by).or_insert_with(|| OwedPlug {
                 host: plug.host.clone(),
                 way: way.clone(),
                 due: self.backend.now().monotonic + after,
@@ -110,7 +115,9 @@ impl<S: Backend> Service<S> {
             let restored = execute::restore_power(&owed.host, &owed.way, &self.backend).await;
             let (stage, pause) = match restored {
                 Ok(()) => (Restoring::Done, Duration::ZERO),
-                Err(_) if owed.stage == Restoring::Untried => (Restoring::FailedOnce, AGAIN_SOON),
+                Err(_) if owed.stage == Restoring::Untried => {
+                    (Restoring::FailedOnce, FIRST_RETRY_DELAY)
+                }
                 Err(why) => (Restoring::Failing(why), RETRY_DELAY),
             };
             if let Restoring::Failing(why) = &stage
@@ -119,7 +126,8 @@ impl<S: Backend> Service<S> {
                 let blocked = blocked!("socket_off", host = owed.host, way = owed.way, why);
                 tracing::error!("{}", plain(&blocked.sentence));
             }
-            (owed.stage, owed.due) = (stage, self.backend.now().monotonic + pause);
+            owed.stage = stage;
+            owed.due = self.backend.now().monotonic + pause;
         }
     }
 }

@@ -6,8 +6,8 @@ use spot_backend::Backend;
 use spot_backend::revision::Commit;
 use spot_model::{HostName, Moment};
 use spot_planner::ledger::Entry;
+use spot_policy::Policy;
 use spot_policy::preview::preview;
-use spot_policy::{Host, Policy};
 
 use super::{ActivePolicy, PolicyUpdate, Service};
 use crate::journal::JournalError;
@@ -20,8 +20,8 @@ impl<S: Backend> Service<S> {
     /// A valid policy comes into force; an invalid one never replaces a valid one.
     pub(super) fn handle_policy_update(&mut self) -> Result<(), JournalError> {
         let now = self.backend.now();
-        while let Some(news) = self.policy_updates.front().cloned() {
-            self.journal_policy_update(news, now)?;
+        while let Some(update) = self.policy_updates.front().cloned() {
+            self.journal_policy_update(update, now)?;
             self.policy_updates.pop_front();
         }
         Ok(())
@@ -29,25 +29,25 @@ impl<S: Backend> Service<S> {
 
     fn journal_policy_update(
         &mut self,
-        news: PolicyUpdate,
+        update: PolicyUpdate,
         now: Moment,
     ) -> Result<(), JournalError> {
         let ledger = self.store.ledger();
         // The same commit again is news only after a newer one was refused.
-        let (policy, commit, again) = match news {
+        let (policy, commit, ends_refusal) = match update {
             PolicyUpdate::Valid { policy, commit } => {
                 (policy, commit, ledger.policy_refused.is_some())
             }
             PolicyUpdate::Remembered { policy, commit } => (policy, commit, false),
             PolicyUpdate::Refused { sentence } => {
-                // Reported once, also across restarts.
-                let new = ledger.policy_refused.as_ref() != Some(&sentence);
-                return self
-                    .store
-                    .record(now, new.then_some(Entry::PolicyRefused { sentence }).as_slice());
+                // The same refusal is journaled only once, also across restarts.
+                if ledger.policy_refused.as_ref() == Some(&sentence) {
+                    return self.store.record(now, &[]);
+                }
+                return self.store.record(now, &[Entry::PolicyRefused { sentence }]);
             }
         };
-        if again || ledger.policy.as_ref() != Some(&commit.id) {
+        if ends_refusal || ledger.policy.as_ref() != Some(&commit.id) {
             let entry = self.policy_entry(&policy, &commit, now);
             self.store.record(now, &[entry])?;
         }
@@ -66,11 +66,11 @@ impl<S: Backend> Service<S> {
     }
 
     fn apply_policy(&mut self, policy: Box<Policy>, commit: Commit, now: Moment) {
-        let node = |(name, host): (&HostName, &Host)| (name.clone(), host.node.clone());
-        let nodes: BTreeMap<HostName, String> = policy.hosts().iter().map(node).collect();
-        self.backend.name_nodes(&nodes);
-        let same = self.policy.as_ref().filter(|in_force| in_force.commit == commit.id);
-        let since = same.map_or(now, |in_force| in_force.since);
+        self.backend.name_nodes(&node_names(&policy));
+        let since = match &self.policy {
+            Some(in_force) if in_force.commit == commit.id => in_force.since,
+            Some(_) | None => now,
+        };
         self.policy = Some(ActivePolicy { policy: policy.into(), commit: commit.id, since });
         self.apply_chosen_hours();
     }
@@ -87,21 +87,27 @@ impl<S: Backend> Service<S> {
     /// Reports the source of policies as unreachable once it has failed for a while, and its
     /// return.
     pub(super) fn report_reachability(&mut self) -> Result<(), JournalError> {
-        let Some(reach) = self.source.as_ref().map(|source| source.borrow().clone()) else {
+        let Some(source) = self.source.as_ref().map(|source| source.borrow().clone()) else {
             return Ok(());
         };
         let now = self.backend.now();
-        if reach.successes > self.reached.0 {
-            self.reached = (reach.successes, Some(now.civil));
+        if source.successes > self.source_contacts.count {
+            self.source_contacts.count = source.successes;
+            self.source_contacts.last = Some(now.civil);
         }
         let was_reported = self.store.ledger().policies_unreached.is_some();
-        let entry = match (reach.trouble, was_reported) {
-            (Some(sentence), false) if reach.failures >= UNREACHED_AFTER => {
+        let entry = match (source.trouble, was_reported) {
+            (Some(sentence), false) if source.failures >= UNREACHED_AFTER => {
                 Entry::PoliciesUnreached { sentence }
             }
-            (None, true) if reach.successes > 0 => Entry::PoliciesReached,
+            (None, true) if source.successes > 0 => Entry::PoliciesReached,
             (Some(_) | None, _) => return Ok(()),
         };
         self.store.record(now, &[entry])
     }
+}
+
+/// The name in PVE of each host of the policy.
+pub(super) fn node_names(policy: &Policy) -> BTreeMap<HostName, String> {
+    policy.hosts().iter().map(|(name, host)| (name.clone(), host.node.clone())).collect()
 }

@@ -39,49 +39,46 @@ impl PowerOffWatch {
         &mut self,
         plan: &mut Plan,
         ruling: &Ruling,
-        (seen, ledger): (&Observation, &Ledger),
+        seen: &Observation,
+        ledger: &Ledger,
         now: Timestamp,
     ) -> Vec<Entry> {
-        let mut waits = std::mem::take(&mut plan.waits);
-        let mut ended: BTreeMap<HostName, Blocked> = BTreeMap::new();
+        let mut waiting = std::mem::take(&mut plan.waits);
+        let mut abandoned: BTreeMap<HostName, Blocked> = BTreeMap::new();
         for refusal in &ruling.refusals {
             let Request::PowerOff { host } = &refusal.request else { continue };
-            let blocked = block_log::blocked(refusal);
-            let why = if refusal.waiting { contradicted(blocked) } else { blocked };
-            let ends = !refusal.waiting && refusal.costly;
-            if ends { &mut ended } else { &mut waits }.insert(host.clone(), why);
+            let block = block_log::as_block(refusal);
+            if refusal.waiting {
+                waiting.insert(host.clone(), contradicted(block));
+            } else if refusal.costly {
+                abandoned.insert(host.clone(), block);
+            } else {
+                waiting.insert(host.clone(), block);
+            }
         }
         // The waiting time keeps counting while an answer is missing or is being read again.
-        let asks =
+        let awaits_answers =
             |host: &HostName| !seen.is_complete() || plan.awaits(&Move::PowerOff(host.clone()));
-        self.waits.retain(|host, _| waits.contains_key(host) || asks(host));
-        for (host, blocked) in waits {
+        self.waits.retain(|host, _| waiting.contains_key(host) || awaits_answers(host));
+        for (host, block) in waiting {
             let since = *self.waits.entry(host.clone()).or_insert(now);
-            let down = has_cost(ledger, &host);
-            let in_vain = || blocked!("rest_in_vain", host, why = blocked.sentence);
-            if now >= since + PATIENCE && (down || blocked.code == BlockCode::Evidence) {
-                ended.insert(host.clone(), if down { in_vain() } else { blocked });
+            if now < since + PATIENCE {
+                continue;
+            }
+            if has_cost(ledger, &host) {
+                let in_vain = blocked!("rest_in_vain", host, why = block.sentence);
+                abandoned.insert(host, in_vain);
+            } else if block.code == BlockCode::Evidence {
+                abandoned.insert(host, block);
             }
         }
-        self.waits.retain(|host, _| !ended.contains_key(host));
-        let end = |(host, blocked): (HostName, Blocked)| {
+        let mut entries = Vec::new();
+        for (host, block) in abandoned {
+            self.waits.remove(&host);
             plan.transitions.sleeping.remove(&host);
-            // If guests were stopped or hooks have run, no facts are recorded: undoing that would
-            // change those facts and trigger a new attempt at once.
-            let alone = !has_cost(ledger, &host);
-            let mut declined = DeclinedPowerOff {
-                code: blocked.code,
-                why: blocked.sentence,
-                remedy: blocked.remedy,
-                rests_on: alone.then(|| fingerprint(&host, seen, ledger)),
-                ..DeclinedPowerOff::after(ledger.host(&host).declined.as_ref(), now)
-            };
-            if ledger.stopped_for_power_off(&host).is_some() {
-                declined.again = declined.pause_ends(AttemptKind::DrainWithStops);
-            }
-            Entry::PowerOffDeclined { host, declined }
-        };
-        ended.into_iter().map(end).collect()
+            entries.push(declined_entry(host, block, seen, ledger, now));
+        }
+        entries
     }
 
     /// Whether a host was refused so recently that the cause may be removed at any moment.
@@ -89,6 +86,31 @@ impl PowerOffWatch {
         let mut declined = ledger.hosts.values().filter_map(|record| record.declined.as_ref());
         declined.any(|declined| now < declined.since + QUICK_RETRY_PERIOD)
     }
+}
+
+/// The entry that records why the power-off of `host` was abandoned, and when it is tried again.
+fn declined_entry(
+    host: HostName,
+    block: Blocked,
+    seen: &Observation,
+    ledger: &Ledger,
+    now: Timestamp,
+) -> Entry {
+    // If guests were stopped or hooks have run, no facts are recorded: undoing that would change
+    // those facts and trigger a new attempt at once.
+    let rests_on =
+        if has_cost(ledger, &host) { None } else { Some(fingerprint(&host, seen, ledger)) };
+    let mut declined = DeclinedPowerOff {
+        code: block.code,
+        why: block.sentence,
+        remedy: block.remedy,
+        rests_on,
+        ..DeclinedPowerOff::after(ledger.host(&host).declined.as_ref(), now)
+    };
+    if ledger.stopped_for_power_off(&host).is_some() {
+        declined.again = declined.pause_ends(AttemptKind::DrainWithStops);
+    }
+    Entry::PowerOffDeclined { host, declined }
 }
 
 /// Whether the owner is without something while the power-off of `host` waits: guests that were

@@ -29,8 +29,8 @@ use spot_backend::Backend;
 use spot_messages::BlockCode;
 use spot_messages::problems::{Flag, Proof};
 use spot_model::{Observation, Vmid};
-use spot_planner::ledger::QUICK_RESTART;
 use spot_planner::ledger::backup_results::JobResult;
+use spot_planner::ledger::{Ledger, QUICK_RESTART};
 use spot_planner::plan::Plan;
 use spot_planner::status::{GuestView, HostView, ModeCode, Problem, Severity, Status};
 use spot_policy::Policy;
@@ -38,7 +38,7 @@ use symptoms::Outcomes;
 
 use crate::Service;
 use crate::alerts::{self, Alert, AlertKey, AlertTopic};
-use crate::journal::Journal;
+use crate::journal::{Journal, JournalStore};
 
 /// A problem that is found again within this time after its end is still the same one.
 pub(crate) const SETTLED: Duration = Duration::from_mins(2);
@@ -67,8 +67,10 @@ struct Tracked {
     /// Since when its host has lost no time, because it has a reason to be on.
     #[serde(default)]
     paused_since: Option<Timestamp>,
+    /// The causes of it that the owner was told.
     #[serde(default)]
     told: ReportedCauses,
+    /// Whether this turn has found it.
     #[serde(skip)]
     is_found: bool,
     /// When a raised warning last explained it.
@@ -83,7 +85,7 @@ impl Tracked {
         self.problem.raised.is_some() && self.ended.is_none()
     }
 
-    /// Its pauses, if it is found again `now`.
+    /// The total length of its pauses, if it is found again `now`.
     fn paused_by(&self, now: Timestamp) -> Duration {
         let pause = self.paused_since.map(|since| now.duration_since(since).unsigned_abs());
         self.paused + pause.unwrap_or_default()
@@ -94,6 +96,29 @@ impl Tracked {
         matches!(self.problem.code, BlockCode::StaysOn | BlockCode::Unproven)
             && self.problem.raised.is_none()
             && self.proof != Proof::CardWorks
+    }
+
+    /// Whether `alert`, which has the same key, is still this problem and takes over its times.
+    fn is_continued_by(&self, alert: &Alert) -> bool {
+        // Another fault of the policy is another problem.
+        let is_other_fault =
+            alert.key.topic == AlertTopic::PolicyRefused && self.problem.sentence != alert.sentence;
+        // A remark that turns into a warning has the delay of that warning.
+        !is_other_fault && self.problem.severity >= alert.severity
+    }
+
+    /// Whether this status would show the problem if it were still there.
+    fn would_be_found(&self, key: &AlertKey, status: &Status) -> bool {
+        if !key.topic.needs_observation() {
+            return true;
+        }
+        // A turn in which nothing may be done does not look for most problems.
+        let is_halted =
+            status.trouble.is_some() || status.holds.iter().any(|block| block.code.blocks_all());
+        let is_always_judged = self.problem.fault
+            || self.problem.code.blocks_all()
+            || (self.proof == Proof::VotesSuffice && status.quorate == Some(true));
+        status.is_complete() && (is_always_judged || !is_halted)
     }
 
     fn is_due_by(&self, time: Timestamp) -> bool {
@@ -139,9 +164,16 @@ pub struct ProblemList {
     saved: (Vec<Revision>, SymptomCounts),
 }
 
-/// A problem, its severity, when it was raised, whether it is accepted, the day it was last found,
-/// and the beginning of its pause.
-type Revision = (AlertKey, Severity, Option<Timestamp>, bool, i64, Option<Timestamp>);
+/// The parts of a problem whose change is worth a write to the journal.
+#[derive(PartialEq)]
+struct Revision {
+    key: AlertKey,
+    severity: Severity,
+    raised: Option<Timestamp>,
+    accepted: bool,
+    day_last_found: i64,
+    paused_since: Option<Timestamp>,
+}
 
 impl ProblemList {
     /// Takes the list over from the previous service. After a longer absence, delays begin anew.
@@ -150,9 +182,10 @@ impl ProblemList {
         let tracked = tracked.into_iter().map(|tracked| ((&tracked.problem).into(), tracked));
         let mut list = ProblemList { tracked: tracked.collect(), counts, ..Self::default() };
         list.saved = list.revisions();
-        let is_quick = alive.is_some_and(|alive| now <= alive + QUICK_RESTART);
-        list.tracked.retain(|_, tracked| is_quick || tracked.is_open());
-        // These had joined a cause, which the first turns may not find yet.
+        let is_quick_restart = alive.is_some_and(|alive| now <= alive + QUICK_RESTART);
+        list.tracked.retain(|_, tracked| is_quick_restart || tracked.is_open());
+        // A problem that was overdue and not raised had been explained by a warning. The first
+        // turns may not find that warning yet, so it counts as explained now.
         for tracked in list.tracked.values_mut() {
             if tracked.problem.raised.is_none() && Some(tracked.due) < alive {
                 tracked.explained = Some(now);
@@ -181,16 +214,23 @@ impl ProblemList {
             self.note(alert, status);
         }
         self.end_those_not_found(status, stopped);
+        self.forget_ended(status);
         self.withhold_all_clears_of_backups(status.at);
         self.raise(status.at);
-        let (mut listed, mut solved) = (Vec::new(), Vec::new());
+        self.write_into(status, policy);
+    }
+
+    fn write_into(&mut self, status: &mut Status, policy: Option<&Policy>) {
+        let mut listed = Vec::new();
+        let mut solved = Vec::new();
         for Tracked { problem, is_found, ended, .. } in self.tracked.values_mut() {
             if let Some(policy) = policy {
                 let mut accepted = policy.accepted.iter();
-                problem.accepted =
-                    accepted.any(|item| item.covers(problem.code.as_str(), problem.subjects()));
+                problem.accepted = accepted
+                    .any(|acceptance| acceptance.covers(problem.code.as_str(), problem.subjects()));
             }
-            // Otherwise a monitor would report a recovery at every new attempt.
+            // A fault lasts while its host is woken or powered off again. Otherwise a monitor would
+            // report a recovery at every new attempt.
             let is_retried =
                 host_of(problem, status).is_some_and(|host| host.state.is_in_transition());
             problem.fault =
@@ -203,26 +243,28 @@ impl ProblemList {
                 None | Some(_) => {}
             }
         }
-        (status.problems, status.solved) = (by_severity(listed), solved);
+        status.problems = by_severity(listed);
+        status.solved = solved;
+    }
+
+    /// Whether the list has room for `alert`, and no more severe problem with the same key.
+    fn admits(&self, alert: &Alert) -> bool {
+        match self.tracked.get(&alert.key) {
+            Some(known) => {
+                let is_current = known.is_open() || known.is_found;
+                !is_current || known.problem.severity <= alert.severity
+            }
+            None if alert.severity == Severity::Remark => self.tracked.len() < PROBLEMS_AT_MOST / 2,
+            None => self.tracked.len() < PROBLEMS_AT_MOST,
+        }
     }
 
     fn note(&mut self, alert: Alert, status: &Status) {
-        let Alert { key, kind, severity, sentence, remedy, after, cause, .. } = alert;
-        let places =
-            if severity == Severity::Remark { PROBLEMS_AT_MOST / 2 } else { PROBLEMS_AT_MOST };
-        let known = self.tracked.get(&key);
-        let is_outranked = |known: &Tracked| {
-            (known.is_open() || known.is_found) && known.problem.severity > severity
-        };
-        if known.map_or(self.tracked.len() >= places, is_outranked) {
+        if !self.admits(&alert) {
             return;
         }
-        // Another fault of the policy is another problem.
-        let known = known.filter(|known| {
-            key.topic != AlertTopic::PolicyRefused || known.problem.sentence == sentence
-        });
-        // A remark that turns into a warning has the delay of that warning.
-        let known = known.filter(|known| known.problem.severity >= severity);
+        let known = self.tracked.get(&alert.key).filter(|known| known.is_continued_by(&alert));
+        let Alert { key, kind, severity, sentence, remedy, after, cause, .. } = alert;
         let mut problem = Problem {
             code: key.topic.code().into(),
             host: key.host.as_deref().map(Into::into),
@@ -265,44 +307,42 @@ impl ProblemList {
     }
 
     fn end_those_not_found(&mut self, status: &Status, stopped: &[GuestView]) {
-        let is_observed = status.is_complete();
-        // A turn in which nothing may be done does not look for most problems.
-        let is_halted =
-            status.trouble.is_some() || status.holds.iter().any(|hold| hold.code.blocks_all());
-        self.tracked.retain(|key, tracked| {
-            if !tracked.is_found {
-                tracked.told.interrupt();
+        for (key, tracked) in self.tracked.iter_mut().filter(|(_, tracked)| !tracked.is_found) {
+            tracked.told.interrupt();
+            if tracked.ended.is_some()
+                || self.unjudged.contains(&tracked.problem.code)
+                || !tracked.would_be_found(key, status)
+            {
+                continue;
             }
-            let is_always_judged = tracked.problem.fault
-                || tracked.problem.code.blocks_all()
-                || (tracked.proof == Proof::VotesSuffice && status.quorate == Some(true));
-            let can_end =
-                !key.topic.needs_observation() || (is_observed && (is_always_judged || !is_halted));
-            let is_judged = !self.unjudged.contains(&tracked.problem.code);
-            if can_end && is_judged && !tracked.is_found && tracked.ended.is_none() {
-                // The signal of a guest is reported only while it keeps a host on.
-                let is_unread = proof::guest_with_unread_signal(&tracked.problem)
-                    .is_some_and(|guest| self.unread_guests.contains(&guest));
-                let proof = if is_unread { Proof::QuietWeek } else { tracked.proof };
-                let ending =
-                    proof::ending(proof, &tracked.problem, tracked.last_found, status, stopped);
-                tracked.ended = ending.map(|ending| (status.at, ending));
+            // The signal of a guest is reported only while it keeps a host on.
+            let is_unread = proof::guest_with_unread_signal(&tracked.problem)
+                .is_some_and(|guest| self.unread_guests.contains(&guest));
+            let proof = if is_unread { Proof::QuietWeek } else { tracked.proof };
+            let ending =
+                proof::ending(proof, &tracked.problem, tracked.last_found, status, stopped);
+            tracked.ended = ending.map(|ending| (status.at, ending));
+        }
+    }
+
+    /// Forgets the problems that have ended for good. One whose hours add up is only paused, until
+    /// its host is down.
+    fn forget_ended(&mut self, status: &Status) {
+        self.tracked.retain(|_, tracked| match tracked.ended {
+            None => true,
+            Some((at, _)) if tracked.adds_up() => {
+                tracked.paused_since.get_or_insert(at);
+                host_of(&tracked.problem, status).is_some_and(|host| !host.state.is_down())
             }
-            match tracked.ended {
-                None => true,
-                Some((at, _)) if tracked.adds_up() => {
-                    tracked.paused_since.get_or_insert(at);
-                    host_of(&tracked.problem, status).is_some_and(|host| !host.state.is_down())
-                }
-                Some((at, _)) => status.at < at + SETTLED,
-            }
+            Some((at, _)) => status.at < at + SETTLED,
         });
     }
 
     /// A lost backup is solved only by a run that succeeds. The forecast of a missed backup also
     /// ends when that backup is lost, which is no all-clear either.
     fn withhold_all_clears_of_backups(&mut self, now: Timestamp) {
-        for Tracked { problem, ended, .. } in self.tracked.values_mut().filter(|it| !it.is_found) {
+        let not_found = self.tracked.values_mut().filter(|tracked| !tracked.is_found);
+        for Tracked { problem, ended, .. } in not_found {
             let result = problem.part.as_ref().and_then(|job| self.backup_results.get(job));
             let is_dropped = match problem.code {
                 BlockCode::BackupMissed => {
@@ -323,22 +363,31 @@ impl ProblemList {
 
     /// Raises what is due, causes before their symptoms.
     fn raise(&mut self, now: Timestamp) {
-        let soon = self.tracked.iter().filter(|(_, tracked)| tracked.is_due_by(now + TAKEN_ALONG));
-        let mut soon = Vec::from_iter(
-            soon.map(|(key, tracked)| (causes::rank(&tracked.problem), key.clone())),
-        );
-        soon.sort();
-        soon.retain(|(_, key)| !self.joins_its_cause(key, now));
-        let due =
-            soon.iter().map(|(_, key)| &self.tracked[key]).filter(|tracked| tracked.due <= now);
-        let Some(loudest) = due.map(|tracked| tracked.problem.severity).max() else { return };
-        for (_, key) in soon {
-            if !self.joins_its_cause(&key, now)
-                && let Some(Tracked { problem, due, .. }) = self.tracked.get_mut(&key)
-            {
-                let is_taken_along = !problem.code.has(Flag::FullDelay)
-                    && loudest >= problem.severity.min(Severity::Warning);
-                problem.raised = (*due <= now || is_taken_along).then_some(now);
+        let mut candidates: Vec<_> = self
+            .tracked
+            .iter()
+            .filter(|(_, tracked)| tracked.is_due_by(now + TAKEN_ALONG))
+            .map(|(key, tracked)| (causes::rank(&tracked.problem), key.clone()))
+            .collect();
+        candidates.sort();
+        candidates.retain(|(_, key)| !self.joins_its_cause(key, now));
+        let highest_due_severity = candidates
+            .iter()
+            .map(|(_, key)| &self.tracked[key])
+            .filter(|tracked| tracked.due <= now)
+            .map(|tracked| tracked.problem.severity)
+            .max();
+        let Some(highest_due_severity) = highest_due_severity else { return };
+        for (_, key) in candidates {
+            // Its cause may have been raised earlier in this loop.
+            if self.joins_its_cause(&key, now) {
+                continue;
+            }
+            let Some(Tracked { problem, due, .. }) = self.tracked.get_mut(&key) else { continue };
+            let is_taken_along = !problem.code.has(Flag::FullDelay)
+                && highest_due_severity >= problem.severity.min(Severity::Warning);
+            if *due <= now || is_taken_along {
+                problem.raised = Some(now);
             }
         }
     }
@@ -350,7 +399,7 @@ impl ProblemList {
             .tracked
             .values()
             .any(|cause| cause.is_open() && causes::explains(cause, symptom, now));
-        if let Some(symptom) = self.tracked.get_mut(key).filter(|_| is_explained) {
+        if is_explained && let Some(symptom) = self.tracked.get_mut(key) {
             symptom.explained = Some(now);
         }
         is_explained
@@ -363,19 +412,50 @@ impl ProblemList {
     }
 
     fn revisions(&self) -> (Vec<Revision>, SymptomCounts) {
-        let revisions =
-            self.worth_saving().map(|(key, Tracked { problem, last_found, paused_since, .. })| {
-                let day = last_found.as_second() / 86_400;
-                (
-                    key.clone(),
-                    problem.severity,
-                    problem.raised,
-                    problem.accepted,
-                    day,
-                    *paused_since,
-                )
-            });
+        let revisions = self.worth_saving().map(|(key, tracked)| Revision {
+            key: key.clone(),
+            severity: tracked.problem.severity,
+            raised: tracked.problem.raised,
+            accepted: tracked.problem.accepted,
+            day_last_found: tracked.last_found.as_second() / 86_400,
+            paused_since: tracked.paused_since,
+        });
         (revisions.collect(), self.counts.completed())
+    }
+
+    /// Takes from the turn what decides whether a problem may end, and how severe a backup's is.
+    fn refresh_facts(
+        &mut self,
+        policy: Option<&Policy>,
+        seen: &Observation,
+        ledger: &Ledger,
+        now: Timestamp,
+    ) {
+        self.unjudged = proof::unjudged(seen);
+        self.backup_results.clone_from(&ledger.backups.results);
+        self.skipped_backups = skipped_backups::intended(ledger, &self.skipped_backups, now);
+        self.unread_guests = self
+            .tracked
+            .values()
+            .filter_map(|tracked| proof::guest_with_unread_signal(&tracked.problem))
+            .filter(|guest| {
+                policy.is_none_or(|policy| !proof::signals_are_read(*guest, policy, seen, ledger))
+            })
+            .collect();
+    }
+
+    fn save_if_changed(&mut self, store: &mut JournalStore) {
+        let revisions = self.revisions();
+        if revisions == self.saved {
+            return;
+        }
+        let tracked = self.worth_saving().map(|(_, tracked)| tracked.clone()).collect();
+        let saved = SavedProblems { tracked, counts: self.counts.completed() };
+        let json = serde_json::to_string(&saved).expect("problems are always JSON");
+        // The turn itself reports a journal that cannot be written, and the next one tries again.
+        if store.save_problems(&json).is_ok() {
+            self.saved = revisions;
+        }
     }
 }
 
@@ -389,46 +469,25 @@ impl<S: Backend> Service<S> {
         stopped: &[GuestView],
     ) {
         let policy = self.policy.as_ref().map(|in_force| &*in_force.policy);
-        let crashes = self.store.ledger().repeated_crashes(status.at);
-        let crashing = crashes.map(|times| spot_planner::blocked!("service_crashing", times));
-        let found = plan.findings.iter().cloned().chain(self.task_faults.all()).chain(crashing);
-        let found = found
-            .filter(|found| status.mode == ModeCode::Act || found.code != BlockCode::BackupLost);
-        let mut findings =
-            Vec::from_iter(found.filter_map(|found| alerts::finding_alert(&found, status)));
-        if let Some(policy) = policy.filter(|_| status.mode == ModeCode::Act) {
-            let outcomes = Outcomes { status, policy, plan, seen, ledger: self.store.ledger() };
+        let ledger = self.store.ledger();
+        let is_armed = status.mode == ModeCode::Act;
+        let mut blocks = plan.findings.clone();
+        blocks.extend(self.task_faults.all());
+        if let Some(times) = ledger.repeated_crashes(status.at) {
+            blocks.push(spot_planner::blocked!("service_crashing", times));
+        }
+        let mut findings: Vec<Alert> = blocks
+            .iter()
+            .filter(|block| is_armed || block.code != BlockCode::BackupLost)
+            .filter_map(|block| alerts::finding_alert(block, status))
+            .collect();
+        if is_armed && let Some(policy) = policy {
+            let outcomes = Outcomes { status, policy, plan, seen, ledger };
             findings.extend(outcomes.symptoms(&mut self.problems.counts));
         }
-        self.problems.unjudged = proof::unjudged(seen);
-        self.problems.backup_results.clone_from(&self.store.ledger().backups.results);
-        self.problems.skipped_backups = skipped_backups::intended(
-            self.store.ledger(),
-            &self.problems.skipped_backups,
-            status.at,
-        );
-        let tracked = self.problems.tracked.values();
-        self.problems.unread_guests = tracked
-            .filter_map(|tracked| proof::guest_with_unread_signal(&tracked.problem))
-            .filter(|guest| {
-                policy.is_none_or(|policy| {
-                    !proof::signals_are_read(*guest, policy, seen, self.store.ledger())
-                })
-            })
-            .collect();
+        self.problems.refresh_facts(policy, seen, ledger, status.at);
         self.problems.update(status, findings, stopped, policy);
-        let revisions = self.problems.revisions();
-        if revisions != self.problems.saved {
-            let tracked =
-                self.problems.worth_saving().map(|(_, tracked)| tracked.clone()).collect();
-            let saved = SavedProblems { tracked, counts: self.problems.counts.completed() };
-            let json = serde_json::to_string(&saved).expect("problems are always JSON");
-            // The turn itself reports a journal that cannot be written, and the next one tries
-            // again.
-            if self.store.save_problems(&json).is_ok() {
-                self.problems.saved = revisions;
-            }
-        }
+        self.problems.save_if_changed(&mut self.store);
     }
 }
 

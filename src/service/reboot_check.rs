@@ -34,12 +34,15 @@ impl<S: Backend> Service<S> {
             };
             let holders = [submission.by.clone(), job_holder(&submission.by, *number)];
             let reboot = Reboot { host: host.clone(), holders };
-            checks.extend(submission.reply_to.take().map(|reply_to| (reboot, reply_to)));
+            if let Some(reply_to) = submission.reply_to.take() {
+                checks.push((reboot, reply_to));
+            }
             false
         });
         for (reboot, _) in &checks {
             let Some(mut seen) = self.last_observation.clone() else { break };
-            // The last look counts only in its own turn, so all of it is asked again.
+            // The gate accepts some answers only in the turn that asked for them. Judging the last
+            // observation as if a new turn had begun makes it ask for all of these again.
             seen.turn_began = self.backend.now();
             let (_, questions) = self.judge_reboot(reboot, &seen);
             self.questions.extend(questions);
@@ -63,37 +66,40 @@ impl<S: Backend> Service<S> {
         let ledger = self.store.ledger();
         // It is the drain that keeps guests away and the other voters on while the program runs.
         let is_drained = ledger.host(host).drained().is_some() && seen.is_member(host);
-        let Some(policy) = self.policy().filter(|_| is_drained) else {
-            let (_, sentence, remedy) = remedied!(REPLIES, "job/unchecked", host);
-            return (CommandReply::Refused { sentence, remedy }, BTreeSet::new());
+        let policy = match self.policy() {
+            Some(policy) if is_drained => policy,
+            Some(_) | None => {
+                let (_, sentence, remedy) = remedied!(REPLIES, "job/unchecked", host);
+                return (CommandReply::Refused { sentence, remedy }, BTreeSet::new());
+            }
         };
         let now = self.backend.now();
         let facts = Facts::new(policy, seen, ledger, now.civil);
         let mut leases = active(&facts, host).filter(|lease| lease.origin.asked());
         if let Some(lease) = leases.find(|lease| !holders.contains(&lease.by)) {
-            let (_, sentence, remedy) = remedied!(REPLIES, "job/leased", host, by = lease.by);
-            return (CommandReply::Refused { sentence, remedy }, BTreeSet::new());
+            let refusal = CommandReply::refused(
+                format!("{} is using {host}, so it must not reboot now", lease.by),
+                "wait until that lease has ended",
+            );
+            return (refusal, BTreeSet::new());
         }
-        let (work, about_work) = work_against_reboot(policy, seen, ledger, now, host);
+        let (work, work_questions) = work_against_reboot(policy, seen, ledger, now, host);
         if let Some(work) = work {
-            let (sentence, remedy) = match work.blocked() {
-                Some(block) => (block.sentence.clone(), block.remedy.clone()),
-                None => (
+            let refusal = match work.blocked() {
+                Some(block) => CommandReply::blocked_by(block),
+                None => CommandReply::refused(
                     format!("spot is still checking whether a backup or other work runs on {host}"),
                     Text::default(),
                 ),
             };
-            return (CommandReply::Refused { sentence, remedy }, about_work);
+            return (refusal, work_questions);
         }
         let bounds = bounds(policy, seen, ledger, &self.settings, now.civil);
         let under_way = Vec::from_iter(ledger.operations.values());
         match spot_gate::against_reboot(host, &under_way, seen, &bounds) {
             Some((refusal, questions)) => {
                 let remedy = if refusal.waiting { Text::default() } else { refusal.remedy };
-                (
-                    CommandReply::Refused { sentence: refusal.sentence, remedy },
-                    &questions | &about_work,
-                )
+                (CommandReply::refused(refusal.sentence, remedy), &questions | &work_questions)
             }
             None => (CommandReply::Accepted { sentences: vec![], follow: vec![] }, BTreeSet::new()),
         }

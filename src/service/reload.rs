@@ -8,7 +8,8 @@ use spot_model::{Door, Mode};
 use spot_planner::ledger::Entry;
 use tokio::sync::mpsc;
 
-use super::{Service, ServiceSettings};
+use super::policies::node_names;
+use super::{Service, ServiceSettings, SourceContacts};
 
 /// What the service itself takes from a new `spot.yaml`.
 pub struct Reload<S> {
@@ -58,25 +59,24 @@ impl<S: Backend> Service<S> {
         }
         backend(&mut self.backend);
         if let Some(in_force) = &self.policy {
-            let hosts = in_force.policy.hosts().iter();
-            let nodes = hosts.map(|(name, host)| (name.clone(), host.node.clone())).collect();
-            self.backend.name_nodes(&nodes);
+            self.backend.name_nodes(&node_names(&in_force.policy));
         }
         // What was announced while nothing could be powered off has warned nobody.
-        let armed = settings.mode == Mode::Act && self.settings.mode != Mode::Act;
-        if armed || settings.here != self.settings.here {
+        let is_newly_armed = settings.mode == Mode::Act && self.settings.mode != Mode::Act;
+        if is_newly_armed || settings.here != self.settings.here {
             self.withdraw_announced_ends();
         }
         self.settings = settings;
-        let former = std::mem::take(&mut self.doors);
+        let former_doors = std::mem::take(&mut self.doors);
         self.set_doors(&doors);
         for (holder, door) in &mut self.doors {
-            door.asked = former.get(holder).and_then(|former| former.asked);
-            door.first_caller = former.get(holder).and_then(|former| former.first_caller);
+            let former = former_doors.get(holder);
+            door.asked = former.and_then(|former| former.asked);
+            door.first_caller = former.and_then(|former| former.first_caller);
         }
         self.set_price_signal(price_signal);
         if new_source {
-            self.reached = (0, None);
+            self.source_contacts = SourceContacts::default();
         }
         if let Err(fault) =
             self.store.record(self.backend.now(), &[Entry::ConfigReloaded { changes }])

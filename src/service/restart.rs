@@ -67,18 +67,20 @@ impl<S: Backend> Service<S> {
     pub(super) fn resume_timers(&mut self) -> Result<(), JournalError> {
         let (None, Some(in_force)) = (&self.restart.saved, &self.policy) else { return Ok(()) };
         let json = self.store.saved_timers()?;
-        // Without them hosts only stay on longer.
-        let saved: Timers = json.and_then(|it| serde_json::from_str(&it).ok()).unwrap_or_default();
+        // Timers that cannot be read are dropped. Hosts then only stay on longer.
+        let saved: Timers =
+            json.and_then(|json| serde_json::from_str(&json).ok()).unwrap_or_default();
         let now = self.backend.now().civil;
         if let Some(alive) = self.restart.previous_alive {
             let absence =
                 Absence { policy: &in_force.policy, ledger: self.store.ledger(), alive, now };
-            let newly_armed = saved.dry_run && self.settings.mode == Mode::Act;
-            for host in in_force.policy.hosts().keys().filter(|_| !newly_armed) {
-                let Some(end) = absence.announced_end(host, &saved) else {
-                    continue;
-                };
-                self.previous_turn.ends.insert(host.clone(), end);
+            let is_newly_armed = saved.dry_run && self.settings.mode == Mode::Act;
+            if !is_newly_armed {
+                for host in in_force.policy.hosts().keys() {
+                    if let Some(end) = absence.announced_end(host, &saved) {
+                        self.previous_turn.ends.insert(host.clone(), end);
+                    }
+                }
             }
             if now <= alive + QUICK_RESTART {
                 for (holder, door) in &mut self.doors {
@@ -111,26 +113,33 @@ impl<S: Backend> Service<S> {
         unread_signals.retain(|name, history| in_time && !self.signals.resume(name, history));
     }
 
-    /// Saves the timers if they have changed; those of signals as of the look that was `seen`.
+    /// Saves the timers if they have changed; those of signals only if an observation is given.
     pub(super) fn save_timers(&mut self, seen: Option<&Observation>) -> Result<(), JournalError> {
         let (Some(saved), Some(policy)) = (&self.restart.saved, self.policy()) else {
             return Ok(());
         };
-        let (ledger, now) = (self.store.ledger(), self.backend.now().civil);
+        let ledger = self.store.ledger();
+        let now = self.backend.now().civil;
         let ends = self.previous_turn.ends.iter().map(|(host, end)| {
-            // An end that follows the clock would otherwise be written in every turn.
-            let passed = saved.ends.get(host).and_then(|end| end.at).filter(|at| *at <= now);
-            let at = end.at.map(|at| if at <= now { passed.unwrap_or(at) } else { at });
+            // An end that has passed follows the clock, and would be written in every turn. So the
+            // time that was saved first is kept.
+            let saved_at = saved.ends.get(host).and_then(|end| end.at);
+            let at = match (end.at, saved_at) {
+                (Some(at), Some(saved_at)) if at <= now && saved_at <= now => Some(saved_at),
+                (at, _) => at,
+            };
             (host.clone(), AnnouncedEnd { at, ..*end })
         });
-        let doors = ledger.in_use.doors();
-        let mut signals = seen
-            .map_or_else(|| saved.signals.clone(), |seen| turning_signals(policy, ledger, seen));
+        let last_request = |holder: &String| Some((holder.clone(), self.doors.get(holder)?.asked?));
+        let mut signals = match seen {
+            Some(seen) => turning_signals(policy, ledger, seen),
+            None => saved.signals.clone(),
+        };
         signals.extend(self.restart.unread_signals.clone());
         let timers = Timers {
             dry_run: self.settings.mode == Mode::DryRun,
             ends: ends.collect(),
-            doors: doors.filter_map(|by| Some((by.clone(), self.doors.get(by)?.asked?))).collect(),
+            doors: ledger.in_use.doors().filter_map(last_request).collect(),
             signals,
             pool: self.previous_turn.pool.watches.clone(),
             waiting: self.power_off_watch.waits.clone(),
@@ -145,7 +154,8 @@ impl<S: Backend> Service<S> {
     }
 }
 
-/// The signals whose last reading differs from what counts.
+/// The signals on which a condition is about to begin or cease to count: their last reading says
+/// otherwise than the ledger.
 fn turning_signals(
     policy: &Policy,
     ledger: &Ledger,
@@ -180,7 +190,8 @@ impl Absence<'_> {
             .then_some(AnnouncedEnd { at: Some(self.now), ..AnnouncedEnd::default() })
     }
 
-    /// A window ends when its policy has said it would, unless a lease has lasted longer.
+    /// Whether a window has closed during the absence. Its end needs no notice, because the owner
+    /// knows it from the policy, unless the policy is newer or a lease has lasted longer.
     fn window_has_closed(&self, host: &HostName) -> bool {
         let open = self.policy.opening(host, self.alive, &[]);
         let window = open.or_else(|| self.policy.next_opening(host, self.alive, &[]));

@@ -50,7 +50,7 @@ impl<S: Backend> Service<S> {
                 Some(sentence) => CommandReply::Refused { sentence, remedy: Text::default() },
                 None => CommandReply::Accepted { sentences: vec![], follow: vec![] },
             };
-            self.pending_replies.extend(check.reply_to.map(|reply_to| (reply_to, reply)));
+            self.queue_reply(check.reply_to, reply);
         }
     }
 
@@ -61,15 +61,20 @@ impl<S: Backend> Service<S> {
         plan: &Plan,
     ) -> Option<String> {
         let is_on = seen.is_complete() && plan.state(host).serves();
-        let Some(policy) = self.policy().filter(|_| is_on) else {
-            return Some(format!("{host} is not ready"));
+        let policy = match self.policy() {
+            Some(policy) if is_on => policy,
+            Some(_) | None => return Some(format!("{host} is not ready")),
         };
         let answer = seen.answer(&Question::Membership(host.clone()), std::time::Duration::ZERO);
         if answer.is_none() && !seen.is_machine(host) {
             return Some(format!("the API of {host} does not answer"));
         }
+        let Some(undrained) = *undrained else {
+            // Only the API was to be checked.
+            return None;
+        };
         let (missing, questions) =
-            guest_not_back(policy, seen, self.store.ledger(), plan, host, (*undrained)?);
+            guest_not_back(policy, seen, self.store.ledger(), plan, host, undrained);
         self.questions.extend(questions);
         missing
     }

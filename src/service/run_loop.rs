@@ -59,7 +59,7 @@ impl<S: Backend> Service<S> {
                 () = &mut stop => break,
                 Some(reload) = self.reloads.next() => self.reload(reload).await,
                 Some(submission) = channels.commands.recv() => inbox.commands.push(submission),
-                Some(news) = channels.policies.recv() => inbox.policy = Some(news),
+                Some(update) = channels.policies.recv() => inbox.policy = Some(update),
                 Some(knock) = channels.knocks.recv() => inbox.knocks.push(knock),
                 () = changed(&mut self.source) => {}
                 () = channels.visits.notified() => {}
@@ -94,7 +94,8 @@ impl<S: Backend> Service<S> {
     /// Journals an orderly stop.
     fn stop(&mut self) {
         let mut entries = self.plugs.restored();
-        entries.extend(self.energy.take().into_iter().chain([Entry::Stopped]));
+        entries.extend(self.energy.take());
+        entries.push(Entry::Stopped);
         if let Err(fault) = self.store.record(self.backend.now(), &entries) {
             tracing::warn!("the end could not be written down: {}", fault.sentence());
         }
@@ -102,13 +103,13 @@ impl<S: Backend> Service<S> {
 }
 
 impl InboxReceivers {
-    /// For a service without channels and magic packets.
+    /// For a service without doors and magic packets.
     pub fn new(
-        asks: mpsc::Receiver<Submission>,
+        commands: mpsc::Receiver<Submission>,
         policies: mpsc::Receiver<PolicyUpdate>,
     ) -> InboxReceivers {
         InboxReceivers {
-            commands: asks,
+            commands,
             policies,
             visits: DoorVisits::default(),
             knocks: mpsc::channel(1).1,
@@ -153,8 +154,9 @@ fn in_one_line(status: &Status) -> String {
     if let Some(trouble) = &status.trouble {
         return plain(&trouble.sentence);
     }
-    let one = |host: &HostView| format!("{} {}", host.name, host.state);
-    let mut hosts: Vec<String> = status.hosts.iter().take(HOSTS_AT_MOST).map(one).collect();
+    let name_and_state = |host: &HostView| format!("{} {}", host.name, host.state);
+    let mut hosts: Vec<String> =
+        status.hosts.iter().take(HOSTS_AT_MOST).map(name_and_state).collect();
     if status.hosts.len() > HOSTS_AT_MOST {
         hosts.push("…".into());
     }

@@ -53,9 +53,14 @@ impl Signals {
         let mut known = self.known();
         let Some(signal) = known.signals.get_mut(name) else { return false };
         let Some((value, _)) = signal.last.clone() else { return false };
-        let first_read = signal.before.remove("").filter(|_| value != history.last);
+        // The empty value stands for the unknown one before the first reading.
+        let first_read = signal.before.remove("");
         let mut before = history.before.clone();
-        before.extend(first_read.map(|at| (history.last.clone(), at)));
+        if let Some(first_read) = first_read
+            && value != history.last
+        {
+            before.insert(history.last.clone(), first_read);
+        }
         before.append(&mut signal.before);
         signal.before = before;
         true
@@ -87,8 +92,10 @@ impl Signals {
         if *self.0.paused.borrow() == names {
             return;
         }
-        for (_, signal) in self.known().signals.iter_mut().filter(|(it, _)| names.contains(*it)) {
-            *signal = Signal { ups: signal.ups, ..Signal::default() };
+        for (name, signal) in &mut self.known().signals {
+            if names.contains(name) {
+                *signal = Signal { ups: signal.ups, ..Signal::default() };
+            }
         }
         self.0.paused.send_replace(names);
     }
@@ -100,15 +107,19 @@ impl Signals {
         let mut known = self.known();
         let reading = SignalReading { at: reading.at + known.clock_offset, ..reading };
         let Some(signal) = known.signals.get_mut(name) else { return };
-        let value = |signal: &Signal| signal.last.as_ref().map(|(value, _)| value.clone());
-        let (before, ended) = (value(signal), signal.list.last().copied());
+        let last_value = |signal: &Signal| signal.last.as_ref().map(|(value, _)| value.clone());
+        let old_value = last_value(signal);
+        let old_last_period = signal.list.last().copied();
         signal.take(reading);
-        if signal.list.last() != ended.as_ref() {
-            return self.0.notify.notify_one();
+        if signal.list.last() != old_last_period.as_ref() {
+            self.0.notify.notify_one();
+            return;
         }
-        let Some(now) = value(signal).filter(|now| before.as_ref() != Some(now)) else { return };
-        let begins = |one: &Condition| one.signal == name && one.holds(&now) == Some(true);
-        if known.awaited.iter().any(begins) {
+        let Some(value) = last_value(signal) else { return };
+        let holds_now = |condition: &Condition| {
+            condition.signal == name && condition.holds(&value) == Some(true)
+        };
+        if old_value.as_ref() != Some(&value) && known.awaited.iter().any(holds_now) {
             self.0.notify.notify_one();
         }
     }
@@ -126,7 +137,9 @@ impl Signals {
         for name in rules.filter_map(|rule| rule.cheapest.as_ref()) {
             known.signals.entry(name.clone()).or_insert_with(unnamed);
         }
-        known.signals.values_mut().for_each(|signal| signal.advance(now));
+        for signal in known.signals.values_mut() {
+            signal.advance(now);
+        }
         let mut signals = known.signals.clone();
         for condition in policy.into_iter().flat_map(Policy::guest_conditions) {
             signals.entry(condition.signal.clone()).or_insert_with(unnamed);

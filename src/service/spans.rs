@@ -12,7 +12,8 @@ pub(super) fn operation(id: OperationId, host: Option<&HostName>, guest: Option<
 
 /// The span in which an entry of the journal is logged. `command` numbers the command that made it.
 pub(super) fn of_entry(view: &EntryView, command: Option<u64>) -> Span {
-    let (host, guest) = (view.host.as_ref(), view.guest);
+    let host = view.host.as_ref();
+    let guest = view.guest;
     match (view.operation, command) {
         (Some(id), _) => operation(id, host, guest),
         (None, Some(id)) => {

@@ -21,7 +21,7 @@ use crate::journal::{JournalError, JournalStore};
 
 /// The largest accepted difference: windows last minutes at least, and a host's clock may be
 /// adjusted slowly for a while after its boot.
-const APART: Duration = Duration::from_secs(120);
+const CLOCK_TOLERANCE: Duration = Duration::from_secs(120);
 /// A smaller difference between two readings is not a step of the clock.
 const SMALLEST_STEP: Duration = Duration::from_secs(1);
 
@@ -67,16 +67,17 @@ impl Timekeeping {
         store: &JournalStore,
         backend: &mut AdjustedTime<impl Backend>,
     ) -> Timekeeping {
-        let (record, system) = (saved.renewed(&backend.inner), backend.now());
+        let record = saved.renewed(&backend.inner);
+        let system = backend.now();
         let alive = store.last_alive().unwrap_or_default();
-        let shown = system.civil + SignedDuration::from_secs(record.offset_seconds);
-        let now =
-            Moment { civil: if shown < alive { alive + SMALLEST_STEP } else { shown }, ..system };
+        let estimate = system.civil + SignedDuration::from_secs(record.offset_seconds);
+        let civil = if estimate < alive { alive + SMALLEST_STEP } else { estimate };
+        let now = Moment { civil, ..system };
         if now != system {
             backend.estimate(Duration::ZERO, now);
         }
         let continues_estimate = record == saved || now != system;
-        let doubted_since = store.ledger().clock_stepped.filter(|_| continues_estimate);
+        let doubted_since = if continues_estimate { store.ledger().clock_stepped } else { None };
         Timekeeping {
             record,
             last_check: now,
@@ -95,7 +96,8 @@ impl Timekeeping {
     /// Whether the clock has stepped back a little, and has not reached that time again. That is
     /// waited out, because decisions compare the dates of what came before and after it.
     pub fn repeats(&mut self, now: Timestamp) -> bool {
-        let repeats = self.latest.is_some_and(|latest| now < latest && latest <= now + APART);
+        let repeats =
+            self.latest.is_some_and(|latest| now < latest && latest <= now + CLOCK_TOLERANCE);
         if !repeats {
             self.latest = Some(now);
         }
@@ -104,8 +106,10 @@ impl Timekeeping {
 
     /// A quiet turn reads the clock of only one host. All are asked while they disagree.
     pub fn questions(&self, seen: &Observation) -> Vec<Question> {
-        let hosts = self.hosts_disagree.then(|| seen.members());
-        hosts.into_iter().flatten().map(Question::Readiness).collect()
+        if !self.hosts_disagree {
+            return Vec::new();
+        }
+        seen.members().into_iter().map(Question::Readiness).collect()
     }
 
     /// Whether the system clock may be used. The verdict replaces the state in `seen`.
@@ -115,7 +119,7 @@ impl Timekeeping {
         if self.record.was_synchronised && seen.clock != ClockState::Vouched {
             seen.clock = ClockState::Synchronised;
         }
-        let has_gone_back = system.now().civil + APART < self.trusted_until.civil;
+        let has_gone_back = system.now().civil + CLOCK_TOLERANCE < self.trusted_until.civil;
         let is_usable = is_plausible(seen, here) && (seen.clock_is_trusted() || !has_gone_back);
         if !is_usable {
             seen.clock = ClockState::Unsynchronised;
@@ -126,10 +130,10 @@ impl Timekeeping {
 
     /// The best estimate: the time that was `counted` on since the last check, or the hosts' time.
     fn estimate(&self, counted: Timestamp, of_hosts: Option<Timestamp>) -> Timestamp {
-        let is_better = |theirs: &Timestamp| {
+        let is_better = |hosts_time: &Timestamp| {
             !self.was_right
-                && *theirs > self.trusted_until.civil
-                && theirs.duration_since(counted).unsigned_abs() > APART
+                && *hosts_time > self.trusted_until.civil
+                && hosts_time.duration_since(counted).unsigned_abs() > CLOCK_TOLERANCE
         };
         of_hosts.filter(is_better).unwrap_or(counted)
     }
@@ -145,7 +149,8 @@ impl<S: Backend> Service<S> {
     /// Judges the clock, journals a change of the verdict, and dates `seen` by the time that
     /// applies from now on.
     pub(super) fn check_clock(&mut self, seen: &mut Observation) -> Result<(), JournalError> {
-        let (system, here) = (self.backend.inner.now(), &self.settings.here);
+        let system = self.backend.inner.now();
+        let here = &self.settings.here;
         let is_usable = self.time.judge(seen, here, &self.backend.inner);
         let behind = behind(seen, here);
         let Timekeeping { last_check, trusted_until, .. } = self.time;
@@ -154,7 +159,8 @@ impl<S: Backend> Service<S> {
         let civil = if is_usable { system.civil } else { self.time.estimate(counted, of_hosts) };
         let now = Moment { civil, ..system };
 
-        let (since, by) = (trusted_until.civil, civil.duration_since(counted));
+        let since = trusted_until.civil;
+        let by = civil.duration_since(counted);
         let is_estimated = !is_usable || self.backend.is_estimating();
         let correction = (is_estimated && by.unsigned_abs() >= SMALLEST_STEP)
             .then_some(ClockCorrection { since, by });
@@ -164,8 +170,12 @@ impl<S: Backend> Service<S> {
             let seconds = behind.unwrap_or_default().as_secs().saturating_neg();
             entries.push(Entry::ClockStepped { seconds, trusted_until: Some(since) });
         }
-        entries.extend(correction.map(|correction| Entry::ClockCorrected { correction }));
-        entries.extend(doubted_since.filter(|_| is_usable).map(|_| Entry::ClockSettled));
+        if let Some(correction) = correction {
+            entries.push(Entry::ClockCorrected { correction });
+        }
+        if is_usable && doubted_since.is_some() {
+            entries.push(Entry::ClockSettled);
+        }
         self.store.record(now, &entries)?;
 
         if !is_usable || correction.is_some() {
@@ -179,13 +189,17 @@ impl<S: Backend> Service<S> {
             }
         }
         if seen.clock_is_trusted() {
-            (self.time.trusted_until, self.time.was_right) = (now, true);
+            self.time.trusted_until = now;
+            self.time.was_right = true;
         }
         self.time.last_check = now;
         self.time.record.offset_seconds = civil.duration_since(system.civil).as_secs();
         self.signals.set_clock_offset(self.backend.offset());
         self.time.shared_offset.set(self.backend.offset());
-        correction.map_or(Ok(()), |correction| self.correct_timers(correction))
+        if let Some(correction) = correction {
+            self.correct_timers(correction)?;
+        }
+        Ok(())
     }
 
     /// Corrects the times that are not in the ledger.
@@ -193,7 +207,7 @@ impl<S: Backend> Service<S> {
         correction.shift(&mut self.time.latest);
         correction.shift(self.doors.values_mut().filter_map(|door| door.asked.as_mut()));
         self.signals.correct_times(correction);
-        if correction.by.unsigned_abs() > APART {
+        if correction.by.unsigned_abs() > CLOCK_TOLERANCE {
             self.activity = GuestActivity::default();
             self.previous_turn.pool.watches.clear();
             self.withdraw_announced_ends();
@@ -205,8 +219,9 @@ impl<S: Backend> Service<S> {
 
     /// Every host gets a new half hour of notice before it goes off.
     pub(super) fn withdraw_announced_ends(&mut self) {
-        for ends in self.previous_turn.ends.values_mut() {
-            (ends.at, ends.notice) = (None, None);
+        for end in self.previous_turn.ends.values_mut() {
+            end.at = None;
+            end.notice = None;
         }
     }
 }
@@ -222,12 +237,16 @@ fn is_plausible(seen: &Observation, here: &Here) -> bool {
 
 /// By how much the clock of `spot` is behind, if most machines other than its own say so.
 fn behind(seen: &Observation, here: &Here) -> Option<SignedDuration> {
-    let own = |host: &HostName| matches!(here, Here::Host(own) if own == host);
-    let mut others: Vec<SignedDuration> =
-        seen.clocks.iter().filter(|(host, _)| !own(host)).map(|(_, ahead)| *ahead).collect();
-    others.sort();
-    let apart = others.iter().filter(|ahead| ahead.unsigned_abs() > APART).count();
-    (apart * 2 > others.len()).then(|| others[others.len() / 2])
+    let is_own_host = |host: &HostName| matches!(here, Here::Host(own_host) if own_host == host);
+    let mut offsets: Vec<SignedDuration> = seen
+        .clocks
+        .iter()
+        .filter(|(host, _)| !is_own_host(host))
+        .map(|(_, ahead)| *ahead)
+        .collect();
+    offsets.sort();
+    let disagreeing = offsets.iter().filter(|ahead| ahead.unsigned_abs() > CLOCK_TOLERANCE).count();
+    (disagreeing * 2 > offsets.len()).then(|| offsets[offsets.len() / 2])
 }
 
 #[cfg(test)]

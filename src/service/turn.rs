@@ -35,6 +35,14 @@ pub(super) struct TurnResult {
     pub pace: Duration,
 }
 
+/// The hosts that the quorum never allows to be off together, cached with the policy and the votes
+/// for which they were computed.
+pub(super) struct NeverOffTogether {
+    policy: Arc<Policy>,
+    votes: Votes,
+    sentences: Vec<String>,
+}
+
 impl<S: Backend> Service<S> {
     /// The part of a turn after the observation: detects changes, plans, runs the safety check,
     /// journals the decisions and sends the requests.
@@ -50,20 +58,21 @@ impl<S: Backend> Service<S> {
         let Some(policy) = self.policy.as_ref().map(|in_force| in_force.policy.clone()) else {
             return Ok(self.wait_for_a_policy(seen));
         };
-        let changed = self.follow_hooks(&policy, seen, now)? || changed;
+        let hook_ended = self.follow_hooks(&policy, seen, now)?;
         let mut plan = self.plan(&policy, seen, now)?;
         let ruling = self.run_gate(&policy, &plan, seen, now);
         self.journal_decisions(&policy, &mut plan, &ruling, seen, now)?;
         self.save_timers(Some(seen))?;
-        let waiting = ruling.refusals.iter().any(|refusal| refusal.waiting);
+        let gate_waits = ruling.refusals.iter().any(|refusal| refusal.waiting);
         let requests_sent = self.send_requests(&mut plan, ruling.cleared).await?;
         plan.refresh_states(seen, self.store.ledger(), now.civil);
         let has_new_questions = self.queue_questions(&plan, ruling.questions, seen);
-        let pace = self.pace(&plan, seen, waiting);
+        let pace = self.pace(&plan, seen, gate_waits);
         self.questions.extend(self.time.questions(seen));
         // Work in progress waits for answers that have not been requested yet.
-        let at_once = has_new_questions && (pace == BUSY_INTERVAL || changed || requests_sent > 0);
-        Ok(TurnResult { plan, requests_sent, pace: if at_once { Duration::ZERO } else { pace } })
+        let is_working = pace == BUSY_INTERVAL || changed || hook_ended || requests_sent > 0;
+        let pace = if has_new_questions && is_working { Duration::ZERO } else { pace };
+        Ok(TurnResult { plan, requests_sent, pace })
     }
 
     /// Journals what has changed since the last observation, and returns whether anything has.
@@ -80,8 +89,8 @@ impl<S: Backend> Service<S> {
         );
         // In the same write as the news, so that no crash comes between a boot and its hooks.
         if let Some(policy) = policy {
-            let (ledger, mode) = (self.store.ledger(), self.settings.mode);
-            news.extend(hooks::of_ready_hosts(policy, ledger, &news, mode));
+            let ledger = self.store.ledger();
+            news.extend(hooks::of_ready_hosts(policy, ledger, &news, self.settings.mode));
         }
         self.store.record(seen.at, &news)?;
         self.apply_chosen_hours();
@@ -117,15 +126,11 @@ impl<S: Backend> Service<S> {
     ) -> Result<Plan, JournalError> {
         let closed = self.open_doors(seen, now)?;
         let mut plan = plan::plan(policy, seen, self.store.ledger(), now, &self.previous_turn);
-        let listen_fault =
-            self.listen_error.borrow().as_ref().map(|why| blocked!("knock_deaf", why));
-        plan.blocked.extend(
-            closed
-                .values()
-                .cloned()
-                .chain(self.never_off_together(policy, now))
-                .chain(listen_fault),
-        );
+        plan.blocked.extend(closed.values().cloned());
+        plan.blocked.extend(self.never_off_together(policy, now));
+        if let Some(why) = self.listen_error.borrow().as_ref() {
+            plan.blocked.push(blocked!("knock_deaf", why));
+        }
         plan.closed_doors = closed;
         self.follow_door_addresses(policy, &mut plan, seen, now)?;
         self.signals.wait_for(std::mem::take(&mut plan.awaited));
@@ -165,26 +170,22 @@ impl<S: Backend> Service<S> {
         self.previous_turn.coming_sleeps.clone_from(&plan.coming_sleeps);
         self.previous_turn.objections.clone_from(&plan.recent_objections);
         let ledger = self.store.ledger();
-        let declined =
-            self.power_off_watch.abandon_stalled(plan, ruling, (seen, ledger), now.civil);
+        let declined = self.power_off_watch.abandon_stalled(plan, ruling, seen, ledger, now.civil);
         plan.add_refusals(block_log::refusals(plan, &ruling.refusals, ledger, now.civil));
         let mut entries = std::mem::take(&mut plan.entries);
         entries.extend(declined);
         let cleared = ruling.cleared.iter().map(Cleared::request);
         entries.extend(cleared.filter_map(|request| plan.cause_of_stop(request)));
-        let of_hooks = hooks::of_sleeps(policy, (plan, ruling), (seen, ledger));
+        let hook_entries = hooks::of_sleeps(policy, plan, ruling, seen, ledger);
         // Hooks and a new choice of voters take effect with the next plan.
-        let voters = entries.iter().any(|entry| matches!(entry, Entry::VotersChosen { .. }));
-        if voters || !of_hooks.is_empty() {
+        let has_new_voters =
+            entries.iter().any(|entry| matches!(entry, Entry::VotersChosen { .. }));
+        if has_new_voters || !hook_entries.is_empty() {
             plan.revisit(now.civil);
         }
-        entries.extend(of_hooks);
-        entries.extend(self.energy.count(
-            (policy, plan),
-            (seen, ledger),
-            self.settings.price.as_ref(),
-            now,
-        ));
+        entries.extend(hook_entries);
+        let price = self.settings.price.as_ref();
+        entries.extend(self.energy.count(policy, plan, seen, ledger, price, now));
         entries.extend(block_log::changes(
             plan,
             &ruling.refusals,
@@ -194,7 +195,7 @@ impl<S: Backend> Service<S> {
         ));
         if seen.is_complete() {
             let mode = self.settings.mode;
-            entries.extend(self.on_causes.changes((policy, plan), ledger, mode, now.civil));
+            entries.extend(self.on_causes.changes(policy, plan, ledger, mode, now.civil));
         }
         self.store.record(now, &entries)?;
         self.on_causes.journaled(&entries, now.civil);
@@ -216,7 +217,9 @@ impl<S: Backend> Service<S> {
         execute::send_cleared(cleared, &because, &mut self.store, &self.backend).await?;
         // Wake-up packets that are not sent, in a dry run or after a refusal, do not shorten the
         // interval between turns.
-        if let Some(at) = plan.next_packets.filter(|_| requests_sent > 0) {
+        if requests_sent > 0
+            && let Some(at) = plan.next_packets
+        {
             plan.revisit(at);
         }
         Ok(requests_sent)
@@ -231,13 +234,17 @@ impl<S: Backend> Service<S> {
             return Vec::new();
         };
         let votes = Votes { hosts: hosts.clone(), device };
-        let known = self.never_off_together.as_ref();
-        if known.is_none_or(|(at, for_votes, _)| !Arc::ptr_eq(at, policy) || *for_votes != votes) {
+        let is_cached = self
+            .never_off_together
+            .as_ref()
+            .is_some_and(|cached| Arc::ptr_eq(&cached.policy, policy) && cached.votes == votes);
+        if !is_cached {
             let found = never_off(policy, &votes, now.civil);
             let sentences = found.iter().map(NeverOff::sentence).collect();
-            self.never_off_together = Some((policy.clone(), votes, sentences));
+            self.never_off_together =
+                Some(NeverOffTogether { policy: policy.clone(), votes, sentences });
         }
-        let sentences = self.never_off_together.iter().flat_map(|(_, _, sentences)| sentences);
+        let sentences = self.never_off_together.iter().flat_map(|cached| &cached.sentences);
         sentences.map(|sentence| blocked!("never_together", sentence)).collect()
     }
 

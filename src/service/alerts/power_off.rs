@@ -12,7 +12,7 @@ use spot_planner::status::{
     BlockView, GuestView, HostView, ModeCode, OtherwiseCode, ReasonView, Status,
 };
 
-use super::{Alert, AlertKey, AlertKind, AlertTopic, Severity, Wording, happened};
+use super::{Alert, AlertKey, AlertKind, AlertTopic, Severity, Wording, event_alert};
 
 /// A new service has found every reason of a host after this time.
 const REASONS_FOUND_WITHIN: Duration = Duration::from_mins(1);
@@ -46,8 +46,8 @@ struct Announcement<'s> {
 /// window. That is a warning only if it may interrupt somebody's work.
 pub(super) fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
     let announcement = Announcement::of(host, status)?;
-    let key = AlertTopic::Sleeps.of(host);
-    let alert = happened(key, AlertKind::Hosts, announcement.severity(), announcement.wording());
+    let key = AlertTopic::Sleeps.host_key(host);
+    let alert = event_alert(key, AlertKind::Hosts, announcement.severity(), announcement.wording());
     Some(Alert { after: announcement.confirmed_after(), is_forecast: true, ..alert })
 }
 
@@ -239,7 +239,7 @@ fn is_powered_off_without_reason(host: &HostView, status: &Status) -> bool {
         && host.proven
         && !matches!(sleep_verdict(host, status), SleepVerdict::Unread | SleepVerdict::NeededAgain)
         && (is_sent_off || !has_bad_card)
-        && !status.holds.iter().any(|hold| hold.code == BlockCode::ClockUnsure)
+        && !status.holds.iter().any(|block| block.code == BlockCode::ClockUnsure)
         && !host.draining
 }
 
@@ -289,5 +289,8 @@ pub(super) fn use_limit_alert(guest: &GuestView, status: &Status) -> Option<Aler
         guest: Some(vmid.to_string()),
         part: None,
     };
-    Some(Alert { is_forecast: true, ..happened(key, AlertKind::Hosts, Severity::Warning, wording) })
+    Some(Alert {
+        is_forecast: true,
+        ..event_alert(key, AlertKind::Hosts, Severity::Warning, wording)
+    })
 }

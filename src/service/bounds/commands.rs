@@ -60,6 +60,11 @@ fn is_command(lease: &Lease, mode: Mode, now: Timestamp) -> bool {
 
 /// The guests that have left a host for its test wake, with that host.
 pub(super) fn left_for_test(ledger: &Ledger) -> BTreeMap<Vmid, HostName> {
-    let guests = ledger.guests.iter();
-    guests.filter_map(|(vmid, record)| Some((*vmid, record.left_for_test.clone()?.0))).collect()
+    let mut guests = BTreeMap::new();
+    for (vmid, record) in &ledger.guests {
+        if let Some((host, _)) = &record.left_for_test {
+            guests.insert(*vmid, host.clone());
+        }
+    }
+    guests
 }

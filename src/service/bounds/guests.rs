@@ -25,7 +25,7 @@ pub(super) fn guest_bounds(
     now: Timestamp,
 ) -> GuestBounds {
     let mut bounds = GuestBounds::default();
-    for (vmid, rule) in ruled(policy, seen, ledger) {
+    for (vmid, rule) in certain_rules(policy, seen, ledger) {
         let has_hours = !rule.run.is_empty();
         let within_its_hours = has_hours && rule.window_at(now).0.is_some();
         if stops(rule) || (has_hours && !within_its_hours) {
@@ -41,7 +41,7 @@ pub(super) fn guest_bounds(
             bounds.may_start.insert(vmid);
         }
     }
-    bounds.may_stop.extend(rested(policy, seen, ledger, false));
+    bounds.may_stop.extend(resting(policy, seen, ledger, false));
     bounds.may_stop.extend(stopped_by_command(policy, seen, ledger, dependencies, now));
 
     let to_start_again = ledger.guests.iter().filter(|(_, record)| record.stopped().is_some());
@@ -92,29 +92,39 @@ fn has_ended_since_boot(guest: Vmid, ledger: &Ledger) -> bool {
     ledger.since_boot(guest).is_some_and(|last| last.what == GuestState::Off)
 }
 
-/// The guests for which a `rest_when` holds; with `over_leases`, only one that suspends leases.
-pub(super) fn rested(
+/// The guests for which a `rest_when` with `over_leases` holds.
+pub(super) fn with_suspended_leases(
     policy: &Policy,
     seen: &Observation,
     ledger: &Ledger,
-    over_leases: bool,
 ) -> Vec<Vmid> {
-    let rested = seen.guests.iter().filter(|(vmid, guest)| {
+    resting(policy, seen, ledger, true)
+}
+
+/// The guests for which a `rest_when` holds.
+fn resting(
+    policy: &Policy,
+    seen: &Observation,
+    ledger: &Ledger,
+    only_over_leases: bool,
+) -> Vec<Vmid> {
+    let resting = seen.guests.iter().filter(|(vmid, guest)| {
         let mut rests = policy.guest_rest_conditions(GuestTraits::of(**vmid, guest, || None));
         rests.any(|(_, rest)| {
-            rest.over_leases >= over_leases && ledger.conditions.counting(&rest.is).is_some()
+            (rest.over_leases || !only_over_leases)
+                && ledger.conditions.counting(&rest.is).is_some()
         })
     });
-    rested.map(|(vmid, _)| *vmid).collect()
+    resting.map(|(vmid, _)| *vmid).collect()
 }
 
 /// Whether PVE shows the pool of every guest to the API token.
 fn shows_pools(seen: &Observation) -> bool {
     match seen.permissions() {
         Some(rights) => {
-            let mut deeper = rights.by_path.keys().filter(|path| path.starts_with("/pool"));
+            let mut pool_paths = rights.by_path.keys().filter(|path| path.starts_with("/pool"));
             rights.allow("/pool/any", "Pool.Audit")
-                && deeper.all(|path| rights.allow(path, "Pool.Audit"))
+                && pool_paths.all(|path| rights.allow(path, "Pool.Audit"))
         }
         // If the token's rights could not be read, any guest shown in a pool proves it.
         None => seen.guests.values().any(|guest| guest.pool.is_some()),
@@ -122,7 +132,7 @@ fn shows_pools(seen: &Observation) -> bool {
 }
 
 /// The rule of each guest, if it is certain which one applies.
-fn ruled<'a>(
+fn certain_rules<'a>(
     policy: &'a Policy,
     seen: &Observation,
     ledger: &Ledger,
@@ -131,16 +141,16 @@ fn ruled<'a>(
     let by_pool = policy.guest_rules().iter().any(|rule| rule.matches.pool.is_some());
     let pools_known = !by_pool || shows_pools(seen);
     let matcher = policy.matcher();
-    let ruled = |(vmid, guest): (&Vmid, &ObservedGuest)| {
-        let known = || ledger.guest(*vmid).name.as_deref();
-        let traits = GuestTraits::of(*vmid, guest, known);
+    let with_rule = |(vmid, guest): (&Vmid, &ObservedGuest)| {
+        let last_known_name = || ledger.guest(*vmid).name.as_deref();
+        let traits = GuestTraits::of(*vmid, guest, last_known_name);
         // A guest whose name or pool is unknown might match another rule, so none applies.
-        if traits.name.is_none() && by_name || guest.pool.is_none() && !pools_known {
+        if (traits.name.is_none() && by_name) || (guest.pool.is_none() && !pools_known) {
             return None;
         }
         Some((*vmid, matcher.rule(&traits)?))
     };
-    seen.guests.iter().filter_map(ruled).collect()
+    seen.guests.iter().filter_map(with_rule).collect()
 }
 
 /// Whether the rule allows a shutdown if the guest cannot migrate.

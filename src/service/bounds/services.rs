@@ -43,17 +43,16 @@ pub(super) fn qnetd_in(policy: &Policy, seen: &Observation, ledger: &Ledger) -> 
         Some(Qnetd::Outside) => return QnetdIn::None,
         None => {}
     }
-    let on_host = policy.hosts().values().any(|host| host.serves.contains(&Serves::Qnetd));
-    let (Some((_, votes)), Some((_, device, true))) = (&ledger.votes, ledger.device) else {
+    if policy.hosts().values().any(|host| host.serves.contains(&Serves::Qnetd)) {
+        return QnetdIn::None;
+    }
+    let (Some((_, votes)), Some((_, device_votes, true))) = (&ledger.votes, ledger.device) else {
         return QnetdIn::None;
     };
-    let (members, stopping) = (seen.members(), ledger.stopping());
+    let members = seen.members();
+    let stopping = ledger.stopping();
     let stays = |host: &HostName| members.contains(host) && !stopping.contains(host);
     let present: u32 = votes.iter().filter(|(host, _)| stays(host)).map(|(_, votes)| votes).sum();
-    let needed = (votes.values().sum::<u32>() + device) / 2 + 1;
-    match on_host {
-        true => QnetdIn::None,
-        false if present < needed => QnetdIn::Any,
-        false => QnetdIn::Undeclared,
-    }
+    let needed = (votes.values().sum::<u32>() + device_votes) / 2 + 1;
+    if present < needed { QnetdIn::Any } else { QnetdIn::Undeclared }
 }

@@ -23,13 +23,12 @@ impl CommandContext<'_> {
         goes_off: Option<Timestamp>,
         digest: &str,
     ) -> Result<Accepted, CommandReply> {
-        self.not_dry_run()?;
+        self.ensure_not_dry_run()?;
         if !self.known_host(host)?.can_wake() && !self.seen.is_member(host) {
             return Err(refused!("no_address", host));
         }
-        let (host, digest, expires) =
-            (host.clone(), digest.into(), self.now.civil + LINK_VALID_FOR);
-        let link = HourLink { host, digest, expires, goes_off };
+        let expires = self.now.civil + LINK_VALID_FOR;
+        let link = HourLink { host: host.clone(), digest: digest.into(), expires, goes_off };
         Ok(Accepted { entries: vec![Entry::LinkMade { link }], ..Accepted::default() })
     }
 
@@ -41,11 +40,11 @@ impl CommandContext<'_> {
                 "use the web UI, or the link in a newer notification",
             ));
         };
-        let mut granted = self.another_hour(&link.host, link.goes_off, by)?;
-        granted
+        let mut accepted = self.another_hour(&link.host, link.goes_off, by)?;
+        accepted
             .entries
             .insert(0, Entry::LinkUsed { host: link.host.clone(), digest: digest.into() });
-        Ok(granted)
+        Ok(accepted)
     }
 
     pub(super) fn another_hour(
@@ -54,10 +53,10 @@ impl CommandContext<'_> {
         goes_off: Option<Timestamp>,
         by: &str,
     ) -> Result<Accepted, CommandReply> {
-        self.not_dry_run()?;
+        self.ensure_not_dry_run()?;
         let settings = self.known_host(host)?;
-        self.not_set_aside(host)?;
-        if self.despite_outage(host, None, false).is_err() {
+        self.ensure_not_set_aside(host)?;
+        if self.outage_warning(host, None, false).is_err() {
             return Err(CommandReply::refused(
                 format!("the UPS of {host} is on battery"),
                 "try again when the power is back",
@@ -73,26 +72,29 @@ impl CommandContext<'_> {
             from: None,
             confirmed: false,
         };
-        let mut granted = self.with_command_number(self.up(host, settings, &lease_request)?);
+        let mut accepted = self.with_command_number(self.up(host, settings, &lease_request)?);
         if let Some(until) = self.later_end(host, begins + EXTENSION) {
-            granted.sentences = vec![text!(REPLIES, "hour/longer", host, until)];
+            accepted.sentences = vec![text!(REPLIES, "hour/longer", host, until)];
         }
-        Ok(granted)
+        Ok(accepted)
     }
 
     /// The end of the leases and the window that keep a host on beyond `end`. They may be newer
     /// than a link.
     fn later_end(&self, host: &HostName, end: Timestamp) -> Option<Timestamp> {
         let facts = self.facts()?;
-        let leases = self.active_leases(host).into_iter().filter_map(|lease| lease.until);
-        let leased = leases.fold(end, Timestamp::max);
-        let window = facts.policy.opening(host, leased, &facts.backups);
-        let window = window.filter(|_| paused(&facts, host).is_none());
-        let last = window.and_then(|(_, opening)| opening.closes).unwrap_or(leased);
-        (last > end).then_some(last)
+        let lease_ends = self.active_leases(host).into_iter().filter_map(|lease| lease.until);
+        let mut last_end = lease_ends.fold(end, Timestamp::max);
+        if let Some((_, window)) = facts.policy.opening(host, last_end, &facts.backups)
+            && let Some(closes) = window.closes
+            && paused(&facts, host).is_none()
+        {
+            last_end = closes;
+        }
+        (last_end > end).then_some(last_end)
     }
 
-    fn not_dry_run(&self) -> Result<(), CommandReply> {
+    fn ensure_not_dry_run(&self) -> Result<(), CommandReply> {
         match self.mode {
             Mode::Act => Ok(()),
             Mode::DryRun => Err(CommandReply::refused(
@@ -104,8 +106,8 @@ impl CommandContext<'_> {
 
     /// Refuses a host that a person has frozen, drained, switched off or is testing. One that was
     /// brought up again since it was switched off may stay longer; its pause goes on afterwards.
-    fn not_set_aside(&self, host: &HostName) -> Result<(), CommandReply> {
-        self.unfrozen(host)?;
+    fn ensure_not_set_aside(&self, host: &HostName) -> Result<(), CommandReply> {
+        self.ensure_not_frozen(host)?;
         if self.ledger.host(host).drained().is_some() {
             return Err(refused!("in_use/drained", host));
         }

@@ -17,78 +17,86 @@ const BOOKINGS: usize = 50;
 const A_MINUTE: Duration = Duration::from_mins(1);
 const REPLACED: &str = "a new booking replaces it";
 
+/// A booking, with the entries that would end it.
+struct Booking {
+    view: BookingView,
+    ending: Vec<Entry>,
+}
+
 impl CommandContext<'_> {
     /// Notes a lease that begins later. It replaces one of the same user for the same time.
     pub(super) fn book_on(&self, host: &HostName, lease: Lease) -> Result<Accepted, CommandReply> {
-        let mut granted = self.book(&BookingView::on(host, &lease))?;
-        granted.entries.push(Entry::LeaseBooked { host: host.clone(), lease });
-        Ok(granted)
+        let mut accepted = self.book(&BookingView::on(host, &lease))?;
+        accepted.entries.push(Entry::LeaseBooked { host: host.clone(), lease });
+        Ok(accepted)
     }
 
     pub(super) fn book_off(
         &self,
         hosts: &[HostName],
         from: Timestamp,
-        (until, for_seconds): (Option<Timestamp>, Option<u64>),
+        until: Option<Timestamp>,
+        for_seconds: Option<u64>,
         by: &str,
     ) -> Result<Accepted, CommandReply> {
         if from < self.now.civil - A_MINUTE {
             let sentence = format!("{from:.0} is in the past");
-            return Err(CommandReply::Refused { sentence, remedy: "choose a later time".into() });
+            return Err(CommandReply::refused(sentence, "choose a later time"));
         }
-        let until =
-            self.end(Some(from), until, for_seconds)?.ok_or_else(|| CommandReply::Refused {
-                sentence: "a booking to be off needs an end".into(),
-                remedy: "give one: --for 24h or --until 18:00".into(),
-            })?;
-        self.each(hosts, |host, settings| {
-            self.not_low(host, settings)?;
-            self.unfrozen(host)?;
-            self.not_here(host)?;
+        let Some(until) = self.requested_end(Some(from), until, for_seconds)? else {
+            return Err(CommandReply::refused(
+                "a booking to be off needs an end",
+                "give one: --for 24h or --until 18:00",
+            ));
+        };
+        self.for_each_host(hosts, |host, settings| {
+            self.ensure_not_low(host, settings)?;
+            self.ensure_not_frozen(host)?;
+            self.ensure_not_own_host(host)?;
             let until = self.facts().map_or(until, |facts| settled_end(&facts, host, from, until));
             let booking =
                 OffBooking { by: by.to_owned(), from, until, command: Some(self.new_number()) };
-            let mut granted = self.book(&BookingView::off(host, &booking))?;
-            granted.entries.push(Entry::OffBooked { host: host.clone(), booking });
+            let mut accepted = self.book(&BookingView::off(host, &booking))?;
+            accepted.entries.push(Entry::OffBooked { host: host.clone(), booking });
             if self.mode == Mode::DryRun {
-                granted.sentences.push("in a dry run, spot powers no host off for this".into());
-            } else if self.seen.is_member(host) && !self.facts().is_some_and(|it| it.proven(host)) {
-                granted.sentences.push(text!(REPLIES, "booking/unproven", host));
+                accepted.sentences.push("in a dry run, spot powers no host off for this".into());
+            } else if self.seen.is_member(host)
+                && !self.facts().is_some_and(|facts| facts.proven(host))
+            {
+                accepted.sentences.push(text!(REPLIES, "booking/unproven", host));
             }
-            Ok(granted)
+            Ok(accepted)
         })
     }
 
     /// The reply to a new booking, and the end of the one that it replaces.
     fn book(&self, new: &BookingView) -> Result<Accepted, CommandReply> {
-        let (BookingView { host, from, until, .. }, state) = (new, new.state());
-        let mut alike = self.bookings(host, REPLACED);
-        alike.retain(|(known, _)| known.wants == new.wants);
-        if alike.len() >= BOOKINGS {
+        let BookingView { host, from, until, .. } = new;
+        let mut same_kind = self.bookings(host, REPLACED);
+        same_kind.retain(|booking| booking.view.wants == new.wants);
+        if same_kind.len() >= BOOKINGS {
             return Err(CommandReply::refused(
                 format!("{host} already has {BOOKINGS} bookings"),
                 "cancel one; spot status lists them",
             ));
         }
-        alike.retain(|(known, _)| known.from == *from && known.key() == new.key());
+        let state = new.state();
         let length = exactly(until.duration_since(*from).unsigned_abs());
         let sentence =
             format!("this books {host} to be {state} from {from:.0} until {until:.0} ({length})");
-        let mut sentences = vec![Text::from(sentence)];
-        for (earlier, _) in alike.iter().filter(|(known, _)| known != new) {
-            sentences.push(text!(REPLIES, "replaces", earlier = earlier.describe()));
+        let mut accepted = Accepted::saying(sentence.into());
+        for Booking { view: earlier, ending } in same_kind {
+            if earlier.from != *from || earlier.key() != new.key() {
+                continue;
+            }
+            accepted.entries.extend(ending);
+            if earlier != *new {
+                accepted.sentences.push(text!(REPLIES, "replaces", earlier = earlier.describe()));
+            }
         }
-        Ok(Accepted {
-            sentences,
-            entries: alike.into_iter().flat_map(|(_, ending)| ending).collect(),
-            afterwards: vec![text!(
-                REPLIES,
-                "booking/cancel",
-                host,
-                from = self.typed_beginning(new)
-            )],
-            ..Accepted::default()
-        })
+        let from = self.typed_beginning(new);
+        accepted.afterwards.push(text!(REPLIES, "booking/cancel", host, from));
+        Ok(accepted)
     }
 
     pub(super) fn cancel_booking(
@@ -96,82 +104,99 @@ impl CommandContext<'_> {
         host: &HostName,
         from: Option<Timestamp>,
         key: Option<&str>,
-        asker: Requester<'_>,
+        requester: Requester<'_>,
     ) -> Result<Accepted, CommandReply> {
-        let mut all = self.bookings(host, &format!("{} cancelled it", asker.by));
-        // Without a time, it is the booking to be off that is meant.
-        if from.is_some() || !all.iter().any(|(booking, _)| booking.from <= self.now.civil) {
-            all.extend(self.begun_bookings(host, asker.by));
+        let has_begun = |booking: &Booking| booking.view.from <= self.now.civil;
+        let mut bookings = self.bookings(host, &format!("{} cancelled it", requester.by));
+        // Without a time, a booking to be off that has begun goes before those to be on.
+        if from.is_some() || !bookings.iter().any(has_begun) {
+            bookings.extend(self.begun_bookings(host, requester.by));
         }
-        let is_meant = |booking: &BookingView| {
-            let is_then = match from {
-                Some(from) => from.as_second() / 60 == booking.from.as_second() / 60,
-                None => booking.from <= self.now.civil,
+        let is_meant = |booking: &&Booking| {
+            let begins_then = match from {
+                Some(from) => from.as_second() / 60 == booking.view.from.as_second() / 60,
+                None => has_begun(booking),
             };
-            is_then && key.is_none_or(|key| key == booking.key())
+            begins_then && key.is_none_or(|key| key == booking.view.key())
         };
-        let meant = all.iter().filter(|(booking, _)| is_meant(booking));
-        let own = Vec::from_iter(meant.clone().filter(|(booking, _)| booking.by == asker.by));
-        if from.is_some() && own.len() > 1 {
-            return cancel_together(&own, asker);
+        let (of_user, of_others): (Vec<&Booking>, Vec<&Booking>) =
+            bookings.iter().filter(is_meant).partition(|booking| booking.view.by == requester.by);
+        if from.is_some() && of_user.len() > 1 {
+            return cancel_together(&of_user, requester);
         }
-        let Some((booking, ended)) = meant.min_by_key(|(booking, _)| booking.by != asker.by) else {
+        let Some(Booking { view, ending }) = of_user.first().or(of_others.first()).copied() else {
             self.known_host(host)?;
-            let sentence = match from {
-                Some(from) => format!("{host} has no booking that begins at {from:.0}"),
-                None => format!("{host} has no booking that has begun"),
-            };
-            let beginnings = Vec::from_iter(all.iter().map(|(it, _)| self.typed_beginning(it)));
-            let remedy = match beginnings.is_empty() {
-                true => "it has no other booking either".into(),
-                false => format!("its bookings begin at {}", beginnings.join(", ")).into(),
-            };
-            return Err(CommandReply::Refused { sentence, remedy });
+            return Err(self.no_such_booking(host, from, &bookings));
         };
-        let is_own = booking.by == asker.by;
-        if !is_own && !asker.confirmed {
-            let from = self.typed_beginning(booking);
-            return Err(refused!("booking/not_yours", booking = booking.describe(), host, from));
+        let is_own = view.by == requester.by;
+        if !is_own && !requester.confirmed {
+            let from = self.typed_beginning(view);
+            return Err(refused!("booking/not_yours", booking = view.describe(), host, from));
         }
-        let sentence = Text::from(format!("this cancels {}", booking.describe()));
-        let others = Vec::from_iter((!is_own).then(|| sentence.clone()));
-        Ok(Accepted { others, entries: ended.clone(), ..Accepted::said(sentence) })
+        let sentence = Text::from(format!("this cancels {}", view.describe()));
+        let mut accepted = Accepted { entries: ending.clone(), ..Accepted::default() };
+        if is_own {
+            accepted.sentences.push(sentence);
+        } else {
+            accepted.mention_others(sentence);
+        }
+        Ok(accepted)
+    }
+
+    fn no_such_booking(
+        &self,
+        host: &HostName,
+        from: Option<Timestamp>,
+        bookings: &[Booking],
+    ) -> CommandReply {
+        let sentence = match from {
+            Some(from) => format!("{host} has no booking that begins at {from:.0}"),
+            None => format!("{host} has no booking that has begun"),
+        };
+        if bookings.is_empty() {
+            return CommandReply::refused(sentence, "it has no other booking either");
+        }
+        let beginnings: Vec<String> =
+            bookings.iter().map(|booking| self.typed_beginning(&booking.view)).collect();
+        CommandReply::refused(sentence, format!("its bookings begin at {}", beginnings.join(", ")))
     }
 
     /// For a command that takes other things back: the bookings that it leaves standing.
     pub(super) fn standing_bookings(&self, host: &HostName) -> Vec<Text> {
-        let all = BookingView::all(self.ledger).into_iter().filter(|it| it.host == *host);
-        all.map(|booking| {
-            let from = self.typed_beginning(&booking);
-            text!(REPLIES, "booking/stays", booking = booking.describe(), host, from)
-        })
-        .collect()
+        let mut sentences = Vec::new();
+        for view in BookingView::all(self.ledger).into_iter().filter(|view| view.host == *host) {
+            let from = self.typed_beginning(&view);
+            sentences.push(text!(REPLIES, "booking/stays", booking = view.describe(), host, from));
+        }
+        sentences
     }
 
-    /// The bookings of a host, each with the entries that would end it.
-    fn bookings(&self, host: &HostName, why: &str) -> Vec<(BookingView, Vec<Entry>)> {
+    /// The bookings of a host, the earliest first. `why` goes into the entries that end them.
+    fn bookings(&self, host: &HostName, why: &str) -> Vec<Booking> {
         let record = self.ledger.host(host);
-        let on = record.bookings.iter().map(|lease| {
-            (BookingView::on(host, lease), vec![lease.unbooked(host, why.to_owned())])
-        });
-        let off = record.off_bookings.iter().map(|off| {
-            let (booking, why) = (off.clone(), why.to_owned());
-            (
-                BookingView::off(host, off),
-                vec![Entry::OffBookingEnded { host: host.clone(), booking, why }],
-            )
-        });
-        let mut all = Vec::from_iter(on.chain(off));
-        all.sort_by_key(|(booking, _)| booking.from);
-        all
+        let mut bookings = Vec::new();
+        for lease in &record.bookings {
+            let ending = vec![lease.unbooked(host, why.to_owned())];
+            bookings.push(Booking { view: BookingView::on(host, lease), ending });
+        }
+        for booking in &record.off_bookings {
+            let ending = vec![Entry::OffBookingEnded {
+                host: host.clone(),
+                booking: booking.clone(),
+                why: why.to_owned(),
+            }];
+            bookings.push(Booking { view: BookingView::off(host, booking), ending });
+        }
+        bookings.sort_by_key(|booking| booking.view.from);
+        bookings
     }
 
-    /// The same for the bookings to be on that have become leases.
-    fn begun_bookings(&self, host: &HostName, by: &str) -> Vec<(BookingView, Vec<Entry>)> {
+    /// The bookings to be on that have become leases.
+    fn begun_bookings(&self, host: &HostName, by: &str) -> Vec<Booking> {
         let begun = self.unexpired_leases(host).filter(|lease| lease.tag.booked_from.is_some());
         let with_ending = |lease: &Lease| {
             let ending = self.end_only(host, std::slice::from_ref(lease), by).entries;
-            (BookingView::on(host, lease), ending)
+            Booking { view: BookingView::on(host, lease), ending }
         };
         begun.map(with_ending).collect()
     }
@@ -183,14 +208,14 @@ impl CommandContext<'_> {
 
 /// A time cannot tell bookings apart that begin in the same minute, so the user is asked first.
 fn cancel_together(
-    bookings: &[&(BookingView, Vec<Entry>)],
-    asker: Requester<'_>,
+    bookings: &[&Booking],
+    requester: Requester<'_>,
 ) -> Result<Accepted, CommandReply> {
-    let sentence =
-        format!("this cancels {}", list(bookings.iter().map(|(booking, _)| booking.describe())));
-    if !asker.confirmed {
+    let descriptions = list(bookings.iter().map(|booking| booking.view.describe()));
+    let sentence = format!("this cancels {descriptions}");
+    if !requester.confirmed {
         return Err(CommandReply::Confirm { sentence });
     }
-    let entries = bookings.iter().flat_map(|(_, ending)| ending.clone()).collect();
-    Ok(Accepted { entries, ..Accepted::said(sentence.into()) })
+    let entries = bookings.iter().flat_map(|booking| booking.ending.clone()).collect();
+    Ok(Accepted { entries, ..Accepted::saying(sentence.into()) })
 }

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use spot_planner::detect;
 use spot_planner::ledger::Entry;
 
 use super::instructions::standing_names;
@@ -15,29 +14,25 @@ impl CommandContext<'_> {
         &self,
         command: &Command,
         shown: &BTreeSet<String>,
-        asker: Requester<'_>,
+        requester: Requester<'_>,
     ) -> Result<Accepted, CommandReply> {
         if !shown.is_empty() && shown.is_disjoint(&standing_names(self.ledger)) {
-            return Ok(Accepted::said("that has ended already".into()));
+            return Ok(Accepted::saying("that has ended already".into()));
         }
-        let granted = self.evaluate(command, asker)?;
-        if !self.names_ended_by(&granted.entries).is_subset(shown) {
+        let accepted = self.evaluate(command, requester)?;
+        if !self.names_ended_by(&accepted.entries).is_subset(shown) {
             return Err(CommandReply::refused(
                 "nothing was done, because the instructions for this host have changed since \
                  the page was shown",
                 "go back, reload the page, and check what the button does now",
             ));
         }
-        Ok(granted)
+        Ok(accepted)
     }
 
     /// The names of the instructions that these entries would end.
     pub(crate) fn names_ended_by(&self, entries: &[Entry]) -> BTreeSet<String> {
-        let mut after = self.ledger.clone();
-        for entry in entries {
-            detect::apply(&mut after, self.now.civil, entry)
-                .expect("a command concerns no operation");
-        }
+        let after = self.ledger_after(entries).expect("a command concerns no operation");
         &standing_names(self.ledger) - &standing_names(&after)
     }
 }

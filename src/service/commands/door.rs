@@ -19,10 +19,10 @@ use super::{CommandContext, CommandReply, GuestRef, LeaseRequest};
 impl CommandContext<'_> {
     /// The door with the number of its guest in place of a name. While the name cannot be seen, a
     /// door that is in use keeps its guest.
-    pub(crate) fn numbered(&self, holder: &str, door: &Door) -> Door {
+    pub(crate) fn with_guest_number(&self, holder: &str, door: &Door) -> Door {
         let DoorTarget::GuestNamed(name) = &door.behind else { return door.clone() };
-        let held = || self.ledger.door_lease(holder)?.1.guest;
-        let guest = guest_named(self.seen, self.ledger, name).or_else(held);
+        let leased_guest = || self.ledger.door_lease(holder).and_then(|(_, lease)| lease.guest);
+        let guest = guest_named(self.seen, self.ledger, name).or_else(leased_guest);
         let behind = guest.map_or_else(|| door.behind.clone(), DoorTarget::Guest);
         Door { behind, ..door.clone() }
     }
@@ -30,31 +30,38 @@ impl CommandContext<'_> {
     /// The entries that open a door (none if it is open already), or why it stays closed.
     pub(crate) fn visit(&self, holder: &str, door: &Door) -> Result<Vec<Entry>, Blocked> {
         if self.ledger.door_lease(holder).is_none()
-            && let Some(cause) = door.guest().and_then(|guest| self.wake_in_vain(guest))
+            && let Some(cause) = door.guest().and_then(|guest| self.why_wake_is_in_vain(guest))
         {
-            let (door, why) = (Door::name(holder), cause.sentence);
+            let door = Door::name(holder);
+            let why = cause.sentence;
             return Err(blocked!("door_unusable/cannot_start", door, why).remedy(cause.remedy));
         }
-        self.opened(holder, door).map_err(|said| {
-            let (why, remedy) = match said {
-                CommandReply::Refused { sentence, remedy } => (sentence, remedy),
-                CommandReply::Confirm { sentence } => (sentence, Default::default()),
-                CommandReply::Accepted { .. } | CommandReply::Preview { .. } => Default::default(),
-            };
-            let ended = self.ended(holder, door, self.ledger.door_lease(holder).map(|(_, it)| it));
-            let until = ended.and_then(|_| door.in_use_until());
-            let blocked = blocked!("door", door = holder, why).remedy(remedy).until(until);
-            match &door.behind {
-                DoorTarget::Guest(guest) => blocked.guest(*guest),
-                DoorTarget::GuestNamed(_) => blocked,
-                DoorTarget::Host(host) => blocked.host(host),
-            }
-        })
+        self.entries_to_open(holder, door).map_err(|refusal| self.closed(holder, door, refusal))
+    }
+
+    /// The block of a door whose lease is refused.
+    fn closed(&self, holder: &str, door: &Door, refusal: CommandReply) -> Blocked {
+        let (why, remedy) = match refusal {
+            CommandReply::Refused { sentence, remedy } => (sentence, remedy),
+            CommandReply::Confirm { sentence } => (sentence, Default::default()),
+            CommandReply::Accepted { .. } | CommandReply::Preview { .. } => Default::default(),
+        };
+        let was_cut_off = self.cut_off_at(holder, door).is_some();
+        let until = if was_cut_off { door.in_use_until() } else { None };
+        let blocked = blocked!("door", door = holder, why).remedy(remedy).until(until);
+        match &door.behind {
+            DoorTarget::Guest(guest) => blocked.guest(*guest),
+            DoorTarget::GuestNamed(_) => blocked,
+            DoorTarget::Host(host) => blocked.host(host),
+        }
     }
 
     /// Why a guest whose host is off would not start there, if that is known.
-    pub(super) fn wake_in_vain(&self, vmid: Vmid) -> Option<Blocked> {
-        self.seen.guests.get(&vmid).filter(|guest| !self.seen.is_member(&guest.host))?;
+    pub(super) fn why_wake_is_in_vain(&self, vmid: Vmid) -> Option<Blocked> {
+        let guest = self.seen.guests.get(&vmid)?;
+        if self.seen.is_member(&guest.host) {
+            return None;
+        }
         let facts = self.facts()?;
         why_unstartable(&facts, facts.guest(vmid)?)
     }
@@ -66,47 +73,53 @@ impl CommandContext<'_> {
             DoorTarget::GuestNamed(_) => None,
             DoorTarget::Host(host) => Some(host),
         };
-        let lease = self.ledger.door_lease(holder).map(|(_, lease)| lease);
-        self.ended(holder, door, lease).is_some()
-            && host.is_some_and(|host| self.may_wake(door, host).is_ok())
+        self.cut_off_at(holder, door).is_some()
+            && host.is_some_and(|host| self.ensure_may_wake(door, host).is_ok())
     }
 
-    fn opened(&self, holder: &str, door: &Door) -> Result<Vec<Entry>, CommandReply> {
-        let held = self.ledger.door_lease(holder);
+    fn entries_to_open(&self, holder: &str, door: &Door) -> Result<Vec<Entry>, CommandReply> {
+        let current_lease = self.ledger.door_lease(holder);
         let runs_on = door.guest().and_then(|guest| self.runs_on(guest));
-        let granted = match (held, runs_on) {
-            // The lease is for the host where the guest runs now, even if the guest has moved.
-            (Some((host, lease)), runs_on) if runs_on.is_none_or(|runs_on| runs_on == host) => {
-                self.may_wake(door, host)?;
-                self.not_ended(door, self.ended(holder, door, Some(lease)), host)?;
-                return Ok(Vec::new());
-            }
-            (_, Some(host)) => self.lease_where_it_runs(holder, door, host),
-            (_, None) => self.lease_to_open(holder, door)?,
-        };
         let mut entries = Vec::new();
-        if let (Some((from, lease)), Some(to)) = (held, runs_on) {
-            let guest = lease.guest.map_or(String::new(), |guest| guest.to_string());
-            let why = format!("guest {guest} runs on {to} now");
-            entries.push(lease.ended(from, why, None));
+        if let Some((leased_host, lease)) = current_lease {
+            match runs_on {
+                // The guest has moved, and the lease follows it.
+                Some(new_host) if new_host != leased_host => {
+                    let guest = lease.guest.map_or(String::new(), |guest| guest.to_string());
+                    let why = format!("guest {guest} runs on {new_host} now");
+                    entries.push(lease.ended(leased_host, why, None));
+                }
+                // The door is open already.
+                Some(_) | None => {
+                    self.ensure_may_wake(door, leased_host)?;
+                    self.ensure_not_cut_off(holder, door, leased_host)?;
+                    return Ok(Vec::new());
+                }
+            }
         }
-        for mut entry in granted {
+        let lease_entries = match runs_on {
+            Some(host) => self.lease_where_it_runs(holder, door, host),
+            None => self.lease_to_open(holder, door)?,
+        };
+        for mut entry in lease_entries {
             // This skips the end of a test wake, which continues beside the door.
             let Entry::LeaseOrPause { host, until, origin, .. } = &mut entry else { continue };
-            (*until, *origin) = (None, LeaseOrigin::Door);
-            self.may_wake(door, host)?;
-            if held.is_none() {
-                self.not_ended(door, self.ended(holder, door, None), host)?;
-            }
-            if let (None, None, Some(caller)) = (held, runs_on, door.first_caller) {
-                let (host, guest) = (host.clone(), door.guest());
-                entries.push(Entry::DoorCalled {
-                    door: holder.to_owned(),
-                    caller,
-                    host,
-                    guest,
-                    reconnects: false,
-                });
+            *until = None;
+            *origin = LeaseOrigin::Door;
+            self.ensure_may_wake(door, host)?;
+            if current_lease.is_none() {
+                self.ensure_not_cut_off(holder, door, host)?;
+                if runs_on.is_none()
+                    && let Some(caller) = door.first_caller
+                {
+                    entries.push(Entry::DoorCalled {
+                        door: holder.to_owned(),
+                        caller,
+                        host: host.clone(),
+                        guest: door.guest(),
+                        reconnects: false,
+                    });
+                }
             }
             entries.push(entry);
         }
@@ -115,47 +128,53 @@ impl CommandContext<'_> {
 
     /// The guest runs already: its host stays on for it, if `spot` controls that host.
     fn lease_where_it_runs(&self, holder: &str, door: &Door, host: &HostName) -> Vec<Entry> {
-        let settings = self.policy.and_then(|policy| policy.host(host));
-        let lease_request = lease_request(holder);
-        let lease =
-            settings.map(|settings| self.lease(host, settings, &lease_request, door.guest()));
-        lease.and_then(Result::ok).map(|granted| granted.entries).unwrap_or_default()
+        let Some(settings) = self.policy.and_then(|policy| policy.host(host)) else {
+            return Vec::new();
+        };
+        match self.lease(host, settings, &lease_request(holder), door.guest()) {
+            Ok(accepted) => accepted.entries,
+            Err(_) => Vec::new(),
+        }
     }
 
     fn lease_to_open(&self, holder: &str, door: &Door) -> Result<Vec<Entry>, CommandReply> {
         let lease_request = lease_request(holder);
-        let granted = match &door.behind {
+        let accepted = match &door.behind {
             DoorTarget::Guest(guest) => self.up_guest(*guest, &lease_request)?,
             DoorTarget::GuestNamed(name) => {
-                self.up_guest(self.number(&GuestRef::Name(name.clone()))?, &lease_request)?
+                self.up_guest(self.guest_number(&GuestRef::Name(name.clone()))?, &lease_request)?
             }
             DoorTarget::Host(host) => {
                 self.lease(host, self.known_host(host)?, &lease_request, None)?
             }
         };
-        Ok(granted.entries)
+        Ok(accepted.entries)
     }
 
     /// When a user ended the lease or shut down the guest while the door was in use.
-    fn ended(&self, holder: &str, door: &Door, held: Option<&Lease>) -> Option<Timestamp> {
-        let Some(lease) = held else { return self.ledger.in_use.ended(holder) };
-        self.ledger.guest(door.guest()?).shut_since(lease.since)
+    fn cut_off_at(&self, holder: &str, door: &Door) -> Option<Timestamp> {
+        match self.ledger.door_lease(holder) {
+            Some((_, lease)) => self.ledger.guest(door.guest()?).shut_since(lease.since),
+            None => self.ledger.in_use.ended(holder),
+        }
     }
 
     /// Refuses to undo a user's command, unless the host or guest was started again since.
-    fn not_ended(
+    fn ensure_not_cut_off(
         &self,
+        holder: &str,
         door: &Door,
-        ended: Option<Timestamp>,
         host: &HostName,
     ) -> Result<(), CommandReply> {
-        let Some(ended) = ended else { return Ok(()) };
+        let Some(cut_off_at) = self.cut_off_at(holder, door) else { return Ok(()) };
         let on_since = match door.guest() {
             Some(guest) => self.ledger.guest(guest).runs().map(|last| last.at),
             None => self.ledger.host(host).came_up,
         };
-        let anew = |lease: &Lease| lease.since > ended && lease.guest == door.guest();
-        if on_since > Some(ended) || self.asked_for(host).any(|lease| anew(&lease)) {
+        let is_newer_request =
+            |lease: &Lease| lease.since > cut_off_at && lease.guest == door.guest();
+        if on_since > Some(cut_off_at) || self.asked_for(host).any(|lease| is_newer_request(&lease))
+        {
             return Ok(());
         }
         let idle = about(door.idle);
@@ -167,8 +186,8 @@ impl CommandContext<'_> {
     }
 
     /// Whether a request at a door may have a host on.
-    fn may_wake(&self, door: &Door, host: &HostName) -> Result<(), CommandReply> {
-        if self.despite_outage(host, door.guest(), false).is_err() {
+    fn ensure_may_wake(&self, door: &Door, host: &HostName) -> Result<(), CommandReply> {
+        if self.outage_warning(host, door.guest(), false).is_err() {
             return Err(CommandReply::refused(
                 format!("the UPS of {host} is on battery"),
                 "the door works again when the power is back",
@@ -179,11 +198,11 @@ impl CommandContext<'_> {
             return Ok(());
         }
         let wish = Wish::demand(self.now.civil);
-        let Some(paused) = self.facts().and_then(|facts| pause_against(&facts, host, wish)) else {
+        let Some(pause) = self.facts().and_then(|facts| pause_against(&facts, host, wish)) else {
             return Ok(());
         };
-        let until = paused.until.map_or(String::new(), |until| format!("{until:.0}"));
-        Err(match &paused.by {
+        let until = pause.until.map_or(String::new(), |until| format!("{until:.0}"));
+        Err(match &pause.by {
             PausedBy::Booking(by) => refused!("door/booked", host, by, until),
             PausedBy::Command(by) => refused!("door/paused", host, by, until),
             PausedBy::Shutdown | PausedBy::Idleness => refused!("door/by_hand", host, until),
@@ -204,7 +223,8 @@ impl CommandContext<'_> {
 }
 
 fn lease_request(by: &str) -> LeaseRequest<'_> {
-    // `may_wake` closes the door in an outage.
-    let (origin, confirmed) = (LeaseOrigin::Requested, true);
+    // No confirmation is asked for in an outage, because `ensure_may_wake` then closes the door.
+    let confirmed = true;
+    let origin = LeaseOrigin::Requested;
     LeaseRequest { end: None, because: None, alone: true, by, origin, from: None, confirmed }
 }

@@ -10,7 +10,7 @@ use spot_planner::reasons::votes::stand_in;
 use spot_planner::status::CommandWant;
 use spot_policy::Host;
 
-use super::instructions::{describe_lease, describe_pause, has_same_term};
+use super::instructions::{Term, describe_lease, describe_leases, describe_pause, still_applies};
 use super::progress::host_id;
 use super::{Accepted, CommandContext, CommandReply, Requester};
 
@@ -20,20 +20,22 @@ impl CommandContext<'_> {
         name: &HostName,
         host: &Host,
         until: Option<Timestamp>,
-        asker: Requester<'_>,
+        requester: Requester<'_>,
         leave_others: bool,
     ) -> Result<Accepted, CommandReply> {
-        self.not_low(name, host)?;
-        self.unfrozen(name)?;
-        self.not_here(name)?;
-        let by = asker.by;
-        let (others, descriptions) = self.others(name, by, true);
-        if !others.is_empty() && !asker.confirmed && !leave_others {
+        self.ensure_not_low(name, host)?;
+        self.ensure_not_frozen(name)?;
+        self.ensure_not_own_host(name)?;
+        let by = requester.by;
+        let others = self.leases_of_others(name, by);
+        let descriptions = describe_leases(name, &others, by);
+        if !others.is_empty() && !requester.confirmed && !leave_others {
             let sentence = text!(REPLIES, "others/end", leases = descriptions).into();
             return Err(CommandReply::Confirm { sentence });
         }
         let spares_others = leave_others && !others.is_empty();
-        // An entry ends all leases of a holder for one guest, so even one that has run out is spared.
+        // An entry ends all leases of a holder for one guest. So a lease that has run out must be
+        // spared too if its holder has another one that is spared.
         let is_ended = |lease: &Lease| {
             let has_its_holder =
                 |other: &Lease| (&other.by, other.guest) == (&lease.by, lease.guest);
@@ -41,28 +43,33 @@ impl CommandContext<'_> {
         };
         let arriving = self.arriving_leases(name).map(|(_, lease)| lease);
         let leases = self.ledger.host(name).leases.iter().chain(arriving);
-        let mut granted = Accepted::default();
+        let mut accepted = Accepted::default();
         for lease in leases.filter(|lease| is_ended(lease)) {
-            granted.entries.push(self.end_lease(name, lease, by));
+            accepted.entries.push(self.end_lease(name, lease, by));
         }
         let ended = Vec::from_iter(self.active_leases(name).into_iter().filter(is_ended));
-        let (off, opens) = self.end_of_down(name, until);
+        let (stays_off, next_window) = self.end_of_down(name, until);
         if spares_others {
-            granted.names(text!(REPLIES, "others/stand", host = name, leases = descriptions));
-            granted.sentences.push(text!(REPLIES, "down/then", off));
+            accepted.mention_others(text!(
+                REPLIES,
+                "others/stand",
+                host = name,
+                leases = descriptions
+            ));
+            accepted.sentences.push(text!(REPLIES, "down/then", off = stays_off));
         } else {
-            granted.sentences.push(off);
+            accepted.sentences.push(stays_off);
         }
         for lease in ended.iter().filter(|lease| !others.contains(lease)) {
             let lease = describe_lease(name, lease, by);
-            granted.sentences.push(text!(REPLIES, "others/end", leases = lease));
+            accepted.sentences.push(text!(REPLIES, "others/end", leases = lease));
         }
         if !others.is_empty() && !spares_others {
-            granted.names(text!(REPLIES, "others/end", leases = descriptions));
+            accepted.mention_others(text!(REPLIES, "others/end", leases = descriptions));
         }
-        granted.add(self.begin_pause(name, by, (until, opens), ended));
-        granted.sentences.extend(self.consequences_of_down(name, until, opens));
-        Ok(granted.followed(host_id(CommandWant::Down, name)))
+        accepted.add(self.begin_pause(name, by, until, next_window, ended));
+        accepted.sentences.extend(self.consequences_of_down(name, until, next_window));
+        Ok(accepted.with_follow_id(host_id(CommandWant::Down, name)))
     }
 
     /// The sentence that says how long the host stays off, and when its next window opens.
@@ -75,8 +82,9 @@ impl CommandContext<'_> {
         let sentence = match (until, next) {
             (Some(until), _) => text!(REPLIES, "down", host, until = format!("{until:.0}")),
             (None, Some((policy, opening))) => {
-                let until = format!("{:.0}", opening.opens);
-                text!(REPLIES, "down/window", host, policy, until)
+                let opens = opening.opens;
+                format!("{host} is set to stay off until policy {policy} opens at {opens:.0}")
+                    .into()
             }
             (None, None) => text!(REPLIES, "down/open", host),
         };
@@ -89,10 +97,11 @@ impl CommandContext<'_> {
         &self,
         host: &HostName,
         by: &str,
-        (until, opens): (Option<Timestamp>, Option<Timestamp>),
+        until: Option<Timestamp>,
+        next_window: Option<Timestamp>,
         ended: Vec<Lease>,
     ) -> Accepted {
-        let mut granted = Accepted::default();
+        let mut accepted = Accepted::default();
         let earlier = self.standing_pauses(host).find(|pause| pause.is_of(by));
         let repeated = earlier.filter(|earlier| self.is_repeated(host, earlier, until, &ended));
         let (number, mut replaced) = match repeated {
@@ -100,18 +109,19 @@ impl CommandContext<'_> {
             None => (self.new_number(), Replaced { leases: Vec::new(), pause: earlier.cloned() }),
         };
         replaced.leases.extend(ended);
-        if let (Some(earlier), None) = (earlier, repeated) {
+        if let Some(earlier) = earlier
+            && repeated.is_none()
+        {
             let earlier = describe_pause(host, earlier, by);
-            granted.sentences.push(text!(REPLIES, "replaces", earlier));
+            accepted.sentences.push(text!(REPLIES, "replaces", earlier));
         }
         for other in self.standing_pauses(host).filter(|pause| pause.asked() && !pause.is_of(by)) {
-            let pause = describe_pause(host, other, by);
-            granted.sentences.push(format!("{pause} still applies").into());
+            accepted.sentences.push(still_applies(&describe_pause(host, other, by)));
         }
         let by = PausedBy::Command(by.to_owned());
         let pause = Pause { by, since: self.now.civil, until, command: Some(number) };
-        granted.entries.push(pause.begun(host, opens, replaced));
-        granted
+        accepted.entries.push(pause.begun(host, next_window, replaced));
+        accepted
     }
 
     /// Whether a `spot down` says the same as its user's latest command. It may also end the leases
@@ -123,8 +133,9 @@ impl CommandContext<'_> {
         until: Option<Timestamp>,
         ended: &[Lease],
     ) -> bool {
+        let first_term = Term { since: first.since, until: first.until };
         self.latest_command(host, &String::from(first.by.clone())) == Some(first.number())
-            && has_same_term((first.since, first.until), (self.now.civil, until))
+            && first_term.is_same_as(&Term { since: self.now.civil, until })
             && ended.iter().all(|lease| lease.number() < first.number())
     }
 
@@ -142,19 +153,19 @@ impl CommandContext<'_> {
         &self,
         host: &HostName,
         until: Option<Timestamp>,
-        opens: Option<Timestamp>,
+        next_window: Option<Timestamp>,
     ) -> Vec<Text> {
         let mut sentences = self.interrupted_scans(host);
         let bookings = &self.ledger.host(host).bookings;
-        let off_until = until.or(opens).or(bookings.iter().map(|booked| booked.since).min());
+        let off_until = until.or(next_window).or(bookings.iter().map(|booked| booked.since).min());
         for booked in bookings.iter().filter(|booked| Some(booked.since) <= off_until) {
-            let from = format!("{:.0}", booked.since);
-            sentences.push(if self.ledger.host(host).drained().is_some() {
-                format!("the booking by {} from {from} waits while {host} is drained", booked.by)
-                    .into()
+            let booking = format!("the booking by {} from {:.0}", booked.by, booked.since);
+            let sentence = if self.ledger.host(host).drained().is_some() {
+                format!("{booking} waits while {host} is drained")
             } else {
-                text!(REPLIES, "down/booked", by = booked.by, from, host)
-            });
+                format!("{booking} still applies, and wakes {host} then")
+            };
+            sentences.push(sentence.into());
         }
         if self.seen.is_member(host) && !self.seen.clock_is_trusted() {
             sentences
@@ -164,8 +175,8 @@ impl CommandContext<'_> {
         if let Some(delay) = until.and_then(|until| delayed_window(&facts, host, until)) {
             sentences.push(delay.sentence(host).into());
         }
-        if let Some(other) = stand_in(&facts, host) {
-            sentences.push(text!(REPLIES, "down/voter", voter = host, host = other));
+        if let Some(successor) = stand_in(&facts, host) {
+            sentences.push(text!(REPLIES, "down/voter", voter = host, host = successor));
         }
         if !facts.proven(host) {
             sentences.push(Text::from(format!(

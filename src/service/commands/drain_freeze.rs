@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use spot_messages::{Text, text};
 use spot_model::quorum::votes;
-use spot_model::{Here, HostName, ObservedHost};
-use spot_planner::ledger::{Entry, Pause, Presence};
+use spot_model::{Here, HostName};
+use spot_planner::ledger::{DrainCommand, Entry, LeaseOrigin, Pause, Presence};
 use spot_planner::status::CommandWant;
 
-use super::instructions::Instruction;
+use super::instructions::{describe_drain, describe_leases, still_applies};
 use super::progress::host_id;
 use super::{Accepted, CommandContext, CommandReply, Requester};
 
@@ -16,49 +16,57 @@ impl CommandContext<'_> {
     pub(super) fn drain(
         &self,
         name: &HostName,
-        asker: Requester<'_>,
+        requester: Requester<'_>,
         leave_others: bool,
     ) -> Result<Accepted, CommandReply> {
         self.known_host(name)?;
-        self.unfrozen(name)?;
+        self.ensure_not_frozen(name)?;
         let record = self.ledger.host(name);
         let id = host_id(CommandWant::Drain, name);
         let command = Some(self.new_number());
-        let asked = Entry::DrainRequested { host: name.clone(), by: asker.by.to_owned(), command };
+        let entry =
+            Entry::DrainRequested { host: name.clone(), by: requester.by.to_owned(), command };
         if record.drained().is_some() {
-            let mut granted = Accepted::said(format!("{name} is already drained").into());
+            let mut accepted = Accepted::saying(format!("{name} is already drained").into());
             // Unless it is a repetition, the next undo must find this command and no earlier one.
-            let latest = self.latest_command(name, asker.by);
+            let latest = self.latest_command(name, requester.by);
             if !record.drain_commands().iter().any(|drain| Some(drain.number) == latest) {
-                granted.entries.push(asked);
+                accepted.entries.push(entry);
             }
-            return Ok(granted.followed(id));
+            return Ok(accepted.with_follow_id(id));
         }
         // Guests that were started manually are not named: their user is probably the one who
         // drains.
-        let (others, described) = self.others(name, asker.by, false);
-        let described = text!(REPLIES, "others/drain", leases = described);
-        if !others.is_empty() && !asker.confirmed && !leave_others {
-            return Err(CommandReply::Confirm { sentence: described.into() });
+        let mut others = self.leases_of_others(name, requester.by);
+        others.retain(|lease| lease.origin != LeaseOrigin::Start);
+        let described =
+            format!("this also affects {}", describe_leases(name, &others, requester.by));
+        if !others.is_empty() && !requester.confirmed && !leave_others {
+            return Err(CommandReply::Confirm { sentence: described });
         }
-        let leaves = self.ledger.power_off_progress(name).is_requested();
-        let off = leaves || record.presence() != Presence::On;
-        let said = if off {
+        let is_powering_off = self.ledger.power_off_progress(name).is_requested();
+        let is_off = is_powering_off || record.presence() != Presence::On;
+        let sentence = if is_off {
             text!(REPLIES, "drain/off", host = name)
         } else {
             text!(REPLIES, "drain", host = name)
         };
-        let mut granted = Accepted::one(asked, said);
+        let mut accepted = Accepted::recording(entry, sentence);
         if !others.is_empty() {
-            granted.names(described);
+            accepted.mention_others(described.into());
         }
-        granted.sentences.extend(self.needed_by_quorum(name));
-        if let Here::Guest(own) = self.here
-            && let Some(guest) = self.seen.guests.get(own).filter(|guest| guest.host == *name)
+        accepted.sentences.extend(self.needed_by_quorum(name));
+        if let Here::Guest(own_guest) = self.here
+            && let Some(guest) = self.seen.guests.get(own_guest).filter(|guest| guest.host == *name)
         {
-            granted.sentences.push(text!(REPLIES, "drain/own", kind = guest.kind, guest = own));
+            accepted.sentences.push(text!(
+                REPLIES,
+                "drain/own",
+                kind = guest.kind,
+                guest = own_guest
+            ));
         }
-        Ok(granted.followed(id))
+        Ok(accepted.with_follow_id(id))
     }
 
     /// A warning if the cluster would lose quorum without the host: after a drain its owner
@@ -68,21 +76,15 @@ impl CommandContext<'_> {
         if seen.quorate != Some(true) || !seen.members().contains(name) {
             return None;
         }
-        let goes = |host: &HostName| host == name || self.ledger.host(host).drained().is_some();
-        let stay: BTreeSet<HostName> =
-            seen.members().into_iter().filter(|host| !goes(host)).collect();
-        let count = self.ledger.vote_count(&stay, true).filter(|it| it.present < it.needed)?;
-        let off = |(host, look): &(&HostName, &ObservedHost)| {
-            let known = self.policy.is_some_and(|policy| policy.host(host).is_some());
-            look.listed && look.member == Some(false) && known
-        };
-        let suffices = |(host, _): &(&HostName, &ObservedHost)| {
-            let with = stay.iter().chain([*host]).cloned().collect();
-            self.ledger.vote_count(&with, true).is_some_and(|it| it.present >= it.needed)
-        };
-        let wake = match seen.hosts.iter().filter(off).find(suffices) {
-            Some((host, _)) => text!(CAUSES, "remedy/up_first", host),
-            None => text!(CAUSES, "remedy/leave_on"),
+        let mut staying = seen.members();
+        staying.retain(|host| host != name && self.ledger.host(host).drained().is_none());
+        let count = self.ledger.vote_count(&staying, true)?;
+        if count.present >= count.needed {
+            return None;
+        }
+        let wake = match self.host_to_restore_quorum(&staying) {
+            Some(host) => text!(CAUSES, "remedy/up_first", host),
+            None => Text::from("leave it on"),
         };
         Some(text!(
             REPLIES,
@@ -94,7 +96,26 @@ impl CommandContext<'_> {
         ))
     }
 
-    /// Possible for a host that no policy names any more. `may_end` says whose pause may end too.
+    /// A host of the policy that is off, and with which the `staying` hosts would have the quorum.
+    fn host_to_restore_quorum(&self, staying: &BTreeSet<HostName>) -> Option<&HostName> {
+        let policy = self.policy?;
+        for (host, observed) in self.seen.hosts.iter() {
+            let is_off = observed.listed && observed.member == Some(false);
+            if !is_off || policy.host(host).is_none() {
+                continue;
+            }
+            let mut members = staying.clone();
+            members.insert(host.clone());
+            let count = self.ledger.vote_count(&members, true);
+            if count.is_some_and(|count| count.present >= count.needed) {
+                return Some(host);
+            }
+        }
+        None
+    }
+
+    /// Ends all drains of a host, even of one that no policy names any more. `may_end` says whose
+    /// pause may end too.
     pub(super) fn undrain(
         &self,
         name: &HostName,
@@ -102,24 +123,24 @@ impl CommandContext<'_> {
         may_end: impl Fn(&Pause) -> bool,
     ) -> Result<Accepted, CommandReply> {
         let record = self.ledger.host(name);
-        if record.drained().is_some() {
-            let ended = Entry::DrainReleased { host: name.clone(), by: by.to_owned(), only: None };
-            let mut granted = Accepted::one(ended, text!(REPLIES, "undrain", host = name));
-            for drain in record.drain_commands().into_iter().filter(|drain| drain.by != by) {
-                let drain = Instruction::Drain(drain).describe(name, by);
-                granted.sentences.push(text!(REPLIES, "others/end", leases = drain));
-            }
-            granted.sentences.dedup();
-            // The host is back in service, so a `spot down` for the same work ends too.
-            let ends = |pause: &Pause| pause.asked() && may_end(pause);
-            granted.add(self.end_pauses(name, by, ends));
-            if !record.pauses.is_empty() && record.pauses.iter().all(ends) {
-                granted.sentences.push(text!(REPLIES, "release/pause", host = name));
-            }
-            return Ok(granted);
+        if record.drained().is_none() {
+            self.known_host(name)?;
+            return Ok(Accepted::saying(format!("{name} is not drained").into()));
         }
-        self.known_host(name)?;
-        Ok(Accepted::said(Text::from(format!("{name} is not drained"))))
+        let entry = Entry::DrainReleased { host: name.clone(), by: by.to_owned(), only: None };
+        let mut accepted = Accepted::recording(entry, text!(REPLIES, "undrain", host = name));
+        for drain in record.drain_commands().iter().filter(|drain| drain.by != by) {
+            let leases = describe_drain(name, drain, by);
+            accepted.sentences.push(text!(REPLIES, "others/end", leases));
+        }
+        accepted.sentences.dedup();
+        // The host is back in service, so a `spot down` for the same work ends too.
+        let ends = |pause: &Pause| pause.asked() && may_end(pause);
+        accepted.add(self.end_pauses(name, by, ends));
+        if !record.pauses.is_empty() && record.pauses.iter().all(ends) {
+            accepted.sentences.push(text!(REPLIES, "release/pause", host = name));
+        }
+        Ok(accepted)
     }
 
     /// Ends the drain of `by`. If somebody else has drained the host too, it stays drained.
@@ -133,41 +154,61 @@ impl CommandContext<'_> {
         if drains.iter().all(|drain| drain.by == by) {
             return self.undrain(host, by, may_end);
         }
-        let mut granted = Accepted::default();
-        for drain in drains {
-            let described = Instruction::Drain(drain.clone()).describe(host, by);
+        let mut accepted = Accepted::default();
+        for drain in &drains {
             if drain.by == by {
-                let only = Some(drain.number);
-                let ended = Entry::DrainReleased { host: host.clone(), by: by.to_owned(), only };
-                granted.add(Accepted::one(ended, text!(REPLIES, "others/end", leases = described)));
+                accepted.add(self.end_drain_command(host, drain, by));
             } else {
-                granted.sentences.push(format!("{described} still applies").into());
+                accepted.sentences.push(still_applies(&describe_drain(host, drain, by)));
             }
         }
-        Ok(granted)
+        Ok(accepted)
+    }
+
+    /// Ends one `spot drain`. The host stays drained if there are others.
+    pub(super) fn end_drain_command(
+        &self,
+        host: &HostName,
+        drain: &DrainCommand,
+        by: &str,
+    ) -> Accepted {
+        let is_the_only_one = self.ledger.host(host).drain_commands().len() == 1;
+        let only = if is_the_only_one { None } else { Some(drain.number) };
+        let entry = Entry::DrainReleased { host: host.clone(), by: by.to_owned(), only };
+        let leases = describe_drain(host, drain, by);
+        let mut accepted = Accepted::recording(entry, text!(REPLIES, "others/end", leases));
+        if is_the_only_one {
+            accepted.sentences.push(text!(REPLIES, "undrain", host));
+        }
+        accepted
     }
 
     pub(super) fn freeze(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {
         self.known_host(name)?;
         let record = self.ledger.host(name);
-        if let Some(mark) = record.frozen() {
-            let already = Text::from(format!("{name} is already frozen, by {by}", by = mark.by));
-            return Ok(Accepted::said(already));
+        if let Some(freeze) = record.frozen() {
+            let sentence = format!("{name} is already frozen, by {}", freeze.by);
+            return Ok(Accepted::saying(sentence.into()));
         }
-        let frozen = Entry::Frozen { host: name.clone(), by: by.to_owned(), keeps_drain: true };
-        let mut granted = Accepted::one(frozen, text!(REPLIES, "freeze", host = name));
-        granted.sentences.extend(record.drained().map(|_| Text::from("it also stays drained")));
-        Ok(granted)
+        let entry = Entry::Frozen { host: name.clone(), by: by.to_owned(), keeps_drain: true };
+        let mut accepted = Accepted::recording(entry, text!(REPLIES, "freeze", host = name));
+        if record.drained().is_some() {
+            accepted.sentences.push("it also stays drained".into());
+        }
+        Ok(accepted)
     }
 
     /// Also possible for a host that is no longer in any policy; otherwise it would stay frozen
     /// forever.
     pub(super) fn unfreeze(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {
         if self.ledger.host(name).frozen().is_some() {
-            let unfrozen = Entry::Unfrozen { host: name.clone(), by: by.to_owned() };
-            return Ok(Accepted::one(unfrozen, Text::from(format!("{name} is no longer frozen"))));
+            let entry = Entry::Unfrozen { host: name.clone(), by: by.to_owned() };
+            return Ok(Accepted::recording(
+                entry,
+                Text::from(format!("{name} is no longer frozen")),
+            ));
         }
         self.known_host(name)?;
-        Ok(Accepted::said(Text::from(format!("{name} is not frozen"))))
+        Ok(Accepted::saying(Text::from(format!("{name} is not frozen"))))
     }
 }

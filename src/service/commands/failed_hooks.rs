@@ -1,7 +1,7 @@
 //! `spot up` also runs the hooks of `after_on` again that have failed, as `spot down` does for
 //! those of `before_off`. A door or a packet does not, because the cause is still there then.
 
-use spot_messages::{list, text};
+use spot_messages::list;
 use spot_model::{HostName, Tier};
 use spot_planner::ledger::Entry;
 use spot_policy::Host;
@@ -15,19 +15,21 @@ impl CommandContext<'_> {
         host: &Host,
         lease_request: &LeaseRequest<'_>,
     ) -> Result<Accepted, CommandReply> {
-        let again = self.ledger.host(name).hooks.to_try_again();
-        let Some(hooks) = again.filter(|_| lease_request.from.is_none()) else {
-            return self.up(name, host, lease_request);
+        let is_booking = lease_request.from.is_some();
+        let hooks = match self.ledger.host(name).hooks.to_try_again() {
+            Some(hooks) if !is_booking => hooks,
+            Some(_) | None => return self.up(name, host, lease_request),
         };
-        self.unfrozen(name)?;
-        let mut granted = match host.tier {
+        self.ensure_not_frozen(name)?;
+        let mut accepted = match host.tier {
             // It is on anyway, and takes no lease.
             Tier::Low => Accepted::default(),
             Tier::Medium | Tier::High => self.up(name, host, lease_request)?,
         };
-        let said = text!(REPLIES, "up/hooks", host = name, hooks = list(&hooks));
+        let sentence =
+            format!("these hooks of {name} run now, because one has failed: {}", list(&hooks));
         let due = Entry::HooksDue { host: name.clone(), hooks, given_up: false };
-        granted.add(Accepted::one(due, said));
-        Ok(granted)
+        accepted.add(Accepted::recording(due, sentence.into()));
+        Ok(accepted)
     }
 }

@@ -29,12 +29,12 @@ impl CommandContext<'_> {
         vmid: Vmid,
         lease_request: &LeaseRequest<'_>,
     ) -> Result<Accepted, CommandReply> {
-        let mut granted = self.up_guest(vmid, lease_request)?;
-        let host = self.goal(vmid, self.seen_guest(vmid)?)?.host;
+        let mut accepted = self.up_guest(vmid, lease_request)?;
+        let host = self.target_host(vmid, self.seen_guest(vmid)?)?.host;
         let afterwards = self.facts().and_then(|facts| outlasts_lease(&facts, vmid, &host));
         let afterwards = afterwards.or_else(|| self.usual_hours(vmid, &host, lease_request));
-        granted.sentences.extend(afterwards.map(Text::from));
-        Ok(granted)
+        accepted.sentences.extend(afterwards.map(Text::from));
+        Ok(accepted)
     }
 
     /// What a request with an end means for the later windows of a host that sleeps.
@@ -70,82 +70,86 @@ impl CommandContext<'_> {
         lease_request: &LeaseRequest<'_>,
     ) -> Result<Accepted, CommandReply> {
         let guest = self.seen_guest(vmid)?;
-        let goal = self.goal(vmid, guest)?;
-        let host = &goal.host;
+        let target = self.target_host(vmid, guest)?;
+        let host = &target.host;
         let settings = self.known_host(host)?;
-        self.can_run_on(vmid, guest, host)?;
+        self.ensure_can_run_on(vmid, guest, host)?;
         if lease_request.from.is_none() {
-            self.not_being_shut_down(vmid, guest)?;
+            self.ensure_not_being_shut_down(vmid, guest)?;
         }
-        let mut granted = self.lease(host, settings, lease_request, Some(vmid))?;
-        let for_backup = guest.locked_by_backup() && self.ledger.guest(vmid).runs().is_none();
-        let runs = guest.status == RunState::Running && self.seen.is_member(&guest.host);
+        let mut accepted = self.lease(host, settings, lease_request, Some(vmid))?;
         let is_stopping = self.ledger.is_stopping(vmid) && lease_request.from.is_none();
-        let runs = runs && !for_backup && !is_stopping;
+        // PVE shows a stopped VM as running during its backup.
+        let runs_only_for_backup =
+            guest.locked_by_backup() && self.ledger.guest(vmid).runs().is_none();
+        let runs = guest.status == RunState::Running
+            && self.seen.is_member(&guest.host)
+            && !runs_only_for_backup
+            && !is_stopping;
         if is_stopping {
-            granted.sentences.push(format!("guest {vmid} first has to finish its shutdown").into());
+            accepted
+                .sentences
+                .push(format!("guest {vmid} first has to finish its shutdown").into());
         }
-        granted.sentences.push(describe(vmid, guest, runs, &goal));
-        let facts = self.facts().filter(|_| !runs);
-        let needed = Vec::from_iter(facts.iter().flat_map(|it| it.dependencies.needs_of(vmid)));
-        if !needed.is_empty() {
-            granted.sentences.push(text!(
-                REPLIES,
-                "guest/needs",
-                guest = vmid,
-                needed = list(needed)
-            ));
+        accepted.sentences.push(describe(vmid, guest, runs, &target));
+        if !runs && let Some(facts) = self.facts() {
+            let needed = list(facts.dependencies.needs_of(vmid));
+            if !needed.is_empty() {
+                accepted.sentences.push(text!(REPLIES, "guest/needs", guest = vmid, needed));
+            }
         }
-        if let Some(lock) = guest.busy_lock().filter(|_| !runs || guest.host != *host) {
-            granted.sentences.push(text!(REPLIES, "guest/locked", guest = vmid, lock));
+        let must_start_or_move = !runs || guest.host != *host;
+        if must_start_or_move && let Some(lock) = guest.busy_lock() {
+            accepted.sentences.push(text!(REPLIES, "guest/locked", guest = vmid, lock));
         }
-        Ok(granted)
+        Ok(accepted)
     }
 
     /// Ends the leases that `by` has for this guest, and no others.
     pub(super) fn release_guest(&self, guest: Vmid, by: &str) -> Result<Accepted, CommandReply> {
-        let mut granted = Accepted::default();
+        let mut accepted = Accepted::default();
         for (host, record) in self.ledger.hosts.iter() {
             let leases = record.leases.iter();
             for lease in leases.filter(|lease| lease.by == by && lease.guest == Some(guest)) {
                 let sentence = Text::from(format!(
                     "your request for guest {guest} ends, and no longer keeps {host} on"
                 ));
-                granted.add(Accepted::one(self.end_lease(host, lease, by), sentence));
+                accepted.add(Accepted::recording(self.end_lease(host, lease, by), sentence));
             }
         }
-        if granted.entries.is_empty() {
+        if accepted.entries.is_empty() {
             return Err(CommandReply::refused(
                 format!("you have no request for guest {guest}"),
                 "it may have ended already, or it was made under another name",
             ));
         }
-        granted.sentences.dedup();
-        granted
+        accepted.sentences.dedup();
+        accepted
             .sentences
             .push(Text::from("the guest then follows its rule again, which may move or stop it"));
-        Ok(granted)
+        Ok(accepted)
     }
 
     /// The number of the guest that was named.
-    pub(crate) fn number(&self, guest: &GuestRef) -> Result<Vmid, CommandReply> {
+    pub(crate) fn guest_number(&self, guest: &GuestRef) -> Result<Vmid, CommandReply> {
         let name = match guest {
             GuestRef::Number(vmid) => return Ok(*vmid),
             GuestRef::Name(name) => name,
         };
-        let called = |(vmid, look): (&Vmid, &ObservedGuest)| {
-            let known = self.ledger.guest(*vmid).name.as_ref();
-            (look.name.as_ref().or(known) == Some(name)).then_some(*vmid)
+        let has_name = |(vmid, guest): &(&Vmid, &ObservedGuest)| {
+            let last_known_name = self.ledger.guest(**vmid).name.as_ref();
+            guest.name.as_ref().or(last_known_name) == Some(name)
         };
-        let found: Vec<Vmid> = self.seen.guests.iter().filter_map(called).collect();
+        let found: Vec<Vmid> =
+            self.seen.guests.iter().filter(has_name).map(|(vmid, _)| *vmid).collect();
         match found[..] {
-            [one] => Ok(one),
+            [vmid] => Ok(vmid),
             [] => Err(CommandReply::refused(
                 format!("no guest is called {name}, or spot's API token cannot see it"),
                 "spot status lists the guests; for one on a host that is off, give its number",
             )),
             _ => Err(CommandReply::refused(
-                format!("guests {guests} are all called {name}", guests = list(&found)),
+                format!("guests {} are all called {name}", list(&found)),
                 "give its number in place of its name",
             )),
         }
@@ -173,64 +177,63 @@ impl CommandContext<'_> {
     }
 
     /// The host on which it will run.
-    fn goal(&self, vmid: Vmid, guest: &ObservedGuest) -> Result<TargetHost, CommandReply> {
+    fn target_host(&self, vmid: Vmid, guest: &ObservedGuest) -> Result<TargetHost, CommandReply> {
         let facts = self.facts();
         let rule = facts.as_ref().and_then(|facts| facts.guest(vmid)?.rule);
-        let there = |because| Ok(TargetHost { host: self.next_host(vmid, guest), because });
-        let open = |host: &&HostName| self.ledger.host(host).drained().is_none();
-        let first = rule.and_then(|rule| rule.prefer.iter().find(open).or(rule.prefer.first()));
-        let Some((rule, first)) = rule.zip(first) else { return there(None) };
-        if *first == guest.host {
-            return Ok(TargetHost { host: first.clone(), because: None });
+        let stays = |because| Ok(TargetHost { host: self.next_host(vmid, guest), because });
+        let Some(rule) = rule else { return stays(None) };
+        let undrained = rule.prefer.iter().find(|host| self.ledger.host(host).drained().is_none());
+        let Some(preferred) = undrained.or(rule.prefer.first()) else { return stays(None) };
+        let host = &guest.host;
+        if preferred == host {
+            return Ok(TargetHost { host: preferred.clone(), because: None });
         }
         if rule.pinned {
-            return there(Some(Text::from("its rule pins it there")));
+            return stays(Some(Text::from("its rule pins it there")));
         }
-        if guest.lock.is_some() && guest.busy_lock().is_none() {
-            return there(Some(Text::from("it is hibernated there and has to run first")));
+        let is_hibernated = guest.lock.is_some() && guest.busy_lock().is_none();
+        if is_hibernated {
+            return stays(Some(Text::from("it is hibernated there and has to run first")));
         }
-        let (host, known) = (&guest.host, rule.prefer.contains(&guest.host));
+        let rule_names_its_host = rule.prefer.contains(host);
         if !self.seen.is_member(host) {
-            if known {
-                return there(Some(Text::from(format!(
-                    "it is stopped on {host}, and guests cannot migrate from a host that is off"
-                ))));
+            if !rule_names_its_host {
+                return Err(refused!("lies_off", guest = vmid, host));
             }
-            return Err(refused!("lies_off", guest = vmid, host));
+            return stays(Some(Text::from(format!(
+                "it is stopped on {host}, and guests cannot migrate from a host that is off"
+            ))));
         }
         if self.ledger.host(host).frozen().is_some() {
             return Err(refused!("lies_frozen", guest = vmid, host));
         }
-        let runs = match &guest.status {
-            RunState::Running | RunState::Unknown => true,
-            RunState::Stopped => false,
-            status if status.is_suspended() => true,
-            // PVE starts a stopped VM for its backup, paused.
-            RunState::Other(_) if guest.busy_lock().is_some() => false,
-            RunState::Other(_) => return Err(odd_state(vmid, guest)),
-        };
+        let runs = migrates_as_running(vmid, guest)?;
         // Whether a container may restart depends only on its rule, everything else on its
         // configuration. If that is unknown, the plan reads it and reports the result.
         let unknown = GuestFacts::default();
         let record = self.ledger.guest(vmid);
         let guest = Guest { vmid, seen: guest, record, rule: Some(rule), door: None };
         match migration_method(self.seen, guest, runs, guest.facts(self.seen).unwrap_or(&unknown)) {
-            Err(why) if runs || known => there(Some(why.to_string().into())),
+            Err(why) if runs || rule_names_its_host => stays(Some(why.to_string().into())),
             Err(Blocker::Intrinsic(why)) => Err(refused!(
                 "cannot_move",
                 guest = vmid,
                 host,
-                to = first,
+                to = preferred,
                 why = why.sentence,
                 remedy = why.remedy
             )),
-            Ok(_) | Err(_) => Ok(TargetHost { host: first.clone(), because: None }),
+            Ok(_) | Err(_) => Ok(TargetHost { host: preferred.clone(), because: None }),
         }
     }
 
     /// A shutdown in PVE ends the requests that came before its end, so a new one would be lost. A
     /// backup that stops the guest locks it, and the request waits for that.
-    fn not_being_shut_down(&self, vmid: Vmid, guest: &ObservedGuest) -> Result<(), CommandReply> {
+    fn ensure_not_being_shut_down(
+        &self,
+        vmid: Vmid,
+        guest: &ObservedGuest,
+    ) -> Result<(), CommandReply> {
         let is_shut_down_in_pve = self.seen.tasks.iter().any(|task| {
             let stops_it = task.guest == Some(vmid) && task.kind == TaskKind::Stop;
             stops_it && task.running() && task.by_others()
@@ -250,24 +253,34 @@ impl CommandContext<'_> {
     }
 
     /// Whether the guest can run on that host at all.
-    fn can_run_on(
+    fn ensure_can_run_on(
         &self,
         vmid: Vmid,
         guest: &ObservedGuest,
         host: &HostName,
     ) -> Result<(), CommandReply> {
-        if let Some(mark) = self.ledger.host(host).drained() {
-            return Err(refused!("drained", host, by = mark.by, guest = vmid));
+        if let Some(drain) = self.ledger.host(host).drained() {
+            return Err(refused!("drained", host, by = drain.by, guest = vmid));
         }
-        match &guest.status {
-            status if status.is_suspended() || guest.busy_lock().is_some() => Ok(()),
-            RunState::Other(_) if guest.host == *host && self.seen.is_member(host) => {
-                Err(odd_state(vmid, guest))
-            }
-            RunState::Running | RunState::Stopped | RunState::Unknown | RunState::Other(_) => {
-                Ok(())
-            }
+        let is_in_odd_state = matches!(guest.status, RunState::Other(_))
+            && !guest.status.is_suspended()
+            && guest.busy_lock().is_none();
+        if is_in_odd_state && guest.host == *host && self.seen.is_member(host) {
+            return Err(odd_state(vmid, guest));
         }
+        Ok(())
+    }
+}
+
+/// Whether a migration must treat the guest as running. A guest in an odd state is refused.
+fn migrates_as_running(vmid: Vmid, guest: &ObservedGuest) -> Result<bool, CommandReply> {
+    match &guest.status {
+        RunState::Running | RunState::Unknown => Ok(true),
+        RunState::Stopped => Ok(false),
+        status if status.is_suspended() => Ok(true),
+        // PVE starts a stopped VM for its backup, paused.
+        RunState::Other(_) if guest.busy_lock().is_some() => Ok(false),
+        RunState::Other(_) => Err(odd_state(vmid, guest)),
     }
 }
 
@@ -277,19 +290,27 @@ fn odd_state(vmid: Vmid, guest: &ObservedGuest) -> CommandReply {
 }
 
 /// What happens to the guest once its host is ready.
-fn describe(vmid: Vmid, guest: &ObservedGuest, runs: bool, goal: &TargetHost) -> Text {
-    let suspended = guest.status.is_suspended();
-    let (guest, from, to) = (vmid, &guest.host, &goal.host);
-    let what = match (from == to, runs || suspended) {
-        (true, true) if suspended => text!(REPLIES, "guest/resumes", guest, to),
-        (true, true) => text!(REPLIES, "guest/runs", guest, to),
-        (true, false) => text!(REPLIES, "guest/starts", guest, to),
-        (false, true) => text!(REPLIES, "guest/moves", guest, from, to),
-        (false, false) => text!(REPLIES, "guest/moves_and_starts", guest, from, to),
+fn describe(vmid: Vmid, guest: &ObservedGuest, runs: bool, target: &TargetHost) -> Text {
+    let is_suspended = guest.status.is_suspended();
+    let from = &guest.host;
+    let to = &target.host;
+    let what = if from != to {
+        if runs || is_suspended {
+            text!(REPLIES, "guest/moves", guest = vmid, from, to)
+        } else {
+            text!(REPLIES, "guest/moves_and_starts", guest = vmid, from, to)
+        }
+    } else if is_suspended {
+        text!(REPLIES, "guest/resumes", guest = vmid, to)
+    } else if runs {
+        text!(REPLIES, "guest/runs", guest = vmid, to)
+    } else {
+        text!(REPLIES, "guest/starts", guest = vmid, to)
     };
-    goal.because
-        .as_ref()
-        .map_or_else(|| what.clone(), |because| format!("{what} ({because})").into())
+    match &target.because {
+        Some(because) => format!("{what} ({because})").into(),
+        None => what,
+    }
 }
 
 #[cfg(test)]

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use jiff::Timestamp;
-use spot_messages::{Text, text};
+use jiff::{SignedDuration, Timestamp};
+use spot_messages::{Text, list};
 use spot_model::HostName;
 use spot_planner::ledger::{
     BY_HAND, CommandNumber, DrainCommand, Lease, LeaseOrigin, Ledger, Pause, PausedBy,
@@ -49,9 +49,7 @@ impl Instruction {
         match self {
             Instruction::Lease(lease) => describe_lease(host, lease, reader),
             Instruction::Pause(pause) => describe_pause(host, pause, reader),
-            Instruction::Drain(drain) => {
-                format!("{} drain of {host}", whose(&drain.by, reader)).into()
-            }
+            Instruction::Drain(drain) => describe_drain(host, drain, reader),
             Instruction::TestWake { .. } => format!("the test wake of {host}").into(),
             Instruction::ManualShutdown(_) => format!("the manual shutdown of {host}").into(),
         }
@@ -59,8 +57,8 @@ impl Instruction {
 }
 
 impl CommandContext<'_> {
-    /// The instructions for `host` that have not run out, the latest last. The lease of a power
-    /// button is none, and neither is a booking that has not begun.
+    /// The instructions for `host` that have not run out, the latest last. The lease that a
+    /// power button gives is no instruction, and neither is a booking that has not begun.
     pub(super) fn instructions(&self, host: &HostName, user: &str) -> Vec<Instruction> {
         let record = self.ledger.host(host);
         let mut all = Vec::from_iter(record.manual_shutdown().map(Instruction::ManualShutdown));
@@ -72,8 +70,7 @@ impl CommandContext<'_> {
         }
         let own_leases = self.unexpired_leases(host).filter(|lease| lease.by == user);
         all.extend(own_leases.cloned().map(Instruction::Lease));
-        let (leases_of_others, _) = self.others(host, user, true);
-        all.extend(leases_of_others.into_iter().map(Instruction::Lease));
+        all.extend(self.leases_of_others(host, user).into_iter().map(Instruction::Lease));
         all.sort_by_key(Instruction::number);
         all
     }
@@ -155,9 +152,33 @@ pub(super) fn describe_lease(host: &HostName, lease: &Lease, reader: &str) -> Te
             let because = lease.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
             format!("{} lease of {host}{guest}{until}{because}", whose(by, reader)).into()
         }
-        (LeaseOrigin::Button | LeaseOrigin::Start, _) => text!(REPLIES, "others/button", until),
-        (LeaseOrigin::Found | LeaseOrigin::CameBack, _) => text!(REPLIES, "others/found", until),
+        (LeaseOrigin::Button | LeaseOrigin::Start, _) => {
+            format!("the lease{until} that began when it was switched on outside spot").into()
+        }
+        (LeaseOrigin::Found | LeaseOrigin::CameBack, _) => {
+            format!("the lease{until} that began when spot found it on").into()
+        }
     }
+}
+
+/// Several leases, joined by `and`. Those of manually started guests are named together.
+pub(super) fn describe_leases(host: &HostName, leases: &[Lease], reader: &str) -> String {
+    let (started, requested): (Vec<&Lease>, Vec<&Lease>) =
+        leases.iter().partition(|lease| lease.origin == LeaseOrigin::Start);
+    let mut descriptions: Vec<Text> =
+        requested.into_iter().map(|lease| describe_lease(host, lease, reader)).collect();
+    let guests = BTreeSet::from_iter(started.iter().filter_map(|lease| lease.guest));
+    if guests.len() > 1 {
+        let guests = list(guests.iter().map(|guest| format!("guest {guest}")));
+        descriptions.push(format!("the leases of {guests}, which were started manually").into());
+    } else if let Some(lease) = started.first() {
+        descriptions.push(describe_lease(host, lease, reader));
+    }
+    descriptions.join(" and ")
+}
+
+pub(super) fn describe_drain(host: &HostName, drain: &DrainCommand, reader: &str) -> Text {
+    format!("{} drain of {host}", whose(&drain.by, reader)).into()
 }
 
 pub(super) fn describe_pause(host: &HostName, pause: &Pause, reader: &str) -> Text {
@@ -171,22 +192,32 @@ pub(super) fn describe_pause(host: &HostName, pause: &Pause, reader: &str) -> Te
     }
 }
 
+/// The sentence for an instruction that a command leaves standing.
+pub(super) fn still_applies(instruction: &Text) -> Text {
+    format!("{instruction} still applies").into()
+}
+
 fn whose(author: &str, reader: &str) -> String {
     if author == reader { "your".to_owned() } else { format!("{author}'s") }
 }
 
-fn until_phrase(until: Option<Timestamp>) -> String {
+pub(super) fn until_phrase(until: Option<Timestamp>) -> String {
     until.map_or(String::new(), |until| format!(" until {until:.0}"))
 }
 
-/// Whether two instructions, each given as its beginning and its end, were asked for with the same
-/// `--until` or the same `--for`.
-pub(super) fn has_same_term(
-    earlier: (Timestamp, Option<Timestamp>),
-    later: (Timestamp, Option<Timestamp>),
-) -> bool {
-    let length = |(since, until): (Timestamp, Option<Timestamp>)| {
-        until.map(|until| until.duration_since(since))
-    };
-    earlier.1 == later.1 || length(earlier) == length(later)
+/// When an instruction began, and when it ends.
+pub(super) struct Term {
+    pub since: Timestamp,
+    pub until: Option<Timestamp>,
+}
+
+impl Term {
+    /// Whether both were asked for with the same `--until` or the same `--for`.
+    pub(super) fn is_same_as(&self, other: &Term) -> bool {
+        self.until == other.until || self.length() == other.length()
+    }
+
+    fn length(&self) -> Option<SignedDuration> {
+        self.until.map(|until| until.duration_since(self.since))
+    }
 }

@@ -22,36 +22,31 @@ impl CommandContext<'_> {
         &self,
         number: u32,
         step: &JobStep,
-        asker: Requester<'_>,
+        requester: Requester<'_>,
     ) -> Result<Accepted, CommandReply> {
-        let holder = job_holder(asker.by, number);
+        let holder = job_holder(requester.by, number);
         match step.clone() {
             JobStep::Lease { mut hosts, guest, because, alone } => {
                 hosts.retain(|host| !self.is_on_for_good(host));
                 if hosts.is_empty() && guest.is_none() {
                     return Ok(Accepted::default());
                 }
-                let (from, until, for_seconds) = (None, None, Some(LEASE_LASTS.as_secs()));
-                let up = Command::Up { hosts, guest, from, until, for_seconds, because, alone };
-                self.evaluate(&up, Requester { by: &holder, ..asker })
+                let up = Command::Up {
+                    hosts,
+                    guest,
+                    from: None,
+                    until: None,
+                    for_seconds: Some(LEASE_LASTS.as_secs()),
+                    because,
+                    alone,
+                };
+                self.evaluate(&up, Requester { by: &holder, ..requester })
             }
             JobStep::Extend => Ok(self.extend_leases(&holder)),
             JobStep::End => Ok(Accepted { entries: self.end_job(&holder), ..Accepted::default() }),
-            JobStep::CheckHosts(hosts) => self.each(&hosts, |host, _| {
-                self.unfrozen(host)?;
-                self.not_here(host).map_err(|_| {
-                    CommandReply::refused(
-                        format!(
-                            "spot itself runs on {host}, so it could not watch that host reboot"
-                        ),
-                        format!(
-                            "leave {host} out; to update it, run `spot up --all`, and then drain \
-                             it without a program"
-                        ),
-                    )
-                })?;
-                Ok(Accepted::default())
-            }),
+            JobStep::CheckHosts(hosts) => {
+                self.for_each_host(&hosts, |host, _| self.may_ever_reboot(host))
+            }
             JobStep::ExpectReboot(host) if self.ledger.host(&host).drained().is_some() => {
                 let entries = vec![Entry::RebootExpected { host, by: holder }];
                 Ok(Accepted { entries, ..Accepted::default() })
@@ -61,8 +56,22 @@ impl CommandContext<'_> {
             | JobStep::CheckReboot(host)
             | JobStep::CheckApi(host)
             | JobStep::CheckGuests { host, .. } => Err(refused!("job/unchecked", host)),
-            JobStep::Undrain(host) => self.end_own_drain(&host, asker.by, |_| false),
+            JobStep::Undrain(host) => self.end_own_drain(&host, requester.by, |_| false),
         }
+    }
+
+    fn may_ever_reboot(&self, host: &HostName) -> Result<Accepted, CommandReply> {
+        self.ensure_not_frozen(host)?;
+        if self.ensure_not_own_host(host).is_err() {
+            return Err(CommandReply::refused(
+                format!("spot itself runs on {host}, so it could not watch that host reboot"),
+                format!(
+                    "leave {host} out; to update it, run `spot up --all`, and then drain it \
+                     without a program"
+                ),
+            ));
+        }
+        Ok(Accepted::default())
     }
 
     fn is_on_for_good(&self, host: &HostName) -> bool {
@@ -71,18 +80,16 @@ impl CommandContext<'_> {
     }
 
     /// The leases of a job, including those that go on only if their host returns from a reboot.
-    fn leases_of(&self, holder: &str) -> Vec<(&HostName, Lease)> {
-        let hosts = self.ledger.hosts.iter();
-        let all = hosts.flat_map(|(host, record)| record.leases.iter().map(move |it| (host, it)));
-        let own = all.filter(|(_, lease)| lease.by == holder);
-        own.map(|(host, lease)| (host, lease.clone())).collect()
+    fn leases_of(&self, holder: &str) -> impl Iterator<Item = (&HostName, &Lease)> {
+        self.ledger.leases().filter(move |(_, lease)| lease.by == holder)
     }
 
     /// Ends the leases of a job. A host that its program has shut down is still expected back.
     pub(crate) fn end_job(&self, holder: &str) -> Vec<Entry> {
-        let leases = self.leases_of(holder).into_iter();
-        let mut entries =
-            Vec::from_iter(leases.map(|(host, lease)| self.end_lease(host, &lease, holder)));
+        let mut entries: Vec<Entry> = self
+            .leases_of(holder)
+            .map(|(host, lease)| self.end_lease(host, lease, holder))
+            .collect();
         for (host, record) in self.ledger.hosts.iter() {
             let stays_on = self.seen.is_member(host) && !self.seen.is_shutting_down(host);
             if stays_on && record.rebooted_by.as_deref() == Some(holder) {
@@ -94,20 +101,27 @@ impl CommandContext<'_> {
 
     /// A lease that has only run out is taken again, but not one that a person has ended.
     fn extend_leases(&self, holder: &str) -> Accepted {
-        let (mut leases, until) = (self.leases_of(holder), self.now.civil + LEASE_LASTS);
-        let follow = leases.iter().map(|(host, lease)| up_id(host, lease.guest, holder)).collect();
-        leases.retain(|(_, lease)| {
-            lease.until.is_some_and(|end| end + LEASE_RENEWAL_INTERVAL <= until)
-        });
-        let entries = leases.into_iter().map(|(host, Lease { by, guest, .. })| {
-            Entry::LeaseExtended { host: host.clone(), by, guest, until }
-        });
-        let mut extended = Accepted { entries: entries.collect(), follow, ..Accepted::default() };
-        for (host, record) in self.ledger.hosts.iter() {
-            let lapsed = record.lapsed.iter().find(|lease| lease.by == holder);
-            extended.add(lapsed.and_then(|lease| self.take_again(host, lease)).unwrap_or_default());
+        let until = self.now.civil + LEASE_LASTS;
+        let mut accepted = Accepted::default();
+        for (host, lease) in self.leases_of(holder) {
+            accepted.follow.push(up_id(host, lease.guest, holder));
+            if lease.until.is_some_and(|end| end + LEASE_RENEWAL_INTERVAL <= until) {
+                accepted.entries.push(Entry::LeaseExtended {
+                    host: host.clone(),
+                    by: lease.by.clone(),
+                    guest: lease.guest,
+                    until,
+                });
+            }
         }
-        extended
+        for (host, record) in self.ledger.hosts.iter() {
+            if let Some(lapsed) = record.lapsed.iter().find(|lease| lease.by == holder)
+                && let Some(taken_again) = self.take_again(host, lapsed)
+            {
+                accepted.add(taken_again);
+            }
+        }
+        accepted
     }
 
     /// `None` while a new lease would be refused, as in a power outage.

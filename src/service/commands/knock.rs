@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use spot_model::{HostName, Knock, Vmid};
-use spot_planner::ledger::{Lease, LeaseOrigin};
+use spot_planner::ledger::LeaseOrigin;
 use spot_planner::reasons::knock::KnockTarget;
 
 use super::{Accepted, CommandContext, LeaseRequest};
 use crate::CommandReply;
 
 /// Senders repeat their packets while nothing answers; within this time they count as one.
-const ONE_LEASE_A: Duration = Duration::from_secs(60);
+const REPEATED_WITHIN: Duration = Duration::from_secs(60);
 /// A packet this close to one of `spot` is its own, if it came from this machine or from the host's
 /// relay.
 const OWN_PACKET_TOLERANCE: Duration = Duration::from_secs(5);
@@ -20,7 +20,7 @@ impl CommandContext<'_> {
     pub(crate) fn knock(
         &self,
         knock: &Knock,
-        called: &KnockTarget,
+        target: &KnockTarget,
     ) -> Result<Accepted, CommandReply> {
         let lease_request = |because| LeaseRequest {
             end: None,
@@ -31,43 +31,44 @@ impl CommandContext<'_> {
             from: None,
             confirmed: false,
         };
-        match called {
-            KnockTarget::Guest(guest) if self.knocked(Some(*guest), None) => {
+        match target {
+            KnockTarget::Guest(guest) if self.is_repeated_knock(Some(*guest), None) => {
                 Ok(Accepted::default())
             }
             KnockTarget::Guest(guest) => {
-                if let Some(cause) = self.wake_in_vain(*guest) {
-                    return Err(CommandReply::Refused {
-                        sentence: cause.sentence,
-                        remedy: cause.remedy,
-                    });
+                if let Some(cause) = self.why_wake_is_in_vain(*guest) {
+                    return Err(CommandReply::blocked_by(&cause));
                 }
-                let seen = self.seen.guests.get(guest).and_then(|seen| seen.name.clone());
-                let known = self.ledger.guest(*guest).name.clone();
-                self.up_guest(*guest, &lease_request(seen.or(known)))
+                let name = self.seen.guests.get(guest).and_then(|seen| seen.name.clone());
+                let name = name.or_else(|| self.ledger.guest(*guest).name.clone());
+                self.up_guest(*guest, &lease_request(name))
             }
-            KnockTarget::Host(host) if self.ours(knock, host) || self.knocked(None, Some(host)) => {
+            KnockTarget::Host(host)
+                if self.was_sent_by_spot(knock, host)
+                    || self.is_repeated_knock(None, Some(host)) =>
+            {
                 Ok(Accepted::default())
             }
             KnockTarget::Host(host) => self.up(host, self.known_host(host)?, &lease_request(None)),
         }
     }
 
-    fn ours(&self, knock: &Knock, host: &HostName) -> bool {
+    fn was_sent_by_spot(&self, knock: &Knock, host: &HostName) -> bool {
         let settings = self.policy.and_then(|policy| policy.host(host));
-        let relayed = settings.is_some_and(|settings| settings.wake.relay.is_some());
-        let called = self.ledger.host(host).last_wake_packet;
-        let near = called
+        let has_relay = settings.is_some_and(|settings| settings.wake.relay.is_some());
+        let last_sent = self.ledger.host(host).last_wake_packet;
+        let coincides = last_sent
             .is_some_and(|at| at.duration_since(knock.at).unsigned_abs() < OWN_PACKET_TOLERANCE);
-        near && (knock.from_here || relayed)
+        coincides && (knock.from_here || has_relay)
     }
 
     /// Whether a packet asked for the same a moment ago.
-    fn knocked(&self, guest: Option<Vmid>, host: Option<&HostName>) -> bool {
-        let lately = |lease: &Lease| {
-            let same = lease.origin == LeaseOrigin::Knock && lease.guest == guest;
-            same && self.now.civil < lease.since + ONE_LEASE_A
-        };
-        self.ledger.leases().any(|(on, lease)| host.is_none_or(|it| it == on) && lately(lease))
+    fn is_repeated_knock(&self, guest: Option<Vmid>, host: Option<&HostName>) -> bool {
+        self.ledger.leases().any(|(leased_host, lease)| {
+            host.is_none_or(|host| host == leased_host)
+                && lease.origin == LeaseOrigin::Knock
+                && lease.guest == guest
+                && self.now.civil < lease.since + REPEATED_WITHIN
+        })
     }
 }

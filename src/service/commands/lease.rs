@@ -10,8 +10,9 @@ use spot_planner::reasons::outage::{self, Outage};
 use spot_planner::reasons::{ActivePause, pauses};
 use spot_policy::{Host, LONGEST_LEASE};
 
+use super::instructions::until_phrase;
 use super::progress::up_id;
-use super::{Accepted, CommandContext, CommandReply, LeaseRequest};
+use super::{Accepted, CommandContext, CommandReply, GuestRef, LeaseRequest};
 
 /// A later lease that begins within this time is asked about in an outage, like one for now.
 const BEGINS_SOON: Duration = Duration::from_mins(30);
@@ -20,14 +21,14 @@ const BOOKING_HORIZON: Duration = Duration::from_hours(366 * 24);
 
 impl CommandContext<'_> {
     /// The end of a lease, if the command gives one.
-    pub(super) fn end(
+    pub(super) fn requested_end(
         &self,
         from: Option<Timestamp>,
         until: Option<Timestamp>,
         seconds: Option<u64>,
     ) -> Result<Option<Timestamp>, CommandReply> {
-        let now = from.unwrap_or(self.now.civil);
-        if now > self.now.civil + BOOKING_HORIZON {
+        let begins = from.unwrap_or(self.now.civil);
+        if begins > self.now.civil + BOOKING_HORIZON {
             return Err(CommandReply::refused(
                 "a booking can begin within a year at most",
                 "write its date into a policy",
@@ -42,19 +43,49 @@ impl CommandContext<'_> {
                 ));
             }
             (Some(until), None) => Some(until),
-            (None, Some(seconds)) => now.checked_add(Duration::from_secs(seconds)).ok(),
+            (None, Some(seconds)) => begins.checked_add(Duration::from_secs(seconds)).ok(),
         };
         match end {
-            Some(end) if end <= now && from.is_some() => {
-                Err(refused!("up/before", from = format!("{now:.0}")))
+            Some(end) if end <= begins && from.is_some() => {
+                let sentence = format!("that would end before it begins ({begins:.0})");
+                Err(CommandReply::refused(sentence, "name a later end"))
             }
-            Some(end) if end <= now => Err(refused!("past", until = end)),
-            Some(end) if end.duration_since(now).unsigned_abs() <= LONGEST_LEASE => Ok(Some(end)),
+            Some(end) if end <= begins => Err(refused!("past", until = end)),
+            Some(end) if end.duration_since(begins).unsigned_abs() <= LONGEST_LEASE => {
+                Ok(Some(end))
+            }
             Some(_) | None => Err(CommandReply::refused(
                 "that is longer than a year",
                 "give a shorter time, such as --for 30d",
             )),
         }
+    }
+
+    /// `spot up` for a guest, for hosts, or for both.
+    pub(super) fn up_command(
+        &self,
+        hosts: &[HostName],
+        guest: Option<&GuestRef>,
+        lease_request: &LeaseRequest<'_>,
+    ) -> Result<Accepted, CommandReply> {
+        let mut accepted = Accepted::default();
+        if let Some(guest) = guest {
+            self.ensure_guests_are_seen()?;
+            accepted.add(self.ask_for_guest(self.guest_number(guest)?, lease_request)?);
+        }
+        if !hosts.is_empty() || guest.is_none() {
+            accepted.add(self.for_each_host(hosts, |name, host| {
+                let is_always_on = host.tier == Tier::Low && self.seen.is_member(name);
+                match self.up_with_hooks(name, host, lease_request) {
+                    // A host that is on anyway does not keep the others from being woken.
+                    Err(_) if is_always_on && hosts.len() > 1 => {
+                        Ok(Accepted::saying(format!("{name} is always on").into()))
+                    }
+                    judged => judged,
+                }
+            })?);
+        }
+        Ok(self.with_command_number(accepted))
     }
 
     pub(super) fn up(
@@ -78,19 +109,21 @@ impl CommandContext<'_> {
         name: &HostName,
         host: &Host,
         lease_request: &LeaseRequest<'_>,
-        guest: Option<spot_model::Vmid>,
+        guest: Option<Vmid>,
     ) -> Result<Accepted, CommandReply> {
-        self.unfrozen(name)?;
+        self.ensure_not_frozen(name)?;
         let record = self.ledger.host(name);
         let was_seen_on = record.presence() == Presence::On && self.ledger.unseen_since().is_none();
-        let on = self.seen.is_member(name) || was_seen_on;
-        if !host.can_wake() && !on {
+        let is_on = self.seen.is_member(name) || was_seen_on;
+        if !host.can_wake() && !is_on {
             return Err(refused!("no_address", host = name));
         }
         let now = self.now.civil;
         let until = match lease_request.end {
             Some(end) => end,
-            None => self.end(lease_request.from, None, Some(host.lease.as_secs()))?.unwrap_or(now),
+            None => self
+                .requested_end(lease_request.from, None, Some(host.lease.as_secs()))?
+                .unwrap_or(now),
         };
         let lease = Lease {
             by: lease_request.by.to_owned(),
@@ -102,95 +135,131 @@ impl CommandContext<'_> {
             alone: lease_request.alone,
             tag: CommandTag::default(),
         };
-        if let Some(from) = lease_request.from {
-            let soon = from <= now + BEGINS_SOON;
-            let waits = self.facts().is_some_and(|facts| outage::keeps_off(&facts, name));
-            let confirmed = lease_request.confirmed || waits;
-            let warning = soon.then(|| self.despite_outage(name, guest, confirmed)).transpose()?;
-            let warning = waits
-                .then(|| {
-                    Text::from(format!(
-                        "{name} is woken for a later lease only when the power is back"
-                    ))
-                })
-                .or(warning.flatten());
-            let mut booked = self.book_on(name, lease)?;
-            booked.sentences.splice(..0, warning);
-            return Ok(booked);
+        if lease_request.from.is_some() {
+            self.book_lease(name, lease, lease_request.confirmed)
+        } else {
+            self.grant_lease(name, host, lease, until, lease_request.confirmed)
         }
-        let mut granted = Accepted::default();
-        granted.sentences.extend(self.despite_outage(name, guest, lease_request.confirmed)?);
+    }
+
+    /// Accepts a lease that begins later.
+    fn book_lease(
+        &self,
+        name: &HostName,
+        lease: Lease,
+        confirmed: bool,
+    ) -> Result<Accepted, CommandReply> {
+        let waits_for_power = self.facts().is_some_and(|facts| outage::keeps_off(&facts, name));
+        let mut warning = if lease.since <= self.now.civil + BEGINS_SOON {
+            self.outage_warning(name, lease.guest, confirmed || waits_for_power)?
+        } else {
+            None
+        };
+        if waits_for_power {
+            let sentence = format!("{name} is woken for a later lease only when the power is back");
+            warning = Some(sentence.into());
+        }
+        let mut accepted = self.book_on(name, lease)?;
+        if let Some(warning) = warning {
+            accepted.sentences.insert(0, warning);
+        }
+        Ok(accepted)
+    }
+
+    /// Accepts a lease that begins now and ends at `until`.
+    fn grant_lease(
+        &self,
+        name: &HostName,
+        host: &Host,
+        lease: Lease,
+        until: Timestamp,
+        confirmed: bool,
+    ) -> Result<Accepted, CommandReply> {
+        let mut accepted = Accepted::default();
+        accepted.sentences.extend(self.outage_warning(name, lease.guest, confirmed)?);
         if self.ledger.test_wakes.contains_key(name) {
-            granted.add(self.cancel_test_wake(name, lease_request.by));
+            accepted.add(self.cancel_test_wake(name, &lease.by));
         }
-        let short = until <= now + SHORT_STAY;
-        let guests = if record.drained().is_some() {
+        accepted.sentences.push(match host.tier {
+            Tier::Low => format!("{name} is always on").into(),
+            Tier::Medium | Tier::High => self.stays_on_sentence(name, &lease, until),
+        });
+        // A new lease does not shorten an earlier one of the same holder.
+        let later_end = self.last_requested_end(name, &lease.by).filter(|end| *end > until);
+        if let Some(end) = later_end {
+            accepted.sentences.push(Text::from(format!(
+                "your earlier lease keeps {name} on until {end:.0}; to end both sooner: spot \
+                 release {name}"
+            )));
+        }
+        accepted.sentences.extend(self.pause_after_lease(name, until));
+        let id = up_id(name, lease.guest, &lease.by);
+        let mut entry = lease.granted(name);
+        if let Entry::LeaseOrPause { longer, .. } = &mut entry {
+            *longer = later_end;
+        }
+        accepted.entries.push(entry);
+        Ok(accepted.with_follow_id(id))
+    }
+
+    /// How long a new lease keeps its host on, and what it means for guests.
+    fn stays_on_sentence(&self, name: &HostName, lease: &Lease, until: Timestamp) -> Text {
+        let now = self.now.civil;
+        let guests = if self.ledger.host(name).drained().is_some() {
             text!(REPLIES, "up/drained", host = name)
-        } else if guest.is_some() || self.seen.is_machine(name) {
+        } else if lease.guest.is_some() || self.seen.is_machine(name) {
             Text::default()
-        } else if lease_request.alone {
+        } else if lease.alone {
             Text::from(", without its guests")
-        } else if short {
+        } else if until <= now + SHORT_STAY {
             Text::from(", with the guests that are on it; no guest moves there")
         } else {
             Text::from(", and guests that prefer it move there")
         };
         let length = exactly(until.duration_since(now).unsigned_abs());
-        let until_shown = format!("{until:.0}");
-        granted.sentences.push(match host.tier {
-            Tier::Low => Text::from(format!("{name} is always on")),
-            Tier::Medium | Tier::High => {
-                text!(REPLIES, "up", host = name, length, until = until_shown, guests)
-            }
-        });
-        // A new lease does not shorten an earlier one of the same holder.
-        let own = |lease: &&Lease| lease.by == lease_request.by && lease.origin.asked();
-        let longer = self.active_leases(name).into_iter().filter(|lease| own(&lease));
-        let longer = longer.filter_map(|lease| lease.until).max().filter(|longer| *longer > until);
-        if let Some(longer) = longer {
-            let longer = format!("{longer:.0}");
-            granted.sentences.push(text!(REPLIES, "up/longer", host = name, until = longer));
-        }
-        if let Some(until) = self.paused_until(name, until) {
-            granted.sentences.push(text!(REPLIES, "up/paused", host = name, until));
-        }
-        let mut entry = lease.granted(name);
-        if let Entry::LeaseOrPause { longer: outlasted_until, .. } = &mut entry {
-            *outlasted_until = longer;
-        }
-        granted.entries.push(entry);
-        Ok(granted.followed(up_id(name, guest, lease_request.by)))
+        text!(REPLIES, "up", host = name, length, until = format!("{until:.0}"), guests)
+    }
+
+    /// When the last lease of a host ends that `by` has asked for.
+    fn last_requested_end(&self, name: &HostName, by: &str) -> Option<Timestamp> {
+        self.active_leases(name)
+            .into_iter()
+            .filter(|lease| lease.by == by && lease.origin.asked())
+            .filter_map(|lease| lease.until)
+            .max()
     }
 
     /// In an outage a lease needs a confirmation, and is refused if the policy overrides leases.
-    pub(super) fn despite_outage(
+    pub(super) fn outage_warning(
         &self,
         host: &HostName,
         guest: Option<Vmid>,
         confirmed: bool,
     ) -> Result<Option<Text>, CommandReply> {
-        let facts = self.facts();
-        let of =
-            |facts| outage::against_use(facts, host, guest.and_then(|guest| facts.guest(guest)));
-        let Some(Outage { policy, condition, over_leases }) = facts.as_ref().and_then(of) else {
-            return Ok(None);
-        };
+        let Some(facts) = self.facts() else { return Ok(None) };
+        let guest = guest.and_then(|guest| facts.guest(guest));
+        let Some(outage) = outage::against_use(&facts, host, guest) else { return Ok(None) };
+        let Outage { policy, condition, over_leases } = outage;
         if over_leases {
-            return Err(refused!("outage/refused", host, condition, policy));
+            return Err(CommandReply::refused(
+                format!("nothing is started on {host} while {condition} (policy {policy})"),
+                "wait until that is over, or remove `over_leases` from the policy",
+            ));
         }
-        let sentence = text!(REPLIES, "outage", host, condition, policy);
-        if confirmed {
-            Ok(Some(sentence))
-        } else {
-            Err(CommandReply::Confirm { sentence: sentence.into() })
-        }
+        let sentence = format!("{condition} (policy {policy}), and {host} will use the battery");
+        if confirmed { Ok(Some(sentence.into())) } else { Err(CommandReply::Confirm { sentence }) }
     }
 
-    /// The end of a `spot down` that continues after a lease until `end`.
-    fn paused_until(&self, name: &HostName, end: Timestamp) -> Option<String> {
+    /// The sentence about a `spot down` that outlasts a lease which ends at `lease_end`.
+    fn pause_after_lease(&self, name: &HostName, lease_end: Timestamp) -> Option<Text> {
         let facts = self.facts()?;
-        let paused = pauses(&facts, name).into_iter().find(ActivePause::asked)?;
-        let paused = Some(paused).filter(|paused| paused.until.is_none_or(|until| until > end))?;
-        Some(paused.until.map_or(String::new(), |until| format!(" until {until:.0}")))
+        let pause = pauses(&facts, name).into_iter().find(ActivePause::asked)?;
+        if pause.until.is_some_and(|until| until <= lease_end) {
+            return None;
+        }
+        let until = until_phrase(pause.until);
+        let sentence =
+            format!("after that {name} stays off{until}, because its schedule is still paused");
+        Some(sentence.into())
     }
 }

@@ -2,17 +2,16 @@
 
 use spot_messages::text;
 use spot_model::HostName;
-use spot_planner::detect;
 use spot_planner::ledger::{CommandNumber, Entry, Lease, Replaced, Wants};
 
-use super::instructions::{describe_lease, has_same_term};
+use super::instructions::{Term, describe_lease};
 use super::{Accepted, CommandContext};
 
 impl CommandContext<'_> {
     /// Doors, knocks and the renewals of jobs are no commands, and do not pass through here.
-    pub(super) fn with_command_number(&self, mut granted: Accepted) -> Accepted {
+    pub(super) fn with_command_number(&self, mut accepted: Accepted) -> Accepted {
         let mut hosts = Vec::new();
-        for entry in &mut granted.entries {
+        for entry in &mut accepted.entries {
             match entry {
                 Entry::LeaseBooked { lease, .. } => lease.tag.command = Some(self.new_number()),
                 Entry::LeaseOrPause { host, .. } if !hosts.contains(host) => {
@@ -22,20 +21,16 @@ impl CommandContext<'_> {
             }
         }
         for host in &hosts {
-            self.number_leases_of(host, &mut granted);
+            self.number_leases_of(host, &mut accepted);
         }
-        granted
+        accepted
     }
 
     /// One command can take two leases of a host: for the host itself, and for a guest.
-    fn number_leases_of(&self, host: &HostName, granted: &mut Accepted) {
-        let entries = granted.entries.iter().filter(|entry| is_lease_of(host, entry));
+    fn number_leases_of(&self, host: &HostName, accepted: &mut Accepted) {
+        let entries = accepted.entries.iter().filter(|entry| is_lease_of(host, entry));
         let new = Vec::from_iter(entries.clone().filter_map(|entry| entry.lease(self.now.civil)));
-        let mut after = self.ledger.clone();
-        for entry in entries {
-            detect::apply(&mut after, self.now.civil, entry)
-                .expect("a lease concerns no operation");
-        }
+        let after = self.ledger_after(entries).expect("a lease concerns no operation");
         let (number, mut replaced) = match self.repeated_command(host, &new) {
             Some(number) => (number, self.ledger.host(host).undo_log.replaced_by(number)),
             None => (self.new_number(), Replaced::default()),
@@ -46,11 +41,11 @@ impl CommandContext<'_> {
                 && !after.host(host).leases.contains(&lease);
             if is_replaced && lease.number() != number {
                 let earlier = describe_lease(host, &lease, &lease.by);
-                granted.sentences.push(text!(REPLIES, "replaces", earlier));
+                accepted.sentences.push(text!(REPLIES, "replaces", earlier));
                 replaced.leases.push(lease);
             }
         }
-        for entry in granted.entries.iter_mut().filter(|entry| is_lease_of(host, entry)) {
+        for entry in accepted.entries.iter_mut().filter(|entry| is_lease_of(host, entry)) {
             if let Entry::LeaseOrPause { tag, replaces, .. } = entry {
                 tag.command = Some(number);
                 **replaces = replaced.clone();
@@ -65,8 +60,8 @@ impl CommandContext<'_> {
         let earlier = self.unexpired_leases(host).filter(|lease| lease.tag.command == Some(latest));
         let earlier = Vec::from_iter(earlier);
         let is_repeated = |old: &&Lease| new.iter().any(|lease| repeats(lease, old));
-        let repeats_one = |lease: &Lease| earlier.iter().any(|old| repeats(lease, old));
-        (earlier.iter().all(is_repeated) && new.iter().all(repeats_one)).then_some(latest)
+        let is_repetition = |lease: &Lease| earlier.iter().any(|old| repeats(lease, old));
+        (earlier.iter().all(is_repeated) && new.iter().all(is_repetition)).then_some(latest)
     }
 }
 
@@ -75,8 +70,9 @@ fn is_lease_of(host: &HostName, entry: &Entry) -> bool {
 }
 
 fn repeats(new: &Lease, old: &Lease) -> bool {
+    let term = |lease: &Lease| Term { since: lease.since, until: lease.until };
     (new.origin, new.guest, new.alone) == (old.origin, old.guest, old.alone)
-        && has_same_term((old.since, old.until), (new.since, new.until))
+        && term(new).is_same_as(&term(old))
         && old.tag.booked_from.is_none()
         && !old.tag.is_restored
 }

@@ -2,9 +2,9 @@
 
 use spot_messages::{Text, text};
 use spot_model::HostName;
-use spot_planner::ledger::{Entry, Pause};
+use spot_planner::ledger::{Entry, Lease, Pause};
 
-use super::instructions::{describe_lease, describe_pause};
+use super::instructions::{describe_lease, describe_leases, describe_pause, still_applies};
 use super::{Accepted, CommandContext, CommandReply, Requester};
 
 /// Whose drain, pause and test wake a `release` ends.
@@ -14,67 +14,85 @@ pub(super) enum ReleaseScope {
     Own { repeatable: bool },
 }
 
+impl ReleaseScope {
+    fn covers(self, pause: &Pause, user: &str) -> bool {
+        self == ReleaseScope::All || pause.is_of(user)
+    }
+}
+
 impl CommandContext<'_> {
     /// Leases of others end only after a confirmation.
     pub(super) fn release(
         &self,
         host: &HostName,
-        asker: Requester<'_>,
+        requester: Requester<'_>,
         scope: ReleaseScope,
     ) -> Result<Accepted, CommandReply> {
         let record = self.ledger.host(host);
-        let by = asker.by;
-        let may_end_pause = |pause: &Pause| scope == ReleaseScope::All || pause.is_of(by);
+        let by = requester.by;
+        let may_end_pause = |pause: &Pause| scope.covers(pause, by);
         if record.drained().is_some() && scope == ReleaseScope::All {
             return self.undrain(host, by, may_end_pause);
         }
         if record.drain_commands().iter().any(|drain| drain.by == by) {
             return self.end_own_drain(host, by, may_end_pause);
         }
-        let mut granted = self.end_pauses(host, by, may_end_pause);
-        let is_resumed = !record.pauses.is_empty() && record.pauses.iter().all(may_end_pause);
-        if is_resumed && record.drained().is_none() {
-            granted.sentences.push(text!(REPLIES, "release/pause", host));
-        }
-        if record.manual_shutdown().is_some() && scope == ReleaseScope::All {
-            granted.add(self.end_manual_shutdown(host, by));
-            granted.sentences.dedup();
-        }
-        let may_end_test = scope == ReleaseScope::All || record.tested_by.as_deref() == Some(by);
-        if self.ledger.test_wakes.contains_key(host) && may_end_test {
-            granted.add(self.cancel_test_wake(host, by));
-        }
-        for lease in record.leases.iter().filter(|lease| lease.by == by) {
-            granted.entries.push(self.end_lease(host, lease, by));
-        }
-        for lease in self.unexpired_leases(host).filter(|lease| lease.by == by) {
-            let lease = describe_lease(host, lease, by);
-            granted.sentences.push(text!(REPLIES, "others/end", leases = lease));
-        }
-        if granted.entries.is_empty() && scope == (ReleaseScope::Own { repeatable: true }) {
+        let mut accepted = self.end_without_confirmation(host, by, scope);
+        let has_ended_nothing = accepted.entries.is_empty();
+        if has_ended_nothing && scope == (ReleaseScope::Own { repeatable: true }) {
             self.known_host(host)?;
-            return Ok(Accepted::said(Text::from(format!(
+            return Ok(Accepted::saying(Text::from(format!(
                 "{by} has no lease of {host} now, and has neither paused nor drained it"
             ))));
         }
-        let (others, descriptions) = self.others(host, by, true);
-        if granted.entries.is_empty() && !record.bookings.is_empty() {
+        let others = self.leases_of_others(host, by);
+        if has_ended_nothing && !record.bookings.is_empty() {
             let has_own = record.bookings.iter().any(|booking| booking.by == by);
             if has_own || others.is_empty() {
-                return self.cancel_later_leases(host, asker, has_own);
+                return self.cancel_later_leases(host, requester, has_own);
             }
         }
-        granted.sentences.extend(self.standing_bookings(host));
-        if !others.is_empty() && asker.confirmed {
-            granted.entries.extend(others.iter().map(|lease| self.end_lease(host, lease, by)));
-            granted.names(text!(REPLIES, "others/end", leases = descriptions));
-        } else if !others.is_empty() {
-            granted.names(text!(REPLIES, "others/stand", host, leases = descriptions));
+        accepted.sentences.extend(self.standing_bookings(host));
+        if !others.is_empty() {
+            let leases = describe_leases(host, &others, by);
+            if requester.confirmed {
+                accepted.entries.extend(others.iter().map(|lease| self.end_lease(host, lease, by)));
+                accepted.mention_others(text!(REPLIES, "others/end", leases));
+            } else {
+                accepted.mention_others(text!(REPLIES, "others/stand", host, leases));
+            }
         }
-        if granted.entries.is_empty() {
+        if accepted.entries.is_empty() {
             return Err(self.nothing_to_end(host, by));
         }
-        Ok(granted)
+        Ok(accepted)
+    }
+
+    /// Ends the pauses and the test wake that `scope` covers, and the leases of the user.
+    fn end_without_confirmation(&self, host: &HostName, by: &str, scope: ReleaseScope) -> Accepted {
+        let record = self.ledger.host(host);
+        let may_end_pause = |pause: &Pause| scope.covers(pause, by);
+        let mut accepted = self.end_pauses(host, by, may_end_pause);
+        let is_resumed = !record.pauses.is_empty() && record.pauses.iter().all(may_end_pause);
+        if is_resumed && record.drained().is_none() {
+            accepted.sentences.push(text!(REPLIES, "release/pause", host));
+        }
+        if record.manual_shutdown().is_some() && scope == ReleaseScope::All {
+            accepted.add(self.end_manual_shutdown(host, by));
+            accepted.sentences.dedup();
+        }
+        let may_end_test = scope == ReleaseScope::All || record.tested_by.as_deref() == Some(by);
+        if self.ledger.test_wakes.contains_key(host) && may_end_test {
+            accepted.add(self.cancel_test_wake(host, by));
+        }
+        for lease in record.leases.iter().filter(|lease| lease.by == by) {
+            accepted.entries.push(self.end_lease(host, lease, by));
+        }
+        for lease in self.unexpired_leases(host).filter(|lease| lease.by == by) {
+            let lease = describe_lease(host, lease, by);
+            accepted.sentences.push(text!(REPLIES, "others/end", leases = lease));
+        }
+        accepted
     }
 
     /// Ends the pauses for which `ends` is true, and names each of them.
@@ -86,38 +104,38 @@ impl CommandContext<'_> {
     ) -> Accepted {
         let record = self.ledger.host(host);
         let entries = record.end_pauses(host, &format!("{by} ended it"), &ends);
-        let mut granted = Accepted { entries, ..Accepted::default() };
-        if granted.entries.is_empty() {
-            return granted;
+        let mut accepted = Accepted { entries, ..Accepted::default() };
+        if accepted.entries.is_empty() {
+            return accepted;
         }
         for pause in &record.pauses {
             let described = describe_pause(host, pause, by);
-            granted.sentences.push(if ends(pause) {
+            accepted.sentences.push(if ends(pause) {
                 text!(REPLIES, "others/end", leases = described)
             } else {
-                format!("{described} still applies").into()
+                still_applies(&described)
             });
         }
-        granted
+        accepted
     }
 
     pub(super) fn end_manual_shutdown(&self, host: &HostName, by: &str) -> Accepted {
         let ended = Entry::ShutdownEnded { host: host.clone(), why: format!("{by} ended it") };
-        Accepted::one(ended, text!(REPLIES, "release/pause", host))
+        Accepted::recording(ended, text!(REPLIES, "release/pause", host))
     }
 
     pub(super) fn cancel_test_wake(&self, host: &HostName, by: &str) -> Accepted {
         let ended = Entry::TestWakeEnded { host: host.clone(), why: format!("{by} ended it") };
-        Accepted::one(ended, format!("the test wake of {host} is cancelled").into())
+        Accepted::recording(ended, format!("the test wake of {host} is cancelled").into())
     }
 
     /// Why `undo` or `release` finds nothing that the user may end.
     pub(super) fn nothing_to_end(&self, host: &HostName, by: &str) -> CommandReply {
-        let (others, descriptions) = self.others(host, by, true);
+        let others = self.leases_of_others(host, by);
         if !others.is_empty() {
-            return refused!("only_others", host, leases = descriptions);
+            return refused!("only_others", host, leases = describe_leases(host, &others, by));
         }
-        if let Err(refusal) = self.known_host(host).and_then(|_| self.unfrozen(host)) {
+        if let Err(refusal) = self.known_host(host).and_then(|_| self.ensure_not_frozen(host)) {
             return refusal;
         }
         let record = self.ledger.host(host);
@@ -142,29 +160,30 @@ impl CommandContext<'_> {
         )
     }
 
-    /// Ends the leases that begin later: the user's `own`, or after a confirmation those of others.
+    /// Ends the leases that begin later: those of the user if there are any, or else, after a
+    /// confirmation, those of others.
     fn cancel_later_leases(
         &self,
         host: &HostName,
-        asker: Requester<'_>,
-        own: bool,
+        requester: Requester<'_>,
+        has_own: bool,
     ) -> Result<Accepted, CommandReply> {
-        let mut granted = Accepted::default();
+        let mut accepted = Accepted::default();
         let bookings = self.ledger.host(host).bookings.iter();
-        for booked in bookings.filter(|booking| !own || booking.by == asker.by) {
-            let by = &booked.by;
-            let from = format!("{:.0}", booked.since);
-            if !own && !asker.confirmed {
-                let leases = text!(REPLIES, "others/later", by, host, from);
+        for booking in bookings.filter(|booking| !has_own || booking.by == requester.by) {
+            let Lease { by, since, .. } = booking;
+            if !has_own && !requester.confirmed {
+                let leases = format!("{by} has booked {host} from {since:.0}");
                 return Err(refused!("only_others", host, leases));
             }
-            let ended = booked.unbooked(host, format!("{} ended it", asker.by));
-            let said = text!(REPLIES, "release/booking", by, host, from);
-            if !own {
-                granted.others.push(said.clone());
+            accepted.entries.push(booking.unbooked(host, format!("{} ended it", requester.by)));
+            let sentence = format!("the booking by {by} for {host} from {since:.0} is cancelled");
+            if has_own {
+                accepted.sentences.push(sentence.into());
+            } else {
+                accepted.mention_others(sentence.into());
             }
-            granted.add(Accepted::one(ended, said));
         }
-        Ok(granted)
+        Ok(accepted)
     }
 }

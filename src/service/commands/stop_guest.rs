@@ -15,54 +15,60 @@ impl CommandContext<'_> {
     pub(super) fn stop_guest(
         &self,
         vmid: Vmid,
-        asker: Requester<'_>,
+        requester: Requester<'_>,
     ) -> Result<Accepted, CommandReply> {
         let facts = self.facts().ok_or_else(|| refused!("no_policy"))?;
         let guest = facts.guest(vmid).ok_or_else(|| refused!("no_guest", guest = vmid))?;
-        let (host, by) = (&guest.host, asker.by);
+        let host = &guest.host;
+        let by = requester.by;
         let runs = (guest.record.runs().is_some() || guest.status.can_shut_down())
             && !self.seen.is_absent(host);
         if !runs && self.ledger.has_request_for(vmid) {
             let sentence = format!("guest {vmid} is just being started");
-            return Err(CommandReply::Refused {
-                sentence,
-                remedy: "try again when it runs".into(),
-            });
+            return Err(CommandReply::refused(sentence, "try again when it runs"));
         }
-        let mut granted = if runs {
-            self.unfrozen(host)?;
-            self.may_stop(&facts, guest, by)?;
-            shut_down(&facts, guest, by).followed(stop_id(vmid))
+        let mut accepted = if runs {
+            self.ensure_not_frozen(host)?;
+            self.ensure_may_stop(&facts, guest, by)?;
+            shut_down(&facts, guest, by).with_follow_id(stop_id(vmid))
         } else {
-            Accepted::said(format!("guest {vmid} is not running").into())
+            Accepted::saying(format!("guest {vmid} is not running").into())
         };
         if runs && use_state(&facts, guest).is_in_use() {
-            granted.names(format!("guest {vmid} is in use").into());
+            accepted.mention_others(format!("guest {vmid} is in use").into());
         }
         let is_request =
             |lease: &Lease| lease.guest == Some(vmid) && lease.origin != LeaseOrigin::Start;
         for (host, lease) in self.ledger.leases().filter(|(_, lease)| is_request(lease)) {
             // The sender of a wake-up packet is an address, and nobody who has to be told.
-            granted.entries.push(if lease.origin == LeaseOrigin::Knock {
+            accepted.entries.push(if lease.origin == LeaseOrigin::Knock {
                 lease.ended(host, format!("{by} ended it"), None)
             } else {
                 self.end_lease(host, lease, by)
             });
             if lease.by == by {
-                granted.sentences.push(format!("your request no longer keeps {host} on").into());
+                accepted.sentences.push(format!("your request no longer keeps {host} on").into());
             } else {
-                granted.names(Text::from(format!("this ends {}", describe_lease(host, lease, by))));
+                accepted.mention_others(Text::from(format!(
+                    "this ends {}",
+                    describe_lease(host, lease, by)
+                )));
             }
         }
-        granted.sentences.dedup();
-        if !granted.others.is_empty() && !asker.confirmed {
-            return Err(CommandReply::Confirm { sentence: granted.others.join(", and ") });
+        accepted.sentences.dedup();
+        if !accepted.others.is_empty() && !requester.confirmed {
+            return Err(CommandReply::Confirm { sentence: accepted.others.join(", and ") });
         }
-        Ok(granted)
+        Ok(accepted)
     }
 
     /// No confirmation lifts these refusals. The plan and the gate check the guest again.
-    fn may_stop(&self, facts: &Facts<'_>, guest: Guest<'_>, by: &str) -> Result<(), CommandReply> {
+    fn ensure_may_stop(
+        &self,
+        facts: &Facts<'_>,
+        guest: Guest<'_>,
+        by: &str,
+    ) -> Result<(), CommandReply> {
         const IN_PVE: &str = "if you are sure, shut it down in PVE";
         let vmid = guest.vmid;
         let users = facts.dependencies.users_of(vmid);
@@ -96,9 +102,9 @@ impl CommandContext<'_> {
             return Ok(());
         };
         let sentence = format!("guest {vmid} is not shut down, because {why}");
-        let own =
+        let own_request =
             self.ledger.leases().find(|(_, lease)| lease.guest == Some(vmid) && lease.by == by);
-        let remedy = match own {
+        let remedy = match own_request {
             Some((host, _)) => text!(REPLIES, "guest/not_stopped", remedy, host),
             None => remedy.into(),
         };
@@ -108,7 +114,8 @@ impl CommandContext<'_> {
 
 /// Shuts the guest down, and says when it runs again. It keeps the hours that it had before.
 fn shut_down(facts: &Facts<'_>, guest: Guest<'_>, by: &str) -> Accepted {
-    let (vmid, host) = (guest.vmid, &guest.host);
+    let vmid = guest.vmid;
+    let host = &guest.host;
     let returns = guest.record.run_origin == Some(RunOrigin::DueBack)
         && !guest.has_schedule()
         && !facts.is_always_on(host);
@@ -121,7 +128,7 @@ fn shut_down(facts: &Facts<'_>, guest: Guest<'_>, by: &str) -> Accepted {
     };
     let entry =
         Entry::GuestStopRequested { guest: vmid, host: host.clone(), by: by.to_owned(), returns };
-    Accepted::one(
+    Accepted::recording(
         entry,
         format!("guest {vmid} will be shut down on {host}, and {afterwards}").into(),
     )

@@ -50,16 +50,17 @@ pub enum JournalError {
 
 impl fmt::Display for JournalError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.describe().0)
+        let (sentence, _) = self.describe();
+        f.write_str(&sentence)
     }
 }
 
 /// Whether the disk has no room for another file beside `place`.
 fn no_room(place: &str) -> bool {
     let temporary = format!("{place}.room");
-    let tried = std::fs::write(&temporary, [0; 65_536]);
+    let written = std::fs::write(&temporary, [0; 65_536]);
     let _ = std::fs::remove_file(&temporary);
-    tried.is_err_and(|why| why.kind() == std::io::ErrorKind::StorageFull)
+    written.is_err_and(|fault| fault.kind() == std::io::ErrorKind::StorageFull)
 }
 
 impl JournalError {
@@ -98,18 +99,17 @@ impl JournalError {
 
     /// What the owner can do.
     pub fn remedy(&self) -> String {
-        self.describe().1
+        let (_, remedy) = self.describe();
+        remedy
     }
 
+    /// The sentence and the remedy.
     fn describe(&self) -> (String, String) {
         match self {
             JournalError::Locked { place, by } => {
-                let process = by.as_ref().map(|pid| format!(" (process {pid})"));
+                let process = by.as_ref().map_or(String::new(), |pid| format!(" (process {pid})"));
                 (
-                    format!(
-                        "another spot{what} uses the journal {place}",
-                        what = process.unwrap_or_default()
-                    ),
+                    format!("another spot{process} uses the journal {place}"),
                     "stop the other one first: systemctl stop spot (other commands work while it \
                      runs)"
                         .to_owned(),

@@ -7,10 +7,10 @@ use rusqlite::params;
 use spot_model::operation::OperationId;
 use spot_model::{HostName, Vmid};
 
-use super::{Journal, JournalError, StoredEntry, instant, nanoseconds};
+use super::{Journal, JournalError, StoredEntry, from_nanoseconds, nanoseconds};
 
 /// The maximum number of past entries returned at once.
-const HISTORY: u32 = 10_000;
+const ENTRIES_AT_MOST: u32 = 10_000;
 
 /// The criteria for reading past entries.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub struct HistoryFilter {
 impl Journal {
     /// Past entries, the oldest first.
     pub fn history(&self, filter: &HistoryFilter) -> Result<Vec<StoredEntry>, JournalError> {
-        let limit = filter.limit.unwrap_or(HISTORY).min(HISTORY);
+        let limit = filter.limit.unwrap_or(ENTRIES_AT_MOST).min(ENTRIES_AT_MOST);
         let host = filter.host.as_ref().map(|host| host.as_str().to_owned());
         let since = filter.since.map_or(i64::MIN, nanoseconds);
         let before = filter.before.and_then(|seq| i64::try_from(seq).ok()).unwrap_or(i64::MAX);
@@ -82,7 +82,7 @@ impl EntryRow {
         })?;
         Ok(StoredEntry {
             seq: u64::try_from(self.seq).unwrap_or(0),
-            at: instant(self.at),
+            at: from_nanoseconds(self.at),
             monotonic: Duration::from_millis(u64::try_from(self.monotonic).unwrap_or(0)),
             cluster: self.cluster,
             term: u64::try_from(self.term).unwrap_or(0),

@@ -3,7 +3,7 @@
 use spot_planner::detect;
 use spot_planner::ledger::{Effect, Entry, Ledger, legacy};
 
-use super::{Journal, JournalError, instant};
+use super::{Journal, JournalError, from_nanoseconds};
 
 /// What is stored beside an entry. Earlier versions stored no effects, so their entries are judged
 /// as they are read.
@@ -20,23 +20,24 @@ impl Journal {
             self.rows("SELECT seq, ledger FROM snapshots ORDER BY seq DESC", [], |row| {
                 Ok((row.get(0)?, row.get(1)?))
             })?;
-        let old_until = self.old_until()?;
+        let last_legacy_seq = self.last_legacy_seq()?;
         for (seq, text) in snapshots {
-            let read = if seq < old_until { legacy::snapshot(&text) } else { legacy::read(&text) };
+            let read =
+                if seq < last_legacy_seq { legacy::snapshot(&text) } else { legacy::read(&text) };
             // If a snapshot cannot be read, an older one with more entries gives the same result.
             if let Ok(ledger) = read {
-                return self.replay_from(ledger, seq, old_until);
+                return self.replay_from(ledger, seq, last_legacy_seq);
             }
         }
-        self.replay_from(Ledger::default(), 0, old_until)
+        self.replay_from(Ledger::default(), 0, last_legacy_seq)
     }
 
-    /// Applies every entry after `seq` to `ledger`; those up to `old_until` are of schema 1.
+    /// Applies every entry after `seq` to `ledger`; those up to `last_legacy_seq` are of schema 1.
     fn replay_from(
         &self,
         mut ledger: Ledger,
         seq: i64,
-        old_until: i64,
+        last_legacy_seq: i64,
     ) -> Result<Ledger, JournalError> {
         let rows: Vec<(i64, i64, String)> = self.rows(
             "SELECT seq, at, entry FROM entries WHERE seq > ?1 ORDER BY seq",
@@ -57,22 +58,25 @@ impl Journal {
                 }
             };
             let entry: Entry = serde_json::from_str(&text).map_err(unreadable)?;
-            let at = instant(at);
-            let entries =
-                if seq <= old_until { legacy::translate(&ledger, at, entry) } else { vec![entry] };
+            let at = from_nanoseconds(at);
+            let entries = if seq <= last_legacy_seq {
+                legacy::translate(&ledger, at, entry)
+            } else {
+                vec![entry]
+            };
             let effects = serde_json::from_str::<StoredEffects>(&text).map_err(unreadable)?.effects;
             for entry in entries {
-                let taken = match &effects {
+                let applied = match &effects {
                     Some(effects) => ledger.write(at, &entry, effects),
                     None => detect::apply(&mut ledger, at, &entry).map(drop),
                 };
-                taken
+                applied
                     .map_err(|fault| self.damaged(format!("entry {seq} cannot follow: {fault}")))?;
             }
-            if seq == old_until {
+            if seq == last_legacy_seq {
                 ledger = legacy::over(ledger);
             }
         }
-        Ok(if old_until == i64::MAX { legacy::over(ledger) } else { ledger })
+        Ok(if last_legacy_seq == i64::MAX { legacy::over(ledger) } else { ledger })
     }
 }

@@ -7,7 +7,7 @@ use std::path::Path;
 use jiff::Timestamp;
 use rusqlite::params;
 
-use super::{BUSY, Journal, JournalError, nanoseconds};
+use super::{BUSY_TIMEOUT, Journal, JournalError, nanoseconds};
 
 /// "spot" in ASCII: a file with another id is not a journal of `spot`.
 const APPLICATION_ID: i32 = 0x7370_6f74;
@@ -15,20 +15,20 @@ const APPLICATION_ID: i32 = 0x7370_6f74;
 /// tables of schema 2, and entries that older versions would refuse or silently misread.
 const SCHEMA: i32 = 7;
 /// The folder beside the journal that keeps the state of the older version, for going back.
-const COPY: &str = concat!("before-", env!("CARGO_PKG_VERSION"));
-/// The last entry written in schema 1, if there is one.
-const CONVERTED: &str = "CREATE TABLE converted (seq INTEGER PRIMARY KEY) STRICT;";
+const BACKUP_FOLDER: &str = concat!("before-", env!("CARGO_PKG_VERSION"));
+/// A table with the number of the last entry that was written in schema 1, if there is one.
+const CONVERTED_TABLE: &str = "CREATE TABLE converted (seq INTEGER PRIMARY KEY) STRICT;";
 
 impl Journal {
     pub(super) fn prepare(&self) -> Result<(), JournalError> {
-        let settle = || -> rusqlite::Result<()> {
-            self.connection.busy_timeout(BUSY)?;
+        let configure = || -> rusqlite::Result<()> {
+            self.connection.busy_timeout(BUSY_TIMEOUT)?;
             self.connection.pragma_update(None, "journal_mode", "WAL")?;
             // NORMAL would lose the newest commits in a power cut, and these contain the intents.
             self.connection.pragma_update(None, "synchronous", "FULL")?;
             Ok(())
         };
-        settle().map_err(|fault| self.fault(fault))?;
+        configure().map_err(|fault| self.fault(fault))?;
         self.recognise()?;
         self.migrate()
     }
@@ -47,20 +47,19 @@ impl Journal {
 
     /// Refuses a file that is not a journal of `spot`, or that a newer version wrote.
     pub(super) fn recognise(&self) -> Result<(), JournalError> {
-        let mark = self.number("PRAGMA application_id")?;
+        let application_id = self.number("PRAGMA application_id")?;
         let schema = self.number("PRAGMA user_version")?;
         let tables = self.number("SELECT count(*) FROM sqlite_schema")?;
-        let place = || self.place.clone();
-        match (mark, schema) {
-            (0, 0) if tables == 0 => Ok(()),
-            (mark, _) if mark != i64::from(APPLICATION_ID) => {
-                Err(JournalError::Foreign { place: place() })
-            }
-            (_, schema) if schema > i64::from(SCHEMA) => {
-                let what = format!("schema {schema}; this one knows {SCHEMA}");
-                Err(JournalError::Newer { place: place(), what })
-            }
-            _ => Ok(()),
+        let is_blank = application_id == 0 && schema == 0 && tables == 0;
+        if is_blank {
+            Ok(())
+        } else if application_id != i64::from(APPLICATION_ID) {
+            Err(JournalError::Foreign { place: self.place.clone() })
+        } else if schema > i64::from(SCHEMA) {
+            let what = format!("schema {schema}; this one knows {SCHEMA}");
+            Err(JournalError::Newer { place: self.place.clone(), what })
+        } else {
+            Ok(())
         }
     }
 
@@ -83,7 +82,7 @@ impl Journal {
     fn keep_a_copy(&self) -> Result<(), JournalError> {
         self.check_integrity()?;
         let journal = Path::new(&self.place);
-        let folder = journal.with_file_name(COPY);
+        let folder = journal.with_file_name(BACKUP_FOLDER);
         let copy = folder.join(journal.file_name().unwrap_or_default());
         let unwritable = |fault| JournalError::unwritable(&folder.display().to_string(), &fault);
         fs::create_dir_all(&folder).map_err(unwritable)?;
@@ -111,7 +110,7 @@ impl Journal {
         let last = self.number("SELECT coalesce(max(seq), 0) FROM entries")?;
         let write = || -> rusqlite::Result<()> {
             let transaction = self.connection.unchecked_transaction()?;
-            transaction.execute_batch(CONVERTED)?;
+            transaction.execute_batch(CONVERTED_TABLE)?;
             transaction.execute("INSERT INTO converted (seq) VALUES (?1)", [last])?;
             transaction.execute(
                 "INSERT OR REPLACE INTO snapshots (seq, at, ledger) VALUES (?1, ?2, ?3)",
@@ -126,7 +125,7 @@ impl Journal {
     }
 
     /// The last entry written in schema 1.
-    pub(super) fn old_until(&self) -> Result<i64, JournalError> {
+    pub(super) fn last_legacy_seq(&self) -> Result<i64, JournalError> {
         if self.number("PRAGMA user_version")? == 1 {
             return Ok(i64::MAX);
         }
@@ -134,7 +133,7 @@ impl Journal {
     }
 
     fn create(&self) -> Result<(), JournalError> {
-        let first = format!(
+        let statements = format!(
             "BEGIN IMMEDIATE;
              CREATE TABLE entries (
                  seq INTEGER PRIMARY KEY,
@@ -153,11 +152,11 @@ impl Journal {
                  at INTEGER NOT NULL,
                  ledger TEXT NOT NULL        -- JSON
              ) STRICT;
-             {CONVERTED}
+             {CONVERTED_TABLE}
              PRAGMA application_id = {APPLICATION_ID};
              PRAGMA user_version = {SCHEMA};
              COMMIT;"
         );
-        self.connection.execute_batch(&first).map_err(|fault| self.fault(fault))
+        self.connection.execute_batch(&statements).map_err(|fault| self.fault(fault))
     }
 }

@@ -10,8 +10,10 @@ use crate::alerts::AlertKey;
 
 /// The order in which problems are raised: each one after those that may explain it.
 pub(super) fn rank(problem: &Problem) -> u8 {
+    if problem.severity == Severity::Remark {
+        return 4;
+    }
     match problem.code {
-        _ if problem.severity == Severity::Remark => 4,
         BlockCode::StaysOn | BlockCode::StaysOnDaily | BlockCode::BackupLost => 3,
         BlockCode::GuestWaits => 2,
         BlockCode::HostNotReady => 1,
@@ -34,7 +36,7 @@ pub(super) fn explains(cause: &Tracked, symptom: &Problem, now: Timestamp) -> bo
         GuestWaits => {
             let is_same_stop =
                 *proof == Proof::GuestRuns || matches!(cause.code, NeedsCircle | NeedsUnknown);
-            // To accept that a host is down is not to accept what that costs later.
+            // An owner who has accepted that a host is down is still told of its guests.
             (host_is_down && !cause.accepted) || (cause.guest == symptom.guest && is_same_stop)
         }
         StaysOn | StaysOnDaily => {

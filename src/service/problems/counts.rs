@@ -50,8 +50,11 @@ struct DoorWake {
 impl SymptomCounts {
     /// What outlasts a restart: all but the day and the wakes that are still being measured.
     pub fn completed(&self) -> SymptomCounts {
-        let (lost_days, unused_wakes) = (self.lost_days.clone(), self.unused_wakes.clone());
-        SymptomCounts { lost_days, unused_wakes, ..SymptomCounts::default() }
+        SymptomCounts {
+            lost_days: self.lost_days.clone(),
+            unused_wakes: self.unused_wakes.clone(),
+            ..SymptomCounts::default()
+        }
     }
 
     /// Counts one turn, and returns whether `host` is losing time on yet another day in a row.
@@ -64,25 +67,32 @@ impl SymptomCounts {
     ) -> bool {
         let lost = self.lost_today.entry(host.clone()).or_default();
         let counted_until = std::mem::replace(&mut lost.counted_until, is_losing.then_some(now));
-        let Some(counted_until) = counted_until.filter(|_| is_losing) else {
-            lost.earlier = lost.length;
-            return false;
+        let counted_until = match counted_until {
+            Some(counted_until) if is_losing => counted_until,
+            Some(_) | None => {
+                lost.earlier = lost.length;
+                return false;
+            }
         };
         let today = zone.to_datetime(now).date();
         if lost.day != today {
-            (lost.day, lost.length, lost.earlier) = (today, Duration::ZERO, Duration::ZERO);
+            lost.day = today;
+            lost.length = Duration::ZERO;
+            lost.earlier = Duration::ZERO;
         }
         lost.length += Duration::try_from(now.duration_since(counted_until)).unwrap_or_default();
         if lost.length <= LOST_A_DAY {
             return false;
         }
-        let (last, days) = self.lost_days.entry(host.clone()).or_insert((today, 1));
-        if *last != today {
-            *days = if last.tomorrow().ok() == Some(today) { *days + 1 } else { 1 };
-            *last = today;
+        let (last_day, days_in_a_row) = self.lost_days.entry(host.clone()).or_insert((today, 1));
+        if *last_day != today {
+            *days_in_a_row =
+                if last_day.tomorrow().ok() == Some(today) { *days_in_a_row + 1 } else { 1 };
+            *last_day = today;
         }
-        // A punctual sleep in the evening is not the time to report the hours of the morning.
-        *days >= DAYS_IN_A_ROW && lost.earlier <= LOST_A_DAY
+        // Only the delay that exceeds the hour is reported. Otherwise a punctual sleep in the
+        // evening would be blamed for the hours of the morning.
+        *days_in_a_row >= DAYS_IN_A_ROW && lost.earlier <= LOST_A_DAY
     }
 
     /// Follows one turn, and returns the doors that have just had one unused wake too many.
@@ -99,7 +109,9 @@ impl SymptomCounts {
             let wakes = self.unused_wakes.entry(door.name.clone()).or_default();
             wakes.retain(|earlier| began < *earlier + WAKES_COUNT_FOR);
             wakes.push(began);
-            doors.extend((wakes.len() >= UNUSED_WAKES).then_some((door.name.as_str(), guest)));
+            if wakes.len() >= UNUSED_WAKES {
+                doors.push((door.name.as_str(), guest));
+            }
         }
         doors
     }
@@ -134,6 +146,7 @@ impl SymptomCounts {
         if record.runs().is_some() || (door.state == DoorState::Opening && wake.opened.is_none()) {
             return None;
         }
-        self.wakes.remove(&door.name).and_then(|wake| wake.opened.and(Some(wake.began)))
+        let wake = self.wakes.remove(&door.name)?;
+        wake.opened.is_some().then_some(wake.began)
     }
 }

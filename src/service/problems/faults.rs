@@ -17,12 +17,13 @@ pub fn host_fault(host: &HostView, status: &Status) -> Option<String> {
 
 /// The newest fault of a host. A fault of the whole cluster is none of the host that it names.
 pub fn listed_fault(host: &HostView, status: &Status) -> Option<String> {
-    let own = status.problems.iter().filter(|problem| problem.fault).filter(|fault| {
-        fault.host.as_ref() == Some(&host.name)
-            && fault.kind != AlertKind::Quorum
-            && !fault.code.stops_all_power_offs()
+    let faults = status.problems.iter().filter(|problem| {
+        problem.fault
+            && problem.host.as_ref() == Some(&host.name)
+            && problem.kind != AlertKind::Quorum
+            && !problem.code.stops_all_power_offs()
     });
-    own.max_by_key(|fault| fault.since).map(|fault| fault.sentence.clone())
+    faults.max_by_key(|fault| fault.since).map(|fault| fault.sentence.clone())
 }
 
 /// A host that is not known to be on or off on purpose never counts as fine.
@@ -40,36 +41,46 @@ fn state_fault(host: &HostView) -> Option<String> {
 
 /// Why a guest is down, unless it runs or is off on purpose. No delay is added, as for hosts.
 pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
-    let host = status.hosts.iter().find(|host| host.name == guest.host);
     if guest.status == RunCode::Running {
         return None;
     }
-    let holds = status.holds.iter().filter(|hold| hold.guest == Some(guest.vmid));
-    let holds = holds.filter(|hold| !alerts::waits_for_its_turn(hold));
-    let mut alerts = holds.filter_map(|hold| alerts::block_alert(hold, status));
-    let cause =
-        alerts.find(|alert| alert.kind == AlertKind::Guests && alert.severity > Severity::Remark);
+    let vmid = guest.vmid;
+    if let Some(cause) = warning_about(guest, status) {
+        return Some(cause);
+    }
     let is_listed = status.problems.iter().any(|problem| {
-        problem.guest == Some(guest.vmid)
+        problem.guest == Some(vmid)
             && problem.code == BlockCode::GuestWaits
             && problem.severity > Severity::Remark
     });
     let has_died = guest.put_away.as_ref().is_some_and(|stopped| stopped.how == StopCause::Died);
-    let symptom =
-        (has_died || is_listed).then(|| format!("guest {} should run, but does not", guest.vmid));
+    if has_died || is_listed {
+        return Some(format!("guest {vmid} should run, but does not"));
+    }
+    let host = status.hosts.iter().find(|host| host.name == guest.host)?;
     let is_left_off = guest.left_off.is_some() && guest.asked.is_none();
-    let of_host = host
-        .filter(|host| !is_left_off && !symptoms::is_ready(host))
-        .and_then(|host| host_fault(host, status))
-        .map(|fault| format!("guest {} cannot run: {fault}", guest.vmid));
-    cause.map(|cause| cause.sentence).or(symptom).or(of_host)
+    if is_left_off || symptoms::is_ready(host) {
+        return None;
+    }
+    host_fault(host, status).map(|fault| format!("guest {vmid} cannot run: {fault}"))
+}
+
+/// The sentence of the first block of a guest that is worth a warning.
+fn warning_about(guest: &GuestView, status: &Status) -> Option<String> {
+    status
+        .holds
+        .iter()
+        .filter(|block| block.guest == Some(guest.vmid) && !alerts::waits_for_its_turn(block))
+        .filter_map(|block| alerts::block_alert(block, status))
+        .find(|alert| alert.kind == AlertKind::Guests && alert.severity > Severity::Remark)
+        .map(|alert| alert.sentence)
 }
 
 /// Whether a guest is stopped and not about to start, or its host is down. After a boot, PVE may
 /// take minutes to report guests that already run.
 pub fn is_known_to_be_off(guest: &GuestView, status: &Status) -> bool {
-    let mut holds = status.holds.iter().filter(|hold| hold.guest == Some(guest.vmid));
-    (guest.is_stopped() && !holds.any(alerts::waits_for_its_turn))
+    let mut blocks = status.holds.iter().filter(|block| block.guest == Some(guest.vmid));
+    (guest.is_stopped() && !blocks.any(alerts::waits_for_its_turn))
         || status.hosts.iter().any(|host| host.name == guest.host && host.state.is_down())
 }
 

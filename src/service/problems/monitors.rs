@@ -41,15 +41,15 @@ fn of_guest<'p>(name: &str, published: &'p Published) -> MonitorAnswer<'p> {
     let status = &published.status;
     let guests = || status.guests.iter().chain(&published.stopped);
     let runs = |guest: &&GuestView| guest.status == RunCode::Running;
-    let mut meant = Vec::from_iter(guests().filter(|guest| guest.vmid.to_string() == name));
-    if meant.is_empty() {
-        meant.extend(guests().filter(|guest| guest.name.as_deref() == Some(name)));
+    let mut named = Vec::from_iter(guests().filter(|guest| guest.vmid.to_string() == name));
+    if named.is_empty() {
+        named.extend(guests().filter(|guest| guest.name.as_deref() == Some(name)));
     }
-    if meant.iter().any(runs) {
-        meant.retain(runs);
+    if named.iter().any(runs) {
+        named.retain(runs);
     }
-    let Some(&first) = meant.first() else { return MonitorAnswer::NoSuchName };
-    let faults = Vec::from_iter(meant.iter().filter_map(|guest| guest_fault(guest, status)));
+    let Some(&first) = named.first() else { return MonitorAnswer::NoSuchName };
+    let faults = Vec::from_iter(named.iter().filter_map(|guest| guest_fault(guest, status)));
     if !faults.is_empty() {
         MonitorAnswer::Faults(faults)
     } else if runs(&first) {

@@ -62,10 +62,7 @@ pub(super) fn ending(
 ) -> Option<Ending> {
     let host = host_of(problem, status);
     let guest = guest_of(problem, &status.guests).or_else(|| guest_of(problem, stopped));
-    let door = door_of(problem, status);
-    let is_in = |state| host.is_some_and(|host| host.state == state);
-    let is_retried = host.is_some_and(|host| host.state.is_in_transition());
-    if problem.fault && is_retried {
+    if problem.fault && host.is_some_and(|host| host.state.is_in_transition()) {
         return None;
     }
     // Nothing was seen to be done on a host that is no longer checked.
@@ -77,66 +74,110 @@ pub(super) fn ending(
     if is_unchecked {
         return Some(Ending::Dropped);
     }
+    let is_removed =
+        (problem.host.is_some() && host.is_none()) || (problem.guest.is_some() && guest.is_none());
+    let was_never_raised = problem.raised.is_none();
+    let Verdict { is_solved, is_dropped } = verdict(proof, problem, guest, last_found, status);
+    if is_solved {
+        Some(Ending::Solved)
+    } else if is_dropped || is_removed || was_never_raised {
+        Some(Ending::Dropped)
+    } else {
+        None
+    }
+}
+
+/// What a status says about the proof of a problem. If both are true, the problem is solved.
+struct Verdict {
+    is_solved: bool,
+    is_dropped: bool,
+}
+
+fn verdict(
+    proof: Proof,
+    problem: &Problem,
+    guest: Option<&GuestView>,
+    last_found: Timestamp,
+    status: &Status,
+) -> Verdict {
+    let host = host_of(problem, status);
+    let door = door_of(problem, status);
+    let is_in = |state| host.is_some_and(|host| host.state == state);
+    let is_retried = host.is_some_and(|host| host.state.is_in_transition());
     let is_set_aside =
         host.is_some_and(|host| host.frozen || host.draining || host.tier.is_none()) && !is_retried;
     let is_long_past = last_found + EVENT_RETENTION <= status.at;
-    let (is_solved, is_dropped) = match proof {
+    match proof {
         Proof::NotFound if problem.code == BlockCode::BackupMissed && is_in(StateCode::Off) => {
-            (last_found + LOSS_SHOWS_WITHIN <= status.at, false)
+            Verdict { is_solved: last_found + LOSS_SHOWS_WITHIN <= status.at, is_dropped: false }
         }
-        Proof::NotFound => (true, false),
-        Proof::HostSeen => (host.is_none() || is_in(StateCode::On), is_set_aside || is_long_past),
+        Proof::NotFound => Verdict { is_solved: true, is_dropped: false },
+        Proof::HostSeen => Verdict {
+            is_solved: host.is_none() || is_in(StateCode::On),
+            is_dropped: is_set_aside || is_long_past,
+        },
         // It counts as off once it is known to have left in order.
-        Proof::HostBack => (host.is_some_and(is_ready), is_set_aside || is_in(StateCode::Off)),
-        Proof::HostReady => {
-            let may_sleep_now =
-                problem.code == BlockCode::LowAbsent && host.is_some_and(HostView::may_sleep);
-            (host.is_some_and(is_ready), is_set_aside || may_sleep_now)
-        }
-        Proof::HostOff => {
-            let is_chosen = host.is_some_and(|host| is_kept_on_by_policy(host, status));
-            (is_in(StateCode::Off), is_set_aside || is_chosen || is_long_past)
-        }
-        Proof::WakeProven => (
-            host.is_some_and(|host| host.proven),
-            is_set_aside || host.is_some_and(HostView::always_on),
-        ),
+        Proof::HostBack => Verdict {
+            is_solved: host.is_some_and(is_ready),
+            is_dropped: is_set_aside || is_in(StateCode::Off),
+        },
+        Proof::HostReady => Verdict {
+            is_solved: host.is_some_and(is_ready),
+            is_dropped: is_set_aside
+                || (problem.code == BlockCode::LowAbsent && host.is_some_and(HostView::may_sleep)),
+        },
+        Proof::HostOff => Verdict {
+            is_solved: is_in(StateCode::Off),
+            is_dropped: is_set_aside
+                || is_long_past
+                || host.is_some_and(|host| is_kept_on_by_policy(host, status)),
+        },
+        Proof::WakeProven => Verdict {
+            is_solved: host.is_some_and(|host| host.proven),
+            is_dropped: is_set_aside || host.is_some_and(HostView::always_on),
+        },
         // Only the cards of hosts that are on and may sleep are judged.
         Proof::CardWorks => {
-            let is_judged = host.is_some_and(|host| host.switchable() && !host.draining)
+            let is_draining = host.is_some_and(|host| host.draining);
+            let is_judged = host.is_some_and(|host| host.switchable())
+                && !is_draining
                 && status.mode == ModeCode::Act;
             let is_up = is_in(StateCode::On) || is_in(StateCode::ShuttingDown);
-            (is_judged && is_up, !is_judged && !host.is_some_and(|host| host.draining))
+            Verdict { is_solved: is_judged && is_up, is_dropped: !is_judged && !is_draining }
         }
         // Between two attempts no host is being woken, but the cluster still needs one.
         Proof::VotesSuffice => {
             let mut reasons = host.iter().flat_map(|host| &host.reasons);
             let suffice = reasons.all(|reason| reason.code != ReasonCode::Rescue);
             // If another host has brought the votes, there is no all-clear about this one.
-            (suffice && is_in(StateCode::On), suffice && !is_retried)
+            Verdict {
+                is_solved: suffice && is_in(StateCode::On),
+                is_dropped: suffice && !is_retried,
+            }
         }
         // It is told once for each stop, however often its host sleeps meanwhile. The person who
         // starts it again needs no all-clear.
-        Proof::GuestRuns if problem.code == BlockCode::GuestOff => {
-            (false, guest.is_some_and(|guest| has_run_since(guest, problem.since)))
-        }
-        Proof::GuestRuns => {
-            let is_chosen = guest.and_then(|guest| guest.left_off) > Some(problem.since);
-            (guest.is_some_and(|guest| guest.status == RunCode::Running), is_set_aside || is_chosen)
-        }
+        Proof::GuestRuns if problem.code == BlockCode::GuestOff => Verdict {
+            is_solved: false,
+            is_dropped: guest.is_some_and(|guest| has_run_since(guest, problem.since)),
+        },
+        Proof::GuestRuns => Verdict {
+            is_solved: guest.is_some_and(|guest| guest.status == RunCode::Running),
+            is_dropped: is_set_aside
+                || guest.and_then(|guest| guest.left_off) > Some(problem.since),
+        },
         Proof::DoorListens => {
             let address = door.and_then(|door| door.own_address.as_ref());
-            (address.is_some_and(|address| address.standing_in), address.is_none())
+            Verdict {
+                is_solved: address.is_some_and(|address| address.standing_in),
+                is_dropped: address.is_none(),
+            }
         }
-        Proof::QuietWeek => {
-            (false, is_long_past || (problem.code == BlockCode::DoorUnused && door.is_none()))
-        }
-    };
-    let is_removed =
-        (problem.host.is_some() && host.is_none()) || (problem.guest.is_some() && guest.is_none());
-    let was_never_raised = problem.raised.is_none();
-    let dropped = (is_dropped || is_removed || was_never_raised).then_some(Ending::Dropped);
-    is_solved.then_some(Ending::Solved).or(dropped)
+        Proof::QuietWeek => Verdict {
+            is_solved: false,
+            is_dropped: is_long_past || (problem.code == BlockCode::DoorUnused && door.is_none()),
+        },
+    }
 }
 
 /// Whether a guest that was left off at that time has been started since.
@@ -162,7 +203,7 @@ pub(super) fn unjudged(seen: &Observation) -> Vec<BlockCode> {
 }
 
 pub(super) fn guest_with_unread_signal(problem: &Problem) -> Option<Vmid> {
-    problem.guest.filter(|_| problem.code == BlockCode::SignalUnread)
+    if problem.code == BlockCode::SignalUnread { problem.guest } else { None }
 }
 
 /// Whether every signal in the rule of a guest has a value that its condition can be judged by.
@@ -175,8 +216,9 @@ pub(super) fn signals_are_read(
     let facts = Facts::new(policy, seen, ledger, seen.at.civil);
     let rule = facts.guest(guest).and_then(|guest| guest.rule);
     rule.into_iter().flat_map(GuestRule::conditions).all(|condition| {
-        let signal = seen.signals.get(&condition.signal).filter(|signal| signal.fault.is_none());
-        signal.and_then(|signal| condition.holds(&signal.last.as_ref()?.0)).is_some()
+        let Some(signal) = seen.signals.get(&condition.signal) else { return false };
+        signal.fault.is_none()
+            && signal.last.as_ref().is_some_and(|(value, _)| condition.holds(value).is_some())
     })
 }
 

@@ -8,8 +8,9 @@ use spot_planner::ledger::{HostRecord, Ledger};
 
 use crate::alerts::{AlertKey, AlertTopic, REMINDER_INTERVAL};
 
-/// The problems of such backups, which are no more than remarks. Those of the `earlier` turn stay so
-/// until the job has a new problem, because the plan reports one for a turn after it has ended.
+/// The keys of the problems of such backups, which are no more than remarks. A key of the `earlier`
+/// turn is kept while its job has no problem, because the plan still reports a problem in the turn
+/// after its end, and it must not become a warning then.
 pub(super) fn intended(ledger: &Ledger, earlier: &[AlertKey], now: Timestamp) -> Vec<AlertKey> {
     let skipped = ledger.backups.results.iter().filter_map(|(job, result)| {
         let loss = result.problem.as_ref().filter(|loss| loss.kind == LossKind::Skipped)?;
@@ -33,7 +34,7 @@ pub(super) fn intended(ledger: &Ledger, earlier: &[AlertKey], now: Timestamp) ->
 /// Whether a freeze or a pause without an end has lasted for a week. A drain has a reminder of its
 /// own.
 fn may_be_forgotten(host: &HostRecord, now: Timestamp) -> bool {
-    let frozen = host.frozen().map(|freeze| freeze.since);
-    let paused = host.down_since().filter(|_| !host.pause_has_named_end());
-    frozen.into_iter().chain(paused).any(|since| since + REMINDER_INTERVAL <= now)
+    let is_old = |since: Timestamp| since + REMINDER_INTERVAL <= now;
+    host.frozen().is_some_and(|freeze| is_old(freeze.since))
+        || (!host.pause_has_named_end() && host.down_since().is_some_and(is_old))
 }

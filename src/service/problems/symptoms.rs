@@ -48,11 +48,11 @@ impl Outcomes<'_> {
     }
 
     fn not_ready(&self, host: &HostView) -> Option<Alert> {
-        let is_missed = host.desired == Some(Wants::On) && !is_ready(host);
-        if !is_missed || host.state == StateCode::ShuttingDown || is_off_by_choice(host) {
+        let is_awaited = host.desired == Some(Wants::On) && !is_ready(host);
+        if !is_awaited || host.state == StateCode::ShuttingDown || is_off_by_choice(host) {
             return None;
         }
-        let block = host.holds.iter().rfind(|hold| hold.guest.is_none() && hold.part.is_none());
+        let block = host.holds.iter().rfind(|block| block.guest.is_none() && block.part.is_none());
         let alert =
             self.alert(blocked!("host_not_ready", host = host.name, cause = quoted(block)), block)?;
         let margin = if host.wake.is_some() { WAKE_LASTS_AT_MOST } else { WAKE_IS_JUDGED_WITHIN };
@@ -61,9 +61,9 @@ impl Outcomes<'_> {
 
     fn guest_down(&self, guest: Vmid, host: &HostName) -> Option<Alert> {
         let view = self.status.hosts.iter().find(|view| view.name == *host)?;
-        let blocks = || self.status.holds.iter().filter(|hold| hold.guest == Some(guest));
-        let is_reported = blocks().any(|hold| hold.code == BlockCode::GuestWaits);
-        let is_copy = blocks().any(|hold| hold.code == BlockCode::GuestCopy);
+        let blocks = || self.status.holds.iter().filter(|block| block.guest == Some(guest));
+        let is_reported = blocks().any(|block| block.code == BlockCode::GuestWaits);
+        let is_copy = blocks().any(|block| block.code == BlockCode::GuestCopy);
         if is_reported || is_copy || view.draining || (!is_ready(view) && is_off_by_choice(view)) {
             return None;
         }
@@ -76,7 +76,7 @@ impl Outcomes<'_> {
         let stuck = self.plan.stuck_voters.iter().find(|block| block.host.as_ref() == Some(host));
         let is_wasted = (view.should_be_off() || stuck.is_some())
             && !is_kept_on_by_policy(view, self.status)
-            && !view.holds.iter().any(|hold| self.is_chosen(hold));
+            && !view.holds.iter().any(|block| self.is_chosen(block));
         // Guests with large disks may need an hour to leave, every day.
         let is_leaving = view.stage == StageCode::Draining && view.holds.is_empty();
         let zone = self.policy.zone().cloned().unwrap_or(TimeZone::UTC);
@@ -88,20 +88,22 @@ impl Outcomes<'_> {
         let block = self.plan.block_against_sleep(host).or(stuck);
         let block = block.or(self.plan.recent_objections.of(host)).map(BlockView::from);
         // While the plan waits for answers it has no objection, but the last block is still shown.
-        let block = block.as_ref().or(view.holds.iter().find(|hold| hold.code.keeps_on()));
+        let block = block.as_ref().or(view.holds.iter().find(|block| block.code.keeps_on()));
         let cause = quoted(block);
-        let daily = is_daily.then(|| blocked!("stays_on_daily", host, cause));
-        let symptoms = [blocked!("stays_on", host, cause)].into_iter().chain(daily);
-        symptoms.filter_map(|symptom| self.alert(symptom, block)).collect()
+        let mut symptoms = vec![blocked!("stays_on", host, cause)];
+        if is_daily {
+            symptoms.push(blocked!("stays_on_daily", host, cause));
+        }
+        symptoms.into_iter().filter_map(|symptom| self.alert(symptom, block)).collect()
     }
 
     /// Whether the owner wants a host to wait for this.
-    fn is_chosen(&self, hold: &BlockView) -> bool {
-        if hold.part.as_deref() == Some(Blocked::UNREAD) {
+    fn is_chosen(&self, block: &BlockView) -> bool {
+        if block.part.as_deref() == Some(Blocked::UNREAD) {
             return false;
         }
-        hold.code.has(Flag::IntendedWait)
-            || (hold.code.has(Flag::AwaitsTask) && !self.has_hanging_task())
+        block.code.has(Flag::IntendedWait)
+            || (block.code.has(Flag::AwaitsTask) && !self.has_hanging_task())
     }
 
     fn has_hanging_task(&self) -> bool {
@@ -136,7 +138,7 @@ pub(super) fn is_kept_on_by_policy(host: &HostView, status: &Status) -> bool {
     let mut guests = status.guests.iter().filter(|guest| host.guests.contains(&guest.vmid));
     host.always_on()
         || guests.any(|guest| keeps_awake(guest, host, status))
-        || host.holds.iter().any(|hold| hold.code.has(Flag::IntendedOn))
+        || host.holds.iter().any(|block| block.code.has(Flag::IntendedOn))
 }
 
 /// Whether `otherwise: keep-awake` applies to a guest, because no other host of its rule takes it.
@@ -144,13 +146,13 @@ fn keeps_awake(guest: &GuestView, host: &HostView, status: &Status) -> bool {
     let Some(rule) = &guest.rule else { return false };
     let mut others = status.hosts.iter().filter(|other| other.name != host.name);
     let can_leave = others.any(|other| is_ready(other) && rule.prefer.contains(&other.name))
-        && host.holds.iter().all(|hold| hold.guest != Some(guest.vmid));
+        && host.holds.iter().all(|block| block.guest != Some(guest.vmid));
     rule.otherwise == OtherwiseCode::KeepAwake && !can_leave
 }
 
 /// Whether a person or the policy keeps a host off although it has a reason to be on.
 fn is_off_by_choice(host: &HostView) -> bool {
     host.draining
-        || host.holds.iter().any(|hold| hold.code.has(Flag::IntendedOff))
+        || host.holds.iter().any(|block| block.code.has(Flag::IntendedOff))
         || host.reasons.iter().any(|reason| reason.code == ReasonCode::ShutByHand)
 }

@@ -46,10 +46,13 @@ impl<S: Backend> AdjustedTime<S> {
 
     /// Dates an observation and its answers by the estimate.
     pub fn adjust(&self, seen: &mut Observation) {
-        (seen.at, seen.turn_began) = (self.adjusted(seen.at), self.adjusted(seen.turn_began));
+        seen.at = self.adjusted(seen.at);
+        seen.turn_began = self.adjusted(seen.turn_began);
         // The answers are shared with a cache, and changing one copies them all.
         if seen.answers.values().any(|answer| self.adjusted(answer.asked) != answer.asked) {
-            seen.answers.values_mut().for_each(|answer| answer.asked = self.adjusted(answer.asked));
+            for answer in seen.answers.values_mut() {
+                answer.asked = self.adjusted(answer.asked);
+            }
         }
     }
 

@@ -12,9 +12,12 @@ use super::TurnSnapshot;
 impl TurnSnapshot<'_> {
     /// `sentence`, followed by what remains on `host`.
     pub(super) fn with_remains(&self, host: &HostName, sentence: String) -> String {
-        let guests = self.seen.guests_on(host).map(|(guest, seen)| match seen.template {
-            true => format!("template {guest}"),
-            false => format!("stopped guest {guest}"),
+        let guests = self.seen.guests_on(host).map(|(vmid, guest)| {
+            if guest.template {
+                format!("template {vmid}")
+            } else {
+                format!("stopped guest {vmid}")
+            }
         });
         let storages = self.served_storages(host).into_iter();
         let storages = storages.map(|storage| format!("the server of storage {storage}"));
@@ -27,12 +30,14 @@ impl TurnSnapshot<'_> {
     }
 
     fn replication_jobs(&self, host: &HostName) -> Vec<String> {
-        let Some(Answer::Replications(all)) = self.seen.last_answer(&Question::Replications) else {
+        let Some(Answer::Replications(replications)) =
+            self.seen.last_answer(&Question::Replications)
+        else {
             return Vec::new();
         };
         // PVE reverses a job when its guest migrates, so the job still concerns this host.
-        let jobs = all.jobs.iter().filter(|job| job.from == *host || job.to == *host);
-        jobs.map(|job| format!("a replication job of guest {guest}", guest = job.guest)).collect()
+        let jobs = replications.jobs.iter().filter(|job| job.from == *host || job.to == *host);
+        jobs.map(|job| format!("a replication job of guest {}", job.guest)).collect()
     }
 
     /// Those that the policy names, and those whose server in PVE is this host.

@@ -23,9 +23,10 @@ const RETURN_WITHIN: Duration = Duration::from_mins(30);
 impl TurnSnapshot<'_> {
     /// Whether this is a `spot up` for a host on which guests are about to start.
     pub(super) fn awaits_starts(&self, command: &CommandView) -> bool {
-        let (CommandWant::Up, None, host) = (command.want, command.guest, &command.host) else {
+        if command.want != CommandWant::Up || command.guest.is_some() {
             return false;
-        };
+        }
+        let host = &command.host;
         let ready = self.ledger.host(host).ready.unwrap_or(command.since);
         let pve_starts =
             self.seen.tasks.iter().any(|task| {
@@ -37,24 +38,26 @@ impl TurnSnapshot<'_> {
 
     /// `sentence`, followed by each guest that should run on `host` and does not.
     pub(super) fn with_unstarted_guests(&self, host: &HostName, sentence: String) -> String {
-        let unstarted =
-            self.not_running(host).filter_map(|guest| match self.block_of(guest, host) {
-                Some(block) => Some(block.sentence.to_string()),
-                None => self
-                    .is_planned(guest, host)
-                    .then(|| format!("guest {guest} has not started yet")),
-            });
-        Vec::from_iter([sentence].into_iter().chain(unstarted)).join("; ")
+        let mut parts = vec![sentence];
+        for guest in self.not_running(host) {
+            if let Some(block) = self.block_of(guest, host) {
+                parts.push(block.sentence.clone());
+            } else if self.is_planned(guest, host) {
+                parts.push(format!("guest {guest} has not started yet"));
+            }
+        }
+        parts.join("; ")
     }
 
     /// The last sentence of a `spot up` whose host is ready, so that `block` holds only guests.
     pub(super) fn ready_despite(&self, command: &CommandView, block: &Blocked) -> Option<String> {
         let host = &command.host;
-        let is_for_host = (command.want, command.guest) == (CommandWant::Up, None);
-        (is_for_host
-            && self.not_ready(host).is_none()
-            && self.plan.state(host) == HostState::Waking(WakeStage::Settling))
-        .then(|| format!("{}; {}", phrase!(COMMANDS, "reached/serves", host), block.sentence))
+        let is_for_host = command.want == CommandWant::Up && command.guest.is_none();
+        let is_settling = self.plan.state(host) == HostState::Waking(WakeStage::Settling);
+        if !is_for_host || !is_settling || self.not_ready(host).is_some() {
+            return None;
+        }
+        Some(format!("{}; {}", phrase!(COMMANDS, "reached/serves", host), block.sentence))
     }
 
     /// A test wake that has passed goes on until the guests that left for it are back.
@@ -62,7 +65,8 @@ impl TurnSnapshot<'_> {
         if test.want != CommandWant::TestWake || test.state != CommandState::UnderWay {
             return None;
         }
-        let (host, record) = (&test.host, self.ledger.host(&test.host));
+        let host = &test.host;
+        let record = self.ledger.host(host);
         let passed = record.proven_at.filter(|at| *at >= test.since)?;
         let mut absent = self.ledger.guests.iter().filter(|(_, guest)| {
             guest.left_for_test.as_ref().is_some_and(|(from, _)| from == host)
@@ -73,8 +77,11 @@ impl TurnSnapshot<'_> {
         let waits = record.member
             && self.now < passed + RETURN_WITHIN
             && absent.any(|(guest, _)| is_unreported || self.is_coming(*guest, host));
+        if !waits {
+            return None;
+        }
         let step = phrase!(COMMANDS, "step/guests", host);
-        waits.then(|| test.clone().with_state(self.now, CommandState::UnderWay, step))
+        Some(test.clone().with_state(self.now, CommandState::UnderWay, step))
     }
 
     /// Whether this is the start of a guest that has failed or is overdue, and for which nothing is

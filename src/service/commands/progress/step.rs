@@ -19,34 +19,30 @@ const REPORTS_TAKE: Duration = Duration::from_secs(11);
 /// Most guests shut down within this time, and most hosts within twice as long.
 const STOP_TAKES: Duration = Duration::from_secs(30);
 /// The speed at which a slow disk takes the memory of a guest.
-const WRITTEN_A_SECOND: u64 = 100 << 20;
+const HIBERNATION_BYTES_A_SECOND: u64 = 100 << 20;
 
 impl TurnSnapshot<'_> {
-    /// What is being done for a command. The end time that was announced before is kept while the new
-    /// estimate is within a minute of it, so that the command line does not print the same step
-    /// again.
-    pub(super) fn step(&self, one: &CommandView, announced_end: &mut Timestamp) -> String {
-        let host = &one.host;
+    /// What is being done for a command, and until when.
+    pub(super) fn step(&self, command: &CommandView, announced_end: &mut Timestamp) -> String {
+        let host = &command.host;
         if let Some(run) = &self.ledger.host(host).hooks.running {
-            return format!("hook {hook} of {host} runs", hook = run.hook);
+            return format!("hook {} of {host} runs", run.hook);
         }
-
-        let usual = self.ledger.host(host).boot_seconds().map_or(String::new(), |seconds| {
-            format!("; it usually takes {}", about(Duration::from_secs(seconds)))
-        });
         let not_ready = format!("{host} is on, and not ready yet");
         let step = match self.plan.state(host) {
             HostState::On | HostState::Waking(WakeStage::Settling)
-                if one.want == CommandWant::Up =>
+                if command.want == CommandWant::Up =>
             {
                 phrase!(COMMANDS, "step/guests", host)
             }
             HostState::Waking(WakeStage::Settling) => not_ready,
-            HostState::On if one.want == CommandWant::TestWake && self.has_booted_since(one) => {
+            HostState::On
+                if command.want == CommandWant::TestWake && self.has_booted_since(command) =>
+            {
                 not_ready
             }
             HostState::On | HostState::ShuttingDown(PowerOffStage::Confirming)
-                if one.want == CommandWant::Drain && !self.runs_guests(host) =>
+                if command.want == CommandWant::Drain && !self.runs_guests(host) =>
             {
                 format!("spot checks that no guest is left on {host}")
             }
@@ -64,28 +60,40 @@ impl TurnSnapshot<'_> {
                 format!("{host} is shutting down")
             }
             HostState::Off | HostState::Waking(WakeStage::SendingPackets) => {
-                return self.of_wake(host, format!("waking {host}{usual}"));
+                return self.waking(host);
             }
-            HostState::Waking(WakeStage::Booting) => {
-                return self.of_wake(host, not_ready);
-            }
+            HostState::Waking(WakeStage::Booting) => return self.with_end_of_wake(host, not_ready),
             HostState::Lost => return phrase!(COMMANDS, "missing", host),
-            HostState::Unknown if self.ledger.waking(host).is_some() => {
-                return self.of_wake(host, format!("waking {host}{usual}"));
-            }
+            HostState::Unknown if self.ledger.waking(host).is_some() => return self.waking(host),
             HostState::Unknown => return phrase!(COMMANDS, "step/unseen", host),
         };
-        let ends = self.requests(host).filter_map(|asked| self.end_of(asked));
+        self.with_end(host, &step, announced_end)
+    }
+
+    /// A step with the time at which it is expected to end. The time that was announced before is
+    /// kept while the new estimate is within a minute of it, so that the command line does not
+    /// print the same step again.
+    fn with_end(&self, host: &HostName, step: &str, announced_end: &mut Timestamp) -> String {
+        let ends = self.requests(host).filter_map(|in_flight| self.end_of(in_flight));
         let end = minute(ends.max().unwrap_or(self.now + REPORTS_TAKE));
         if *announced_end < minute(self.now)
             || announced_end.duration_since(end).unsigned_abs() > SHOWN_PRECISION
         {
             *announced_end = end;
         }
-        match *announced_end < minute(self.now) {
-            true => format!("{step}; that takes longer than usual"),
-            false => format!("{step}, until about {announced_end}"),
+        if *announced_end < minute(self.now) {
+            format!("{step}; that takes longer than usual")
+        } else {
+            format!("{step}, until about {announced_end}")
         }
+    }
+
+    fn waking(&self, host: &HostName) -> String {
+        let mut step = format!("waking {host}");
+        if let Some(seconds) = self.ledger.host(host).boot_seconds() {
+            step += &format!("; it usually takes {}", about(Duration::from_secs(seconds)));
+        }
+        self.with_end_of_wake(host, step)
     }
 
     fn has_booted_since(&self, command: &CommandView) -> bool {
@@ -96,19 +104,17 @@ impl TurnSnapshot<'_> {
         self.seen.guests.values().any(|guest| guest.host == *host && guest.status.may_run())
     }
 
-    fn end_of(
-        &self,
-        InFlight { request, requested_at: asked, .. }: &InFlight,
-    ) -> Option<Timestamp> {
+    fn end_of(&self, in_flight: &InFlight) -> Option<Timestamp> {
+        let InFlight { request, requested_at, .. } = in_flight;
         let takes = match request {
             Request::Migrate { .. } => return self.plan.migrated_at,
-            Request::ShutDownGuest { .. } if self.now < *asked + STOP_TAKES => STOP_TAKES,
+            Request::ShutDownGuest { .. } if self.now < *requested_at + STOP_TAKES => STOP_TAKES,
             Request::ShutDownGuest { timeout_seconds, .. } => {
                 Duration::from_secs((*timeout_seconds).into())
             }
-            Request::Hibernate { guest, .. } => {
-                Duration::from_secs(self.seen.guests.get(guest)?.memory_bytes? / WRITTEN_A_SECOND)
-            }
+            Request::Hibernate { guest, .. } => Duration::from_secs(
+                self.seen.guests.get(guest)?.memory_bytes? / HIBERNATION_BYTES_A_SECOND,
+            ),
             Request::PowerOff { host } => {
                 let slowest = self.ledger.host(host).shutdowns.iter().max().copied();
                 slowest.map_or(STOP_TAKES * 2, Duration::from_secs)
@@ -117,14 +123,14 @@ impl TurnSnapshot<'_> {
                 return None;
             }
         };
-        asked.checked_add(takes).ok()
+        requested_at.checked_add(takes).ok()
     }
 
     /// A step of a wake, with the time at which it usually ends. Once that has passed, the time at
     /// which it is given up is shown instead.
-    fn of_wake(&self, host: &HostName, step: String) -> String {
-        let shown = self.hosts.iter().find(|shown| shown.name == *host);
-        let Some(wake) = shown.and_then(|shown| shown.wake.as_ref()) else { return step };
+    fn with_end_of_wake(&self, host: &HostName, step: String) -> String {
+        let view = self.hosts.iter().find(|view| view.name == *host);
+        let Some(wake) = view.and_then(|view| view.wake.as_ref()) else { return step };
         let usual = wake.usual_seconds.map(|usual| wake.since + Duration::from_secs(usual));
         match (usual.filter(|usual| self.now < *usual + SHOWN_PRECISION), wake.until) {
             (Some(at), _) => format!("{step}, until about {at:.0}"),

@@ -25,19 +25,22 @@ impl TurnSnapshot<'_> {
             let sentence = format!("guest {guest} is shut down");
             return command.with_state(self.now, CommandState::Done, sentence);
         }
-        if record.pending_stop(self.now).is_some() || self.ledger.has_request_for(guest) {
-            let mut blocks =
-                self.plan.blocked.iter().filter(|_| !self.ledger.has_request_for(guest));
-            let sentence =
-                match blocks.find(|block| block.guest == Some(guest) || block.code.blocks_all()) {
-                    Some(block) => format!("the shutdown has to wait: {}", block.sentence),
-                    None => format!("guest {guest} is shutting down"),
-                };
+        let is_requested = self.ledger.has_request_for(guest);
+        if is_requested || record.pending_stop(self.now).is_some() {
+            let mut blocks = self.plan.blocked.iter();
+            let block = blocks.find(|block| block.guest == Some(guest) || block.code.blocks_all());
+            let sentence = match block {
+                Some(block) if !is_requested => {
+                    format!("the shutdown has to wait: {}", block.sentence)
+                }
+                Some(_) | None => format!("guest {guest} is shutting down"),
+            };
             return command.with_state(self.now, CommandState::UnderWay, sentence);
         }
         let failure = record.failures.get(&AttemptKind::Guest);
-        let why =
-            failure.and_then(|it| it.because.as_deref()).unwrap_or("the shutdown did not begin");
+        let why = failure
+            .and_then(|failure| failure.because.as_deref())
+            .unwrap_or("the shutdown did not begin");
         let sentence = format!("guest {guest} is still running: {why}");
         let remedy = Text::from("try again, or shut it down in PVE");
         CommandView { remedy, ..command.with_state(self.now, CommandState::Cancelled, sentence) }

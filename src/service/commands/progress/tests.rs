@@ -1,11 +1,12 @@
 //! The progress of each kind of command, on a ledger and a plan that are made by hand.
 
+use spot_messages::BlockCode;
 use spot_model::operation::OperationEvent;
 use spot_model::request::{Migration, Request};
-use spot_model::{Answer, GuestKind, Moment, ObservedHost, StampedAnswer};
-use spot_planner::ledger::{Failure, Lease, LeaveCause};
-use spot_planner::plan::{PowerOffStage, WakeStage};
-use spot_planner::reasons::{ActivePause, DesiredState, blocked};
+use spot_model::{Answer, GuestKind, Moment, ObservedHost, RunState, StampedAnswer};
+use spot_planner::ledger::{AttemptKind, Failure, Lease, LeaveCause};
+use spot_planner::plan::{HostState, PowerOffStage, WakeStage};
+use spot_planner::reasons::{ActivePause, blocked};
 
 use super::*;
 

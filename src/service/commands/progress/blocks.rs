@@ -1,0 +1,191 @@
+//! What holds a command up, and whether the command waits for it or is refused.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::{BlockCode, Text, ends_by, text};
+use spot_model::{HostName, Question};
+use spot_planner::ledger::{AttemptKind, Wants};
+use spot_planner::reasons::Blocked;
+use spot_planner::status::{CommandState, CommandView, CommandWant};
+
+use super::{REREAD_TIMEOUT, TurnSnapshot, holder};
+
+/// A temporary block that lasts this long with nothing in progress counts as a refusal.
+const STALL_TIMEOUT: Duration = Duration::from_secs(90);
+/// A block with a known end within this time does not count as a refusal; the command waits.
+const MAX_BLOCK_WAIT: Duration = Duration::from_secs(900);
+
+impl TurnSnapshot<'_> {
+    /// Why a host that is on cannot be used, such as an API that does not answer.
+    pub(super) fn not_ready(&self, host: &HostName) -> Option<&Blocked> {
+        let mut blocks = self.plan.blocked.iter();
+        blocks.find(|block| block.code == BlockCode::NotReady && block.host.as_ref() == Some(host))
+    }
+
+    /// The state of a `spot down` whose host has a reason to be on.
+    pub(super) fn if_kept_on(&self, command: &CommandView) -> Option<CommandView> {
+        let host = &command.host;
+        let desired = self.plan.desired.get(host)?;
+        let should_be_on = desired.wants(self.ledger.host(host)) == Some(Wants::On);
+        if command.want != CommandWant::Down || !should_be_on {
+            return None;
+        }
+        let newer_reason = desired.reasons.iter().find(|reason| reason.since > command.since);
+        if let Some(by) = newer_reason.and_then(holder) {
+            let sentence = format!("{by} has since switched {host} on");
+            let cancelled = command.clone().with_state(self.now, CommandState::Cancelled, sentence);
+            return Some(CommandView { remedy: text!(COMMANDS, "ended/down", host), ..cancelled });
+        }
+        let reason = desired.strongest()?;
+        let until = desired.until();
+        let why = match until {
+            Some(_) => reason.sentence.clone(),
+            None => format!("{host} stays on: {}", reason.sentence),
+        };
+        let remedy = ends_by(&reason.code, host);
+        let mut view = self.waiting_or_refused(command, &why, remedy, until, true);
+        if until.is_some()
+            && let Some(obstacle) = self.plan.vote_outlook.kept_on_by_guests(host)
+        {
+            view.sentence += &format!(". After that it stays on as long as {obstacle}");
+            view.until = None;
+        }
+        Some(view)
+    }
+
+    pub(super) fn blocks_of(&self, command: &CommandView) -> impl Iterator<Item = &Blocked> {
+        self.plan.blocked.iter().filter(move |block| concerns(block, command))
+    }
+
+    /// Whether the safety check has refused this very command.
+    pub(super) fn was_declined(&self, command: &CommandView, block: &Blocked) -> bool {
+        let declined = self.ledger.host(&command.host).declined.as_ref();
+        declined
+            .is_some_and(|declined| declined.code == block.code && declined.since >= command.since)
+    }
+
+    /// The block that the command waits for, and the time from which that block counts as final.
+    pub(super) fn awaited_block(
+        &self,
+        command: &CommandView,
+        host_is_idle: bool,
+    ) -> Option<(&Blocked, Timestamp)> {
+        if let Some(failure) = self.failed_wake_or_power_off(command) {
+            return Some((failure, self.now));
+        }
+        let block = match self.not_ready(&command.host) {
+            Some(not_ready) => not_ready,
+            None if host_is_idle => self.block_of_next_step(command)?,
+            None => return None,
+        };
+        Some((block, self.final_from(command, block)))
+    }
+
+    fn failed_wake_or_power_off(&self, command: &CommandView) -> Option<&Blocked> {
+        let find = |code: BlockCode| self.blocks_of(command).find(|block| block.code == code);
+        if let Some(failed_wake) = find(BlockCode::WakeFailing) {
+            return Some(failed_wake);
+        }
+        // A power-off that failed before the command was given does not count against it.
+        let failure = self.ledger.host(&command.host).failure(AttemptKind::PowerOff)?;
+        if failure.at >= command.since { find(BlockCode::StopFailing) } else { None }
+    }
+
+    fn block_of_next_step(&self, command: &CommandView) -> Option<&Blocked> {
+        if self.empties_its_host(command) {
+            return self.plan.block_against_sleep(&command.host);
+        }
+        if let Some(block) = self.blocks_of(command).next() {
+            return Some(block);
+        }
+        // A block of the whole cluster applies to this host too, unless packets are being sent to
+        // it anyway. A doubtful clock delays no wake or start.
+        if self.ledger.waking(&command.host).is_some() {
+            return None;
+        }
+        let mut blocks = self.plan.blocked.iter();
+        blocks.find(|block| block.code.blocks_all() && block.code != BlockCode::ClockUnsure)
+    }
+
+    /// Whether the next step of a command is to drain or power off a host that is on.
+    fn empties_its_host(&self, command: &CommandView) -> bool {
+        let Some(desired) = self.plan.desired.get(&command.host) else { return false };
+        let is_due = command.want == CommandWant::Drain || !desired.wanted();
+        is_due && desired.left_alone.is_none() && self.seen.is_member(&command.host)
+    }
+
+    /// The time from which the command no longer expects `block` to pass by itself.
+    fn final_from(&self, command: &CommandView, block: &Blocked) -> Timestamp {
+        if self.was_declined(command, block) {
+            return self.now;
+        }
+        // No host is woken for its votes before it is known whether a QDevice votes.
+        let votes_may_come = block.code == BlockCode::VotesShort && self.ledger.device.is_none();
+        if block.code.is_lasting() && self.ledger.operations.is_empty() && !votes_may_come {
+            // The user may just have removed what kept the guest there, so the verdict waits until
+            // the guest's configuration has been read again.
+            let config =
+                block.guest.and_then(|guest| self.seen.answers.get(&Question::Guest(guest)));
+            let is_stale = config.is_some_and(|config| config.asked.civil < command.since);
+            return if is_stale { command.since + REREAD_TIMEOUT } else { command.since };
+        }
+        let blocked_since =
+            self.ledger.blocked.get(&block.key()).map_or(self.now, |record| record.since);
+        blocked_since.max(command.since) + STALL_TIMEOUT
+    }
+
+    /// The end of a block or reason, if it lay ahead when the plan was made. It may have passed
+    /// during the turn; then the next plan shows how the command goes on.
+    pub(super) fn if_ahead(&self, until: Option<Timestamp>) -> Option<Timestamp> {
+        until.filter(|until| *until > self.seen.at.civil)
+    }
+
+    /// A command that waits until `until`. It is refused if its block is final and does not end
+    /// soon.
+    pub(super) fn waiting_or_refused(
+        &self,
+        command: &CommandView,
+        why: &str,
+        remedy: Text,
+        until: Option<Timestamp>,
+        block_is_final: bool,
+    ) -> CommandView {
+        let until = self.if_ahead(until);
+        // No user is waiting for the host of a test wake, so it may wait for any known end.
+        let ends_in_time = until.is_some_and(|until| {
+            command.want == CommandWant::TestWake || until <= self.now + MAX_BLOCK_WAIT
+        });
+        let state = if block_is_final && !ends_in_time {
+            CommandState::Refused
+        } else {
+            CommandState::UnderWay
+        };
+        // Some sentences name the time themselves.
+        let unnamed_end = until.filter(|until| !Text::from(why).names_time(*until));
+        let sentence = match unnamed_end {
+            Some(until) if command.want == CommandWant::Down => {
+                format!("{} cannot go off before {until:.0}: {why}", command.host)
+            }
+            Some(until) => format!("spot waits until {until:.0}: {why}"),
+            None => why.to_owned(),
+        };
+        CommandView { remedy, until, ..command.clone().with_state(self.now, state, sentence) }
+    }
+}
+
+fn concerns(block: &Blocked, command: &CommandView) -> bool {
+    // No command waits for a door, for a backup that will be missed, or for a guest that was shut
+    // down.
+    let is_never_awaited = matches!(
+        block.code,
+        BlockCode::Door
+            | BlockCode::BackupMissed
+            | BlockCode::BackupHeldOff
+            | BlockCode::BackupFailed
+            | BlockCode::GuestOff
+    );
+    let is_of_other_guest =
+        command.guest.is_some() && block.guest.is_some() && block.guest != command.guest;
+    block.host.as_ref() == Some(&command.host) && !is_never_awaited && !is_of_other_guest
+}
