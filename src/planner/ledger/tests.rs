@@ -603,3 +603,15 @@ fn a_migration_that_leaves_its_lock_behind_is_settled_with_its_task() {
         assert_eq!(ledger.in_flight().count() == 0, settled, "{now}: {noticed:?}");
     }
 }
+
+#[test]
+fn a_correction_of_the_clock_also_moves_a_drain_that_waits_behind_a_freeze() {
+    let by = "anna".to_owned();
+    let correction = ClockCorrection { since: at(0), by: jiff::SignedDuration::from_hours(-1) };
+    let ledger = after(&[
+        (3700, Entry::DrainRequested { host: host3(), by: by.clone(), command: None }),
+        (3710, Entry::Frozen { host: host3(), by, keeps_drain: true }),
+        (120, Entry::ClockCorrected { correction }),
+    ]);
+    assert_eq!(ledger.host(&host3()).drained().map(|drain| drain.since), Some(at(100)));
+}
