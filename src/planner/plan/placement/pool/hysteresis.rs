@@ -187,6 +187,12 @@ pub fn may_start(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     has_starts_left(ctx, host, local_day(ctx, ctx.now).0)
 }
 
+/// The end of the day, if a host may not be started again before it.
+pub fn without_starts_until(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
+    let (_, day_ends) = local_day(ctx, ctx.now);
+    if may_start(ctx, host) { None } else { Some(day_ends) }
+}
+
 fn has_starts_left(ctx: &PlanContext<'_>, host: &HostName, since: Timestamp) -> bool {
     let most = ctx.policy.host(host).map_or(0, |settings| settings.starts_a_day);
     let for_room = ctx.ledger.host(host).on_periods.starts_since(since);

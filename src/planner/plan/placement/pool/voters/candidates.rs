@@ -113,7 +113,9 @@ impl<'a> Candidates<'a> {
         }));
         let mut dearer_voters = on.to_vec();
         dearer_voters.retain(|(host, _)| self.voters.contains(host) && !quorum.is_usual(host));
-        // The dearest host that could soon go off is relieved first.
+        // The dearest host that could soon go off is relieved first. Of equally dear hosts that is
+        // the last, because the search and the outlook keep the first.
+        dearer_voters.reverse();
         dearer_voters
             .sort_by_key(|(host, stay)| (stay.expected.is_long(), Reverse(self.costs[host])));
         let mut stand_ins = Hosts::new();

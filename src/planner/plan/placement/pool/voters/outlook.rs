@@ -16,6 +16,7 @@ use super::cost::{Instruction, ReadyHost, Role, VoteCost, vote_cost};
 use super::search::Precedence;
 use crate::ledger::OnKind;
 use crate::plan::context::{Freshness, PlanContext};
+use crate::plan::placement::pool::hysteresis::without_starts_until;
 use crate::plan::placement::pool::outlook::{Ending, HostOutlook, Trust};
 use crate::plan::placement::pool::stay::{ExpectedStay, TURN_LASTS, stays_indefinitely};
 use crate::reasons::cost::{costs, saves_enough, weighted};
@@ -50,6 +51,8 @@ struct FutureVoter {
     is_stuck: bool,
     /// A host that was shut down manually is no candidate before this time.
     away_until: Option<Timestamp>,
+    /// It has used up its `starts_a_day`, and is not woken for its vote before this time.
+    without_starts_until: Option<Timestamp>,
 }
 
 /// The time between two edges of windows, leases or pauses, in which the voters stay the same.
@@ -271,7 +274,7 @@ impl VoteOutlook {
             return stage;
         }
         let mut states = Vec::new();
-        for FutureVoter { host, .. } in &self.candidates {
+        for FutureVoter { host, without_starts_until, .. } in &self.candidates {
             states.push(CandidateState {
                 policy,
                 host,
@@ -280,6 +283,7 @@ impl VoteOutlook {
                 ending,
                 was_on: before.on.contains(&host),
                 was_voter: before.voters.contains(&host),
+                without_starts_until: *without_starts_until,
             });
         }
         stage.until = states.iter().flat_map(|state| state.edges()).filter(|edge| *edge > at).min();
@@ -311,24 +315,20 @@ impl VoteOutlook {
     /// The candidates that may get the vote, the cheapest first. `states` has one entry for each
     /// of `self.candidates`.
     fn rank_candidates(&self, states: &[CandidateState<'_>]) -> Vec<RankedCandidate<'_>> {
-        let mut ranked = Vec::new();
+        let mut described = Vec::new();
         let mut cheaper_votes = 0;
-        // The votes of usual voters that are back, and that no stand-in has given up yet.
-        let mut returned_votes = 0;
-        let mut is_cheaper_voter_sent_off = false;
         for (voter, state) in self.candidates.iter().zip(states) {
-            let &CandidateState { outlook, at, ending, was_on, was_voter, .. } = state;
-            if Some(at) < voter.away_until || outlook.never_returns_if(ending) {
+            if Some(state.at) < voter.away_until || state.outlook.never_returns_if(state.ending) {
                 continue;
             }
-            let mut ready = state.describe(cheaper_votes < self.open_votes);
+            described.push((voter, state, state.describe(cheaper_votes < self.open_votes)));
             cheaper_votes += voter.votes;
-            if ready.is_usual_voter && was_on && !was_voter && !state.is_paused() {
-                returned_votes += voter.votes;
-            } else if !ready.is_usual_voter && was_voter && returned_votes > 0 {
-                returned_votes -= voter.votes.min(returned_votes);
-                ready.role = Role::StandIn;
-            }
+        }
+        mark_stand_ins(&mut described);
+        let mut ranked = Vec::new();
+        let mut is_cheaper_voter_sent_off = false;
+        for (voter, state, ready) in described {
+            let &CandidateState { was_on, was_voter, .. } = state;
             let Some(mut priority) = state.priority(&ready, voter.cost, self.turns_allowed) else {
                 continue;
             };
@@ -343,6 +343,28 @@ impl VoteOutlook {
     }
 }
 
+/// Marks the dearer voters that give the vote back to usual voters which are on again. As in the
+/// plan, the dearest host that could soon go off is relieved first.
+fn mark_stand_ins(cheapest_first: &mut [(&FutureVoter, &CandidateState<'_>, ReadyHost)]) {
+    let mut returned_votes = 0;
+    let mut dearer_voters = Vec::new();
+    for (voter, state, ready) in cheapest_first.iter_mut().rev() {
+        if ready.is_usual_voter && state.was_on && !state.was_voter && !state.is_paused() {
+            returned_votes += voter.votes;
+        } else if !ready.is_usual_voter && state.was_voter {
+            dearer_voters.push((voter.votes, ready));
+        }
+    }
+    dearer_voters.sort_by_key(|(_, ready)| ready.stay.is_long());
+    for (votes, ready) in dearer_voters {
+        if returned_votes == 0 {
+            break;
+        }
+        returned_votes -= votes.min(returned_votes);
+        ready.role = Role::StandIn;
+    }
+}
+
 impl FutureVoter {
     fn new(ctx: &PlanContext<'_>, host: &HostName, cost: u64) -> FutureVoter {
         let is_voter_now = ctx.quorum_hosts.keeps_on(host);
@@ -354,6 +376,7 @@ impl FutureVoter {
             is_voter_now,
             is_stuck: replaces_another && stays_indefinitely(ctx, host),
             away_until: away_until(ctx, host),
+            without_starts_until: without_starts_until(ctx, host),
         }
     }
 }
@@ -376,6 +399,7 @@ struct CandidateState<'a> {
     ending: Ending,
     was_on: bool,
     was_voter: bool,
+    without_starts_until: Option<Timestamp>,
 }
 
 impl CandidateState<'_> {
@@ -385,6 +409,12 @@ impl CandidateState<'_> {
 
     fn quiet_until(&self) -> Option<Timestamp> {
         self.outlook.quiet_until(self.policy, self.host, self.at)
+    }
+
+    /// Whether its quiet hours and its `starts_a_day` allow a wake for its vote.
+    fn may_be_woken(&self) -> bool {
+        let has_starts_left = self.without_starts_until.is_none_or(|until| until <= self.at);
+        has_starts_left && self.quiet_until().is_none()
     }
 
     /// The end of each of its own reasons, and how that reason counts.
@@ -474,8 +504,7 @@ impl CandidateState<'_> {
         if host.instruction == Some(Instruction::LeaveAlone) {
             return Some(VoterPriority::Unsuitable);
         }
-        let is_quiet = || !self.was_on && self.quiet_until().is_some();
-        if !is_on && (self.is_paused() || is_quiet()) {
+        if !is_on && (self.is_paused() || (!self.was_on && !self.may_be_woken())) {
             return None;
         }
         Some(if vote_cost == VoteCost::KeepsItOn {
@@ -492,6 +521,7 @@ impl CandidateState<'_> {
         edges.extend(policy.next_opening(host, at, &[]).map(|(_, window)| window.opens));
         edges.extend(outlook.pauses_if(ending).flat_map(|pause| [pause.start, pause.end]));
         edges.extend(self.quiet_until());
+        edges.extend(self.without_starts_until);
         for (end, trust) in self.reasons() {
             let too_short_for_a_turn = end - TURN_LASTS;
             edges.extend([end, too_short_for_a_turn]);
@@ -534,6 +564,7 @@ policies:
             is_voter_now: false,
             is_stuck: false,
             away_until: None,
+            without_starts_until: None,
         };
         let candidates = vec![candidate("host2", 40), candidate("host3", cost_of_host3)];
         let pauses = Vec::from_iter(paused_until.map(|until| at(0)..at(until)));
