@@ -605,6 +605,9 @@ pub struct EntryView {
     /// It names a limit of the cluster, and nothing that has happened.
     #[serde(skip)]
     pub is_limit: bool,
+    /// The entry itself, for an interface that needs more than its sentence.
+    #[serde(skip)]
+    pub source: Option<Box<crate::ledger::Entry>>,
 }
 
 impl EntryView {

@@ -47,6 +47,7 @@ pub fn entry_view(stored: &StoredEntry) -> EntryView {
         },
         packets: matches!(&stored.entry, Entry::Progress { event, .. } if is_packets(event)),
         is_limit: matches!(&stored.entry, Entry::Blocked { code, .. } if code.is_limit()),
+        source: Some(Box::new(stored.entry.clone())),
     }
 }
 

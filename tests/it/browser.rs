@@ -470,7 +470,9 @@ fn a_guest_is_started_by_its_name_given_back_and_stopped() {
         browser.goto(&home.url("/history")).await;
         let rows = "return [...document.querySelectorAll('#entries [data-kind]')]
             .filter((row) => row.innerText.includes('games')).map((row) => row.dataset.kind)";
-        assert_eq!(browser.script(rows).await[0], "guest_stop_requested", "a Stop is one row");
+        let rows = browser.script(rows).await;
+        assert_eq!(rows[0], "guest_stop_requested", "a Stop is one row");
+        assert!(!rows.to_string().contains("guest_back"), "and so is a Start: {rows}");
     });
 }
 

@@ -213,6 +213,7 @@ mod tests {
                 begins: None,
                 packets: false,
                 is_limit: false,
+                source: None,
             };
             assert_eq!(progress.entry(&entry).is_some(), reported, "{entry:?}");
         }

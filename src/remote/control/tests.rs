@@ -40,6 +40,7 @@ fn entry(seq: u64) -> EntryView {
         begins: None,
         packets: false,
         is_limit: false,
+        source: None,
     }
 }
 

@@ -1,6 +1,6 @@
 //! `GET /history` with search and pages, and `GET /undertaking/N`: what happened, when, and why.
 
-use std::time::Duration;
+mod folding;
 
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
@@ -8,8 +8,7 @@ use axum::response::Response;
 use maud::{Markup, html};
 use serde::Deserialize;
 use spot_model::HostName;
-use spot_model::request::Move;
-use spot_planner::status::{EntryKind, EntryView, ServiceTrouble, plain};
+use spot_planner::status::{EntryView, ServiceTrouble, plain};
 use spot_service::{HistorySearch, SearchResults};
 
 use super::page::{PageContext, encoded, host_path};
@@ -21,8 +20,6 @@ const A_PAGE: usize = 100;
 const WORDS: usize = 8;
 /// The most entries of one operation; a failed wake has about a hundred.
 const OF_ONE: usize = 500;
-/// What is done to a guest later than this after a person's command gets a row of its own.
-const CARRIED_OUT_WITHIN: Duration = Duration::from_mins(10);
 
 #[derive(Debug, Default, Deserialize)]
 pub(super) struct HistoryQuery {
@@ -55,7 +52,7 @@ pub(super) async fn page(
         before,
         limit: A_PAGE,
     };
-    let found = web.search(search).await;
+    let found = newest_first(&web, search).await;
     let older = found.as_ref().ok().and_then(|found| found.before);
     let address = |before: Option<u64>| {
         let words = encoded(&wanted.words);
@@ -96,6 +93,24 @@ pub(super) async fn page(
     ctx.draw("History", "/history", &body)
 }
 
+/// Searches the journal.
+pub(super) async fn newest_first(
+    web: &Web,
+    search: HistorySearch,
+) -> Result<SearchResults, ServiceTrouble> {
+    let mut found = web.search(search).await?;
+    sort_each_second(&mut found.entries);
+    Ok(found)
+}
+
+/// What a poll has seen is written when the poll ends, and so after things that happened later.
+/// Beyond one second the order of the journal stays, because the clock may have been set.
+fn sort_each_second(entries: &mut [EntryView]) {
+    for second in entries.chunk_by_mut(|entry, next| entry.at.as_second() == next.at.as_second()) {
+        second.sort_by_key(|entry| std::cmp::Reverse((entry.at, entry.seq)));
+    }
+}
+
 /// `#128`, the notation of an operation in the list.
 fn operation_of(word: &str) -> Option<u64> {
     word.strip_prefix('#')?.parse().ok()
@@ -133,7 +148,7 @@ pub(super) async fn operation(
     let before: Option<u64> = back.before.parse().ok();
     let search =
         HistorySearch { operation: Some(id), before, limit: OF_ONE, ..HistorySearch::default() };
-    let mut found = web.search(search).await;
+    let mut found = newest_first(&web, search).await;
     let older = found.as_ref().ok().and_then(|found| found.before);
     if let Ok(found) = &mut found {
         // The entries of an operation are shown oldest first.
@@ -188,44 +203,31 @@ pub(super) fn list(
     let date = |entry: &EntryView| ctx.local.at(entry.at).strftime("%A %-d %B %Y").to_string();
     let mut rows = without_repeats(&found.entries);
     if only_events {
-        rows.retain(|(entry, _)| is_event(entry, &found.entries));
+        let events = folding::events(&found.entries);
+        rows.retain(|(entry, _)| events.contains(&entry.seq));
     }
+    let visit_of =
+        |entry| if only_events { folding::visit_of(entry, &found.entries) } else { None };
     html! {
         @if rows.is_empty() { p.empty { "No entries found." } }
         ol.entries {
             @for day in rows.chunk_by(|(entry, _), (next, _)| date(entry) == date(next)) {
                 li.day { (date(day[0].0)) }
-                @for (entry, times) in day { (row(ctx, entry, *times)) }
+                @for (entry, times) in day { (row(ctx, entry, visit_of(*entry), *times)) }
             }
         }
     }
 }
 
-/// Whether an entry is more than a step, or a part of a command that has its own row.
-fn is_event(entry: &EntryView, all: &[EntryView]) -> bool {
-    !EntryKind::STEPS.contains(&entry.kind) && !all.iter().any(|command| is_part_of(entry, command))
-}
-
-fn is_part_of(entry: &EntryView, command: &EntryView) -> bool {
-    if !EntryKind::COMMANDS.contains(&command.kind) {
-        return false;
-    }
-    let is_of_guest = entry.guest.is_some() && entry.guest == command.guest;
-    if EntryKind::ENDINGS.contains(&entry.kind) {
-        return entry.at == command.at && (entry.host == command.host || is_of_guest);
-    }
-    let is_stop = command.kind == EntryKind::GuestStopRequested;
-    let carries_it_out = match &entry.begins {
-        Some(Move::Stop(guest, _)) => is_stop && command.guest == Some(*guest),
-        Some(Move::Place(guest, _)) => !is_stop && command.guest == Some(*guest),
-        Some(_) | None => is_stop && is_of_guest && entry.kind == EntryKind::GuestLeftAlone,
-    };
-    carries_it_out && (command.at..command.at + CARRIED_OUT_WITHIN).contains(&entry.at)
-}
-
-fn row(ctx: &PageContext<'_>, entry: &EntryView, times: usize) -> Markup {
+/// `visit` is the request at a door that has caused the entry.
+fn row(
+    ctx: &PageContext<'_>,
+    entry: &EntryView,
+    visit: Option<&EntryView>,
+    times: usize,
+) -> Markup {
     html! {
-        li data-kind=(entry.kind) {
+        li.failed[folding::is_failure(entry)] data-kind=(entry.kind) {
             time datetime=(entry.at.to_string()) {
                 (ctx.local.at(entry.at).strftime("%H:%M:%S").to_string())
             }
@@ -238,6 +240,7 @@ fn row(ctx: &PageContext<'_>, entry: &EntryView, times: usize) -> Markup {
                 }
             }
             span.what {
+                @if let Some(visit) = visit { (ctx.sentence(&visit.sentence)) " " }
                 // Anybody can type any name at the login, so the record says where it came from.
                 (ctx.sentence(&spot_messages::web_user::reworded(&entry.sentence)))
                 @if times > 1 { span.dim { " (" (times) " times)" } }
@@ -276,23 +279,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stop_is_one_row_and_a_later_stop_in_pve_another() {
-        let entry = |time: &str, kind: &str| -> EntryView {
-            serde_json::from_value(serde_json::json!({ "seq": 1, "who": "guest 301", "kind": kind,
-                "at": format!("2026-11-23T{time}Z"), "sentence": time, "host": "host3",
-                "guest": 301 }))
+    fn entries_of_one_second_are_in_the_order_of_their_times() {
+        let written = [(4, "00:00.2"), (3, "00:00.7"), (2, "00:00.7"), (1, "05:00")];
+        let mut entries = written.map(|(seq, time)| -> EntryView {
+            serde_json::from_value(serde_json::json!({ "seq": seq, "who": "spot", "kind": "held",
+                "at": format!("2026-11-23T10:{time}Z"), "sentence": "", "host": null,
+                "guest": null }))
             .unwrap()
-        };
-        let begins = Some(Move::Stop(spot_model::Vmid(301), "host3".into()));
-        let entries = [
-            entry("10:00:00", "guest_stop_requested"),
-            entry("10:00:00", "lease_ended"),
-            EntryView { begins, ..entry("10:00:01", "begun") },
-            entry("10:00:20", "guest_left_alone"),
-            entry("15:00:00", "guest_left_alone"),
-        ];
-        let shown = entries.iter().filter(|entry| is_event(entry, &entries));
-        assert_eq!(Vec::from_iter(shown), [&entries[0], &entries[4]]);
+        });
+        sort_each_second(&mut entries);
+        assert_eq!(entries.map(|entry| entry.seq), [3, 2, 4, 1]);
     }
 
     #[test]

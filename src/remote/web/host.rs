@@ -45,7 +45,7 @@ pub(super) async fn page(
     let past = web.past(ctx.status().at).await.unwrap_or_default();
     let search =
         HistorySearch { host: Some(name.clone()), limit: ENTRIES, ..HistorySearch::default() };
-    let found = web.search(search).await;
+    let found = history::newest_first(&web, search).await;
     let host = &why.host;
     let name = plain(name.as_str());
     // The card shows the blocks of its host.
