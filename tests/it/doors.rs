@@ -264,6 +264,13 @@ fn wait_until_it_listens(proxy: &Running, at: SocketAddr) {
     }
 }
 
+/// Both titles are true: the start may have begun before the page is drawn, for example because a
+/// proxy asks twice. The guest's host has never been on, so its name is not known.
+fn assert_waits_for_nameless_guest(answer: &Answer) {
+    let titles = ["<h1>Waiting for the guest<", "<h1>The guest is starting<"];
+    assert!(titles.iter().any(|title| answer.body.contains(title)), "{}", answer.body);
+}
+
 /// A visitor opens the page of a model whose host is off, and waits until it answers.
 fn a_visit(home: &Home, at: SocketAddr, model: &Model) {
     #[expect(clippy::disallowed_methods, reason = "it measures how long a visitor really waits")]
@@ -272,9 +279,8 @@ fn a_visit(home: &Home, at: SocketAddr, model: &Model) {
     assert_eq!(first.status, 503, "{}\n{}", first.head, first.body);
     let after: u64 = first.header("retry-after").expect("a time").parse().expect("seconds");
     assert!((3..=600).contains(&after), "{after}");
-    assert!(
-        first.body.contains("http-equiv=\"refresh\"") && first.body.contains("Waiting for llm")
-    );
+    assert!(first.body.contains("http-equiv=\"refresh\""), "{}", first.body);
+    assert_waits_for_nameless_guest(&first);
     loop {
         let answer = get(at, "/chat", "Authorization: Bearer of-the-visitor\r\n");
         if answer.status == 200 {
@@ -585,6 +591,16 @@ fn a_door_names_its_guest_by_name() {
     until(&home, |status| !status["doors"][0]["until"].is_null());
     let misspelt = ask("b");
     assert!(misspelt.status == 503 && misspelt.body.contains("no guest is called ruter"));
+}
+
+#[test]
+fn the_page_of_a_door_gives_its_guest_no_other_name_at_first() {
+    let home = with_doors("play: { guest: 200, token: { env: DOOR_TOKEN } }");
+    until(&home, |status| status["doors"][0]["host"] == "host3");
+    let ask = |wait: &str| get(home.web_address(), &format!("/door/play?token={TOKEN}{wait}"), "");
+    assert_waits_for_nameless_guest(&ask(""));
+    let open = ask("&wait=5m");
+    assert!(open.body.contains("<h1>llm is on<"), "{}", open.body);
 }
 
 #[test]

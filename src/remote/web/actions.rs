@@ -30,7 +30,7 @@ use super::auth::{Session, is_same_origin};
 use super::buttons::{HostAction, address, encoded, start_guest};
 use super::page::{PageContext, host_path, refusal, refusal_with};
 use super::prose::with_capital;
-use super::{Web, bookings, guests, login};
+use super::{Web, bookings, door_page, guests, login};
 
 /// Longer than a request may wait for its turn.
 const TURN_WITHIN: Duration = Duration::from_secs(40);
@@ -549,8 +549,10 @@ fn confirmation(
     let is_booking = matches!(asked, Action::Book(..));
     let host = asked.host();
     let door = if is_up && host.is_some() { given.door(ctx) } else { None };
-    let action =
-        plain(&door.map_or_else(|| asked.title(ctx), |door| format!("Start {}", door.name)));
+    let action = match door {
+        Some(door) => format!("Start {}", door_page::name_of(ctx, door)),
+        None => plain(&asked.title(ctx)),
+    };
     let possible = matches!(shown, Ok(CommandReply::Preview { .. }));
     // Another time may make it possible.
     let has_time = is_booking || !given.from.is_empty() || !given.until.is_empty();

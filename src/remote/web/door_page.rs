@@ -23,15 +23,15 @@ const GUEST_RUNS: u64 = 95;
 
 pub(super) struct DoorPage<'a> {
     ctx: &'a PageContext<'a>,
-    /// The name of the guest, or else of the door.
+    /// What the visitor waits for.
     name: String,
     standing: &'a DoorOutcome,
 }
 
 impl<'a> DoorPage<'a> {
-    pub fn new(ctx: &'a PageContext<'a>, door: &str, standing: &'a DoorOutcome) -> DoorPage<'a> {
-        let guest = standing.view.as_ref().and_then(|view| ctx.guest_name(view.guest?));
-        DoorPage { ctx, name: plain(guest.unwrap_or(door)), standing }
+    pub fn new(ctx: &'a PageContext<'a>, standing: &'a DoorOutcome) -> DoorPage<'a> {
+        let name = standing.view.as_ref().map(|door| name_of(ctx, door)).unwrap_or_default();
+        DoorPage { ctx, name, standing }
     }
 
     /// One line, for scripts.
@@ -77,7 +77,7 @@ impl<'a> DoorPage<'a> {
     fn wording(&self) -> (String, String) {
         let name = &self.name;
         let Some(door) = &self.standing.view else {
-            return (format!("waiting for {name}"), "spot has not looked at it yet".into());
+            return ("waiting for spot".into(), "it has not looked at the cluster yet".into());
         };
         if let Some(why) = &self.standing.probe_failure {
             let detail = format!("it runs, but its service does not answer yet: {why}");
@@ -150,6 +150,17 @@ impl<'a> DoorPage<'a> {
         let elapsed = self.ctx.status().at.duration_since(wake.since).as_secs().unsigned_abs();
         BEGUN + (HOST_READY - BEGUN) * elapsed / (elapsed + door.ready_in_seconds).max(1)
     }
+}
+
+/// The name of the door's guest, or else of the door.
+///
+/// PVE tells the name of a guest only while its host is on, so `spot` may learn it during the first
+/// visit. Until then the guest has no name here, because that of the door would change mid-way.
+pub(super) fn name_of(ctx: &PageContext<'_>, door: &DoorView) -> String {
+    let Some(vmid) = door.guest else { return plain(&door.name) };
+    let mut guests = ctx.status().guests.iter().chain(&ctx.published.stopped);
+    let guest = guests.find(|guest| guest.vmid == vmid);
+    plain(guest.and_then(|guest| guest.name.as_deref()).unwrap_or("the guest"))
 }
 
 fn is_open(door: &DoorView) -> bool {

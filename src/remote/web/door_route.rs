@@ -68,7 +68,7 @@ pub(super) async fn handle(
             let uncached = [(header::CACHE_CONTROL, "no-store")];
             return (StatusCode::SERVICE_UNAVAILABLE, uncached, sentence).into_response();
         }
-        return answer(&web, doors, &name, &standing, &headers, asked.page.is_some());
+        return answer(&web, doors, &standing, &headers, asked.page.is_some());
     }
     doors.note_client(&name, client);
     let until = auth::now() + wait.min(WAITS_AT_MOST);
@@ -78,7 +78,7 @@ pub(super) async fn handle(
         slot.is_some()
     };
     let standing = doors.wait_for(&name, until, has_slot).await;
-    let mut answer = answer(&web, doors, &name, &standing, &headers, asked.page.is_some());
+    let mut answer = answer(&web, doors, &standing, &headers, asked.page.is_some());
     if !wait.is_zero() && answer.status() != StatusCode::OK {
         // The client will retry later. Its connection is closed so that it does not occupy a slot
         // until then.
@@ -130,7 +130,6 @@ fn start_anyway(
 fn answer(
     web: &Web,
     doors: &Doors,
-    name: &str,
     standing: &DoorOutcome,
     headers: &HeaderMap,
     waits: bool,
@@ -147,7 +146,7 @@ fn answer(
         (None, door) => door.map_or(0, |door| door.ready_in_seconds).max(COMES_BACK_SECONDS),
     };
     let ctx = PageContext::new(web, &HeaderMap::new());
-    let page = DoorPage::new(&ctx, name, standing);
+    let page = DoorPage::new(&ctx, standing);
     let retry = (header::RETRY_AFTER, seconds.to_string());
     // Every request counts, so a forgotten tab that went on reloading would keep the host on.
     let comes_back = (refused.is_none() && !open).then_some(COMES_BACK_SECONDS);

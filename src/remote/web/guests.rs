@@ -105,7 +105,7 @@ fn rows(ctx: &PageContext<'_>, guests: &[&GuestView]) -> Markup {
             details id={ "guest-" (guest.vmid) } {
                 summary {
                     span.name {
-                        strong { (plain(guest.name.as_deref().unwrap_or_default())) } " "
+                        strong { (plain(guest.name.as_deref().unwrap_or("Name not known yet"))) } " "
                         span.kind { (guest.kind) " " (guest.vmid) }
                     }
                     " " span.dim { (state(ctx, guest)) }
@@ -176,6 +176,7 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     let status = ctx.status();
     let host = status.hosts.iter().find(|host| host.name == guest.host);
     html! { dl {
+        @if guest.name.is_none() { dt { "Name" } dd { "PVE tells it only while the host is on." } }
         dt { "Host" } dd { a href=(host_path(&guest.host)) { (plain(guest.host.as_str())) } }
         @if guest.started_on_request && own_request(ctx, guest).is_some() {
             dt { "Your request" }

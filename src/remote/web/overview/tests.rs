@@ -427,3 +427,13 @@ fn the_overview_shows_a_backup_that_a_paused_host_will_miss() {
     let text = read(&drawn(published, ClusterHistory::default()));
     assert_eq!(text.matches("backup job nightly needs this host").count(), 1, "{text}");
 }
+
+#[test]
+fn a_guest_without_a_name_says_why() {
+    let mut published = blank();
+    let guests = json!([{ "vmid": 301, "kind": "vm", "name": null, "host": "host3",
+        "status": "unknown", "put_away": null }]);
+    published.stopped = serde_json::from_value(guests).expect("guests");
+    let text = read(&drawn(published, ClusterHistory::default()));
+    says(&text, &["Name not known yet vm 301", "PVE tells it only while the host is on."]);
+}
