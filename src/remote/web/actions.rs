@@ -453,13 +453,11 @@ async fn ask(
     match put(&web, command, &session.by).await {
         Ok(CommandReply::Accepted { .. }) => Redirect::to(&action.result_page()).into_response(),
         Ok(CommandReply::Refused { sentence, remedy }) => {
-            refusal_with(StatusCode::CONFLICT, &ctx.localise(&sentence), &ctx.text(&remedy))
+            refusal_with(StatusCode::CONFLICT, &ctx.title(&sentence), &ctx.text(&remedy))
         }
-        Ok(CommandReply::Confirm { sentence }) => refusal(
-            StatusCode::CONFLICT,
-            &ctx.localise(&sentence),
-            "Use the command line for this.",
-        ),
+        Ok(CommandReply::Confirm { sentence }) => {
+            refusal(StatusCode::CONFLICT, &ctx.title(&sentence), "Use the command line for this.")
+        }
         Ok(CommandReply::Preview { .. }) => refusal(StatusCode::CONFLICT, "Nothing was done.", ""),
         Err(trouble) => {
             refusal(StatusCode::SERVICE_UNAVAILABLE, &trouble.sentence, &trouble.remedy)

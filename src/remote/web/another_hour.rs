@@ -86,7 +86,7 @@ fn accepted(
     Err(Box::new(match reply {
         Ok(CommandReply::Accepted { sentences, .. }) => return Ok(sentences),
         Ok(CommandReply::Refused { sentence, remedy }) => {
-            refusal(StatusCode::CONFLICT, &ctx.localise(&sentence), &ctx.localise(&remedy))
+            refusal(StatusCode::CONFLICT, &ctx.title(&sentence), &ctx.title(&remedy))
         }
         Ok(CommandReply::Confirm { .. } | CommandReply::Preview { .. }) => {
             refusal(StatusCode::CONFLICT, "Nothing was done.", "")

@@ -7,11 +7,14 @@ use axum::http::HeaderMap;
 use axum::response::Response;
 use maud::{Markup, html};
 use serde::Deserialize;
+use spot_messages::web_user;
 use spot_model::HostName;
+use spot_planner::ledger::Entry;
 use spot_planner::status::{EntryView, ServiceTrouble, plain};
 use spot_service::{HistorySearch, SearchResults};
 
 use super::page::{PageContext, encoded, host_path};
+use super::prose::user_name;
 use super::{Web, login, under_way};
 
 /// Entries on one page.
@@ -242,7 +245,7 @@ fn row(
             span.what {
                 @if let Some(visit) = visit { (ctx.sentence(&visit.sentence)) " " }
                 // Anybody can type any name at the login, so the record says where it came from.
-                (ctx.sentence(&spot_messages::web_user::reworded(&entry.sentence)))
+                (ctx.sentence_naming(&web_user::reworded(&entry.sentence), &names_in(entry)))
                 @if times > 1 { span.dim { " (" (times) " times)" } }
                 @if let Some(id) = entry.operation {
                     " " a.number href={ "/undertaking/" (id) }
@@ -251,6 +254,21 @@ fn row(
             }
         }
     }
+}
+
+/// The host, the user and the signal of an entry, which may be gone by now.
+fn names_in(entry: &EntryView) -> Vec<String> {
+    let mut names = Vec::from_iter(entry.host.iter().map(HostName::to_string));
+    let fields = serde_json::json!(entry.source);
+    for place in ["/by", "/lease/by", "/booking/by"] {
+        if let Some(by) = fields.pointer(place).and_then(|by| by.as_str()) {
+            names.push(user_name(by).to_owned());
+        }
+    }
+    if let Some(Entry::ConditionChanged { condition, .. }) = entry.source.as_deref() {
+        names.extend(condition.split(' ').next().map(str::to_owned));
+    }
+    names
 }
 
 /// Merges repeated entries of an operation: a wake repeats the same packets and answer many

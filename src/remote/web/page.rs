@@ -16,7 +16,7 @@ use spot_planner::status::{
 
 use super::auth::Session;
 pub(super) use super::buttons::encoded;
-use super::prose::{capitalised, full_stop, with_capital};
+use super::prose::{capitalised, full_stop, user_name, with_capital, with_code};
 use super::{Web, buttons};
 
 /// With more hosts than this, cards are smaller, and blocks are grouped by kind.
@@ -96,10 +96,40 @@ impl<'a> PageContext<'a> {
         capitalised(&self.localise(words), |word| self.is_name(word))
     }
 
+    /// Whether it is the name of a host, a guest, a door, a policy, a signal or a user.
     fn is_name(&self, word: &str) -> bool {
-        self.status().hosts.iter().any(|host| host.name.as_str() == word)
-            || self.status().doors.iter().any(|door| door.name == word)
+        let status = self.status();
+        self.is_host(word)
             || self.names.values().any(|name| name == word)
+            || status.doors.iter().any(|door| door.name == word)
+            || self.published.policy.as_ref().is_some_and(|policy| {
+                let mut conditions = policy.conditions().chain(policy.guest_conditions());
+                policy.rules().iter().any(|rule| rule.name == word)
+                    || conditions.any(|condition| condition.signal == word)
+            })
+            || self.users().iter().any(|by| user_name(by) == word)
+    }
+
+    fn is_host(&self, word: &str) -> bool {
+        let mut hosts = self.status().hosts.iter();
+        hosts.any(|host| host.name.as_str() == word || host.node.as_deref() == Some(word))
+    }
+
+    /// The user who is logged in, and all whom the status names.
+    fn users(&self) -> Vec<&String> {
+        let status = self.status();
+        let mut users = Vec::from_iter(self.session.iter().map(|session| &session.by));
+        users.extend(status.commands.iter().flatten().filter_map(|command| command.by.as_ref()));
+        users.extend(status.bookings.iter().map(|booking| &booking.by));
+        for host in &status.hosts {
+            users.extend(host.leases.iter().chain(&host.lease).map(|lease| &lease.by));
+            users.extend(host.ended.iter().flat_map(|ended| [&ended.by, &ended.ended_by]));
+        }
+        users
+    }
+
+    fn with_code(&self, words: &str) -> Markup {
+        with_code(words, |word| self.is_host(word))
     }
 
     /// The description of an operation.
@@ -121,8 +151,8 @@ impl<'a> PageContext<'a> {
                     @let label = if place == 0 && !offer.until { with_capital(&label) } else { label };
                     a.offer href=(address) { (plain(&label)) }
                 } @else if place == 0 {
-                    (with_code(&capitalised(&plain(piece), |word| self.is_name(word))))
-                } @else { (with_code(&plain(piece))) }
+                    (self.with_code(&capitalised(&plain(piece), |word| self.is_name(word))))
+                } @else { (self.with_code(&plain(piece))) }
             }
             (full_stop(&text))
         }
@@ -130,12 +160,18 @@ impl<'a> PageContext<'a> {
 
     /// A complete sentence, with a capital and a full stop.
     pub(super) fn sentence(&self, words: &str) -> Markup {
-        html! { (with_code(&self.title(words))) (full_stop(words)) }
+        self.sentence_naming(words, &[])
+    }
+
+    /// The same for a sentence that may begin with a name that the status no longer has.
+    pub(super) fn sentence_naming(&self, words: &str, names: &[String]) -> Markup {
+        let is_name = |word: &str| self.is_name(word) || names.iter().any(|name| name == word);
+        html! { (self.with_code(&capitalised(&self.localise(words), is_name))) (full_stop(words)) }
     }
 
     /// A part of a sentence, in which text between backticks is shown as code.
     pub(super) fn words(&self, words: &str) -> Markup {
-        with_code(&self.localise(words))
+        self.with_code(&self.localise(words))
     }
 
     /// A short sentence about a time, after another one: `Until 18:00.`
@@ -261,19 +297,6 @@ impl<'a> PageContext<'a> {
     }
 }
 
-/// Shows text between backticks as code.
-fn with_code(sentence: &str) -> Markup {
-    let mut parts: Vec<&str> = sentence.split('`').collect();
-    // An unpaired backtick at the end is shown as it is.
-    let odd = if parts.len().is_multiple_of(2) { parts.pop() } else { None };
-    html! {
-        @for (place, part) in parts.iter().enumerate() {
-            @if place % 2 == 1 { code { (part) } } @else { (part) }
-        }
-        @if let Some(odd) = odd { "`" (odd) }
-    }
-}
-
 /// The URL of a host's page.
 pub(super) fn host_path(host: &HostName) -> String {
     format!("/host/{}", encoded(host.as_str()))
@@ -312,16 +335,16 @@ pub(super) async fn unknown() -> Response {
     refusal(StatusCode::NOT_FOUND, "This page does not exist.", "The overview links to all pages.")
 }
 
-/// A page that shows only a sentence and its remedy.
+/// A page that shows only a sentence and its remedy. Both have their capitals already.
 pub(super) fn refusal(status: StatusCode, sentence: &str, remedy: &str) -> Response {
-    let remedy = capitalised(&plain(remedy), |_| false);
-    refusal_with(status, sentence, &html! { (with_code(&remedy)) (full_stop(&remedy)) })
+    let remedy = plain(remedy);
+    refusal_with(status, sentence, &html! { (with_code(&remedy, |_| false)) (full_stop(&remedy)) })
 }
 
 pub(super) fn refusal_with(status: StatusCode, sentence: &str, remedy: &Markup) -> Response {
     let body = html! {
         section.card {
-            h1 { (capitalised(&plain(sentence), |_| false)) (full_stop(sentence)) }
+            h1 { (plain(sentence)) (full_stop(sentence)) }
             p { (remedy) }
             p { a.button href="/" { "Go to the overview" } }
         }

@@ -1,32 +1,82 @@
-//! Messages as the pages show them: with a capital and a full stop.
+//! Messages as the pages show them: with a capital, a full stop, and commands as code.
 //!
-//! The service words its messages in lower case, so that they can be joined. Many begin with the
-//! name of a host, a guest, a person, a signal or a program, whose case must stay. Not all of those
-//! names are known here, so only the ordinary words listed below get a capital.
+//! The service words its messages in lower case, so that they can be joined. Every first word gets
+//! a capital here, unless it is a name.
 
-/// The words with which messages begin.
-const OPENING_WORDS: &str = "a accept accepted add after all allow always an another any as ask \
-    asked at backup backups because before blocked booked booking both bring by cancel cancelled \
-    cannot card change check choose compare connect contacting copy correct could crash create \
-    current cut delete disable do done door doors drain dry during edit either eject enable end \
-    energy estimated every expected failed find first fix for free freeze from give guest guests \
-    hibernate hook host hosts if in install it its keep kept known last leave left let local \
-    look lower machine magic make manual may migrate migration migrations more move moves name \
-    needs new next no nodes none not nothing notifications on once one only open operation or \
-    other otherwise partition pin pinned policies policy power press prices put quiet quorum \
-    raise read reading refused reload remove removed rename repair repeat replace requested \
-    requests restart restrict resume resumed rules run runs savings say schedule see send set \
-    shorten shut shutting signal signals since smart some somebody spare start started starting \
-    still stop stopped storage storages switch take test that the there these they this to too \
-    try turn turning two undo undrain unexpected unfreeze unknown unlock until update upkeep \
-    upload use uses votes wait waiting wake wakes waking was what when where whether which while \
-    who window windows with without would write you your";
+use maud::{Markup, html};
+use spot_messages::{Span, Text};
 
-/// `text` with a capital, unless it begins with a name.
+/// Programs whose names begin sentences, and look like ordinary words.
+const PROGRAMS: &str = "corosync ethtool git ha-manager journalctl lxc pct pvecm pvesm pveum qm \
+    spot ssh systemctl systemd vzdump";
+
+/// `text` with a capital, unless it begins with a name. Keys, files and addresses are known by
+/// their signs and digits.
 pub(super) fn capitalised(text: &str, is_name: impl Fn(&str) -> bool) -> String {
-    let first = text.split(' ').next().unwrap_or_default().trim_end_matches([',', ':', ';']);
-    let is_ordinary = OPENING_WORDS.split(' ').any(|word| word == first) && !is_name(first);
+    let first = text.split([' ', '\'', ',', ':', ';']).next().unwrap_or_default();
+    let is_ordinary = first.chars().all(|letter| letter.is_ascii_lowercase() || letter == '-')
+        && !PROGRAMS.split(' ').any(|program| program == first)
+        && !is_name(first);
     if is_ordinary { with_capital(text) } else { text.to_owned() }
+}
+
+/// `anna` of `anna (at the page)`.
+pub(super) fn user_name(by: &str) -> &str {
+    by.split_once(" (").map_or(by, |(name, _)| name)
+}
+
+/// Shows text between backticks as code, and also the commands that have none.
+pub(super) fn with_code(sentence: &str, is_host: impl Fn(&str) -> bool) -> Markup {
+    let mut parts: Vec<&str> = sentence.split('`').collect();
+    // An unpaired backtick at the end is shown as it is.
+    let odd = if parts.len().is_multiple_of(2) { parts.pop() } else { None };
+    html! {
+        @for (place, part) in parts.iter().enumerate() {
+            @if place % 2 == 1 { code { (part) } } @else { (with_commands(part, &is_host)) }
+        }
+        @if let Some(odd) = odd { "`" (odd) }
+    }
+}
+
+/// `words` has no backticks.
+fn with_commands(words: &str, is_host: &dyn Fn(&str) -> bool) -> Markup {
+    let mut previous = Span::Words;
+    let marked = Text::from(words).reworded(|part, span| {
+        match (std::mem::replace(&mut previous, span), span) {
+            (Span::Program, _) => {
+                let (arguments, rest) = part.split_at(length_of_arguments(part, is_host));
+                format!("{arguments}`{rest}")
+            }
+            (_, Span::Program) => format!("`{part}"),
+            (_, Span::Unit(_)) => format!("`{part}`"),
+            _ => part.to_owned(),
+        }
+    });
+    html! {
+        @for (place, part) in marked.split('`').enumerate() {
+            @if place % 2 == 1 { code { (part) } } @else { (part) }
+        }
+    }
+}
+
+/// How much of the text after `spot` belongs to the command: its verb, hosts and options.
+fn length_of_arguments(text: &str, is_host: &dyn Fn(&str) -> bool) -> usize {
+    let mut length = 0;
+    let mut previous = "";
+    for with_sign in text.split(' ').skip(1) {
+        let word = with_sign.trim_end_matches([',', ';', ':', '.', ')']);
+        let is_verb = length == 0;
+        let is_value = previous.starts_with("--") && word.starts_with(char::is_numeric);
+        if !(is_verb || is_value || word.starts_with("--") || is_host(word)) {
+            break;
+        }
+        length += " ".len() + word.len();
+        if word != with_sign {
+            break;
+        }
+        previous = word;
+    }
+    length
 }
 
 /// For a text that is known to begin with an ordinary word.
@@ -50,6 +100,12 @@ mod tests {
             ("it is always on", "It is always on."),
             ("wait, or turn on rig", "Wait, or turn on rig."),
             ("blocked: a backup runs", "Blocked: a backup runs."),
+            ("would wake at 07:55", "Would wake at 07:55."),
+            ("wake-up packets are lost", "Wake-up packets are lost."),
+            ("host3 is off", "host3 is off."),
+            ("min_on has not passed", "min_on has not passed."),
+            ("spot.yaml was reloaded", "spot.yaml was reloaded."),
+            ("anna's lease ended", "anna's lease ended."),
             ("rig is off", "rig is off."),
             ("anna switched it off", "anna switched it off."),
             ("backup is lost", "backup is lost."),
@@ -58,7 +114,24 @@ mod tests {
             ("Try again.", "Try again."),
             ("", ""),
         ] {
-            assert_eq!(capitalised(text, |word| word == "backup") + full_stop(text), shown);
+            let is_name = |word: &str| ["rig", "anna", "backup"].contains(&word);
+            assert_eq!(capitalised(text, is_name) + full_stop(text), shown);
+        }
+    }
+
+    #[test]
+    fn commands_are_shown_as_code_with_and_without_backticks() {
+        for (text, shown) in [
+            ("spot check shows every error", "<code>spot check</code> shows every error"),
+            (
+                "run `spot check`, or spot doctor",
+                "run <code>spot check</code>, or <code>spot doctor</code>",
+            ),
+            ("spot up rig --for 1h; then wait", "<code>spot up rig --for 1h</code>; then wait"),
+            ("run systemctl reload spot", "run <code>systemctl reload spot</code>"),
+            ("spot checks it once more", "spot checks it once more"),
+        ] {
+            assert_eq!(with_code(text, |word| word == "rig").into_string(), shown);
         }
     }
 }

@@ -822,7 +822,7 @@ fn the_page_of_a_host_says_each_thing_once_with_faults_first_and_hints_last() {
             "Its only reason",
             "min_off",
             "CPU 7 %",
-            "<p>unproven",
+            "<p>Unproven",
         ];
         for part in parts.iter().chain(&["href=\"/ask/up/host3\""]) {
             assert_eq!(page.matches(part).count(), 1, "{part}: {page}");
@@ -845,7 +845,23 @@ fn only_the_commands_that_a_sentence_offers_become_buttons() {
         let page = fixture.get("/host/host3", "").await.body;
         let button = "href=\"/ask/release/host3\">end the lease of host3</a>";
         assert!(page.contains(button) && !page.contains("--yes"), "{page}");
-        assert!(page.contains("(do not run spot down host3 today)"), "{page}");
+        assert!(page.contains("(do not run <code>spot down host3</code> today)"), "{page}");
+    });
+}
+
+#[test]
+fn the_history_keeps_the_case_of_a_user_whom_the_status_no_longer_names() {
+    inside(async {
+        let by = "bert (at the page)".to_owned();
+        let thawed = spot_planner::ledger::Entry::Unfrozen { host: "host3".into(), by };
+        let sentence = thawed.to_string();
+        let shown = EntryView { sentence, source: Some(Box::new(thawed)), ..entry("host3") };
+        let search = move |_: &HistorySearch| {
+            Ok(SearchResults { entries: vec![shown.clone()], ..SearchResults::default() })
+        };
+        let fixture = fixture_with("host3", false, false, Arc::new(search));
+        let page = fixture.get("/history", "").await.body;
+        assert!(page.contains(">bert (web) unfroze host3."), "{page}");
     });
 }
 
