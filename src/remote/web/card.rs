@@ -83,7 +83,8 @@ fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup
 }
 
 pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView) -> Markup {
-    let keeps_on = host.state == StateCode::On && !reason.keeps_off();
+    let is_last_to_end = last_to_end(host).is_some_and(|last| std::ptr::eq(last, reason));
+    let keeps_on = host.state == StateCode::On && is_last_to_end;
     html! {
         // The sentence of a window is only the name of its policy.
         @if reason.code == ReasonCode::Window {
@@ -93,6 +94,12 @@ pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView
             (ctx.time_note(if keeps_on { "kept on until" } else { "until" }, until))
         }
     }
+}
+
+/// Of the reasons to be on that have an end, the first of those that last longest.
+fn last_to_end(host: &HostView) -> Option<&ReasonView> {
+    let to_be_on = host.reasons.iter().rev().filter(|reason| !reason.keeps_off());
+    to_be_on.max_by_key(|reason| reason.until)
 }
 
 /// The next window, if the host is not already meant to be on. A wake is promised only if one is

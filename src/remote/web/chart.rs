@@ -13,6 +13,8 @@ pub(super) struct Chart<'a> {
     pub ctx: &'a PageContext<'a>,
     /// Each day with its end.
     pub days: &'a [(Zoned, Timestamp)],
+    /// Before this time, it is not known whether a host was on.
+    pub known_since: Timestamp,
 }
 
 impl Chart<'_> {
@@ -36,6 +38,13 @@ impl Chart<'_> {
         let now = percent(self.place(self.ctx.status().at));
         html! {
             svg.bars role="img" aria-label=(label) width="100%" height="28" {
+                @if self.begins_unknown() {
+                    @let end = percent(self.place(self.known_since));
+                    g.unknown {
+                        rect width=(end) height="100%" { title { "Not known" } }
+                        line x1="0" x2=(end) y1="50%" y2="50%" {}
+                    }
+                }
                 @for booking in off {
                     @let why = format!("{} booked it off", booking.by);
                     g.booked { (self.bar(booking.from, booking.until, &self.title(&why, booking.from, booking.until))) }
@@ -52,6 +61,10 @@ impl Chart<'_> {
                 line.now x1=(now) x2=(now) y1="0" y2="100%" {}
             }
         }
+    }
+
+    pub fn begins_unknown(&self) -> bool {
+        self.place(self.known_since) > 0.0
     }
 
     fn bar(&self, from: Timestamp, until: Timestamp, title: &str) -> Markup {

@@ -54,18 +54,20 @@ pub(super) fn headline(ctx: &PageContext<'_>) -> Markup {
         |problem| !matches!(lead, Lead::Problem(in_title) if std::ptr::eq(in_title, *problem)),
     );
     html! {
-        header.headline.bad[is_bad] id="headline" data-live {
-            @match &lead {
-                Lead::Problem(problem) => {
-                    h1 { (problem_titles::title(ctx, problem)) }
-                    p.cause { (ctx.sentence(&problem.sentence)) }
-                    (ctx.remedy(&problem.remedy))
-                    (ctx.acceptance(problem))
-                },
-                Lead::UnlistedFault(fault) => h1 { (ctx.title(fault)) },
-                Lead::Standstill | Lead::AllIsWell => h1 { (whole(status)) },
+        header id="headline" data-live {
+            div.headline.bad[is_bad] {
+                @match &lead {
+                    Lead::Problem(problem) => {
+                        h1 { (problem_titles::title(ctx, problem)) }
+                        p.cause { (ctx.sentence(&problem.sentence)) }
+                        (ctx.remedy(&problem.remedy))
+                        (ctx.acceptance(problem))
+                    },
+                    Lead::UnlistedFault(fault) => h1 { (ctx.title(fault)) },
+                    Lead::Standstill | Lead::AllIsWell => h1 { (whole(status)) },
+                }
+                @for fault in unlisted.iter().take(NAMED) { p.fault { (ctx.sentence(fault)) } }
             }
-            @for fault in unlisted.iter().take(NAMED) { p.fault { (ctx.sentence(fault)) } }
             (guests::shortcut(ctx))
             p.next {
                 @if status.mode != ModeCode::Act { "Dry run: only manual commands are carried out." " " }

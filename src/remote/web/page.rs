@@ -226,7 +226,7 @@ impl<'a> PageContext<'a> {
         html! {
             @if !problem.accepted {
                 details.accept id=(encoded(&format!("accept-{}-{subjects}", problem.code))) {
-                    summary { "Accept this problem" }
+                    summary { "How to silence this warning" }
                     p { "To get no more notifications about it, " (self.words(Problem::HOW_TO_ACCEPT)) ":" }
                     code { (line) }
                 }

@@ -19,6 +19,9 @@ use super::page::{PageContext, encoded, host_path};
 use super::prose::with_capital;
 use super::{Web, bookings, energy, login, overview, windows};
 
+const GAPS: &str =
+    "The dotted time is not known. Without a bar, the host was off or spot was not running.";
+
 pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response {
     if !web.may_read(&headers) {
         return login::login_required(None);
@@ -29,7 +32,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
     let past = past.unwrap_or_default();
     let week = Week::of(&ctx.published, &past.on_times, None);
     let days = days(&week, &ctx.local.zone);
-    let (back, ahead) = charts(&ctx, &days);
+    let (back, ahead) = charts(&ctx, &week, &days);
     let body = html! {
         section.card id="ahead" data-live aria-labelledby="ahead-title" {
             h1 id="ahead-title" { "The coming week" }
@@ -42,7 +45,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
                     }
                 }
             }
-            (legend(&ctx, &week))
+            (legend(&ahead, &week))
         }
         (bookings::list(&ctx, None))
         (windows::coming(&ctx, &overview::windows(&ctx), past.backup))
@@ -58,7 +61,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
                 @for hours in &week.hosts { div.lane { p.name { (link(hours)) } (past_hours(&back, hours)) } }
             }
             p.small {
-                "Without a bar, the host was off or spot was not running. "
+                (GAPS) " "
                 "Energy is estimated from what each host usually draws while it is on."
             }
         }
@@ -71,26 +74,41 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
 pub(super) fn of_host(ctx: &PageContext<'_>, past: &ClusterHistory, host: &HostView) -> Markup {
     let week = Week::of(&ctx.published, &past.on_times, Some(&host.name));
     let days = days(&week, &ctx.local.zone);
-    let (back, ahead) = charts(ctx, &days);
+    let (back, ahead) = charts(ctx, &week, &days);
     html! {
         section.card id="timeline" data-live aria-label="Hours" {
             @for hours in &week.hosts {
                 h2 { "The coming week" }
                 div.chart.single { (ahead.axis()) (coming_hours(&ahead, hours, &Markup::default())) }
-                (legend(ctx, &week))
+                (legend(&ahead, &week))
                 h2 { "The past week" }
                 div.chart.single { (back.axis()) (past_hours(&back, hours)) }
+                p.small { (GAPS) }
             }
         }
     }
 }
 
 /// The charts of the past and of the coming days. Today is in both.
-fn charts<'a>(ctx: &'a PageContext<'a>, days: &'a [(Zoned, Timestamp)]) -> (Chart<'a>, Chart<'a>) {
+fn charts<'a>(
+    ctx: &'a PageContext<'a>,
+    week: &Week,
+    days: &'a [(Zoned, Timestamp)],
+) -> (Chart<'a>, Chart<'a>) {
     let today = days.iter().position(|(_, end)| ctx.status().at < *end).unwrap_or(0);
-    let back = Chart { ctx, days: &days[..days.len().min(today + 1)] };
-    let ahead = Chart { ctx, days: &days[today..days.len().min(today + DAYS as usize)] };
+    let known_since = known_since(ctx, week);
+    let back = Chart { ctx, known_since, days: &days[..days.len().min(today + 1)] };
+    let ahead =
+        Chart { ctx, known_since, days: &days[today..days.len().min(today + DAYS as usize)] };
     (back, ahead)
+}
+
+/// When `spot` first looked at the hosts, or else the beginning of the week.
+fn known_since(ctx: &PageContext<'_>, week: &Week) -> Timestamp {
+    let first_periods = week.hosts.iter().filter_map(|hours| hours.past.first());
+    let first_look =
+        first_periods.map(|period| period.from).chain(ctx.status().savings.since).min();
+    first_look.unwrap_or(week.at).max(week.from)
 }
 
 fn link(hours: &HostWeek) -> Markup {
@@ -157,12 +175,14 @@ fn in_words(ctx: &PageContext<'_>, periods: &[WeekPeriod]) -> String {
 }
 
 /// What the colours below each bar leave unexplained.
-fn legend(ctx: &PageContext<'_>, week: &Week) -> Markup {
+fn legend(chart: &Chart<'_>, week: &Week) -> Markup {
+    let ctx = chart.ctx;
     let has_open = week.hosts.iter().flat_map(|hours| &hours.planned).any(|period| period.open);
     let has_booked = week.hosts.iter().any(|hours| !booked_off(ctx, hours).is_empty());
     html! {
         ul.legend {
             li { span.key.off {} "Off" }
+            @if chart.begins_unknown() { li { span.key.unknown {} "Not known" } }
             @if has_booked { li { span.key.booked {} "Booked off" } }
             @if has_open { li { span.key.open data-on="schedule" {} "Pale: may be on, end unknown" } }
             li { span.key.now {} "Now" }

@@ -240,6 +240,10 @@ fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
     let page = drawn(published, ClusterHistory::default());
     assert!(page.contains("class=\"headline bad\"") && page.contains("<h1>host3 did not wake<"));
     assert!(page.contains(&format!("<p class=\"cause\">{failed}.")), "{page}");
+    let (_, from_box) = page.split_once("class=\"headline bad\"").expect("the red box");
+    let (red_box, _) = from_box.split_once("</div>").expect("its end");
+    assert!(red_box.contains("How to silence this warning"), "{red_box}");
+    assert!(!red_box.contains("class=\"next\""), "it has only the problem: {red_box}");
     let cards: Vec<&str> = page.split("<article").skip(1).collect();
     let red = |card: &&str| card.contains(" data-fault");
     assert_eq!(cards.iter().map(red).collect::<Vec<_>>(), [false, false, true], "{page}");
@@ -352,6 +356,36 @@ policies:
   - { name: evenings, hosts: [host3], run: [{ from: "0 18 * * *", for: 4h }] }
 "#;
 
+fn page_of_host3(published: Published, past: ClusterHistory) -> String {
+    let name = axum::extract::Path("host3".to_owned());
+    sent(published, past, async |web| {
+        let query = axum::extract::RawQuery(None);
+        crate::web::host::page(State(web), HeaderMap::new(), name, query).await
+    })
+}
+
+#[test]
+fn only_the_longest_reason_says_until_when_a_host_is_kept_on() {
+    let reasons = json!({ "reasons": [
+        { "code": "window", "sentence": "policy day", "until": "2026-11-23T12:00:00Z" },
+        { "code": "lease_awake", "sentence": "it was requested", "until": "2026-11-23T17:00:00Z" },
+    ] });
+    let mut published = blank();
+    published.status.hosts = vec![host("host3", "awake", &reasons)];
+    let text = read(&page_of_host3(published, ClusterHistory::default()));
+    says(&text, &["policy day. Until 13:00", "It was requested. Kept on until 18:00"]);
+}
+
+#[test]
+fn the_time_before_the_first_look_is_not_drawn_as_off() {
+    let mut published = blank();
+    published.status.hosts = vec![host("host3", "awake", &json!({ "tier": "low" }))];
+    // At 06:00 of the first of seven days.
+    published.status.savings.since = Some(at("2026-11-23T05:00:00Z"));
+    let page = page_of_host3(published, ClusterHistory::default());
+    assert!(page.contains("<g class=\"unknown\"><rect width=\"3.571%\""), "{page}");
+}
+
 #[test]
 fn the_page_of_a_host_tells_its_coming_and_past_hours_in_words() {
     let mut published = blank();
@@ -366,11 +400,7 @@ fn the_page_of_a_host_tells_its_coming_and_past_hours_in_words() {
     };
     let on = Entry::OnFor { host: "host3".into(), cause, watts: None };
     let past = ClusterHistory::of(at("2026-11-16T10:00:00Z"), [(at("2026-11-23T08:00:00Z"), &on)]);
-    let name = axum::extract::Path("host3".to_owned());
-    let page = sent(published, past, async |web| {
-        let query = axum::extract::RawQuery(None);
-        crate::web::host::page(State(web), HeaderMap::new(), name, query).await
-    });
+    let page = page_of_host3(published, past);
     let (_, charts) = page.split_once("id=\"timeline\"").expect("its hours");
     let lists = charts.split("<details").skip(1).filter_map(|rest| rest.split("</details>").next());
     says(
