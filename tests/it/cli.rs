@@ -917,6 +917,25 @@ fn the_demo_shows_a_day_without_a_violation() {
 
 #[test]
 #[ignore = "slow; tests/run cli runs it"]
+fn the_demo_tells_its_day_in_about_forty_lines() {
+    let demo = spot().arg("demo").env("COLUMNS", "80").output().expect("it runs");
+    let (code, out, err) = exit_and_output(&demo);
+    assert_eq!(code, 0, "{err}");
+    // The rest wraps with the path of the program.
+    let (day, _) = out.split_once("What to try next").expect(&out);
+    assert!(day.lines().count() <= 38, "{out}");
+    for once in [
+        "the power-off of host3 waits: a backup runs on host3",
+        "guest render runs only on host3, so it is shut down while host3 is off",
+        "host2 is off: nothing needs it",
+        "▒ vote",
+    ] {
+        assert_eq!(day.matches(once).count(), 1, "{once}: {out}");
+    }
+}
+
+#[test]
+#[ignore = "slow; tests/run cli runs it"]
 fn the_demo_wakes_a_host_and_lets_it_sleep_by_the_policy_of_the_readme() {
     let readme = include_str!("../../README.md");
     let policy = readme.split("```yaml\n").nth(1).and_then(|rest| rest.split("```").next());

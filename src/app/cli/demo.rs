@@ -16,6 +16,7 @@ mod stories;
 mod summary;
 #[cfg(test)]
 mod tests;
+mod wording;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -264,7 +265,7 @@ fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
     };
     let commands = [
         first,
-        ("demo --setup", "the setup, on a simulated cluster"),
+        ("demo --setup", "the setup, as a simulation"),
         ("setup", "the setup of your own cluster"),
     ];
     let program = program();

@@ -15,7 +15,7 @@ use crate::terminal::output::{Console, Style, display_width, plain};
 const CELL: Duration = Duration::from_mins(30);
 const CELLS: u32 = 48;
 const CELLS_PER_LABEL: usize = 12;
-const LEGEND: &str = "█ schedule  ▓ asked for  ▒ quorum  ░ other reasons  · off";
+const LEGEND: &str = "█ schedule  ▓ asked for  ▒ vote  ░ other reasons  · off";
 
 /// The hours of all hosts in the last days, by the journal.
 pub fn week(journal: &Journal, published: &Published) -> anyhow::Result<Week> {

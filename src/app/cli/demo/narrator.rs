@@ -20,6 +20,7 @@ use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::broadcast::{self};
 use tokio::sync::{Notify, mpsc};
 
+use super::wording::Wording;
 use crate::cli::bundle::Bundle;
 use crate::terminal::output::{self, Console, Style, plain};
 
@@ -66,6 +67,7 @@ pub enum Aside {
 
 pub struct Narrator {
     lines: EventPrinter,
+    wording: Wording,
     world: SharedWorld,
     /// The number of cluster events already printed.
     narrated: usize,
@@ -108,6 +110,7 @@ impl Narrator {
         let first_look_ends = lines.console.now + FIRST_LOOK;
         Narrator {
             lines,
+            wording: Wording::default(),
             world,
             narrated: 0,
             asides,
@@ -251,7 +254,14 @@ impl Narrator {
         if (is_first_look || repeats_command) && self.lines.is_brief() {
             return Ok(());
         }
-        self.lines.line(entry.at, entry.who.as_str(), &entry.sentence, Some(entry))
+        let mut shown = entry.clone();
+        if let Some(source) = &entry.source
+            && self.lines.is_brief()
+        {
+            let Some(sentence) = self.wording.sentence(source) else { return Ok(()) };
+            shown.sentence = sentence;
+        }
+        self.lines.line(shown.at, shown.who.as_str(), &shown.sentence, Some(&shown))
     }
 }
 

@@ -1,0 +1,55 @@
+//! The demo's own words for some entries of the journal. They are for a reader who knows nothing
+//! about `spot` yet, and they keep the day short.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use spot_model::request::Move;
+use spot_model::{HostName, Vmid};
+use spot_planner::ledger::{Entry, LeaveCause, NotMoved, StopCause};
+
+#[derive(Default)]
+pub struct Wording {
+    /// Why each host was last to be powered off.
+    reasons_to_sleep: BTreeMap<HostName, String>,
+    /// The guests of which it has been said that they stop with their host.
+    explained: BTreeSet<Vmid>,
+}
+
+impl Wording {
+    /// The sentence for the next entry; `None` if it needs no line.
+    pub fn sentence(&mut self, entry: &Entry) -> Option<String> {
+        match entry {
+            Entry::Begun { purpose: Move::Drain(_), .. } => None,
+            Entry::Begun { purpose: Move::PowerOff(host), because, .. } => {
+                self.reasons_to_sleep.insert(host.clone(), because.clone());
+                None
+            }
+            Entry::HostLeft { host, leaving: LeaveCause::BySpot, .. }
+                if let Some(because) = self.reasons_to_sleep.get(host) =>
+            {
+                Some(format!("{entry}: {because}"))
+            }
+            Entry::Blocked { code, host: Some(host), sentence, for_seconds: None, .. }
+                if code.keeps_on() =>
+            {
+                Some(format!("the power-off of {host} waits: {sentence}"))
+            }
+            Entry::GuestStopped {
+                guest,
+                host,
+                how: StopCause::ShutDown,
+                not_moved: Some(NotMoved::NoOtherHost),
+                stays_off: false,
+                ..
+            } => {
+                if !self.explained.insert(*guest) {
+                    return None;
+                }
+                Some(format!(
+                    "guest {guest} runs only on {host}, so it is shut down while {host} is off"
+                ))
+            }
+            _ => Some(entry.to_string()),
+        }
+    }
+}
