@@ -58,6 +58,7 @@ struct Tiny {
     journal: Option<std::path::PathBuf>,
     /// By how many hours the clocks of the other hosts are ahead.
     ahead: Cell<i64>,
+    clock: ClockState,
     written_before: RefCell<Vec<String>>,
     /// No request arrives.
     deaf: Cell<bool>,
@@ -80,6 +81,7 @@ impl Tiny {
             asked: RefCell::default(),
             journal: None,
             ahead: Cell::new(0),
+            clock: ClockState::Synchronised,
             written_before: RefCell::default(),
             deaf: Cell::new(false),
             privilege: Cell::new(None),
@@ -106,7 +108,7 @@ impl Backend for Tiny {
 
     async fn observe(&mut self, _questions: &[Question]) -> Observation {
         let mut seen = Observation::blank(self.now.get());
-        seen.clock = ClockState::Synchronised;
+        seen.clock = self.clock;
         let ahead = jiff::SignedDuration::from_hours(self.ahead.get());
         seen.clocks = [("host2".into(), ahead)].into();
         seen.guests.extend(self.guests.iter().cloned());
@@ -643,6 +645,25 @@ async fn down_without_an_end_lasts_until_the_next_window() {
     assert!(paused(&home));
     home.later(400).await;
     assert!(!paused(&home));
+}
+
+#[tokio::test]
+async fn certificates_stay_valid_if_a_power_cut_sets_a_trusted_clock_back() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("journal.db");
+    let begin = |backend| {
+        let store = Journal::open(&path, "home", "host1").unwrap();
+        Try { service: Service::new(backend, store, settings(Mode::Act)) }
+    };
+    begin(Tiny::new()).policy(POLICY, "abc").await;
+
+    let lost = jiff::SignedDuration::from_hours(400 * 24);
+    let now = Cell::new(Moment { civil: start().civil - lost, ..start() });
+    let mut home = begin(Tiny { now, clock: ClockState::Vouched, ..Tiny::new() });
+    let offset = spot_backend::ClockOffset::default();
+    home.service.share_clock_offset(offset.clone());
+    home.policy(POLICY, "abc").await;
+    assert_eq!(offset.get().as_hours(), lost.as_hours());
 }
 
 #[tokio::test]

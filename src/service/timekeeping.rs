@@ -58,6 +58,8 @@ pub(super) struct Timekeeping {
     latest: Option<Timestamp>,
     /// Tells the connections to the cluster the estimate, for the dates of certificates.
     shared_offset: ClockOffset,
+    /// The last time that the previous service knew to be right.
+    trusted_before_start: Timestamp,
 }
 
 impl Timekeeping {
@@ -90,6 +92,7 @@ impl Timekeeping {
             hosts_disagree: false,
             latest: store.last_alive(),
             shared_offset: ClockOffset::default(),
+            trusted_before_start: doubted_since.unwrap_or(alive),
         }
     }
 
@@ -142,8 +145,16 @@ impl Timekeeping {
 impl<S: Backend> Service<S> {
     /// Keeps `offset` at the difference between the time of the service and the system clock.
     pub fn share_clock_offset(&mut self, offset: ClockOffset) {
-        offset.set(self.backend.offset());
         self.time.shared_offset = offset;
+        self.update_shared_offset();
+    }
+
+    /// With `clock: trust` the service goes by the system clock, even if a power cut has set that
+    /// back. Certificates that were valid before must stay so, or no host would be woken.
+    fn update_shared_offset(&self) {
+        let system = self.backend.inner.now().civil;
+        let at_least = self.time.trusted_before_start.duration_since(system);
+        self.time.shared_offset.set(self.backend.offset().max(at_least));
     }
 
     /// Judges the clock, journals a change of the verdict, and dates `seen` by the time that
@@ -195,7 +206,7 @@ impl<S: Backend> Service<S> {
         self.time.last_check = now;
         self.time.record.offset_seconds = civil.duration_since(system.civil).as_secs();
         self.signals.set_clock_offset(self.backend.offset());
-        self.time.shared_offset.set(self.backend.offset());
+        self.update_shared_offset();
         if let Some(correction) = correction {
             self.correct_timers(correction)?;
         }
