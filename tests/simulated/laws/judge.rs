@@ -136,6 +136,11 @@ impl Verdict {
             };
             expected.retain(|instruction| !may_stay_ended(instruction));
         }
+        // What runs out during the turn of the undo may be gone already.
+        let turn_ends = undo.after.at + TURN_TAKES;
+        expected.retain(|instruction| {
+            found.contains(instruction) || instruction.until.is_none_or(|end| turn_ends < end)
+        });
         if undo.reply.is_some() || expected != found {
             self.note(law, difference("after the undo", &expected, &found));
         }
