@@ -27,7 +27,8 @@ pub async fn connect_service(
 /// The error and its remedy if a process has the journal open but does not answer at the socket.
 pub fn unresponsive_service<'a>(service: impl Into<Target<'a>>) -> Option<(String, &'static str)> {
     let config = service.into().config()?;
-    let JournalError::Locked { by, .. } = journal::held(&connect::journal_path(config))? else {
+    let JournalError::Locked { by, .. } = journal::lock_conflict(&connect::journal_path(config))?
+    else {
         return None;
     };
     let by = by.map(|by| format!(" (process {by})")).unwrap_or_default();

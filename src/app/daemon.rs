@@ -154,7 +154,7 @@ async fn serve(
     let (admin, admin_requests) = mpsc::channel(1);
     let control = control_server(config, &service, &running, mailbox.clone(), admin);
     let notice_counts = notify::NoticeCounts::default();
-    let counting = counters(running.clone(), notice_counts.clone(), log.clone());
+    let process_counters = counters(running.clone(), notice_counts.clone(), log.clone());
     let reload = Arc::new(Notify::new());
     tokio::task::spawn_local(control.clone().serve(listener));
     let mut source = PolicySource::new(&config.policies, &config.state);
@@ -169,7 +169,7 @@ async fn serve(
         cluster,
         clock: clock.clone(),
         control,
-        counting,
+        process_counters,
         notice_counts,
         visits: visits.clone(),
         task_faults: service.task_faults(),
@@ -199,8 +199,8 @@ struct Started {
 async fn start(config: &Config, clock: AnyClock) -> anyhow::Result<Started> {
     // Errors in the first policy are reported, and the service waits for a valid one.
     let policy = check::current_policy(config).ok();
-    if let Some(held) = spot_service::journal::held(&connect::journal_path(config)) {
-        return Err(connect::journal_error(held));
+    if let Some(conflict) = spot_service::journal::lock_conflict(&connect::journal_path(config)) {
+        return Err(connect::journal_error(conflict));
     }
     // A folder that cannot be made is reported with the journal.
     let _ = std::fs::create_dir_all(&config.state);
@@ -240,7 +240,7 @@ fn control_server(
         read_history: Arc::new(recall),
         read_past: {
             let journal = connect::journal_path(config);
-            Arc::new(move |from| spot_service::past(&journal, from))
+            Arc::new(move |from| spot_service::timeline(&journal, from))
         },
         backup_took: {
             let journal = connect::journal_path(config);
@@ -248,7 +248,7 @@ fn control_server(
                 spot_service::backup_took(&journal, now - BACKUP_LOOKBACK)
             })
         },
-        outdated: {
+        restart_check: {
             let running = running.clone();
             Arc::new(move || running.outdated())
         },

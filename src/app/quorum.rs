@@ -379,9 +379,9 @@ impl<'a> QuorumContext<'a> {
         let under_way: Vec<&Operation> = self.under_way.iter().collect();
         let against = |host| spot_gate::against_all(host, &under_way, self.seen, &self.bounds);
         let in_order = stoppable.first().is_some_and(|host| against(host).is_none());
-        let stays = spot_gate::stays(&under_way, self.seen, &self.bounds);
+        let remaining_votes = spot_gate::remaining_votes(&under_way, self.seen, &self.bounds);
         sets::smallest_forbidden(stoppable, &mut |set| {
-            in_order && stays(set).is_some_and(|tally| tally.keeps(self.bounds.spare))
+            in_order && remaining_votes(set).is_some_and(|tally| tally.keeps(self.bounds.spare))
         })
     }
 

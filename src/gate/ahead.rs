@@ -121,7 +121,7 @@ pub fn against_all(
 
 /// Only the tally of an [`outlook`], cheap enough for thousands of sets because the members'
 /// evidence is gathered once. It is sufficient if [`against_all`] found nothing.
-pub fn stays<'a>(
+pub fn remaining_votes<'a>(
     under_way: &'a [&'a Operation],
     seen: &'a Observation,
     bounds: &'a Bounds,

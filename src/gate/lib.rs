@@ -38,7 +38,7 @@ use spot_model::request::{Move, Request};
 use spot_model::{EvidenceKind, Here, HostName, Mode, Moment, Observation, Question, Vmid};
 
 use self::ahead::against_its_power_off;
-pub use self::ahead::{QuorumOutlook, against_all, against_reboot, outlook, stays};
+pub use self::ahead::{QuorumOutlook, against_all, against_reboot, outlook, remaining_votes};
 
 /// The guest in which the QDevice's server runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1266,13 +1266,13 @@ fn an_outlook_equals_the_result_of_the_vote_clauses() {
     let world = power_off();
     let outlook = |world: &World, hosts: &[&str]| {
         let hosts: BTreeSet<_> = hosts.iter().map(|name| host(name)).collect();
-        let stays = super::stays(&[], &world.seen, &world.bounds)(&hosts);
+        let remaining_votes = super::remaining_votes(&[], &world.seen, &world.bounds)(&hosts);
         let outlook =
             super::outlook(&hosts, &[], &world.seen, &world.bounds).expect("there are hosts");
-        assert_eq!(outlook.tally, stays);
+        assert_eq!(outlook.tally, remaining_votes);
         let first = hosts.first().expect("there are hosts");
         let all = super::against_all(first, &[], &world.seen, &world.bounds);
-        let votes_suffice = stays.is_some_and(|tally| tally.keeps(world.bounds.spare));
+        let votes_suffice = remaining_votes.is_some_and(|tally| tally.keeps(world.bounds.spare));
         assert_eq!(all.is_none() && votes_suffice, outlook.against.is_none());
         (
             outlook.tally.map(|tally| (tally.remaining, tally.credit, tally.needed)),

@@ -97,7 +97,7 @@ pub fn is_problem_code(code: &str) -> bool {
 }
 
 /// What ends that reason for a host to be as it is, by its code; mostly a command.
-pub fn ends_by(code: &ReasonCode, host: &dyn Display) -> Text {
+pub fn remedy_for_reason(code: &ReasonCode, host: &dyn Display) -> Text {
     match REASONS.iter().find(|(name, ..)| *name == code.as_str()) {
         Some((_, _, remedy)) => sentence::offering(remedy, &[("host", text::Value::Plain(host))]),
         None => Text::default(),

@@ -6,12 +6,12 @@ pub const ROWS: &[Row] = &[
     // Problems that the members' own views show.
     (
         "rings_differ",
-        "{one} and {other} do not see the same cluster (ring {ring} and {other_ring})",
-        "spot continues when the membership has settled; otherwise compare `pvecm status` on {one} and on {other}",
+        "{host} and {other} do not see the same cluster (ring {ring} and {other_ring})",
+        "spot continues when the membership has settled; otherwise compare `pvecm status` on {host} and on {other}",
     ),
     (
         "votes_disagree",
-        "{one} counts {votes} for {of} and {other} counts {other_votes}",
+        "{host} counts {votes} for {of} and {other} counts {other_votes}",
         "with all hosts on and the HA manager idle, `systemctl restart corosync` on {of}; then all hosts count what corosync.conf says",
     ),
     (
@@ -21,8 +21,8 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "corosync_conf_differs",
-        "{one} and {other} show different corosync.conf files",
-        "`md5sum /etc/pve/corosync.conf` on {one} and on {other}; `systemctl restart pve-cluster` where it is old",
+        "{host} and {other} show different corosync.conf files",
+        "`md5sum /etc/pve/corosync.conf` on {host} and on {other}; `systemctl restart pve-cluster` where it is old",
     ),
     (
         "waiting_for_all",

@@ -200,7 +200,7 @@ const fn verb(text: &[u8], at: usize) -> Verb {
     }
     let mut index = 0;
     while index < Verb::ALL.len() {
-        if let Some(at) = end_of_word(text, at, Verb::ALL[index].typed())
+        if let Some(at) = end_of_word(text, at, Verb::ALL[index].cli_name())
             && end_of_word(text, at, " {host}").is_some()
         {
             return Verb::ALL[index];

@@ -38,7 +38,7 @@ impl Verb {
     };
 
     /// Its name on the command line.
-    pub const fn typed(self) -> &'static str {
+    pub const fn cli_name(self) -> &'static str {
         match self {
             Verb::Up => "up",
             Verb::Down => "down",

@@ -326,7 +326,8 @@ pub struct PassthroughDevice {
     /// Mapped by PVE's resource mapping, so other hosts may have an equivalent device.
     pub mapped: bool,
     /// Prevents a migration of the guest in its current state.
-    pub holds: bool,
+    #[serde(rename = "holds")]
+    pub prevents_migration: bool,
 }
 
 impl PassthroughDevice {

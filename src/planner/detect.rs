@@ -79,7 +79,7 @@ pub fn changes(
     let idle = with_trusted_clock(idle::over);
     end_now(ends, &idle, now);
     let consequences = [
-        signal::turned(facts),
+        signal::changed_conditions(facts),
         // Endings are written first, because one entry ends all leases of a holder and would also
         // end one that was just granted.
         ending::endings(facts),

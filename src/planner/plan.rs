@@ -201,7 +201,7 @@ pub fn plan(
     }
     report_in_every_turn(&ctx, before, &mut plan, &mut collected);
 
-    (plan.questions, plan.revisit_at) = ctx.into_questions_and_revisit();
+    (plan.questions, plan.revisit_at) = ctx.take_questions_and_revisit();
     plan.desired = ctx.desired;
     plan.ends = ctx.ends;
     plan.moves = collected.moves;
@@ -354,7 +354,7 @@ pub fn work_against_reboot(
 ) -> (Option<Blocker>, BTreeSet<Question>) {
     let ctx = build_context(policy, seen, ledger, now.civil, &PreviousTurn::default());
     let work = constraints::inhibit::against_reboot(&ctx, host);
-    let (questions, _) = ctx.into_questions_and_revisit();
+    let (questions, _) = ctx.take_questions_and_revisit();
     (work, questions)
 }
 
@@ -371,7 +371,7 @@ pub fn guest_not_back(
     let ctx = build_context(policy, seen, ledger, seen.at.civil, &PreviousTurn::default());
     let moves = Vec::from_iter(plan.moves.iter().map(|planned| &planned.purpose));
     let missing = reports::returning_guests::first_missing(&ctx, &moves, host, since);
-    let (questions, _) = ctx.into_questions_and_revisit();
+    let (questions, _) = ctx.take_questions_and_revisit();
     (missing, questions)
 }
 
@@ -494,7 +494,8 @@ fn is_arriving(ctx: &PlanContext<'_>, purpose: &Move, since: Timestamp) -> bool 
 
 /// Notes the next times at which the plan may change by itself.
 fn note_revisit_times(ctx: &PlanContext<'_>) {
-    let mut edges: Vec<Timestamp> = signal::turning(ctx).into_iter().map(|(at, _)| at).collect();
+    let mut edges: Vec<Timestamp> =
+        signal::pending_changes(ctx).into_iter().map(|(at, _)| at).collect();
     edges.extend(ctx.seen.signals.values().filter_map(|signal| signal.next_edge(ctx.now)));
     for (host, desired) in ctx.desired.iter().filter(|(host, _)| !ctx.is_always_on(host)) {
         let lead = if ctx.ledger.host(host).member { SHORTEST_SLEEP } else { ctx.lead(host) };
@@ -502,11 +503,11 @@ fn note_revisit_times(ctx: &PlanContext<'_>) {
             edges.push(opens);
             edges.extend(opens.checked_sub(lead));
         }
-        for backups in ctx.next(host).iter().filter(|window| window.for_backups) {
+        for backups in ctx.next_windows(host).iter().filter(|window| window.for_backups) {
             let lead = schedule::lead_of_servers(ctx, host, backups.policy);
             edges.extend(backups.opening.opens.checked_sub(lead));
         }
-        edges.extend(ctx.open(host).iter().filter_map(|window| window.opening.closes));
+        edges.extend(ctx.open_windows(host).iter().filter_map(|window| window.opening.closes));
         edges.extend(desired.reasons.iter().filter_map(|reason| reason.until));
         edges.extend(ctx.ledger.host(host).off_bookings.iter().map(|off| off.from));
         edges.extend(desired.pauses.iter().filter_map(|pause| pause.drops_at().or(pause.until)));

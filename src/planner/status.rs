@@ -53,7 +53,7 @@ pub use problems::{AlertKind, Problem, Severity};
 pub use savings::{PeriodSavings, Price, Savings, Thousandths};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use spot_messages::{BlockCode, ReasonCode, Text, codes, ends_by, text};
+use spot_messages::{BlockCode, ReasonCode, Text, codes, remedy_for_reason, text};
 pub use spot_messages::{EntryKind, ModeCode, Purpose, PurposeCode, StageCode, StateCode, about};
 use spot_model::operation::OperationId;
 use spot_model::request::Move;
@@ -62,7 +62,7 @@ use spot_policy::Policy;
 pub use spot_policy::preview::NOTHING;
 use under_way::operations;
 pub use under_way::{MigrationProgressView, OperationView};
-pub use usage::{PowerDraw, Usage, drawing};
+pub use usage::{PowerDraw, Usage, power_draw};
 pub use votes::{EvidenceCode, VoterView, VotesView};
 use votes::{evidence_word, votes, weaker};
 
@@ -448,7 +448,7 @@ impl PlanView {
 
 impl ReasonView {
     fn of(host: &HostName, ReasonText { code, sentence, since, until }: ReasonText) -> ReasonView {
-        ReasonView { remedy: ends_by(&code, host), code, sentence, since, until }
+        ReasonView { remedy: remedy_for_reason(&code, host), code, sentence, since, until }
     }
 
     /// Whether it speaks for the host being off.

@@ -67,7 +67,7 @@ impl Keyword for Rescue {
 }
 
 impl Describe for Qnetd {
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         match self {
             Qnetd::Outside => "outside".into(),
             Qnetd::Guest(guest) => guest.to_string(),

@@ -85,7 +85,7 @@ impl fmt::Display for Condition {
 impl Describe for Condition {
     const NONE: &'static str = "nothing";
 
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         format!("`{self}`")
     }
 }

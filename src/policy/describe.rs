@@ -13,7 +13,7 @@ pub(super) trait Describe {
     const NONE: &'static str = "none";
 
     /// Empty if the value is too long for a sentence.
-    fn said(&self) -> String;
+    fn describe(&self) -> String;
 }
 
 /// One of a few keywords.
@@ -22,65 +22,65 @@ pub(super) trait Keyword: Copy + PartialEq + 'static {
 }
 
 impl<T: Describe> Describe for Option<T> {
-    fn said(&self) -> String {
-        self.as_ref().map_or_else(|| T::NONE.to_owned(), T::said)
+    fn describe(&self) -> String {
+        self.as_ref().map_or_else(|| T::NONE.to_owned(), T::describe)
     }
 }
 
 impl<T: Keyword> Describe for T {
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         let word = T::WORDS.iter().find(|(_, value)| value == self);
         word.map_or_else(String::new, |(word, _)| (*word).to_owned())
     }
 }
 
 impl Describe for Duration {
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         length(*self)
     }
 }
 
 impl Describe for Vec<HostName> {
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         let hosts: Vec<&str> = self.iter().map(HostName::as_str).collect();
         if hosts.is_empty() { "no host".into() } else { hosts.join(", ") }
     }
 }
 
 impl Describe for Vec<String> {
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         if self.is_empty() { "nothing".into() } else { self.join(", ") }
     }
 }
 
-macro_rules! said {
+macro_rules! impl_describe {
     ($value:ident => $text:expr; $($type:ty),+) => {
         $(impl Describe for $type {
-            fn said(&self) -> String {
+            fn describe(&self) -> String {
                 let $value = self;
                 $text
             }
         })+
     };
 }
-pub(super) use said;
+pub(super) use impl_describe;
 
 impl Describe for String {
     const NONE: &'static str = "nothing";
 
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         self.clone()
     }
 }
 
-said!(value => value.to_string(); bool, u32, f64, HostName, Ipv4Addr);
-said!(_value => String::new(); TimeZone, Vec<Except>, Vec<Mac>, Vec<Window>);
+impl_describe!(value => value.to_string(); bool, u32, f64, HostName, Ipv4Addr);
+impl_describe!(_value => String::new(); TimeZone, Vec<Except>, Vec<Mac>, Vec<Window>);
 
 /// A bandwidth in bytes per second.
 impl Describe for u64 {
     const NONE: &'static str = "unlimited";
 
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         format!("{} MB/s", self / 1_000_000)
     }
 }

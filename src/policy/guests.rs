@@ -19,7 +19,7 @@ use super::notations::{FLAG, HOSTS, LENGTH, named, vmid, word};
 use super::patterns::{defined, one_or_more, with};
 use super::windows::WINDOWS;
 use super::{Condition, LocalDisks, OrElse, Otherwise, scalars};
-use crate::describe::{Describe, Keyword, said};
+use crate::describe::{Describe, Keyword, impl_describe};
 
 section! {
     /// Where matching guests run, and what happens to them when none of those hosts is on.
@@ -151,13 +151,13 @@ impl Keyword for OrElse {
     ];
 }
 
-said!(_value => String::new(); Match, BTreeSet<Vmid>);
+impl_describe!(_value => String::new(); Match, BTreeSet<Vmid>);
 
 impl Describe for Otherwise {
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         match self {
             Otherwise::Migrate => "migrate".into(),
-            Otherwise::Hibernate { or } => format!("hibernate, else {}", or.said()),
+            Otherwise::Hibernate { or } => format!("hibernate, else {}", or.describe()),
             Otherwise::ShutDown => "shutdown".into(),
             Otherwise::KeepAwake => "keep-awake".into(),
         }

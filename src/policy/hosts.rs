@@ -23,7 +23,7 @@ use super::patterns::{
 use super::scalars::{self, ValueError};
 use super::windows::WINDOWS;
 use super::{BusyWhen, Inhibitor, MemoryReserve, Serves, WakeAhead};
-use crate::describe::{Describe, Keyword, length, said};
+use crate::describe::{Describe, Keyword, impl_describe, length};
 
 section! {
     /// The settings of one host.
@@ -213,10 +213,10 @@ impl Keyword for BusyWhen {
         &[("guests", BusyWhen::Guests), ("backups", BusyWhen::Backups)];
 }
 
-said!(_value => String::new(); WakeHints, PowerModel, Vec<Serves>);
+impl_describe!(_value => String::new(); WakeHints, PowerModel, Vec<Serves>);
 
 impl Describe for WakeAhead {
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         match self {
             WakeAhead::Auto => "auto".into(),
             WakeAhead::By(by) => length(*by),
@@ -225,13 +225,13 @@ impl Describe for WakeAhead {
 }
 
 impl Describe for Idle {
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         format!("below {} % for {}", self.below_percent, length(self.lasts))
     }
 }
 
 impl Describe for MemoryReserve {
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         match self {
             MemoryReserve::Percent(percent) => format!("{percent} %"),
             MemoryReserve::Bytes(bytes) => format!("{} MiB", bytes >> 20),
@@ -240,9 +240,9 @@ impl Describe for MemoryReserve {
 }
 
 impl Describe for BTreeSet<Inhibitor> {
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         let keys = Inhibitor::ALL.iter().filter(|(_, inhibitor)| self.contains(inhibitor));
-        keys.map(|(key, _)| (*key).to_owned()).collect::<Vec<_>>().said()
+        keys.map(|(key, _)| (*key).to_owned()).collect::<Vec<_>>().describe()
     }
 }
 

@@ -81,18 +81,18 @@ impl fmt::Display for BytesPerSecond {
 }
 
 impl Describe for BytesPerSecond {
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         self.to_string()
     }
 }
 
 impl Describe for InUse {
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         let Some(settings) = self.settings() else { return "ignore".into() };
         let given = [
             settings.cpu_percent.map(|percent| format!("cpu {percent} %")),
-            settings.traffic.map(|rate| format!("traffic {}", rate.said())),
-            settings.when.as_ref().map(|condition| format!("when {}", condition.said())),
+            settings.traffic.map(|rate| format!("traffic {}", rate.describe())),
+            settings.when.as_ref().map(|condition| format!("when {}", condition.describe())),
             settings.quiet_for.map(|quiet| format!("quiet for {}", length(quiet))),
             settings.at_most.map(|limit| format!("at most {}", length(limit))),
         ];
@@ -160,7 +160,7 @@ mod tests {
         ] {
             let reading = with_rule(&format!("otherwise: shutdown, in_use: {written}"));
             assert!(reading.faults.is_empty(), "{written}: {:?}", reading.faults);
-            assert_eq!(reading.policy.unwrap().guest_rules()[0].in_use.said(), meant);
+            assert_eq!(reading.policy.unwrap().guest_rules()[0].in_use.describe(), meant);
         }
     }
 

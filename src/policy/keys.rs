@@ -135,7 +135,7 @@ macro_rules! section {
                     help: concat!($($help),+),
                     required: !<[&str]>::is_empty(&[$($needs)?]),
                     schema: ($notation.schema)(),
-                    default: $crate::describe::Describe::said(&default.$field),
+                    default: $crate::describe::Describe::describe(&default.$field),
                 }),+])
             }
 
@@ -156,9 +156,9 @@ macro_rules! section {
             fn changes(&self, after: &$name) -> Vec<$crate::keys::KeyChange> {
                 let mut changes = Vec::new();
                 $(if self.$field != after.$field {
-                    let said = $crate::describe::Describe::said;
-                    let from = said(&self.$field);
-                    let to = said(&after.$field);
+                    let describe = $crate::describe::Describe::describe;
+                    let from = describe(&self.$field);
+                    let to = describe(&after.$field);
                     changes.push($crate::keys::KeyChange { key: $key, from, to });
                 })+
                 changes

@@ -44,8 +44,8 @@ impl fmt::Display for NeededGuest {
 }
 
 impl Describe for Vec<NeededGuest> {
-    fn said(&self) -> String {
-        Vec::from_iter(self.iter().map(NeededGuest::to_string)).said()
+    fn describe(&self) -> String {
+        Vec::from_iter(self.iter().map(NeededGuest::to_string)).describe()
     }
 }
 

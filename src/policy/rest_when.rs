@@ -40,10 +40,14 @@ pub struct RestWhen {
 impl Describe for RestWhen {
     const NONE: &'static str = "nothing";
 
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         let guests = self.guests.as_ref().map(super::preview::guests_matching);
         let guests = guests.map_or(String::new(), |guests| format!(" for {guests}"));
-        format!("{}{guests}{}", self.is.said(), if self.over_leases { ", over leases" } else { "" })
+        format!(
+            "{}{guests}{}",
+            self.is.describe(),
+            if self.over_leases { ", over leases" } else { "" }
+        )
     }
 }
 

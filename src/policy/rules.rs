@@ -77,7 +77,7 @@ impl Rule {
 }
 
 impl Describe for ForBackups {
-    fn said(&self) -> String {
+    fn describe(&self) -> String {
         format!("{} before backups to {}", length(self.before), self.storage)
     }
 }

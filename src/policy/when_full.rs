@@ -46,8 +46,8 @@ impl WhenFull {
 }
 
 impl Describe for WhenFull {
-    fn said(&self) -> String {
-        format!("{} use {}", self.hosts.said(), self.limits())
+    fn describe(&self) -> String {
+        format!("{} use {}", self.hosts.describe(), self.limits())
     }
 }
 

@@ -115,7 +115,11 @@ pub fn precondition_of(
             "usb" | "serial" | "hostpci" | "parallel" | "virtiofs" | "ivshmem" | "amd-sev"
             | "intel-tdx" => {
                 let mapped = line.contains("mapping=");
-                found.devices.push(wire::LocalDevice { key: key.clone(), mapped, holds: true });
+                found.devices.push(wire::LocalDevice {
+                    key: key.clone(),
+                    mapped,
+                    prevents_migration: true,
+                });
             }
             _ if volume == "none" || is_shared || option("shared=1") => {}
             kind @ ("ide" | "sata" | "scsi" | "virtio" | "efidisk" | "tpmstate" | "unused") => {
@@ -247,7 +251,11 @@ fn volume(disk: wire::LocalDisk, config: &BTreeMap<String, String>) -> LocalVolu
 }
 
 fn device(found: wire::LocalDevice) -> PassthroughDevice {
-    PassthroughDevice { key: found.key, mapped: found.mapped, holds: found.holds }
+    PassthroughDevice {
+        key: found.key,
+        mapped: found.mapped,
+        prevents_migration: found.prevents_migration,
+    }
 }
 
 /// Accepts `host,flags=+aes`, `cputype=host`, and `flags=+aes` alone, which keeps the default type.
@@ -277,7 +285,7 @@ fn device_in_args(args: &str, shared: &BTreeSet<String>) -> Option<PassthroughDe
         by_path || word.starts_with("vfio-") || word.starts_with("usb-host")
     };
     let found = args.split_whitespace().any(of_host);
-    found.then(|| PassthroughDevice { key: "args".into(), mapped: false, holds: true })
+    found.then(|| PassthroughDevice { key: "args".into(), mapped: false, prevents_migration: true })
 }
 
 /// A linked clone: `local-zfs:base-100-disk-0/vm-101-disk-0`, or the same with directories.
@@ -367,7 +375,11 @@ fn container_locals(
         } else if is_numbered(key, "dev")
             && !on_every_host(line.trim_start_matches("path="), shared)
         {
-            devices.push(PassthroughDevice { key: key.clone(), mapped: false, holds: true });
+            devices.push(PassthroughDevice {
+                key: key.clone(),
+                mapped: false,
+                prevents_migration: true,
+            });
         } else if key == "lxc.mount.entry" {
             let needed = raw_mounts(config).filter(|mount| !mount.optional);
             disks.extend(
@@ -597,7 +609,7 @@ mod tests {
             "an affinity rule keeps it away from vm:101"
         );
         let devices: Vec<_> =
-            found.devices.iter().map(|one| (one.described(), one.holds)).collect();
+            found.devices.iter().map(|one| (one.described(), one.prevents_migration)).collect();
         assert_eq!(devices[0], ("a PCI device (hostpci0)".into(), true));
         assert_eq!(devices[1], ("a USB device (usb0, mapped)".into(), true));
         assert!(found.snapshots);

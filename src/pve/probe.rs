@@ -31,7 +31,7 @@ pub struct PresentedCertificate {
     /// The certificates that lead from it to its CA.
     pub issuers: Vec<CertificateDer<'static>>,
     /// Its validity period, if it can be read.
-    pub holds: Option<(Timestamp, Timestamp)>,
+    pub validity: Option<(Timestamp, Timestamp)>,
 }
 
 impl PresentedCertificate {
@@ -74,8 +74,8 @@ async fn ask(url: &str) -> Result<PresentedCertificate, String> {
     let kept = verifier.kept.lock().expect("nothing panics while it holds this").take();
     let (certificate, issuers) = kept.ok_or_else(|| format!("{url} showed no certificate"))?;
     let fingerprint = Fingerprint::of(&certificate);
-    let holds = validity(&certificate);
-    Ok(PresentedCertificate { fingerprint, certificate, issuers, holds })
+    let validity = validity(&certificate);
+    Ok(PresentedCertificate { fingerprint, certificate, issuers, validity })
 }
 
 /// A certificate, and those of its issuers.

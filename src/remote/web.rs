@@ -98,7 +98,7 @@ pub struct ServiceFeed {
     pub search: SearchFn,
     pub past: PastFn,
     /// Metrics that are not part of the status.
-    pub counting: CountersFn,
+    pub process_counters: CountersFn,
 }
 
 /// The page's settings.

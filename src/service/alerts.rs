@@ -486,7 +486,7 @@ fn waits_for_undrain(block: &BlockView) -> bool {
 /// Whether the guest of a block went down with its host or died, and so was not meant to stop.
 fn is_interrupted(block: &BlockView, status: &Status) -> bool {
     status.guests.iter().any(|guest| {
-        let how = guest.put_away.as_ref().map(|stopped| stopped.how);
+        let how = guest.stop_record.as_ref().map(|stopped| stopped.how);
         block.guest == Some(guest.vmid)
             && matches!(how, Some(StopCause::WithHost | StopCause::Died))
     })

@@ -95,7 +95,7 @@ struct HostFacts<'a> {
 impl HostFacts<'_> {
     /// The latest `spot down` that is in force.
     fn down_command(&self) -> Option<&Pause> {
-        self.record.pauses.iter().filter(|pause| pause.asked()).max_by_key(|pause| pause.since)
+        self.record.pauses.iter().filter(|pause| pause.is_command()).max_by_key(|pause| pause.since)
     }
 
     fn was_sent_down_after(&self, moment: Timestamp) -> bool {

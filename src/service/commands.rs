@@ -376,7 +376,7 @@ impl CommandContext<'_> {
     fn leases_of_others(&self, name: &HostName, by: &str) -> Vec<Lease> {
         let mut leases = self.active_leases(name);
         leases.retain(|lease| {
-            let counts = lease.origin.asked()
+            let counts = lease.origin.is_requested()
                 || matches!(lease.origin, LeaseOrigin::Door | LeaseOrigin::Start);
             counts && lease.by != by
         });

@@ -11,7 +11,7 @@ use spot_model::{HostName, Moment, Observation};
 use spot_planner::ledger::{EnergyAmount, EnergyUse, Entry, Ledger};
 use spot_planner::plan::{HostState, Plan};
 use spot_planner::reasons::watts::while_on;
-use spot_planner::status::{EnergyView, PowerDraw, Price, drawing};
+use spot_planner::status::{EnergyView, PowerDraw, Price, power_draw};
 use spot_policy::Policy;
 
 /// More entries would bury the others in the history.
@@ -37,7 +37,7 @@ pub(super) struct EnergyCounter {
 
 /// A host in one turn.
 struct PowerSample {
-    drawing: PowerDraw,
+    draw: PowerDraw,
     /// What it would draw more if it were on; `None` unless it is off.
     saves: Option<f64>,
     serves: bool,
@@ -126,11 +126,11 @@ fn power_samples(
     let mut samples = BTreeMap::new();
     for (host, settings) in policy.hosts() {
         let state = plan.state(host);
-        let Some(drawing) = drawing(host, state, settings, (seen, ledger)) else { continue };
+        let Some(draw) = power_draw(host, state, settings, (seen, ledger)) else { continue };
         let watts_while_on = while_on(settings, ledger.host(host));
-        let extra_watts = watts_while_on.map_or(0.0, |watts| watts - drawing.watts);
+        let extra_watts = watts_while_on.map_or(0.0, |watts| watts - draw.watts);
         let saves = (state == HostState::Off).then_some(extra_watts.max(0.0));
-        samples.insert(host.clone(), PowerSample { drawing, saves, serves: state.serves() });
+        samples.insert(host.clone(), PowerSample { draw, saves, serves: state.serves() });
     }
     samples
 }
@@ -152,12 +152,12 @@ impl PowerSample {
         let cost = |amount: EnergyAmount| {
             price.map(|price| (amount.millijoules as f64 * price as f64 / 3.6e6) as i64)
         };
-        let drawn = energy(self.drawing.watts);
+        let drawn = energy(self.draw.watts);
         let saved = self.saves.map(energy).unwrap_or_default();
         let used =
             EnergyUse { saved, cost: cost(drawn), saved_cost: cost(saved), ..EnergyUse::default() };
         let is_off = self.saves.is_some();
-        if !self.drawing.measured {
+        if !self.draw.measured {
             EnergyUse { estimated: drawn, ..used }
         } else if is_off {
             EnergyUse { off: drawn, ..used }

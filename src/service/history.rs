@@ -162,7 +162,7 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
 }
 
 /// What happened to every host since `from`, for the timeline.
-pub fn past(journal: &Path, from: Timestamp) -> Result<ClusterHistory, ServiceTrouble> {
+pub fn timeline(journal: &Path, from: Timestamp) -> Result<ClusterHistory, ServiceTrouble> {
     past_of(EntryKind::OF_TIMELINE, journal, from)
 }
 

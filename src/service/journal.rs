@@ -27,7 +27,7 @@ use std::time::Duration;
 pub use error::JournalError;
 pub use history::HistoryFilter;
 use jiff::Timestamp;
-pub use lock::held;
+pub use lock::lock_conflict;
 use lock::{lock, was_here};
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};

@@ -53,7 +53,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 pub use bounds::bounds;
 pub use door_addresses::{ArpProxyOrders, ArpProxyReports};
 pub use doors::DoorVisits;
-pub use history::{HistorySearch, SearchResults, backup_took, entry_view, history, past, search};
+pub use history::{
+    HistorySearch, SearchResults, backup_took, entry_view, history, search, timeline,
+};
 pub use inbox::{Command, CommandReply, GuestRef, Inbox, JobStep, PolicyUpdate, Submission};
 use jiff::Timestamp;
 pub use link_key::LinkKey;

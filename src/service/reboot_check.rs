@@ -75,7 +75,7 @@ impl<S: Backend> Service<S> {
         };
         let now = self.backend.now();
         let facts = Facts::new(policy, seen, ledger, now.civil);
-        let mut leases = active(&facts, host).filter(|lease| lease.origin.asked());
+        let mut leases = active(&facts, host).filter(|lease| lease.origin.is_requested());
         if let Some(lease) = leases.find(|lease| !holders.contains(&lease.by)) {
             let refusal = CommandReply::refused(
                 format!("{} is using {host}, so it must not reboot now", lease.by),

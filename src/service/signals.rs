@@ -67,7 +67,7 @@ impl Signals {
     }
 
     /// Sets the signals that `spot.yaml` names.
-    pub fn name<'n>(&self, names: impl IntoIterator<Item = &'n String>) {
+    pub fn register<'n>(&self, names: impl IntoIterator<Item = &'n String>) {
         let blank = names.into_iter().map(|name| (name.clone(), Signal::default()));
         self.known().signals.extend(blank);
     }
@@ -78,7 +78,7 @@ impl Signals {
     }
 
     /// Marks a signal as read from a UPS.
-    pub fn of_ups(&self, name: &str) {
+    pub fn mark_as_ups(&self, name: &str) {
         self.known().signals.entry(name.to_owned()).or_default().ups = true;
     }
 
@@ -181,7 +181,7 @@ mod tests {
     #[test]
     fn a_paused_signal_is_forgotten_and_takes_no_reading() {
         let (signals, name, at) = (Signals::default(), "streams".to_owned(), Timestamp::UNIX_EPOCH);
-        signals.name([&name]);
+        signals.register([&name]);
         let after_reading = |value: &str| {
             signals.note(&name, SignalReading { at, value: Ok(value.to_owned()) });
             signals.seen(None, at)[&name].last.clone().map(|(value, _)| value)

@@ -156,7 +156,7 @@ impl RequestContext<'_> {
     }
 
     /// Whether this PVE is of version 9 or later.
-    pub(crate) fn nine(&self) -> bool {
+    pub(crate) fn is_pve_9(&self) -> bool {
         self.since((9, 0))
     }
 

@@ -16,7 +16,7 @@ impl World {
     pub fn apply_event(&mut self, event: &Event) {
         self.applied.push((self.now, event.clone()));
         let is_deleted = |host: &HostName| self.phase(host).is_none();
-        if event.hosts().into_iter().any(is_deleted) || self.apply_beside(event) {
+        if event.hosts().into_iter().any(is_deleted) || self.apply_to_machine(event) {
             return;
         }
         let now = self.now;

@@ -375,7 +375,7 @@ impl World {
 
     /// Follows the power at the wall, and carries out an event of a machine. Returns whether the
     /// event is done with.
-    pub(crate) fn apply_beside(&mut self, event: &Event) -> bool {
+    pub(crate) fn apply_to_machine(&mut self, event: &Event) -> bool {
         if !event.takes_machines() {
             return false;
         }

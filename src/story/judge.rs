@@ -19,7 +19,7 @@ use super::warnings;
 pub struct Verdict {
     pub expected: String,
     /// Empty if it is met.
-    pub but: Vec<String>,
+    pub mismatches: Vec<String>,
 }
 
 /// Applies to every story.
@@ -31,14 +31,14 @@ const ALWAYS: &str =
 pub fn judge(story: &Story, record: &Recording) -> Vec<Verdict> {
     let verdict = |expects: &Expectation| Verdict {
         expected: expects.shown(&story.times),
-        but: record.against(expects, story),
+        mismatches: record.against(expects, story),
     };
     let mut verdicts: Vec<Verdict> = story.expects.iter().map(verdict).collect();
-    let mut but = record.tally.promises_broken.clone();
+    let mut mismatches = record.tally.promises_broken.clone();
     if record.tally.guests_lost > 0 {
-        but.push(format!("guests lost: {}", record.tally.guests_lost));
+        mismatches.push(format!("guests lost: {}", record.tally.guests_lost));
     }
-    verdicts.push(Verdict { expected: ALWAYS.into(), but });
+    verdicts.push(Verdict { expected: ALWAYS.into(), mismatches });
     verdicts
 }
 

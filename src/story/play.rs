@@ -347,7 +347,7 @@ impl ScenarioRun {
         service.set_doors(&self.doors);
         self.use_watch.service_starts(&self.doors);
         let readings = service.signals();
-        readings.name(self.signals.keys());
+        readings.register(self.signals.keys());
         let mut inbox = Inbox { policy: Some(self.policy.clone()), ..Inbox::default() };
         let mut waiting: Vec<PendingCommand> = Vec::new();
         // Packets sent while the service was down are lost.

@@ -325,7 +325,7 @@ fn in_force(status: &Status, ledger: &Ledger) -> BTreeSet<String> {
     }
     for guest in &status.guests {
         let vmid = guest.vmid;
-        let again = guest.put_away.as_ref().map(|away| word(&away.how));
+        let again = guest.stop_record.as_ref().map(|away| word(&away.how));
         lines.extend(again.map(|how| format!("guest {vmid} will be started again: {how}")));
     }
     for door in &status.doors {

@@ -72,7 +72,7 @@ fn a_story_is_judged_by_the_state_of_the_cluster() {
     let story = read(&example()).story.expect("no fault refuses it");
     let record = block_on_local(record(&story));
     let verdicts = judge(&story, &record);
-    let held: Vec<bool> = verdicts.iter().map(|verdict| verdict.but.is_empty()).collect();
+    let held: Vec<bool> = verdicts.iter().map(|verdict| verdict.mismatches.is_empty()).collect();
     assert_eq!(held, [true; 6], "{verdicts:#?}");
 }
 
@@ -108,7 +108,7 @@ fn backups_hours_and_warnings_are_judged() {
         ("{ at: 'Mon 19:35', shown: [wake_failing], of: [host2] }", false),
     ] {
         let verdicts = judge(&with(item), &record);
-        assert_eq!(verdicts[0].but.is_empty(), holds, "{verdicts:#?}");
+        assert_eq!(verdicts[0].mismatches.is_empty(), holds, "{verdicts:#?}");
     }
     assert!(record.lines.iter().any(|line| line.what.starts_with("(warning) host2")));
     let needed = "{ warned: [goes_off], of: [host2] }";

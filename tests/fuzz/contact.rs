@@ -188,7 +188,7 @@ fn page() -> (Web, mpsc::Receiver<Submission>) {
         published: watch::channel(published).1,
         search: Arc::new(|_| Ok(SearchResults::default())),
         past: Arc::new(|from| Ok(ClusterHistory { from, ..ClusterHistory::default() })),
-        counting: Arc::new(ProcessCounters::default),
+        process_counters: Arc::new(ProcessCounters::default),
     };
     let password = Some(spot_pve::Secret::new("correct horse battery"));
     let (names, zone) = (vec!["spot.example.org".into()], TimeZone::UTC);

@@ -225,6 +225,6 @@ fn upsmon_ends_what_spot_has_left_on_and_all_returns_with_the_mains() {
     let story = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults));
     let record = block_on_local(record(&story));
     for verdict in judge(&story, &record) {
-        assert!(verdict.but.is_empty(), "{}: {:?}", verdict.expected, verdict.but);
+        assert!(verdict.mismatches.is_empty(), "{}: {:?}", verdict.expected, verdict.mismatches);
     }
 }

@@ -50,7 +50,7 @@ fn sentences_of_the_page_mark_their_commands() {
     for (name, sentence, remedy) in [BLOCKED, CAUSES, PAGE, REASONS, REFUSALS, REPLIES].concat() {
         let text = format!("{sentence}; {remedy}").replace("[until spot", "[spot");
         for verb in Verb::ALL.into_iter().filter(|_| name != QUOTED) {
-            let command = format!("spot {} {{host}}", verb.typed());
+            let command = format!("spot {} {{host}}", verb.cli_name());
             // No button stands for a command with a length.
             let count = |form: &str| text.matches(form).count();
             let unmarked = count(&command) - count(&format!("[{command}"));

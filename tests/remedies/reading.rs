@@ -11,7 +11,7 @@ pub fn commands(remedy: &str) -> Vec<Value> {
     let command = |at: usize| match &words[at..] {
         ["spot", "up", "--guest", guest, ..] => Some(json!({ "up": guest })),
         ["spot", "up", host, "--for", length, ..] => Some(json!({ "up": host, "for": length })),
-        ["spot", verb, host, ..] if Verb::ALL.iter().any(|known| known.typed() == *verb) => {
+        ["spot", verb, host, ..] if Verb::ALL.iter().any(|known| known.cli_name() == *verb) => {
             Some(json!({ (*verb): host, "yes": true }))
         }
         _ => None,

@@ -100,7 +100,7 @@ impl AcceptedHome {
         let mut found = unexpected_warnings(&story, &record);
         // The screen says that the end of the first four hours may be announced.
         found.retain(|it| !(it.starts_with("Wed 15:3") && it.contains("warned: [goes_off]")));
-        found.extend(judge(&story, &record).into_iter().flat_map(|verdict| verdict.but));
+        found.extend(judge(&story, &record).into_iter().flat_map(|verdict| verdict.mismatches));
         if !found.is_empty() {
             found.push(format!("with {:?} and {}", self.screen.hosts, self.policy));
         }

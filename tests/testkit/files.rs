@@ -76,6 +76,6 @@ impl File {
 
 /// Every expectation that is not met, with the reasons.
 pub fn failed(verdicts: &[Verdict]) -> Vec<String> {
-    let failed = verdicts.iter().filter(|verdict| !verdict.but.is_empty());
-    failed.map(|one| format!("{}; but {}", one.expected, one.but.join(", "))).collect()
+    let failed = verdicts.iter().filter(|verdict| !verdict.mismatches.is_empty());
+    failed.map(|one| format!("{}; but {}", one.expected, one.mismatches.join(", "))).collect()
 }

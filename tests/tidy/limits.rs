@@ -20,7 +20,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("a power-off that waits", "service/power_off_watch", "PATIENCE"),
     ("the watchdog", "planner/plan/constraints/inhibit", "WATCHDOG_IDLE_DELAY"),
     ("a sleep that waits for", "planner/reasons/in_use", "USUAL_WAIT_AT_MOST"),
-    ("a sleep that waits for", "planner/reasons/in_use", "LONGEST"),
+    ("a sleep that waits for", "planner/reasons/in_use", "BROUGHT_UP_AT_MOST"),
     ("a sleep that waits to see", "planner/reasons/load", "SPIKES_DELAY_AT_MOST"),
     ("the JSONPath", "app/config/reading/signals", "BRACKETS_AT_MOST"),
     ("moves of a guest", "planner/ledger/harm", "HARMS_AT_MOST"),

@@ -190,8 +190,12 @@ impl ClusterComparison {
             self.gaps.push(gap.unwrap_or_else(|| {
                 format!("the configuration of guest {vmid} could not be read in time")
             }));
-        } else if let Some(Forecast { why, then, .. }) = for_guest(ctx, guest) {
-            self.stuck.push(StuckGuest { guest: found, why: format!("it {why}"), then });
+        } else if let Some(Forecast { why, consequence, .. }) = for_guest(ctx, guest) {
+            self.stuck.push(StuckGuest {
+                guest: found,
+                why: format!("it {why}"),
+                then: consequence,
+            });
         }
     }
 

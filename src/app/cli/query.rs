@@ -232,7 +232,7 @@ impl OfflineState {
             evidence_weaker: None,
             here: self.here.clone(),
             hosts: self.ledger.hosts.keys().map(|name| self.host(&facts, name)).collect(),
-            guests: self.put_away(&facts),
+            guests: self.guests_in_journal(&facts),
             doors: Vec::new(),
             operations: self.ledger.operations.values().map(OperationView::from).collect(),
             commands: None,
@@ -252,13 +252,13 @@ impl OfflineState {
 
     /// Without an observation it is unknown which guests run. The journal has those that `spot`
     /// stopped, and those with a lease.
-    fn put_away(&self, facts: &Facts<'_>) -> Vec<GuestView> {
+    fn guests_in_journal(&self, facts: &Facts<'_>) -> Vec<GuestView> {
         let leases = |host| active(facts, host).map(move |lease| (host, lease));
         let shown = |(vmid, record): (&Vmid, &GuestRecord)| {
-            let put_away = StoppedBySpotView::of(record);
+            let stop_record = StoppedBySpotView::of(record);
             let asked = GuestLeaseView::of(self.ledger.hosts.keys().flat_map(leases), *vmid);
             let last = record.last.as_ref();
-            if put_away.is_none() && asked.is_none() {
+            if stop_record.is_none() && asked.is_none() {
                 return None;
             }
             let lies = last.map(|last| &last.host).or(asked.as_ref().map(|asked| &asked.host))?;
@@ -268,7 +268,7 @@ impl OfflineState {
                 name: record.name.clone(),
                 host: lies.clone(),
                 status: RunState::Unknown.word().into(),
-                put_away,
+                stop_record,
                 left_off: None,
                 asked,
                 rule: None,

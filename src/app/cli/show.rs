@@ -259,7 +259,7 @@ fn guests(console: &Console, status: &Status) -> String {
     let mut rows = Vec::new();
     for host in &status.hosts {
         let here = status.guests.iter().filter(|guest| guest.host == host.name);
-        let (away, using): (Vec<&GuestView>, _) = here.partition(|view| view.put_away.is_some());
+        let (away, using): (Vec<&GuestView>, _) = here.partition(|view| view.stop_record.is_some());
         let with_wish = |text: String, view: &GuestView| match &view.asked {
             None if view.in_use.is_some() => format!("{text} (in use)"),
             Some(asked) => format!(
@@ -272,7 +272,9 @@ fn guests(console: &Console, status: &Status) -> String {
         };
         let mut list: Vec<String> =
             using.into_iter().map(|view| with_wish(guest(view), view)).collect();
-        list.extend(away.into_iter().map(|view| with_wish(put_away(console, view), view)));
+        list.extend(
+            away.into_iter().map(|view| with_wish(stopped_guest_line(console, view), view)),
+        );
         if !list.is_empty() {
             let name = format!("  {}", plain(host.name.as_str()));
             rows.push(vec![name, list.join(", ")]);
@@ -295,9 +297,9 @@ fn guest(guest: &GuestView) -> String {
     }
 }
 
-fn put_away(console: &Console, guest: &GuestView) -> String {
+fn stopped_guest_line(console: &Console, guest: &GuestView) -> String {
     let name = guest.name.as_deref().map_or(String::new(), |name| format!(" {}", plain(name)));
-    let away = guest.put_away.as_ref();
+    let away = guest.stop_record.as_ref();
     let how = away.map_or("stopped by spot", |away| how_stopped(away.how));
     let since = away.map_or(String::new(), |away| format!(" since {}", console.when(away.since)));
     format!("{}{name} ({how}{since})", guest.vmid)
@@ -320,8 +322,10 @@ pub fn under_way(console: &Console, operations: &[OperationView]) -> String {
     let mut rows = Vec::new();
     for operation in operations {
         let requests = operation.requests.iter().map(|request| console.localised(&plain(request)));
-        let carried =
-            operation.carried.iter().map(|far| format!("guest {}: {}", far.guest, far.describe()));
+        let carried = operation
+            .migrations
+            .iter()
+            .map(|far| format!("guest {}: {}", far.guest, far.describe()));
         let carried = carried.map(|text| console.localised(&text));
         let what = match requests.chain(carried).collect::<Vec<_>>() {
             none if none.is_empty() => "waiting".to_owned(),
@@ -652,7 +656,7 @@ mod tests {
 
     use super::*;
 
-    fn shown(vmid: u32, name: &str, status: &str, put_away: Option<StopCause>) -> GuestView {
+    fn shown(vmid: u32, name: &str, status: &str, cause: Option<StopCause>) -> GuestView {
         let since = "2026-11-23T17:02:00Z".parse().unwrap();
         GuestView {
             vmid: Vmid(vmid),
@@ -661,7 +665,7 @@ mod tests {
             host: "host3".into(),
             status: status.into(),
             left_off: None,
-            put_away: put_away.map(|how| StoppedBySpotView { how, since, why: None }),
+            stop_record: cause.map(|how| StoppedBySpotView { how, since, why: None }),
             asked: None,
             rule: None,
             in_use: None,
@@ -733,7 +737,10 @@ mod tests {
             (StopCause::Hibernated, "203 desktop (hibernated by spot since 17:02)"),
             (StopCause::ShutDown, "203 desktop (shut down by spot since 17:02)"),
         ] {
-            assert_eq!(put_away(&console, &shown(203, "desktop", "stopped", Some(how))), said);
+            assert_eq!(
+                stopped_guest_line(&console, &shown(203, "desktop", "stopped", Some(how))),
+                said
+            );
         }
         assert_eq!(guest(&shown(204, "\u{1b}[2J", "running", None)), "204 \\u{1b}[2J");
     }

@@ -42,7 +42,7 @@ pub fn guest(
     let guest = find(status, &status.guests, name)
         .or_else(|unknown| find(status, templates, name).map_err(|_| unknown))?;
     let moves_it = |operation: &&OperationView| {
-        operation.carried.iter().any(|carried| carried.guest == guest.vmid)
+        operation.migrations.iter().any(|migration| migration.guest == guest.vmid)
     };
     let report = GuestReport {
         version: status.version,
@@ -146,7 +146,7 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
 /// Why it is off, and who needs it.
 fn causes(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> {
     let mut lines = Vec::new();
-    if let Some(away) = &guest.put_away {
+    if let Some(away) = &guest.stop_record {
         let how = show::how_stopped(away.how);
         let since = console.when(away.since);
         lines.push(format!("It has been off since {since}: {how}."));

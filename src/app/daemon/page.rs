@@ -37,7 +37,7 @@ impl ServedPage {
 pub fn serve(
     config: &Config,
     control: &ControlServer,
-    counting: web::CountersFn,
+    process_counters: web::CountersFn,
     reload: &Arc<Notify>,
     visits: &spot_service::DoorVisits,
     faults: spot_service::TaskFaults,
@@ -58,7 +58,8 @@ pub fn serve(
     if let Some(page) = &config.page {
         let journal = connect::journal_path(config);
         let listen = page.listen;
-        let page = self::page(page, journal, control, counting, pushes, tokens).with_doors(doors);
+        let page =
+            self::page(page, journal, control, process_counters, pushes, tokens).with_doors(doors);
         served.web = Some(page.clone());
         served.listeners.spawn_local(async move {
             page.serve(web::bind_when_available(listen, &faults).await).await;
@@ -74,7 +75,7 @@ fn page(
     page: &PageConfig,
     journal: PathBuf,
     control: &ControlServer,
-    counting: web::CountersFn,
+    process_counters: web::CountersFn,
     pushes: Option<web::PushHook>,
     tokens: web::ApiTokens,
 ) -> web::Web {
@@ -83,8 +84,8 @@ fn page(
         mailbox: control.mailbox.clone(),
         published: control.published.clone(),
         search: Arc::new(move |wanted| spot_service::search(&searched, wanted)),
-        past: Arc::new(move |from| spot_service::past(&journal, from)),
-        counting,
+        past: Arc::new(move |from| spot_service::timeline(&journal, from)),
+        process_counters,
     };
     let settings = web::WebSettings {
         password: page.password.clone(),

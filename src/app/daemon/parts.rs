@@ -39,7 +39,7 @@ pub struct Links<C> {
     pub cluster: String,
     pub clock: C,
     pub control: ControlServer,
-    pub counting: web::CountersFn,
+    pub process_counters: web::CountersFn,
     pub notice_counts: NoticeCounts,
     pub visits: DoorVisits,
     pub task_faults: TaskFaults,
@@ -55,7 +55,7 @@ impl<C: Clock> Links<C> {
         page::serve(
             config,
             &self.control,
-            self.counting.clone(),
+            self.process_counters.clone(),
             &self.policies.reload,
             &self.visits,
             self.task_faults.clone(),
@@ -192,9 +192,9 @@ pub fn name_signals<'c>(
     sources: impl Iterator<Item = (&'c String, &'c SignalSource)>,
 ) {
     for (name, source) in sources {
-        signals.name([name]);
+        signals.register([name]);
         if matches!(source.protocol, SignalProtocol::Nut { .. }) {
-            signals.of_ups(name);
+            signals.mark_as_ups(name);
         }
     }
 }

@@ -108,7 +108,7 @@ async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option
     // A pin is accepted whatever its dates, so with pins alone the expiry is not the cause.
     if known.is_none_or(|known| known == shown.fingerprint)
         && !matches!(endpoint.trust, Trust::Pins(_))
-        && let Some((begins, ends)) = shown.holds
+        && let Some((begins, ends)) = shown.validity
         && let Some(fault) = outside_validity(host, begins, ends)
     {
         return Some(fault);
@@ -219,7 +219,7 @@ async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut Do
         Ok(shown) => shown,
         Err(why) => return results.unknown("certificate", why.to_string(), "try again"),
     };
-    let Some((_, until)) = shown.holds else {
+    let Some((_, until)) = shown.validity else {
         return results.unknown(
             "certificate",
             format!("the dates of {host}'s certificate cannot be read"),

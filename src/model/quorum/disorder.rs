@@ -19,7 +19,7 @@ use crate::HostName;
 pub enum VoteProblem {
     /// Two members report different rings or members, so they are not in one cluster now.
     RingsDiffer {
-        one: HostName,
+        host: HostName,
         ring: String,
         other: HostName,
         other_ring: String,
@@ -27,7 +27,7 @@ pub enum VoteProblem {
     /// Two members count different votes for a third.
     VotesDisagree {
         of: HostName,
-        one: HostName,
+        host: HostName,
         votes: u32,
         other: HostName,
         other_votes: u32,
@@ -42,7 +42,7 @@ pub enum VoteProblem {
     },
     /// Two members have different versions of corosync.conf.
     ConfDiffers {
-        one: HostName,
+        host: HostName,
         other: HostName,
     },
     /// wait_for_all is still active: no host is quorate until every host has been seen once.
@@ -181,19 +181,19 @@ impl VoteProblem {
     fn coded(&self) -> (&'static str, String, String) {
         let votes = |count: &u32| super::votes(*count);
         match self {
-            VoteProblem::RingsDiffer { one, ring, other, other_ring } => {
-                row!(QUORUM, "rings_differ", one, ring, other, other_ring)
+            VoteProblem::RingsDiffer { host, ring, other, other_ring } => {
+                row!(QUORUM, "rings_differ", host, ring, other, other_ring)
             }
-            VoteProblem::VotesDisagree { of, one, votes: counted, other, other_votes } => {
+            VoteProblem::VotesDisagree { of, host, votes: counted, other, other_votes } => {
                 let votes = votes(counted);
-                row!(QUORUM, "votes_disagree", of, one, votes, other, other_votes)
+                row!(QUORUM, "votes_disagree", of, host, votes, other, other_votes)
             }
             VoteProblem::ExpectedDisagrees { low, expected, high, highest, written } => {
                 let expected = votes(expected);
                 row!(QUORUM, "expected_disagrees", low, expected, high, highest, written)
             }
-            VoteProblem::ConfDiffers { one, other } => {
-                row!(QUORUM, "corosync_conf_differs", one, other)
+            VoteProblem::ConfDiffers { host, other } => {
+                row!(QUORUM, "corosync_conf_differs", host, other)
             }
             VoteProblem::WaitingForAll { host, total, expected } => {
                 row!(QUORUM, "waiting_for_all", host, total, expected)
@@ -273,7 +273,7 @@ fn differing(views: &BTreeMap<HostName, &Evidence>) -> Option<VoteProblem> {
     for (other, view) in views.iter().skip(1) {
         if view.ring != first.ring || view.members.keys().collect::<BTreeSet<_>>() != names {
             return Some(VoteProblem::RingsDiffer {
-                one: first_host.clone(),
+                host: first_host.clone(),
                 ring: first.ring.clone(),
                 other: other.clone(),
                 other_ring: view.ring.clone(),
@@ -284,7 +284,7 @@ fn differing(views: &BTreeMap<HostName, &Evidence>) -> Option<VoteProblem> {
             if votes != member.votes {
                 return Some(VoteProblem::VotesDisagree {
                     of: of.clone(),
-                    one: first_host.clone(),
+                    host: first_host.clone(),
                     votes,
                     other: other.clone(),
                     other_votes: member.votes,
@@ -306,7 +306,7 @@ fn differing(views: &BTreeMap<HostName, &Evidence>) -> Option<VoteProblem> {
         });
     }
     let (other, _) = views.iter().find(|(_, view)| view.conf != first.conf)?;
-    Some(VoteProblem::ConfDiffers { one: first_host.clone(), other: other.clone() })
+    Some(VoteProblem::ConfDiffers { host: first_host.clone(), other: other.clone() })
 }
 
 fn not_quorate(host: &HostName, view: &Evidence) -> Option<VoteProblem> {

@@ -48,7 +48,7 @@ pub(super) fn consequences(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {
 fn undecided_hosts<'a>(facts: &'a Facts<'a>) -> impl Iterator<Item = &'a HostName> {
     facts.seen.hosts.keys().filter(|host| {
         let record = facts.ledger.host(host);
-        record.member && record.undecided()
+        record.member && record.is_boot_undecided()
     })
 }
 
@@ -92,7 +92,7 @@ fn awaits_an_uptime(facts: &Facts<'_>, host: &HostName) -> bool {
     joined.is_some_and(|joined| facts.now < joined + UPTIME_REPORTED_WITHIN)
         && facts.seen.hosts.iter().any(|(other, observed)| {
             let record = facts.ledger.host(other);
-            let seems_to_run_on = record.member && !record.undecided();
+            let seems_to_run_on = record.member && !record.is_boot_undecided();
             seems_to_run_on && observed.uptime_seconds.is_none() && !facts.seen.is_machine(other)
         })
 }
@@ -193,9 +193,10 @@ fn host_came_up(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
             // The power button ends the pause of a `spot down` that named no end.
             if cause == BootCause::ByHand && lease.is_some() {
                 let why = "it was switched on manually";
-                entries.extend(
-                    record.end_pauses(host, why, |pause| pause.asked() && pause.until.is_none()),
-                );
+                entries
+                    .extend(record.end_pauses(host, why, |pause| {
+                        pause.is_command() && pause.until.is_none()
+                    }));
             }
             entries
         }
@@ -303,7 +304,7 @@ fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     let settings = facts.policy.host(host)?;
     // The lease of an earlier start does not count here: each start gets a new one.
     let was_asked_for = lease::unsuspended(facts, host)
-        .any(|lease| lease.guest == Some(*guest) && lease.origin.asked());
+        .any(|lease| lease.guest == Some(*guest) && lease.origin.is_requested());
     let observed = facts.guest(*guest);
     let is_batch_work = observed.is_some_and(Guest::preemptible);
     if settings.tier == Tier::Low || was_asked_for || is_batch_work {
@@ -314,7 +315,7 @@ fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     } else if has_open_window_for_all_guests(facts, host) || is_host_requested(facts, host) {
         settings.lease
     } else {
-        in_use::LONGEST
+        in_use::BROUGHT_UP_AT_MOST
     };
     let started = observed.and_then(|guest| guest.up_since(facts.now)).unwrap_or(facts.now);
     let lease = Lease {
@@ -338,5 +339,6 @@ fn has_open_window_for_all_guests(facts: &Facts<'_>, host: &HostName) -> bool {
 
 /// Whether somebody has asked for the host itself, and not only for one of its guests.
 fn is_host_requested(facts: &Facts<'_>, host: &HostName) -> bool {
-    lease::unsuspended(facts, host).any(|lease| lease.origin.asked() && lease.guest.is_none())
+    lease::unsuspended(facts, host)
+        .any(|lease| lease.origin.is_requested() && lease.guest.is_none())
 }

@@ -11,7 +11,7 @@ use crate::reasons::lease::{ended, is_over, is_shut, stays_after};
 use crate::reasons::{Facts, door, outage, pause, ways};
 
 pub(super) fn endings(facts: &Facts<'_>) -> Vec<Entry> {
-    let mut entries = door::quiet(facts);
+    let mut entries = door::ended_uses(facts);
     let quiet_doors: Vec<String> = entries.iter().filter_map(quiet_door).collect();
     for host in facts.ledger.hosts.keys() {
         entries.extend(ended_leases(facts, host, &quiet_doors));

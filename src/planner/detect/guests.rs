@@ -215,7 +215,7 @@ impl ChangeDetector<'_> {
     fn boot_is_decided(&self, host: &HostName) -> bool {
         let record = self.ledger.host(host);
         let has_url = self.seen.hosts.get(host).is_some_and(|observed| observed.has_url);
-        !record.undecided() || !has_url
+        !record.is_boot_undecided() || !has_url
     }
 
     /// Whether a person or another program started this task. The tasks of a host that boots or
@@ -610,7 +610,7 @@ impl ChangeDetector<'_> {
         let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
         facts
             .guest(vmid)
-            .is_some_and(|guest| guest.preemptible() || timed::down(&facts, guest).is_some())
+            .is_some_and(|guest| guest.preemptible() || timed::why_down(&facts, guest).is_some())
     }
 }
 

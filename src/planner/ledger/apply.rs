@@ -77,7 +77,7 @@ impl Ledger {
             Entry::Stopped => self.watched = false,
             Entry::LeaseOrPause { host, guest, origin, .. } => {
                 if let Some(guest) = guest
-                    && origin.asked()
+                    && origin.is_requested()
                 {
                     self.cancel_stop_request(*guest);
                 }

@@ -69,7 +69,7 @@ impl super::Ledger {
             }
             correction.shift(host.since.iter_mut().chain(&mut host.came_up).chain(&mut host.ready));
             correction.shift(host.last_wake_packet.iter_mut().chain(&mut host.plug_restored));
-            let holds = host.mark.iter_mut().chain(&mut host.drain_during_freeze);
+            let holds = host.hold.iter_mut().chain(&mut host.drain_during_freeze);
             correction.shift(holds.map(|hold| &mut hold.since));
             host.ended_wakes.correct_times(correction);
             correction.shift(host.failures.values_mut().map(|failure| &mut failure.at));

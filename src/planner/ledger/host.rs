@@ -128,7 +128,8 @@ pub struct HostRecord {
     /// The manual shutdown in `off` no longer keeps it off.
     pub shutdown_ended: bool,
     /// Its freeze, or else its drain.
-    pub mark: Option<HoldRecord>,
+    #[serde(rename = "mark")]
+    pub hold: Option<HoldRecord>,
     /// The drain of a host that is also frozen.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub drain_during_freeze: Option<HoldRecord>,
@@ -222,7 +223,7 @@ impl HostRecord {
     }
 
     /// Whether the cause of its boot is not decided yet. That is also so while it is off.
-    pub fn undecided(&self) -> bool {
+    pub fn is_boot_undecided(&self) -> bool {
         self.off.is_some() || self.came_up.is_none()
     }
 
@@ -268,7 +269,7 @@ impl HostRecord {
 
     /// The pauses of `spot down`.
     pub fn downs(&self) -> impl Iterator<Item = &Pause> {
-        self.pauses.iter().filter(|pause| pause.asked())
+        self.pauses.iter().filter(|pause| pause.is_command())
     }
 
     pub fn latest_down(&self) -> Option<&Pause> {
@@ -532,7 +533,7 @@ impl HostRecord {
     ) {
         let ends =
             |lease: &Lease| holder.is_none_or(|holder| lease.by == holder) && lease.guest == guest;
-        let requested = self.leases.iter().find(|lease| ends(lease) && lease.origin.asked());
+        let requested = self.leases.iter().find(|lease| ends(lease) && lease.origin.is_requested());
         // A job that reboots its host need not be told that this has ended its lease.
         if let Some(ended_by) = ended_by
             && let Some(lease) = requested

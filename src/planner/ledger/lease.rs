@@ -96,7 +96,7 @@ impl Lease {
     /// Whether the guests that wait on the host are started. Others migrate there only if it stays
     /// on for long enough.
     pub fn brings_guests(&self) -> bool {
-        self.origin.asked() && self.guest.is_none() && !self.alone
+        self.origin.is_requested() && self.guest.is_none() && !self.alone
     }
 }
 
@@ -132,7 +132,7 @@ impl LeaseOrigin {
     }
 
     /// Whether the lease was given without an end, so that it ends as soon as its host is idle.
-    pub fn open(self) -> bool {
+    pub fn is_open_ended(self) -> bool {
         matches!(
             self,
             LeaseOrigin::RequestedWithoutLength | LeaseOrigin::Knock | LeaseOrigin::Start
@@ -140,7 +140,7 @@ impl LeaseOrigin {
     }
 
     /// Whether a person or program asked for it, by a command or a magic packet.
-    pub fn asked(self) -> bool {
+    pub fn is_requested(self) -> bool {
         matches!(
             self,
             LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength | LeaseOrigin::Knock

@@ -284,7 +284,7 @@ pub fn translate(ledger: &Ledger, at: Timestamp, entry: Entry) -> Vec<Entry> {
 
 /// Finishes a converted journal: how its hosts came up was recorded differently, so it is decided
 /// again when they next answer.
-pub fn over(mut ledger: Ledger) -> Ledger {
+pub fn finish_conversion(mut ledger: Ledger) -> Ledger {
     for record in ledger.hosts.values_mut() {
         if record.member {
             record.off = None;

@@ -53,7 +53,7 @@ impl From<PausedBy> for String {
 }
 
 impl Pause {
-    pub fn asked(&self) -> bool {
+    pub fn is_command(&self) -> bool {
         matches!(self.by, PausedBy::Command(_))
     }
 

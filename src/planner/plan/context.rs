@@ -294,7 +294,7 @@ impl<'a> PlanContext<'a> {
     }
 
     /// The collected questions, and the latest time for the next look.
-    pub fn into_questions_and_revisit(&self) -> (BTreeSet<Question>, Option<Timestamp>) {
+    pub fn take_questions_and_revisit(&self) -> (BTreeSet<Question>, Option<Timestamp>) {
         (self.questions.take(), self.revisit.get())
     }
 
@@ -360,7 +360,7 @@ impl<'a> PlanContext<'a> {
     }
 
     /// Whether `host` stays on for long enough to take guests of a host that goes off.
-    pub fn takes_in(&self, host: &HostName) -> bool {
+    pub fn accepts_evacuees(&self, host: &HostName) -> bool {
         self.open_to_guests(host)
             && (self.lasts(host, Duration::ZERO)
                 || (self.on_for_guests.contains(host) && !self.is_leaving(host)))
@@ -377,7 +377,7 @@ impl<'a> PlanContext<'a> {
     }
 
     /// Whether a reason of `host` brings `guest` there.
-    pub fn takes(&self, host: &HostName, guest: Vmid) -> bool {
+    pub fn brings_guest(&self, host: &HostName, guest: Vmid) -> bool {
         let brings =
             self.desired_state(host).is_some_and(|desired| desired.brings(guest, self.now));
         (brings || self.returns_after_test(host, guest)) && self.open_to_guests(host)

@@ -163,7 +163,11 @@ fn observation(rng: &mut Rng) -> Observation {
         };
         seen.guests.insert(Vmid(vmid), guest);
         if rng.u8(..4) > 0 {
-            let pci = PassthroughDevice { key: "hostpci0".into(), mapped: false, holds: true };
+            let pci = PassthroughDevice {
+                key: "hostpci0".into(),
+                mapped: false,
+                prevents_migration: true,
+            };
             let facts = GuestFacts {
                 devices: if rng.u8(..4) == 0 { vec![pci] } else { vec![] },
                 ..GuestFacts::default()

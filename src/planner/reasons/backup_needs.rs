@@ -55,8 +55,10 @@ pub fn servers_on<'a>(facts: &Facts<'a>, host: &HostName, policy: &str) -> Vec<G
 pub fn time_for_starts(facts: &Facts<'_>, host: &HostName) -> Duration {
     let Some(first) = facts.next_opening(host) else { return Duration::ZERO };
     let times = facts.policy.backups(host).filter_map(|(policy, backups)| {
-        let window =
-            facts.next(host).iter().find(|window| window.for_backups && window.policy == policy)?;
+        let window = facts
+            .next_windows(host)
+            .iter()
+            .find(|window| window.for_backups && window.policy == policy)?;
         let opens_later_by =
             window.opening.opens.duration_since(first.opening.opens).unsigned_abs();
         let mut guests = guests_to_start(facts, host, policy);

@@ -124,7 +124,7 @@ impl DesiredState {
 
     /// The `spot down` that is in force.
     pub fn down(&self) -> Option<&ActivePause> {
-        self.pauses.iter().find(|pause| pause.asked())
+        self.pauses.iter().find(|pause| pause.is_command())
     }
 
     /// Whether it has a reason to be on.

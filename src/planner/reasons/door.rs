@@ -44,7 +44,7 @@ pub(super) fn coded(facts: &Facts<'_>, lease: &Lease) -> (&'static str, String) 
 
 /// Doors that were in use and have had no request for long enough, or lead elsewhere by now, or
 /// whose host would empty the battery of the UPS.
-pub fn quiet(facts: &Facts<'_>) -> Vec<Entry> {
+pub fn ended_uses(facts: &Facts<'_>) -> Vec<Entry> {
     facts.ledger.in_use.doors().filter_map(|name| end_of_use(facts, name)).collect()
 }
 
@@ -115,7 +115,7 @@ mod tests {
             door.asked = Some(now.civil);
             let mut seen = Observation::blank(now);
             seen.doors.insert(by.clone(), door);
-            let over = quiet(&Facts::new(&policy, &seen, &ledger, now.civil));
+            let over = ended_uses(&Facts::new(&policy, &seen, &ledger, now.civil));
             assert_eq!(!over.is_empty(), ends, "guest {guest}: {over:?}");
         }
     }

@@ -111,5 +111,5 @@ fn last_load_before(facts: &Facts<'_>, vmid: Vmid, stopped: Timestamp) -> Option
 fn is_kept_down(facts: &Facts<'_>, guest: Guest<'_>, stopped: Timestamp) -> bool {
     let window = guest.own_window_open_at(stopped - MAX_STOP_TIME);
     window.and_then(|window| window.closes).is_some_and(|closes| closes <= stopped)
-        || timed::rested(facts, guest).is_some()
+        || timed::why_rested(facts, guest).is_some()
 }

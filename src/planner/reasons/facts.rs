@@ -234,18 +234,18 @@ impl<'a> Facts<'a> {
     }
 
     /// The windows of `host` that are open now.
-    pub fn open(&self, host: &HostName) -> &[ScheduledWindow<'a>] {
+    pub fn open_windows(&self, host: &HostName) -> &[ScheduledWindow<'a>] {
         self.windows.get(host).map_or(&[], |windows| &windows.open)
     }
 
     /// The next window of each policy for this host.
-    pub fn next(&self, host: &HostName) -> &[ScheduledWindow<'a>] {
+    pub fn next_windows(&self, host: &HostName) -> &[ScheduledWindow<'a>] {
         self.windows.get(host).map_or(&[], |windows| &windows.next)
     }
 
     /// The window that opens first.
     pub fn next_opening(&self, host: &HostName) -> Option<ScheduledWindow<'a>> {
-        self.next(host).iter().min_by_key(|window| window.opening.opens).copied()
+        self.next_windows(host).iter().min_by_key(|window| window.opening.opens).copied()
     }
 
     /// The `rest_when:` that pauses the schedule of `host` now.

@@ -53,7 +53,7 @@ pub(super) fn reason(facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
     let until = if host_use.is_active { None } else { Some(host_use.over_at?) };
     // `spot down` switches the host off even while it is in use.
     let is_sent_off =
-        pauses(facts, host).iter().any(|pause| pause.asked()) || outage::suspends(facts, host);
+        pauses(facts, host).iter().any(|pause| pause.is_command()) || outage::suspends(facts, host);
     let since = facts.ledger.host(host).came_up.unwrap_or(facts.now);
     let reason = Reason::new(ReasonSource::Use, coded!(REASONS, "at_work"), since);
     let lasts = until.is_none_or(|until| facts.now < until);
@@ -71,7 +71,7 @@ fn over_on(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
         return Vec::new();
     };
     let host_use = HostUse::of(facts, host, idle);
-    if host_use.is_active || record.mark.is_some() || facts.seen.in_maintenance.contains(host) {
+    if host_use.is_active || record.hold.is_some() || facts.seen.in_maintenance.contains(host) {
         return Vec::new();
     }
     if facts.guests_on(host).any(|guest| may_hide_a_use(facts, guest)) {
@@ -83,7 +83,8 @@ fn over_on(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     };
     let leases: Vec<&Lease> = active(facts, host).collect();
     let why = format!("{host} has been idle for {}", about(idle.lasts));
-    let ended_leases = ended(&leases, &|lease| lease.origin.open() && is_idle_since(lease.since));
+    let ended_leases =
+        ended(&leases, &|lease| lease.origin.is_open_ended() && is_idle_since(lease.since));
     let mut entries =
         Vec::from_iter(ended_leases.map(|lease| lease.ended(host, why.clone(), None)));
     let windows = schedule::reasons(facts, host);

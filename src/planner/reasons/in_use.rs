@@ -26,7 +26,7 @@ use super::reason::{GuestScope, Reason, ReasonSource};
 use crate::ledger::{BroughtUp, Entry, NOTICE_BEFORE_SLEEP, Postponement};
 
 /// How long a guest that a person brought up is left running at most.
-pub const LONGEST: Duration = Duration::from_hours(24);
+pub const BROUGHT_UP_AT_MOST: Duration = Duration::from_hours(24);
 /// Unless its rule says otherwise, an interruption is put off for this long at most.
 pub const USUAL_WAIT_AT_MOST: Duration = Duration::from_hours(6);
 
@@ -61,7 +61,8 @@ pub fn limit(facts: &Facts<'_>, guest: Guest<'_>, sleep: Postponement) -> Option
     let host_waits = idle_rule(facts, &guest.host).is_some() && only_sends_since.is_none();
     let waits = settings.is_some() || sleep.is_saving || host_waits || was_restarted(facts, guest);
     let usual_limit = waits.then(|| sleep.due + USUAL_WAIT_AT_MOST);
-    let limit_if_brought_up = brought_up(facts, guest).map(|brought| brought.at + LONGEST);
+    let limit_if_brought_up =
+        brought_up(facts, guest).map(|brought| brought.at + BROUGHT_UP_AT_MOST);
     let limit = usual_limit.max(limit_if_brought_up)?;
     match only_sends_since {
         Some(since) => Some(limit.min(since.max(sleep.due) + USUAL_WAIT_AT_MOST)),
@@ -71,7 +72,7 @@ pub fn limit(facts: &Facts<'_>, guest: Guest<'_>, sleep: Postponement) -> Option
 
 /// Whether a person has restarted a guest lately, and so may be working with it.
 fn was_restarted(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    guest.record.continued_run().is_some_and(|run| facts.now < run.ended + LONGEST)
+    guest.record.continued_run().is_some_and(|run| facts.now < run.ended + BROUGHT_UP_AT_MOST)
 }
 
 /// Since when a guest is in use only by what it sends. That may be a sync job, so it does not get
@@ -89,7 +90,8 @@ pub fn may_be_interrupted(guest: Guest<'_>) -> bool {
 /// When a person brought a guest up, if `spot` might stop it and nothing overrides its use. A rule
 /// with `at_most` has a limit of its own.
 fn brought_up(facts: &Facts<'_>, guest: Guest<'_>) -> Option<BroughtUp> {
-    let brought = guest.record.brought_up.filter(|brought| facts.now < brought.at + LONGEST)?;
+    let brought =
+        guest.record.brought_up.filter(|brought| facts.now < brought.at + BROUGHT_UP_AT_MOST)?;
     let host = facts.ledger.host(&guest.host);
     let has_own_limit = use_settings(guest).is_some_and(|settings| settings.at_most.is_some());
     let is_sent_off = host.drained().is_some() || host.down_since() >= Some(brought.at);
@@ -151,7 +153,7 @@ fn reason(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Reason> {
     let reason = match guest.record.shut_since(brought.at) {
         Some(shut) => after_shutdown(facts, guest, brought, shut)?,
         None if only_sends_since(facts, guest).is_some() => return None,
-        None => while_in_use(facts, guest, brought.at, brought.at + LONGEST)?,
+        None => while_in_use(facts, guest, brought.at, brought.at + BROUGHT_UP_AT_MOST)?,
     };
     Some(Reason { guests: GuestScope::Only(guest.vmid), ..reason })
 }
@@ -203,7 +205,7 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
             let closes = own_window_closes(guest, brought.at).unwrap_or(Timestamp::MAX);
             entries.push(Entry::GuestInUse {
                 guest: guest.vmid,
-                until: closes.min(brought.at + LONGEST),
+                until: closes.min(brought.at + BROUGHT_UP_AT_MOST),
             });
         }
     }

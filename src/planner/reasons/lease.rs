@@ -96,7 +96,7 @@ fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
         (LeaseOrigin::CameBack, _) => coded!(REASONS, "came_back"),
         (LeaseOrigin::Door, _) => door::coded(facts, lease),
     };
-    let source = if lease.origin.asked() {
+    let source = if lease.origin.is_requested() {
         ReasonSource::Lease { by: by.clone() }
     } else {
         ReasonSource::Use

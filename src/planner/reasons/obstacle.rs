@@ -66,7 +66,7 @@ pub fn migration_method(
     {
         found.push((Obstacle::Container, blocked.clone()));
     }
-    if let Some(device) = facts.devices.iter().find(|device| device.holds) {
+    if let Some(device) = facts.devices.iter().find(|device| device.prevents_migration) {
         let blocked = blocked!("obstacle/device", guest = guest.vmid, device = device.described());
         found.push((Obstacle::Device, blocked));
     }

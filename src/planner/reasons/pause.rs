@@ -27,7 +27,7 @@ pub struct ActivePause {
 
 impl ActivePause {
     /// Whether a person's command paused the schedule.
-    pub fn asked(&self) -> bool {
+    pub fn is_command(&self) -> bool {
         matches!(self.by, PausedBy::Command(_))
     }
 
@@ -112,7 +112,7 @@ pub(crate) fn manual_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<Acti
 /// Without a named end, these last until the next window or backup, or until a condition becomes
 /// true.
 pub fn down_or_idle(facts: &Facts<'_>, host: &HostName, pause: &Pause) -> Option<ActivePause> {
-    let rank = match (pause.asked(), pause.until) {
+    let rank = match (pause.is_command(), pause.until) {
         (true, Some(_)) => Rank::TimedDown,
         (true, None) => Rank::Down,
         // Idleness ends only the open windows.

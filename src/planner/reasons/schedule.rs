@@ -30,8 +30,8 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
         return Vec::new();
     }
     let horizon = facts.now + soon(facts, host, settings);
-    let open = facts.open(host).iter().filter(|window| !skips_rest_of(facts, host, window));
-    let coming = facts.next(host).iter().filter(|window| window.opening.opens <= horizon);
+    let open = facts.open_windows(host).iter().filter(|window| !skips_rest_of(facts, host, window));
+    let coming = facts.next_windows(host).iter().filter(|window| window.opening.opens <= horizon);
     let mut reasons = Vec::new();
     for window in open.chain(coming) {
         let scopes = if window.for_backups {
@@ -107,7 +107,7 @@ fn signalled<'a>(
 
 /// When the next windows of `host` open, by the present signals.
 pub fn openings<'a>(facts: &'a Facts<'_>, host: &'a HostName) -> impl Iterator<Item = Timestamp> {
-    let certain = facts.next(host).iter().map(|window| window.opening.opens);
+    let certain = facts.next_windows(host).iter().map(|window| window.opening.opens);
     let booked = facts.ledger.host(host).bookings.iter().map(|booked| booked.since);
     certain.chain(booked).chain(signalled(facts, host).filter_map(|(_, next)| Some(next?.opens)))
 }

@@ -13,7 +13,7 @@ use super::activity::{
     use_matters, use_state_from,
 };
 use super::facts::{Facts, Guest};
-use super::in_use::{LONGEST, limit};
+use super::in_use::{BROUGHT_UP_AT_MOST, limit};
 use super::load::UseState;
 use super::{Blocked, blocked};
 use crate::ledger::{Entry, LastUse, Postponement, Sending};
@@ -59,7 +59,8 @@ fn outlasts_limit(facts: &Facts<'_>, guest: Guest<'_>, since: Timestamp) -> bool
         .filter(|end| guest.has_schedule() && Some(*end) >= guest.record.last_event_at());
     let after_lease = lease_end.map(|due| Postponement { due, is_saving: false });
     let sleep = after_lease.or(uses.postponed.get(&guest.host).copied());
-    let end = sleep.and_then(|sleep| limit(facts, guest, sleep)).unwrap_or(since + LONGEST);
+    let end =
+        sleep.and_then(|sleep| limit(facts, guest, sleep)).unwrap_or(since + BROUGHT_UP_AT_MOST);
     let goes_on = uses.guests.get(&guest.vmid) == Some(&LastUse::Ongoing);
     goes_on && since < end && end <= facts.now
 }

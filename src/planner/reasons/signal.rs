@@ -112,13 +112,13 @@ fn last_fulfilment<'a>(
 }
 
 /// Conditions that begin or cease to count now.
-pub fn turned(facts: &Facts<'_>) -> Vec<Entry> {
-    let turned = turning(facts).into_iter().filter(|(at, _)| *at <= facts.now);
-    turned.map(|(_, entry)| entry).collect()
+pub fn changed_conditions(facts: &Facts<'_>) -> Vec<Entry> {
+    let due = pending_changes(facts).into_iter().filter(|(at, _)| *at <= facts.now);
+    due.map(|(_, entry)| entry).collect()
 }
 
 /// Conditions whose last reading differs from what counts, and when they turn if it stays so.
-pub fn turning(facts: &Facts<'_>) -> Vec<(Timestamp, Entry)> {
+pub fn pending_changes(facts: &Facts<'_>) -> Vec<(Timestamp, Entry)> {
     let conditions: BTreeSet<&Condition> = facts.policy.conditions().collect();
     conditions.into_iter().filter_map(|condition| next_change(facts, condition)).collect()
 }

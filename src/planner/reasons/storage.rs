@@ -126,7 +126,7 @@ pub fn reasons(
 
 /// Whether a machine is in use by the cluster, so that nobody can have meant it to go off.
 pub(crate) fn in_use(facts: &Facts<'_>, machine: &HostName) -> bool {
-    facts.open(machine).iter().any(|window| window.for_backups)
+    facts.open_windows(machine).iter().any(|window| window.for_backups)
         || served(facts, machine)
             .any(|storage| reason_to_serve(facts, machine, storage, None).is_some())
 }

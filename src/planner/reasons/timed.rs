@@ -19,11 +19,11 @@ use crate::ledger::{LeaseOrigin, NOTICE_BEFORE_SLEEP};
 const RAN_BEFORE: Duration = Duration::from_mins(2);
 
 /// Why a guest is to be down now, if it is.
-pub fn down(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
+pub fn why_down(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     let command = guest.record.pending_stop(facts.now);
     let command = command.map(|stop| format!("{} asked for it", stop.by));
     command
-        .or_else(|| rested(facts, guest))
+        .or_else(|| why_rested(facts, guest))
         .or_else(|| rested_with_host(facts, guest))
         .or_else(|| outside_its_windows(facts, guest))
 }
@@ -50,7 +50,7 @@ fn rested_with_host(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
 pub fn should_run(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let is_due = (guest.record.should_run() && !awaits_next_window(facts, guest))
         || (has_window_opened_since_last_event(facts, guest) && guest.record.runs().is_none());
-    is_due && down(facts, guest).is_none() && original_of(facts, guest).is_none()
+    is_due && why_down(facts, guest).is_none() && original_of(facts, guest).is_none()
 }
 
 /// Whether `spot down --guest` has stopped a guest, and its host has got no new window, lease or
@@ -58,7 +58,7 @@ pub fn should_run(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
 fn awaits_next_window(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let Some(stop) = guest.record.stopped_by_command() else { return false };
     let host = &guest.host;
-    let windows = facts.open(host).iter().filter(|window| !window.for_backups);
+    let windows = facts.open_windows(host).iter().filter(|window| !window.for_backups);
     let leases =
         active(facts, host).filter(|lease| lease.brings_guests() || lease.origin.is_manual());
     let beginnings = windows
@@ -97,7 +97,7 @@ pub fn edges<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Timestamp> + 'a {
 }
 
 /// Why a `rest_when` keeps a guest down, if one does.
-pub fn rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
+pub fn why_rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     facts.policy.guest_rest_conditions(guest.traits()).find_map(|(rule, rest)| {
         let since = facts.ledger.conditions.counting(&rest.is)?.since;
         let was_started_manually_since =

@@ -90,7 +90,7 @@ fn in_force(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
 pub fn next_windows(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
     let Some(settings) = facts.policy.host(host) else { return Vec::new() };
     let record = facts.ledger.host(host);
-    let is_available = record.mark.is_none() && record.presence() != Presence::Lost;
+    let is_available = record.hold.is_none() && record.presence() != Presence::Lost;
     if !settings.upkeep || !settings.can_wake() || !is_available || facts.is_always_on(host) {
         return Vec::new();
     }

@@ -53,7 +53,7 @@ pub fn setback(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
 /// The doubts about hosts that are on and used to wake. They are reported before a sleep is due.
 pub fn obstacles_of_tested_hosts(facts: &Facts<'_>) -> Vec<Blocked> {
     let hosts = facts.policy.hosts().keys().filter(|host| {
-        let is_managed = !facts.is_always_on(host) && facts.ledger.host(host).mark.is_none();
+        let is_managed = !facts.is_always_on(host) && facts.ledger.host(host).hold.is_none();
         is_managed && facts.seen.is_member(host) && !facts.seen.is_dry_run
     });
     let obstacles = hosts.filter_map(|host| {

@@ -57,6 +57,6 @@ pub(super) fn test_wants_it_off(facts: &Facts<'_>, host: &HostName) -> bool {
 /// Whether the host of a test wake is back from a power-off, and no further one follows.
 pub(crate) fn test_is_through(facts: &Facts<'_>, host: &HostName, asked: Timestamp) -> bool {
     let record = facts.ledger.host(host);
-    let is_back = record.ready.is_some() && !record.undecided();
+    let is_back = record.ready.is_some() && !record.is_boot_undecided();
     is_back && record.power_offs_since(asked) > 0 && !test_goes_on(facts, host)
 }

@@ -39,7 +39,9 @@ pub struct GuestView {
     pub name: Option<String>,
     pub host: HostName,
     pub status: RunCode,
-    pub put_away: Option<StoppedBySpotView>,
+    // How it was stopped: by `spot`, with its host, or in a migration that it did not survive.
+    #[serde(rename = "put_away")]
+    pub stop_record: Option<StoppedBySpotView>,
     /// When a person, a program or the guest itself stopped it: it stays off.
     #[serde(default)]
     pub left_off: Option<Timestamp>,
@@ -154,7 +156,7 @@ impl GuestLeaseView {
         guest: Vmid,
     ) -> Option<GuestLeaseView> {
         let (until, host, by) = leases
-            .filter(|(_, lease)| lease.guest == Some(guest) && lease.origin.asked())
+            .filter(|(_, lease)| lease.guest == Some(guest) && lease.origin.is_requested())
             .filter_map(|(host, lease)| Some((lease.until?, host, &lease.by)))
             .max_by_key(|(until, ..)| *until)?;
         Some(GuestLeaseView { host: host.clone(), until, by: by.clone() })
@@ -183,7 +185,7 @@ impl From<&Forecast> for ForecastView {
             guest: forecast.guest,
             host: forecast.host.clone(),
             why: forecast.why.to_string(),
-            then: forecast.then.clone(),
+            then: forecast.consequence.clone(),
             sentence: forecast.sentence(),
             stays: !forecast.stops,
         }
@@ -205,9 +207,9 @@ pub(super) fn guests(
     for (&vmid, guest) in &seen.guests {
         let record = ledger.guests.get(&vmid);
         let runs = !guest.template && guest.status.may_run();
-        let mut put_away = record.and_then(StoppedBySpotView::of);
-        if put_away.is_none() && !runs {
-            put_away = StoppedBySpotView::by_request(ledger, vmid);
+        let mut stop_record = record.and_then(StoppedBySpotView::of);
+        if stop_record.is_none() && !runs {
+            stop_record = StoppedBySpotView::by_request(ledger, vmid);
         }
         let left_off = match record.and_then(|record| record.last.as_ref()) {
             Some(last) if last.what == GuestState::Off && !runs => Some(last.at),
@@ -215,17 +217,17 @@ pub(super) fn guests(
         };
         let asked =
             lease_to_start(&leases, ledger, vmid).filter(|lease| !runs || lease.host != guest.host);
-        if !runs && put_away.is_none() && asked.is_none() && left_off.is_none() {
+        if !runs && stop_record.is_none() && asked.is_none() && left_off.is_none() {
             continue;
         }
         // For some minutes, PVE goes on listing the guests of a host that has left as running.
-        let is_back = put_away.is_none() || ledger.host(&guest.host).ready.is_some();
+        let is_back = stop_record.is_none() || ledger.host(&guest.host).ready.is_some();
         let is_stale = runs && (seen.is_absent(&guest.host) || !is_back);
         let status: RunCode =
             if is_stale { RunState::Unknown.word().into() } else { guest.status.word().into() };
         views.push(GuestView {
             status,
-            put_away,
+            stop_record,
             left_off,
             asked,
             in_use: plan.in_use.get(&vmid).copied(),
@@ -321,7 +323,7 @@ impl GuestView {
             kind: guest.kind,
             host: guest.host.clone(),
             status: guest.status.word().into(),
-            put_away: None,
+            stop_record: None,
             left_off: None,
             asked: None,
             started_on_request: record
@@ -397,7 +399,7 @@ mod tests {
         ] {
             ledger.write(at, &entry, &[]).unwrap();
         }
-        let hanging = poll(&mut ledger, &seen_at(5, RunState::Stopped)).put_away.unwrap();
+        let hanging = poll(&mut ledger, &seen_at(5, RunState::Stopped)).stop_record.unwrap();
         assert!(hanging.why.unwrap().contains("for its migration to host1"));
 
         let mut seen = seen_at(20, RunState::Stopped);
@@ -406,6 +408,6 @@ mod tests {
         poll(&mut ledger, &seen);
         let afterwards = poll(&mut ledger, &seen_at(25, RunState::Stopped));
         assert!(!ledger.has_request_for(GUEST));
-        assert_eq!(afterwards.put_away.map(|stopped| stopped.how), Some(StopCause::ShutDown));
+        assert_eq!(afterwards.stop_record.map(|stopped| stopped.how), Some(StopCause::ShutDown));
     }
 }

@@ -10,7 +10,7 @@ use spot_messages::{BlockCode, PurposeCode, ReasonCode, StageCode, StateCode, Te
 use spot_model::{HostName, Mode, Observation, Tier, Vmid};
 use spot_policy::Policy;
 
-use super::{BlockView, OperationView, Price, ReasonView, Savings, Usage, WindowView, drawing};
+use super::{BlockView, OperationView, Price, ReasonView, Savings, Usage, WindowView, power_draw};
 use crate::ledger::{EndedLease, HostRecord, Lease, Ledger, Wants};
 use crate::plan::hosts::ahead::{WakeDelay, WakeEstimate};
 use crate::plan::{MainReason, Plan};
@@ -248,7 +248,8 @@ fn ended_leases(record: &HostRecord) -> Vec<EndedLease> {
 impl LeaseView {
     /// Those of `leases` that were asked for, the last to end first, followed by the pauses.
     pub fn all(leases: &[Lease], record: &HostRecord) -> Vec<LeaseView> {
-        let mut leases: Vec<&Lease> = leases.iter().filter(|lease| lease.origin.asked()).collect();
+        let mut leases: Vec<&Lease> =
+            leases.iter().filter(|lease| lease.origin.is_requested()).collect();
         leases.sort_by_key(|lease| std::cmp::Reverse(lease.until.unwrap_or(Timestamp::MAX)));
         let lease = |lease: &Lease| LeaseView {
             wants: Wants::On,
@@ -290,8 +291,8 @@ impl StatusInputs<'_> {
         let leases = LeaseView::all(leases, record);
         let state = self.plan.state(name);
         let watts = settings.and_then(|host| watts::figures(host, record));
-        let drawing =
-            settings.and_then(|host| drawing(name, state, host, (self.seen, self.ledger)));
+        let draw =
+            settings.and_then(|host| power_draw(name, state, host, (self.seen, self.ledger)));
         let blocks = self.plan.blocked.iter().filter(|block| block.host.as_ref() == Some(name));
         let running = self
             .seen
@@ -328,7 +329,7 @@ impl StatusInputs<'_> {
             wake: self.wake(name, settings.map(|host| host.boot_within)),
             ahead: self.plan.ahead.get(name).map(|estimate| WakeAheadView::of(name, estimate)),
             savings: Savings::of(&record.off_times, watts.as_ref(), self.price, self.seen.at.civil),
-            usage: Usage::of(observed, drawing),
+            usage: Usage::of(observed, draw),
         }
     }
 

@@ -22,8 +22,8 @@ pub struct OperationView {
     pub requests: Vec<String>,
     pub since: Timestamp,
     /// The progress of migrations, if PVE's task log shows it.
-    #[serde(default)]
-    pub carried: Vec<MigrationProgressView>,
+    #[serde(default, rename = "carried")]
+    pub migrations: Vec<MigrationProgressView>,
 }
 
 /// The progress of one migration.
@@ -60,14 +60,14 @@ impl From<&Operation> for OperationView {
                 .map(|in_flight| in_flight.request.to_string())
                 .collect(),
             since: operation.since,
-            carried: Vec::new(),
+            migrations: Vec::new(),
         }
     }
 }
 
 pub(super) fn operations(ledger: &Ledger, seen: &Observation) -> Vec<OperationView> {
     let show = |operation: &Operation| OperationView {
-        carried: operation
+        migrations: operation
             .in_flight
             .values()
             .filter_map(|in_flight| migration_progress(in_flight, seen))

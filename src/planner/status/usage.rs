@@ -33,7 +33,7 @@ pub struct PowerDraw {
 
 /// The figure of its meter, else the estimate.
 #[expect(clippy::cast_precision_loss, reason = "watts are within 0 and some thousands")]
-pub fn drawing(
+pub fn power_draw(
     host: &HostName,
     state: HostState,
     settings: &Host,
@@ -60,7 +60,7 @@ impl Usage {
         clippy::cast_sign_loss,
         reason = "watts are within 0 and some thousands"
     )]
-    pub(super) fn of(observed: Option<&ObservedHost>, drawing: Option<PowerDraw>) -> Usage {
+    pub(super) fn of(observed: Option<&ObservedHost>, draw: Option<PowerDraw>) -> Usage {
         let up = observed.filter(|observed| observed.member == Some(true));
         let memory = up.and_then(|observed| observed.memory);
         let cpu = up.and_then(|observed| observed.cpu).filter(|cpu| cpu.cores > 0);
@@ -69,8 +69,8 @@ impl Usage {
             cpu_percent: percent,
             memory_used_bytes: memory.map(|memory| memory.used_bytes),
             memory_total_bytes: memory.map(|memory| memory.total_bytes),
-            watts: drawing.map(|drawing| drawing.watts.round() as u64),
-            measured: drawing.is_some_and(|drawing| drawing.measured),
+            watts: draw.map(|draw| draw.watts.round() as u64),
+            measured: draw.is_some_and(|draw| draw.measured),
         }
     }
 }

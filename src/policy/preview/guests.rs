@@ -63,9 +63,9 @@ fn treatment(before: &GuestRule, after: &GuestRule) -> String {
 }
 
 fn describe(rule: &GuestRule) -> String {
-    let otherwise = rule.otherwise.said();
+    let otherwise = rule.otherwise.describe();
     match rule.prefer.as_slice() {
         [] => format!("otherwise {otherwise}"),
-        _ => format!("prefer {}, otherwise {otherwise}", rule.prefer.said()),
+        _ => format!("prefer {}, otherwise {otherwise}", rule.prefer.describe()),
     }
 }

@@ -105,7 +105,7 @@ pub struct LocalDevice {
     pub mapped: bool,
     /// The device prevents a migration: not mapped, or mapped without live migration while the
     /// guest runs.
-    pub holds: bool,
+    pub prevents_migration: bool,
 }
 
 /// An entry of `local_disks`.
@@ -169,8 +169,8 @@ pub fn precondition(body: &[u8]) -> Result<Precondition, String> {
     let device = |key: String| {
         let is_mapped = mapped.contains(&key);
         let live = mapping.get(&key).is_some_and(|info| info.live == Some(true));
-        let holds = !(is_mapped && (!running || live));
-        LocalDevice { key, mapped: is_mapped, holds }
+        let prevents_migration = !(is_mapped && (!running || live));
+        LocalDevice { key, mapped: is_mapped, prevents_migration }
     };
     let mut local_disks = Vec::new();
     for disk in wire.local_disks.unwrap_or_default() {

@@ -56,14 +56,14 @@ fn a_mapped_device_migrates_only_if_marked_for_live_migration() {
             "mapped-resource-info":{{"hostpci0":{{"name":"gpu"{live}}}}}}}}}"#
         )
     };
-    let holds = |running, live| {
+    let prevents_migration = |running, live| {
         let devices = precondition(body(running, live).as_bytes()).unwrap().devices;
         assert!(devices.len() == 1 && devices[0].mapped && devices[0].key == "hostpci0");
-        devices[0].holds
+        devices[0].prevents_migration
     };
-    assert!(holds(1, ""));
-    assert!(!holds(1, r#","live-migration":1"#));
-    assert!(!holds(0, ""));
+    assert!(prevents_migration(1, ""));
+    assert!(!prevents_migration(1, r#","live-migration":1"#));
+    assert!(!prevents_migration(0, ""));
 }
 
 #[test]

@@ -61,7 +61,7 @@ pub struct ControlServer {
     pub read_history: HistoryReader,
     pub read_past: PastReader,
     pub backup_took: BackupDurationReader,
-    pub outdated: RestartCheck,
+    pub restart_check: RestartCheck,
     pub admin: mpsc::Sender<AdminRequest>,
 }
 
@@ -321,9 +321,9 @@ impl ControlServer {
         let published = self.published.borrow().clone();
         let status = &published.status;
         let document = match look {
-            Query::Status => serde_json::to_value(with_config_change(status, &self.outdated)),
+            Query::Status => serde_json::to_value(with_config_change(status, &self.restart_check)),
             Query::Plan => serde_json::to_value(&published.plan),
-            Query::Settings => serde_json::to_value((self.outdated)()),
+            Query::Settings => serde_json::to_value((self.restart_check)()),
             Query::Templates => serde_json::to_value(&published.templates),
             Query::StoppedGuests => serde_json::to_value(&published.stopped),
             Query::Zone => {
@@ -398,7 +398,7 @@ impl ControlServer {
         let entries = self.entries.subscribe();
         let mut published = self.published.clone();
         published.mark_changed();
-        EventFeed { entries, published, outdated: self.outdated.clone() }
+        EventFeed { entries, published, restart_check: self.restart_check.clone() }
     }
 
     /// Sends the feed until the peer disconnects.
@@ -424,7 +424,7 @@ impl ControlServer {
 pub struct EventFeed {
     entries: broadcast::Receiver<EntryView>,
     published: watch::Receiver<Arc<Published>>,
-    outdated: RestartCheck,
+    restart_check: RestartCheck,
 }
 
 impl EventFeed {
@@ -443,7 +443,7 @@ impl EventFeed {
                 changed = self.published.changed() => {
                     changed.ok()?;
                     let published = self.published.borrow_and_update().clone();
-                    let status = with_config_change(&published.status, &self.outdated);
+                    let status = with_config_change(&published.status, &self.restart_check);
                     return Some(ServerMessage::Status(Box::new(status)));
                 }
             }
@@ -452,8 +452,8 @@ impl EventFeed {
 }
 
 /// The file is compared now, because its owner may have saved it since the last turn.
-fn with_config_change(status: &Status, outdated: &RestartCheck) -> Status {
-    Status { config_change: outdated(), ..status.clone() }
+fn with_config_change(status: &Status, restart_check: &RestartCheck) -> Status {
+    Status { config_change: restart_check(), ..status.clone() }
 }
 
 fn unknown_host(status: &Status, host: &spot_model::HostName) -> ServerMessage {

@@ -63,7 +63,7 @@ fn fixture() -> Fixture {
         }),
         read_past: Arc::new(|_| Ok(spot_planner::status::ClusterHistory::default())),
         backup_took: Arc::new(|_| None),
-        outdated: Arc::new(|| None),
+        restart_check: Arc::new(|| None),
         admin: mpsc::channel(1).0,
     };
     tokio::spawn(control.serve(bind(&path).unwrap()));

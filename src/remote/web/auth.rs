@@ -224,8 +224,13 @@ impl Authenticator {
         }
         let cookie = random();
         let form = random();
-        let session =
-            Session { fingerprint: print(&cookie), form, by: called(name), began: now, used: now };
+        let session = Session {
+            fingerprint: fingerprint(&cookie),
+            form,
+            by: called(name),
+            began: now,
+            used: now,
+        };
         self.sessions.push(session);
         cookie
     }
@@ -237,8 +242,9 @@ impl Authenticator {
             let unused = now.saturating_duration_since(session.used);
             age < LONGEST && unused < UNUSED
         });
-        let print = print(cookie(headers)?);
-        let session = self.sessions.iter_mut().find(|session| session.fingerprint == print)?;
+        let fingerprint = fingerprint(cookie(headers)?);
+        let session =
+            self.sessions.iter_mut().find(|session| session.fingerprint == fingerprint)?;
         session.used = now;
         Some(session.clone())
     }
@@ -251,7 +257,7 @@ impl Authenticator {
 impl Session {
     /// Whether a form contains the token of this session.
     pub(super) fn has_token(&self, form: &str) -> bool {
-        print(form) == print(&self.form)
+        fingerprint(form) == fingerprint(&self.form)
     }
 }
 
@@ -271,7 +277,7 @@ fn cookie(headers: &HeaderMap) -> Option<&str> {
 }
 
 /// A hash: the time to compare two hashes reveals nothing about their input.
-fn print(text: &str) -> Vec<u8> {
+fn fingerprint(text: &str) -> Vec<u8> {
     digest::digest(&digest::SHA256, text.as_bytes()).as_ref().to_vec()
 }
 

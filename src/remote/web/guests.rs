@@ -77,7 +77,7 @@ fn all<'c>(ctx: &'c PageContext<'_>) -> impl Iterator<Item = &'c GuestView> {
 
 /// Whether `spot` has seen it stop.
 fn has_run(guest: &GuestView) -> bool {
-    guest.put_away.is_some() || guest.left_off.is_some()
+    guest.stop_record.is_some() || guest.left_off.is_some()
 }
 
 /// PVE reports no state for the guests of a host that is off.
@@ -152,7 +152,7 @@ fn state(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
         "stopping"
     } else if guest.asked.is_some() && !is_running {
         "waiting"
-    } else if guest.put_away.as_ref().is_some_and(|stop| stop.how == StopCause::Hibernated) {
+    } else if guest.stop_record.as_ref().is_some_and(|stop| stop.how == StopCause::Hibernated) {
         "hibernated"
     } else if is_stopped(ctx, guest) {
         "stopped"
@@ -182,7 +182,7 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
             dt { "Your request" }
             dd { a href=(release_guest(guest.vmid)) { "End it without stopping the guest" } }
         }
-        @if let Some(stop) = &guest.put_away {
+        @if let Some(stop) = &guest.stop_record {
             dt { "Stopped" }
             dd {
                 (stopped_by(stop.how)) " at " (ctx.when(stop.since)) "; spot will start it again"

@@ -171,7 +171,7 @@ fn usage(usage: &Usage) -> Markup {
 fn guests(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let known = |vmid| ctx.status().guests.iter().find(|guest| guest.vmid == vmid);
     let name = |vmid| known(vmid).and_then(|guest| guest.name.as_deref()).unwrap_or_default();
-    let stopped = |vmid| known(vmid).is_some_and(|guest| guest.put_away.is_some());
+    let stopped = |vmid| known(vmid).is_some_and(|guest| guest.stop_record.is_some());
     let here: Vec<_> = host.guests.iter().copied().filter(|vmid| !stopped(*vmid)).collect();
     html! {
         @if !here.is_empty() {

@@ -60,7 +60,7 @@ pub(super) async fn metrics(State(web): State<Web>, ReadAccess(headers): ReadAcc
     } else {
         MetricsFormat::Prometheus
     };
-    let counts = (web.0.feed.counting)();
+    let counts = (web.0.feed.process_counters)();
     match exposition(web.published(), counts, form) {
         Ok(text) => ([(header::CONTENT_TYPE, form.content_type())], text).into_response(),
         // Writing to a string fails only if one of our metrics is malformed.

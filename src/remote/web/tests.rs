@@ -99,7 +99,7 @@ fn fixture_with(name: &str, password: bool, private: bool, search: SearchFn) -> 
         published: watched,
         search,
         past: Arc::new(|from| Ok(ClusterHistory { from, ..ClusterHistory::default() })),
-        counting: Arc::new(ProcessCounters::default),
+        process_counters: Arc::new(ProcessCounters::default),
     };
     let settings = WebSettings {
         password: password.then(|| Secret::new(PASSWORD)),

@@ -34,7 +34,7 @@ pub(super) fn row(
                 }
             }
             @for request in &operation.requests { p.small { (ctx.sentence(request)) } }
-            @for migration in &operation.carried {
+            @for migration in &operation.migrations {
                 (moving(&ctx.guest(migration.guest), migration))
             }
         }

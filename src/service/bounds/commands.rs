@@ -25,7 +25,7 @@ pub(super) fn commanded(
         let leases =
             Vec::from_iter(record.leases.iter().filter(|lease| is_command(lease, mode, now)));
         if !leases.is_empty()
-            || record.pauses.iter().any(Pause::asked)
+            || record.pauses.iter().any(Pause::is_command)
             || record.drained().is_some()
             || ledger.test_wakes.contains_key(host)
         {
@@ -53,7 +53,7 @@ pub(super) fn commanded(
 
 /// Nobody confirms a magic packet, so it does not count in a dry run.
 fn is_command(lease: &Lease, mode: Mode, now: Timestamp) -> bool {
-    lease.origin.asked()
+    lease.origin.is_requested()
         && lease.until.is_none_or(|until| now < until)
         && !(lease.origin == LeaseOrigin::Knock && mode == Mode::DryRun)
 }

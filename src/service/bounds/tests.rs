@@ -187,9 +187,9 @@ fn arrange(
             command: None,
         }),
         DrainedAt(hour) => {
-            record.mark = Some(HoldRecord { what: HostHold::Drained, by, since: at(hour) })
+            record.hold = Some(HoldRecord { what: HostHold::Drained, by, since: at(hour) })
         }
-        Frozen => record.mark = Some(HoldRecord { what: HostHold::Frozen, by, since: at(10) }),
+        Frozen => record.hold = Some(HoldRecord { what: HostHold::Frozen, by, since: at(10) }),
         TestWake => _ = ledger.test_wakes.insert(host.clone(), at(11)),
         CameUpAt(hour) => record.came_up = Some(at(hour)),
         WokenBySpot => record.woken = true,

@@ -212,7 +212,7 @@ impl CommandContext<'_> {
     /// The leases that users asked for. With such a lease the host starts anyway, so the door waits
     /// for it.
     fn asked_for(&self, host: &HostName) -> impl Iterator<Item = Lease> {
-        self.active_leases(host).into_iter().filter(|lease| lease.origin.asked())
+        self.active_leases(host).into_iter().filter(|lease| lease.origin.is_requested())
     }
 
     fn runs_on(&self, guest: Vmid) -> Option<&HostName> {

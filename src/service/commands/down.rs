@@ -115,7 +115,9 @@ impl CommandContext<'_> {
             let earlier = describe_pause(host, earlier, by);
             accepted.sentences.push(text!(REPLIES, "replaces", earlier));
         }
-        for other in self.standing_pauses(host).filter(|pause| pause.asked() && !pause.is_of(by)) {
+        for other in
+            self.standing_pauses(host).filter(|pause| pause.is_command() && !pause.is_of(by))
+        {
             accepted.sentences.push(still_applies(&describe_pause(host, other, by)));
         }
         let by = PausedBy::Command(by.to_owned());

@@ -135,7 +135,7 @@ impl CommandContext<'_> {
         }
         accepted.sentences.dedup();
         // The host is back in service, so a `spot down` for the same work ends too.
-        let ends = |pause: &Pause| pause.asked() && may_end(pause);
+        let ends = |pause: &Pause| pause.is_command() && may_end(pause);
         accepted.add(self.end_pauses(name, by, ends));
         if !record.pauses.is_empty() && record.pauses.iter().all(ends) {
             accepted.sentences.push(text!(REPLIES, "release/pause", host = name));

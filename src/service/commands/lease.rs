@@ -224,7 +224,7 @@ impl CommandContext<'_> {
     fn last_requested_end(&self, name: &HostName, by: &str) -> Option<Timestamp> {
         self.active_leases(name)
             .into_iter()
-            .filter(|lease| lease.by == by && lease.origin.asked())
+            .filter(|lease| lease.by == by && lease.origin.is_requested())
             .filter_map(|lease| lease.until)
             .max()
     }
@@ -253,7 +253,7 @@ impl CommandContext<'_> {
     /// The sentence about a `spot down` that outlasts a lease which ends at `lease_end`.
     fn pause_after_lease(&self, name: &HostName, lease_end: Timestamp) -> Option<Text> {
         let facts = self.facts()?;
-        let pause = pauses(&facts, name).into_iter().find(ActivePause::asked)?;
+        let pause = pauses(&facts, name).into_iter().find(ActivePause::is_command)?;
         if pause.until.is_some_and(|until| until <= lease_end) {
             return None;
         }

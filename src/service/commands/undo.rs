@@ -71,7 +71,7 @@ impl CommandContext<'_> {
     ) -> Option<&'i Instruction> {
         instructions.iter().rfind(|instruction| {
             let Instruction::Pause(pause) = instruction else { return false };
-            pause.asked() && self.ledger.host(host).has_stayed_on_since(pause)
+            pause.is_command() && self.ledger.host(host).has_stayed_on_since(pause)
         })
     }
 
@@ -152,7 +152,7 @@ impl CommandContext<'_> {
         requester: Requester<'_>,
     ) -> Result<Accepted, CommandReply> {
         let record = self.ledger.host(host);
-        let is_still_on = pause.asked() && record.has_stayed_on_since(pause);
+        let is_still_on = pause.is_command() && record.has_stayed_on_since(pause);
         let why = if is_still_on {
             self.known_host(host)?;
             self.ensure_not_frozen(host)?;

@@ -21,7 +21,7 @@ pub(super) fn was_here(path: &Path) -> bool {
 
 /// [`JournalError::Locked`] while another process has the journal at `path` open for writing. This
 /// check releases the lock at once.
-pub fn held(path: &Path) -> Option<JournalError> {
+pub fn lock_conflict(path: &Path) -> Option<JournalError> {
     let mut file = File::open(lock_path(path)).ok()?;
     match file.try_lock_shared() {
         Err(TryLockError::WouldBlock) => Some(held_by(path, &mut file)),

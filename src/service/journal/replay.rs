@@ -74,9 +74,9 @@ impl Journal {
                     .map_err(|fault| self.damaged(format!("entry {seq} cannot follow: {fault}")))?;
             }
             if seq == last_legacy_seq {
-                ledger = legacy::over(ledger);
+                ledger = legacy::finish_conversion(ledger);
             }
         }
-        Ok(if last_legacy_seq == i64::MAX { legacy::over(ledger) } else { ledger })
+        Ok(if last_legacy_seq == i64::MAX { legacy::finish_conversion(ledger) } else { ledger })
     }
 }

@@ -53,7 +53,7 @@ pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
             && problem.code == BlockCode::GuestWaits
             && problem.severity > Severity::Remark
     });
-    let has_died = guest.put_away.as_ref().is_some_and(|stopped| stopped.how == StopCause::Died);
+    let has_died = guest.stop_record.as_ref().is_some_and(|stopped| stopped.how == StopCause::Died);
     if has_died || is_listed {
         return Some(format!("guest {vmid} should run, but does not"));
     }

@@ -182,7 +182,7 @@ fn verdict(
 
 /// Whether a guest that was left off at that time has been started since.
 fn has_run_since(guest: &GuestView, since: Timestamp) -> bool {
-    guest.status == RunCode::Running || guest.put_away.is_some() || guest.left_off > Some(since)
+    guest.status == RunCode::Running || guest.stop_record.is_some() || guest.left_off > Some(since)
 }
 
 /// The problems that this observation cannot show, because it lacks the answer that they rest on.

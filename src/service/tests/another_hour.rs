@@ -92,8 +92,8 @@ async fn a_link_does_nothing_in_a_dry_run_or_on_battery() {
 
     let mut home = restarted(home, Mode::Act).await;
     let signals = home.service.signals();
-    signals.name([&"mains".to_owned()]);
-    signals.of_ups("mains");
+    signals.register([&"mains".to_owned()]);
+    signals.mark_as_ups("mains");
     let at = home.service.backend.now().civil;
     signals.note("mains", SignalReading { at, value: Ok("battery".to_owned()) });
     let outage = "  - { name: ups, hosts: [host3], rest_when: mains = battery }\n";

@@ -66,12 +66,12 @@ pub(super) fn route(asking: &mut RequestContext, method: &str, rest: &[&str]) ->
         ("GET", ["ha", "status", "manager_status"]) => audited(asking, &[], manager_status),
         ("GET", ["ha", "resources"]) => audited(asking, &["type"], ha_resources),
         ("GET", ["ha", "resources", sid]) => ha_resource(asking, sid),
-        ("GET", ["ha", "groups"]) if asking.nine() => {
+        ("GET", ["ha", "groups"]) if asking.is_pve_9() => {
             asking.need("/", "Sys.Audit")?;
             Err(failed("cannot index groups: ha groups have been migrated to rules"))
         }
         ("GET", ["ha", "groups"]) => audited(asking, &[], ha_groups),
-        ("GET", ["ha", "rules"]) if asking.nine() => {
+        ("GET", ["ha", "rules"]) if asking.is_pve_9() => {
             audited(asking, &["type", "resource"], ha_rules)
         }
         ("POST", ["ha", "resources", sid, "migrate" | "relocate"]) => ha_migrate(asking, sid),
@@ -243,15 +243,15 @@ impl<'a> GuestEntry<'a> {
         guests: impl Iterator<Item = &'a Guest>,
     ) -> Vec<GuestEntry<'a>> {
         let fresh = fresh(asking);
-        let nine = asking.nine();
-        guests.map(|guest| GuestEntry::new(asking, guest, &fresh, nine)).collect()
+        let is_pve_9 = asking.is_pve_9();
+        guests.map(|guest| GuestEntry::new(asking, guest, &fresh, is_pve_9)).collect()
     }
 
     fn new(
         asking: &'a RequestContext,
         guest: &'a Guest,
         fresh: &impl Fn(Timestamp) -> bool,
-        nine: bool,
+        is_pve_9: bool,
     ) -> GuestEntry<'a> {
         let world = &asking.world;
         let kind = match guest.kind {
@@ -277,7 +277,7 @@ impl<'a> GuestEntry<'a> {
                 netout: known.network,
                 diskread: known.disk,
                 diskwrite: 0,
-                memhost: nine.then_some(used),
+                memhost: is_pve_9.then_some(used),
             }
         });
         // A token that may see the guest does not necessarily see its pool.
@@ -387,7 +387,7 @@ fn zone_resource(asking: &RequestContext, host: &Host) -> Option<Value> {
         return None;
     }
     let node = &host.node;
-    if asking.nine() {
+    if asking.is_pve_9() {
         return Some(json!({
             "id": format!("network/{node}/zone/localnetwork"), "type": "network", "node": node,
             "network": "localnetwork", "network-type": "zone", "status": "ok",
@@ -573,7 +573,7 @@ fn ha_current(asking: &RequestContext) -> Value {
             "status": format!("{node} (active, {date})"),
         }));
     }
-    if asking.nine() {
+    if asking.is_pve_9() {
         entries.push(json!({
             "id": "fencing", "type": "fencing", "node": here, "armed-state": "armed",
             "status": "armed (CRM watchdog active)",
@@ -587,7 +587,7 @@ fn ha_current(asking: &RequestContext) -> Value {
             (true, true) => "active",
             (true, false) => "idle",
         };
-        let watchdog = match (asking.nine(), busy) {
+        let watchdog = match (asking.is_pve_9(), busy) {
             (false, _) => "",
             (true, true) => ", watchdog active",
             (true, false) => ", watchdog standby",
@@ -665,10 +665,10 @@ fn ha_entry(asking: &RequestContext, guest: &Guest) -> Value {
         "state": ha.requested,
         "digest": asking.world.digest("resources.cfg"),
     });
-    if asking.nine() && guest.ha_stays {
+    if asking.is_pve_9() && guest.ha_stays {
         entry["failback"] = json!(0);
     }
-    if !asking.nine() && !guest.ha_likes.is_empty() {
+    if !asking.is_pve_9() && !guest.ha_likes.is_empty() {
         entry["group"] = json!(home(guest));
     }
     entry
@@ -752,8 +752,11 @@ fn ha_migrate(asking: &mut RequestContext, wanted: &str) -> Answer {
     };
     asking.need_quorum()?;
     asking.world.ha_set_requested(guest.vmid, HaRequested::Migrate(target));
-    let data =
-        if asking.nine() { json!({ "sid": wanted, "requested-node": node }) } else { Value::Null };
+    let data = if asking.is_pve_9() {
+        json!({ "sid": wanted, "requested-node": node })
+    } else {
+        Value::Null
+    };
     Ok(ResponseData::from(data))
 }
 

@@ -254,7 +254,7 @@ fn current(asking: &RequestContext, guest: &Guest) -> Value {
     let mut entry = live_entry(asking, guest);
     entry["ha"] = match &guest.ha {
         None => json!({ "managed": 0 }),
-        Some(ha) if asking.nine() => json!({ "managed": 1, "state": ha.state }),
+        Some(ha) if asking.is_pve_9() => json!({ "managed": 1, "state": ha.state }),
         Some(ha) => json!({ "managed": 1, "state": ha.state, "group": null }),
     };
     if guest.kind == GuestKind::Vm {
@@ -293,7 +293,7 @@ fn lacking(asking: &RequestContext, guest: &Guest, host: &HostName) -> Vec<Strin
 fn blocking(asking: &RequestContext, guest: &Guest, host: &HostName) -> Option<Value> {
     let is_on_host =
         |vmid: &&Vmid| asking.world.guest(**vmid).is_some_and(|other| other.host == *host);
-    let known = asking.nine() && guest.ha.is_some();
+    let known = asking.is_pve_9() && guest.ha.is_some();
     let sids: Vec<Value> = guest
         .ha_apart
         .iter()
@@ -306,7 +306,7 @@ fn blocking(asking: &RequestContext, guest: &Guest, host: &HostName) -> Option<V
 /// HA resources that migrate together with the guest.
 fn dependents(asking: &RequestContext, guest: &Guest, data: &mut Value) {
     let sids: Vec<String> = guest.ha_with.iter().map(|vmid| sid(asking, *vmid)).collect();
-    if asking.nine() && guest.ha.is_some() && !sids.is_empty() {
+    if asking.is_pve_9() && guest.ha.is_some() && !sids.is_empty() {
         data["dependent-ha-resources"] = json!(sids);
     }
 }
@@ -362,7 +362,7 @@ fn precondition(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Ans
                 "size": disk.gib << 30,
                 "volid": format!("{}:{vmid}/vm-{vmid}-disk-{index}.raw", disk.storage),
             });
-            if asking.nine() {
+            if asking.is_pve_9() {
                 entry["is_cloudinit"] = json!(0);
             }
             entry
@@ -401,7 +401,7 @@ fn precondition(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Ans
     if asking.since(versions::MAPPED_IN_FULL) {
         data["mapped-resource-info"] = json!({});
     }
-    if asking.nine() {
+    if asking.is_pve_9() {
         data["has-dbus-vmstate"] = json!(1);
     }
     dependents(asking, guest, &mut data);
@@ -584,7 +584,7 @@ fn suspend(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     }
     let to_disk = asking.flag("todisk")?;
     if asking.params.contains_key("statestorage") && !to_disk {
-        let text = if asking.nine() {
+        let text = if asking.is_pve_9() {
             "missing property required by 'statestorage'"
         } else {
             "missing property - 'statestorage' requires this property"

@@ -94,7 +94,7 @@ pub(super) fn route(mut asking: RequestContext, method: &str, node: &str, rest: 
     match (method, rest) {
         // The asked host answers these two itself: the index and the request for a wake-up packet.
         ("GET", []) => {
-            let newer = asking.nine().then_some("query-oci-repo-tags");
+            let newer = asking.is_pve_9().then_some("query-oci-repo-tags");
             let names = INDEX.into_iter().chain(newer);
             Ok(names.map(|name| json!({ "name": name })).collect::<Value>().into())
         }
@@ -167,7 +167,7 @@ pub(super) fn route(mut asking: RequestContext, method: &str, node: &str, rest: 
         ("GET", ["capabilities", "qemu", "migration"]) => {
             asking.need(&own, "Sys.Audit")?;
             forwarded(asking, node, &[], |asking| {
-                if asking.nine() {
+                if asking.is_pve_9() {
                     Ok(json!({ "has-dbus-vmstate": true }).into())
                 } else {
                     Err(ApiRefusal::NotThere)
@@ -320,7 +320,7 @@ fn wake(asking: &mut RequestContext, node: &str) -> Answer {
 
 fn status(asking: &RequestContext) -> Value {
     let world = &asking.world;
-    let nine = asking.nine();
+    let is_pve_9 = asking.is_pve_9();
     let host = &world.hosts[&asking.at];
     let (share, used) = world.used()[&asking.at];
     let free = host.memory_bytes.saturating_sub(used);
@@ -329,12 +329,12 @@ fn status(asking: &RequestContext) -> Value {
         "cores": host.cores, "cpus": host.cores, "flags": host.processor.flags, "hvm": "",
         "mhz": "2596.138", "model": host.processor.model, "sockets": 1, "user_hz": 100,
     });
-    if nine {
+    if is_pve_9 {
         memory["available"] = json!(free);
         cpu["family"] = json!("25");
         cpu["vendor"] = json!(host.processor.vendor);
     }
-    let kernel = if nine { "6.17.2-pve" } else { "6.8.12-pve" };
+    let kernel = if is_pve_9 { "6.17.2-pve" } else { "6.8.12-pve" };
     json!({
         "boot-info": { "mode": "legacy-bios" },
         "cpu": share,
@@ -386,7 +386,7 @@ fn config(asking: &mut RequestContext) -> Answer {
         "startall-onboot-delay",
         "wakeonlan",
     ];
-    if asking.nine() {
+    if asking.is_pve_9() {
         properties.insert(9, "location");
     }
     let wanted = asking.word("property", &properties)?;
@@ -615,7 +615,7 @@ fn task_log(asking: &mut RequestContext, upid: &str) -> Answer {
         {
             // Recorded: status 200, and version 8 returns an object in place of the list.
             let line = json!({ "n": 1, "t": "unable to open file - No such file or directory" });
-            let data = if asking.nine() { json!([line]) } else { line };
+            let data = if asking.is_pve_9() { json!([line]) } else { line };
             return Ok(ResponseData { total: Some(1), ..ResponseData::of(&data) });
         }
         Err(other) => return Err(other),
@@ -634,7 +634,7 @@ fn stop_task(asking: &mut RequestContext, upid: &str) -> Answer {
     let task = own_task(asking, upid)?;
     let id = task.id;
     let running = task.running();
-    let nine = asking.nine();
+    let is_pve_9 = asking.is_pve_9();
     let mine = is_own(asking, &task.caller);
     if !mine {
         let node = &asking.world.hosts[&asking.at].node;
@@ -643,7 +643,7 @@ fn stop_task(asking: &mut RequestContext, upid: &str) -> Answer {
     if !running {
         return Ok(Value::Null.into());
     }
-    let text = if nine { "migration problems" } else { "unexpected status" };
+    let text = if is_pve_9 { "migration problems" } else { "unexpected status" };
     asking.world.task_step(id, Step::Fail(text.into()));
     Ok(ResponseData { takes: Duration::from_secs(5), ..ResponseData::of(&Value::Null) })
 }
@@ -678,12 +678,12 @@ pub(super) fn live_entry(asking: &RequestContext, guest: &Guest) -> Value {
             }
             entry["type"] = json!("lxc");
         }
-        GuestKind::Vm if asking.nine() => entry["memhost"] = json!(used),
+        GuestKind::Vm if asking.is_pve_9() => entry["memhost"] = json!(used),
         GuestKind::Vm => {}
     }
     if runs {
         entry["pid"] = json!(guest.pid);
-        if asking.nine() {
+        if asking.is_pve_9() {
             for what in ["cpu", "io", "memory"] {
                 for how in ["some", "full"] {
                     let zero = if guest.kind == GuestKind::Ct { json!("0.00") } else { json!(0) };

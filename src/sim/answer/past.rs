@@ -34,7 +34,7 @@ impl Frame {
         asking.takes_only(&["timeframe", "cf"], &["timeframe"])?;
         let maximum = asking.word("cf", &["AVERAGE", "MAX"])?.as_deref() == Some("MAX");
         let frame = asking.word("timeframe", &["hour", "day", "week", "month", "year"])?;
-        let (step, rows) = match (frame.as_deref(), asking.nine()) {
+        let (step, rows) = match (frame.as_deref(), asking.is_pve_9()) {
             (Some("day"), true) => (60, 1_440),
             (Some("week"), true) => (1_800, 336),
             (Some("month"), true) if asking.since((9, 1)) => (1_800, 1_440),
@@ -70,7 +70,7 @@ pub(super) fn of_host(asking: &RequestContext, node: &str) -> Answer {
             "time": time, "cpu": share, "maxcpu": host.cores,
             "memused": memory, "memtotal": host.memory_bytes,
         });
-        if asking.nine() {
+        if asking.is_pve_9() {
             for resource in ["cpu", "io", "memory"] {
                 row[format!("pressure{resource}some")] = json!(0);
             }
@@ -139,7 +139,7 @@ pub(super) fn of_guest(asking: &RequestContext, vmid: Vmid) -> Answer {
         };
         let load = load.map(|(cpu, rate)| (with_own_spikes(guest, &frame, time, cpu), rate));
         let load = load.map(|(cpu, rate)| row_load(guest, cpu, rate));
-        let pressure = (load.is_some() && asking.nine()).then(Pressure::default);
+        let pressure = (load.is_some() && asking.is_pve_9()).then(Pressure::default);
         GuestRow { time, size: known.then_some(size), load, pressure }
     };
     Ok(ResponseData::of(&frame.ends().map(row).collect::<Vec<_>>()))

@@ -16,7 +16,7 @@ use crate::world::World;
 pub(super) fn text(world: &World, at: &HostName) -> String {
     let mut out = String::new();
     let host = &world.hosts[at];
-    let nine = host.major() >= 9;
+    let is_pve_9 = host.major() >= 9;
     let _ = writeln!(out, "==== general system info ====\n");
     command(&mut out, "hostname", &host.node);
     command(&mut out, "date -R", &world.now().strftime("%a, %d %b %Y %H:%M:%S +0000").to_string());
@@ -51,7 +51,7 @@ pub(super) fn text(world: &World, at: &HostName) -> String {
     cluster(&mut out, world, at);
     let _ = writeln!(out, "==== info about jobs ====\n");
     command(&mut out, "cat /etc/pve/jobs.cfg", "");
-    if nine {
+    if is_pve_9 {
         let _ = writeln!(out, "==== info about replication ====\n");
         command(&mut out, "cat /etc/pve/replication.cfg", "");
     }

@@ -116,7 +116,7 @@ fn add_volumes(
 }
 
 fn add_devices(guest: &mut Value, kind: GuestKind, facts: &GuestFacts, names: &mut Names<'_>) {
-    let holding = || facts.devices.iter().filter(|device| device.holds);
+    let holding = || facts.devices.iter().filter(|device| device.prevents_migration);
     let has_card = holding().any(|device| device.key.starts_with("hostpci"));
     let cards: Vec<String> = if has_card {
         facts.cards.iter().map(|card| names(NameKind::Card, card)).collect()

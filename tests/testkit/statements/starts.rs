@@ -38,7 +38,7 @@ impl GuestStarts {
         let guests = turn.published.status.guests.iter().chain(&turn.published.stopped);
         // An outage that overrides leases keeps a guest off on purpose.
         let is_rested = |guest: &GuestView| {
-            guest.put_away.as_ref().is_some_and(|stopped| stopped.how == StopCause::ByPolicy)
+            guest.stop_record.as_ref().is_some_and(|stopped| stopped.how == StopCause::ByPolicy)
         };
         let asked = guests.filter(|guest| guest.asked.is_some() && !is_rested(guest));
         let asked = asked.map(|guest| guest.vmid);

@@ -100,8 +100,8 @@ pub async fn open<S: Backend>(
         mailbox,
         published: service.published(),
         search: Arc::new(move |wanted| spot_service::search(&journal_for_search, wanted)),
-        past: Arc::new(move |from| spot_service::past(&journal_for_past, from)),
-        counting: Arc::new(ProcessCounters::default),
+        past: Arc::new(move |from| spot_service::timeline(&journal_for_past, from)),
+        process_counters: Arc::new(ProcessCounters::default),
     };
     let api = api(folder, service, &feed);
     let settings = web::WebSettings {
@@ -138,7 +138,7 @@ fn api<S: Backend>(folder: &JournalFolder, service: &Service<S>, feed: &ServiceF
         read_past: feed.past.clone(),
         backup_took: Arc::new(|_| None),
         // A demo has no spot.yaml that could change or be reloaded.
-        outdated: Arc::new(|| None),
+        restart_check: Arc::new(|| None),
         admin: mpsc::channel(1).0,
     };
     let token = web::ApiToken { secret: Secret::new(PASSWORD), read_only: false };

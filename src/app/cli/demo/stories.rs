@@ -74,7 +74,7 @@ pub async fn play(named: &[PathBuf], json: bool) -> anyhow::Result<Exit> {
                 } else {
                     print(&story, &record, &verdicts, whole)?
                 }
-                verdicts.iter().all(|verdict| verdict.but.is_empty())
+                verdicts.iter().all(|verdict| verdict.mismatches.is_empty())
             }
             Err(fault) => {
                 print_unplayable(path, &fault, json)?;
@@ -178,13 +178,13 @@ fn print(
         output::line("")?;
     }
     output::line(&console.style(Style::Bold, &story.name))?;
-    for Verdict { expected, but } in verdicts {
+    for Verdict { expected, mismatches } in verdicts {
         let expected = plain(expected);
-        let line = if but.is_empty() {
+        let line = if mismatches.is_empty() {
             format!("  {}      {expected}", console.style(Style::Green, "ok"))
         } else {
             let failed = console.style(Style::Red, "failed");
-            format!("  {failed}  {expected}; but {}", plain(&but.join(", ")))
+            format!("  {failed}  {expected}; but {}", plain(&mismatches.join(", ")))
         };
         output::line(&line)?;
     }
@@ -197,10 +197,10 @@ fn document(
     verdicts: &[Verdict],
     whole: bool,
 ) -> anyhow::Result<()> {
-    let expected = verdicts.iter().map(|Verdict { expected, but }| ExpectationView {
+    let expected = verdicts.iter().map(|Verdict { expected, mismatches }| ExpectationView {
         expected,
-        holds: but.is_empty(),
-        but,
+        holds: mismatches.is_empty(),
+        but: mismatches,
     });
     let mut events = Vec::new();
     if whole {
@@ -211,7 +211,7 @@ fn document(
     }
     output::json_line(&StoryReport {
         story: &story.name,
-        passed: verdicts.iter().all(|verdict| verdict.but.is_empty()),
+        passed: verdicts.iter().all(|verdict| verdict.mismatches.is_empty()),
         fault: None,
         expectations: expected.collect(),
         events,

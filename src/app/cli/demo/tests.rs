@@ -81,7 +81,7 @@ async fn overview(published: &Published) -> String {
         published: tokio::sync::watch::channel(Arc::new(published.clone())).1,
         search: Arc::new(|_| Ok(Default::default())),
         past: Arc::new(|from| Ok(ClusterHistory { from, ..ClusterHistory::default() })),
-        counting: Arc::new(ProcessCounters::default),
+        process_counters: Arc::new(ProcessCounters::default),
     };
     let (names, proxies) = (Vec::new(), Vec::new());
     let settings =

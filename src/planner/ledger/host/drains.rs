@@ -1,6 +1,6 @@
 //! The drain and the freeze of a host, and the commands behind a drain.
 //!
-//! A host can be drained and frozen at once. Then `mark` has the freeze, and `drain_during_freeze`
+//! A host can be drained and frozen at once. Then `hold` has the freeze, and `drain_during_freeze`
 //! has the drain.
 
 use jiff::Timestamp;
@@ -36,12 +36,12 @@ pub enum HostHold {
 
 impl HostRecord {
     pub fn drained(&self) -> Option<&HoldRecord> {
-        let mut holds = self.mark.iter().chain(&self.drain_during_freeze);
+        let mut holds = self.hold.iter().chain(&self.drain_during_freeze);
         holds.find(|hold| hold.what == HostHold::Drained)
     }
 
     pub fn frozen(&self) -> Option<&HoldRecord> {
-        self.mark.as_ref().filter(|mark| mark.what == HostHold::Frozen)
+        self.hold.as_ref().filter(|hold| hold.what == HostHold::Frozen)
     }
 
     /// The commands behind its drain. A drain from before schema 7 counts as one.
@@ -56,7 +56,7 @@ impl HostRecord {
 
     /// Whether `spot down` came after its drain, which alone would leave it on.
     pub fn is_sent_off_after_drain(&self) -> bool {
-        self.down_since() > self.drained().map(|mark| mark.since)
+        self.down_since() > self.drained().map(|hold| hold.since)
     }
 
     pub(super) fn add_drain(&mut self, at: Timestamp, by: &str, command: Option<CommandNumber>) {
@@ -104,10 +104,10 @@ impl HostRecord {
             self.drains.clear();
         }
         if freeze.is_some() {
-            self.mark = freeze;
+            self.hold = freeze;
             self.drain_during_freeze = drain;
         } else {
-            self.mark = drain;
+            self.hold = drain;
             self.drain_during_freeze = None;
         }
     }

@@ -25,17 +25,21 @@ pub fn kept_together<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Vec<Guest<'
 }
 
 /// The running guests that move with `guest` and are not at `target` yet.
-pub fn along<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>, target: &HostName) -> Vec<Guest<'a>> {
-    let mut along = kept_together(ctx, guest);
-    along.retain(|partner| partner.host != *target);
-    along
+pub fn partners_to_move<'a>(
+    ctx: &PlanContext<'a>,
+    guest: Guest<'_>,
+    target: &HostName,
+) -> Vec<Guest<'a>> {
+    let mut partners = kept_together(ctx, guest);
+    partners.retain(|partner| partner.host != *target);
+    partners
 }
 
 /// The running guests that move with `guest` and are on the same host.
-pub fn beside<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Vec<Guest<'a>> {
-    let mut beside = kept_together(ctx, guest);
-    beside.retain(|partner| partner.host == guest.host);
-    beside
+pub fn partners_on_same_host<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Vec<Guest<'a>> {
+    let mut partners = kept_together(ctx, guest);
+    partners.retain(|partner| partner.host == guest.host);
+    partners
 }
 
 /// The HA resources that move along with a guest, as PVE lists them.
@@ -79,7 +83,7 @@ fn are_partners(ctx: &PlanContext<'_>, vmid: Vmid, other: Vmid) -> bool {
 /// Whether the partners of a guest can migrate with it.
 pub fn partners_may_go(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult {
     let mut verdict = Ok(());
-    for partner in along(ctx, guest, target) {
+    for partner in partners_to_move(ctx, guest, target) {
         match migratable(ctx, partner) {
             Err(Blocker::Intrinsic(obstacle)) => {
                 let partner_stays =

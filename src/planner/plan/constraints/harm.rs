@@ -6,7 +6,7 @@ use spot_messages::{Text, text};
 use spot_model::request::{Move, Request};
 use spot_model::{HostName, Question};
 
-use super::rules::waits;
+use super::rules::guest_waits_block;
 use super::target::read_report_if_older;
 use crate::ledger::{AttemptKind, Harm, LeaseOrigin};
 use crate::plan::context::PlanContext;
@@ -105,7 +105,7 @@ fn failing_migrations(ctx: &PlanContext<'_>) -> Vec<Blocked> {
             let because = failure.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
             let why =
                 format!("its move failed {times} times in a row{because}; spot is trying again");
-            blocks.push(waits(*guest, host, why));
+            blocks.push(guest_waits_block(*guest, host, why));
         }
     }
     blocks

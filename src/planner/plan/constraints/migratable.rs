@@ -17,7 +17,7 @@ use spot_policy::{Qnetd, Serves};
 
 use super::harm::may_repeat;
 use super::processor;
-use super::rules::{asked_since, waits};
+use super::rules::{asked_since, guest_waits_block};
 use super::target::{has_bridges, has_hook_script, has_machine_version, has_same_architecture};
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
@@ -51,7 +51,7 @@ pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<(Migrat
         let unknown = GuestFacts::default();
         return migration_method(ctx.seen, guest, runs, guest.facts(ctx.seen).unwrap_or(&unknown));
     }
-    let facts = facts(ctx, guest).ok_or(Blocker::AwaitingData)?;
+    let facts = configuration(ctx, guest).ok_or(Blocker::AwaitingData)?;
     migration_method(ctx.seen, guest, runs, facts)
 }
 
@@ -326,13 +326,15 @@ fn processor_allows(
 }
 
 /// Why the configuration of a guest is not known: it is being read, or could not be.
-pub fn unread(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocker {
+pub fn why_configuration_unknown(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocker {
     let gap = ctx.seen.gap(&Question::Guest(guest.vmid));
-    gap.map_or(Blocker::AwaitingData, |why| Blocker::Temporary(waits(guest.vmid, &guest.host, why)))
+    gap.map_or(Blocker::AwaitingData, |why| {
+        Blocker::Temporary(guest_waits_block(guest.vmid, &guest.host, why))
+    })
 }
 
 /// A guest's configuration, if known; if it is missing or old, it is asked for.
-pub fn facts<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a GuestFacts> {
+pub fn configuration<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a GuestFacts> {
     let question = Question::Guest(guest.vmid);
     if ctx.seen.answer(&question, FACTS_RENEWED_AFTER).is_none() {
         ctx.ask_facts(guest.vmid);

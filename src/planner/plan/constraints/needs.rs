@@ -7,7 +7,7 @@ use spot_messages::{BlockCode, Text, list, phrase, text};
 use spot_model::{HostName, Question, RunState, TaskKind};
 
 use super::needed::{is_being_stopped, serves_disks};
-use super::rules::{failed, waits};
+use super::rules::{failed, guest_waits_block};
 use crate::ledger::{AttemptKind, GuestState, LeaseOrigin};
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
@@ -39,7 +39,7 @@ pub fn are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> PlanResult {
         return fault.lasting();
     }
     if let Some(LeftStopped { why, remedy }) = first_left_stopped(ctx, user) {
-        return waits(user.vmid, &user.host, why).remedy(remedy).temporary();
+        return guest_waits_block(user.vmid, &user.host, why).remedy(remedy).temporary();
     }
     let mut needed = ctx.dependencies.needs_of(user.vmid).filter_map(|vmid| ctx.guest(vmid));
     needed.try_for_each(|needed| is_ready(ctx, needed, user))?;
@@ -60,7 +60,7 @@ fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> PlanRes
     };
     ctx.ask_every(configuration, CONFIGURATION_RETRIED_AFTER);
     let why = format!("its configuration cannot be read, and it may need guest {}", server.vmid);
-    waits(user.vmid, &user.host, why).temporary()
+    guest_waits_block(user.vmid, &user.host, why).temporary()
 }
 
 /// A circle, or a needed guest that does not exist or cannot be told from another.
@@ -110,11 +110,11 @@ pub fn left_stopped(
     }
     // Batch work keeps no guest running, so it relies only on one that runs on anyway.
     let kept_down = if is_batch_work(ctx, user) {
-        timed::down(ctx, needed)
+        timed::why_down(ctx, needed)
     } else if is_running(ctx, user) && is_running(ctx, needed) {
         None
     } else {
-        timed::rested(ctx, needed)
+        timed::why_rested(ctx, needed)
     };
     if let Some(because) = kept_down {
         let why = format!("it needs guest {vmid}, which is to be stopped: {because}");
@@ -198,7 +198,7 @@ fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> PlanRe
     }
     ctx.replan_if_future(ctx.now + READINESS_CHECKED_EVERY);
     let why = format!("it needs guest {vmid}, which is not ready yet: {missing}");
-    let blocked = waits(user.vmid, &user.host, why).part(&Blocked::IN_TURN);
+    let blocked = guest_waits_block(user.vmid, &user.host, why).part(&Blocked::IN_TURN);
     blocked.until(started + READY_TIMEOUT).temporary()
 }
 
@@ -206,7 +206,7 @@ fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> PlanRe
 fn not_running_yet(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> Blocked {
     let why = format!("it needs guest {}, which does not run yet", needed.vmid);
     let expected = expected_start(ctx, needed, user);
-    let blocked = waits(user.vmid, &user.host, why).until(expected);
+    let blocked = guest_waits_block(user.vmid, &user.host, why).until(expected);
     let is_in_turn = expected.is_some() && failed(ctx, needed.vmid, AttemptKind::Guest).is_none();
     if is_in_turn { blocked.part(&Blocked::IN_TURN) } else { blocked }
 }

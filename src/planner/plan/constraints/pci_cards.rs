@@ -6,7 +6,7 @@ use spot_model::{GuestFacts, HostName, ObservedTask, REPORTED_WITHIN, TaskKind, 
 
 use super::inhibit::inhibitors;
 use super::known::is_configuration_read;
-use super::shutdown::{finishes, may_shut_down};
+use super::shutdown::{is_stoppable_batch_work, may_shut_down};
 use crate::plan::context::PlanContext;
 use crate::reasons::in_use::may_be_waited_for;
 use crate::reasons::{Guest, GuestScope, Reason};
@@ -31,7 +31,8 @@ pub fn holders<'a>(
 /// Whether `holder` stops so that `guest` gets its card: it is batch work, or it would be shut down
 /// now anyway if its host were not on for `guest`.
 pub fn gives_way(ctx: &PlanContext<'_>, holder: Guest<'_>, guest: Guest<'_>) -> bool {
-    !guest.preemptible() && (finishes(ctx, holder) || would_be_shut_down(ctx, holder, guest))
+    !guest.preemptible()
+        && (is_stoppable_batch_work(ctx, holder) || would_be_shut_down(ctx, holder, guest))
 }
 
 /// Whether `holder` would be shut down now if its host were not on for `guest`.

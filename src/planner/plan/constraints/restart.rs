@@ -2,7 +2,7 @@
 
 use spot_model::{GuestKind, HostName};
 
-use super::affinity::along;
+use super::affinity::partners_to_move;
 use crate::plan::context::PlanContext;
 use crate::reasons::activity::{use_settings, use_state};
 use crate::reasons::load::UseState;
@@ -21,7 +21,7 @@ pub fn use_allows_move(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostNam
         return Ok(());
     }
     let relieves = bringing().any(|reason| matches!(reason.source, ReasonSource::Pressure { .. }));
-    for moved in std::iter::once(guest).chain(along(ctx, guest, target)) {
+    for moved in std::iter::once(guest).chain(partners_to_move(ctx, guest, target)) {
         let restarts = moved.kind == GuestKind::Ct && moved.rule.is_some_and(|rule| rule.restart);
         let may_wait = restarts && (!relieves || use_settings(moved).is_some());
         if may_wait && use_state(ctx, moved) != UseState::Unused {

@@ -51,7 +51,7 @@ pub fn pve_hibernates(guest: Guest<'_>, facts: Option<&GuestFacts>) -> bool {
         && facts.is_none_or(|facts| facts.blocks_hibernation().is_none())
 }
 
-pub fn waits(guest: Vmid, host: &HostName, why: impl std::fmt::Display) -> Blocked {
+pub fn guest_waits_block(guest: Vmid, host: &HostName, why: impl std::fmt::Display) -> Blocked {
     blocked!("guest_waits", guest, why).host(host)
 }
 
@@ -74,7 +74,7 @@ pub fn backoff(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> PlanResul
         let times = failed.times;
         let times = if times == 1 { String::new() } else { format!(" {times} times in a row") };
         let why = format!("its last request failed{times}{because}; spot retries after {pause}");
-        waits(guest, host, why)
+        guest_waits_block(guest, host, why)
     })
 }
 

@@ -42,7 +42,7 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
 /// Whether a guest that needs another one stops before it: its own time is over, or it is batch
 /// work.
 pub fn stops_anyway(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
-    let is_due = timed::down(ctx, user).is_some() && user.status.can_shut_down();
+    let is_due = timed::why_down(ctx, user).is_some() && user.status.can_shut_down();
     is_being_stopped(ctx, user.vmid)
         || yields(ctx, user)
         || (is_due && !ctx.left_alone(&user.host) && may_shut_down(ctx, user).is_ok())
@@ -50,7 +50,7 @@ pub fn stops_anyway(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
 
 /// Whether a guest is batch work that is stopped so that a guest which it needs can stop.
 pub fn yields(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
-    user.status.can_shut_down() && !ctx.left_alone(&user.host) && finishes(ctx, user)
+    user.status.can_shut_down() && !ctx.left_alone(&user.host) && is_stoppable_batch_work(ctx, user)
 }
 
 /// Whether the request that interrupts a guest has to wait until other guests or hosts have
@@ -69,6 +69,6 @@ pub fn is_yielding(ctx: &PlanContext<'_>, dependent: Dependent<'_>) -> bool {
 }
 
 /// Whether a guest is batch work that ends when another one needs its room.
-pub fn finishes(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+pub fn is_stoppable_batch_work(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.preemptible() && !ctx.asked_for(guest.vmid) && may_shut_down(ctx, guest).is_ok()
 }

@@ -4,7 +4,7 @@
 use spot_messages::phrase;
 
 use super::needs::{fault_of_needs, was_stopped_manually};
-use super::rules::waits;
+use super::rules::guest_waits_block;
 use crate::ledger::AttemptKind;
 use crate::reasons::originals::with_same_mac;
 use crate::reasons::{Blocked, Facts, Guest, blocked};
@@ -29,7 +29,11 @@ fn stopped_need(facts: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
         facts.guest(*vmid).is_some_and(|needed| was_stopped_manually(facts, needed, user))
     })?;
     let why = phrase!(CAUSES, "needs/stopped", needed = vmid);
-    Some(waits(user.vmid, &user.host, why).remedy(phrase!(CAUSES, "remedy/up_guest", vmid)))
+    Some(guest_waits_block(user.vmid, &user.host, why).remedy(phrase!(
+        CAUSES,
+        "remedy/up_guest",
+        vmid
+    )))
 }
 
 fn running_twin(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
@@ -48,5 +52,5 @@ fn failing_start(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
     }
     let why = format!("its last {} starts have failed", failure.times);
     let remedy = phrase!(CAUSES, "remedy/up_guest", vmid = guest.vmid);
-    Some(waits(guest.vmid, &guest.host, why).remedy(remedy))
+    Some(guest_waits_block(guest.vmid, &guest.host, why).remedy(remedy))
 }

@@ -20,7 +20,7 @@ use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::{Departure, GuestEvacuation, departures};
 use crate::plan::placement::postponement::spare_guests_in_use;
-use crate::plan::placement::staying::stuck;
+use crate::plan::placement::staying::stuck_guest;
 use crate::reasons::{Blocked, Blocker, Guest, blocked};
 
 /// Guests shut down or hibernated at once on one host.
@@ -105,9 +105,10 @@ fn objections(
     // The first objection is reported as the cause. Other guests may be on this host only because
     // one that can never leave keeps it on anyway.
     if objections.len() > 1
-        && let Some(stuck_guest) = ctx.with_freshness(Freshness::CachedOnly, || stuck(ctx, host))
+        && let Some(stuck_vmid) =
+            ctx.with_freshness(Freshness::CachedOnly, || stuck_guest(ctx, host))
     {
-        let is_cause = |block: &Blocked| block.guest == Some(stuck_guest);
+        let is_cause = |block: &Blocked| block.guest == Some(stuck_vmid);
         objections.sort_by_key(|objection| !objection.blocked().is_some_and(is_cause));
     }
     objections

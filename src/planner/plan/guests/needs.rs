@@ -56,7 +56,7 @@ fn is_active(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
             && ctx.ledger.power_off_progress(host).has_begun()
             && user.may_sleep_with_host();
         let is_due_to_stop =
-            timed::down(ctx, user).is_some() && active_users(ctx, user.vmid).next().is_none();
+            timed::why_down(ctx, user).is_some() && active_users(ctx, user.vmid).next().is_none();
         return !goes_with_host && !is_due_to_stop;
     }
     let is_due = if is_batch_work(ctx, user) {

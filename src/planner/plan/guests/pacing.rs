@@ -16,7 +16,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 use super::stopping::stop_seconds;
 use super::transfers::{Link, Network, Transfer};
 use crate::ledger::learned::OVERHEAD_SECONDS;
-use crate::plan::constraints::affinity::{along, beside};
+use crate::plan::constraints::affinity::{partners_on_same_host, partners_to_move};
 use crate::plan::constraints::migratable::{may_go, migratable};
 use crate::plan::constraints::needed::{Interruption, is_unneeded};
 use crate::plan::constraints::shutdown::is_yielding;
@@ -81,7 +81,7 @@ pub fn volume(
 ) -> u64 {
     let memory = match how {
         Migration::Live => ctx.guest(guest).map_or(0, |guest| {
-            let moved = beside(ctx, guest).into_iter().chain([guest]);
+            let moved = partners_on_same_host(ctx, guest).into_iter().chain([guest]);
             moved.filter_map(|guest| ctx.memory(guest)).sum()
         }),
         // The guest is stopped, so only its disks are transferred.
@@ -98,7 +98,7 @@ pub fn migrate(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Pl
     if how == Migration::Restart {
         is_unneeded(ctx, guest, Interruption::Restart, &|dependent| is_yielding(ctx, dependent))?;
     }
-    for partner in along(ctx, guest, target) {
+    for partner in partners_to_move(ctx, guest, target) {
         may_be_taken_along(ctx, partner)?;
     }
     Ok(migration(ctx, guest, target, how, local_disks))
@@ -144,7 +144,7 @@ pub fn begin(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) -> Option<Timesta
         }
     }
     let speed_limit = bandwidth(ctx).map(|bytes| bytes as f64);
-    let network = Network { links: &links, each: speed_limit, overhead: overhead() };
+    let network = Network { links: &links, speed_limit, overhead: overhead() };
     let schedule = network.schedule(&waiting, &running);
     keep_migrations(moves, &schedule.begin);
     ctx.now.checked_add(schedule.lasts).ok()

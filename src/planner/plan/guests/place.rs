@@ -16,13 +16,13 @@ use super::preempt;
 use super::resume::resume;
 use super::start::{self, PendingStart};
 use crate::ledger::{AttemptKind, StopCause};
-use crate::plan::constraints::affinity::{along, partners_may_go};
+use crate::plan::constraints::affinity::{partners_may_go, partners_to_move};
 use crate::plan::constraints::harm::may_repeat;
 use crate::plan::constraints::inhibit::backed_up;
 use crate::plan::constraints::load::Margin;
 use crate::plan::constraints::migratable::{may_arrive, may_ever_go, may_go, migratable};
 use crate::plan::constraints::restart::use_allows_move;
-use crate::plan::constraints::rules::{asked_since, backoff, waits};
+use crate::plan::constraints::rules::{asked_since, backoff, guest_waits_block};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{
     Candidate, Placement, Reservations, first_cause, fit, has_room, is_reported, is_room_uncertain,
@@ -38,7 +38,7 @@ const CHECKED_FOR_EACH_TARGET: usize = 20;
 /// their way off are drained as a whole.
 pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput {
     let moving = ctx.in_flight_guests();
-    let relieving = relief::leaving(ctx, promised);
+    let relieving = relief::next_relief_moves(ctx, promised);
     let mut output = StageOutput::default();
     let mut preferences: BTreeMap<usize, Vec<Preference<'_>>> = BTreeMap::new();
     let mut starts: BTreeMap<&HostName, Vec<PendingStart<'_>>> = BTreeMap::new();
@@ -220,7 +220,7 @@ fn preference<'a>(
     };
     let better: Vec<(HostName, u32)> = ranked()
         .filter(|(rank, host)| {
-            *rank < present_rank && has_newer_reason(host) && ctx.takes(host, guest.vmid)
+            *rank < present_rank && has_newer_reason(host) && ctx.brings_guest(host, guest.vmid)
         })
         .filter(|(_, host)| !works_against_pool(ctx, promised, guest, host))
         .map(|(rank, host)| (host.clone(), rank))
@@ -362,13 +362,13 @@ fn report_unplaced(
         let because = preference.because(&target);
         return StageOutput::moving(Move::Place(vmid, target), because, vec![]);
     }
-    StageOutput::blocked(waits(vmid, &target, why))
+    StageOutput::blocked(guest_waits_block(vmid, &target, why))
 }
 
 fn candidate<'a>(ctx: &PlanContext<'a>, preference: &Preference<'a>) -> Candidate<'a> {
     Candidate {
         stays: Some(preference.present_rank),
-        along: along(ctx, preference.guest, preference.best_host()),
+        along: partners_to_move(ctx, preference.guest, preference.best_host()),
         ..Candidate::new(preference.guest, preference.better.clone())
     }
 }
@@ -430,7 +430,7 @@ fn plan_migration(
         Err(Blocker::AwaitingData) => StageOutput::moving(purpose, because, vec![]),
         Err(Blocker::Intrinsic(why)) => StageOutput::blocked(cannot_come(vmid, &target, &why)),
         Err(Blocker::Temporary(why) | Blocker::Lasting(why)) => {
-            StageOutput::blocked(waits(vmid, &target, why.sentence))
+            StageOutput::blocked(guest_waits_block(vmid, &target, why.sentence))
         }
     }
 }

@@ -16,7 +16,7 @@ use super::start::{self, PendingStart};
 use super::stopping::shutdown;
 use crate::ledger::GuestState;
 use crate::plan::constraints::pci_cards;
-use crate::plan::constraints::shutdown::finishes;
+use crate::plan::constraints::shutdown::is_stoppable_batch_work;
 use crate::plan::context::{PlanContext, PlannedMove, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, fit, free_bytes};
 use crate::reasons::{Guest, originals, outage, timed};
@@ -29,7 +29,7 @@ pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStar
     let rule = guest.rule.filter(|rule| rule.preemptible)?;
     if guest.status != RunState::Stopped
         || !may_start_again(ctx, guest.vmid)
-        || timed::down(ctx, guest).is_some()
+        || timed::why_down(ctx, guest).is_some()
         || originals::original_of(ctx, guest).is_some()
     {
         return None;
@@ -167,7 +167,8 @@ fn guests_giving_way<'a>(
 ) -> (Vec<Guest<'a>>, Vec<Guest<'a>>) {
     let mut card_holders = pci_cards::holders(ctx, arriving.vmid, host, std::iter::empty());
     card_holders.retain(|holder| pci_cards::gives_way(ctx, *holder, arriving));
-    let mut batch = Vec::from_iter(ctx.running_on(host).filter(|guest| finishes(ctx, *guest)));
+    let mut batch =
+        Vec::from_iter(ctx.running_on(host).filter(|guest| is_stoppable_batch_work(ctx, *guest)));
     batch.retain(|guest| card_holders.iter().all(|holder| holder.vmid != guest.vmid));
     (card_holders, batch)
 }

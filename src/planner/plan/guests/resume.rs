@@ -53,6 +53,6 @@ fn last_request(ctx: &PlanContext<'_>, lease: &Lease) -> Option<Timestamp> {
     if lease.origin == LeaseOrigin::Door {
         ctx.seen.doors.get(&lease.by)?.asked
     } else {
-        lease.origin.asked().then_some(lease.since)
+        lease.origin.is_requested().then_some(lease.since)
     }
 }

@@ -17,10 +17,10 @@ use super::pacing::migrate;
 use super::stopping::startup_order;
 use super::undo::{has_retreated, retreat};
 use crate::ledger::{AttemptKind, GuestState, Lease, LeaseOrigin, SHORT_STAY, StopCause};
-use crate::plan::constraints::affinity::along;
+use crate::plan::constraints::affinity::partners_to_move;
 use crate::plan::constraints::harm::may_repeat;
 use crate::plan::constraints::known::{are_names_known, is_configuration_read};
-use crate::plan::constraints::rules::{backoff, unlocked, waits};
+use crate::plan::constraints::rules::{backoff, guest_waits_block, unlocked};
 use crate::plan::constraints::{copies, machines, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
@@ -66,12 +66,12 @@ pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStar
 /// Whether a guest that does not run will be started as soon as its host is ready.
 pub fn is_due_with_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let is_brought = ctx.desired_state(&guest.host).is_some_and(DesiredState::brings_guests);
-    timed::down(ctx, guest).is_none()
+    timed::why_down(ctx, guest).is_none()
         && (requesting_host(ctx, guest).is_some() || (is_brought && ctx.should_run(guest)))
 }
 
 fn wanted_for_itself<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStart<'a>> {
-    if timed::down(ctx, guest).is_some() {
+    if timed::why_down(ctx, guest).is_some() {
         return None;
     }
     if let Some(host) = requesting_host(ctx, guest) {
@@ -184,7 +184,7 @@ pub fn report_hibernated(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Bloc
         "{host} was just switched on manually, and if you shut it down again, a guest that had \
          resumed would lose its saved state"
     );
-    let block = waits(vmid, host, why).part(&Blocked::IN_TURN);
+    let block = guest_waits_block(vmid, host, why).part(&Blocked::IN_TURN);
     Some(block.remedy(text!(CAUSES, "remedy/resume", vmid)).until(Some(at)))
 }
 
@@ -215,7 +215,7 @@ pub fn report_host_off(
     };
     if guest.has_schedule() {
         let is_off = state_and_remedy(phrase!(CAUSES, "remedy/up_guest", vmid));
-        return Some(waits(
+        return Some(guest_waits_block(
             vmid,
             host,
             format!("its window is open, and its host ({host}) {is_off}"),
@@ -225,8 +225,8 @@ pub fn report_host_off(
         return None;
     }
     let mut others = guest.preferred_hosts().iter();
-    let target =
-        others.find(|other| ctx.takes(other, vmid) && has_room(ctx, promised, guest, other))?;
+    let target = others
+        .find(|other| ctx.brings_guest(other, vmid) && has_room(ctx, promised, guest, other))?;
     let is_in_rule = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
     let command = if is_in_rule {
         phrase!(CAUSES, "remedy/up_guest", vmid)
@@ -237,7 +237,7 @@ pub fn report_host_off(
     let is_off =
         if wake_failed { "does not come up".to_owned() } else { state_and_remedy(command) };
     let why = format!("it cannot move to {target} from {host}, which {is_off}");
-    Some(waits(vmid, host, why))
+    Some(guest_waits_block(vmid, host, why))
 }
 
 /// Moves a stopped guest to the host where it will start.
@@ -271,7 +271,7 @@ pub fn fetch(
         }
         Err(blocker) => blocker.to_string(),
     };
-    StageOutput::blocked(waits(guest.vmid, host, why))
+    StageOutput::blocked(guest_waits_block(guest.vmid, host, why))
 }
 
 /// Starts the guests on `host` that should run there.
@@ -289,7 +289,7 @@ pub fn start(
     startable.retain(|(_, pending)| {
         match reserve_room(ctx, &mut promised.clone(), pending.guest, host) {
             Err(why) if !memory_is_unclear => {
-                output.add(StageOutput::blocked(waits(pending.guest.vmid, host, why)));
+                output.add(StageOutput::blocked(guest_waits_block(pending.guest.vmid, host, why)));
                 false
             }
             Ok(()) | Err(_) => true,
@@ -427,19 +427,24 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     let host = &guest.host;
     // Without quorum PVE starts no guest, so nothing else needs to be checked.
     if ctx.seen.quorate == Some(false) {
-        return waits(vmid, host, phrase!(CAUSES, "no_quorum")).temporary();
+        return guest_waits_block(vmid, host, phrase!(CAUSES, "no_quorum")).temporary();
     }
     backoff(ctx, vmid, host)?;
     if startall_runs(ctx, host) {
-        let waits = waits(vmid, host, phrase!(CAUSES, "startall", host)).part(&Blocked::IN_TURN);
-        return waits.remedy(phrase!(CAUSES, "remedy/startall", host)).temporary();
+        let block = guest_waits_block(vmid, host, phrase!(CAUSES, "startall", host))
+            .part(&Blocked::IN_TURN);
+        return block.remedy(phrase!(CAUSES, "remedy/startall", host)).temporary();
     }
     copies::may_start(ctx, guest)?;
     needs::are_ready(ctx, guest)?;
     let asleep = machines::storage_asleep(ctx, vmid);
     if let Some(name) = asleep.or_else(|| missing_storage(ctx, vmid, host)) {
-        return waits(vmid, host, phrase!(CAUSES, "storage_inactive", name, target = host))
-            .temporary();
+        return guest_waits_block(
+            vmid,
+            host,
+            phrase!(CAUSES, "storage_inactive", name, target = host),
+        )
+        .temporary();
     }
     // A hibernated guest is locked too, and its start resumes it.
     unlocked(guest, guest.busy_lock())
@@ -454,7 +459,7 @@ fn reserve_room(
     host: &HostName,
 ) -> PlanResult {
     let mut candidate = Candidate::new(guest, vec![(host.clone(), 0)]);
-    candidate.along = along(ctx, guest, host);
+    candidate.along = partners_to_move(ctx, guest, host);
     if guest.host == *host {
         candidate.starts_in_place = true;
         candidate.local_disks = false;

@@ -9,7 +9,7 @@ use spot_model::{HostName, Vmid};
 
 use super::stopping::{StopTurn, hibernation, shutdown};
 use crate::plan::constraints::inhibit::inhibitors;
-use crate::plan::constraints::migratable::{facts, unread};
+use crate::plan::constraints::migratable::{configuration, why_configuration_unknown};
 use crate::plan::constraints::needed::{Interruption, is_being_stopped};
 use crate::plan::constraints::shutdown::may_shut_down;
 use crate::plan::context::{PlanContext, StageOutput};
@@ -39,7 +39,7 @@ pub fn stop(ctx: &PlanContext<'_>) -> (StageOutput, BTreeSet<Vmid>) {
     let mut output = StageOutput::default();
     let mut stops: Vec<DueStop<'_>> = Vec::new();
     for guest in ctx.guests().filter(|guest| guest.status.can_shut_down()) {
-        let Some(because) = timed::down(ctx, guest) else { continue };
+        let Some(because) = timed::why_down(ctx, guest) else { continue };
         if !ctx.state(&guest.host).serves() || ctx.left_alone(&guest.host) {
             continue;
         }
@@ -108,7 +108,7 @@ fn dispensable_guests<'a>(
         guest.may_sleep_with_host()
             && guest.status.can_shut_down()
             && !was_started_during_outage
-            && timed::down(ctx, guest).is_none()
+            && timed::why_down(ctx, guest).is_none()
             && may_shut_down(ctx, guest).is_ok()
     };
     let is_at_work = |settings| !inhibitors(ctx, host, settings, false).is_empty();
@@ -129,5 +129,6 @@ fn dispensable_guests<'a>(
 
 /// Whether the configuration of a guest is being read.
 fn awaits_configuration(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    facts(ctx, guest).is_none() && unread(ctx, guest) == Blocker::AwaitingData
+    configuration(ctx, guest).is_none()
+        && why_configuration_unknown(ctx, guest) == Blocker::AwaitingData
 }

@@ -37,7 +37,7 @@ pub struct Transfer {
 pub struct Network<'a> {
     pub links: &'a [Link],
     /// The maximum speed of one transfer.
-    pub each: Option<f64>,
+    pub speed_limit: Option<f64>,
     /// The time each transfer takes in addition to its bytes: the target process starts, locks are
     /// taken and released, and its end is seen a moment later.
     pub overhead: Duration,
@@ -223,7 +223,7 @@ impl Network<'_> {
 
     /// The speed of a transfer whose links allow `link_speed`.
     fn limited(&self, link_speed: f64) -> f64 {
-        self.each.map_or(link_speed, |limit| limit.min(link_speed)).max(1.0)
+        self.speed_limit.map_or(link_speed, |limit| limit.min(link_speed)).max(1.0)
     }
 
     /// The speed of each running transfer: an equal share of the slower link.
@@ -363,7 +363,7 @@ mod tests {
     const GIGABIT: f64 = 125e6;
 
     fn network(links: &[Link]) -> Network<'_> {
-        Network { links, each: None, overhead: Duration::ZERO }
+        Network { links, speed_limit: None, overhead: Duration::ZERO }
     }
 
     fn transfer(from: usize, to: usize, gib: f64) -> Transfer {
@@ -409,7 +409,7 @@ mod tests {
         let waiting = [transfer(0, 1, 1.0), transfer(0, 2, 1.0)];
         let seconds = network(&links).schedule(&waiting, &[]).lasts.as_secs_f64();
         assert!((seconds - GIB / GIGABIT).abs() < 0.01, "side by side: {seconds}");
-        let limited = Network { each: Some(GIGABIT / 2.0), ..network(&links) };
+        let limited = Network { speed_limit: Some(GIGABIT / 2.0), ..network(&links) };
         let seconds = limited.schedule(&waiting, &[]).lasts.as_secs_f64();
         assert!((seconds - 2.0 * GIB / GIGABIT).abs() < 0.01, "half as fast: {seconds}");
     }

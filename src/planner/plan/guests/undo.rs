@@ -35,20 +35,21 @@ pub fn retreat(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<HostName> {
     // The HA manager has tried to start its guest already.
     let is_untried_here = !harm.start_failed && guest.ha.is_none();
     if is_untried_here
-        && !ctx.takes_in(old_host)
+        && !ctx.accepts_evacuees(old_host)
         && ctx.replan_if_future(harm.at + STARTS_IN_PLACE_WITHIN)
     {
         return None;
     }
     let is_untried = |host: &HostName| guest.record.stranded_on(host).is_none();
     for host in guest.preferred_hosts() {
-        if is_untried(host) && ctx.takes_in(host) && may_ever_go(ctx, guest, host) {
+        if is_untried(host) && ctx.accepts_evacuees(host) && may_ever_go(ctx, guest, host) {
             return Some(host.clone());
         }
     }
     // A guest returns to the host where it ran, even if that host was about to sleep.
     let ran_there = first.how != Migration::Offline;
-    let takes_it_back = ctx.takes_in(old_host) || (ran_there && ctx.open_to_guests(old_host));
+    let takes_it_back =
+        ctx.accepts_evacuees(old_host) || (ran_there && ctx.open_to_guests(old_host));
     (takes_it_back && is_untried(old_host)).then(|| old_host.clone())
 }
 

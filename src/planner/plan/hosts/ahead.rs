@@ -374,7 +374,8 @@ fn goes_to<'a>(
     if guest.status != RunState::Running || guest.pinned() || may_restart(guest, true).is_err() {
         return None;
     }
-    let is_wanted = |host: &HostName| facts.is_always_on(host) || !facts.open(host).is_empty();
+    let is_wanted =
+        |host: &HostName| facts.is_always_on(host) || !facts.open_windows(host).is_empty();
     for host in guest.preferred_hosts() {
         if let Some(host) = opening_soon.get(host) {
             return Some(*host);
@@ -407,7 +408,7 @@ fn time_for_moves(facts: &Facts<'_>, target: &HostName, guests: &[Guest<'_>]) ->
         transfers.push(Transfer { from, to, bytes: bytes as f64, class: 0 });
     }
     let speed_limit = bandwidth(facts).map(|bytes| bytes as f64);
-    let network = Network { links: &links, each: speed_limit, overhead: overhead() };
+    let network = Network { links: &links, speed_limit, overhead: overhead() };
     let at_once = facts.policy.migrations().per_host.max(1);
     network.schedule(&transfers, &[]).lasts + restarts / at_once
 }

@@ -185,5 +185,5 @@ pub fn is_end_announced(
 
 /// Whether a reason ends because a use has ceased, and not at the limit of a use that goes on.
 pub fn has_use_ceased(code: &ReasonCode, since: Option<Timestamp>, end: Timestamp) -> bool {
-    *code == ReasonCode::AtWork && since != Some(end - in_use::LONGEST)
+    *code == ReasonCode::AtWork && since != Some(end - in_use::BROUGHT_UP_AT_MOST)
 }

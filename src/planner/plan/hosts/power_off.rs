@@ -408,7 +408,7 @@ pub(in crate::plan) fn may_go_off(
         | HostState::Lost
         | HostState::Unknown => {}
     }
-    if record.undecided() {
+    if record.is_boot_undecided() {
         return busy("its boot time is not known yet".to_owned());
     }
     machines::may_go_off(ctx, host, desired)?;

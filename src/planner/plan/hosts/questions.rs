@@ -13,7 +13,7 @@ use crate::ledger::Presence;
 use crate::plan::constraints::{machines, rights};
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::plan::placement::pool::VoteOutlook;
-use crate::plan::placement::staying::{possible_disk_users, stuck};
+use crate::plan::placement::staying::{possible_disk_users, stuck_guest};
 use crate::plan::reports::missed_backups::missed;
 use crate::plan::state::is_outside;
 use crate::reasons::{Blocked, GuestScope, blocked, cheapest, knock, wake_card};
@@ -66,7 +66,7 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     });
     let mut blocked = rights::missing(ctx, |host| {
         ctx.quorum_hosts.keeps_on(host)
-            || ctx.with_freshness(Freshness::Cached, || stuck(ctx, host)).is_some()
+            || ctx.with_freshness(Freshness::Cached, || stuck_guest(ctx, host)).is_some()
     });
     ways::measure(ctx);
     blocked.extend(ways::unknown_ways(ctx.policy, ctx.seen).into_iter().map(|(_, block)| block));
@@ -147,7 +147,7 @@ fn read_unreliable_cards(ctx: &PlanContext<'_>) {
 fn ask_about_readiness(ctx: &PlanContext<'_>) {
     for host in ctx.seen.hosts.keys() {
         let record = ctx.ledger.host(host);
-        let is_coming_up = record.member && (record.ready.is_none() || record.undecided());
+        let is_coming_up = record.member && (record.ready.is_none() || record.is_boot_undecided());
         if !is_coming_up {
             continue;
         }

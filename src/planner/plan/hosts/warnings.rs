@@ -146,7 +146,7 @@ fn outdated_corosync_conf(ctx: &PlanContext<'_>, host: &HostName) -> Option<Bloc
 /// A host that was shut down manually although its schedule would keep it on.
 fn off_during_window(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
     let pause = ctx.desired_state(host)?.paused()?;
-    if pause.by != PausedBy::Shutdown || ctx.wanted(host) || ctx.open(host).is_empty() {
+    if pause.by != PausedBy::Shutdown || ctx.wanted(host) || ctx.open_windows(host).is_empty() {
         return None;
     }
     Some(if ctx.drained_by_command(host) {
@@ -226,7 +226,7 @@ fn is_missed(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     }
     let Some(rule) = guest.rule else { return true };
     if guest.has_schedule() {
-        return timed::down(ctx, guest).is_none();
+        return timed::why_down(ctx, guest).is_none();
     }
     let mut hosts = guest.preferred_hosts().iter().chain([&guest.host]);
     let brings =

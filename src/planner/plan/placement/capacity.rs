@@ -17,10 +17,10 @@ use super::assignment::{
     HostCapacity, MissingResource, Place, PlaceOption, ResourceLack, Workload, assign,
 };
 use super::demand::Demand;
-use crate::plan::constraints::affinity::along;
+use crate::plan::constraints::affinity::partners_to_move;
 use crate::plan::constraints::load::{Excess, Margin};
 use crate::plan::constraints::pci_cards::{gives_way, holders};
-use crate::plan::constraints::shutdown::finishes;
+use crate::plan::constraints::shutdown::is_stoppable_batch_work;
 use crate::plan::context::PlanContext;
 use crate::reasons::{Blocker, Guest, PlanResult};
 
@@ -55,7 +55,7 @@ impl Reservations {
             let Some(guest) = ctx.guest(vmid) else { continue };
             promised.take(target, ctx.memory(guest).unwrap_or(0));
             promised.guests.entry(target.clone()).or_default().insert(vmid);
-            for partner in along(ctx, guest, target) {
+            for partner in partners_to_move(ctx, guest, target) {
                 promised.take(target, ctx.memory(partner).unwrap_or(0));
             }
             if matches!(request, Request::Migrate { local_disks: true, .. }) {
@@ -110,7 +110,7 @@ impl Reservations {
 
 /// Whether a guest is arriving somewhere. Until its host's figures settle, they may count its
 /// memory in addition to what was promised.
-pub fn arriving(ctx: &PlanContext<'_>) -> bool {
+pub fn is_any_guest_arriving(ctx: &PlanContext<'_>) -> bool {
     let mut placed = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     ctx.ledger.requested().any(Request::migrates)
         || placed.any(|placed| ctx.replan_if_future(placed.at + SHOWN_WITHIN))
@@ -166,8 +166,11 @@ fn room(
         .ok_or_else(|| Blocker::temporary(phrase!(CAUSES, "memory_unread", host)))?;
     let reserve =
         if rules.keeps_reserve { reserve_bytes(ctx, host, memory.total_bytes) } else { 0 };
-    let preemptible =
-        if rules.preempts { ctx.preemptible_use(host, |guest| finishes(ctx, guest)).0 } else { 0 };
+    let preemptible = if rules.preempts {
+        ctx.preemptible_use(host, |guest| is_stoppable_batch_work(ctx, guest)).0
+    } else {
+        0
+    };
     let used = memory.used_bytes.saturating_sub(preemptible);
     let mut free = memory.total_bytes.saturating_sub(reserve).saturating_sub(used);
     let excess = promised.margin.map(|margin| Excess::of_all(ctx, host, margin));

@@ -29,19 +29,21 @@ use spot_model::{GuestKind, HostName, Question, RunState, Vmid};
 use spot_policy::Otherwise;
 
 use super::capacity::{
-    Candidate, Placement, Reservations, arriving, first_cause, fit, is_reported, is_room_uncertain,
-    place_all,
+    Candidate, Placement, Reservations, first_cause, fit, is_any_guest_arriving, is_reported,
+    is_room_uncertain, place_all,
 };
 use crate::ledger::{AttemptKind, Failure, NotMoved, StopCause};
-use crate::plan::constraints::affinity::{beside, follows, kept_together};
+use crate::plan::constraints::affinity::{follows, kept_together, partners_on_same_host};
 use crate::plan::constraints::harm::may_repeat;
 use crate::plan::constraints::load::Margin;
 use crate::plan::constraints::migratable::{
-    device_allows_stop, facts, may_ever_go, may_go, migratable, never_goes, unread,
+    configuration, device_allows_stop, may_ever_go, may_go, migratable, never_goes,
+    why_configuration_unknown,
 };
 use crate::plan::constraints::needed::{Dependent, Interruption, is_unneeded, serves_other_hosts};
 use crate::plan::constraints::rules::{
-    backoff, could_not_stop, fallback_hosts, ignored_shutdown, pve_hibernates, unlocked, waits,
+    backoff, could_not_stop, fallback_hosts, guest_waits_block, ignored_shutdown, pve_hibernates,
+    unlocked,
 };
 use crate::plan::constraints::shutdown::stops_anyway;
 use crate::plan::constraints::stopped_ha::must_leave;
@@ -157,7 +159,7 @@ fn is_halted(guest: Guest<'_>) -> bool {
 }
 
 /// What becomes of a guest that no other host takes.
-pub fn otherwise(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
+pub fn departure_without_target(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
     apply_otherwise(ctx, guest, keeps_host_on(guest, "", String::new()), NotMoved::OtherHostsOff)
 }
 
@@ -181,7 +183,7 @@ pub fn may_be_moved(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 /// Whether its rule lets it stop, as far as known.
 pub fn may_stop(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.may_sleep_with_host()
-        && matches!(otherwise(ctx, guest), Ok(_) | Err(Blocker::AwaitingData))
+        && matches!(departure_without_target(ctx, guest), Ok(_) | Err(Blocker::AwaitingData))
 }
 
 /// What would happen to each guest that uses `host` if the host were drained now.
@@ -410,7 +412,7 @@ fn assign_targets(
         candidates.push(Candidate {
             may_stop: may_stop(ctx, *guest) || leaves_stopped(ctx, *guest),
             local_disks: *local_disks,
-            along: beside(ctx, *guest),
+            along: partners_on_same_host(ctx, *guest),
             ..Candidate::new(*guest, hosts.clone())
         });
     }
@@ -462,7 +464,7 @@ fn apply_place(
             without_target(ctx, guest, if_unplaced, Some(Blocker::lasting(lack)))
         }
         // It may fit once all others have arrived.
-        FoundPlace::NoRoom(_) if goal == PlacementGoal::AllOrNone && arriving(ctx) => {
+        FoundPlace::NoRoom(_) if goal == PlacementGoal::AllOrNone && is_any_guest_arriving(ctx) => {
             Err(Blocker::AwaitingData)
         }
         FoundPlace::NoRoom(why) => without_target(ctx, guest, if_unplaced, Some(why)),
@@ -515,7 +517,7 @@ fn without_target(
             apply_otherwise(ctx, guest, if_it_stays, not_moved)
         }
         (Blocker::Temporary(why), _) | (Blocker::Lasting(_), Some(Blocker::Temporary(why))) => {
-            waits(guest.vmid, &guest.host, why.sentence).temporary()
+            guest_waits_block(guest.vmid, &guest.host, why.sentence).temporary()
         }
         (Blocker::Lasting(barred), unplaced) => {
             let causes = unplaced.iter().map(Blocker::to_string).chain([barred.sentence]);
@@ -587,7 +589,7 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
     }
     let (how, local_disks) = match migratable(ctx, guest) {
         Ok(way) => way,
-        Err(Blocker::AwaitingData) => return Err(unread(ctx, guest)),
+        Err(Blocker::AwaitingData) => return Err(why_configuration_unknown(ctx, guest)),
         Err(blocker) => return without_target(ctx, guest, blocker, None),
     };
     let (hosts, if_unplaced) = open_targets(ctx, guest, how);
@@ -622,7 +624,7 @@ fn unreported(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocker {
     } else {
         format!("{host} has not reported its guests yet")
     };
-    Blocker::Temporary(waits(guest.vmid, host, why))
+    Blocker::Temporary(guest_waits_block(guest.vmid, host, why))
 }
 
 /// Where a guest can go now, and what to report if none of these hosts has room for it.
@@ -636,7 +638,7 @@ fn open_targets(
     let mut temporary = None;
     let mut obstacle = None;
     for (host, rank) in fallback_hosts(ctx, guest) {
-        if !ctx.takes_in(host) {
+        if !ctx.accepts_evacuees(host) {
             // The host is coming up: no guest is stopped while it is about to be ready.
             if ctx.is_coming_up(host) {
                 return (open, Blocker::temporary(phrase!(CAUSES, "starting", host)));
@@ -733,6 +735,6 @@ fn decisive_cause(ctx: &PlanContext<'_>, guest: Guest<'_>, found: NotMoved) -> N
 
 /// The same as [`pve_hibernates`], by a configuration that is up to date.
 fn can_hibernate(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<bool> {
-    let facts = facts(ctx, guest).ok_or_else(|| unread(ctx, guest))?;
+    let facts = configuration(ctx, guest).ok_or_else(|| why_configuration_unknown(ctx, guest))?;
     Ok(pve_hibernates(guest, Some(facts)))
 }

@@ -29,7 +29,7 @@ use self::hysteresis::PoolNeed;
 pub use self::night::Carrier;
 pub use self::stay::{LastingObstacle, TURN_LASTS, lasting_obstacle, may_end_early};
 pub use self::voters::VoteOutlook;
-use super::capacity::{SHOWN_WITHIN, arriving};
+use super::capacity::{SHOWN_WITHIN, is_any_guest_arriving};
 use super::postponement;
 use crate::ledger::SAVING_LASTS;
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
@@ -168,7 +168,7 @@ fn fingerprint(ctx: &PlanContext<'_>) -> u64 {
         (vmid.0, guest.host.as_str(), guest.status.may_run()).hash(&mut hasher);
     }
     for (host, desired) in &ctx.desired {
-        let marked = ctx.ledger.host(host).mark.is_some();
+        let marked = ctx.ledger.host(host).hold.is_some();
         (desired.commanded(), marked, kept_off(ctx, host)).hash(&mut hasher);
     }
     hasher.finish()
@@ -178,7 +178,7 @@ fn fingerprint(ctx: &PlanContext<'_>) -> u64 {
 /// the figures are unreliable because guests move or hosts come up.
 fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
     // A guest on its way counts on two hosts, and a host that comes up has no figures yet.
-    let in_motion = arriving(ctx)
+    let in_motion = is_any_guest_arriving(ctx)
         || ctx.desired.keys().any(|host| matches!(ctx.state(host), HostState::Waking(_)));
     let fingerprint = fingerprint(ctx);
     let changes_now = pool.fingerprint != fingerprint;
@@ -243,7 +243,7 @@ fn is_measured(ctx: &PlanContext<'_>) -> bool {
 /// journal names stay chosen.
 fn has_started_while_guests_move(ctx: &PlanContext<'_>, before: &PoolState) -> bool {
     let has_started_lately = ctx.ledger.started.is_some_and(|at| ctx.now < at + MAX_CHOICE_AGE);
-    before.chosen_at.is_none() && has_started_lately && arriving(ctx)
+    before.chosen_at.is_none() && has_started_lately && is_any_guest_arriving(ctx)
 }
 
 /// Hosts that are on without a reason of their own.

@@ -252,7 +252,7 @@ fn loaded_guests<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Vec<Guest<'a>> {
     loaded
         .filter(|guest| in_use::may_be_interrupted(*guest))
         .filter(|guest| !ctx.ledger.has_request_for(guest.vmid))
-        .filter(|guest| timed::down(ctx, *guest).is_none())
+        .filter(|guest| timed::why_down(ctx, *guest).is_none())
         .collect()
 }
 

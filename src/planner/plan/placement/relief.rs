@@ -28,7 +28,10 @@ pub fn helps(ctx: &PlanContext<'_>, helper: &HostName, host: &HostName) -> bool 
 }
 
 /// The next guest of each full host that goes to a helper, and where.
-pub fn leaving(ctx: &PlanContext<'_>, promised: &Reservations) -> BTreeMap<Vmid, HostName> {
+pub fn next_relief_moves(
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
+) -> BTreeMap<Vmid, HostName> {
     let mut leaving = BTreeMap::new();
     for helper in ctx.policy.hosts().keys().filter(|helper| ctx.open_to_guests(helper)) {
         for when in ctx.policy.when_full_rules(helper) {
@@ -110,7 +113,7 @@ fn can_move_now(
     let candidate = Candidate::new(guest, vec![(helper.clone(), 0)]);
     may_help(ctx, guest, helper)
         && guest.lock.is_none()
-        && ctx.takes(helper, guest.vmid)
+        && ctx.brings_guest(helper, guest.vmid)
         && fit(ctx, promised, &[candidate]).is_ok()
 }
 

@@ -22,7 +22,7 @@ use crate::reasons::{Blocked, Guest, blocked};
 pub type StaysOn<'s> = &'s dyn Fn(&HostName) -> bool;
 
 /// A guest that keeps `host` on, whichever other hosts are on.
-pub fn stuck(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
+pub fn stuck_guest(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
     let may_not_stop =
         || ctx.guests_on(host).filter(|guest| guest.needs_room() && !may_stop(ctx, *guest));
     // The rules are checked first, because that needs no request to PVE.

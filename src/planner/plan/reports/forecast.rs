@@ -13,7 +13,9 @@ use spot_policy::Policy;
 use crate::ledger::NotMoved;
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::{Freshness, PlanContext};
-use crate::plan::placement::evacuation::{Departure, intrinsic_obstacle, may_stop, otherwise};
+use crate::plan::placement::evacuation::{
+    Departure, departure_without_target, intrinsic_obstacle, may_stop,
+};
 use crate::plan::placement::staying::lasting_need;
 use crate::reasons::{Blocker, Guest, PlanResult};
 
@@ -30,7 +32,7 @@ pub struct Forecast {
     pub host: HostName,
     pub why: NotMoved,
     /// What happens to it, with the host's name.
-    pub then: String,
+    pub consequence: String,
     /// Whether it will not run while its host sleeps, even if other guests delay that.
     pub stops: bool,
 }
@@ -38,7 +40,7 @@ pub struct Forecast {
 impl Forecast {
     /// `vm 201 has a PCI device (hostpci0): it will be shut down, not migrated`.
     pub fn sentence(&self) -> String {
-        format!("{} {} {}: {}", self.kind, self.guest, self.why, self.then)
+        format!("{} {} {}: {}", self.kind, self.guest, self.why, self.consequence)
     }
 }
 
@@ -97,18 +99,18 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
     let (why, departure, need) = ctx.with_freshness(Freshness::CachedOnly, || {
         Some((
             intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps))?,
-            otherwise(ctx, guest),
+            departure_without_target(ctx, guest),
             lasting_need(ctx, guest, &|_| false),
         ))
     })?;
     let fate =
         if host_sleeps { Fate::on_sleeping_host(guest, &departure) } else { Fate::StaysInPlace };
     let stops = fate.stops();
-    let then = match need {
+    let consequence = match need {
         Some(need) if stops => format!("it keeps {host} on while it {}", need.sentence),
         Some(_) | None => fate.sentence(&host),
     };
-    Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, then, stops })
+    Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, consequence, stops })
 }
 
 /// How a guest that a person asks for would keep `host` on after its lease, if it might.
@@ -277,7 +279,11 @@ guests:
     fn the_forecast_names_guests_that_will_not_migrate() {
         let plain = GuestFacts::default();
         let pci = GuestFacts {
-            devices: vec![PassthroughDevice { key: "hostpci0".into(), mapped: false, holds: true }],
+            devices: vec![PassthroughDevice {
+                key: "hostpci0".into(),
+                mapped: false,
+                prevents_migration: true,
+            }],
             ..GuestFacts::default()
         };
         let disk = GuestFacts {

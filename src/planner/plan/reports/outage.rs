@@ -15,7 +15,7 @@ pub fn report(ctx: &PlanContext<'_>, known: &[Blocked]) -> Vec<Blocked> {
     for host in ctx.policy.hosts().keys().filter(|host| !ctx.left_alone(host)) {
         let suspended = |lease: &Lease| {
             let outage = outage::suspension(ctx, host, lease)?;
-            lease.origin.asked().then(|| (lease.by.clone(), outage.condition))
+            lease.origin.is_requested().then(|| (lease.by.clone(), outage.condition))
         };
         let holders: BTreeMap<String, _> = active(ctx, host).filter_map(suspended).collect();
         if let Some(condition) = holders.values().next() {

@@ -9,7 +9,7 @@ use spot_messages::text;
 use spot_model::{HostName, Vmid};
 
 use crate::ledger::AttemptKind;
-use crate::plan::constraints::rules::{failed, waits};
+use crate::plan::constraints::rules::{failed, guest_waits_block};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::{Blocked, Guest};
 
@@ -45,7 +45,7 @@ fn block_if_retried(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
     awaited_on(ctx, guest)?;
     let because = failure.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
     let why = format!("its last request failed{because}; spot is trying again");
-    Some(waits(guest.vmid, &guest.host, why))
+    Some(guest_waits_block(guest.vmid, &guest.host, why))
 }
 
 /// Every guest that should run now and does not, whatever the cause, with the host that wants it.
@@ -96,7 +96,7 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
     } else {
         (format!("it has not started on {host} within 10 min"), text!(CAUSES, "remedy/start", vmid))
     };
-    Some(waits(vmid, &host, why).remedy(remedy))
+    Some(guest_waits_block(vmid, &host, why).remedy(remedy))
 }
 
 /// The first host with a reason that brings this guest, even if it cannot take it, and since when.

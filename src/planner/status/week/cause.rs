@@ -1,6 +1,6 @@
 //! Attributes the time in which a host is on to one cause, for the report of the week.
 
-use spot_messages::{ReasonCode, Text, ends_by, text};
+use spot_messages::{ReasonCode, Text, remedy_for_reason, text};
 use spot_model::{HostName, Mode};
 
 use crate::ledger::{OnCause, OnKind};
@@ -13,7 +13,7 @@ pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
         MainReason::SetAside(ReasonText { code, sentence, .. }) => {
             // To end that would save nothing while the host has reasons to be on.
             let is_needed = plan.desired.get(host).is_some_and(DesiredState::wanted);
-            let remedy = if is_needed { Text::default() } else { ends_by(code, host) };
+            let remedy = if is_needed { Text::default() } else { remedy_for_reason(code, host) };
             cause(OnKind::LeftAlone, code.as_str(), sentence.clone(), remedy)
         }
         // A QDevice would save nothing while its guests keep the host on too.

@@ -64,7 +64,7 @@ fn sent(
         published: watched,
         search: Arc::new(|_| Ok(SearchResults::default())),
         past: Arc::new(move |_| Ok(past.clone())),
-        counting: Arc::new(ProcessCounters::default),
+        process_counters: Arc::new(ProcessCounters::default),
     };
     let settings = WebSettings {
         password: None,

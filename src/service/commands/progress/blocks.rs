@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, Text, ends_by, text};
+use spot_messages::{BlockCode, Text, remedy_for_reason, text};
 use spot_model::{HostName, Question};
 use spot_planner::ledger::{AttemptKind, Wants};
 use spot_planner::reasons::Blocked;
@@ -43,7 +43,7 @@ impl TurnSnapshot<'_> {
             Some(_) => reason.sentence.clone(),
             None => format!("{host} stays on: {}", reason.sentence),
         };
-        let remedy = ends_by(&reason.code, host);
+        let remedy = remedy_for_reason(&reason.code, host);
         let mut view = self.waiting_or_refused(command, &why, remedy, until, true);
         if until.is_some()
             && let Some(obstacle) = self.plan.vote_outlook.kept_on_by_guests(host)

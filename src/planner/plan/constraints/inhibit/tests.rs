@@ -300,7 +300,7 @@ fn a_reported_block_stands_until_the_new_answer() {
                 matches!(said, Err(Blocker::Lasting(one)) if one.code.as_str() == code),
                 expected
             );
-            assert!(ctx.into_questions_and_revisit().0.contains(&Question::Storages));
+            assert!(ctx.take_questions_and_revisit().0.contains(&Question::Storages));
         }
         crate::detect::apply(&mut ledger, now().civil, &reported).unwrap();
     }

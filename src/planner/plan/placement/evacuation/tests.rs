@@ -10,7 +10,7 @@ use spot_model::{
 };
 
 use self::Outcome::{Hibernates, KeepsHostOn, Moves, ShutsDown, Undecided};
-use super::{Departure, Reservations, departures, otherwise};
+use super::{Departure, Reservations, departure_without_target, departures};
 use crate::ledger::{AttemptKind, Failure, GuestRecord, Ledger};
 use crate::plan::{PlanContext, PreviousTurn, build_context};
 use crate::reasons::{Blocker, PlanResult};
@@ -66,7 +66,8 @@ fn vm() -> TestGuest {
 }
 
 fn vm_with_device(key: &str) -> TestGuest {
-    let devices = vec![PassthroughDevice { key: key.into(), mapped: false, holds: true }];
+    let devices =
+        vec![PassthroughDevice { key: key.into(), mapped: false, prevents_migration: true }];
     TestGuest { configuration: Some(GuestFacts { devices, ..GuestFacts::default() }), ..vm() }
 }
 
@@ -129,7 +130,7 @@ guests:
 fn row(guest: &TestGuest) -> [Outcome; 5] {
     RULES.map(|rule| {
         let rule = format!("prefer: [host2], otherwise: {rule}");
-        outcome(guest, &rule, |ctx| otherwise(ctx, ctx.guest(VMID).unwrap()))
+        outcome(guest, &rule, |ctx| departure_without_target(ctx, ctx.guest(VMID).unwrap()))
     })
 }
 

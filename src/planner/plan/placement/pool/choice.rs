@@ -20,7 +20,7 @@ use crate::plan::placement::capacity::{Candidate, Reservations, demand};
 use crate::plan::placement::demand::Demand;
 use crate::plan::placement::evacuation::reachable;
 use crate::plan::placement::postponement::keeps_its_place;
-use crate::plan::placement::staying::{must_run, stuck};
+use crate::plan::placement::staying::{must_run, stuck_guest};
 use crate::reasons::cost::{costs, saves_enough};
 use crate::reasons::schedule::{kept_off, openings};
 use crate::reasons::wake_card::is_expected_to_wake;
@@ -308,7 +308,7 @@ pub fn is_uninhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// Whether the pool may give guests to a host: nobody has sent it off or drained it.
 fn may_take_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let off_for_test_wake = ctx.desired_state(host).is_none_or(|desired| desired.off_for_test_wake);
-    !kept_off(ctx, host) && ctx.ledger.host(host).mark.is_none() && !off_for_test_wake
+    !kept_off(ctx, host) && ctx.ledger.host(host).hold.is_none() && !off_for_test_wake
 }
 
 /// Whether a block of this kind has stood for a while.
@@ -327,7 +327,7 @@ fn is_held(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     has_lasted(ctx, host, keeps_host_on)
         || (!is_expected_to_wake(ctx, host) && may_take_guests(ctx, host))
         || is_kept_by_tag(ctx, host, settings)
-        || stuck(ctx, host).is_some()
+        || stuck_guest(ctx, host).is_some()
 }
 
 /// Whether the stay tag keeps a host on.

@@ -34,7 +34,7 @@ fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
     let (stopped, cause) = guest.record.stopped()?;
     let host = &guest.host;
     let record = ctx.ledger.host(host);
-    if guest.preemptible() || record.mark.is_some() || kept_off(ctx, host) || ctx.wanted(host) {
+    if guest.preemptible() || record.hold.is_some() || kept_off(ctx, host) || ctx.wanted(host) {
         return None;
     }
     let since = match cause {
@@ -75,7 +75,7 @@ fn preferred_since(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp>
         return None;
     }
     let better = guest.preferred_hosts().iter().take_while(|other| **other != guest.host);
-    let mut better = better.filter(|other| ctx.takes(other, guest.vmid));
+    let mut better = better.filter(|other| ctx.brings_guest(other, guest.vmid));
     let target = better.find(|other| has_room(ctx, &Reservations::in_flight(ctx), guest, other))?;
     let reasons = ctx.reasons(target).iter().filter(|reason| reason.brings(guest.vmid));
     reasons

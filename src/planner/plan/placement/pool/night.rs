@@ -10,7 +10,7 @@ use spot_model::{HostName, Vmid};
 use super::choice::PoolProblem;
 use crate::plan::constraints::migratable::unfit_preferred_hosts;
 use crate::plan::context::PlanContext;
-use crate::plan::placement::staying::{StaysOn, kept_for_others, lasting_need, stuck};
+use crate::plan::placement::staying::{StaysOn, kept_for_others, lasting_need, stuck_guest};
 use crate::reasons::{Blocked, Blocker, CarriedGuests, ReasonSource};
 
 /// A host that stays on at night.
@@ -29,8 +29,8 @@ pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
     let on = problem.cheapest_without_wakes();
     let mut carriers = problem.carriers(&problem.exchange(&on).unwrap_or(on));
     for host in problem.held.iter().filter(|host| !ctx.is_always_on(host)) {
-        if let Some(guest) = stuck(ctx, host) {
-            carriers.insert(host.clone(), stuck_guest(guest));
+        if let Some(guest) = stuck_guest(ctx, host) {
+            carriers.insert(host.clone(), carrying_stuck_guest(guest));
         }
     }
     let carrying: BTreeSet<HostName> = carriers.keys().cloned().collect();
@@ -41,7 +41,7 @@ pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
     });
     for host in others {
         if let Some(guest) = kept_for_others(ctx, host, &stays_on) {
-            carriers.insert(host.clone(), stuck_guest(guest.vmid));
+            carriers.insert(host.clone(), carrying_stuck_guest(guest.vmid));
         }
     }
     let carrier =
@@ -58,7 +58,7 @@ fn is_on_for_good(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 }
 
 /// A guest that stays on its host whatever room the others have.
-fn stuck_guest(guest: Vmid) -> CarriedGuests {
+fn carrying_stuck_guest(guest: Vmid) -> CarriedGuests {
     CarriedGuests { guests: vec![guest], full: Vec::new(), bytes: 0 }
 }
 

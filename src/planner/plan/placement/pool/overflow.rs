@@ -100,7 +100,7 @@ fn never_fits(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> boo
 /// Whether `host` is off and will be woken to help others of `when`.
 fn comes_first(ctx: &PlanContext<'_>, host: &HostName, when: &WhenFull) -> bool {
     let record = ctx.ledger.host(host);
-    let can_be_woken = record.mark.is_none() && record.failure(AttemptKind::Wake).is_none();
+    let can_be_woken = record.hold.is_none() && record.failure(AttemptKind::Wake).is_none();
     let helps_the_same_hosts =
         |rule: &WhenFull| rule.hosts.iter().all(|other| when.hosts.contains(other));
     let mut helper_rules = helper_rules(ctx, host);

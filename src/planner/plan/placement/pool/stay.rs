@@ -10,7 +10,7 @@ use super::choice::is_kept_by_tag;
 use super::overflow::is_helper;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::evacuation::may_stop;
-use crate::plan::placement::staying::{kept_for_others, stuck};
+use crate::plan::placement::staying::{kept_for_others, stuck_guest};
 use crate::reasons::wake_card::is_expected_to_wake;
 use crate::reasons::{Guest, Reason, ReasonSource};
 
@@ -193,7 +193,7 @@ pub fn lasting_obstacle<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<La
     if is_kept_by_tag(ctx, host, settings) {
         return Some(LastingObstacle::StayTag);
     }
-    let guest = ctx.guest(stuck(ctx, host)?)?;
+    let guest = ctx.guest(stuck_guest(ctx, host)?)?;
     // A guest with windows of its own keeps its host on only until they close, unless another
     // one needs it.
     if guest.has_schedule() || may_stop(ctx, guest) {

@@ -196,7 +196,7 @@ pub fn turns_are_safe(ctx: &PlanContext<'_>) -> bool {
 
 fn is_up_and_ready(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
-    ctx.state(host).serves() && record.ready.is_some() && !record.undecided()
+    ctx.state(host).serves() && record.ready.is_some() && !record.is_boot_undecided()
 }
 
 fn handover_takes(ctx: &PlanContext<'_>, hosts: &[&HostName]) -> Duration {

@@ -383,7 +383,7 @@ impl FutureVoter {
 
 /// When a host that was shut down manually can be a voter again.
 fn away_until(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
-    let may_vote = votes_of(ctx, host) > 0 && ctx.ledger.host(host).mark.is_none();
+    let may_vote = votes_of(ctx, host) > 0 && ctx.ledger.host(host).hold.is_none();
     if !may_vote || ctx.shut_down_manually(host).is_none() {
         return None;
     }

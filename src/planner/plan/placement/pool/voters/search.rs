@@ -6,7 +6,7 @@ use spot_model::{HostName, Question};
 
 use super::candidates::{Candidates, Hosts, have_enough_votes, is_called, may_not_come};
 use crate::plan::context::PlanContext;
-use crate::plan::placement::capacity::arriving;
+use crate::plan::placement::capacity::is_any_guest_arriving;
 use crate::plan::placement::pool::cheapest::cheapest;
 use crate::plan::placement::pool::choice::{PoolProblem, is_uninhibited};
 use crate::plan::placement::pool::stay::TURN_LASTS;
@@ -124,7 +124,7 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         let mut choice = VoterChoice { next_voters: voters.clone(), voters, called: Hosts::new() };
         self.call_cheaper_hosts(&kept_on, &mut choice);
         // While guests move or their configurations are being read, their room is not known.
-        if self.room.get().is_some_and(|room| !room.certain || arriving(self.ctx)) {
+        if self.room.get().is_some_and(|room| !room.certain || is_any_guest_arriving(self.ctx)) {
             return self.unchanged();
         }
         choice
