@@ -19,7 +19,6 @@ use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Serialize;
 use spot_io::policy_source::{self, PolicyOrigin, PolicyRevision};
-use spot_messages::phrase;
 use spot_policy::Policy;
 use spot_policy::text::{self, Diagnostic, PolicyFile, Severity, SourceMarks};
 
@@ -167,7 +166,7 @@ fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
         "--live is for policies; `spot doctor` compares {} with the cluster",
         plain(&name)
     );
-    anyhow::ensure!(args.against.is_none(), phrase!(CHECK, "against/no_folder"));
+    anyhow::ensure!(args.against.is_none(), changes::NEEDS_A_FOLDER);
     let faults = Config::check(path).map_err(anyhow::Error::msg)?;
     let valid = faults.iter().all(|fault| fault.severity != Severity::Error);
     match args.format {

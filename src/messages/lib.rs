@@ -5,17 +5,12 @@
 //! web UI, the metrics and the journal use the same rows.
 
 mod advise;
-mod api;
 mod blocked;
 mod causes;
-mod check;
 mod codes;
 mod commands;
 mod entries;
-mod init;
-mod journal;
 mod machines;
-mod notices;
 mod page;
 mod policies;
 pub mod problems;
@@ -36,17 +31,12 @@ use std::fmt::Display;
 use std::time::Duration;
 
 pub use advise::ROWS as ADVISE;
-pub use api::ROWS as API;
 pub use blocked::ROWS as BLOCKED;
 pub use causes::ROWS as CAUSES;
-pub use check::ROWS as CHECK;
 pub use codes::{BlockCode, ModeCode, ReasonCode};
 pub use commands::ROWS as COMMANDS;
 pub use entries::EntryKind;
-pub use init::ROWS as INIT;
-pub use journal::ROWS as JOURNAL;
 pub use machines::ROWS as MACHINES;
-pub use notices::ROWS as NOTICES;
 pub use page::ROWS as PAGE;
 pub use policies::{NOTHING, ROWS as POLICIES};
 pub use purposes::{Purpose, PurposeCode, purpose};
@@ -65,26 +55,21 @@ pub use week::ROWS as WEEK;
 pub type Row = (&'static str, &'static str, &'static str);
 
 /// All tables with their names.
-pub const TABLES: [(&str, &[Row]); 21] = [
+pub const TABLES: [(&str, &[Row]); 16] = [
     ("blocked", BLOCKED),
     ("causes", CAUSES),
     ("refusals", REFUSALS),
     ("reasons", REASONS),
-    ("journal", JOURNAL),
     ("machines", MACHINES),
     ("replies", REPLIES),
-    ("notices", NOTICES),
     ("quorum", QUORUM),
     ("policies", POLICIES),
     ("service", SERVICE),
-    ("check", CHECK),
     ("commands", COMMANDS),
-    ("init", INIT),
     ("setup", SETUP),
     ("advise", ADVISE),
     ("page", PAGE),
     ("week", WEEK),
-    ("api", API),
     ("states", states::ROWS),
     ("purposes", purposes::ROWS),
 ];

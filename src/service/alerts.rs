@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use spot_messages::problems::{
     AT_ONCE, AlertRule, Flag, REBOOT_GRACE, TRANSIENT_FAULT_GRACE, WASTES_POWER_FOR,
 };
-use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, advice, list};
+use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, list};
 use spot_planner::detect::LOST_AFTER;
 use spot_planner::ledger::{BY_HAND, EndedLease, StopCause, Wants};
 use spot_planner::reasons::Blocked;
@@ -220,6 +220,16 @@ fn is_news(at: Timestamp, status: &Status) -> bool {
     status.at.duration_since(at).unsigned_abs() < MAX_EVENT_AGE
 }
 
+/// Says that a newer policy was refused. The command line shows the same sentence.
+pub fn refused_policy_sentence(why: &str) -> String {
+    format!("a newer policy was refused, the last valid one stays: {why}")
+}
+
+/// Says that the policies cannot be fetched. The command line shows the same sentence.
+pub fn unreached_policy_sentence(why: &str) -> String {
+    format!("{why}; the policy in force stays")
+}
+
 /// What this status shows to be wrong now, as far as its cause is known.
 pub fn states(status: &Status) -> Vec<Alert> {
     let mut found = Vec::new();
@@ -231,11 +241,13 @@ pub fn states(status: &Status) -> Vec<Alert> {
         found.extend(Alert::defined(key, trouble.sentence.clone(), trouble.remedy.clone()));
     }
     if let Some(why) = &status.policy.refused {
-        let (sentence, remedy) = advice!(NOTICES, "refused", why);
+        let sentence = refused_policy_sentence(why);
+        let remedy = "spot check shows every error with its line";
         found.extend(Alert::defined(AlertTopic::PolicyRefused.cluster_key(), sentence, remedy));
     }
     if let Some(why) = &status.policy.unreached {
-        let (sentence, remedy) = advice!(NOTICES, "unreached", why);
+        let sentence = unreached_policy_sentence(why);
+        let remedy = "spot doctor tries to fetch the policies and shows the error";
         found.extend(Alert::defined(AlertTopic::PolicyUnreached.cluster_key(), sentence, remedy));
     }
     for host in &status.hosts {

@@ -1,12 +1,14 @@
 //! `spot check --against REV`: what the policies change, in the sentences of the journal.
 
 use spot_io::policy_source::{PolicyOrigin, read_at_revision};
-use spot_messages::phrase;
 use spot_policy::preview::preview;
 use spot_policy::{Policy, text};
 
 use super::CheckFormat;
 use crate::terminal::output::{self, Console, plain};
+
+pub(super) const NEEDS_A_FOLDER: &str = "--against compares policies in a git checkout; name \
+                                         their folder, as in `spot check --against main policies`";
 
 pub(super) async fn since(
     revision: &str,
@@ -14,7 +16,7 @@ pub(super) async fn since(
     policy: &Policy,
 ) -> anyhow::Result<Vec<String>> {
     let PolicyOrigin::Folder(path) = origin else {
-        anyhow::bail!(phrase!(CHECK, "against/no_folder"));
+        anyhow::bail!(NEEDS_A_FOLDER);
     };
     let files = read_at_revision(path, revision).await.map_err(|why| {
         anyhow::anyhow!("{} cannot be compared with {revision}: {why}", path.display())

@@ -1,7 +1,7 @@
 //! Status, plan and why for people, with the most important information at the top.
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, ReasonCode, Text, phrase};
+use spot_messages::{BlockCode, ReasonCode, Text};
 use spot_planner::ledger::{StopCause, Wants};
 use spot_planner::status::{
     BlockView, BookingView, CarrierView, CommandState, CommandView, EvidenceCode, ForecastView,
@@ -9,6 +9,7 @@ use spot_planner::status::{
     Purpose, ReasonView, RunCode, Savings, StateCode, Status, VoterView, VotesView, WhyView,
     WindowView,
 };
+use spot_service::alerts::{refused_policy_sentence, unreached_policy_sentence};
 
 use crate::terminal::hints::adapt_commands;
 use crate::terminal::output::{Console, Style, plain, table};
@@ -94,13 +95,13 @@ fn warnings(console: &Console, status: &Status) -> String {
     if let Some(refused) = &status.policy.refused
         && !status.has_problem(BlockCode::PolicyRefused)
     {
-        let text = phrase!(NOTICES, "refused", why = plain(refused));
+        let text = refused_policy_sentence(&plain(refused));
         out += &format!("{}\n", console.wrapped("! ", "  ", &text));
     }
     if let Some(unreached) = &status.policy.unreached
         && !status.has_problem(BlockCode::PolicyUnreached)
     {
-        let text = phrase!(NOTICES, "unreached", why = plain(unreached));
+        let text = unreached_policy_sentence(&plain(unreached));
         out += &format!("{}\n", console.wrapped("! ", "  ", &text));
     }
     let mut unlisted = Vec::new();

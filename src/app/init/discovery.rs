@@ -14,7 +14,7 @@ use jiff::tz::TimeZone;
 use spot_advise::hosts::{self, ServedStorage};
 use spot_advise::time_zone;
 use spot_io::address::Address;
-use spot_messages::{list, phrase};
+use spot_messages::list;
 use spot_model::{HostName, Mac, Tier};
 use spot_pve::{
     Access, ApiAddress, Fingerprint, Secret, Survey, SurveyedCluster, SurveyedNode, TlsTransport,
@@ -259,7 +259,7 @@ impl DiscoveredCluster {
                 "{url} is not {host}: it shows the certificate {shown}, but that of {host} is \
                  {known}"
             )),
-            None => Err(phrase!(INIT, "certificate/unknown", host)),
+            None => Err(unknown_certificate(node)),
         }
     }
 
@@ -445,6 +445,11 @@ fn bare_secret(secret: &Secret, token: &str) -> anyhow::Result<Secret> {
     let remedy = "enter only the `value` that `pveum user token add` showed".to_owned();
     anyhow::ensure!(!text.is_empty() && text.bytes().all(plain), "{why}; {remedy}");
     Ok(Secret::new(text))
+}
+
+/// The error for a host of which the cluster lists no fingerprint.
+pub(super) fn unknown_certificate(node: &SurveyedNode) -> String {
+    format!("the cluster does not know the certificate of {}", node.node)
 }
 
 #[cfg(test)]

@@ -1,11 +1,10 @@
 //! Finds for one more host what `spot init` finds for all: address, certificate and MAC.
 
 use anyhow::Context;
-use spot_messages::phrase;
 use spot_model::Mac;
 use spot_pve::{SurveyedNode, Trust};
 
-use super::discovery::DiscoveredCluster;
+use super::discovery::{DiscoveredCluster, unknown_certificate};
 use super::{AccessArgs, url_of};
 use crate::config::Config;
 use crate::terminal::questions::Prompter;
@@ -45,9 +44,7 @@ impl KnownCluster {
         let url = url_of(&self.0, node, args, ask).await?;
         ask.all_answered()?;
         let url = url.expect("answered");
-        let pin = node
-            .fingerprint
-            .with_context(|| phrase!(INIT, "certificate/unknown", host = node.node))?;
+        let pin = node.fingerprint.with_context(|| unknown_certificate(node))?;
         let shown = spot_pve::presented_certificate(&url).await.map_err(anyhow::Error::msg)?;
         let is_issued_by_cluster = config.access.addresses.values().any(|api| {
             matches!(api.trust, Trust::Authority(_) | Trust::Either(..))

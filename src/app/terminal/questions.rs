@@ -11,17 +11,17 @@ use std::io::{BufRead, IsTerminal, Write};
 
 use nix::sys::termios::{self, FlushArg, LocalFlags, SetArg};
 pub use progress::Progress;
-use spot_messages::phrase;
 use spot_pve::Secret;
 
 use crate::terminal::output::{Console, plain};
 
 /// A secret of PVE has 36 characters.
 const SECRET_AT_MOST_BYTES: usize = 4_096;
+const INPUT_ENDED: &str = "the input ended before all questions were answered";
 
 /// The user has pressed Ctrl-C at a question.
 #[derive(Debug, thiserror::Error)]
-#[error("{}", "cancelled".to_owned())]
+#[error("cancelled")]
 pub struct Interrupted;
 
 pub struct Prompter {
@@ -288,7 +288,7 @@ fn line(question: &str) -> anyhow::Result<String> {
     prompt(question)?;
     let mut answer = Vec::new();
     if std::io::stdin().lock().read_until(b'\n', &mut answer)? == 0 {
-        anyhow::bail!(phrase!(INIT, "ended"));
+        anyhow::bail!(INPUT_ENDED);
     }
     Ok(String::from_utf8_lossy(&answer).into_owned())
 }
@@ -324,12 +324,9 @@ fn until_enter(from: impl BufRead) -> anyhow::Result<String> {
             }
             byte => typed.push(byte),
         }
-        anyhow::ensure!(
-            typed.len() <= SECRET_AT_MOST_BYTES,
-            "that is too long for a secret".to_owned()
-        );
+        anyhow::ensure!(typed.len() <= SECRET_AT_MOST_BYTES, "that is too long for a secret");
     }
-    anyhow::bail!(phrase!(INIT, "ended"))
+    anyhow::bail!(INPUT_ENDED)
 }
 
 #[cfg(test)]

@@ -266,18 +266,17 @@ impl fmt::Display for Entry {
             }
             Entry::HostLeft { host, leaving, began, .. } => match leaving {
                 LeaveCause::BySpot => format!("{host} is off"),
-                LeaveCause::ByOthers => phrase!(JOURNAL, "host_left/others", host),
-                LeaveCause::Vanished if began.is_some() => {
-                    phrase!(JOURNAL, "host_left/others", host)
+                LeaveCause::Vanished if began.is_none() => {
+                    format!("{host} was lost: it left the cluster without a shutdown")
+                }
+                LeaveCause::ByOthers | LeaveCause::Vanished => {
+                    format!("{host} was shut down or rebooted, but not by spot")
                 }
                 LeaveCause::OnBattery => {
                     format!("{host} was shut down while the UPS was on battery")
                 }
                 LeaveCause::BeforeFirstLook => {
                     format!("{host} was off when spot began to watch it")
-                }
-                LeaveCause::Vanished => {
-                    format!("{host} was lost: it left the cluster without a shutdown")
                 }
             },
             Entry::WakeEstimated { host, policy, boot_seconds, guests, move_seconds, .. } => {

@@ -20,7 +20,6 @@ use axum::middleware::map_response;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{any, get, post};
 pub use options::ValueParsers;
-use spot_messages::advice;
 
 use super::Web;
 use crate::control::ControlServer;
@@ -66,10 +65,14 @@ async fn always_json(answer: Response) -> Response {
 }
 
 async fn unknown(_caller: ApiCaller, method: Method, uri: Uri) -> ApiError {
-    ApiError::new(StatusCode::NOT_FOUND, advice!(API, "no_route", method, path = uri.path()))
+    no_route(StatusCode::NOT_FOUND, &method, &uri)
 }
 
 async fn wrong_method(method: Method, uri: Uri) -> ApiError {
-    let advice = advice!(API, "no_route", method, path = uri.path());
-    ApiError::new(StatusCode::METHOD_NOT_ALLOWED, advice)
+    no_route(StatusCode::METHOD_NOT_ALLOWED, &method, &uri)
+}
+
+fn no_route(status: StatusCode, method: &Method, uri: &Uri) -> ApiError {
+    let sentence = format!("the API has no {method} {}", uri.path());
+    ApiError::new(status, (sentence, "/api/v1/openapi.json lists all routes".to_owned()))
 }

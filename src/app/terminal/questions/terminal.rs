@@ -6,7 +6,6 @@ use std::io::{ErrorKind, IsTerminal};
 use dialoguer::Input;
 use dialoguer::console::{Key, Term};
 use dialoguer::theme::Theme;
-use spot_messages::phrase;
 
 /// Prints a question as it is worded, without punctuation of its own.
 struct Verbatim;
@@ -90,7 +89,7 @@ pub fn menu(
 fn describe(error: std::io::Error) -> anyhow::Error {
     match error.kind() {
         ErrorKind::Interrupted => super::Interrupted.into(),
-        ErrorKind::UnexpectedEof => anyhow::anyhow!(phrase!(INIT, "ended")),
+        ErrorKind::UnexpectedEof => anyhow::anyhow!(super::INPUT_ENDED),
         _ => error.into(),
     }
 }

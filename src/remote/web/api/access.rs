@@ -188,6 +188,13 @@ impl ApiError {
     pub(super) fn bad(advice: (String, String)) -> ApiError {
         ApiError::new(StatusCode::BAD_REQUEST, advice)
     }
+
+    /// For a request that would wait or stream while all places for that are taken.
+    pub(super) fn too_many_waiting() -> ApiError {
+        let sentence = "too many requests are already waiting or streaming".to_owned();
+        let remedy = "try again in a few seconds".to_owned();
+        ApiError::new(StatusCode::SERVICE_UNAVAILABLE, (sentence, remedy))
+    }
 }
 
 impl IntoResponse for ApiError {

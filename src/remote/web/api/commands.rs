@@ -8,7 +8,7 @@ use axum::extract::Path;
 use axum::http::{StatusCode, Uri};
 use axum::response::Response;
 use serde::Serialize;
-use spot_messages::{about, advice};
+use spot_messages::about;
 use spot_model::HostName;
 use spot_planner::status::{CommandPreview, CommandView};
 use spot_service::{Command, CommandReply, GuestRef};
@@ -166,7 +166,7 @@ async fn execute(
         return Err(wrong("wait", &format!("a request waits {} at most", about(WAITS_AT_MOST))));
     }
     // The place is taken first, so that a request that cannot wait changes nothing.
-    let full = |_| ApiError::new(StatusCode::SERVICE_UNAVAILABLE, advice!(API, "too_many"));
+    let full = |_| ApiError::too_many_waiting();
     let _place = wait.map(|_| caller.web.0.api_waiters.try_acquire()).transpose().map_err(full)?;
     let reply = if is_preview {
         preview(caller, command).await?

@@ -8,7 +8,6 @@ use axum::body::Body;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use futures_util::stream;
-use spot_messages::advice;
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::access::{ApiCaller, ApiError, json};
@@ -26,7 +25,7 @@ pub(super) async fn control(
         return Ok(json(StatusCode::OK, &ServerEnvelope { v: VERSION, what }));
     }
     let Ok(place) = caller.web.0.api_waiters.clone().try_acquire_owned() else {
-        return Err(ApiError::new(StatusCode::SERVICE_UNAVAILABLE, advice!(API, "too_many")));
+        return Err(ApiError::too_many_waiting());
     };
     let follower = Follower { feed: caller.api.control.feed(), caller, _place: place };
     // nginx would otherwise buffer the stream.
