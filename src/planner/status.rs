@@ -57,7 +57,7 @@ use spot_messages::{BlockCode, ReasonCode, Text, codes, remedy_for_reason, text}
 pub use spot_messages::{EntryKind, ModeCode, Purpose, PurposeCode, StageCode, StateCode, about};
 use spot_model::operation::OperationId;
 use spot_model::request::Move;
-use spot_model::{BackupRun, Here, HostName, Mode, Moment, Observation, Vmid};
+use spot_model::{BackupRun, Here, HostName, Mode, Moment, Observation, ObservationPart, Vmid};
 use spot_policy::Policy;
 pub use spot_policy::preview::NOTHING;
 use under_way::operations;
@@ -147,6 +147,10 @@ pub struct Status {
     pub energy: EnergyView,
     /// What could not be observed, one sentence each.
     pub gaps: Vec<String>,
+    /// Whether PVE's resources or tasks are among the gaps. It is known only in the service's
+    /// process.
+    #[serde(skip)]
+    pub poll_has_gap: bool,
     /// Why the running service does not act (its disk is full, …).
     pub trouble: Option<ServiceTrouble>,
     /// Why the service does not run with `spot.yaml` as it is now; absent if it does.
@@ -379,6 +383,8 @@ impl Status {
             savings,
             energy: EnergyView::of(ledger, None, price.map(|price| price.currency.clone())),
             gaps: seen.gaps.iter().map(ToString::to_string).collect(),
+            poll_has_gap: !seen.has_part(ObservationPart::Resources)
+                || !seen.has_part(ObservationPart::Tasks),
             trouble: service_state.trouble.clone(),
             config_change: None,
         }

@@ -245,6 +245,7 @@ impl OfflineState {
             savings: Savings::default(),
             energy: spot_planner::status::EnergyView::of(&self.ledger, None, None),
             gaps: vec![format!("could not see the cluster: {}", self.unasked)],
+            poll_has_gap: false,
             trouble: None,
             config_change: None,
         }

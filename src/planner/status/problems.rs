@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 pub use spot_messages::problems::{AlertKind, Severity};
 use spot_messages::{BlockCode, Text};
-use spot_model::{Gap, HostName, ObservationPart, Vmid};
+use spot_model::{HostName, Vmid};
 use spot_policy::AcceptedProblem;
 
 use super::Status;
@@ -57,15 +57,9 @@ impl Problem {
 
 impl Status {
     /// Whether the basic poll was complete. Other gaps, such as that of one machine, do not count.
+    /// Only the service may ask this: a status that was read from JSON lacks `poll_has_gap`.
     pub fn is_complete(&self) -> bool {
-        let is_missing = |gap: &String, part: ObservationPart| {
-            gap.starts_with(&Gap { what: part.name().into(), why: String::new() }.to_string())
-        };
-        self.quorate.is_some()
-            && !self.gaps.iter().any(|gap| {
-                is_missing(gap, ObservationPart::Resources)
-                    || is_missing(gap, ObservationPart::Tasks)
-            })
+        self.quorate.is_some() && !self.poll_has_gap
     }
 
     /// The problems about which the owner should do something.

@@ -3,8 +3,12 @@
 
 use serde_json::{Value, json};
 use spot_backend::Secret;
-use spot_planner::ledger::Wants;
-use spot_planner::status::{BlockView, PolicyView, ServiceTrouble, StateCode, Status};
+use spot_model::{Gap, Here, Mode, Moment, Observation};
+use spot_planner::ledger::{Ledger, Wants};
+use spot_planner::plan::Plan;
+use spot_planner::status::{
+    BlockView, PolicyView, ServiceState, ServiceTrouble, StateCode, Status,
+};
 use spot_service::problems::ProblemList;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
@@ -220,9 +224,18 @@ fn an_open_warning_is_named_every_week_until_the_policy_has_the_line_that_accept
 #[test]
 fn only_a_gap_in_the_poll_keeps_a_problem_from_ending() {
     for (what, notices) in [("machine nas", 2), ("resources", 1)] {
-        let gaps = vec![spot_model::Gap { what: what.into(), why: "no answer".into() }.to_string()];
+        let moment = Moment { civil: at(0), monotonic: Duration::ZERO };
+        let mut seen = Observation::blank(moment);
+        seen.gaps.push(Gap { what: what.into(), why: "no answer".into() });
+        let service = ServiceState::new("home", Mode::Act, Here::Outside);
+        let Status { gaps, poll_has_gap, .. } =
+            Status::of(None, &seen, &Ledger::default(), &Plan::default(), &service);
         let mut story = every(0..300, |at| missing(at, "missing"));
-        story.extend(every(300..900, |at| Status { gaps: gaps.clone(), ..missing(at, "awake") }));
+        story.extend(every(300..900, |at| Status {
+            gaps: gaps.clone(),
+            poll_has_gap,
+            ..missing(at, "awake")
+        }));
         assert_eq!(told_of(story).len(), notices, "{what}");
     }
 }
