@@ -368,7 +368,7 @@ fn replication_notes(home: &Home, host: &HostName, has_windows: bool) -> Vec<Str
     let mut notes = Vec::new();
     let jobs = home.findings.replications.iter();
     for job in jobs.filter(|job| job.enabled && is_target(home, host, job)) {
-        if !has_windows && let Some(guest) = job.ha_guest(&home.findings.seen) {
+        if let Some(guest) = job.ha_guest_with_old_replica(&home.findings.seen, has_windows) {
             let risk = phrase!(ADVISE, "old_replica", guest, host);
             let remedy = phrase!(ADVISE, "old_replica/remedy", host);
             notes.push(format!("{risk}. To avoid that, {remedy}."));

@@ -83,8 +83,16 @@ pub struct SurveyedJob {
 }
 
 impl SurveyedJob {
-    /// Its guest, if the HA manager would start that from the replica after a failure.
-    pub fn ha_guest(&self, seen: &spot_model::Observation) -> Option<spot_model::Vmid> {
+    /// Its guest, if the HA manager would start that from an old replica after a failure. The
+    /// replica grows old if no window ever wakes the target of the job.
+    pub fn ha_guest_with_old_replica(
+        &self,
+        seen: &spot_model::Observation,
+        target_has_windows: bool,
+    ) -> Option<spot_model::Vmid> {
+        if target_has_windows {
+            return None;
+        }
         let vmid = spot_model::Vmid(self.guest.as_ref()?.parse().ok()?);
         let state = seen.guests.get(&vmid)?.ha.as_deref()?;
         (state != "ignored").then_some(vmid)

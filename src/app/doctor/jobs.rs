@@ -140,7 +140,7 @@ async fn replication(
         }
         collides = true;
         let has_windows = policy.rules().iter().any(|rule| rule.hosts.contains(target));
-        if !has_windows && let Some(guest) = job.ha_guest(&visit.seen) {
+        if let Some(guest) = job.ha_guest_with_old_replica(&visit.seen, has_windows) {
             results.warning(
                 "replication",
                 phrase!(ADVISE, "old_replica", guest, host = target),
