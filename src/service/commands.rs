@@ -368,7 +368,9 @@ impl CommandContext<'_> {
     fn end_lease(&self, name: &HostName, lease: &Lease, by: &str) -> Entry {
         let arriving = self.arriving_leases(name).find(|(_, arriving)| *arriving == lease);
         let holding_host = arriving.map_or(name, |(from, _)| from);
-        let other_user = if by == lease.by { None } else { Some(by.to_owned()) };
+        // The holder is notified, unless that is only the address that sent a wake-up packet.
+        let has_holder_to_tell = by != lease.by && lease.origin != LeaseOrigin::Knock;
+        let other_user = if has_holder_to_tell { Some(by.to_owned()) } else { None };
         lease.ended(holding_host, format!("{by} ended it"), other_user)
     }
 

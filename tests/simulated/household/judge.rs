@@ -9,7 +9,7 @@ use std::time::Duration;
 use spot_model::Vmid;
 
 use crate::diary::{Cause, Diary, Subject, Trouble, Warning, periods_of};
-use crate::exceptions::{COMMAND_COMES_FIRST, Count};
+use crate::exceptions::Count;
 use crate::home::{Access, BACKUP_SERVER, HOSTS, Home, Host, PHOTOS, Shape};
 use crate::periods::{Period, hours, instant, length, local, minutes, widened, without};
 
@@ -355,23 +355,14 @@ impl Judge<'_> {
             && (is_kept_off || warning.at + hours(24) > self.whole.end);
         // No drawn cluster has a vote to spare.
         let is_at_risk = warning.code == "ha_no_spare_vote" && self.home.ha_guest.is_some();
-        has_trouble || has_harm || foretells || is_at_risk || self.follows_from_command(warning)
+        has_trouble || has_harm || foretells || is_at_risk || self.reminds_of_repair(warning)
     }
 
-    /// Whether it reminds the owner of the drain for a long repair, or tells a player that the
-    /// owner has ended the lease of their wake-up packet.
-    fn follows_from_command(&self, warning: &Warning) -> bool {
+    /// Whether it reminds the owner of the drain for a long repair.
+    fn reminds_of_repair(&self, warning: &Warning) -> bool {
         let Some(host) = warning.host else { return false };
-        match warning.code.as_str() {
-            "drained_long" => {
-                periods_of(&self.diary.repairs, host).any(|it| it.contains(&warning.at))
-            }
-            "lease_ended" => {
-                self.home.apps.iter().any(|app| app.access == Access::Knock && app.host == host)
-                    && self.diary.is_excused(COMMAND_COMES_FIRST, Subject::Host(host), warning.at)
-            }
-            _ => false,
-        }
+        warning.code == "drained_long"
+            && periods_of(&self.diary.repairs, host).any(|repair| repair.contains(&warning.at))
     }
 
     /// Whether the defect of a host that a warning was about is still there at this time.
