@@ -93,11 +93,11 @@ pub struct Plan {
     pub missing_guests: Vec<(Vmid, HostName)>,
     /// Why doors stay closed, by the holders of their leases. The service adds these.
     pub closed_doors: BTreeMap<String, Blocked>,
-    /// The doors at the addresses of their guests. The service adds these too.
+    /// The doors that listen at the addresses of their guests. The service fills this in.
     pub door_addresses: BTreeMap<String, DoorAddressView>,
     /// What hosts on their way off wait for, if they do not go on in this turn.
     pub waits: BTreeMap<HostName, Blocked>,
-    /// The first objection of the plan or the safety check to emptying or powering off each host.
+    /// The first objection of the plan or the safety check to draining or powering off each host.
     pub objections: BTreeMap<HostName, Blocked>,
     pub recent_objections: RecentObjections,
     pub coming_sleeps: ComingSleeps,
@@ -111,14 +111,15 @@ pub struct Plan {
     /// When hosts are next on for a scrub or a renewal.
     pub upkeep: Vec<crate::reasons::upkeep::UpkeepWindow>,
     pub questions: BTreeSet<Question>,
-    /// The latest time for the next look, if nothing happens earlier.
+    /// The latest time for the next turn, if nothing happens earlier.
     pub revisit_at: Option<Timestamp>,
     /// The earliest time at which the next wake-up packets are due, if this turn's packets are
     /// sent.
     pub next_packets: Option<Timestamp>,
     /// When the planned migrations are expected to have ended.
     pub migrated_at: Option<Timestamp>,
-    /// Conditions that do not count yet. A reading that fulfils one begins a turn at once.
+    /// Conditions on signals that do not count yet. When a reading fulfils one, the service plans
+    /// again at once.
     pub awaited: BTreeSet<Condition>,
     /// The addresses that magic packets are listened for.
     pub watched_macs: BTreeMap<Mac, KnockTarget>,
@@ -151,7 +152,7 @@ impl Plan {
         }
     }
 
-    /// What keeps `host` from being emptied or powered off. Its other blocks may only be reports.
+    /// What keeps `host` from being drained or powered off. Its other blocks may only be reports.
     pub fn block_against_sleep(&self, host: &HostName) -> Option<&Blocked> {
         let of_cluster = self.blocked.iter().find(|block| block.code.blocks_all());
         self.objections.get(host).or(of_cluster)
@@ -181,7 +182,8 @@ pub fn plan(
     before: &PreviousTurn,
 ) -> Plan {
     let mut ctx = build_context(policy, seen, ledger, now.civil, before);
-    // The pool also chooses the voters.
+    // The order matters: `pool` and `start_needed` give hosts further reasons to be on, which
+    // `wake` then acts on. `pool` also chooses the voters.
     let (pool, pool_output) = pool::pool(&mut ctx, &before.pool);
     let needs_output = needs::start_needed(&mut ctx);
     let vote_outlook = VoteOutlook::new(&ctx);
@@ -287,7 +289,8 @@ fn start_only(ctx: &PlanContext<'_>) -> StageOutput {
     output.moves.retain(|planned| !planned.purpose.guest().is_some_and(is_running));
     pacing::begin(ctx, &mut output.moves);
     copies::start_one_for_each_mac(ctx, &mut output.moves);
-    // A guest waits if another one would have to stop for it.
+    // `make_room` replaces a start that lacks room with shutdowns of batch work. Those are removed
+    // below, so such a guest simply waits.
     preempt::make_room(ctx, &mut output.moves);
     for planned in &mut output.moves {
         planned.requests.retain(|request| !request.stops_guest());
@@ -314,7 +317,8 @@ fn report_and_look_ahead(ctx: &PlanContext<'_>, plan: &mut Plan, collected: &mut
     collected.blocked.extend(outage::report(ctx, &collected.blocked));
     plan.forecasts = forecast::look_ahead(ctx);
     collected.entries.extend(ahead::entries(ctx, &collected.moves));
-    let filling = ctx.desired.keys().filter(|host| ahead::filling(ctx, &collected.moves, host));
+    let filling =
+        ctx.desired.keys().filter(|host| ahead::has_guests_coming(ctx, &collected.moves, host));
     plan.transitions.filling = filling.cloned().collect();
 }
 
@@ -328,6 +332,7 @@ pub fn outcomes(
     host: &HostName,
 ) -> Vec<(Vmid, GuestOutcome)> {
     let mut ctx = build_context(policy, seen, ledger, now.civil, before);
+    // These stages run only for what they write into `ctx`, in the same order as in `plan`.
     pool::pool(&mut ctx, &before.pool);
     needs::start_needed(&mut ctx);
     wake::wake(&mut ctx);
@@ -429,9 +434,9 @@ fn build_context<'a>(
     before: &PreviousTurn,
 ) -> PlanContext<'a> {
     let mut facts = Facts::new(policy, seen, ledger, now);
-    let fillings = ahead::fillings(&facts);
-    facts.leads = ahead::lead_times(&facts, &fillings);
-    PlanContext::new(facts, fillings, &before.ends)
+    let incoming = ahead::guests_before_windows(&facts);
+    facts.leads = ahead::lead_times(&facts, &incoming);
+    PlanContext::new(facts, incoming, &before.ends)
 }
 
 /// Whether anything may be moved or switched off.

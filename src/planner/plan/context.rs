@@ -129,8 +129,8 @@ pub struct NeedsState {
 const MOST_CONFIGURATIONS_PER_TURN: usize = 16;
 /// The last answers are renewed at this age.
 const CACHED_ANSWERS_RENEWED_AFTER: Duration = Duration::from_hours(3);
-/// A host reports its figures within this time after it is ready, or not at all.
-const FIRST_FIGURES_TIMEOUT: Duration = Duration::from_secs(60);
+/// A host reports its memory use within this time after it is ready, or not at all.
+const FIRST_USAGE_REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The [`Facts`], whose fields and methods it offers as its own, and what the stages have found so
 /// far.
@@ -164,7 +164,7 @@ pub struct PlanContext<'a> {
     freshness: Cell<Freshness>,
     questions: RefCell<BTreeSet<Question>>,
     revisit: Cell<Option<Timestamp>>,
-    fillings: BTreeMap<HostName, IncomingGuests>,
+    incoming: BTreeMap<HostName, IncomingGuests>,
 }
 
 impl<'a> Deref for PlanContext<'a> {
@@ -176,10 +176,10 @@ impl<'a> Deref for PlanContext<'a> {
 }
 
 impl<'a> PlanContext<'a> {
-    /// `fillings`: the guests that will move to each host before its next window opens.
+    /// `incoming`: the guests that will move to each host before its next window opens.
     pub fn new(
         facts: Facts<'a>,
-        fillings: BTreeMap<HostName, IncomingGuests>,
+        incoming: BTreeMap<HostName, IncomingGuests>,
         ends: &BTreeMap<HostName, AnnouncedEnd>,
     ) -> PlanContext<'a> {
         let (desired, ends, quorum_hosts) = desires(&facts, ends);
@@ -201,7 +201,7 @@ impl<'a> PlanContext<'a> {
             freshness: Cell::new(Freshness::Fresh),
             questions: RefCell::default(),
             revisit: Cell::new(None),
-            fillings,
+            incoming,
         }
     }
 
@@ -211,7 +211,7 @@ impl<'a> PlanContext<'a> {
     }
 
     pub fn incoming_guests(&self, host: &HostName) -> IncomingGuests {
-        self.fillings.get(host).copied().unwrap_or_default()
+        self.incoming.get(host).copied().unwrap_or_default()
     }
 
     /// Notes that an answer is missing or about to expire, unless it is the configuration of a
@@ -235,7 +235,7 @@ impl<'a> PlanContext<'a> {
         self.ask(Question::Guest(guest));
     }
 
-    /// Asks again when the last request is this old.
+    /// Asks `question` if it was never asked, or was last asked at least `every` ago.
     pub fn ask_every(&self, question: Question, every: Duration) {
         if self.seen.age(&question).is_none_or(|age| age >= every) {
             self.ask(question);
@@ -293,7 +293,7 @@ impl<'a> PlanContext<'a> {
         if self.replan_if_future(until) { why().until(until).temporary() } else { Ok(()) }
     }
 
-    /// The collected questions, and the latest time for the next look.
+    /// The collected questions, and the latest time for the next turn.
     pub fn take_questions_and_revisit(&self) -> (BTreeSet<Question>, Option<Timestamp>) {
         (self.questions.take(), self.revisit.get())
     }
@@ -373,7 +373,7 @@ impl<'a> PlanContext<'a> {
         let ready = self.ledger.host(host).ready;
         !reported
             && !self.seen.is_machine(host)
-            && ready.is_some_and(|ready| self.now < ready + FIRST_FIGURES_TIMEOUT)
+            && ready.is_some_and(|ready| self.now < ready + FIRST_USAGE_REPORT_TIMEOUT)
     }
 
     /// Whether a reason of `host` brings `guest` there.
@@ -392,8 +392,9 @@ impl<'a> PlanContext<'a> {
             && self.stays_on_after_test(host)
     }
 
-    /// A lease does not count, because it says itself which guests come along. In a dry run a host
-    /// stays on without a reason, unless a person has sent it off.
+    /// Whether `host` stays on after its test wake. A lease does not count, because each lease says
+    /// itself which guests come along. In a dry run a host stays on without a reason, unless a
+    /// person has sent it off.
     fn stays_on_after_test(&self, host: &HostName) -> bool {
         let has_reason = self.reasons(host).iter().any(|reason| {
             reason.lasts(self.now) && !matches!(reason.source, ReasonSource::Lease { .. })
@@ -421,7 +422,7 @@ impl<'a> PlanContext<'a> {
         timed::should_run(self, guest)
     }
 
-    /// Whether a reason is for this guest alone.
+    /// Whether some host has a reason to be on that names only this guest, such as a lease for it.
     pub fn asked_for(&self, guest: Vmid) -> bool {
         self.desired
             .values()
@@ -438,7 +439,7 @@ impl<'a> PlanContext<'a> {
             .map(|(guest, _)| guest)
     }
 
-    /// Whether a person has asked for its drain. It may still have guests.
+    /// Whether a person has asked for a drain of `host`. The host may still have guests.
     pub fn drained_by_command(&self, host: &HostName) -> bool {
         self.ledger.host(host).drained().is_some()
     }

@@ -31,7 +31,7 @@ pub fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     }
     let mut twins = with_same_mac(ctx, guest.vmid).into_iter();
     let Some(twin) = twins.find(|twin| may_be_running(ctx, *twin)) else { return Ok(()) };
-    // Nobody waits for batch work, so that is no cause for a warning.
+    // Nobody waits for batch work, so it is reported as a copy instead of as a waiting guest.
     if guest.preemptible() {
         return block_of_copy(ctx, guest.vmid, Original::SameMac(twin.vmid)).lasting();
     }
@@ -133,7 +133,7 @@ pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     blocks
 }
 
-/// Whether its rule or its name might lead the owner to expect that `spot` starts it.
+/// Whether the rule or the name of `guest` might lead the owner to expect that `spot` starts it.
 fn looks_startable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let meant = guest.record.name_means.unwrap_or(guest.vmid);
     guest.rule.is_some_and(|rule| rule.knock || rule.preemptible || !rule.serves.is_empty())

@@ -27,7 +27,8 @@ pub fn may_repeat(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) ->
     }
     match barred(ctx, guest, target, harm) {
         None => Ok(()),
-        // For an hour, the guest is neither stopped instead nor is another host woken for it.
+        // The block is temporary until the retry, so that meanwhile the guest is not stopped
+        // instead and no other host is woken for it.
         Some(blocked) if harm.is_of_live_state() && blocked.until.is_some() => blocked.temporary(),
         Some(blocked) => blocked.lasting(),
     }
@@ -50,8 +51,8 @@ fn barred(ctx: &PlanContext<'_>, guest: Guest<'_>, to: &HostName, harm: &Harm) -
     Some(blocked!("guest_waits/harmed", guest = guest.vmid, to, why, at, command).until(retry))
 }
 
-/// The command that asks for the move: a guest is fetched to a host that it prefers, and leaves
-/// any other when its own host is sent off.
+/// The command with which the owner can ask for the move again: `spot up` for the guest if it
+/// prefers `to` to the host that it leaves, and otherwise `spot down` for that host.
 fn command_for(guest: Guest<'_>, to: &HostName, harm: &Harm) -> Text {
     let source = if guest.host == *to { &harm.from } else { &guest.host };
     let mut better = guest.preferred_hosts().iter().take_while(|host| *host != source);

@@ -38,7 +38,7 @@ const FINDING_RENEWED_AFTER: Duration = Duration::from_secs(300);
 const FAILURE_RENEWED_AFTER: Duration = Duration::from_secs(60);
 /// A backup that begins within this time is waited for, because moving guests takes minutes.
 const BACKUP_AWAITED_WITHIN: Duration = Duration::from_secs(1800);
-/// The same once the drain has begun.
+/// Once the drain has begun, only a backup that begins within this time is waited for.
 const BACKUP_AWAITED_IN_DRAIN_WITHIN: Duration = Duration::from_secs(300);
 /// How long a host without Ceph counts as such: Ceph is not installed faster than this.
 const WITHOUT_CEPH_FOR: Duration = Duration::from_secs(540);
@@ -54,22 +54,22 @@ const WITHOUT_POOLS_FOR: Duration = Duration::from_secs(540);
 /// How often the tasks of a machine are read while one runs: it goes off soon after the last.
 const MACHINE_TASKS_READ_EVERY: Duration = Duration::from_secs(60);
 
-/// What stands against a power-off of `host`. `empty` adds what concerns only a host without
-/// guests: the HA manager's watchdog.
+/// What stands against a power-off of `host`. Pass `runs_no_guest` once all guests have left or
+/// stopped: that adds the checks that must not hold up a drain, such as the HA watchdog.
 pub fn inhibitors(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &Host,
-    empty: bool,
+    runs_no_guest: bool,
 ) -> Vec<Blocker> {
-    inhibitors_of(Absence::Sleep, ctx, host, settings, empty)
+    inhibitors_of(Absence::Sleep, ctx, host, settings, runs_no_guest)
 }
 
 /// Why a host is about to be away.
 #[derive(PartialEq, Eq)]
 enum Absence {
     Sleep,
-    /// No hook sets Ceph's flag before it, and no `spot down` or outage makes it urgent.
+    /// Before a reboot no hook sets Ceph's `noout` flag, and a scrub is always waited for.
     Reboot,
 }
 
@@ -78,7 +78,7 @@ fn inhibitors_of(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &Host,
-    empty: bool,
+    runs_no_guest: bool,
 ) -> Vec<Blocker> {
     let is_sleep = absence == Absence::Sleep;
     let mut verdicts: Vec<PlanResult> = Vec::new();
@@ -99,14 +99,15 @@ fn inhibitors_of(
         check(Inhibitor::Tasks, &|| no_foreign_task(ctx, host));
         check(Inhibitor::Replication, &|| replication(ctx, host));
         check(Inhibitor::Ceph, &|| ceph(ctx, host, is_sleep && hook_to_come(ctx, host)));
-        if !(is_sleep && must_go_off(ctx, host)) {
+        let may_interrupt_scan = is_sleep && must_go_off(ctx, host);
+        if !may_interrupt_scan {
             check(Inhibitor::Zfs, &|| zfs(ctx, host));
         }
-        check(Inhibitor::Ha, &|| ha(ctx, host, empty));
+        check(Inhibitor::Ha, &|| ha(ctx, host, runs_no_guest));
         check(Inhibitor::Locks, &|| no_lock(ctx, host));
     }
     verdicts.extend(settings.busy_while.iter().map(|check| busy_while(ctx, host, check)));
-    verdicts.extend(serves(ctx, host, settings, empty));
+    verdicts.extend(serves(ctx, host, settings, runs_no_guest));
     verdicts.into_iter().filter_map(Result::err).collect()
 }
 
@@ -243,8 +244,8 @@ fn no_backup(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     if is_running { blocked!("backup_running", host).lasting() } else { Ok(()) }
 }
 
-/// Whether a guest that prefers another host may leave before its backup: PVE lists a host's guests
-/// when the backup begins, and a guest that has left before its turn is not backed up at all.
+/// Whether a guest may move to a preferred host without missing a backup. PVE lists the guests of a
+/// host when a backup begins, and skips a guest that has left before the backup reaches it.
 pub fn backed_up(ctx: &PlanContext<'_>, vmid: Vmid, guest: &ObservedGuest) -> PlanResult {
     let host = &guest.host;
     ctx.ask_every(Question::BackupJobs, FINDING_RENEWED_AFTER);
@@ -302,7 +303,8 @@ fn covers_guests_of(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> 
             .any(|guest| is_pool_hidden || job.whose.includes(guest.vmid, guest.pool.as_deref()))
 }
 
-/// A drain that has begun continues, unless the backup is only minutes away.
+/// How soon a backup must begin for `host` to stay on for it. The time is shorter during a drain,
+/// so that a drain is called off only for a backup that is minutes away.
 fn backups_awaited_within(ctx: &PlanContext<'_>, host: &HostName) -> Duration {
     if ctx.ledger.draining(host) { BACKUP_AWAITED_IN_DRAIN_WITHIN } else { BACKUP_AWAITED_WITHIN }
 }
@@ -322,13 +324,16 @@ pub(in crate::plan) fn waits_for_next_run(
     let serves_its_storage = job.storage.clone().is_some_and(|name| {
         settings.serves.contains(&Serves::Storage { name, busy_when: BusyWhen::Backups })
     });
-    serves_its_storage
-        || (!settings.uninhibited.contains(&Inhibitor::Backups)
-            && begins_within(backups_awaited_within(ctx, host))
-            && covers_guests_of(ctx, host, job))
+    if serves_its_storage {
+        return true;
+    }
+    // Otherwise the host waits only for a backup of its own guests.
+    !settings.uninhibited.contains(&Inhibitor::Backups)
+        && begins_within(backups_awaited_within(ctx, host))
+        && covers_guests_of(ctx, host, job)
 }
 
-/// The backup that a sleep `at` that later time would wait for.
+/// The backup that `host` would wait for if its sleep began at the future time `at`.
 pub(in crate::plan) fn backup_soon_at(
     ctx: &PlanContext<'_>,
     host: &HostName,
@@ -511,7 +516,7 @@ fn read_since_last_host_left(ctx: &PlanContext<'_>, question: Question) -> PlanR
 
 /// HA services whose guests run migrate like any other guest. Those that would remain, and the
 /// watchdog, block the power-off.
-fn ha(ctx: &PlanContext<'_>, host: &HostName, empty: bool) -> PlanResult {
+fn ha(ctx: &PlanContext<'_>, host: &HostName, runs_no_guest: bool) -> PlanResult {
     if ctx.seen.in_maintenance.contains(host) {
         return blocked!("maintenance", host).lasting();
     }
@@ -521,8 +526,8 @@ fn ha(ctx: &PlanContext<'_>, host: &HostName, empty: bool) -> PlanResult {
         if status.hosts.get(host).is_some_and(|state| state == "maintenance") {
             return blocked!("maintenance", host).lasting();
         }
-        no_ha_service_remains(ctx, host, status, empty)?;
-        if status.armed(host) { armed_watchdog(ctx, host, empty) } else { Ok(()) }
+        no_ha_service_remains(ctx, host, status, runs_no_guest)?;
+        if status.armed(host) { armed_watchdog(ctx, host, runs_no_guest) } else { Ok(()) }
     })
 }
 
@@ -530,7 +535,7 @@ fn no_ha_service_remains(
     ctx: &PlanContext<'_>,
     host: &HostName,
     status: &HaStatus,
-    empty: bool,
+    runs_no_guest: bool,
 ) -> PlanResult {
     let immovable = status.immovable_on(host);
     if let Some(mode) = status.disarmed_mode()
@@ -540,7 +545,7 @@ fn no_ha_service_remains(
     }
     let remaining: Vec<&str> = status
         .ha_managed(host)
-        .filter(|(sid, state)| remains_active(ctx, host, sid, state, empty))
+        .filter(|(sid, state)| remains_active(ctx, host, sid, state, runs_no_guest))
         .map(|(sid, _)| sid)
         .collect();
     let Some(first) = remaining.first() else { return Ok(()) };
@@ -548,7 +553,7 @@ fn no_ha_service_remains(
 }
 
 /// Judges a host whose watchdog is armed. Its drain may go on, but its power-off waits.
-fn armed_watchdog(ctx: &PlanContext<'_>, host: &HostName, empty: bool) -> PlanResult {
+fn armed_watchdog(ctx: &PlanContext<'_>, host: &HostName, runs_no_guest: bool) -> PlanResult {
     let managed = ctx.guests_on(host).filter(|guest| guest.ha.is_some());
     let (leaving, staying): (Vec<_>, Vec<_>) =
         managed.partition(|guest| leaves_with_drain(ctx, *guest));
@@ -558,7 +563,7 @@ fn armed_watchdog(ctx: &PlanContext<'_>, host: &HostName, empty: bool) -> PlanRe
     if let Some(guest) = staying.into_iter().find(is_given_up) {
         return keeps_watchdog_armed(guest).lasting();
     }
-    if !empty || !leaving.is_empty() {
+    if !runs_no_guest || !leaving.is_empty() {
         return Ok(());
     }
     ctx.ask_every(Question::HaStatus, FAILURE_RENEWED_AFTER);
@@ -572,14 +577,16 @@ fn remains_active(
     host: &HostName,
     sid: &str,
     state: &str,
-    empty: bool,
+    runs_no_guest: bool,
 ) -> bool {
     let number = sid.split_once(':').and_then(|(_, number)| number.parse().ok());
-    let Some(guest) = number.and_then(|number| ctx.guest(Vmid(number))) else { return empty };
+    let Some(guest) = number.and_then(|number| ctx.guest(Vmid(number))) else {
+        return runs_no_guest;
+    };
     // The guest's own state is newer than the answer of the HA manager.
     let is_active = guest.ha.as_deref().is_some_and(|state| state != "stopped");
     let moves = matches!(state, "migrate" | "relocate");
-    let is_left_behind = empty || (guest.is_plainly_stopped() && !moves);
+    let is_left_behind = runs_no_guest || (guest.is_plainly_stopped() && !moves);
     guest.host == *host && is_active && is_left_behind && !ctx.ledger.has_request_for(guest.vmid)
 }
 
@@ -621,7 +628,12 @@ pub(super) fn restores<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a Ho
 }
 
 /// Services that the host provides to others, according to the policy.
-fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, empty: bool) -> Vec<PlanResult> {
+fn serves(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &Host,
+    runs_no_guest: bool,
+) -> Vec<PlanResult> {
     let mut verdicts = Vec::new();
     for served in &settings.serves {
         match served {
@@ -630,7 +642,7 @@ fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, empty: bool) 
             Serves::Qnetd => verdicts.push(blocked!("serves_qnetd", host).lasting()),
             Serves::Storage { name, busy_when } => {
                 verdicts.push(match busy_when {
-                    BusyWhen::Guests => guests_use(ctx, host, name, empty),
+                    BusyWhen::Guests => guests_use(ctx, host, name, runs_no_guest),
                     BusyWhen::Backups => backups_use(ctx, host, name),
                 });
                 if let Some(on) = restores(ctx).find(|on| *on != host) {
@@ -644,12 +656,17 @@ fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, empty: bool) 
     verdicts
 }
 
-/// A guest that runs on another host and uses `storage`. One that stops together with `host` delays
-/// only its power-off: it may be waiting for a guest of `host` to stop first.
-fn guests_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str, empty: bool) -> PlanResult {
-    let elsewhere = ctx.guests().filter(|guest| {
-        guest.host != *host && (empty || !ctx.needs.stopping_together.contains(&guest.vmid))
-    });
+/// Blocks while a guest on another host uses `storage`. A guest whose host sleeps together with
+/// `host` blocks only the power-off, not the drain: it may be waiting for a guest of `host` to stop
+/// first.
+fn guests_use(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    storage: &str,
+    runs_no_guest: bool,
+) -> PlanResult {
+    let is_exempt = |vmid: Vmid| !runs_no_guest && ctx.needs.stopping_together.contains(&vmid);
+    let elsewhere = ctx.guests().filter(|guest| guest.host != *host && !is_exempt(guest.vmid));
     let user = storage_user(ctx, host, elsewhere, |config| config.storages.contains(storage))?;
     let Some(user) = user else { return Ok(()) };
     let blocked = blocked!("serves_guests", host, storage, guest = user.vmid, on = user.host);

@@ -1,6 +1,6 @@
 //! The load of a host, measured against the limits of `when_full:`.
 //!
-//! The figures come from the observation that every turn makes anyway.
+//! The measurements come from the observation that every turn makes anyway.
 
 use spot_model::HostName;
 use spot_policy::WhenFull;
@@ -24,7 +24,7 @@ impl Margin {
 }
 
 /// How far the use of a host exceeds its limits: bytes of memory, and thousandths of a core.
-/// Negative if there is room; `None` if there is no limit, or the figure is unknown.
+/// Negative if there is room; `None` if there is no limit, or the use is unknown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Excess {
     pub bytes: Option<i64>,

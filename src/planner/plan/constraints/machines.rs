@@ -15,15 +15,16 @@ use crate::reasons::{DesiredState, PlanResult, Urgency, blocked, outage};
 
 /// How old the configuration of a guest may be that could need a sleeping storage.
 const CONFIGURATION_READ_EVERY: Duration = Duration::from_secs(1800);
-/// The same while the guest that serves the storage runs: until it is to stop, only the status
-/// shows who needs it.
+/// How often the configurations of running guests are read if any guest serves a storage for disks.
+/// That can be rare: until the server is to stop, only the status shows who needs it.
 const USERS_READ_EVERY: Duration = Duration::from_hours(3);
 
 /// Whether a machine that nothing needs may be switched off, whatever runs on it.
 pub fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> PlanResult {
     let Some(machine) = ctx.seen.machines.get(host) else { return Ok(()) };
     let record = ctx.ledger.host(host);
-    // The battery would cut it off, whoever uses it.
+    // On battery a machine goes off even if it may be in use, because it would soon lose power
+    // anyway.
     let on_battery = outage::affecting(ctx, host, None).is_some()
         && outage::mains_fail(ctx.policy, ctx.ledger, ctx.seen, host);
     if !machine.stoppable {

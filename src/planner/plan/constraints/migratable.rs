@@ -43,7 +43,8 @@ pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<(Migrat
     if may_restart(guest, runs).is_err() {
         if guest.lock.is_none() && ctx.seen.is_member(&guest.host) {
             let question = Question::Guest(guest.vmid);
-            // Without an answer, the remedy would leave those obstacles out.
+            // The remedy names the other obstacles in the configuration too, so a read that failed
+            // is repeated sooner.
             let has_failed = ctx.seen.gap(&question).is_some();
             let every = if has_failed { FACTS_VALID_FOR } else { FACTS_OF_STAYING_GUEST_EVERY };
             ctx.ask_every(question, every);
@@ -55,8 +56,9 @@ pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<(Migrat
     migration_method(ctx.seen, guest, runs, facts)
 }
 
-/// No guest stops that may serve the QDevice while the remaining hosts need its votes. `leaving`:
-/// the host to be powered off.
+/// Refuses to stop a guest that the policy names as the QDevice's server, or that might be that
+/// server while the remaining hosts need the QDevice's votes. `leaving` is the host to be powered
+/// off, if any.
 pub fn device_allows_stop(
     ctx: &PlanContext<'_>,
     guest: Vmid,
@@ -339,7 +341,8 @@ pub fn configuration<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a 
     if ctx.seen.answer(&question, FACTS_RENEWED_AFTER).is_none() {
         ctx.ask_facts(guest.vmid);
     }
-    // Changes of the configuration apply from the next start on.
+    // Pending changes of a configuration take effect when the guest starts, so an answer from
+    // before its last start may be outdated.
     let started_since = guest.status == RunState::Running
         && ctx.seen.age(&question).zip(guest.uptime_seconds).is_some_and(|(age, uptime)| {
             age > ctx.oldest(Duration::from_secs(uptime) + REPORTED_WITHIN)

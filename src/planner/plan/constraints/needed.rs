@@ -34,7 +34,8 @@ pub enum Dependent<'a> {
     Host(&'a HostName),
 }
 
-/// Whether nothing depends on `guest`, apart from what `goes_first` and so only delays it.
+/// Whether nothing depends on `guest`. Dependents for which `goes_first` is true are ignored: they
+/// will stop before `guest`, and so only delay it.
 pub fn is_unneeded(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
@@ -42,10 +43,11 @@ pub fn is_unneeded(
     goes_first: &dyn Fn(Dependent<'_>) -> bool,
 ) -> PlanResult {
     let mut users = active_users(ctx, guest.vmid).peekable();
-    // In a circle nobody can go first.
+    // Among guests that need each other in a circle, none can stop before the others.
     let in_circle = users.peek().is_some() && ctx.dependencies.is_in_circle(guest.vmid);
     if let Some(user) = users.find(|user| in_circle || !goes_first(Dependent::Guest(*user))) {
-        // Its disks may be moved to another storage, so its configuration is read now and then.
+        // Called only to read the configuration of `user` again now and then: if its disks move to
+        // another storage, it may no longer need `guest`.
         let _ = disk_user(ctx, guest, std::iter::once(user));
         return needed_by(ctx, guest, user, interruption);
     }
@@ -79,7 +81,8 @@ pub fn active_users<'a>(ctx: &PlanContext<'a>, needed: Vmid) -> impl Iterator<It
     users.filter(|user| may_be_running(ctx, *user) || ctx.needs.about_to_start.contains(&user.vmid))
 }
 
-/// PVE's report lags behind a start, and a container is stopped while it moves.
+/// Whether a guest runs or may do so unseen. PVE's status alone is not enough: it lags behind a
+/// start, and shows a container as stopped while it migrates.
 pub(super) fn may_be_running(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let last_event = guest.record.last.as_ref().map(|last| last.at);
     let may_run = guest.status.may_run()

@@ -22,7 +22,7 @@ use crate::reasons::{
 
 /// The owner is told of a needed guest that is not ready this long after its start.
 const READY_TIMEOUT: Duration = Duration::from_mins(10);
-/// Until then, the plan looks at it this often.
+/// Until that timeout, the readiness of the needed guest is checked this often.
 const READINESS_CHECKED_EVERY: Duration = Duration::from_secs(5);
 /// A configuration that could not be read is asked for again after this time.
 const CONFIGURATION_RETRIED_AFTER: Duration = Duration::from_secs(15);
@@ -108,7 +108,8 @@ pub fn left_stopped(
     if ctx.needs.to_start.contains(&vmid) {
         return None;
     }
-    // Batch work keeps no guest running, so it relies only on one that runs on anyway.
+    // A preemptible `user` does not keep `needed` running, so every cause to stop `needed` counts.
+    // For other users only a `rest_when` counts, and not even that while both guests already run.
     let kept_down = if is_batch_work(ctx, user) {
         timed::why_down(ctx, needed)
     } else if is_running(ctx, user) && is_running(ctx, needed) {
@@ -156,9 +157,11 @@ fn unavailable_host(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -
     let host = &needed.host;
     if ctx.left_alone(host) {
         return Some("is frozen, in maintenance or in no policy".to_owned());
-    } else if ctx.drained_by_command(host) {
+    }
+    if ctx.drained_by_command(host) {
         return Some("is drained".to_owned());
-    } else if is_batch_work(ctx, user) && !ctx.lasts(host, Duration::ZERO) {
+    }
+    if is_batch_work(ctx, user) && !ctx.lasts(host, Duration::ZERO) {
         return Some("is not woken or kept on for this guest".to_owned());
     }
     let stays_on = ctx.seen.is_member(host) && !ctx.ledger.power_off_progress(host).has_begun();
@@ -257,7 +260,8 @@ pub fn missing_for_readiness(
     let is_listed_there = storages.iter().any(|storage| storage.host == *user_host);
     let host = if is_listed_there { user_host } else { &needed.host };
     storages.retain(|storage| storage.host == *host);
-    // A storage that PVE has not reported yet may pass for active, but not while its server boots.
+    // `is_active` may assume that a storage works which PVE has not reported yet. While the guest
+    // that serves it may still be booting, only a report of PVE is trusted.
     let may_be_booting = ctx.now < started + READY_TIMEOUT;
     let mut unconfirmed = storages.iter().filter(|storage| !storage.available);
     if let Some(inactive) =

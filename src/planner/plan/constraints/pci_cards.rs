@@ -79,13 +79,13 @@ fn facts_if_it_has_cards<'a>(ctx: &PlanContext<'a>, vmid: Vmid) -> Option<&'a Gu
 /// card from the first moment of its start to the last of its stop, whatever PVE's report shows.
 fn occupants(ctx: &PlanContext<'_>, host: &HostName) -> impl Iterator<Item = Vmid> {
     let tasks =
-        ctx.seen.tasks.iter().filter(move |task| task.host == *host && has_cards(ctx, task));
+        ctx.seen.tasks.iter().filter(move |task| task.host == *host && task_holds_cards(ctx, task));
     let running = ctx.running_on(host).map(|guest| guest.vmid).chain(ctx.starting(host));
     BTreeSet::from_iter(running.chain(tasks.filter_map(|task| task.guest))).into_iter()
 }
 
 /// Whether the guest of a task has its cards, although PVE may report it as stopped.
-fn has_cards(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
+fn task_holds_cards(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
     let Some(ended) = task.ended_at else {
         return matches!(task.kind, TaskKind::Start | TaskKind::Stop | TaskKind::Hibernate);
     };

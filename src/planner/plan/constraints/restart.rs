@@ -8,9 +8,9 @@ use crate::reasons::activity::{use_settings, use_state};
 use crate::reasons::load::UseState;
 use crate::reasons::{Guest, GuestScope, PlanResult, ReasonSource, blocked};
 
-/// The way back to a preferred host saves nothing, so it waits for the end of a use without any
-/// limit. A move that relieves a full host waits only if the guest's rule says so, and one that a
-/// person asked for does not wait.
+/// Makes a container that is in use wait before it is restarted on `target`. A return to a
+/// preferred host saves no power, so it waits for as long as the use lasts. A move that relieves a
+/// full host waits only if the guest's rule says so, and one that a person asked for does not wait.
 ///
 /// The HA manager moves the partners of a guest along, so their use counts too.
 pub fn use_allows_move(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult {

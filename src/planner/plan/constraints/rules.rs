@@ -78,7 +78,8 @@ pub fn backoff(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> PlanResul
     })
 }
 
-/// A failure of a guest, unless a lease for it is newer.
+/// The last failure of this kind for a guest, unless a lease for the guest was taken since: a new
+/// request is tried at once.
 pub fn failed<'a>(ctx: &PlanContext<'a>, guest: Vmid, tried: AttemptKind) -> Option<&'a Failure> {
     let failure = ctx.ledger.guest(guest).failures.get(&tried)?;
     if asked_since(ctx, guest, failure.at) { None } else { Some(failure) }
@@ -98,9 +99,9 @@ pub fn sent_off_since(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> b
     down.max(test_wake).is_some_and(|commanded| (since..=facts.now).contains(&commanded))
 }
 
-/// A guest that could not be stopped, and when that is tried again: a person's command tries at
-/// once. One that ignored its shutdown for the whole time will do so again, so it waits until the
-/// next window closes.
+/// The failure to stop a guest and the time of the next try, while that is still to come. A command
+/// that sends the host off ends the wait. A guest that ignored a shutdown would likely do so again,
+/// so the next try is when the host's current or next window closes.
 pub fn could_not_stop<'a>(
     ctx: &PlanContext<'a>,
     guest: Guest<'a>,

@@ -39,13 +39,14 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     })
 }
 
-/// Whether a guest that needs another one stops before it: its own time is over, or it is batch
-/// work.
+/// Whether `user` will stop before the guest that it needs: it is being stopped, it is batch work,
+/// or a policy wants it down now.
 pub fn stops_anyway(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
     let is_due = timed::why_down(ctx, user).is_some() && user.status.can_shut_down();
-    is_being_stopped(ctx, user.vmid)
-        || yields(ctx, user)
-        || (is_due && !ctx.left_alone(&user.host) && may_shut_down(ctx, user).is_ok())
+    if is_being_stopped(ctx, user.vmid) || yields(ctx, user) {
+        return true;
+    }
+    is_due && !ctx.left_alone(&user.host) && may_shut_down(ctx, user).is_ok()
 }
 
 /// Whether a guest is batch work that is stopped so that a guest which it needs can stop.
@@ -54,7 +55,8 @@ pub fn yields(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
 }
 
 /// Whether the request that interrupts a guest has to wait until other guests or hosts have
-/// stopped. Batch work is not waited for here, because that very request is what stops it.
+/// stopped. Batch work is not waited for here: `stop_users_first` shuts it down only once that
+/// request is planned.
 pub fn waits_for_dependents(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,

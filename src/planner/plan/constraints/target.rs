@@ -43,13 +43,14 @@ pub fn has_bridges(
 ) -> PlanResult {
     let Equipment { bridges, bridges_without_vlans, .. } = &ctx.ledger.host(target).equipment;
     if bridges.is_empty() {
-        // A live migration that lacks a bridge fails without harm, so it waits for a report only
-        // after a failure, or if the preview of a command would promise the move.
+        // An empty list means that the bridges of `target` have not been read yet. A live migration
+        // that lacks a bridge fails without harm, so it waits for them only after a failure, or if
+        // the preview of a command would promise the move.
         let has_failed = guest.record.failures.contains_key(&AttemptKind::Guest);
         let source = ctx.ledger.host(&guest.host);
         let is_commanded = source.drained().is_some() || source.down_since().is_some();
-        let matters =
-            (how != Migration::Live || has_failed || is_commanded) && !facts.bridges.is_empty();
+        let must_be_sure = how != Migration::Live || has_failed || is_commanded;
+        let matters = must_be_sure && !facts.bridges.is_empty();
         return if matters { await_first_report(ctx, target) } else { Ok(()) };
     }
     let obstacle = if let Some(bridge) = facts.bridges.difference(bridges).next() {
@@ -148,7 +149,8 @@ pub fn has_hook_script(
     Ok(())
 }
 
-/// Adds to the reason of each planned move what its containers may lose on their way.
+/// Adds a note to each planned migration of a container with optional mounts, which may be missing
+/// on the target.
 pub fn name_optional_mounts(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) {
     for planned in moves {
         for request in &planned.requests {

@@ -13,7 +13,8 @@ use crate::reasons::{Blocked, Facts, Guest, blocked};
 const FAILED_STARTS: u32 = 3;
 
 pub fn why_unstartable(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
-    // The wake may reveal the guest that `needs` names, because PVE shows names only then.
+    // PVE shows the names of guests only while their host is on. As long as any name is missing, a
+    // wake may still reveal the guest that `needs` names.
     if let Some(fault) = fault_of_needs(facts, guest)
         && facts.guests().all(|other| other.traits().name.is_some())
     {
@@ -43,7 +44,7 @@ fn running_twin(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
     Some(blocked!("guest_waits/mac", guest = guest.vmid, other = twin.vmid))
 }
 
-/// The next try is made after the same pause as on a host that is on.
+/// Blocks a guest whose last starts have all failed, until the usual pause after a failure is over.
 fn failing_start(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
     let failure = guest.record.failures.get(&AttemptKind::Guest)?;
     let keeps_failing = failure.to.is_none() && failure.times >= FAILED_STARTS;

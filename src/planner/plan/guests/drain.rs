@@ -11,7 +11,7 @@ use spot_model::request::{Move, Request};
 use spot_model::{HostName, REPORTED_WITHIN, TaskKind, Vmid};
 
 use super::pacing::migration;
-use super::stopping::{StopTurn, hibernation, shutdown};
+use super::stopping::{StopOrder, hibernation, shutdown};
 use crate::ledger::NotMoved;
 use crate::plan::constraints::affinity::kept_together;
 use crate::plan::constraints::needed::{Interruption, is_being_stopped};
@@ -152,7 +152,8 @@ fn why_not_moved(
 }
 
 /// Whether PVE starts the `onboot` guests of `host`, or may not have reported the last of them yet.
-/// The first to run are those that the later ones need, so none may leave before all are known.
+/// No guest may leave before all of them are known, because those that start later may need the
+/// ones that already run.
 fn starts_at_boot_are_unreported(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let tasks = ctx.seen.tasks.iter();
     tasks.filter(|task| task.host == *host && task.kind == TaskKind::StartAll).any(|task| {
@@ -173,8 +174,9 @@ fn is_undecided(ctx: &PlanContext<'_>, (guest, departure): &GuestEvacuation<'_>)
     departure.is_err() && !ctx.ledger.has_request_for(guest.vmid)
 }
 
-/// For a power-off, all guests leave or none does. A host drained by command will be switched off
-/// by its owner, so every guest that can migrate leaves it.
+/// The migrations of a drain by command in which some guests cannot leave; `None` if none is left.
+/// Unlike a drain for a power-off, this one moves every guest that it can, because the owner will
+/// switch the host off in any case.
 fn possible_migrations(
     ctx: &PlanContext<'_>,
     host: &HostName,
@@ -191,8 +193,8 @@ fn possible_migrations(
     (!requests.is_empty() || has_outgoing_migration(ctx, host)).then_some(requests)
 }
 
-/// After those migrations, the guests whose rule lets them stop are stopped, even though others
-/// stay. As long as a guest is only delayed, none is stopped, so that all stop in their order.
+/// The stops that follow [`possible_migrations`]: guests whose rule lets them stop do so, although
+/// others stay. Nothing is stopped while a guest has a temporary obstacle, to keep the stop order.
 fn possible_stops(
     ctx: &PlanContext<'_>,
     host: &HostName,
@@ -205,7 +207,9 @@ fn possible_stops(
     let requests = if is_decided { stop_requests(ctx, host, departures) } else { Vec::new() };
     let awaits_data =
         departures.iter().any(|(_, departure)| matches!(departure, Err(Blocker::AwaitingData)));
-    (!requests.is_empty() || (awaits_data && ctx.ledger.draining(host))).then_some(requests)
+    // A drain that has begun stays open while answers are missing.
+    let stays_open = awaits_data && ctx.ledger.draining(host);
+    (!requests.is_empty() || stays_open).then_some(requests)
 }
 
 fn must_stay(departures: &[GuestEvacuation<'_>], vmid: Vmid) -> bool {
@@ -233,11 +237,13 @@ fn next_requests(
 
 /// A container that moves by a restart waits until the guests that need it have stopped.
 fn can_migrate_now(ctx: &PlanContext<'_>, (guest, departure): &GuestEvacuation<'_>) -> bool {
-    departure.as_ref().is_ok_and(|departure| {
-        departure.migrates()
-            && !(departure.interrupts(*guest)
-                && waits_for_dependents(ctx, *guest, Interruption::Drain))
-    })
+    let Ok(departure) = departure else { return false };
+    if !departure.migrates() {
+        return false;
+    }
+    let waits =
+        departure.interrupts(*guest) && waits_for_dependents(ctx, *guest, Interruption::Drain);
+    !waits
 }
 
 /// All migrations whose target is decided. Pacing selects those that begin now.
@@ -258,17 +264,17 @@ fn migration_requests(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>])
     migrations.into_iter().map(|(_, request)| request).collect()
 }
 
-/// The shutdowns and hibernations whose turn has come.
+/// The shutdowns and hibernations that are next in the stop order.
 fn stop_requests(
     ctx: &PlanContext<'_>,
     host: &HostName,
     departures: &[GuestEvacuation<'_>],
 ) -> Vec<Request> {
-    let turn = StopTurn::in_drain(ctx, departures);
+    let order = StopOrder::in_drain(ctx, departures);
     let stops_in_flight =
         ctx.ledger.requested().filter(|request| request.stops_guest() && request.hosts() == [host]);
-    let in_turn = departures.iter().filter(|(guest, _)| turn.includes(ctx, guest.vmid));
-    let requests = in_turn.filter_map(|(guest, departure)| match departure {
+    let next_to_stop = departures.iter().filter(|(guest, _)| order.includes(ctx, guest.vmid));
+    let requests = next_to_stop.filter_map(|(guest, departure)| match departure {
         Ok(Departure::Hibernate(_)) => Some(hibernation(*guest)),
         Ok(Departure::ShutDown(_)) => Some(shutdown(ctx, *guest)),
         Ok(_) | Err(_) => None,

@@ -1,8 +1,8 @@
 //! What follows from guests that need each other: needed guests are started and their hosts woken,
 //! and no request interrupts one before those that need it have stopped.
 //!
-//! As for a storage, a host is only woken for a needed guest. Once that runs it blocks the host's
-//! sleep, which brings no other guests there.
+//! A needed guest gives its host a reason to be on only until the guest runs. From then on it
+//! blocks the host's sleep instead, so that no other guests are brought there.
 
 use std::collections::BTreeSet;
 
@@ -50,29 +50,42 @@ pub fn start_needed(ctx: &mut PlanContext<'_>) -> StageOutput {
 
 /// Whether a guest runs and goes on running, or is to be started.
 fn is_active(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
-    let host = &user.host;
     if is_running(ctx, user) {
-        let goes_with_host = !ctx.wanted(host)
-            && ctx.ledger.power_off_progress(host).has_begun()
-            && user.may_sleep_with_host();
-        let is_due_to_stop =
-            timed::why_down(ctx, user).is_some() && active_users(ctx, user.vmid).next().is_none();
-        return !goes_with_host && !is_due_to_stop;
+        return !is_about_to_stop(ctx, user);
     }
-    let is_due = if is_batch_work(ctx, user) {
-        preempt::wanted(ctx, user).is_some()
-    } else if ctx.open_to_guests(host) {
-        start::wanted(ctx, user)
-            .is_some_and(|start| start.asked || start.fetch_to.is_some() || ctx.wanted(host))
-    } else {
-        let comes_up = !ctx.left_alone(host)
-            && !ctx.drained_by_command(host)
-            && (ctx.seen.is_member(host)
-                || wake_blocks::may_wake(ctx, host, ctx.reasons(host)).is_ok());
-        comes_up && start::is_due_with_host(ctx, user)
-    };
     // Nothing is started or kept running for a guest that cannot start anyway.
-    is_due && fault_of_needs(ctx, user).is_none() && first_left_stopped(ctx, user).is_none()
+    is_due_to_start(ctx, user)
+        && fault_of_needs(ctx, user).is_none()
+        && first_left_stopped(ctx, user).is_none()
+}
+
+/// Whether a running guest stops with its host, or because a policy wants it down.
+fn is_about_to_stop(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
+    let host = &user.host;
+    let goes_with_host = !ctx.wanted(host)
+        && ctx.ledger.power_off_progress(host).has_begun()
+        && user.may_sleep_with_host();
+    let is_due_to_stop =
+        timed::why_down(ctx, user).is_some() && active_users(ctx, user.vmid).next().is_none();
+    goes_with_host || is_due_to_stop
+}
+
+/// Whether a stopped guest is to be started, now or as soon as its host is ready.
+fn is_due_to_start(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
+    let host = &user.host;
+    if is_batch_work(ctx, user) {
+        return preempt::wanted(ctx, user).is_some();
+    }
+    if ctx.open_to_guests(host) {
+        return start::wanted(ctx, user)
+            .is_some_and(|start| start.asked || start.fetch_to.is_some() || ctx.wanted(host));
+    }
+    if ctx.left_alone(host) || ctx.drained_by_command(host) {
+        return false;
+    }
+    let comes_up =
+        ctx.seen.is_member(host) || wake_blocks::may_wake(ctx, host, ctx.reasons(host)).is_ok();
+    comes_up && start::is_due_with_host(ctx, user)
 }
 
 /// The guests that `user` needs, itself or through others, which do not run and may be started.

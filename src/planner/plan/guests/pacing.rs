@@ -140,7 +140,7 @@ pub fn begin(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) -> Option<Timesta
     for (_, _, in_flight) in ctx.ledger.in_flight() {
         if let Some(whole) = transfer(ctx, &link_index, &in_flight.request, 0) {
             let seconds = ctx.now.duration_since(in_flight.requested_at).as_secs_f64().max(0.0);
-            running.push(rest_after(whole, &links, seconds));
+            running.push(remainder_after(whole, &links, seconds));
         }
     }
     let speed_limit = bandwidth(ctx).map(|bytes| bytes as f64);
@@ -163,7 +163,7 @@ fn transfer(
 }
 
 /// What is estimated to be left of a transfer that has been running for these `seconds`.
-fn rest_after(whole: Transfer, links: &[Link], seconds: f64) -> Transfer {
+fn remainder_after(whole: Transfer, links: &[Link], seconds: f64) -> Transfer {
     let pace = links[whole.from].bytes_per_second.min(links[whole.to].bytes_per_second);
     let bytes = (whole.bytes - seconds * pace).max(whole.bytes * LEFT_AT_LEAST);
     Transfer { bytes, ..whole }

@@ -145,10 +145,11 @@ fn can_start_on(
 ) -> bool {
     let died = guest.record.stopped().is_some_and(|(_, how)| how == StopCause::Died);
     let vms_die_there = may_arrive(ctx, guest.vmid, Migration::Live, host).is_err();
+    let would_die_again = died && vms_die_there;
     guest.record.stranded_on(host).is_none()
         && may_ever_go(ctx, guest, host)
         && has_room(ctx, promised, guest, host)
-        && !(died && vms_die_there)
+        && !would_die_again
 }
 
 /// The hosts that a stopped guest prefers to `next`, and that are being woken. It waits for them,
@@ -234,7 +235,7 @@ fn preference<'a>(
     Some(Preference { guest, present_rank, relieves: false, better })
 }
 
-/// Whether a move to a better host would work against the pool.
+/// Whether a move to a better host would undo the relief of a full host, or fill one again.
 fn works_against_pool(
     ctx: &PlanContext<'_>,
     promised: &Reservations,
@@ -279,8 +280,8 @@ fn fill_preferred_hosts<'a>(
     preferences: BTreeMap<usize, Vec<Preference<'a>>>,
 ) -> StageOutput {
     let mut output = StageOutput::default();
-    // How many guests of each target were checked in detail. The others wait for their turn, and
-    // their configuration is not read before.
+    // How many guests of each target were checked in detail. Beyond `CHECKED_FOR_EACH_TARGET` they
+    // wait for a later turn, and their configuration is not read until then.
     let mut checked: BTreeMap<HostName, usize> = BTreeMap::new();
     for mut preferences in preferences.into_values() {
         preferences.retain_mut(|preference| {
@@ -373,7 +374,7 @@ fn candidate<'a>(ctx: &PlanContext<'a>, preference: &Preference<'a>) -> Candidat
     }
 }
 
-/// Where each of them goes. If they do not all fit, each is placed alone.
+/// Where the guest of each preference goes. If they do not all fit, each is placed alone.
 fn better_placements<'w, 'a>(
     ctx: &PlanContext<'_>,
     promised: &mut Reservations,
@@ -410,7 +411,7 @@ fn why_no_room(
     unplaced.map_or_else(|| Blocker::lasting(phrase!(CAUSES, "memory_needed")), first_cause)
 }
 
-/// Plans the migration of a guest, with its request if its turn has come.
+/// Plans the migration of a guest, with its request unless it has to wait.
 fn plan_migration(
     ctx: &PlanContext<'_>,
     checked: &mut BTreeMap<HostName, usize>,
@@ -426,7 +427,7 @@ fn plan_migration(
             *checked_before += 1;
             StageOutput::moving(purpose, because, requests)
         }
-        // The move is wanted, but waits for an answer or for its turn.
+        // The move is wanted, but waits for an answer or for the guests ahead of it.
         Err(Blocker::AwaitingData) => StageOutput::moving(purpose, because, vec![]),
         Err(Blocker::Intrinsic(why)) => StageOutput::blocked(cannot_come(vmid, &target, &why)),
         Err(Blocker::Temporary(why) | Blocker::Lasting(why)) => {
@@ -443,7 +444,7 @@ fn migration_request(
     checked_before: usize,
 ) -> PlanResult<Vec<Request>> {
     let vmid = guest.vmid;
-    // Guests that `spot` migrates, or that the HA manager moves along, are on their way.
+    // A lock is reported unless it comes from a migration or from a request of `spot`.
     if let Some(lock) = guest.lock.as_deref()
         && !guest.locked_by_migration()
         && !ctx.ledger.has_request_for(vmid)

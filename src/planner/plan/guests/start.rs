@@ -4,7 +4,7 @@
 //!
 //! They start in PVE's own order (`startup: order=,up=`): one order number after the other, with
 //! each guest's delay before the next. PVE's own start of `onboot` guests goes first, because ours
-//! would only run into its locks. A guest that a person asked for does not wait for its turn.
+//! would only run into its locks. A guest that a person asked for skips that order.
 
 use std::time::Duration;
 
@@ -105,11 +105,15 @@ fn requesting_host<'c>(ctx: &'c PlanContext<'_>, guest: Guest<'_>) -> Option<&'c
 /// Whether a guest that should run is started where it is.
 fn starts_on_its_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let host = &guest.host;
-    // If the host stays on, the guests that were stopped there are started again.
     let host_stays_on = !ctx.is_being_emptied(host) || was_stopped_in_vain(ctx, guest);
-    ctx.desired_state(host).is_some_and(DesiredState::brings_guests)
-        || (host_stays_on && needs_no_new_reason(ctx, guest) && !awaits_mains(ctx, guest))
-        || has_retreated(guest)
+    if ctx.desired_state(host).is_some_and(DesiredState::brings_guests) {
+        return true;
+    }
+    // Without a reason that brings guests, some still start because the host stays on anyway.
+    if host_stays_on && needs_no_new_reason(ctx, guest) && !awaits_mains(ctx, guest) {
+        return true;
+    }
+    has_retreated(guest)
         || ctx.returns_after_test(host, guest.vmid)
         || is_host_in_use_again(ctx, guest)
 }
@@ -130,7 +134,8 @@ fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
         && guest.record.last.as_ref().is_some_and(|last| Some(last.at) >= host.came_up);
     match guest.record.stopped().map(|(_, how)| how) {
         Some(StopCause::WithHost) => true,
-        // It may have given its PCI card to the guest for which the host is on.
+        // The guest may have been stopped to free its PCI card for the guest that the host is on
+        // for.
         Some(StopCause::ByPolicy) => !pci_cards::left_over(ctx, guest),
         Some(StopCause::ShutDown | StopCause::Hibernated | StopCause::Died) | None => {
             stopped_in_this_boot || guest.has_schedule()
@@ -138,8 +143,9 @@ fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     }
 }
 
-/// A guest that was stopped for a migration that failed is started again, and so keeps its host on.
-/// One that has run since, and was then shut down by its rule, stays off.
+/// Whether a guest is down only because it was stopped for a migration that then failed. Such a
+/// guest is started again, and so keeps its host on. One that has run since the failure does not
+/// count.
 fn was_stopped_in_vain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.record.failures.get(&AttemptKind::Restart).is_some_and(|failed| {
         let to_another_host = failed.to.as_ref().is_some_and(|to| *to != guest.host);
@@ -283,7 +289,8 @@ pub fn start(
 ) -> StageOutput {
     let mut output = StageOutput::default();
     let mut startable = startable_in_order(ctx, promised, host, waiting, &mut output);
-    // The host's figures are missing, or count a starting guest in addition to its promised memory.
+    // The host's free memory is unclear if it has not reported yet, or if a guest is starting,
+    // whose memory may count both as used and as promised.
     let memory_is_unclear = ctx.unmeasured(host) || ctx.starting(host).next().is_some();
     // A guest without room does not delay the others.
     startable.retain(|(_, pending)| {
@@ -299,11 +306,11 @@ pub fn start(
     if !startable.is_empty() && !startall_is_known {
         ctx.ask(Question::Readiness(host.clone()));
     }
-    let in_turn = if startall_is_known { starts_in_turn(ctx, host, &startable) } else { 0 };
+    let next_count = if startall_is_known { how_many_start_next(ctx, host, &startable) } else { 0 };
     let mut follows_a_delay = false;
     for (position, (_, pending)) in startable.iter().enumerate() {
         let vmid = pending.guest.vmid;
-        let begins = position < in_turn && !follows_a_delay;
+        let begins = position < next_count && !follows_a_delay;
         let has_room = reserve_room(ctx, promised, pending.guest, host).is_ok();
         let start =
             Request::StartGuest { guest: vmid, kind: pending.guest.kind, host: host.clone() };
@@ -380,7 +387,7 @@ fn startup_delay(ctx: &PlanContext<'_>, vmid: Vmid) -> Duration {
 
 /// How many guests from the front may start now: those with the same order number, or none while an
 /// earlier one is starting or its delay runs.
-fn starts_in_turn(
+fn how_many_start_next(
     ctx: &PlanContext<'_>,
     host: &HostName,
     startable: &[(u32, PendingStart<'_>)],
@@ -502,7 +509,7 @@ pub fn startall_runs(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// the host has reported it. The task exists only once `pve-guests` has begun, which
 /// `startall-onboot-delay` can delay by up to 5 minutes.
 fn startall_over(ctx: &PlanContext<'_>, host: &HostName) -> Option<bool> {
-    // A later start shows in the list of tasks.
+    // A `startall` that is run again after the boot shows only in the list of tasks.
     let runs = ctx
         .seen
         .tasks

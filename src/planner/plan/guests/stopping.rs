@@ -26,7 +26,7 @@ const DEFAULT_SHUTDOWN_SECONDS: u32 = 180;
 const LONGEST_STOP_SECONDS: u32 = 1500;
 
 /// Which of the guests that are to stop are asked to do so now.
-pub struct StopTurn {
+pub struct StopOrder {
     /// The guests that wait until those that need them have stopped.
     waiting: BTreeSet<Vmid>,
     next: NextToStop,
@@ -43,23 +43,23 @@ enum NextToStop {
     UsersFirst(u32),
 }
 
-impl StopTurn {
-    pub fn in_drain(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>]) -> StopTurn {
+impl StopOrder {
+    pub fn in_drain(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>]) -> StopOrder {
         let stopping = departures.iter().filter(|evacuation| is_to_stop(ctx, evacuation));
         let stopping: Vec<Guest<'_>> = stopping.map(|(guest, _)| *guest).collect();
-        let mut turn = StopTurn::among(ctx, &stopping, Interruption::Drain);
-        let mut not_waiting = stopping.iter().filter(|guest| !turn.waiting.contains(&guest.vmid));
+        let mut order = StopOrder::among(ctx, &stopping, Interruption::Drain);
+        let mut not_waiting = stopping.iter().filter(|guest| !order.waiting.contains(&guest.vmid));
         if let Some(guest) = not_waiting.find(|guest| has_failed_to_stop(**guest)) {
-            turn.next = NextToStop::Unresponsive(guest.vmid);
+            order.next = NextToStop::Unresponsive(guest.vmid);
         }
-        turn
+        order
     }
 
     pub fn among(
         ctx: &PlanContext<'_>,
         guests: &[Guest<'_>],
         interruption: Interruption,
-    ) -> StopTurn {
+    ) -> StopOrder {
         let waiting =
             guests.iter().filter(|guest| waits_for_dependents(ctx, **guest, interruption));
         let waiting: BTreeSet<Vmid> = waiting.map(|guest| guest.vmid).collect();
@@ -76,7 +76,7 @@ impl StopTurn {
                 not_waiting.filter(|vmid| needs_others(ctx, *vmid)),
             ))
         };
-        StopTurn { waiting, next }
+        StopOrder { waiting, next }
     }
 
     pub fn includes(&self, ctx: &PlanContext<'_>, vmid: Vmid) -> bool {

@@ -7,7 +7,7 @@ use spot_messages::BlockCode;
 use spot_model::request::Move;
 use spot_model::{HostName, Vmid};
 
-use super::stopping::{StopTurn, hibernation, shutdown};
+use super::stopping::{StopOrder, hibernation, shutdown};
 use crate::plan::constraints::inhibit::inhibitors;
 use crate::plan::constraints::migratable::{configuration, why_configuration_unknown};
 use crate::plan::constraints::needed::{Interruption, is_being_stopped};
@@ -61,7 +61,7 @@ pub fn stop(ctx: &PlanContext<'_>) -> (StageOutput, BTreeSet<Vmid>) {
     (output, stops.iter().map(|stop| stop.guest.vmid).collect())
 }
 
-/// A move for each of the `stops`, with a request if its turn has come.
+/// A move for each of the `stops`, with a request if it is next in the stop order.
 fn plan_in_order(ctx: &PlanContext<'_>, stops: &[DueStop<'_>]) -> StageOutput {
     // The configurations are needed first: they have the shutdown order and the timeouts. Counting
     // asks for all of them at once.
@@ -70,12 +70,12 @@ fn plan_in_order(ctx: &PlanContext<'_>, stops: &[DueStop<'_>]) -> StageOutput {
     let refused: BTreeSet<Vmid> = ctx.ledger.refused().filter_map(|key| key.guest).collect();
     let guests = stops.iter().map(|stop| stop.guest);
     let in_line: Vec<Guest<'_>> = guests.filter(|guest| !refused.contains(&guest.vmid)).collect();
-    let turn = StopTurn::among(ctx, &in_line, Interruption::Shutdown);
+    let order = StopOrder::among(ctx, &in_line, Interruption::Shutdown);
     let mut output = StageOutput::default();
     for DueStop { guest, how, because } in stops {
         let mut requests = Vec::new();
-        if unread == 0 && turn.includes(ctx, guest.vmid) && !ctx.ledger.has_request_for(guest.vmid)
-        {
+        let is_next = unread == 0 && order.includes(ctx, guest.vmid);
+        if is_next && !ctx.ledger.has_request_for(guest.vmid) {
             requests.push(match how {
                 StopMethod::ShutDown => shutdown(ctx, *guest),
                 StopMethod::Hibernate => hibernation(*guest),

@@ -26,7 +26,7 @@ use crate::reasons::obstacle::may_restart;
 use crate::reasons::storage::servers;
 use crate::reasons::{Facts, Guest, ReasonSource, backup_needs, outage};
 
-/// For this long after a server has come up, the boot time that was just measured is not used.
+/// For this long after a storage server has come up, its boot counts as at least [`FIRST_BOOT`].
 const JUST_BOOTED_FOR: Duration = Duration::from_mins(30);
 /// How early a host is woken whose boot was never measured.
 const FIRST_BOOT: Duration = Duration::from_secs(300);
@@ -50,7 +50,7 @@ pub struct WakeEstimate {
     pub boot_seconds: u64,
     pub guests: u32,
     pub move_seconds: u64,
-    /// The delay of the last estimates.
+    /// Added because recent wakes took longer than estimated.
     pub late_seconds: u64,
     /// When the wake began, if it has.
     pub begun: Option<Timestamp>,
@@ -83,17 +83,19 @@ impl WakeEstimate {
 /// How long before a window each host is woken.
 pub fn lead_times(
     facts: &Facts<'_>,
-    fillings: &BTreeMap<HostName, IncomingGuests>,
+    incoming_by_host: &BTreeMap<HostName, IncomingGuests>,
 ) -> BTreeMap<HostName, Duration> {
     let hosts = facts.policy.hosts().iter();
-    hosts.map(|(host, settings)| (host.clone(), lead(facts, host, settings, fillings))).collect()
+    hosts
+        .map(|(host, settings)| (host.clone(), lead(facts, host, settings, incoming_by_host)))
+        .collect()
 }
 
 fn lead(
     facts: &Facts<'_>,
     host: &HostName,
     settings: &Host,
-    fillings: &BTreeMap<HostName, IncomingGuests>,
+    incoming_by_host: &BTreeMap<HostName, IncomingGuests>,
 ) -> Duration {
     let record = facts.ledger.host(host);
     // Once the wake has begun, its estimate is fixed.
@@ -102,8 +104,8 @@ fn lead(
     let lead = match settings.ahead {
         WakeAhead::By(lead) => lead,
         WakeAhead::Auto => {
-            let filling = fillings.get(host).map_or(0, |filling| filling.seconds);
-            let after_boot = Duration::from_secs(filling + record.late_seconds());
+            let incoming = incoming_by_host.get(host).map_or(0, |incoming| incoming.seconds);
+            let after_boot = Duration::from_secs(incoming + record.late_seconds());
             (storage_boot_time(facts, host) + boot_time(record, settings) + after_boot)
                 .min(LONGEST_LEAD)
         }
@@ -116,8 +118,8 @@ fn storage_boot_time(facts: &Facts<'_>, host: &HostName) -> Duration {
     let boot_time_of = |machine: &HostName| {
         let settings = facts.policy.host(machine).filter(|settings| settings.tier != Tier::Low)?;
         let record = facts.ledger.host(machine);
-        // The first boot of another host may be measured while `host` waits for it. The lead time
-        // must not shrink then, because that would cancel the wake.
+        // The first boot of `machine` may be measured while `host` waits for it. The lead time of
+        // `host` must not shrink then, because that would cancel its wake.
         let has_just_booted =
             record.member && record.since.is_some_and(|since| facts.now < since + JUST_BOOTED_FOR);
         let at_least = if has_just_booted { FIRST_BOOT } else { Duration::ZERO };
@@ -160,7 +162,8 @@ pub(super) fn announced(
     let record = ctx.ledger.host(host);
     if estimate.begun.is_some() {
         return Some(estimate);
-    } else if record.bookings.iter().any(|booked| booked.since == estimate.opens) {
+    }
+    if record.bookings.iter().any(|booked| booked.since == estimate.opens) {
         return (!outage::keeps_off(ctx, host)).then_some(WakeEstimate { delay: None, ..estimate });
     }
     let is_paused = ctx.pausing_signal(host).is_some()
@@ -198,13 +201,13 @@ fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<W
         return None;
     }
     let (opens, policy) = next_window_or_booking(ctx, host)?;
-    let filling = ctx.incoming_guests(host);
+    let incoming = ctx.incoming_guests(host);
     let mut estimate = WakeEstimate {
         policy,
         opens,
         boot_seconds: boot_time(record, settings).as_secs(),
-        guests: filling.guests,
-        move_seconds: filling.seconds,
+        guests: incoming.guests,
+        move_seconds: incoming.seconds,
         late_seconds: record.late_seconds(),
         begun: None,
         delay: None,
@@ -246,15 +249,15 @@ pub fn entries(ctx: &PlanContext<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
         let record = ctx.ledger.host(host);
         // Guests wait for the host's first memory report before they move, and for PVE's own starts
         // before they start.
-        let is_filled = || {
+        let has_all_guests = || {
             let is_starting_guests = startall_runs(ctx, host);
             record.ready.is_some()
                 && !ctx.unmeasured(host)
-                && !filling(ctx, moves, host)
+                && !has_guests_coming(ctx, moves, host)
                 && !is_starting_guests
         };
         match expected(ctx, host) {
-            Some(expected) if !expected.served && is_filled() => {
+            Some(expected) if !expected.served && has_all_guests() => {
                 let took = ctx.now.duration_since(expected.began).as_secs();
                 entries.push(Entry::WakeServed {
                     host: host.clone(),
@@ -270,8 +273,8 @@ pub fn entries(ctx: &PlanContext<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
     entries
 }
 
-/// Whether a guest is on its way to the host, or waits for its turn.
-pub fn filling(ctx: &PlanContext<'_>, moves: &[PlannedMove], host: &HostName) -> bool {
+/// Whether a guest is on its way to the host, or its move or start there is planned.
+pub fn has_guests_coming(ctx: &PlanContext<'_>, moves: &[PlannedMove], host: &HostName) -> bool {
     let is_planned =
         moves.iter().any(|planned| matches!(&planned.purpose, Move::Place(_, to) if to == host));
     let mut in_flight = ctx.ledger.requested().filter_map(Request::guest_and_destination);
@@ -302,17 +305,17 @@ fn entry_of_beginning_wake(
 }
 
 /// What each sleeping host must do between its boot and its next window, and how long that takes.
-pub fn fillings(facts: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
-    let mut fillings = incoming_guests(facts);
+pub fn guests_before_windows(facts: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
+    let mut incoming_by_host = incoming_guests(facts);
     for host in facts.policy.hosts().keys().filter(|host| facts.seen.is_absent(host)) {
         let seconds = backup_needs::time_for_starts(facts, host).as_secs();
         if seconds > 0 {
-            let filling = fillings.entry(host.clone()).or_default();
-            filling.guests = filling.guests.max(1);
-            filling.seconds = filling.seconds.max(seconds);
+            let incoming = incoming_by_host.entry(host.clone()).or_default();
+            incoming.guests = incoming.guests.max(1);
+            incoming.seconds = incoming.seconds.max(seconds);
         }
     }
-    fillings
+    incoming_by_host
 }
 
 /// How many guests will move to each sleeping host whose window opens soon, and how long that
@@ -345,7 +348,7 @@ fn incoming_guests(facts: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
             *delays += Duration::from_secs(delay.into());
         }
     }
-    let filling = |host: &HostName| {
+    let incoming_at = |host: &HostName| {
         let guests = coming.get(host).map(Vec::as_slice).unwrap_or_default();
         let (to_start, delays) = stopped.get(host).copied().unwrap_or_default();
         let starts = if to_start > 0 { STARTS_TAKE + delays } else { Duration::ZERO };
@@ -354,7 +357,7 @@ fn incoming_guests(facts: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
             seconds: (time_for_moves(facts, host, guests) + starts).as_secs(),
         }
     };
-    opening_soon.into_iter().map(|host| (host.clone(), filling(host))).collect()
+    opening_soon.into_iter().map(|host| (host.clone(), incoming_at(host))).collect()
 }
 
 fn opens_soon(facts: &Facts<'_>, host: &HostName) -> bool {

@@ -21,9 +21,10 @@ use crate::reasons::{
 
 /// The power-off after a use is announced this far ahead.
 const END_OF_USE_ANNOUNCED: Duration = Duration::from_mins(10);
-/// The end of a shorter lease is announced when half of it is over.
+/// A lease of at least this length gets the full notice. The end of a shorter one is announced when
+/// half of it is over.
 const SHORTEST_WITH_FULL_NOTICE: Duration = Duration::from_hours(1);
-/// A shorter lease ends without a notice.
+/// The end of a lease that is shorter than this is not announced at all.
 const SHORTEST_ANNOUNCED: Duration = Duration::from_mins(20);
 /// The announcement waits this long for missing answers, because it must not be lost.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
@@ -35,7 +36,8 @@ const READ_AGAIN_AFTER: Duration = Duration::from_mins(5);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ComingSleep {
     pub verdict: SleepVerdict,
-    /// It comes within half an hour after the end of a window, and so at about the usual time.
+    /// The power-off comes within half an hour after the end of a window, so at about the usual
+    /// time.
     pub follows_window: bool,
     next_read: Timestamp,
     /// Set while answers are missing.
@@ -94,7 +96,8 @@ fn judge_sleep(
         return Some(previous);
     }
     let mut blockers = inhibitors(ctx, host, settings, false);
-    // By then its reasons are over, and a lease no longer counts as a command of the owner.
+    // Judge the host as it will be at `end`: its reasons are over, so a lease no longer counts as a
+    // command of the owner.
     let afterwards = DesiredState { reasons: Vec::new(), ..desired.clone() };
     blockers.extend(may_go_off(ctx, host, settings, &afterwards).err());
     blockers.extend(backup_soon_at(ctx, host, end));
@@ -166,21 +169,24 @@ pub fn is_end_announced(
     now: Timestamp,
 ) -> bool {
     if now + NOTICE_BEFORE_SLEEP < end {
-        false
-    } else if has_use_ceased(code, since, end) {
-        // Every pause in the use would be announced otherwise.
+        return false;
+    }
+    if has_use_ceased(code, since, end) {
+        // The notice is short and leaves out brief uses, or every pause would be announced.
         let is_spike = since.is_some_and(|since| end <= since + SPIKES_DELAY_AT_MOST);
-        end <= now + END_OF_USE_ANNOUNCED && !is_spike
-    } else if let Some(since) = since
+        return end <= now + END_OF_USE_ANNOUNCED && !is_spike;
+    }
+    if let Some(since) = since
         && code.by_person()
     {
+        if since + SHORTEST_WITH_FULL_NOTICE <= end {
+            return true;
+        }
         let is_half_over = now.duration_since(since) >= end.duration_since(now);
         let is_deliberate = matches!(code, ReasonCode::LeaseAwake | ReasonCode::ByHand);
-        since + SHORTEST_WITH_FULL_NOTICE <= end
-            || (is_deliberate && since + SHORTEST_ANNOUNCED <= end && is_half_over)
-    } else {
-        matches!(code, ReasonCode::Notice | ReasonCode::AtWork)
+        return is_deliberate && since + SHORTEST_ANNOUNCED <= end && is_half_over;
     }
+    matches!(code, ReasonCode::Notice | ReasonCode::AtWork)
 }
 
 /// Whether a reason ends because a use has ceased, and not at the limit of a use that goes on.

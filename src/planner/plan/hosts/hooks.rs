@@ -17,7 +17,8 @@ pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
     output
 }
 
-/// The failure stands during the next try, so that it is not reported anew each time.
+/// The block for a failed `before_off` hook. It stays while the hook is tried again, so that the
+/// owner is not warned anew for each try.
 fn failed_before_off(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<Blocked> {
     let record = ctx.ledger.host(host);
     let declined =

@@ -73,7 +73,8 @@ impl PowerOffOutput {
 pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOffOutput {
     let mut off = PowerOffOutput::default();
     plan_commanded_drains(ctx, promised, &mut off);
-    // While these hosts go off, no other is drained for a power-off that the votes then forbid.
+    // The hosts that this loop expects to go off. `votes_suffice` leaves out their votes, so that
+    // no further host is drained for a power-off that would then break the quorum.
     let mut going: BTreeSet<HostName> = BTreeSet::new();
     for host in candidates(ctx) {
         let Some(settings) = ctx.policy.host(&host) else { continue };
@@ -98,7 +99,8 @@ pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOff
         }
         let refused = !under_way && was_refused(ctx, &host);
         let goes_soon = matches!(step, PowerOffStep::WaitsBriefly) && ctx.runs_no_guest(&host);
-        if (sleeps && !refused) || goes_soon {
+        let is_on_its_way = sleeps && !refused;
+        if is_on_its_way || goes_soon {
             going.insert(host.clone());
         }
         off.add(&host, output);
@@ -310,7 +312,8 @@ fn was_refused(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     (refused || declined_lately) && !ctx.ledger.power_off_progress(host).is_requested()
 }
 
-/// The last refusal stands until the next try.
+/// Blocks a power-off that was declined until its pause is over. A new command, or a change in what
+/// the refusal rested on, ends the pause early.
 pub(in crate::plan) fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let Some(declined) = &ctx.ledger.host(host).declined else { return Ok(()) };
     // Several kinds of refusal are remedied by a change of the policy.
@@ -322,7 +325,8 @@ pub(in crate::plan) fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> 
     if sent_off_since(ctx, host, declined.since) || declined.rests_on.is_some_and(has_changed) {
         return Ok(());
     }
-    // A battery does not last through the long pause that spares the guests.
+    // The usual pause may be long, to spare the guests repeated drains. In an outage the battery
+    // would not last that long, so the pause after a failed drain applies.
     let again = match outage::affecting(ctx, host, None) {
         Some(_) => declined.pause_ends(AttemptKind::Drain),
         None => declined.again,
@@ -416,7 +420,7 @@ pub(in crate::plan) fn may_go_off(
         return busy(format!("guest {guest} has moved to {on} but does not run there yet"));
     }
     let commanded = desired.commanded();
-    if let Some(guest) = to_be_restarted(ctx, host)
+    if let Some(guest) = guest_to_restart_first(ctx, host)
         && !commanded
     {
         return busy(format!(
@@ -481,9 +485,10 @@ fn backups_known(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     backups_unseen(ctx, host, why).map_or(Ok(()), Blocked::temporary)
 }
 
-/// A guest that stopped with `host` and may not stay down. For a while after the host is ready or
-/// its last reason has ended, it is started first, and then leaves like any other.
-fn to_be_restarted(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
+/// A guest that went down with `host` although its rule does not let it sleep there. The power-off
+/// waits up to [`GUEST_RETURN_TIMEOUT`] for its start, so that the drain can then migrate it. That
+/// time counts from when the host is ready or its last reason has ended.
+fn guest_to_restart_first(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
     let restarts = |guest: &Guest<'_>| {
         let with_host = matches!(guest.record.stopped(), Some((_, StopCause::WithHost)));
         let stays_down = guest.may_sleep_with_host();

@@ -24,7 +24,8 @@ const QUORUM_REPORT_INTERVAL: Duration = Duration::from_secs(300);
 /// How often a host is asked whether it still reaches the QDevice's server. The server's failure
 /// changes neither members nor quorum until a host leaves.
 const DEVICE_READ_EVERY: Duration = Duration::from_secs(240);
-/// The same while the QDevice does not vote: hosts may be on only to replace its vote.
+/// The interval is shorter while the QDevice does not vote, because hosts may be on only to replace
+/// its vote.
 const SILENT_DEVICE_READ_EVERY: Duration = Duration::from_secs(30);
 /// How often the report is read again while the QDevice is connected but does not vote.
 const AWAITED_REPORT_READ_EVERY: Duration = Duration::from_secs(60);
@@ -47,7 +48,7 @@ const NEW_JOB_WITHIN: Duration = Duration::from_secs(120);
 /// The reports that a drain begins with are asked for this long before it: they take up to 11 s.
 const REPORTS_AHEAD: Duration = Duration::from_secs(20);
 /// How often the report of a host is read while its network card keeps it on.
-const UNRELIABLE_CARD_AGAIN: Duration = Duration::from_secs(540);
+const UNRELIABLE_CARD_READ_EVERY: Duration = Duration::from_secs(540);
 
 pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     ask_about_votes(ctx);
@@ -129,16 +130,17 @@ fn read_reports_before_drains(ctx: &PlanContext<'_>) {
         {
             ctx.ask_every(Question::Evidence(member), REPORTS_AHEAD);
         }
-        // A question is sent with the next look.
+        // A question is sent with the next observation, so one is scheduled right away.
         ctx.replan_if_future(from + Duration::from_secs(1));
     }
 }
 
-/// Only its report shows that a card can wake its host again.
+/// Reads the reports of hosts whose network card may not wake them: only a new report can show that
+/// the card works again.
 fn read_unreliable_cards(ctx: &PlanContext<'_>) {
     for host in ctx.policy.hosts().keys().filter(|host| ctx.seen.is_member(host)) {
         if !ctx.is_always_on(host) && wake_card::setback(ctx, host).is_some() {
-            ctx.ask_every(ctx.seen.report_question(host), UNRELIABLE_CARD_AGAIN);
+            ctx.ask_every(ctx.seen.report_question(host), UNRELIABLE_CARD_READ_EVERY);
         }
     }
 }
@@ -259,7 +261,8 @@ fn report_backups(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     if let Some(Answer::BackupJobs(jobs)) = ctx.seen.last_answer(&Question::BackupJobs)
         && let Some(Answer::Storages(storages)) = storages
     {
-        // The usual voters are on at that time too, unless another host has the vote.
+        // A usual voter that is kept on for the quorum will normally be on at backup time too, so a
+        // block for such a host is dropped. A block that names a guest is always kept.
         let quorum = &ctx.quorum_hosts;
         let is_kept_on = |host: &HostName| quorum.keeps_on(host) && quorum.is_usual(host);
         for block in missed(ctx, voters, jobs, storages) {

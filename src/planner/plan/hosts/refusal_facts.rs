@@ -1,5 +1,5 @@
-//! The observed facts behind a refused power-off, as far as every look shows them without the
-//! hosts' reports.
+//! The observed facts behind a refused power-off, as far as every observation shows them without
+//! the hosts' reports.
 //!
 //! Reports are expensive, so a refusal based on them stands for a while without new ones. It ends
 //! sooner when its cause may be gone: another host joined, the hidden guest is visible, its task

@@ -1,7 +1,8 @@
 //! Whether a host is woken that fell silent while no other host could tell why.
 //!
-//! It may be open for repair, because a shutdown between two looks leaves no sign. So it is woken
-//! only for a reason that began afterwards, or for any reason once the power is known to be back.
+//! The owner may have shut it down for a repair: a shutdown between two observations leaves no
+//! sign. So it is woken only for a reason that began after the silence, or for any reason once the
+//! power is known to be back.
 
 use std::time::Duration;
 
@@ -17,7 +18,8 @@ use crate::reasons::{Blocker, PlanResult, Reason, ReasonSource, Urgency, blocked
 /// A silent host is asked at its own address this often, the first time this long after it fell
 /// silent.
 const ASKED_EVERY: Duration = Duration::from_secs(30);
-/// A silence is noticed within this time, so a request this much older may have been made during it.
+/// A silence is noticed up to this late, so a command from that long before may have been given
+/// when the host was already silent.
 const NOTICED_WITHIN: Duration = Duration::from_mins(1);
 
 /// Whether the state of `host` is unknown, and it was not last seen off either.
@@ -60,7 +62,8 @@ pub(super) fn may_be_under_repair(
     reasons: &[Reason],
 ) -> bool {
     let Some(since) = unexplained_since(ctx, host) else { return false };
-    // A shutdown that the UPS has begun goes on although the mains are back.
+    // A shutdown that the UPS has begun goes on although the mains are back, so a silence that
+    // begins shortly after their return is still explained by the outage.
     let mains_are_back =
         outage::mains_reported_back(ctx).is_some_and(|back| since <= back + SAME_OUTAGE_WITHIN);
     !mains_are_back
@@ -92,8 +95,9 @@ fn unexplained_since(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp
         let is_being_woken = ctx.ledger.waking(host).is_some();
         return (!is_explained && !is_being_woken).then(|| fell_silent(ctx, host));
     }
-    // No other host keeps the tasks of a standalone one. If it is always on, it is woken in any
-    // case, because it gets no new reasons.
+    // A standalone host that vanished may have been shut down too: no other host can show its
+    // shutdown task. An always-on one is woken regardless, because it would never get a newer
+    // reason.
     if !is_standalone(ctx, host) || !ctx.seen.is_absent(host) || ctx.is_always_on(host) {
         return None;
     }

@@ -1,4 +1,5 @@
-//! Gives a sleep up when something keeps bringing a guest back: two masters must not fight.
+//! Gives a sleep up for a day when a person or another program keeps bringing a guest back, so that
+//! `spot` does not fight them.
 
 use std::time::Duration;
 

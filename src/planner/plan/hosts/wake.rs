@@ -88,8 +88,9 @@ fn plan_for_host(
     }
 }
 
-/// Whether this is a wake whose host has no reason to be on and has had its time to boot. It ends
-/// even during a gap in the data, or the next reason would find a wake that has run out.
+/// Whether `operation` is a wake whose host has no reason to be on and has had its time to boot.
+/// Such a wake is ended even during a gap in the data. Otherwise the next reason would continue it,
+/// and it would fail at once because its time is up.
 pub fn is_abandoned(ctx: &PlanContext<'_>, operation: &Operation) -> bool {
     let Move::Wake(host) = &operation.purpose else { return false };
     let had_time_to_boot = |settings: &Host| ctx.now >= operation.since + settings.boot_within;
@@ -309,7 +310,8 @@ fn may_wake(
     if early && let Some(end) = end_of_min_off(ctx, host, settings) {
         ctx.not_before(end, || blocked!("min_off", host))?;
     }
-    // The host may still be shutting down, and then its packet would prove nothing.
+    // The host may still be shutting down, and a test wake would then show nothing about its
+    // packet.
     let is_test = sources().any(|source| *source == ReasonSource::TestWake);
     if is_test && let Some(off) = record.off {
         ctx.not_before(off.at + SILENT_FOR, || blocked!("not_silent_yet", host))?;
@@ -317,7 +319,8 @@ fn may_wake(
     last_failure(ctx, host, desired).map_or(Ok(()), |failed| backoff(ctx, host, failed))
 }
 
-/// When `host` has been off for its `min_off`. That is unknown if it was off at the first look.
+/// When `host` will have been off for its `min_off`. That is unknown if it was already off when
+/// `spot` first observed it.
 pub(super) fn end_of_min_off(
     ctx: &PlanContext<'_>,
     host: &HostName,
@@ -364,7 +367,8 @@ fn lasts_until(ctx: &PlanContext<'_>, reason: &Reason, at: Timestamp) -> bool {
     if let Some(end) = reason.until {
         return at < end;
     }
-    // The votes may be needed only in place of a host whose test wake is over by then.
+    // A rescue may only replace the votes of a host that is off for a test wake, so it counts as
+    // ended if a test wake has timed out by `at`.
     let test_lapses = ctx.ledger.test_wakes.values().any(|since| *since + PROOF_WITHIN <= at);
     let ends_at_unknown_time = reason.for_backups()
         || matches!(

@@ -231,7 +231,12 @@ fn is_missed(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let mut hosts = guest.preferred_hosts().iter().chain([&guest.host]);
     let brings =
         |host: &HostName| ctx.desired_state(host).is_some_and(|desired| desired.brings_guests());
-    !rule.knock && ((may_go_anywhere(ctx, guest) && !rule.pinned) || hosts.any(brings))
+    // A guest that a wake-up packet starts runs only on demand.
+    if rule.knock {
+        return false;
+    }
+    let runs_on_any_host = may_go_anywhere(ctx, guest) && !rule.pinned;
+    runs_on_any_host || hosts.any(brings)
 }
 
 /// Guests that are locked, off or paused, and stay so until the owner acts.
@@ -336,7 +341,8 @@ fn vote_warnings(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let is_device_silent =
         ctx.ledger.device.is_some_and(|(_, votes, is_voting)| votes > 0 && !is_voting);
     if is_device_silent {
-        // It is still the same problem when another host reports it.
+        // The block keeps the host that first reported it, so that it does not count as a new
+        // problem when the cluster is read from another host.
         let reported = ctx.ledger.blocked.keys().find(|key| key.code == BlockCode::DeviceSilent);
         let first_witness = reported.and_then(|key| key.host.as_ref());
         if let Some(host) = first_witness.or(ctx.seen.seen_from.as_ref()) {

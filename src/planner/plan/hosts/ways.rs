@@ -1,9 +1,9 @@
 //! Wakes by the ways that a policy names: packets, BMCs, plugs and URLs, one after the other.
 //!
-//! Each way has the host's `boot_within`. The next one gets its turn sooner if this one cannot be
-//! reached, or if a BMC or meter still shows the host off after a minute. A plug that is on
-//! already starts nothing: once the host is proven off, it is switched off. Switching it on again
-//! is not planned: the service owes it, whatever becomes of the wake.
+//! Each way gets the host's `boot_within` to work. The next one is tried sooner if this one cannot
+//! be reached, or if a BMC or meter still shows the host off after a minute. A plug that is already
+//! on starts nothing, so once the host is known to be off, the plug is switched off. The plan does
+//! not switch it on again: the service does that, whatever becomes of the wake.
 //!
 //! A URL may press the power button, and is called only once. So it is not called for a host that
 //! may be running, nor for one whose shutdown may not have ended.
@@ -42,7 +42,7 @@ const READING_COUNTS: Duration = Duration::from_secs(20);
 const METER_READ_INTERVAL: Duration = Duration::from_secs(25);
 /// A BMC is read less often for that, because it writes every login to its log.
 const BMC_MEASURED_EVERY: Duration = Duration::from_secs(240);
-/// How long the figure of a meter or BMC stands without a newer one.
+/// How long the reading of a meter or BMC stands without a newer one.
 pub const MAX_METER_READING_AGE: Duration = Duration::from_secs(600);
 
 /// What a wake does in this turn.
@@ -89,6 +89,7 @@ fn in_order<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Vec<&'a String> {
     if may_be_running(ctx, host) || is_only_silent(ctx, host) {
         ways.retain(|way| !is_button(ctx, way));
     }
+    // Untested ways come first, because `false` sorts before `true`.
     ways.sort_by_key(|way| !untested(ctx, host, way));
     ways
 }
@@ -106,7 +107,7 @@ pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWake
     showing_off.retain(|way| can_see_off(ctx, way) && shows_off(ctx, way));
     let untried =
         ways.iter().copied().find(|way| attempts.iter().all(|attempt| attempt.way != **way));
-    let switch_on = |way: &str| NextWakeAction::Send(request(host, settings, way, false));
+    let switch_on = |way: &str| NextWakeAction::Send(request(host, settings, way, Switch::On));
     let try_next_way = || untried.map_or(NextWakeAction::Exhausted, |way| switch_on(way));
     let Some(attempt) = attempts.last().filter(|attempt| ways.contains(&&attempt.way)) else {
         return try_next_way();
@@ -118,13 +119,14 @@ pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWake
     let had_time_to_start = attempt.accepted_at.is_some_and(is_a_minute_ago);
     let is_uncut_plug = kind == Some(PowerDeviceKind::Plug) && attempt.cut.is_none();
     if is_uncut_plug && had_time_to_start && showing_off.contains(&way) {
-        return NextWakeAction::Send(request(host, settings, way, true));
+        return NextWakeAction::Send(request(host, settings, way, Switch::CutPower));
     }
     let is_unreachable = attempt.rounds == attempt.undelivered && is_a_minute_ago(attempt.since);
-    // Another way may see the host off a moment before this plug does.
+    // Another way may see the host off a moment before this plug does. The plug has not failed
+    // then: it is about to be cut.
     let may_be_cut = is_uncut_plug && can_see_off(ctx, way);
-    let has_failed =
-        is_unreachable || (had_time_to_start && !showing_off.is_empty() && !may_be_cut);
+    let had_no_effect = had_time_to_start && !showing_off.is_empty() && !may_be_cut;
+    let has_failed = is_unreachable || had_no_effect;
     let time_is_up =
         !ctx.replan_if_future(attempt.cut.unwrap_or(attempt.since) + settings.boot_within);
     if time_is_up || (has_failed && untried.is_some()) {
@@ -166,7 +168,16 @@ fn pause(
     }
 }
 
-fn request(host: &HostName, settings: &Host, way: &str, cut: bool) -> Request {
+/// What a request asks of a way.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Switch {
+    On,
+    /// Switches a plug off, so that the host boots when its power returns.
+    CutPower,
+}
+
+fn request(host: &HostName, settings: &Host, way: &str, switch: Switch) -> Request {
+    let cut = switch == Switch::CutPower;
     let step = WakeStep { way: way.to_owned(), cut, fingerprint: settings.wake_fingerprint() };
     let targets = if step.uses_power_device() { Vec::new() } else { settings.wol_targets() };
     Request::Wake { host: host.clone(), targets, step: Some(step) }
