@@ -1,4 +1,5 @@
-//! What each choice costs, for guests that are alike. It is calculated, not played.
+//! What each choice costs, for guests that are alike. The costs come from formulas; nothing is
+//! simulated.
 
 use std::collections::BTreeMap;
 
@@ -18,6 +19,7 @@ use super::votes;
 const LINK_BYTES_PER_SECOND: u64 = 110_000_000;
 /// The shutdown and the start of a container.
 const RESTART_SECONDS: u64 = 30;
+const HOURS_A_WEEK: f64 = 168.0;
 
 /// Guests that are alike, and what each choice costs for all of them together.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
@@ -57,15 +59,53 @@ fn grouped<K: Ord>(all: &[StuckGuest], key: impl Fn(&StuckGuest) -> K) -> Vec<Ve
     groups.into_values().collect()
 }
 
-/// A guest's rule and kind, and whether it was ever and always in use.
-fn likeness(home: &Home, guest: &StuckGuest) -> (Option<usize>, GuestKind, bool, bool) {
-    let usage = &home.uses[&guest.vmid];
-    let look = &home.findings.seen.guests[&guest.vmid];
-    let rule = home.rule(guest.vmid).map(|rule| home.policy.rule_number(rule));
-    (rule, look.kind, usage.share() > 0.0, usage.is_always_busy())
+/// When a guest was in use, according to its history.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum InUse {
+    Never,
+    AtTimes,
+    NearlyAlways,
 }
 
-/// Like guests together, with the price of each choice.
+fn in_use(home: &Home, vmid: Vmid) -> InUse {
+    let usage = &home.uses[&vmid];
+    if usage.is_always_busy() {
+        InUse::NearlyAlways
+    } else if usage.is_used_at_times() {
+        InUse::AtTimes
+    } else {
+        InUse::Never
+    }
+}
+
+/// The number of a guest's rule, its kind and its use. The guests of a group have these in common.
+fn likeness(home: &Home, guest: &StuckGuest) -> (Option<usize>, GuestKind, InUse) {
+    let kind = home.findings.seen.guests[&guest.vmid].kind;
+    let rule = home.rule(guest.vmid).map(|rule| home.policy.rule_number(rule));
+    (rule, kind, in_use(home, guest.vmid))
+}
+
+/// What the history says about the use of a guest, and which role the guest seems to have.
+fn describe_usage(home: &Home, guest: &StuckGuest) -> String {
+    let usage = if home.has_history(guest.vmid) {
+        match in_use(home, guest.vmid) {
+            InUse::NearlyAlways => "The history shows use nearly all the time.",
+            InUse::AtTimes => "The history shows use at some hours only.",
+            InUse::Never => {
+                "The history shows no load. A quiet service such as DNS may still be needed all \
+                 the time."
+            }
+        }
+    } else {
+        "There is too little history to tell the hours of use."
+    };
+    match guest.care.and_then(Care::role) {
+        Some(role) => format!("{usage} It looks like {}.", role.described()),
+        None => usage.to_owned(),
+    }
+}
+
+/// Groups the guests that are alike, and prices each choice for each group.
 pub fn groups(
     home: &Home,
     needs: &[HostNeeds],
@@ -81,8 +121,8 @@ pub fn groups(
             guest.care,
         )
     };
-    let holders = all.iter().filter(|guest| guest.chosen == ChoiceKind::Keep);
-    let kept_on = Vec::from_iter(holders.map(|guest| &guest.host));
+    let staying = all.iter().filter(|guest| guest.chosen == ChoiceKind::Keep);
+    let kept_on = Vec::from_iter(staying.map(|guest| &guest.host));
     let group = |guests: Vec<&StuckGuest>| {
         let first = guests[0];
         let member = |guest: &&StuckGuest| GroupMember {
@@ -91,27 +131,12 @@ pub fn groups(
             why: guest.why.clone().unwrap_or_else(|| "can migrate as it is".to_owned()),
         };
         let host_needs = needs.iter().find(|host| host.name == first.host);
-        let usage = match likeness(home, first) {
-            _ if !home.has_history(first.vmid) => {
-                "There is too little history to tell the hours of use.".to_owned()
-            }
-            (.., true) => "The history shows use nearly all the time.".to_owned(),
-            (.., true, false) => "The history shows use at some hours only.".to_owned(),
-            (.., false, false) => "The history shows no load. A quiet service such as DNS may \
-                                   still be needed all the time."
-                .to_owned(),
-        };
-        let care = first
-            .care
-            .and_then(Care::role)
-            .map(|role| format!("It looks like {}.", role.described()));
-        let usage = Vec::from_iter([usage].into_iter().chain(care)).join(" ");
-        let hours_off = 168.0 - host_needs.map_or(0.0, |host| host.hours_a_week);
+        let hours_off = HOURS_A_WEEK - host_needs.map_or(0.0, |host| host.hours_a_week);
         let priced = |kind: &ChoiceKind| priced(home, tariff, &guests, *kind, hours_off, &kept_on);
         GuestGroup {
             host: first.host.clone(),
             guests: guests.iter().map(member).collect(),
-            usage,
+            usage: describe_usage(home, first),
             choices: first.possible.iter().map(priced).collect(),
             chosen: first.chosen,
         }
@@ -127,34 +152,37 @@ pub(super) fn link_speed(policy: &Policy) -> u64 {
         .map_or(LINK_BYTES_PER_SECOND, |limit| limit.clamp(1, LINK_BYTES_PER_SECOND))
 }
 
+/// The price of one choice for a group. `hours_off` is how long their host could be off in a week,
+/// and `kept_on` lists the hosts that stay on for a guest.
 fn priced(
     home: &Home,
     tariff: &Tariff,
     guests: &[&StuckGuest],
     kind: ChoiceKind,
-    hours: f64,
+    hours_off: f64,
     kept_on: &[&HostName],
 ) -> Choice {
     let host = &guests[0].host;
-    let free = |sentence| Choice { kind, sentence, gib: None, minutes: None, commands: Vec::new() };
+    let without_transfer =
+        |sentence| Choice { kind, sentence, gib: None, minutes: None, commands: Vec::new() };
     let mut choice = match kind {
         ChoiceKind::Move => Transfer::of(home, guests).by_migration(),
         ChoiceKind::Restart => Transfer::of(home, guests).by_restart(),
         ChoiceKind::Replicate => Transfer::of(home, guests).by_replication(),
         ChoiceKind::MoveOnce => Transfer::of(home, guests).once(),
-        ChoiceKind::Stop => free(format!(
+        ChoiceKind::Stop => without_transfer(format!(
             "Shut it down with {host}, and start it again afterwards. It is off for up to {} h a \
              week.",
-            hours.round()
+            hours_off.round()
         )),
         ChoiceKind::Keep => {
-            let cost = tariff.yearly(hours * tariff.saved_watts(&home.policy, host));
+            let cost = tariff.yearly(hours_off * tariff.saved_watts(&home.policy, host));
             let less = if votes::is_on_for_vote(home, host, kept_on) {
                 format!(" It costs less if {host} is often on anyway for the quorum.")
             } else {
                 String::new()
             };
-            free(format!("Keep {host} on for it: up to {cost} a year.{less}"))
+            without_transfer(format!("Keep {host} on for it: up to {cost} a year.{less}"))
         }
     };
     if !matches!(kind, ChoiceKind::Stop | ChoiceKind::Keep) {
@@ -164,7 +192,7 @@ fn priced(
     choice
 }
 
-/// Like guests that leave their host together. Each way to do so has a method that prices it.
+/// A group of guests that leave their host together. Each way to leave has a method that prices it.
 struct Transfer<'a> {
     home: &'a Home,
     vmids: Vec<Vmid>,

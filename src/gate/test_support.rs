@@ -45,9 +45,9 @@ pub(crate) fn home(request: Request) -> World {
     seen.config_version = Some(4);
     seen.seen_from = Some(host("host1"));
     for name in names {
-        let look =
+        let observed =
             ObservedHost { uptime_seconds: Some(4000), ..ObservedHost::plain(name, Some(true)) };
-        seen.hosts.insert(host(name), look);
+        seen.hosts.insert(host(name), observed);
     }
     let guest = |on: &str, status| ObservedGuest::plain(GuestKind::Vm, host(on), status);
     seen.guests.insert(Vmid(201), guest("host2", RunState::Running));
@@ -152,6 +152,7 @@ pub fn cleared() -> (Moment, Vec<Cleared>) {
 }
 
 impl World {
+    /// The observation of a host, for a test to change.
     pub(crate) fn look(&mut self, name: &str) -> &mut ObservedHost {
         self.seen.hosts.get_mut(&host(name)).unwrap()
     }

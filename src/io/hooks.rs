@@ -36,7 +36,7 @@ pub struct HostHook {
 }
 
 impl HostHook {
-    /// Its program for `host`, if this process cannot run that.
+    /// The program that this hook runs for `host`, if it does not exist or is not executable.
     pub fn missing_program(&self, host: &HostName) -> Option<String> {
         let CheckMethod::Run(words) = &self.method else { return None };
         let program = words.first()?.replace(HOST, host.as_str());
@@ -51,8 +51,8 @@ type LastRuns = BTreeMap<HostName, (HookRun, Option<StampedAnswer>)>;
 pub struct WithHooks<S> {
     backend: S,
     hooks: BTreeMap<String, HostHook>,
-    /// The hosts in `spot.yaml`. A policy may contain any name, and a hook with that name could
-    /// reach another machine.
+    /// The hosts in `spot.yaml`; hooks run only for these. A policy may name any host, and a hook
+    /// with that name in its command or URL could reach another machine.
     hosts: BTreeSet<HostName>,
     runs: Rc<RefCell<LastRuns>>,
     /// Dropping the backend aborts these jobs and ends their programs.
@@ -68,7 +68,8 @@ impl<S: Backend> WithHooks<S> {
         WithHooks { backend, hooks, hosts, runs: Rc::default(), jobs: JoinSet::new() }
     }
 
-    /// Takes the hooks of a new `spot.yaml`, and returns the backend below. A run goes on.
+    /// Takes the hooks of a new `spot.yaml`, and returns the wrapped backend. A hook that is
+    /// running is not interrupted.
     pub fn reconfigure(
         &mut self,
         hooks: BTreeMap<String, HostHook>,
@@ -120,6 +121,7 @@ impl<S: Backend> Backend for WithHooks<S> {
     }
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {
+        // Finished jobs have left their results in `runs`, and are only cleared away here.
         while self.jobs.try_join_next().is_some() {}
         let now = self.backend.now();
         let mut others = Vec::new();
@@ -162,7 +164,9 @@ async fn call(hook: &HostHook, run: &HookRun) -> Result<(), String> {
     }
 }
 
-/// What a failed program says is shown without the `arguments` that it repeats.
+/// Runs the program of a hook. The error quotes the end of its output. `arguments` are those in
+/// `spot.yaml`, which may contain a token or a password, so they are hidden wherever the output
+/// repeats them.
 async fn execute(
     words: Vec<String>,
     arguments: &[&str],
@@ -181,13 +185,20 @@ async fn execute(
     };
     let lines: Vec<&str> =
         ran.output.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
-    let last = lines[lines.len().saturating_sub(LINES_SHOWN)..].iter().copied();
-    let shown = last.chain([ran.complaint.as_str()]).filter(|line| !line.is_empty());
-    let cut = |line: &str, most: usize| line.chars().take(most).collect::<String>();
-    // A secret that is cut in two must still be recognised.
-    let safe = shown.map(|line| without_secrets(&cut(line, 2 * CHARACTERS_A_LINE), arguments));
-    let shown: Vec<String> = safe.map(|line| cut(&line, CHARACTERS_A_LINE)).collect();
+    let last_lines = lines[lines.len().saturating_sub(LINES_SHOWN)..].iter().copied();
+    let shown: Vec<String> = last_lines
+        .chain([ran.complaint.as_str()])
+        .filter(|line| !line.is_empty())
+        .map(|line| shortened_without_secrets(line, arguments))
+        .collect();
     Err(if shown.is_empty() { end } else { format!("{end}: {}", shown.join(" | ")) })
+}
+
+/// Hides the secrets before the line is cut to its final length, because half of a secret might
+/// not be recognised. The first, generous cut only limits the work on a very long line.
+fn shortened_without_secrets(line: &str, secrets: &[&str]) -> String {
+    let beginning: String = line.chars().take(2 * CHARACTERS_A_LINE).collect();
+    without_secrets(&beginning, secrets).chars().take(CHARACTERS_A_LINE).collect()
 }
 
 async fn post(url: &str, run: &HookRun, limit: Duration) -> Result<(), String> {

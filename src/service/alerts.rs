@@ -48,9 +48,10 @@ pub struct Alert {
     pub severity: Severity,
     pub sentence: String,
     pub remedy: Text,
-    /// It is sent once it has lasted for this long.
+    /// The alert is sent once it has lasted for this long.
     pub after: Duration,
-    /// It is an event and not a state: once it is due it is sent however late, and has no end.
+    /// The alert reports an event and not a lasting state. Once due, it is sent however late, and
+    /// no all-clear follows.
     pub is_event: bool,
     /// The event is still to come, so it is not sent once it is no longer expected.
     pub is_forecast: bool,
@@ -107,7 +108,7 @@ impl From<&BlockView> for AlertKey {
         // A guest that was left off is the same news on whichever host it lies.
         let host = if block.code == BlockCode::GuestOff { None } else { block.host.as_ref() };
         // A guest's wait is one problem, whatever it waits for.
-        let part = if waits_for_its_turn(block) { None } else { block.part.clone() };
+        let part = if waits_for_ordinary_start(block) { None } else { block.part.clone() };
         AlertKey {
             topic: AlertTopic::Blocked(block.code.clone()),
             host: host.map(ToString::to_string),
@@ -143,7 +144,7 @@ pub enum AlertTopic {
     NoQuorum,
     Rescue,
     Trouble,
-    /// It is sent again if the policy is then refused for another fault.
+    /// This alert is sent again if the policy is then refused for another fault.
     PolicyRefused,
     PolicyUnreached,
     PolicyTaken {
@@ -166,7 +167,7 @@ impl AlertTopic {
         AlertKey { host: Some(host.name.to_string()), ..self.cluster_key() }
     }
 
-    /// Its name in a story.
+    /// The topic's code in the list of problems and in simulated stories.
     pub fn code(&self) -> &str {
         match self {
             AlertTopic::Blocked(code) => code.as_str(),
@@ -310,7 +311,8 @@ fn lost_host_alert(host: &HostView, status: &Status) -> Option<Alert> {
 /// Whether `spot` is waking a host, so that a rescue of the quorum is worth an alert. A host that
 /// is needed for a rescue may also be frozen, or have no MAC address.
 fn is_being_woken(host: &HostView, status: &Status) -> bool {
-    // A voter keeps its reason during a test wake, although the others have the quorum.
+    // During its test wake a voter still has the rescue of the quorum as a reason, although the
+    // other hosts are quorate without it.
     let is_tested = host.testing_wake && status.quorate == Some(true);
     // A lost host has its own warning, and is still woken when another one has replaced it.
     host.wake.is_some() && !is_tested && !is_missing(host)
@@ -351,7 +353,8 @@ fn no_quorum_alert(status: &Status) -> Option<Alert> {
 
 pub(crate) fn block_alert(block: &BlockView, status: &Status) -> Option<Alert> {
     let mut alert = Alert::defined(block.into(), block.sentence.clone(), block.remedy.clone())?;
-    // The reminder of a long drain stands for all of its guests.
+    // A guest that only waits for the end of a drain gets no alert of its own: the reminder that
+    // its host is still drained covers it.
     if waits_for_undrain(block) && !is_interrupted(block, status) {
         return None;
     }
@@ -413,7 +416,8 @@ fn arrival_alert(host: &HostView, reason: &ReasonView, began: Timestamp) -> Opti
     let name = &host.name;
     let until = reason.until?;
     let (topic, remedy) = match &reason.code {
-        // The service is often restarted while it is set up, and this is news only once.
+        // Only a host that this run of the service found on is reported. Otherwise every restart
+        // during setup would repeat the alert.
         ReasonCode::FoundOn if reason.since >= Some(began) => (
             AlertTopic::FoundOn,
             format!(
@@ -485,7 +489,7 @@ fn is_intended(block: &BlockView, status: &Status) -> bool {
 }
 
 /// Whether a guest waits only for what an ordinary start takes, such as PVE's startup delays.
-pub(crate) fn waits_for_its_turn(block: &BlockView) -> bool {
+pub(crate) fn waits_for_ordinary_start(block: &BlockView) -> bool {
     block.code == BlockCode::GuestWaits && block.part.as_deref() == Some(Blocked::IN_TURN)
 }
 

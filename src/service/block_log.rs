@@ -217,7 +217,7 @@ mod tests {
         }
     }
 
-    /// The entries for this block over three days, with a look every hour.
+    /// The entries for this block over three days, with a turn every hour.
     fn describe(blocked: &Blocked) -> Vec<Option<u64>> {
         let mut ledger = Ledger::default();
         let mut logged = Vec::new();

@@ -114,11 +114,12 @@ impl HostFacts<'_> {
     fn leases_are_suspended(&self) -> bool {
         self.policy
             .rest_conditions(self.name)
-            .any(|(_, rest)| rest.over_leases && self.holds(&rest.is))
+            .any(|(_, when)| when.over_leases && self.holds(&when.is))
     }
 
-    /// Whether it is a machine that shows no use, which `spot` did not wake, and which nobody has
-    /// sent down since it came up.
+    /// Whether somebody may be using this machine without `spot` being able to tell: it reports no
+    /// tasks and has no `busy_while`, `spot` did not wake it, and no `spot down` was given since it
+    /// came up.
     fn may_be_in_use_unnoticed(&self) -> bool {
         self.seen.machines.get(self.name).is_some_and(|machine| !machine.lists_tasks)
             && self.rules.busy_while.is_empty()
@@ -127,15 +128,16 @@ impl HostFacts<'_> {
     }
 
     fn is_on_battery(&self) -> bool {
-        self.policy.rest_conditions(self.name).any(|(_, rest)| {
-            let is_ups = self.seen.signals.get(&rest.is.signal).is_some_and(|signal| signal.ups);
-            let holding = self.ledger.conditions.counting(&rest.is);
+        self.policy.rest_conditions(self.name).any(|(_, when)| {
+            let is_ups = self.seen.signals.get(&when.is.signal).is_some_and(|signal| signal.ups);
+            let holding = self.ledger.conditions.counting(&when.is);
             holding.is_some_and(|record| is_ups || on_battery(&record.reading))
         })
     }
 
     fn is_scheduled(&self) -> bool {
-        // A job that is limited to another node can need this host only for what it serves.
+        // A backup job that is limited to another node needs this host only if the host serves
+        // something, such as the job's storage.
         let serves = self.seen.is_machine(self.name)
             || self.policy.host(self.name).is_some_and(|settings| !settings.serves.is_empty());
         let backups = self.ledger.backups.runs(self.now, |job| {
@@ -158,7 +160,7 @@ impl HostFacts<'_> {
                 .off_bookings
                 .iter()
                 .any(|off| off.from <= self.now && self.now < off.until)
-            || self.policy.rest_conditions(self.name).any(|(_, rest)| self.holds(&rest.is))
+            || self.policy.rest_conditions(self.name).any(|(_, when)| self.holds(&when.is))
     }
 
     /// Whether the next run is known of every backup job for which the policy wakes it.

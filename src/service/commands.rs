@@ -496,7 +496,8 @@ pub(super) fn questions_to_refresh(command: &Command, seen: &Observation) -> BTr
     };
     let mut questions = BTreeSet::from_iter(seen.answers.keys().filter(may_have_changed).cloned());
     if matches!(command, Command::Drain { .. }) {
-        // Its last sentence names what remains on the host.
+        // The last sentence of a drain names the replication jobs and storages that remain on the
+        // host.
         questions.extend([Question::Replications, Question::Storages]);
     }
     questions

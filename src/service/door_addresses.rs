@@ -24,7 +24,8 @@ use super::Service;
 use super::door_callers::{DoorCallers, Reception};
 use crate::journal::JournalError;
 
-/// A guest that has run for this long while `spot` still answers for it has another address.
+/// If a guest has run for this long and `spot` still answers for it, the guest must have another
+/// address than its door says.
 const GUEST_ANSWER_TIMEOUT: Duration = Duration::from_mins(9);
 /// A machine answers for a while after its service has stopped; after this time it is reported.
 const ANSWERS_AT_MOST: Duration = Duration::from_mins(10);
@@ -192,7 +193,8 @@ impl<S: Backend> Service<S> {
         let ledger = self.store.ledger();
         let stands_in = match self.door_addresses.orders.borrow().get(Door::name(holder)) {
             Some(order) => matches!(order.duty, Duty::Proxy | Duty::ProxyWhileStarting),
-            // Nothing is decided before the first turn, and its plan judges the request.
+            // The door has no order before the first turn. A call then counts unless the guest was
+            // last known to run, and the first plan judges it.
             None => self.last_observation.is_none() && !ran_last(&door, ledger),
         };
         let mut ranges = door.own_address.iter().flat_map(|address| &address.ports);
@@ -318,7 +320,8 @@ impl<S: Backend> Service<S> {
         };
         let duty = match duty {
             Ok(duty) => duty,
-            // A closed door hears no request, so it says unasked why it is closed.
+            // A closed door does not listen, so no request would ever show its block. The block is
+            // therefore added to the plan here.
             Err(closed) => {
                 if plan.closed_doors.insert(holder.to_owned(), closed.clone()).is_none() {
                     plan.blocked.push(closed);

@@ -94,7 +94,7 @@ impl DoorCallers {
     /// Notes a call, and returns whether it is a request at the door.
     pub fn counts(&mut self, client: IpAddr, known: &ClientsOfDoor, now: Timestamp) -> bool {
         let is_listed = self.reconnecting.contains_key(&client);
-        if !is_listed && !self.is_early(known.is_share(client, now), now) {
+        if !is_listed && !self.may_be_reconnecting(known.is_share(client, now), now) {
             return true;
         }
         if is_listed || self.reconnecting.len() < RECONNECTING_AT_MOST {
@@ -131,11 +131,20 @@ impl DoorCallers {
     }
 
     /// Whether a client whose first call is heard now may have been calling since the shutdown.
-    fn is_early(&self, is_share: bool, now: Timestamp) -> bool {
+    fn may_be_reconnecting(&self, is_share: bool, now: Timestamp) -> bool {
+        // A share, or any client of a door that was closed, may have called unheard before the door
+        // began to listen.
         let has_just_begun = self.listens_since.is_none_or(|at| now <= at + RECONNECT_PERIOD);
-        (has_just_begun && (is_share || self.since_shutdown == SinceShutdown::WasClosed))
-            || self.heard_from().is_some_and(|from| now <= from + RECONNECT_PERIOD)
-            || self.stop.cut_off_until.is_some_and(|until| now < until)
+        let may_have_called_unheard = is_share || self.since_shutdown == SinceShutdown::WasClosed;
+        if has_just_begun && may_have_called_unheard {
+            return true;
+        }
+        // The call comes right after the shutdown.
+        if self.heard_from().is_some_and(|from| now <= from + RECONNECT_PERIOD) {
+            return true;
+        }
+        // The stop has cut off a use, whose clients may still be trying.
+        self.stop.cut_off_until.is_some_and(|until| now < until)
     }
 
     /// When clients could first be heard after the shutdown.

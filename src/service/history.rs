@@ -118,10 +118,10 @@ pub struct SearchResults {
     pub looked_to: Option<Timestamp>,
 }
 
-/// The entries read at once, and the number of such reads in one search; a caller can continue from
-/// there.
-const SEARCHED_AT_ONCE: u32 = 1_000;
-const SEARCHES: usize = 10;
+/// A search reads the journal in pages of this many entries.
+const ENTRIES_PER_PAGE: u32 = 1_000;
+/// One search stops after this many pages. The caller can go on from [`SearchResults::before`].
+const PAGES_PER_SEARCH: usize = 10;
 
 /// Searches past entries, the newest first.
 pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults, ServiceTrouble> {
@@ -132,12 +132,12 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
         words.iter().all(|word| text.contains(word))
     };
     let mut found = SearchResults { before: criteria.before, ..SearchResults::default() };
-    for _ in 0..SEARCHES {
+    for _ in 0..PAGES_PER_SEARCH {
         let filter = HistoryFilter {
             host: criteria.host.clone(),
             operation: criteria.operation,
             before: found.before,
-            limit: Some(SEARCHED_AT_ONCE),
+            limit: Some(ENTRIES_PER_PAGE),
             ..HistoryFilter::default()
         };
         let page = read(&journal, &filter)?;
@@ -152,7 +152,7 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
                 found.entries.push(view);
             }
         }
-        if page.len() < SEARCHED_AT_ONCE as usize {
+        if page.len() < ENTRIES_PER_PAGE as usize {
             found.before = None;
             found.looked_to = None;
             return Ok(found);

@@ -28,7 +28,7 @@ pub(super) fn of_ready_hosts(
         let hooks = &ledger.host(host).hooks;
         let is_owed = hooks.prepared.is_some() || !hooks.owed.is_empty();
         if is_wanted || is_owed {
-            entries.push(after_on_due(policy, ledger, host, false));
+            entries.push(after_on_due(policy, ledger, host, DueAfter::Boot));
         }
     }
     entries
@@ -65,7 +65,7 @@ pub(super) fn ended(
                 ..DeclinedPowerOff::after(record.declined.as_ref(), now)
             };
             entries.push(Entry::PowerOffDeclined { host: host.clone(), declined });
-            entries.push(after_on_due(policy, ledger, host, true));
+            entries.push(after_on_due(policy, ledger, host, DueAfter::AbandonedSleep));
         }
     }
     entries
@@ -106,7 +106,7 @@ pub(super) fn of_sleeps(
         let sleeps = plan.transitions.sleeping.contains(host)
             || ledger.power_off_progress(host).is_requested();
         if !sleeps && record.prepares_sleep() && seen.is_complete() && seen.is_member(host) {
-            entries.push(after_on_due(policy, ledger, host, true));
+            entries.push(after_on_due(policy, ledger, host, DueAfter::AbandonedSleep));
         } else if ruling.hooks_cleared.contains(host) && record.hooks.running.is_none() {
             let Some(settings) = policy.host(host) else { continue };
             if let Some(hook) = record.hooks.next_before_off(&settings.before_off) {
@@ -126,12 +126,19 @@ fn started(host: &HostName, hook: &str, point: HookPoint, after_on: &[String]) -
     }
 }
 
-/// Makes the hooks of `after_on` due. With `given_up`, the cause is a sleep that was given up.
-fn after_on_due(policy: &Policy, ledger: &Ledger, host: &HostName, given_up: bool) -> Entry {
+/// Why the hooks of `after_on` are due.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum DueAfter {
+    Boot,
+    /// The host stays on after all, so what its `before_off` did must be undone.
+    AbandonedSleep,
+}
+
+fn after_on_due(policy: &Policy, ledger: &Ledger, host: &HostName, cause: DueAfter) -> Entry {
     let after_on = policy.host(host).map_or(&[][..], |settings| &settings.after_on);
     Entry::HooksDue {
         host: host.clone(),
         hooks: ledger.host(host).hooks.owed_and(after_on),
-        given_up,
+        given_up: cause == DueAfter::AbandonedSleep,
     }
 }

@@ -78,7 +78,7 @@ pub enum Command {
     Undo {
         host: HostName,
     },
-    /// The same for the `Down` of a host that is still on. Only the web UI gives it.
+    /// Like `Undo`, but only for the `Down` of a host that is still on. Only the web UI gives it.
     #[serde(skip)]
     UndoDown {
         host: HostName,
@@ -96,7 +96,7 @@ pub enum Command {
         #[serde(default, skip_serializing_if = "is_false")]
         leave_others: bool,
     },
-    /// Ends its drain, and nothing else.
+    /// Ends the drain of a host, and nothing else.
     Undrain {
         host: HostName,
     },
@@ -104,12 +104,12 @@ pub enum Command {
     Release {
         host: HostName,
     },
-    /// The same for a token of the API without a confirmation: it ends only what that token began.
+    /// Like `Release`, for an API token without a confirmation: it ends only what that token began.
     #[serde(skip)]
     ReleaseOwn {
         host: HostName,
-        /// Its client may send it twice. So it cancels no later lease, and succeeds if there is
-        /// nothing to end.
+        /// The client may send the command twice. So the command cancels no later lease, and
+        /// succeeds if there is nothing to end.
         repeatable: bool,
     },
     /// Ends the user's own leases for one guest. Only the web UI gives it.
@@ -135,7 +135,7 @@ pub enum Command {
         host: HostName,
         goes_off: Option<Timestamp>,
     },
-    /// Notes a link that does the same once.
+    /// Notes a link that gives `AnotherHour` when it is used, and works only once.
     #[serde(skip)]
     MakeLink {
         host: HostName,
@@ -228,7 +228,7 @@ impl Command {
         }
     }
 
-    /// The hosts that it empties, or would empty.
+    /// The hosts that the command drains, or would drain.
     pub fn hosts_to_drain(&self) -> &[HostName] {
         match self {
             Command::Down { hosts, .. } | Command::BookOff { hosts, .. } => hosts,

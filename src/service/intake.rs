@@ -254,7 +254,8 @@ impl<S: Backend> Service<S> {
         }
     }
 
-    /// The gate is not involved, because it judges by evidence taken for the request itself.
+    /// Shows what a command would do. The gate is not asked, because it judges by evidence that is
+    /// only collected for a real request.
     fn preview(
         &mut self,
         submission: &Submission,
@@ -353,7 +354,8 @@ struct Foreseen {
     plan: Plan,
 }
 
-/// The report that the preview of a test wake lacks. The owner may just have armed the card.
+/// The question for the host's report, if the preview of a test wake has no fresh one. The owner
+/// may just have enabled Wake-on-LAN on the network card.
 fn awaited_card_report(command: &Command, seen: &Observation) -> Option<Question> {
     const CARD_IS_FRESH_FOR: std::time::Duration = std::time::Duration::from_secs(45);
     let host = match command {

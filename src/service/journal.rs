@@ -149,7 +149,8 @@ impl Journal {
         journal.acquire(holder)
     }
 
-    /// The same, continued from the ledger of another journal: for a search that branches.
+    /// A journal in memory that continues from the ledger of another one, so that a test can try
+    /// several futures from one state.
     pub fn in_memory_after(
         ledger: Ledger,
         cluster: &str,
@@ -215,6 +216,7 @@ impl Journal {
         statement.query_row([], |row| row.get(0)).map_err(|fault| self.fault(fault))
     }
 
+    /// Replays the journal, and begins a new term with `holder` as its writer.
     fn acquire(self, holder: &str) -> Result<JournalStore, JournalError> {
         let ledger = self.replay()?;
         let authority = Authority { holder: holder.to_owned(), term: ledger.term + 1 };
@@ -415,7 +417,8 @@ impl JournalStore {
         Ok(())
     }
 
-    /// Writes as much as a large entry needs, and takes it back.
+    /// Tests whether the disk takes writes: writes as much as a large entry needs, and rolls that
+    /// back.
     fn probe(&self) -> rusqlite::Result<()> {
         let transaction = self.journal.connection.unchecked_transaction()?;
         transaction.execute("CREATE TABLE probe AS SELECT zeroblob(65536) AS filler", [])?;

@@ -82,7 +82,7 @@ use tokio::sync::{broadcast, oneshot, watch};
 use crate::journal::{JournalError, JournalStore, StoredEntry};
 
 /// Subscribers that fall this far behind miss entries (the history has them).
-const FOLLOWERS_KEEP: usize = 1_024;
+const SUBSCRIBER_BACKLOG: usize = 1_024;
 
 /// Settings from `spot.yaml`.
 #[derive(Clone, Debug)]
@@ -234,7 +234,7 @@ impl<S: Backend> Service<S> {
             halting: Arc::new(AtomicBool::new(false)),
             tally: Counters::default(),
             published: watch::Sender::new(Arc::new(published)),
-            entries: broadcast::Sender::new(FOLLOWERS_KEEP),
+            entries: broadcast::Sender::new(SUBSCRIBER_BACKLOG),
         }
     }
 
@@ -298,8 +298,9 @@ impl<S: Backend> Service<S> {
 
     /// Runs one turn. It never fails: problems are part of the published status.
     ///
-    /// A request for a guest is preceded by a further turn, which asks the guest's host. Otherwise
-    /// a stop of some seconds ago would be journaled after the request, and so would cancel it.
+    /// If a command asks for a guest, an extra turn first reads that guest's state from its host.
+    /// Otherwise a shutdown of a few seconds ago would be journaled after the command, and so would
+    /// cancel it.
     pub async fn turn(&mut self, mut inbox: Inbox) -> TurnReport {
         let questions = self.questions_about_requested_guests(&inbox);
         if questions.is_empty() {

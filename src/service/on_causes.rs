@@ -47,6 +47,8 @@ impl OnCauses {
         for host in plan.desired.keys().filter(|host| ledger.host(host).member) {
             let cause = on_cause(plan, host, mode);
             let known = self.known.get(host).map(|(_, known)| known);
+            // Kinds are ordered by precedence, so a greater kind means that the known cause has
+            // left the plan. Use and blocks may do so only because answers are being read again.
             let has_lapsed = known.is_some_and(|known| {
                 matches!(known.kind, OnKind::InUse | OnKind::Blocked) && known.kind < cause.kind
             });

@@ -80,10 +80,10 @@ struct OpenAlert {
     alert: Alert,
     since: Timestamp,
     gone: Option<Timestamp>,
-    /// It has gone because the thing was seen to work.
+    /// The alert has gone because the thing was seen to work, so an all-clear is due.
     is_solved: bool,
     notified: Option<SentAlert>,
-    /// It was sent before a restart, and has not been found since.
+    /// The alert was sent before a restart, and has not been found since.
     is_resumed: bool,
 }
 
@@ -100,8 +100,9 @@ impl OpenAlert {
         may_be_new && self.alert.sentence != alert.sentence
     }
 
-    /// Whether it is an event that is sent although the status no longer shows it. One that has
-    /// gone before it was due was undone.
+    /// Whether this is an event that became due and is not sent yet, for example in quiet hours. It
+    /// is sent even if the status no longer shows it. An event that disappeared before it was due
+    /// was undone, and is not sent.
     fn is_owed(&self, now: Timestamp) -> bool {
         let Alert { is_event, is_forecast, after, .. } = self.alert;
         let was_due = self.gone.is_none() && self.since + after <= now;
@@ -142,7 +143,7 @@ struct EndedAlert {
 
 pub struct Outbox {
     severities: RangeInclusive<Severity>,
-    /// When it saw its first status.
+    /// The time of the first status that this outbox saw.
     began: Option<Timestamp>,
     only: Vec<AlertKind>,
     quiet: Option<QuietHours>,
@@ -432,6 +433,7 @@ fn still_open(problem: &Problem) -> (String, String) {
     (format!("still open since {since:.0}: {sentence}"), remedy)
 }
 
+/// Cuts a notice to [`SENTENCES_AT_MOST`], and says how many sentences are left out.
 fn limit(mut sentences: Vec<(String, String)>) -> Vec<(String, String)> {
     let more = sentences.len().saturating_sub(SENTENCES_AT_MOST);
     sentences.truncate(SENTENCES_AT_MOST);

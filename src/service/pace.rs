@@ -26,7 +26,7 @@ pub(super) const QUIET_INTERVAL: Duration = Duration::from_secs(30);
 /// The shortest interval, however soon the plan changes. (Only a question that was not asked yet
 /// is asked at once.)
 const SOONEST: Duration = Duration::from_millis(500);
-/// An answer older than this is awaited when it is requested again.
+/// A question whose answer is older than this counts as unanswered when it is asked again.
 const OLD_ANSWER: Duration = Duration::from_secs(300);
 /// A dead host is woken again for days, and only this many attempts shorten the interval.
 const WATCHED_WAKES: u32 = 3;
@@ -80,7 +80,7 @@ impl<S: Backend> Service<S> {
         let ledger = self.store.ledger();
         let is_busy = gate_waits
             || is_waking_a_host(plan, ledger)
-            || ledger.in_flight().any(|(_, _, in_flight)| !is_watched(in_flight, seen))
+            || ledger.in_flight().any(|(_, _, in_flight)| !backend_reports_end(in_flight, seen))
             || self.awaits_answers(seen)
             || PowerOffWatch::recently_refused(ledger, seen.at.civil)
             || is_drain_between_requests(plan, ledger);
@@ -153,7 +153,7 @@ fn seems_dead(record: &HostRecord) -> bool {
 /// Whether the backend reports the end of this request's task by itself, so that the service need
 /// not poll for it. This holds only for migrations, and not for the last guest of a host, because a
 /// power-off may follow it at once.
-fn is_watched(in_flight: &InFlight, seen: &Observation) -> bool {
+fn backend_reports_end(in_flight: &InFlight, seen: &Observation) -> bool {
     let Request::Migrate { from, .. } = &in_flight.request else { return false };
     let Some(upid) = in_flight.upid() else { return false };
     let runs = match seen.answers.get(&Question::Task(upid.clone())) {

@@ -19,7 +19,7 @@ use super::{Service, execute};
 
 /// Home Assistant may show the new state a moment late, so the first failure is no fault yet.
 const FIRST_RETRY_DELAY: Duration = Duration::from_secs(3);
-/// The pause after every further failure. It is never given up.
+/// The pause after every further failure. The attempts never stop.
 const RETRY_DELAY: Duration = Duration::from_secs(15);
 
 /// The plugs that must be switched on again, by the request that switched each off.
@@ -61,7 +61,8 @@ impl<S: Backend> Service<S> {
         self.restore_plugs(self.backend.now().monotonic).await;
     }
 
-    /// Before an orderly stop ends, no plug waits for its time.
+    /// Switches all plugs on now, due or not: before the service stops, or before a reload changes
+    /// the ways to switch them.
     pub(super) async fn restore_all_plugs(&mut self) {
         self.note_cut_plugs(Duration::ZERO);
         for _attempt in 0..2 {

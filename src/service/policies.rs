@@ -96,12 +96,12 @@ impl<S: Backend> Service<S> {
             self.source_contacts.last = Some(now.civil);
         }
         let was_reported = self.store.ledger().policies_unreached.is_some();
-        let entry = match (source.trouble, was_reported) {
-            (Some(sentence), false) if source.failures >= UNREACHED_AFTER => {
+        let entry = match source.trouble {
+            Some(sentence) if !was_reported && source.failures >= UNREACHED_AFTER => {
                 Entry::PoliciesUnreached { sentence }
             }
-            (None, true) if source.successes > 0 => Entry::PoliciesReached,
-            (Some(_) | None, _) => return Ok(()),
+            None if was_reported && source.successes > 0 => Entry::PoliciesReached,
+            Some(_) | None => return Ok(()),
         };
         self.store.record(now, &[entry])
     }

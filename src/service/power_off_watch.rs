@@ -65,7 +65,7 @@ impl PowerOffWatch {
             if now < since + PATIENCE {
                 continue;
             }
-            if has_cost(ledger, &host) {
+            if waiting_costs_the_owner(ledger, &host) {
                 let in_vain = blocked!("rest_in_vain", host, why = block.sentence);
                 abandoned.insert(host, in_vain);
             } else if block.code == BlockCode::Evidence {
@@ -98,8 +98,11 @@ fn declined_entry(
 ) -> Entry {
     // If guests were stopped or hooks have run, no facts are recorded: undoing that would change
     // those facts and trigger a new attempt at once.
-    let rests_on =
-        if has_cost(ledger, &host) { None } else { Some(fingerprint(&host, seen, ledger)) };
+    let rests_on = if waiting_costs_the_owner(ledger, &host) {
+        None
+    } else {
+        Some(fingerprint(&host, seen, ledger))
+    };
     let mut declined = DeclinedPowerOff {
         code: block.code,
         why: block.sentence,
@@ -115,7 +118,7 @@ fn declined_entry(
 
 /// Whether the owner is without something while the power-off of `host` waits: guests that were
 /// stopped for it, or what its `before_off` has taken away.
-fn has_cost(ledger: &Ledger, host: &HostName) -> bool {
+fn waiting_costs_the_owner(ledger: &Ledger, host: &HostName) -> bool {
     ledger.stopped_for_power_off(host).is_some() || ledger.host(host).prepares_sleep()
 }
 

@@ -44,9 +44,10 @@ use crate::journal::{Journal, JournalStore};
 pub(crate) const SETTLED: Duration = Duration::from_mins(2);
 /// Problems that would be raised within this time of each other are raised together.
 pub(crate) const TAKEN_ALONG: Duration = Duration::from_mins(10);
-/// A symptom has this long to pass after its cause has.
+/// After a cause has ended, its symptom has this long to disappear before it is raised itself.
 const RECOVERY_GRACE: Duration = Duration::from_mins(15);
-/// The delay of a finding outlasts a restart once it has run for this long.
+/// A finding that is not raised yet is saved once it has lasted this long, so that a restart does
+/// not begin its delay anew.
 const TIMER_SAVE_DELAY: Duration = Duration::from_mins(10);
 /// The most problems that are followed. Remarks may take only half of these places.
 const PROBLEMS_AT_MOST: usize = 500;
@@ -64,7 +65,7 @@ struct Tracked {
     /// The part of the time since it began that does not count towards its delay.
     #[serde(default)]
     paused: Duration,
-    /// Since when its host has lost no time, because it has a reason to be on.
+    /// Since when the delay is paused. While the host has a reason to be on, it wastes no power.
     #[serde(default)]
     paused_since: Option<Timestamp>,
     /// The causes of it that the owner was told.
@@ -91,7 +92,8 @@ impl Tracked {
         self.paused + pause.unwrap_or_default()
     }
 
-    /// Whether it is raised by the hours that its host has lost since it was last off.
+    /// Whether the delay of this problem counts all the hours that its host was on in vain since it
+    /// was last off. Such a delay is paused, not reset, while the problem is not found.
     fn adds_up(&self) -> bool {
         matches!(self.problem.code, BlockCode::StaysOn | BlockCode::Unproven)
             && self.problem.raised.is_none()
@@ -338,8 +340,9 @@ impl ProblemList {
         });
     }
 
-    /// A lost backup is solved only by a run that succeeds. The forecast of a missed backup also
-    /// ends when that backup is lost, which is no all-clear either.
+    /// Keeps a false all-clear about a backup from being sent. A failed or lost backup counts as
+    /// solved only after a run that succeeds. The forecast that a backup will be missed also
+    /// disappears when it has come true, and is then dropped silently.
     fn withhold_all_clears_of_backups(&mut self, now: Timestamp) {
         let not_found = self.tracked.values_mut().filter(|tracked| !tracked.is_found);
         for Tracked { problem, ended, .. } in not_found {
@@ -370,6 +373,7 @@ impl ProblemList {
             .map(|(key, tracked)| (causes::rank(&tracked.problem), key.clone()))
             .collect();
         candidates.sort();
+        // Symptoms of a warning that is open already must not cause others to be raised early.
         candidates.retain(|(_, key)| !self.joins_its_cause(key, now));
         let highest_due_severity = candidates
             .iter()
@@ -384,6 +388,8 @@ impl ProblemList {
                 continue;
             }
             let Some(Tracked { problem, due, .. }) = self.tracked.get_mut(&key) else { continue };
+            // A problem that is due soon is raised early, so that it shares the notification. But a
+            // due remark takes only other remarks along.
             let is_taken_along = !problem.code.has(Flag::FullDelay)
                 && highest_due_severity >= problem.severity.min(Severity::Warning);
             if *due <= now || is_taken_along {

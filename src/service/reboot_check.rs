@@ -64,7 +64,8 @@ impl<S: Backend> Service<S> {
         seen: &Observation,
     ) -> (CommandReply, BTreeSet<Question>) {
         let ledger = self.store.ledger();
-        // It is the drain that keeps guests away and the other voters on while the program runs.
+        // The host must be drained, because only the drain keeps guests away and the other voters
+        // on while the program runs.
         let is_drained = ledger.host(host).drained().is_some() && seen.is_member(host);
         let policy = match self.policy() {
             Some(policy) if is_drained => policy,

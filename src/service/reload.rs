@@ -54,14 +54,16 @@ impl<S: Backend> Service<S> {
         let Reload { changes, settings, doors, price_signal, new_source, new_ways, backend } =
             reload;
         if new_ways {
-            // The way of a plug that is off may be gone afterwards.
+            // A plug that is off must be switched on while the old settings still say how to reach
+            // it.
             self.restore_all_plugs().await;
         }
         backend(&mut self.backend);
         if let Some(in_force) = &self.policy {
             self.backend.name_nodes(&node_names(&in_force.policy));
         }
-        // What was announced while nothing could be powered off has warned nobody.
+        // A power-off that was announced while it could not happen, as in a dry run, has warned
+        // nobody. So every host gets a new notice.
         let is_newly_armed = settings.mode == Mode::Act && self.settings.mode != Mode::Act;
         if is_newly_armed || settings.here != self.settings.here {
             self.withdraw_announced_ends();

@@ -30,7 +30,7 @@ use crate::journal::{JournalError, JournalStore};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 struct Timers {
-    /// They were saved in a dry run, whose announcements have warned nobody.
+    /// The timers were saved in a dry run, whose announcements have warned nobody.
     dry_run: bool,
     ends: BTreeMap<HostName, AnnouncedEnd>,
     /// The last request at each door that is in use.
@@ -121,8 +121,8 @@ impl<S: Backend> Service<S> {
         let ledger = self.store.ledger();
         let now = self.backend.now().civil;
         let ends = self.previous_turn.ends.iter().map(|(host, end)| {
-            // An end that has passed follows the clock, and would be written in every turn. So the
-            // time that was saved first is kept.
+            // Once an end has passed, each plan moves it to the present, which would cause a write
+            // in every turn. So the time that was saved first is kept.
             let saved_at = saved.ends.get(host).and_then(|end| end.at);
             let at = match (end.at, saved_at) {
                 (Some(at), Some(saved_at)) if at <= now && saved_at <= now => Some(saved_at),
@@ -132,7 +132,7 @@ impl<S: Backend> Service<S> {
         });
         let last_request = |holder: &String| Some((holder.clone(), self.doors.get(holder)?.asked?));
         let mut signals = match seen {
-            Some(seen) => turning_signals(policy, ledger, seen),
+            Some(seen) => changing_signals(policy, ledger, seen),
             None => saved.signals.clone(),
         };
         signals.extend(self.restart.unread_signals.clone());
@@ -156,17 +156,17 @@ impl<S: Backend> Service<S> {
 
 /// The signals on which a condition is about to begin or cease to count: their last reading says
 /// otherwise than the ledger.
-fn turning_signals(
+fn changing_signals(
     policy: &Policy,
     ledger: &Ledger,
     seen: &Observation,
 ) -> BTreeMap<String, SignalHistory> {
-    let turning = policy.conditions().filter_map(|condition| {
+    let changing = policy.conditions().filter_map(|condition| {
         let history = SignalHistory::of(seen.signals.get(&condition.signal)?)?;
         let counts = ledger.conditions.counting(condition).is_some();
         (condition.holds(&history.last)? != counts).then(|| (condition.signal.clone(), history))
     });
-    turning.collect()
+    changing.collect()
 }
 
 /// The time in which no service ran.
@@ -185,7 +185,7 @@ impl Absence<'_> {
         if self.now <= self.alive + NOTICE_BEFORE_SLEEP && saved.ends.contains_key(host) {
             return saved.ends.get(host).copied();
         }
-        let needs_no_notice = self.window_has_closed(host) || self.was_emptied(host);
+        let needs_no_notice = self.window_has_closed(host) || self.guests_were_stopped(host);
         (self.ledger.host(host).member && needs_no_notice)
             .then_some(AnnouncedEnd { at: Some(self.now), ..AnnouncedEnd::default() })
     }
@@ -202,8 +202,8 @@ impl Absence<'_> {
             && leases.all(|lease| lease.until.is_some_and(|until| until <= closes))
     }
 
-    /// Whether all its guests had been stopped for its power-off.
-    fn was_emptied(&self, host: &HostName) -> bool {
+    /// Whether all guests of `host` had already been stopped for its power-off.
+    fn guests_were_stopped(&self, host: &HostName) -> bool {
         let mut running = self.ledger.guests.values().filter_map(|guest| guest.runs());
         self.ledger.stopped_for_power_off(host).is_some()
             && self.ledger.host(host).leases.is_empty()

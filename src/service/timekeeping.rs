@@ -96,9 +96,10 @@ impl Timekeeping {
         }
     }
 
-    /// Whether the clock has stepped back a little, and has not reached that time again. That is
-    /// waited out, because decisions compare the dates of what came before and after it.
-    pub fn repeats(&mut self, now: Timestamp) -> bool {
+    /// Whether the clock has stepped back a little, and has not yet caught up with the latest time
+    /// that it showed. The service decides nothing until then, because new entries would be dated
+    /// before older ones.
+    pub fn is_repeating_time(&mut self, now: Timestamp) -> bool {
         let repeats =
             self.latest.is_some_and(|latest| now < latest && latest <= now + CLOCK_TOLERANCE);
         if !repeats {

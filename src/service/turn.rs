@@ -51,7 +51,7 @@ impl<S: Backend> Service<S> {
         seen: &Observation,
     ) -> Result<TurnResult, JournalError> {
         let now = self.backend.now();
-        if self.time.repeats(now.civil) {
+        if self.time.is_repeating_time(now.civil) {
             return Ok(self.display_only(seen));
         }
         let changed = self.journal_changes(seen, now)?;
@@ -69,7 +69,8 @@ impl<S: Backend> Service<S> {
         let has_new_questions = self.queue_questions(&plan, ruling.questions, seen);
         let pace = self.pace(&plan, seen, gate_waits);
         self.questions.extend(self.time.questions(seen));
-        // Work in progress waits for answers that have not been requested yet.
+        // If work is in progress and needs answers that have not been asked for yet, the next turn
+        // begins at once.
         let is_working = pace == BUSY_INTERVAL || changed || hook_ended || requests_sent > 0;
         let pace = if has_new_questions && is_working { Duration::ZERO } else { pace };
         Ok(TurnResult { plan, requests_sent, pace })

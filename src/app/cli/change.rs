@@ -10,7 +10,7 @@ use spot_service::{Command, CommandReply};
 
 use super::{Cli, DownArgs, LeaseArgs, UndoArgs, UpArgs, without_service};
 use crate::client;
-use crate::client::command::{Submitted, confirm_and_submit, follow, print_reply, submit};
+use crate::client::command::{Consent, Submitted, confirm_and_submit, follow, print_reply, submit};
 use crate::client::target::Target;
 use crate::terminal::{Exit, output, parse};
 
@@ -118,9 +118,10 @@ pub async fn execute(
         }
         return without_service::execute(cli, command, wait).await;
     }
-    let submit = async |command: Command, yes: bool| submit(service, command, yes).await;
+    let submit =
+        async |command: Command, confirmed: bool| submit(service, command, confirmed).await;
     let Submitted { reply, other_leases_remain } =
-        confirm_and_submit(command, cli.yes, cli.yes, submit).await?;
+        confirm_and_submit(command, Consent::from_yes_flag(cli.yes), submit).await?;
     if print_reply(&reply)? == Exit::Failure {
         return Ok(Exit::Failure);
     }

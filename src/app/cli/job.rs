@@ -136,7 +136,8 @@ impl<'a> Job<'a> {
             }
             preview => command::submit(self.service, preview, confirmed).await,
         };
-        Ok(command::confirm_and_submit(up, yes, yes, submit).await?.reply)
+        let consent = command::Consent::from_yes_flag(yes);
+        Ok(command::confirm_and_submit(up, consent, submit).await?.reply)
     }
 
     /// Prints the progress of a command until it has ended.

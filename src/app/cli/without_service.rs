@@ -17,7 +17,9 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{broadcast, mpsc, oneshot, watch};
 
 use super::Cli;
-use crate::client::command::{ProgressPrinter, Submitted, confirm_and_submit, print_reply};
+use crate::client::command::{
+    Consent, ProgressPrinter, Submitted, confirm_and_submit, print_reply,
+};
 use crate::config::Config;
 use crate::terminal::{Exit, output};
 use crate::{connect, daemon};
@@ -63,10 +65,16 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     };
     // These turns carry out only this command, so in mode `act` it needs no confirmation. Without
     // `--yes` the leases of others stay.
-    let confirmed = cli.yes || config.mode == Mode::Act;
+    let consent = if cli.yes {
+        Consent::Full
+    } else if config.mode == Mode::Act {
+        Consent::ExceptForPreview
+    } else {
+        Consent::NotGiven
+    };
     let command =
         if cli.yes { command } else { command.clone().leaving_others().unwrap_or(command) };
-    let submitted = confirm_and_submit(command.clone(), cli.yes, confirmed, submit).await?;
+    let submitted = confirm_and_submit(command.clone(), consent, submit).await?;
     let exit = follow(submitted, &mut publications, &mut entries).await;
     // However it has ended, the stop is orderly: that switches a socket on again which a wake has
     // switched off.

@@ -48,7 +48,7 @@ pub async fn submit(
 /// The service's reply to a command, after any confirmation.
 pub struct Submitted {
     pub reply: CommandReply,
-    /// It was done only in part: leases of others keep the host on.
+    /// The command was done only in part: leases of others keep the host on.
     pub other_leases_remain: bool,
 }
 
@@ -64,23 +64,40 @@ impl Submitted {
     }
 }
 
+/// What has been agreed to before a command is sent.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Consent {
+    /// Nothing: both the preview and the service may lead to a question.
+    NotGiven,
+    /// The command is sent as confirmed, but a user at a terminal is still asked about its preview.
+    ExceptForPreview,
+    /// `--yes`: no question is asked.
+    Full,
+}
+
+impl Consent {
+    pub fn from_yes_flag(yes: bool) -> Consent {
+        if yes { Consent::Full } else { Consent::NotGiven }
+    }
+}
+
 /// Sends a command. A user at a terminal must first confirm it if it interrupts a guest,
-/// if others have leases, or if `spot` only makes a dry run. `yes` is a confirmation given in
-/// advance. Without a terminal the leases of others stay, and an outage only earns a warning.
+/// if others have leases, or if `spot` only makes a dry run. Without a terminal the leases of
+/// others stay, and an outage only earns a warning.
 pub async fn confirm_and_submit(
     command: Command,
-    yes: bool,
-    confirmed: bool,
+    consent: Consent,
     submit: impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
 ) -> anyhow::Result<Submitted> {
     let terminal = std::io::stdin().is_terminal();
-    // After a test wake that fails, the host has to be switched on manually.
-    let proves = matches!(command, Command::TestWake { .. });
-    if proves && terminal && !yes {
+    let may_ask = terminal && consent != Consent::Full;
+    let is_test_wake = matches!(command, Command::TestWake { .. });
+    if is_test_wake && may_ask {
         wait_for_card(&command, &submit).await?;
     }
     if let Some(shown) = preview(&command, &submit).await? {
-        let asks = terminal && !yes && (proves || shown.needs_confirmation());
+        // A test wake always needs an answer: if it fails, the host has to be switched on manually.
+        let asks = may_ask && (is_test_wake || shown.needs_confirmation());
         // If there is no question, the reply contains these sentences.
         let first = if asks { &shown.sentences[..] } else { &[] };
         shown.print(first)?;
@@ -88,6 +105,7 @@ pub async fn confirm_and_submit(
             return ask_and_submit(command, shown, &submit).await;
         }
     }
+    let confirmed = consent != Consent::NotGiven;
     let sentence = match submit(command.clone(), confirmed).await? {
         CommandReply::Confirm { sentence } => sentence,
         reply @ (CommandReply::Accepted { .. }
@@ -96,14 +114,16 @@ pub async fn confirm_and_submit(
             return Ok(Submitted::whole(reply));
         }
     };
+    // Nobody can be asked, so try the form of the command that leaves the leases of others alone.
     if !terminal
-        && let Some(less) = command.clone().leaving_others()
-        && let reply @ CommandReply::Accepted { .. } = submit(less, false).await?
+        && let Some(sparing_others) = command.clone().leaving_others()
+        && let reply @ CommandReply::Accepted { .. } = submit(sparing_others, false).await?
     {
         let other_leases_remain = matches!(command, Command::Down { .. });
         return Ok(Submitted { reply, other_leases_remain });
     }
-    // These need a confirmation only in a dry run and in an outage, which their reply then names.
+    // The service asks to confirm `up` and a test wake only in a dry run or in an outage. In mode
+    // `act` it must be an outage, so the command goes ahead, and its reply warns of the outage.
     if !terminal
         && matches!(command, Command::Up { .. } | Command::TestWake { .. })
         && let CommandReply::Preview { plan, .. } =
@@ -167,14 +187,15 @@ impl DrainPreview {
         print_on(&console, self.effects.iter().flat_map(CommandPreview::sentences))
     }
 
-    /// Whether it affects other users, or interrupts a guest as far as known.
+    /// Whether the command affects other users, interrupts a guest, or has effects that are not
+    /// known yet.
     fn needs_confirmation(&self) -> bool {
         let matters = |effect: &CommandPreview| effect.interrupts() || effect.unknown();
         !self.others.is_empty() || self.effects.iter().any(matters)
     }
 
     /// The users and guests that are affected, for comparing two previews. The other sentences are
-    /// left out, because the times and figures in them keep changing.
+    /// left out, because the times and numbers in them keep changing.
     fn affected(&self) -> (&[Text], Vec<GuestPreview>) {
         let guests = self.effects.iter().flat_map(|effect| &effect.guests);
         (&self.others, guests.map(|guest| GuestPreview { why: None, ..guest.clone() }).collect())
@@ -185,13 +206,13 @@ pub async fn preview(
     command: &Command,
     submit: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
 ) -> anyhow::Result<Option<DrainPreview>> {
-    /// The configuration of guests may have to be read first, which takes a turn or two.
-    const LOOKS: usize = 4;
+    /// The service may first have to read the configuration of guests, which takes a turn or two.
+    const ATTEMPTS: usize = 4;
     if command.hosts_to_drain().is_empty() {
         return Ok(None);
     }
-    let mut seen = None;
-    for _ in 0..LOOKS {
+    let mut latest = None;
+    for _ in 0..ATTEMPTS {
         let CommandReply::Preview { mut sentences, effects, plan, others, .. } =
             submit(Command::Preview { of: Box::new(command.clone()) }, false).await?
         else {
@@ -202,12 +223,12 @@ pub async fn preview(
             sentences.push(text!(REPLIES, "dry/acts"));
         }
         let known = !effects.iter().any(CommandPreview::unknown);
-        seen = Some(DrainPreview { sentences, others, effects });
+        latest = Some(DrainPreview { sentences, others, effects });
         if known {
             break;
         }
     }
-    Ok(seen)
+    Ok(latest)
 }
 
 /// What a person must know before agreeing to the test wake of one host.
@@ -416,7 +437,7 @@ pub struct ProgressPrinter {
     progress: CommandTracker,
     terminal: bool,
     status_line_shown: bool,
-    /// Whether it says how to undo a command that the service carries on with.
+    /// Whether to print how to undo a command that the service carries on with.
     pub offers_undo: bool,
     names: GuestNames,
 }
@@ -459,12 +480,13 @@ impl ProgressPrinter {
         self.clear();
         let Some(unfulfilled) = self.progress.unfulfilled() else {
             if self.terminal {
-                // If it were longer than one line it could not be overwritten.
-                let standing =
+                // The status line is cut to the terminal's width, because a wrapped line cannot be
+                // overwritten.
+                let status_line =
                     console.localised(&output::plain(&self.progress.status_line(status.at)));
-                let standing: String = standing.chars().take(console.width - 1).collect();
+                let status_line: String = status_line.chars().take(console.width - 1).collect();
                 let mut err = std::io::stderr();
-                let _ = write!(err, "\r\x1b[K{standing}");
+                let _ = write!(err, "\r\x1b[K{status_line}");
                 let _ = err.flush();
                 self.status_line_shown = true;
             }

@@ -14,16 +14,16 @@ use spot_planner::status::{
 
 use super::{Alert, AlertKey, AlertKind, AlertTopic, Severity, Wording, event_alert};
 
-/// A new service has found every reason of a host after this time.
+/// A service that has just started knows all reasons of a host to be on after this time.
 const REASONS_FOUND_WITHIN: Duration = Duration::from_mins(1);
 /// The end of a use is not announced if the use goes on within this time.
 const BRIEF_PAUSE_IN_USE: Duration = Duration::from_mins(2);
 
 /// What will become of a host when its last reason ends.
 enum Prospect<'s> {
-    /// It goes off, and is on only for its half hour of notice.
+    /// The host goes off, and is on only for its half hour of notice.
     NoLongerNeeded,
-    /// It goes off, and has a reason to be on until then.
+    /// The host goes off, and has a reason to be on until then.
     ReasonEnds,
     /// Its guests will have no other place once all windows and leases have ended.
     MayCarryGuests,
@@ -65,7 +65,7 @@ pub fn announced_power_off(host: &HostView, status: &Status) -> Option<(Timestam
 
 impl<'s> Announcement<'s> {
     fn of(host: &'s HostView, status: &'s Status) -> Option<Announcement<'s>> {
-        if !is_powered_off_without_reason(host, status) {
+        if !goes_off_when_reasons_end(host, status) {
             return None;
         }
         let end = host.reasons_end()?;
@@ -106,9 +106,9 @@ impl<'s> Announcement<'s> {
     }
 
     fn may_be_used(&self, guest: &GuestView) -> bool {
-        // A person who types looks idle, so the measurement alone is trusted only if the guest's
-        // rule relies on it, or the host goes off at about its usual time.
-        if guest.in_use.is_none() && (has_in_use(guest) || self.is_at_usual_time()) {
+        // A guest in which a person only types looks idle. So an idle guest counts as unused only
+        // if its rule has `in_use`, or if the host goes off at about its usual time.
+        if guest.in_use.is_none() && (rule_has_in_use(guest) || self.is_at_usual_time()) {
             return false;
         }
         match self.reason.code {
@@ -156,7 +156,8 @@ impl<'s> Announcement<'s> {
     }
 
     fn severity(&self) -> Severity {
-        // Other waits may end at any moment, and no host goes off unannounced.
+        // A power-off that a scrub or a lasting block holds up is probably far off. Any other block
+        // may end at any moment, so the power-off is announced as if it were not blocked.
         let waits_long = self
             .delay()
             .is_some_and(|block| block.code == BlockCode::ZfsScan || block.code.is_lasting());
@@ -215,7 +216,7 @@ impl<'s> Announcement<'s> {
     fn how_to_keep_it_on(&self) -> String {
         let command = format!("to keep it on longer, run spot up {}", self.host.name);
         let would_in_use_help = self.reason.code != ReasonCode::AtWork
-            && self.interrupted_guests().any(|guest| !has_in_use(guest));
+            && self.interrupted_guests().any(|guest| !rule_has_in_use(guest));
         if would_in_use_help {
             format!(
                 "{command}; with `in_use: wait` in its rule, a guest is not stopped while it is in \
@@ -228,19 +229,26 @@ impl<'s> Announcement<'s> {
 }
 
 /// Whether `spot` will try to power `host` off once its reasons have ended.
-fn is_powered_off_without_reason(host: &HostView, status: &Status) -> bool {
-    let has_bad_card = status.problems.iter().any(|problem| {
+fn goes_off_when_reasons_end(host: &HostView, status: &Status) -> bool {
+    if status.mode != ModeCode::Act || host.state != StateCode::On || host.draining {
+        return false;
+    }
+    if !host.switchable() || !host.proven {
+        return false;
+    }
+    if matches!(sleep_verdict(host, status), SleepVerdict::Unread | SleepVerdict::NeededAgain) {
+        return false;
+    }
+    // Nothing is powered off while the clock is in doubt.
+    if status.holds.iter().any(|block| block.code == BlockCode::ClockUnsure) {
+        return false;
+    }
+    // A host that might not wake again goes off only if a person has asked for that.
+    let wake_is_in_doubt = status.problems.iter().any(|problem| {
         problem.code == BlockCode::Unproven && problem.host.as_ref() == Some(&host.name)
     });
     let is_sent_off = host.reasons.iter().any(|reason| reason.code == ReasonCode::LeaseRest);
-    status.mode == ModeCode::Act
-        && host.state == StateCode::On
-        && host.switchable()
-        && host.proven
-        && !matches!(sleep_verdict(host, status), SleepVerdict::Unread | SleepVerdict::NeededAgain)
-        && (is_sent_off || !has_bad_card)
-        && !status.holds.iter().any(|block| block.code == BlockCode::ClockUnsure)
-        && !host.draining
+    is_sent_off || !wake_is_in_doubt
 }
 
 fn sleep_verdict<'s>(host: &HostView, status: &'s Status) -> &'s SleepVerdict {
@@ -254,7 +262,7 @@ fn stops_with(guest: &GuestView, host: &HostView) -> bool {
         && matches!(otherwise, Some(OtherwiseCode::ShutDown | OtherwiseCode::Hibernate))
 }
 
-fn has_in_use(guest: &GuestView) -> bool {
+fn rule_has_in_use(guest: &GuestView) -> bool {
     guest.rule.as_ref().is_some_and(|rule| rule.has_in_use)
 }
 

@@ -41,7 +41,7 @@ pub(super) fn guest_bounds(
             bounds.may_start.insert(vmid);
         }
     }
-    bounds.may_stop.extend(resting(policy, seen, ledger, false));
+    bounds.may_stop.extend(with_off_condition(policy, seen, ledger, OffConditions::All));
     bounds.may_stop.extend(stopped_by_command(policy, seen, ledger, dependencies, now));
 
     let to_start_again = ledger.guests.iter().filter(|(_, record)| record.stopped().is_some());
@@ -87,7 +87,7 @@ fn was_stopped_by_others(guest: Vmid, ledger: &Ledger) -> bool {
     ledger.guest(guest).last.as_ref().is_some_and(|last| last.what == GuestState::Off)
 }
 
-/// Whether it has ended by itself since its host came up.
+/// Whether a guest has stopped by itself since its host came up.
 fn has_ended_since_boot(guest: Vmid, ledger: &Ledger) -> bool {
     ledger.since_boot(guest).is_some_and(|last| last.what == GuestState::Off)
 }
@@ -98,24 +98,34 @@ pub(super) fn with_suspended_leases(
     seen: &Observation,
     ledger: &Ledger,
 ) -> Vec<Vmid> {
-    resting(policy, seen, ledger, true)
+    with_off_condition(policy, seen, ledger, OffConditions::OverLeases)
+}
+
+/// Which of a guest's `rest_when` conditions are considered.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum OffConditions {
+    All,
+    OverLeases,
 }
 
 /// The guests for which a `rest_when` holds.
-fn resting(
+fn with_off_condition(
     policy: &Policy,
     seen: &Observation,
     ledger: &Ledger,
-    only_over_leases: bool,
+    considered: OffConditions,
 ) -> Vec<Vmid> {
-    let resting = seen.guests.iter().filter(|(vmid, guest)| {
-        let mut rests = policy.guest_rest_conditions(GuestTraits::of(**vmid, guest, || None));
-        rests.any(|(_, rest)| {
-            (rest.over_leases || !only_over_leases)
-                && ledger.conditions.counting(&rest.is).is_some()
-        })
-    });
-    resting.map(|(vmid, _)| *vmid).collect()
+    let mut guests = Vec::new();
+    for (vmid, guest) in seen.guests.iter() {
+        let holds = policy
+            .guest_rest_conditions(GuestTraits::of(*vmid, guest, || None))
+            .filter(|(_, when)| considered == OffConditions::All || when.over_leases)
+            .any(|(_, when)| ledger.conditions.counting(&when.is).is_some());
+        if holds {
+            guests.push(*vmid);
+        }
+    }
+    guests
 }
 
 /// Whether PVE shows the pool of every guest to the API token.
@@ -126,7 +136,7 @@ fn shows_pools(seen: &Observation) -> bool {
             rights.allow("/pool/any", "Pool.Audit")
                 && pool_paths.all(|path| rights.allow(path, "Pool.Audit"))
         }
-        // If the token's rights could not be read, any guest shown in a pool proves it.
+        // If the token's rights could not be read, one guest with a pool shows that pools are visible.
         None => seen.guests.values().any(|guest| guest.pool.is_some()),
     }
 }

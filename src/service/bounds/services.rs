@@ -46,6 +46,7 @@ pub(super) fn qnetd_in(policy: &Policy, seen: &Observation, ledger: &Ledger) -> 
     if policy.hosts().values().any(|host| host.serves.contains(&Serves::Qnetd)) {
         return QnetdIn::None;
     }
+    // The policy does not say where qnetd runs. That matters only while a QDevice casts its votes.
     let (Some((_, votes)), Some((_, device_votes, true))) = (&ledger.votes, ledger.device) else {
         return QnetdIn::None;
     };

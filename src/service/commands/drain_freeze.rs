@@ -198,8 +198,8 @@ impl CommandContext<'_> {
         Ok(accepted)
     }
 
-    /// Also possible for a host that is no longer in any policy; otherwise it would stay frozen
-    /// forever.
+    /// Ends a freeze, even of a host that is no longer in any policy, which would otherwise stay
+    /// frozen forever.
     pub(super) fn unfreeze(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {
         if self.ledger.host(name).frozen().is_some() {
             let entry = Entry::Unfrozen { host: name.clone(), by: by.to_owned() };

@@ -22,7 +22,7 @@ impl CommandContext<'_> {
         };
         self.ensure_not_frozen(name)?;
         let mut accepted = match host.tier {
-            // It is on anyway, and takes no lease.
+            // A host of tier low is always on, and takes no lease.
             Tier::Low => Accepted::default(),
             Tier::Medium | Tier::High => self.up(name, host, lease_request)?,
         };

@@ -166,7 +166,7 @@ impl CommandContext<'_> {
                 "name a guest made from it: spot up --guest NUMBER",
             ));
         }
-        // A lock refuses nothing: the lease waits for it, as a window does.
+        // A locked guest is not refused: the lease waits until the lock is gone, as a window does.
         Ok(guest)
     }
 

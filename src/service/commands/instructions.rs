@@ -86,7 +86,8 @@ impl CommandContext<'_> {
         CommandNumber::after(self.ledger.last_command, self.now.civil)
     }
 
-    /// These include the leases that go on only if their host returns from a reboot.
+    /// The leases of `host` that have not run out, including those that go on only if the host
+    /// returns from a reboot.
     pub(super) fn unexpired_leases(&self, host: &HostName) -> impl Iterator<Item = &Lease> {
         let leases = self.ledger.host(host).leases.iter();
         leases.filter(|lease| {

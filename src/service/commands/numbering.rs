@@ -8,7 +8,8 @@ use super::instructions::{Term, describe_lease};
 use super::{Accepted, CommandContext};
 
 impl CommandContext<'_> {
-    /// Doors, knocks and the renewals of jobs are no commands, and do not pass through here.
+    /// Numbers the leases of a person's command. The leases of doors, wake-up packets and renewed
+    /// jobs do not pass through here.
     pub(super) fn with_command_number(&self, mut accepted: Accepted) -> Accepted {
         let mut hosts = Vec::new();
         for entry in &mut accepted.entries {

@@ -99,13 +99,13 @@ pub(crate) struct TurnSnapshot<'a> {
     pub ledger: &'a Ledger,
     pub seen: &'a Observation,
     pub hosts: &'a [HostView],
-    /// Its entries.
+    /// The entries journaled in this turn.
     pub entries: &'a [StoredEntry],
     pub now: Timestamp,
 }
 
 impl ProgressTracker {
-    /// When the next look is due at the latest.
+    /// When the next turn is due at the latest.
     pub fn next(&self) -> Option<Timestamp> {
         self.next
     }
@@ -144,7 +144,8 @@ impl ProgressTracker {
             }
             commands.insert(id, command);
         }
-        // These do not replace an active command with the same id.
+        // Commands of the last turn are kept for a while after their end, unless an active command
+        // has the same id.
         for (id, command) in previous {
             if let Some(returning) = turn.while_guests_return(&command) {
                 self.look_at(turn.now + REREAD_TIMEOUT);

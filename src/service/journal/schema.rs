@@ -124,7 +124,8 @@ impl Journal {
         Ok(())
     }
 
-    /// The last entry written in schema 1.
+    /// The number of the last entry written in schema 1: 0 if there is none, and `i64::MAX` while
+    /// the whole journal is still in that schema.
     pub(super) fn last_legacy_seq(&self) -> Result<i64, JournalError> {
         if self.number("PRAGMA user_version")? == 1 {
             return Ok(i64::MAX);

@@ -22,9 +22,9 @@ pub(super) fn rank(problem: &Problem) -> u8 {
 }
 
 /// Whether the owner, who was told of `cause`, needs no notification of `symptom`.
-pub(super) fn explains(cause: &Tracked, symptom: &Problem, now: Timestamp) -> bool {
+pub(super) fn explains(tracked: &Tracked, symptom: &Problem, now: Timestamp) -> bool {
     use BlockCode::*;
-    let Tracked { problem: cause, cause: quoted, proof, is_found, last_found, .. } = cause;
+    let Tracked { problem: cause, cause: quoted, proof, .. } = tracked;
     if cause.severity == Severity::Remark {
         return false;
     }
@@ -40,16 +40,8 @@ pub(super) fn explains(cause: &Tracked, symptom: &Problem, now: Timestamp) -> bo
             (host_is_down && !cause.accepted) || (cause.guest == symptom.guest && is_same_stop)
         }
         StaysOn | StaysOnDaily => {
-            // A cause that was removed stays listed until the host is off, but must hide no other.
-            let is_recent = now < *last_found + RECOVERY_GRACE;
-            let keeps_on = (is_recent && *proof == Proof::HostOff)
-                || cause.code == Unproven
-                || (*is_found
-                    && matches!(
-                        cause.code,
-                        SleepUndone | StaysOnDaily | BackupsUnseen | OutageHeld | RightMissing
-                    ));
-            stops_everything || cause.code.stops_all_power_offs() || (same_host && keeps_on)
+            let stops_all = stops_everything || cause.code.stops_all_power_offs();
+            stops_all || (same_host && keeps_its_host_on(tracked, now))
         }
         BackupLost => {
             let same_job = (same_host || cause.host.is_none()) && cause.part == symptom.part;
@@ -60,5 +52,20 @@ pub(super) fn explains(cause: &Tracked, symptom: &Problem, now: Timestamp) -> bo
                 || (cause.code == OutageHeld && (code.keeps_on() || code.is_lasting()));
             symptom.severity == Severity::Remark && same_host && is_quoted
         }
+    }
+}
+
+/// Whether `cause` explains why its host stays on.
+fn keeps_its_host_on(cause: &Tracked, now: Timestamp) -> bool {
+    use BlockCode::*;
+    // Such a problem stays listed until the host is off, even after the owner has mended it. So it
+    // counts only while it is recent, or it would hide the next obstacle.
+    if cause.proof == Proof::HostOff && now < cause.last_found + RECOVERY_GRACE {
+        return true;
+    }
+    match cause.problem.code {
+        Unproven => true,
+        SleepUndone | StaysOnDaily | BackupsUnseen | OutageHeld | RightMissing => cause.is_found,
+        _ => false,
     }
 }

@@ -1,5 +1,5 @@
-//! Symptoms that show only when they repeat: a host that loses an hour every day, and a door that
-//! keeps waking its guest for nobody.
+//! Symptoms that show only when they repeat: a host that "loses" an hour every day, by being on
+//! when it should be off, and a door that keeps waking its guest for nobody.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -15,7 +15,8 @@ pub fn host_fault(host: &HostView, status: &Status) -> Option<String> {
     listed_fault(host, status).or_else(|| state_fault(host))
 }
 
-/// The newest fault of a host. A fault of the whole cluster is none of the host that it names.
+/// The newest listed fault of a host. Faults of the whole cluster, such as a lost quorum, do not
+/// count, even if they name this host.
 pub fn listed_fault(host: &HostView, status: &Status) -> Option<String> {
     let faults = status.problems.iter().filter(|problem| {
         problem.fault
@@ -70,7 +71,7 @@ fn warning_about(guest: &GuestView, status: &Status) -> Option<String> {
     status
         .holds
         .iter()
-        .filter(|block| block.guest == Some(guest.vmid) && !alerts::waits_for_its_turn(block))
+        .filter(|block| block.guest == Some(guest.vmid) && !alerts::waits_for_ordinary_start(block))
         .filter_map(|block| alerts::block_alert(block, status))
         .find(|alert| alert.kind == AlertKind::Guests && alert.severity > Severity::Remark)
         .map(|alert| alert.sentence)
@@ -80,7 +81,7 @@ fn warning_about(guest: &GuestView, status: &Status) -> Option<String> {
 /// take minutes to report guests that already run.
 pub fn is_known_to_be_off(guest: &GuestView, status: &Status) -> bool {
     let mut blocks = status.holds.iter().filter(|block| block.guest == Some(guest.vmid));
-    (guest.is_stopped() && !blocks.any(alerts::waits_for_its_turn))
+    (guest.is_stopped() && !blocks.any(alerts::waits_for_ordinary_start))
         || status.hosts.iter().any(|host| host.name == guest.host && host.state.is_down())
 }
 

@@ -39,7 +39,8 @@ pub(super) fn required(problem: &Problem, status: &Status) -> Proof {
     let guest_waits = problem.code == BlockCode::GuestWaits;
     let proof = match problem.code.definition().proof {
         Proof::CardWorks if host.is_some_and(|host| !host.proven) => Proof::WakeProven,
-        // What is the case already cannot show that the problem is over.
+        // If the guest already runs, or the door is already open, while the problem is found,
+        // seeing that again cannot show that the problem is over.
         Proof::GuestRuns if runs() && guest_waits => Proof::HostSeen,
         Proof::GuestRuns if runs() => Proof::NotFound,
         Proof::DoorListens if !is_closed() => Proof::NotFound,
@@ -116,7 +117,7 @@ fn verdict(
             is_solved: host.is_none() || is_in(StateCode::On),
             is_dropped: is_set_aside || is_long_past,
         },
-        // It counts as off once it is known to have left in order.
+        // A lost host changes to off once it is known to have shut down in order.
         Proof::HostBack => Verdict {
             is_solved: host.is_some_and(is_ready),
             is_dropped: is_set_aside || is_in(StateCode::Off),
@@ -155,8 +156,8 @@ fn verdict(
                 is_dropped: suffice && !is_retried,
             }
         }
-        // It is told once for each stop, however often its host sleeps meanwhile. The person who
-        // starts it again needs no all-clear.
+        // A guest that was left off is reported once for each stop, however often its host sleeps
+        // meanwhile. The person who starts it again needs no all-clear.
         Proof::GuestRuns if problem.code == BlockCode::GuestOff => Verdict {
             is_solved: false,
             is_dropped: guest.is_some_and(|guest| has_run_since(guest, problem.since)),

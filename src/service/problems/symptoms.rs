@@ -1,5 +1,6 @@
-//! Outcomes that differ from the policy, whatever their cause. What the owner has chosen is listed
-//! here, so that a cause which nobody has foreseen leads to a warning.
+//! Outcomes that differ from the policy, whatever their cause. The code lists the exceptions that
+//! the owner has chosen, not the possible causes, so that even a cause which nobody has foreseen
+//! leads to a warning.
 
 use std::time::Duration;
 

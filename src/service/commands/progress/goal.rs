@@ -40,7 +40,7 @@ impl TurnSnapshot<'_> {
         if !seems_to_run || is_being_placed || self.ledger.is_stopping(vmid) {
             return None;
         }
-        // It also seems to run during its backup, and while its start fails.
+        // A guest also seems to run during its backup, and while its start fails.
         let has_doubtful_start = self.seen.tasks.iter().any(|task| {
             task.guest == Some(vmid)
                 && task.kind == TaskKind::Start

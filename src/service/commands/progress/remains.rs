@@ -40,7 +40,8 @@ impl TurnSnapshot<'_> {
         jobs.map(|job| format!("a replication job of guest {}", job.guest)).collect()
     }
 
-    /// Those that the policy names, and those whose server in PVE is this host.
+    /// The storages that `host` serves: those that the policy names, and those whose server in PVE
+    /// is this host.
     fn served_storages(&self, host: &HostName) -> BTreeSet<&String> {
         let settings = self.policy.and_then(|policy| policy.host(host));
         let declared = settings.into_iter().flat_map(|settings| &settings.serves);
