@@ -52,7 +52,7 @@ use crate::reasons::desired::{AnnouncedEnd, end_now};
 use crate::reasons::facts::Facts;
 use crate::reasons::{activity, booking, cheapest, idle, in_use, knock, sending, signal, upkeep};
 
-/// An empty host that has not begun to stop after this time has ignored the request.
+/// A drained host that has not begun to stop after this time has ignored its power-off request.
 const STOP_BEGINS_WITHIN: Duration = Duration::from_secs(600);
 /// How often the progress of a running migration is read.
 const PROGRESS_READ_INTERVAL: Duration = Duration::from_secs(5);
@@ -61,8 +61,8 @@ const REPORT_KEPT_FOR: Duration = Duration::from_mins(5);
 /// Uptimes are in whole seconds, and slightly older than the time they are compared with.
 const BOOT_MARGIN: Duration = Duration::from_secs(5);
 
-/// Everything that has happened since the last look, with what follows from it. The `ends` of hosts
-/// that have become idle need no notice.
+/// Everything that has happened since the last observation, with what follows from it. A host that
+/// has become idle sleeps without the half hour of notice, so its entry in `ends` is set to now.
 pub fn changes(
     policy: Option<&Policy>,
     ledger: &Ledger,
@@ -115,6 +115,8 @@ pub fn notice<'a>(
         detector.note_without_cluster_status();
         return (detector.entries, detector.ledger);
     }
+    // The order matters, because each step reads what the earlier ones have noted. For example, an
+    // operation can end only after its requests are settled.
     detector.note_votes();
     for (host, observed) in &seen.hosts {
         detector.note_host(host, observed);
@@ -326,7 +328,7 @@ impl ChangeDetector<'_> {
             self.note_success(purpose, sent);
         } else {
             self.note_stopped_on_target(sent);
-            self.note_stopped_on_source(sent, *outcome == Outcome::Overdue);
+            self.note_stopped_on_source(sent, outcome);
         }
         if let Outcome::Failed { sentence } = outcome {
             self.note_harm(sent, sentence);

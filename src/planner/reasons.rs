@@ -96,7 +96,7 @@ pub fn desires(
             state.reasons.extend(idle::reason(facts, host));
             let last_announced = last_announced_end(facts, host, before.get(host).copied());
             let end = if quorum_hosts.keeps_on(host) && !quorum_hosts.is_usual(host) {
-                notice::end_of_turn(facts, host, &state, last_announced)
+                notice::end_of_stand_in(facts, host, &state, last_announced)
             } else {
                 notice::announce_end(facts, host, &mut state, last_announced)
             };
@@ -109,8 +109,8 @@ pub fn desires(
     (desired, ends, quorum_hosts)
 }
 
-/// The last announced end of a host. A sleep that has waited for a guest in use needs no further
-/// notice, so the time at which it was due counts as announced.
+/// The last announced end of a host. If its sleep has been put off for a guest in use, the time at
+/// which that sleep was due counts as announced, so that no half hour of notice follows the use.
 fn last_announced_end(
     facts: &Facts<'_>,
     host: &HostName,

@@ -136,9 +136,9 @@ fn failed_alone(facts: &Facts<'_>, host: &HostName, off: OffRecord) -> bool {
     off.by != LeaveCause::OnBattery && another_ran_on && !another_failed_too
 }
 
-/// If `spot` runs outside the cluster, its own machine shows an outage as an always-on host does:
-/// between the last sign that it was `alive` and when it `booted`, it lost power, or was off for
-/// longer than a reboot takes.
+/// The outage that the machine of `spot` reveals, if it runs outside the cluster. The service was
+/// last `alive` before that machine `booted`. That gap counts as an outage if the service was
+/// killed, or if it is longer than a reboot takes.
 pub fn own_outage(was_killed: bool, alive: Timestamp, booted: Timestamp) -> Option<Entry> {
     let was_reboot = !was_killed && booted <= alive + RESTART_WITHIN;
     // After an orderly stop, the time of the power cut is unknown.
@@ -148,12 +148,12 @@ pub fn own_outage(was_killed: bool, alive: Timestamp, booted: Timestamp) -> Opti
 
 /// Why a host that may sleep is on.
 enum Arrival {
-    /// It was on at the first look.
+    /// The host was already on when `spot` first observed it.
     Found,
     /// Only its membership was interrupted.
     NeverOff,
     Woken,
-    /// It goes on as before, after a reboot or an outage.
+    /// The host is back from a reboot or an outage, and keeps the reasons that it had.
     Resumed(BootCause),
     /// By its button, or by itself right after its power-off.
     SwitchedOn(BootCause),
@@ -249,24 +249,31 @@ fn was_woken(record: &HostRecord, off: OffRecord, booted: Timestamp) -> bool {
 /// An always-on host that went off or came up at the same time may still report an outage.
 fn outage_may_be_reported(facts: &Facts<'_>, off: OffRecord) -> bool {
     let mut always_on = facts.policy.hosts().iter().filter(|(_, host)| host.tier == Tier::Low);
-    always_on.any(|(host, _)| {
-        let record = facts.ledger.host(host);
-        // PVE has no uptime of a host until its first report after a boot.
-        let has_no_uptime =
-            facts.seen.hosts.get(host).is_some_and(|observed| observed.uptime_seconds.is_none());
-        let has_just_booted = has_no_uptime && record.member && !facts.seen.is_machine(host);
-        // After an outage, the first host to boot finds the slower ones lost.
-        let may_be_booting = record.off.is_some_and(|witness_off| witness_off.is_unwanted())
-            && record.since.is_some_and(|missed| facts.now < missed + QUORUM_FORMS_WITHIN);
-        let is_back_or_left_together = record
-            .off
-            .is_some_and(|witness_off| record.member || in_same_outage(witness_off.at, off.at));
-        has_just_booted || may_be_booting || is_back_or_left_together
-    })
+    always_on.any(|(witness, _)| may_report_outage(facts, witness, off))
 }
 
-/// How long a manual start keeps a host on. With `enforce` it does not count, and `spot down` ends
-/// earlier reasons.
+/// Whether the always-on host `witness` may yet show that an outage took another host `off`.
+fn may_report_outage(facts: &Facts<'_>, witness: &HostName, off: OffRecord) -> bool {
+    let record = facts.ledger.host(witness);
+    // The witness may have just booted: PVE has no uptime of a host until its first report.
+    let has_no_uptime =
+        facts.seen.hosts.get(witness).is_some_and(|observed| observed.uptime_seconds.is_none());
+    if has_no_uptime && record.member && !facts.seen.is_machine(witness) {
+        return true;
+    }
+    let Some(witness_off) = record.off else { return false };
+    // The witness may still be booting: the first host that is back finds the slower ones lost.
+    let was_just_missed =
+        record.since.is_some_and(|missed| facts.now < missed + QUORUM_FORMS_WITHIN);
+    if witness_off.is_unwanted() && was_just_missed {
+        return true;
+    }
+    // The witness is back but its boot is not judged yet, or both hosts went off together.
+    record.member || in_same_outage(witness_off.at, off.at)
+}
+
+/// How long a host that was switched on manually stays on. `None` with `enforce`, or if its
+/// schedule has been paused since it `booted`, for example by `spot down`.
 fn manual_lease(record: &HostRecord, settings: &Host, booted: Timestamp) -> Option<Duration> {
     let paused_since_boot = record.paused_since() >= Some(booted);
     (!settings.enforce && !paused_since_boot).then_some(settings.lease)
@@ -276,7 +283,8 @@ fn host_up(host: &HostName, booted: Timestamp, how: BootCause, until: Option<Tim
     Entry::HostUp { host: host.clone(), booted, how, until }
 }
 
-/// A manual shutdown has ended earlier leases.
+/// The entries that end the leases from before a manual shutdown of `host`, as far as `ends`
+/// selects them.
 fn end_earlier_leases(
     facts: &Facts<'_>,
     host: &HostName,
@@ -294,9 +302,10 @@ fn was_restarted(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     earlier.is_some_and(|run| facts.now < run.ended + lease::stays_after(facts, guest.vmid))
 }
 
-/// The lease of a guest that was started manually. Inside an open window or a lease that somebody
-/// asked for, it is as short as the `lease` of its host: what is started every morning, or after an
-/// update, must not keep the host on for a whole day. A restart gets only the half hour of notice.
+/// The lease that keeps a host on for a guest that was started manually. It normally lasts a day.
+/// While a window is open or somebody has asked for the host, it lasts only as long as the host's
+/// `lease:`, so that a guest that is started every morning does not keep its host on around the
+/// clock. A guest that was only restarted gets the half hour of notice.
 fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     let Entry::GuestRunning { guest, by_others: true, host: Some(host), .. } = entry else {
         return None;

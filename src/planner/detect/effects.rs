@@ -20,8 +20,8 @@ use crate::ledger::{
     Ledger, OffRecord, RunningBackup, StopCause, Wants,
 };
 
-/// What a host does this close to the beginning or the end of an outage, it does because of that.
-/// So a boot or a shutdown may turn out not to have been manual for this long.
+/// A shutdown this close to the beginning of an outage, or a boot this close to its end, is put
+/// down to the outage. So for this long, one that seemed manual may still be judged otherwise.
 pub(crate) const SAME_OUTAGE_WITHIN: Duration = Duration::from_mins(10);
 /// A service that ran for less has observed almost nothing.
 const MIN_OBSERVATION_TIME: Duration = Duration::from_secs(60);
@@ -239,7 +239,8 @@ fn lease_for_switching_on(
     Effect::Leases(host.clone(), leases)
 }
 
-/// Nobody meant the shutdowns at the beginning of an outage, nor the boots at its end.
+/// Corrects what seemed manual before the outage was known: hosts that shut down as it began count
+/// as lost, and hosts that booted as it ended lose their lease for being switched on.
 fn effects_of_outage(ledger: &Ledger, from: Timestamp, until: Timestamp) -> Vec<Effect> {
     let mut effects = Vec::new();
     for (host, record) in &ledger.hosts {
@@ -292,7 +293,8 @@ fn end_of(lease: &Lease) -> Timestamp {
     lease.until.unwrap_or(Timestamp::MAX)
 }
 
-/// Whoever asks for a running guest without naming an end has brought it up anew.
+/// A request without a named end for a guest that already runs counts like a new start by a person:
+/// the time for which its use keeps the host on begins again.
 fn brought_up_by_lease(ledger: &Ledger, lease: &Lease) -> Option<Effect> {
     let guest = lease.guest?;
     let record = ledger.guest(guest);
@@ -336,9 +338,9 @@ fn brought_up_by_start(
     (brought_up != record.brought_up).then_some(Effect::BroughtUp(guest, brought_up))
 }
 
-/// Whether `spot` has started a guest, or woken its host, because somebody asked for that guest.
-/// A request for one that ran already, or that returns after a power cut, does not count: anybody
-/// can make such a request for the router.
+/// Whether `spot` has started a guest, or woken its host, because somebody asked for that guest. A
+/// request does not count if the guest ran already, or returns after a power cut: it did not cause
+/// that run, and anybody can make such a request, even for the router.
 fn is_started_on_request(ledger: &Ledger, at: Timestamp, guest: Vmid, host: &HostName) -> bool {
     let record = ledger.guest(guest);
     let host_record = ledger.host(host);
@@ -425,7 +427,8 @@ fn effects_of_outcome(at: Timestamp, sent: &InFlight, outcome: &Outcome) -> Vec<
             }
             effects
         }
-        // Without its task, nothing shows that it reached the guest. The next attempt will tell.
+        // The task has vanished, so nothing shows that the request reached the guest. Only the
+        // general failure is counted, not an interruption of the guest.
         Outcome::Overdue => {
             let because = phrase!(CAUSES, "outcome/task_gone");
             vec![Effect::Failed(guest, AttemptKind::Guest, Some(because), None)]

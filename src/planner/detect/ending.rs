@@ -1,6 +1,6 @@
 //! Leases, pauses of a schedule and test wakes that have ended.
 //!
-//! They are derived anew in every turn from the ledger, so a missed turn has no effect.
+//! These endings are derived anew from the ledger in every turn, so a missed turn loses none.
 
 use jiff::Timestamp;
 use spot_messages::{about, phrase};
@@ -33,7 +33,8 @@ fn quiet_door(entry: &Entry) -> Option<String> {
 /// `quiet_doors`.
 fn ended_leases(facts: &Facts<'_>, host: &HostName, quiet_doors: &[String]) -> Vec<Entry> {
     let record = facts.ledger.host(host);
-    // Once the host is back, the time of its boot decides.
+    // A shutdown ends leases here only while the host is off. Once it is back, `arrival` tells by
+    // its boot time whether that was only a reboot.
     let is_off = record.off.is_some() && !record.member;
     let is_off_on_purpose = is_off && !facts.may_be_rebooting(host) && !may_be_an_outage(facts);
     let has_ended = |lease: &Lease| {
@@ -49,7 +50,8 @@ fn ended_leases(facts: &Facts<'_>, host: &HostName, quiet_doors: &[String]) -> V
 /// An always-on host that is off may still report an outage, and then no shutdown was intended.
 fn may_be_an_outage(facts: &Facts<'_>) -> bool {
     let mut always_on = facts.policy.hosts().iter().filter(|(_, host)| host.tier == Tier::Low);
-    // The first complete look after a gap does not show yet which hosts were off in the meantime.
+    // The first complete observation after a gap does not show yet which hosts were off in the
+    // meantime.
     let is_blind = facts.ledger.unseen_since().is_some() || !facts.seen.is_complete();
     is_blind || always_on.any(|(host, _)| facts.ledger.host(host).off.is_some())
 }

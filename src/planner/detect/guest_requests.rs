@@ -1,7 +1,7 @@
 //! What a request of `spot` did to its guest, once its outcome is known.
 
 use jiff::Timestamp;
-use spot_model::operation::InFlight;
+use spot_model::operation::{InFlight, Outcome};
 use spot_model::request::{Migration, Move, Request};
 use spot_model::{
     Answer, GuestKind, HostName, Observation, Question, REPORTED_WITHIN, RunState, TaskKind, Vmid,
@@ -83,15 +83,16 @@ impl ChangeDetector<'_> {
         }
     }
 
-    /// A container that was shut down for a migration of `spot`, and never left its host. The tasks
-    /// would blame somebody else if that of the migration has vanished, or if the HA manager has
-    /// shut it down with a task of its own.
-    pub(super) fn note_stopped_on_source(&mut self, sent: &InFlight, task_has_vanished: bool) {
+    /// Notes that `spot` stopped a container whose migration shut it down, but never moved it.
+    /// Without this, the stop would be taken for somebody else's in two cases: the task of the
+    /// migration has vanished, or the HA manager shut the container down with a task of its own.
+    pub(super) fn note_stopped_on_source(&mut self, sent: &InFlight, outcome: &Outcome) {
         let Request::Migrate { guest, kind, from, how: Migration::Restart, .. } = &sent.request
         else {
             return;
         };
         let Some(observed) = self.seen.guests.get(guest) else { return };
+        let task_has_vanished = *outcome == Outcome::Overdue;
         let is_by_ha_manager = observed.ha.is_some() && sent.upid().is_some();
         if (task_has_vanished || is_by_ha_manager)
             && observed.host == *from
@@ -116,8 +117,8 @@ impl ChangeDetector<'_> {
         });
     }
 
-    /// Whether it had been stopped manually when `spot` requested that, while PVE still showed it
-    /// as running.
+    /// Whether a person had stopped `guest` moments before the request of `spot`, so that PVE still
+    /// showed it as running.
     fn was_just_stopped_manually(&self, guest: Vmid, requested_at: Timestamp) -> bool {
         let is_just_before =
             |ended: Timestamp| ended <= requested_at && ended + REPORTED_WITHIN >= requested_at;

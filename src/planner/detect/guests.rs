@@ -45,7 +45,8 @@ impl ChangeDetector<'_> {
         for (guest, observed) in guests {
             self.note_guest(*guest, observed);
         }
-        // A start or a stop may pass a name on.
+        // Names are decided a second time, because a start or a stop can change which guest a name
+        // means: for example when the original was stopped and its restored copy now runs.
         if self.entries.len() > noted_before {
             self.note_namesakes();
         }
@@ -154,12 +155,15 @@ impl ChangeDetector<'_> {
         let is_requested = self.ledger.requested().any(|request| {
             matches!(request, Request::StartGuest { .. }) && request.guest() == Some(guest)
         });
+        if is_requested {
+            return true;
+        }
+        // Somebody else has just tried to start the guest, and no try has succeeded so far.
         let starts = self.tasks_of(guest, |kind| kind == TaskKind::Start);
         let recent = Vec::from_iter(starts.filter(|task| {
             !task.ha && self.at < task.ended_at.unwrap_or(task.started) + OLD_STATE_SHOWN_FOR
         }));
-        is_requested
-            || (!recent.is_empty() && recent.iter().all(|task| task.succeeded() != Some(true)))
+        !recent.is_empty() && recent.iter().all(|task| task.succeeded() != Some(true))
     }
 
     /// Whether the guest's own host has said in this turn that it is stopped.
@@ -224,7 +228,8 @@ impl ChangeDetector<'_> {
         task.by_others() && !self.ledger.tasks.may_be_ours(task)
     }
 
-    /// Whether it was started manually, and the sentence that reports it.
+    /// Whether the start of `guest` counts as manual, and the sentence that reports it. The
+    /// sentence is empty if the cause is unknown.
     fn start_cause(
         &self,
         guest: Vmid,
@@ -236,8 +241,9 @@ impl ChangeDetector<'_> {
             let why = if last.is_some() { "started by spot" } else { "" };
             return (false, why.to_owned());
         }
-        // The HA manager starts what has gone down with a host, and its task looks like one of
-        // root. A person's start of such a guest has a task that passes the request on.
+        // The HA manager restarts a guest that went down with its host, in a task that seems to be
+        // root's. A person who starts such a guest also leaves an HA task, which passes the request
+        // on. So for these guests only HA tasks can show a manual start.
         let is_recovered = observed.ha.as_deref().is_some_and(|state| state != "ignored")
             && matches!(self.ledger.guest(guest).stopped(), Some((_, StopCause::WithHost)));
         let task = self
@@ -261,7 +267,8 @@ impl ChangeDetector<'_> {
         }
     }
 
-    /// Why it stopped, which decides whether it is started again; `None` until that can be told.
+    /// The entry for a guest that has stopped. The cause decides whether it is started again;
+    /// `None` until the cause can be told.
     fn judge_stop(&self, guest: Vmid, observed: &ObservedGuest) -> Option<Entry> {
         let last = self.ledger.guest(guest).last.as_ref()?;
         let host = &observed.host;
@@ -291,7 +298,7 @@ impl ChangeDetector<'_> {
         if self.may_be_a_late_stop(guest) {
             return starts_again(self.cause_of_requested_stop(guest, host, None));
         }
-        // A host without a report may have lost power and booted between two looks.
+        // A host without a report may have lost power and booted between two observations.
         let host_has_reported =
             self.seen.hosts.get(host).is_some_and(|observed| observed.uptime_seconds.is_some());
         if !host_has_reported {
@@ -312,7 +319,8 @@ impl ChangeDetector<'_> {
     /// The task that has stopped a guest since `last`, if one has.
     fn stopping_task(&self, guest: Vmid, last: &LastGuestEvent) -> Option<&ObservedTask> {
         let stops = |kind| matches!(kind, TaskKind::Stop | TaskKind::Hibernate | TaskKind::Restart);
-        // The start that follows these tasks may have no task of its own.
+        // PVE starts a guest again after a reboot or a backup, perhaps without a task for that. So
+        // such a task explains a stop only for a few minutes.
         let is_outdated = |task: &ObservedTask| {
             (task.kind == TaskKind::Restart || task.starter == TaskStarter::Backup)
                 && task.ended_at.is_some_and(|ended| ended + EXPLAINS_STOP_FOR <= self.at)
@@ -339,8 +347,9 @@ impl ChangeDetector<'_> {
         if host_went_down { StopCause::WithHost } else { StopCause::Died }
     }
 
-    /// A guest that was to be started again, but was started and stopped manually while `spot` was
-    /// not looking, or stopped with all guests of a host that stays on.
+    /// The entry that leaves a guest off although `spot` was going to start it again. Either a
+    /// person has started and stopped it between two observations, or it was stopped by a bulk
+    /// shutdown on a host that stayed on.
     fn stopped_manually_meanwhile(&self, guest: Vmid, host: &HostName) -> Option<Entry> {
         let (last, how) = self.ledger.guest(guest).stopped()?;
         if how == StopCause::WithHost
@@ -402,7 +411,8 @@ impl ChangeDetector<'_> {
         self.seen.tasks.iter().filter(is_bulk_stop).find(|task| within.contains(&task.started))
     }
 
-    /// Whether a host has rebooted since it stopped all its guests, which no look may have seen.
+    /// Whether a host has rebooted since it stopped all its guests. The reboot may lie between two
+    /// observations, so the uptime and the tasks are asked.
     fn rebooted_after(&self, stopall: &ObservedTask) -> bool {
         let observed = self.seen.hosts.get(&stopall.host);
         let booted = observed.and_then(|observed| observed.up_since(self.at));
@@ -447,8 +457,8 @@ impl ChangeDetector<'_> {
         if task.kind != TaskKind::Stop || !self.by_person(task) {
             return None;
         }
-        // It was seen to run long after that stop, so it had been started without a task. The
-        // backup that did this may no longer be listed.
+        // The guest was seen to run long after that stop, so something started it again without a
+        // task of its own, such as a backup that is no longer listed.
         if task.ended_at.is_some_and(|ended| ended + REPORT_KEPT_FOR < last_seen) {
             return None;
         }
@@ -505,7 +515,7 @@ impl ChangeDetector<'_> {
         Some(beside.iter().copied().chain([first]).collect())
     }
 
-    /// It is on another host, but `spot` did not request that.
+    /// The entry for a guest that shows on another host, although `spot` did not move it.
     fn moved_away(&self, guest: Vmid, observed: &ObservedGuest) -> Option<Entry> {
         let record = self.ledger.guest(guest);
         let last = record.last.as_ref().map(|last| &last.host);
@@ -575,7 +585,8 @@ impl ChangeDetector<'_> {
             Some(stop) if !stop.returns => {
                 return Entry::GuestLeftAlone { guest, why: format!("{} stopped it", stop.by) };
             }
-            // It waits for a reason that brings guests, as it did before it was requested.
+            // The guest was due back with its host before somebody asked for it, so it is recorded
+            // like one that was shut down for a sleep, and returns with the next window.
             Some(_) if how == StopCause::ByPolicy => StopCause::ShutDown,
             Some(_) | None => how,
         };

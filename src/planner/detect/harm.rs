@@ -113,8 +113,9 @@ impl ChangeDetector<'_> {
         }
     }
 
-    /// Drops the harms whose circumstances have changed. A guest that has not run since keeps them,
-    /// because they show its way back.
+    /// Forgets a harm once the guest's configuration or the PVE version of either host has changed.
+    /// A guest that has not run since the move keeps the record, which names the host that it came
+    /// from.
     pub(super) fn drop_outdated_harms(&mut self) {
         let mut outdated = Vec::new();
         for (guest, record) in &self.ledger.guests {

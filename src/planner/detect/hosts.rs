@@ -17,22 +17,23 @@ use crate::reasons::{Facts, outage, storage};
 
 /// Two answers this far apart must both find a host ready.
 pub const READY_TWICE_APART: Duration = Duration::from_millis(2_500);
-/// A host that is up for this long at the first look is not coming up: one answer is enough.
+/// A host that is up for this long at the first observation is not coming up: one answer is enough.
 pub(super) const LONG_UP: Duration = Duration::from_secs(600);
 /// How long a host that came up waits for its storages.
 const STORAGE_TIMEOUT: Duration = Duration::from_secs(180);
 /// A host whose reported uptime is this much shorter than expected has rebooted. (Reports may be 5
 /// minutes old.)
 const REBOOT_MARGIN: Duration = Duration::from_secs(600);
-/// What is seen this soon after the service started may have happened before …
-const FIRST_LOOK: Duration = Duration::from_secs(60);
-/// … at most this long ago, which is as far as PVE's task list reaches.
+/// For this long after the service has started, a change that it observes may be an old one.
+const JUST_STARTED_FOR: Duration = Duration::from_secs(60);
+/// How far back the shutdown of a host is searched for if nobody saw it leave. PVE's task list
+/// reaches no further.
 const UNWATCHED_AT_MOST: SignedDuration = SignedDuration::from_hours(12);
 
 /// What is known of the boot of a host that joins the cluster.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Join {
-    FirstLook,
+    FirstSeen,
     NewBoot,
     /// Only its membership may have been interrupted.
     MaybeSameBoot,
@@ -51,7 +52,7 @@ impl ChangeDetector<'_> {
                 }
                 self.note_readiness(host);
             }
-            (true, Presence::Unseen) => self.note_join(host, Join::FirstLook),
+            (true, Presence::Unseen) => self.note_join(host, Join::FirstSeen),
             // A lost host may have been running behind a failed switch.
             (true, Presence::Lost) if record.booted.is_some() => {
                 self.note_join(host, Join::MaybeSameBoot);
@@ -78,18 +79,18 @@ impl ChangeDetector<'_> {
         Some(sent.requested_at)
     }
 
-    fn is_first_look(&self) -> bool {
-        self.is_first_look_at(self.at)
+    fn has_just_started(&self) -> bool {
+        self.had_just_started_at(self.at)
     }
 
-    fn is_first_look_at(&self, at: Timestamp) -> bool {
-        self.ledger.started.is_some_and(|started| at < started + FIRST_LOOK)
+    fn had_just_started_at(&self, at: Timestamp) -> bool {
+        self.ledger.started.is_some_and(|started| at < started + JUST_STARTED_FOR)
     }
 
     fn note_join(&mut self, host: &HostName, join: Join) {
         self.note(Entry::HostJoined {
             host: host.clone(),
-            first_look: join == Join::FirstLook,
+            first_look: join == Join::FirstSeen,
             same_boot: join == Join::MaybeSameBoot,
         });
     }
@@ -133,7 +134,8 @@ impl ChangeDetector<'_> {
         if self.ledger.host(host).presence() == Presence::Unseen {
             LeaveCause::BeforeFirstLook
         } else if began_on_battery && !was_requested {
-            // That is the work of the UPS, which may well take the quorum with it.
+            // The UPS client shut the host down. This is checked before the majority, because the
+            // UPS may have taken the quorum down as well.
             LeaveCause::OnBattery
         } else if !self.sees_majority() && !self.seen.is_machine(host) {
             // Only the majority can tell an orderly leave; until then the host counts as lost.
@@ -190,16 +192,16 @@ impl ChangeDetector<'_> {
         [back, previous_service, gap_began].into_iter().flatten().min()
     }
 
-    /// When the previous service last wrote, if this one had seen nothing yet at its `last_look`,
-    /// or when the host came `back`.
+    /// When the previous run of the service last wrote to the journal. `None` unless this run had
+    /// only just started at `last_observed`, or when the host came `back`.
     fn end_of_previous_service(
         &self,
-        last_look: Timestamp,
+        last_observed: Timestamp,
         back: Option<Timestamp>,
     ) -> Option<Timestamp> {
         // PVE may report a boot from before the service's start only after its first minute.
-        let has_seen_nothing = self.is_first_look_at(last_look)
-            || back.is_some_and(|back| self.is_first_look_at(back));
+        let has_seen_nothing = self.had_just_started_at(last_observed)
+            || back.is_some_and(|back| self.had_just_started_at(back));
         if has_seen_nothing { self.ledger.noted_before } else { None }
     }
 
@@ -236,7 +238,7 @@ impl ChangeDetector<'_> {
         back: Option<Timestamp>,
     ) -> Option<Timestamp> {
         // Nothing was observed until now, so it may have left long ago.
-        let unwatched = self.is_first_look() || back.is_some();
+        let unwatched = self.has_just_started() || back.is_some();
         let age = if unwatched { UNWATCHED_AT_MOST } else { SHUTDOWN_AT_MOST };
         let up_since = record.booted.or(record.since);
         // Tasks that started after the host came back say nothing about how it left.
@@ -291,7 +293,8 @@ impl ChangeDetector<'_> {
 
     fn note_first_answer(&mut self, host: &HostName, readiness: &Readiness) {
         let record = self.ledger.host(host);
-        let was_found_on = self.is_first_look() && record.came_up.is_none() && record.off.is_none();
+        let was_found_on =
+            self.has_just_started() && record.came_up.is_none() && record.off.is_none();
         self.note(Entry::HostAnswered {
             host: host.clone(),
             uptime_seconds: readiness.uptime_seconds,
@@ -327,8 +330,8 @@ impl ChangeDetector<'_> {
     }
 }
 
-/// When a host booted whose uptime shows a reboot between two looks. Until the host has answered
-/// itself since it joined, the uptime that PVE reports of it may be an old one.
+/// When a host booted whose uptime shows a reboot between two observations. Until the host has
+/// answered itself since it joined, the uptime that PVE reports of it may be an old one.
 fn unnoticed_reboot(
     record: &HostRecord,
     observed: &ObservedHost,

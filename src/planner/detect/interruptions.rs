@@ -36,8 +36,8 @@ impl Interruptions {
             if !has_stopped_unasked(seen, ledger, *vmid, guest) {
                 continue;
             }
-            let Some((cause, is_in_progress)) = cause(seen, *vmid, guest) else { continue };
-            if !is_in_progress {
+            let Some((cause, phase)) = cause(seen, *vmid, guest) else { continue };
+            if phase == Phase::AwaitingStart {
                 let since = awaited_before.get(vmid).copied().unwrap_or(seen.at);
                 self.awaited_since.insert(*vmid, since);
                 if seen.at.since(since) >= RUNS_AGAIN_WITHIN {
@@ -67,8 +67,17 @@ fn has_stopped_unasked(
         && !ledger.has_request_for(vmid)
 }
 
-/// What has interrupted a stopped guest, and whether that is still in progress.
-fn cause(seen: &Observation, vmid: Vmid, guest: &ObservedGuest) -> Option<(Interruption, bool)> {
+/// How far the interruption of a guest has come.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    /// The task that stopped the guest still runs.
+    InProgress,
+    /// No such task runs, so PVE should start the guest any moment.
+    AwaitingStart,
+}
+
+/// What has interrupted a stopped guest, and how far that has come.
+fn cause(seen: &Observation, vmid: Vmid, guest: &ObservedGuest) -> Option<(Interruption, Phase)> {
     let is_recent = |task: &&ObservedTask| {
         task.host == guest.host
             && task.ended_at.is_none_or(|ended| seen.at.civil < ended + EXPLAINS_STOP_FOR)
@@ -78,21 +87,24 @@ fn cause(seen: &Observation, vmid: Vmid, guest: &ObservedGuest) -> Option<(Inter
         .filter(|task| task.guest == Some(vmid) && may_have_stopped_guest(task))
         .max_by_key(|task| task.started);
     if let Some(task) = last_stopping_task {
-        return (task.kind == TaskKind::Restart).then_some((Interruption::Restart, task.running()));
+        let phase = if task.running() { Phase::InProgress } else { Phase::AwaitingStart };
+        return (task.kind == TaskKind::Restart).then_some((Interruption::Restart, phase));
     }
     let backups = || recent().filter(|task| task.may_back_up(vmid));
     if guest.locked_by_backup() {
-        // A power cut leaves the lock behind.
-        return backups().any(ObservedTask::running).then_some((Interruption::Backup, true));
+        // The lock alone proves no backup, because a power cut leaves it behind.
+        return backups()
+            .any(ObservedTask::running)
+            .then_some((Interruption::Backup, Phase::InProgress));
     }
     if guest.lock.is_some() {
         return None;
     }
     if guest.ha.as_deref() == Some("started") {
-        return Some((Interruption::Restart, false));
+        return Some((Interruption::Restart, Phase::AwaitingStart));
     }
     let had_backup = backups().next().is_some();
-    had_backup.then_some((Interruption::Backup, false))
+    had_backup.then_some((Interruption::Backup, Phase::AwaitingStart))
 }
 
 fn may_have_stopped_guest(task: &ObservedTask) -> bool {

@@ -9,7 +9,8 @@ use crate::ledger::Entry;
 use crate::reasons::identity::{Bearer, Claim, meant_among, name_of};
 
 impl ChangeDetector<'_> {
-    /// This must come before new names are noted, while a new guest can be told from an older one.
+    /// Notes which guest each shared name means. This must run before `GuestKnown` records the
+    /// names: after that, a new guest can no longer be told from the one that had the name first.
     pub(super) fn note_namesakes(&mut self) {
         let mut by_name: BTreeMap<&str, Vec<Bearer>> = BTreeMap::new();
         for (vmid, observed) in self.seen.guests.iter().filter(|(_, guest)| !guest.template) {

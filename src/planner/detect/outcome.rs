@@ -68,10 +68,10 @@ pub(super) fn outcome(pending: PendingRequest<'_>) -> Option<Outcome> {
         Request::PowerOff { host } => power_off_outcome(pending, host),
         Request::Migrate { guest, from, to, .. } => migrate_outcome(pending, *guest, from, to),
         Request::Hibernate { guest, host } | Request::ShutDownGuest { guest, host, .. } => {
-            guest_outcome(pending, *guest, host, false)
+            guest_outcome(pending, *guest, host, WantedState::Stopped)
         }
         Request::StartGuest { guest, host, .. } | Request::ResumeGuest { guest, host } => {
-            guest_outcome(pending, *guest, host, true)
+            guest_outcome(pending, *guest, host, WantedState::Running)
         }
     }
 }
@@ -361,7 +361,7 @@ fn task_end(sent: &InFlight, ended_at: Option<Timestamp>) -> Timestamp {
     ended_at.map_or(sent.requested_at, |ended| ended.max(sent.requested_at))
 }
 
-/// Whether it had arrived and was immediately moved on, for example by the HA manager.
+/// Whether `guest` did arrive on `target` and was moved on at once, for example by the HA manager.
 fn moved_on(pending: PendingRequest<'_>, guest: Vmid, target: &HostName) -> bool {
     let PendingRequest { sent, seen, .. } = pending;
     seen.tasks.iter().any(|task| {
@@ -384,7 +384,7 @@ pub(super) fn task_without_cause(pending: PendingRequest<'_>) -> Option<String> 
 
 /// Task results that name no cause.
 const RESULTS_WITHOUT_CAUSE: [&str; 2] = ["migration aborted", "migration problems"];
-/// How long to wait for its log.
+/// How long to wait for the log of such a task, which names the cause.
 const REASON_WITHIN: Duration = Duration::from_secs(60);
 
 /// A task's result with the cause from its log; `None` while that is being read.
@@ -405,8 +405,8 @@ fn result_with_cause(
     }
 }
 
-/// A lock that stays behind when its task has ended can be removed only by the owner. The guest's
-/// own host tells whether it is still there.
+/// The sentence for a migration that has ended and left its guest locked, which only the owner can
+/// mend. The guest's own host is asked, because PVE's report of the lock may be old.
 fn left_locked(
     pending: PendingRequest<'_>,
     guest: Vmid,
@@ -519,12 +519,19 @@ fn arrival_outcome(
     failed(format!("guest {guest} moved to {to} and {how} there ({why})"))
 }
 
+/// The state in which a request is to leave its guest.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum WantedState {
+    Running,
+    Stopped,
+}
+
 /// The outcome of a start, resume, shutdown or hibernation: whether the guest is seen running.
 fn guest_outcome(
     pending: PendingRequest<'_>,
     guest: Vmid,
     host: &HostName,
-    should_run: bool,
+    wanted: WantedState,
 ) -> Option<Outcome> {
     let PendingRequest { sent, ledger, seen } = pending;
     if !seen.has_part(ObservationPart::Resources) {
@@ -536,6 +543,7 @@ fn guest_outcome(
     if is_long_gone(host, ledger, seen) {
         return host_left(format!("{host} left the cluster during a request for guest {guest}"));
     }
+    let should_run = wanted == WantedState::Running;
     let is_known = observed.status != RunState::Unknown;
     let is_suspended = should_run && observed.status.is_suspended();
     let runs = observed.status.may_run() && is_known && !is_suspended;
@@ -554,8 +562,8 @@ fn guest_outcome(
             is_state_current(pending, observed, ended_at).then_some(Outcome::Effective)
         }
         TaskState::Ended { ok: false, exit_status, .. } => failed(exit_status),
-        // It has stopped, and was started again manually at once. Its uptime cannot show that: a
-        // report of its last run may be seconds old.
+        // The guest did stop, but somebody started it again at once. Only the task of that start
+        // shows this: the reported uptime may still be that of the previous run.
         TaskState::Ended { ok: true, ended_at: Some(ended_at), .. }
             if !should_run
                 && seen.tasks.iter().any(|task| is_its_start(task) && task.started >= ended_at) =>
@@ -576,8 +584,9 @@ fn guest_outcome(
     }
 }
 
-/// Whether the observed state of a guest is newer than the end of its task. Its own host is always
-/// asked. If that answers late or not at all, PVE's next report has to do.
+/// Whether the observed state of a guest is newer than the end of its task. That is so if its host
+/// has listed its guests in this turn. If the host was asked but does not answer, it is enough that
+/// PVE has had the time for its next report.
 fn is_state_current(
     pending: PendingRequest<'_>,
     observed: &ObservedGuest,

@@ -16,7 +16,8 @@ use crate::reasons::{Facts, wake_card};
 pub const SILENT_FOR: Duration = Duration::from_secs(60);
 /// A host that wakes by a packet starts its kernel within this time, even after a long self-test.
 const MAX_FIRMWARE_TIME: Duration = Duration::from_secs(360);
-/// A longer `boot_within` extends that, except for this part, which follows the kernel's start.
+/// The part of `boot_within` that follows the start of the kernel. The remainder is allowed for the
+/// firmware, if that is more than `MAX_FIRMWARE_TIME`.
 const CLUSTER_JOIN_TIME: Duration = Duration::from_secs(240);
 
 /// How soon after the first packet a host starts its kernel, if that packet is what wakes it.
@@ -72,20 +73,20 @@ fn ways_tried(host: &HostName, wake: &Operation) -> Vec<Entry> {
     entries.collect()
 }
 
-/// A proof is valid for the wake settings it was made with, whatever `proven:` says. That key
-/// covers the present settings, until a wake fails or they change.
+/// The entries that keep each host's proof in step with its policy. A proof becomes void when the
+/// wake settings change, whatever `proven:` says. For a host without a proof, `proven: true` is
+/// journaled as one for the present settings.
 pub(super) fn settings_changed(facts: &Facts<'_>) -> Vec<Entry> {
     let changes = facts.policy.hosts().iter().filter_map(|(host, settings)| {
         let has_proof = facts.ledger.hosts.get(host)?.proof.is_some();
-        match (has_proof, facts.proven(host)) {
-            (true, false) => Some(Entry::WakeUnproven {
-                host: host.clone(),
-                why: "its MAC address or `wake:` has changed".to_owned(),
-            }),
-            (false, true) => {
-                Some(Entry::WakeVouched { host: host.clone(), print: settings.wake_fingerprint() })
-            }
-            (true, true) | (false, false) => None,
+        let is_proven = facts.proven(host);
+        if has_proof && !is_proven {
+            let why = "its MAC address or `wake:` has changed".to_owned();
+            Some(Entry::WakeUnproven { host: host.clone(), why })
+        } else if is_proven && !has_proof {
+            Some(Entry::WakeVouched { host: host.clone(), print: settings.wake_fingerprint() })
+        } else {
+            None
         }
     });
     changes.collect()

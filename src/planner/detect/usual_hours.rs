@@ -1,7 +1,10 @@
-//! Whether a guest is due back with its host after a request: only if it was before.
+//! Whether a guest that somebody asked for starts again when its host next wakes. It does only if
+//! it would have without the request: a guest that is usually off stays off after `spot up` with a
+//! named end.
 //!
-//! A request without an end counts as a start in PVE, and so does a door or a knock. Such a request
-//! can still be undone, so it counts only once it has ended in another way.
+//! A door, a knock or a request without an end is treated like a start in PVE, after which the
+//! guest returns with its host. A request without an end can still be undone, so it has that effect
+//! only once it has ended without being undone.
 
 use jiff::Timestamp;
 use spot_model::operation::OperationEvent;
@@ -35,7 +38,7 @@ pub(super) fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effe
         }
         Entry::GuestRunning { guest, .. } => (*guest, origin_of_start(ledger, at, *guest)),
         Entry::LeaseOrPause { wants: Wants::On, guest: Some(guest), origin, .. }
-            if is_a_use(*origin) && ledger.guest(*guest).is_only_requested() =>
+            if counts_as_manual_start(*origin) && ledger.guest(*guest).is_only_requested() =>
         {
             (*guest, None)
         }
@@ -64,7 +67,7 @@ fn origin_of_start(ledger: &Ledger, at: Timestamp, guest: Vmid) -> Option<RunOri
         return record.run_origin;
     }
     let Some((stop, cause)) = record.stopped() else {
-        let is_used = requests.iter().any(|request| is_a_use(request.origin));
+        let is_used = requests.iter().any(|request| counts_as_manual_start(request.origin));
         return (!requests.is_empty() && !is_used).then_some(RunOrigin::Request);
     };
     let was_interrupted = cause == StopCause::WithHost
@@ -74,7 +77,7 @@ fn origin_of_start(ledger: &Ledger, at: Timestamp, guest: Vmid) -> Option<RunOri
 }
 
 /// Whether a lease of this origin counts like a start of its guest in PVE.
-fn is_a_use(origin: LeaseOrigin) -> bool {
+fn counts_as_manual_start(origin: LeaseOrigin) -> bool {
     matches!(origin, LeaseOrigin::Knock | LeaseOrigin::Door)
 }
 

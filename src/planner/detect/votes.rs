@@ -42,8 +42,9 @@ impl ChangeDetector<'_> {
     }
 
     fn note_votes_of_device(&mut self, version: u64) {
-        // Hosts disagree while the daemon of one is stopped, so the plan follows the host whose
-        // link it watches. The gate asks them all.
+        // Hosts disagree about the QDevice while the qdevice daemon of one is stopped. So once this
+        // version of corosync.conf is known, the plan goes by the host from which the cluster is
+        // seen. The gate still asks every host before a power-off.
         let is_known = self.ledger.device.is_some_and(|(known, ..)| known == version);
         let evidence =
             if is_known { watched_evidence(self.seen) } else { newest_evidence(self.seen) };

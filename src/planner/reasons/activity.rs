@@ -1,5 +1,5 @@
-//! Whether each guest is in use. At every look, its load and its signal are compared with the
-//! measures that its rule and its host set. The same is done for a host with `idle:`.
+//! Whether each guest is in use. At every observation, its load and its signal are compared with
+//! the measures that its rule and its host set. The same is done for a host with `idle:`.
 //!
 //! The beginning and the end of each use are journaled, so that a restart of the service neither
 //! ends nor prolongs it. A burst that is not yet use is known only to the service that saw it, so a
@@ -26,10 +26,11 @@ pub const USUAL_QUIET_FOR: Duration = Duration::from_mins(20);
 /// Within this time the service sees a burst of any use that is going on. It is the longest pause
 /// between two bursts, plus the time that it takes to measure a rate.
 pub(super) const WATCHES_FOR: Duration = Duration::from_secs(BURST_RETURNS_WITHIN.as_secs() + 60);
-/// A rate is calculated from the counters of two looks, and those are some seconds old. So it may
-/// contain the traffic of a backup for this long after the first look without that backup.
+/// A rate is calculated from the counters of two observations, and those are some seconds old. So
+/// it may still contain the traffic of a backup for this long after that backup was seen to end.
 const RATE_LAGS_BY: Duration = Duration::from_secs(40);
-/// Replications are not read in a quiet turn. A list of them that is older says nothing.
+/// Replications are not read in every turn. A list older than this is not trusted to show which of
+/// them run.
 const REPLICATIONS_KNOWN_FOR: Duration = Duration::from_mins(1);
 
 /// What `in_use: wait` means.
@@ -110,7 +111,7 @@ pub fn quiet_for(facts: &Facts<'_>, guest: Guest<'_>) -> Duration {
     Measures::of(facts, guest).quiet_for
 }
 
-/// From which figures a guest has load; `None` if only its signal counts.
+/// The thresholds from which a guest has load; `None` if only its signal counts.
 pub fn thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Thresholds> {
     Measures::of(facts, guest).thresholds
 }
@@ -150,7 +151,8 @@ pub(super) fn use_state_from(
     };
     let this_run = LoadRecord { last_use: record.last_use.filter(|at| *at >= run.at), ..*record };
     let state = load::state(&this_run, quiet_for(facts, guest), facts.now);
-    // Missing figures begin no sleep, but do not call one off either.
+    // While measurements are missing, the guest counts as possibly in use, so that its host does
+    // not begin to sleep. A drain or power-off that has begun is not called off for that.
     let is_awaited = record.sample == LoadSample::Awaited && use_settings(guest).is_some();
     let is_unknown =
         (is_awaited || is_unwatched(facts, guest, record)) && !facts.is_leaving(&guest.host);
@@ -200,8 +202,9 @@ pub fn burst_watch(
     after_start.max(after_backup)
 }
 
-/// From when load that is not yet use delays an interruption that is `due`. That time does not run
-/// while the guest is starting or being watched, because no load could prove to be use in it.
+/// From when the few minutes are counted for which spikes may delay an interruption that is `due`.
+/// They begin only after the guest's start and after the watch for bursts, because until then no
+/// load could turn out to be use.
 pub fn spikes_count_from(facts: &Facts<'_>, guest: Guest<'_>, due: Timestamp) -> Timestamp {
     let watched_until =
         burst_watch(facts, guest, load_record(facts, guest)).map(|(until, _)| until);
@@ -223,7 +226,7 @@ fn is_starting(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     measured_from(guest.record) > Some(facts.now)
 }
 
-/// The activity of guests and hosts, with one more look.
+/// The activity of guests and hosts, with one more observation.
 pub fn observe(
     policy: &Policy,
     ledger: &Ledger,
@@ -235,7 +238,7 @@ pub fn observe(
     if seen.guests.is_empty() && !seen.is_complete() {
         let of_guests = activity.guests.values_mut().chain(activity.without_sending.values_mut());
         for record in of_guests.chain(activity.hosts.values_mut()) {
-            *record = load::after_look(*record, LoadSample::Unmeasured, now);
+            *record = load::after_sample(*record, LoadSample::Unmeasured, now);
         }
         return activity;
     }
@@ -255,14 +258,15 @@ pub fn observe(
     activity
 }
 
-/// A quick check that spares most clusters the look at each guest.
+/// Whether the use of any guest or host can matter. In most clusters it cannot, which saves going
+/// through all guests.
 fn may_any_use_matter(policy: &Policy, ledger: &Ledger) -> bool {
     policy.hosts().values().any(|host| host.idle.is_some())
         || ledger.guests.values().any(|guest| guest.started_on_request && guest.runs().is_some())
         || policy.guest_rules().iter().any(may_wait)
 }
 
-/// Adds the records of the guests after this look to `activity`.
+/// Adds the records of the guests after this observation to `activity`.
 fn observe_guests(facts: &Facts<'_>, before: &GuestActivity, activity: &mut GuestActivity) {
     for guest in facts.guests().filter(|guest| use_matters(facts, *guest)) {
         let previous = match before.guests.get(&guest.vmid) {
@@ -270,7 +274,7 @@ fn observe_guests(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Gues
             None => restored_guest(facts.ledger, guest, facts.now),
         };
         let least_sent = is_sending_watched(guest).then_some(load::SENT_BYTES_PER_SECOND);
-        let record = after_look(facts, guest, previous, least_sent);
+        let record = next_guest_record(facts, guest, previous, least_sent);
         // Most guests never have load, and there may be thousands of them.
         let is_quiet = record.stretch.is_none() && record.sample == LoadSample::Quiet;
         if is_quiet && !is_unwatched(facts, guest, &record) {
@@ -284,7 +288,9 @@ fn observe_guests(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Gues
                 None if only_sends => restored(None, facts.now),
                 None => previous,
             };
-            activity.without_sending.insert(guest.vmid, after_look(facts, guest, previous, None));
+            activity
+                .without_sending
+                .insert(guest.vmid, next_guest_record(facts, guest, previous, None));
         }
     }
 }
@@ -298,12 +304,13 @@ fn observe_hosts(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Guest
             None => restored(facts.ledger.uses.hosts.get(host).copied(), facts.now),
         };
         let sample = host_sample(facts, activity, host, idle);
-        activity.hosts.insert(host.clone(), load::after_look(previous, sample, facts.now));
+        activity.hosts.insert(host.clone(), load::after_sample(previous, sample, facts.now));
     }
 }
 
-/// The record of a guest after this look. From `least_sent` bytes per second, sending is load.
-fn after_look(
+/// The record of a guest after this observation. From `least_sent` bytes per second, sending is
+/// load.
+fn next_guest_record(
     facts: &Facts<'_>,
     guest: Guest<'_>,
     previous: LoadRecord,
@@ -311,9 +318,9 @@ fn after_look(
 ) -> LoadRecord {
     let sample = guest_sample(facts, guest, &previous, least_sent);
     let record = if sample == LoadSample::Load && is_starting(facts, guest) {
-        load::after_look_at_start(previous, facts.now)
+        load::after_load_at_start(previous, facts.now)
     } else {
-        load::after_look(previous, sample, facts.now)
+        load::after_sample(previous, sample, facts.now)
     };
     with_backup(record, guest)
 }
@@ -358,7 +365,7 @@ fn restored_guest(ledger: &Ledger, guest: Guest<'_>, now: Timestamp) -> LoadReco
     record
 }
 
-/// The record at the first look. A use that was going on counts as such until now.
+/// The record at the first observation. A use that was going on counts as such until now.
 fn restored(last: Option<LastUse>, now: Timestamp) -> LoadRecord {
     let stretch = last.map(|last| match last {
         LastUse::Ongoing => LoadStretch { since: now, until: None, is_use: true },
@@ -368,7 +375,7 @@ fn restored(last: Option<LastUse>, now: Timestamp) -> LoadRecord {
     LoadRecord { looked: now, stretch, last_use, ..LoadRecord::default() }
 }
 
-/// What this look shows of a guest. `previous` is its record after the last one.
+/// What this observation shows of a guest. `previous` is its record after the last one.
 fn guest_sample(
     facts: &Facts<'_>,
     guest: Guest<'_>,
@@ -389,11 +396,14 @@ fn guest_sample(
     let by_load = measures
         .thresholds
         .map(|thresholds| load_sample(facts, guest, thresholds, previous, least_sent));
-    // PVE does not report all figures of a guest at once after its start. Missing ones are ignored.
+    // Right after a start, PVE does not report all measurements of a guest yet. So during that time
+    // only a sample that shows load is kept.
     let by_load =
         by_load.filter(|sample| *sample == LoadSample::Load || !is_starting(facts, guest));
     match (by_signal, by_load) {
+        // A signal that holds, or that cannot be read, decides whatever the load is.
         (Some(decisive @ (LoadSample::Use | LoadSample::Unreadable)), _) => decisive,
+        // Otherwise the load decides, unless it is quiet or not measured at all.
         (Some(sample), None | Some(LoadSample::Quiet)) | (_, Some(sample)) => sample,
         (None, None) => LoadSample::Quiet,
     }
@@ -446,8 +456,8 @@ fn is_being_copied(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     is_replicated || guest.locked_by_backup() || guest.locked_by_migration()
 }
 
-/// What this look shows of the load of a host. It counts as use at once, and so does an unknown
-/// load.
+/// The present sample of a host's own load. Unlike that of a guest, any load counts as use at once,
+/// and so does an unknown load.
 fn host_sample(
     facts: &Facts<'_>,
     activity: &GuestActivity,
@@ -506,7 +516,8 @@ pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
     entries
 }
 
-/// What the journal does not know yet. The pauses between bursts are left out.
+/// The beginning or end of a use that is not `journaled` yet. A pause between two bursts does not
+/// count as an end.
 fn change_of_use(
     record: &LoadRecord,
     journaled: Option<&LastUse>,

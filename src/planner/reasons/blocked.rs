@@ -67,7 +67,8 @@ pub enum Blocker {
     Temporary(Blocked),
     /// Not as long as the cause in the block is there.
     Lasting(Blocked),
-    /// The same for an obstacle of the guest itself, whose sentence is a predicate: `has a disk`.
+    /// Like `Lasting`, but the obstacle lies in the guest itself. The sentence of the block has no
+    /// subject: `has a disk`.
     Intrinsic(Blocked),
 }
 
@@ -116,7 +117,7 @@ impl Blocked {
     pub const UNREAD: &str = "unread";
     /// A value of `part`: the host is lost, and a power cut explains that.
     pub const POWER_CUT: &str = "power_cut";
-    /// A value of `part`: the guest only waits for its turn in an ordinary start.
+    /// A value of `part`: the guest only waits in line behind others in an ordinary start.
     pub const IN_TURN: &str = "in_turn";
 
     pub fn temporary<T>(self) -> PlanResult<T> {
@@ -136,7 +137,7 @@ impl Blocked {
         ("cause", sentence, Text::default()).into()
     }
 
-    /// How the journal knows it.
+    /// The key under which the journal records this block.
     pub fn key(&self) -> BlockKey {
         BlockKey { code: self.code.clone(), host: self.host.clone(), guest: self.guest }
     }

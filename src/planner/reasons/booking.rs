@@ -56,7 +56,7 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
                 entries.push(booked.unbooked(host, "the lease begins".to_owned()));
                 entries.push(Lease { tag, ..booked.clone() }.granted(host));
             } else if !facts.is_clock_in_doubt() {
-                // An estimated time may begin a lease, but drops no booking.
+                // While the clock is in doubt, a booking may begin, but is never dropped as over.
                 entries.push(booked.unbooked(host, "its time is over".to_owned()));
             }
         }

@@ -36,7 +36,7 @@ pub struct DesiredState {
     pub may_have_crashed: bool,
     /// Set if a signal pauses its schedule, with the name of that signal.
     pub paused_by_signal: Option<ReasonText>,
-    /// A test wake needs it off now, whatever its reasons. `spot down` sets `paused` instead.
+    /// A test wake needs it off now, whatever its reasons. (`spot down` shows in `pauses` instead.)
     pub off_for_test_wake: bool,
 }
 
@@ -69,7 +69,8 @@ pub struct AnnouncedEnd {
     pub at: Option<Timestamp>,
     /// Since when it has been on only because its end had not been announced.
     pub notice: Option<Timestamp>,
-    /// Its last reason was its vote. A stand-in may be relieved before the journal names it.
+    /// The host's last reason was its vote. This is kept here because a stand-in may hand the vote
+    /// back before the journal has named it as a voter.
     pub had_vote: bool,
 }
 
@@ -205,12 +206,19 @@ impl DesiredState {
 
     fn describe_shutdown(&self, pause: &ActivePause) -> (&'static str, String) {
         let drops_at = if self.drained.is_none() { pause.drops_at() } else { None };
-        match (drops_at.map(|at| format!("{at:.0}")), self.may_have_crashed) {
-            (Some(at), true) => coded!(REASONS, "shut_by_hand/machine_at_first", at),
-            (None, true) => coded!(REASONS, "shut_by_hand/machine"),
-            (_, false) if self.may_be_rebooting => coded!(REASONS, "shut_by_hand/lately"),
-            (Some(at), false) => coded!(REASONS, "shut_by_hand/at_first", at),
-            (None, false) => coded!(REASONS, "shut_by_hand"),
+        let drops_at = drops_at.map(|at| format!("{at:.0}"));
+        if self.may_have_crashed {
+            return match drops_at {
+                Some(at) => coded!(REASONS, "shut_by_hand/machine_at_first", at),
+                None => coded!(REASONS, "shut_by_hand/machine"),
+            };
+        }
+        if self.may_be_rebooting {
+            return coded!(REASONS, "shut_by_hand/lately");
+        }
+        match drops_at {
+            Some(at) => coded!(REASONS, "shut_by_hand/at_first", at),
+            None => coded!(REASONS, "shut_by_hand"),
         }
     }
 
@@ -218,7 +226,7 @@ impl DesiredState {
         let (code, mut sentence) = match &pause.by {
             PausedBy::Idleness => coded!(REASONS, "idle"),
             PausedBy::Booking(by) => coded!(REASONS, "booked_off", by),
-            // It is on for another reason.
+            // The host stays on in spite of `spot down`, because it has another reason.
             PausedBy::Command(by) if self.wanted() => coded!(REASONS, "lease_rest/on", by),
             PausedBy::Command(by) => coded!(REASONS, "lease_rest", by),
             PausedBy::Shutdown => self.describe_shutdown(pause),

@@ -80,9 +80,9 @@ fn still_leads_to(door: &Door, host: &HostName, lease: &Lease) -> bool {
     }
 }
 
-/// Until when a door is in use. A new service counts each door that was in use as just asked. That
-/// does not count if its host had been lost for the door's whole `idle` by then: nobody can have
-/// used it.
+/// Until when a door is in use. After a restart, the service pretends that each door in use has
+/// just had a request. That pretended request is ignored if the door's host had by then been lost
+/// for the door's whole `idle`, because nobody can have used it.
 fn in_use_until(facts: &Facts<'_>, holder: &str, door: &Door) -> Option<Timestamp> {
     let off = facts.ledger.door_lease(holder).and_then(|(host, _)| facts.ledger.host(host).off);
     let is_stale = off.zip(facts.ledger.started).is_some_and(|(off, started)| {

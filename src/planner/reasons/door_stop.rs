@@ -49,7 +49,7 @@ impl DoorStop {
             .off
             .filter(|off| off.by == LeaveCause::Vanished && facts.ledger.power_back < Some(off.at));
         let commanded_at = record.down_since().max(record.drained().map(|drain| drain.since));
-        let paused_by_signal_at = facts.pausing_signal(host).map(|(_, _, rest)| rest.since);
+        let paused_by_signal_at = facts.pausing_signal(host).map(|(_, _, record)| record.since);
         let use_ends = cut_off_until(facts, door, at);
         let (kind, cut_off_until) = if let Some(lost) = lost {
             (DoorStopKind::Lost, Some(lost.at + NOTICES_LOSS_WITHIN))
@@ -68,7 +68,7 @@ impl DoorStop {
     }
 }
 
-/// Where and when it was last seen to stop.
+/// On which host and when the guest or machine behind `door` was last seen to stop.
 fn last_stop<'a>(facts: &Facts<'a>, door: &'a Door) -> Option<(&'a HostName, Timestamp)> {
     let host = match &door.behind {
         DoorTarget::Guest(vmid) => {

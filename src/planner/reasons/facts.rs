@@ -43,7 +43,7 @@ pub struct Guest<'a> {
     pub seen: &'a ObservedGuest,
     pub record: &'a GuestRecord,
     pub rule: Option<&'a GuestRule>,
-    /// Of several doors, one at its own address counts.
+    /// The kind of door that leads to the guest. If it has both kinds, `OwnAddress` counts.
     pub door: Option<DoorKind>,
 }
 
@@ -51,7 +51,7 @@ pub struct Guest<'a> {
 pub enum DoorKind {
     /// An HTTP route or a TCP port of `spot`, which hears every request.
     OfSpot,
-    /// It hears nothing while its guest runs.
+    /// A door at the guest's own address, which hears nothing while the guest runs.
     OwnAddress,
 }
 
@@ -279,7 +279,7 @@ impl<'a> Facts<'a> {
             && self.ledger.conditions.counting(condition).is_some()
     }
 
-    /// Whether `host` is being emptied or powered off.
+    /// Whether `host` is being drained or powered off.
     pub fn is_leaving(&self, host: &HostName) -> bool {
         self.ledger.power_off_progress(host).is_active()
     }
@@ -342,7 +342,7 @@ impl<'a> Facts<'a> {
     }
 
     /// What the preemptible guests on `host` use: bytes of memory, and thousandths of a core. The
-    /// host's own figures may count one before PVE shows it running.
+    /// host's own usage may include such a guest before PVE shows it running.
     pub fn preemptible_use(
         &self,
         host: &HostName,

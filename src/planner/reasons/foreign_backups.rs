@@ -1,4 +1,5 @@
-//! Which backup jobs need nothing of a host that is woken for backups to their storage.
+//! Which backup jobs a host can sleep through, although it is woken for backups to their storage:
+//! for example a job that runs only on another node and writes to that node's own disk.
 //!
 //! A needless wake costs less than a lost backup, so a job is left out only if that is certain.
 

@@ -119,7 +119,7 @@ mod tests {
             // The original was deleted.
             (vec![(Secondary, Off)], Some(0)),
             (vec![(Secondary, Off), (Secondary, Off)], None),
-            // Both were there at the first look.
+            // Both were there at the first observation.
             (vec![(New, Off), (New, Running)], Some(1)),
             (vec![(New, Running), (New, Running)], None),
             (vec![(Established, Off), (Established, Off)], None),

@@ -46,7 +46,8 @@ pub fn is_waited_for(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     use_settings(guest).is_some() && use_state(facts, guest).is_in_use()
 }
 
-/// The same, or it has load that may still turn out to be use. Such a guest is not stopped yet.
+/// Like [`is_waited_for`], but load that may still turn out to be use also counts. Such a guest is
+/// not stopped yet.
 pub fn may_be_waited_for(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     use_settings(guest).is_some() && use_state(facts, guest) != UseState::Unused
 }
@@ -92,15 +93,22 @@ pub fn may_be_interrupted(guest: Guest<'_>) -> bool {
 fn brought_up(facts: &Facts<'_>, guest: Guest<'_>) -> Option<BroughtUp> {
     let brought =
         guest.record.brought_up.filter(|brought| facts.now < brought.at + BROUGHT_UP_AT_MOST)?;
-    let host = facts.ledger.host(&guest.host);
+    let may_stop = may_be_interrupted(guest) || guest.has_schedule();
+    if !may_stop || guest.preemptible() || !facts.seen.is_member(&guest.host) {
+        return None;
+    }
     let has_own_limit = use_settings(guest).is_some_and(|settings| settings.at_most.is_some());
-    let is_sent_off = host.drained().is_some() || host.down_since() >= Some(brought.at);
-    let is_overridden = is_sent_off
+    if has_own_limit {
+        return None;
+    }
+    // A drain, a later `spot down`, the end of the guest's own window and an outage override its
+    // use.
+    let host = facts.ledger.host(&guest.host);
+    let is_overridden = host.drained().is_some()
+        || host.down_since() >= Some(brought.at)
         || own_window_closed_since(facts, guest, brought.at)
         || outage::affecting(facts, &guest.host, Some(guest)).is_some();
-    let may_stop = may_be_interrupted(guest) || guest.has_schedule();
-    let applies = may_stop && !has_own_limit && !guest.preemptible();
-    (applies && !is_overridden && facts.seen.is_member(&guest.host)).then_some(brought)
+    (!is_overridden).then_some(brought)
 }
 
 fn own_window_closed_since(facts: &Facts<'_>, guest: Guest<'_>, since: Timestamp) -> bool {

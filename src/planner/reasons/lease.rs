@@ -65,12 +65,12 @@ pub(crate) fn ended<'a>(
     ended.into_values()
 }
 
-/// Whether its time is over, or that of its guest.
+/// Whether a lease has reached its [`end`], which comes early if its guest was shut down.
 pub(crate) fn is_over(facts: &Facts<'_>, lease: &Lease) -> bool {
     end(facts, lease).is_some_and(|end| facts.has_expired(end))
 }
 
-/// Whether a manual shutdown of its host has ended it.
+/// Whether `host` was shut down manually after `lease` began, which ends the lease.
 pub(crate) fn is_shut(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> bool {
     facts.shut_down_manually(host).is_some_and(|shut| lease.since <= shut)
 }

@@ -1,4 +1,4 @@
-//! The one judge of what load is use.
+//! Decides when the load of a guest or host counts as use.
 //!
 //! Real load is not flat: a player fetches a film in bursts, and an idle guest has a spike whenever
 //! its cron jobs run. So load is use when it lasts for more than two minutes or returns within
@@ -25,7 +25,7 @@ pub const BURST_RETURNS_WITHIN: Duration = Duration::from_mins(5);
 /// Load that is not yet use delays a sleep by this much in all.
 pub const SPIKES_DELAY_AT_MOST: Duration = Duration::from_mins(6);
 
-/// From which figures a guest has load. One of them is enough.
+/// The levels from which a guest has load. Reaching one of them is enough.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Thresholds {
     pub cpu_percent: Option<u32>,
@@ -38,7 +38,7 @@ impl Thresholds {
         bytes_per_second: Some(USUAL_BYTES_PER_SECOND),
     };
 
-    /// Whether these figures are load. `cpu_share` is 1 if all processors are busy.
+    /// Whether these measurements are load. `cpu_share` is 1 if all processors are busy.
     pub fn is_load(self, cpu_share: f64, bytes_per_second: f64) -> bool {
         self.cpu_percent.is_some_and(|percent| cpu_share >= f64::from(percent) / 100.0)
             || self.bytes_per_second.is_some_and(|least| bytes_per_second >= least as f64)
@@ -69,8 +69,8 @@ impl UseState {
     }
 }
 
-/// The record after one more look.
-pub fn after_look(before: LoadRecord, sample: LoadSample, now: Timestamp) -> LoadRecord {
+/// The record after one more observation.
+pub fn after_sample(before: LoadRecord, sample: LoadSample, now: Timestamp) -> LoadRecord {
     let resumed = (before.sample == LoadSample::Unmeasured).then_some(now);
     let before = LoadRecord { measured_since: resumed.or(before.measured_since), ..before };
     let stretch = match sample {
@@ -81,17 +81,17 @@ pub fn after_look(before: LoadRecord, sample: LoadSample, now: Timestamp) -> Loa
             return unmeasured(before, sample, now);
         }
     };
-    // The time between two looks counts as use.
+    // The time between two observations counts as use.
     let use_until =
         stretch.filter(|stretch| stretch.is_use).map(|stretch| stretch.until.unwrap_or(now));
     LoadRecord { looked: now, sample, stretch, last_use: use_until.or(before.last_use), ..before }
 }
 
-/// The record after a look at a guest that has load while it may still be starting. Such load does
-/// not count as use, however long it lasts. But it may be the first burst of a use.
-pub fn after_look_at_start(before: LoadRecord, now: Timestamp) -> LoadRecord {
+/// The record after an observation at a guest that has load while it may still be starting. Such
+/// load does not count as use, however long it lasts. But it may be the first burst of a use.
+pub fn after_load_at_start(before: LoadRecord, now: Timestamp) -> LoadRecord {
     let stretch = Some(LoadStretch { since: now, until: None, is_use: false });
-    LoadRecord { sample: LoadSample::Load, stretch, ..after_look(before, LoadSample::Quiet, now) }
+    LoadRecord { sample: LoadSample::Load, stretch, ..after_sample(before, LoadSample::Quiet, now) }
 }
 
 /// The stretch to which load at `now` belongs.
@@ -111,8 +111,9 @@ fn ended(stretch: LoadStretch, now: Timestamp) -> LoadStretch {
     LoadStretch { until: stretch.until.or(Some(now)), ..stretch }
 }
 
-/// Time that is not measured does not count as quiet, so it prolongs a use by its own length. It
-/// begins none, and turns no spike into one.
+/// The record after a sample that measured nothing, for example during a backup. Such time does not
+/// count as quiet, so the end of a use moves by as much. It neither begins a use nor makes one of a
+/// spike.
 fn unmeasured(before: LoadRecord, sample: LoadSample, now: Timestamp) -> LoadRecord {
     let passed = Duration::try_from(now.duration_since(before.looked)).unwrap_or_default();
     let stretch = before.stretch.map(|stretch| {
@@ -145,8 +146,8 @@ pub fn state(record: &LoadRecord, quiet_for: Duration, now: Timestamp) -> UseSta
 mod tests {
     use super::*;
 
-    /// One look a minute. `#` is load, `S` a signal that holds, `?` not measured, and `!` a signal
-    /// that cannot be read. The answer has `A`ctive, `p`aused, `u`ncertain, or a dot.
+    /// One observation a minute. `#` is load, `S` a signal that holds, `?` not measured, and `!` a
+    /// signal that cannot be read. The answer has `A`ctive, `p`aused, `u`ncertain, or a dot.
     fn judged(looks: &str) -> String {
         let mut record = LoadRecord::default();
         let judge = |(symbol, minute): (char, u64)| {
@@ -158,7 +159,7 @@ mod tests {
                 _ => LoadSample::Quiet,
             };
             let now = Timestamp::UNIX_EPOCH + Duration::from_mins(minute);
-            record = after_look(record, sample, now);
+            record = after_sample(record, sample, now);
             match state(&record, Duration::from_mins(8), now) {
                 UseState::Unused => '.',
                 UseState::Uncertain => 'u',

@@ -26,13 +26,13 @@ pub(super) fn announce_end(
         }
     }
     let announced_end_has_come = announced.at.is_some_and(|at| at <= facts.now);
-    // A power-off that has begun continues. A host that is left alone can go off from the moment
-    // when that ends.
+    // No notice is given once a power-off has begun. Nor is it for a host that is left alone, such
+    // as a frozen one, whose announced end has passed: it may go off as soon as it is released.
     if facts.is_leaving(host) || (announced_end_has_come && desired.left_alone.is_some()) {
         return ends_at(Some(facts.now));
     }
     if let Some(ended) = end_of_late_task(facts, host, desired, announced) {
-        desired.reasons.push(notice(ended, false));
+        desired.reasons.push(notice(ended, coded!(REASONS, "notice")));
         return announced;
     }
     if announced_end_has_come || is_paused_on_purpose(desired) || !facts.ledger.host(host).member {
@@ -43,7 +43,10 @@ pub(super) fn announce_end(
         let passed = facts.ledger.voters.passed.get(host);
         let had_vote =
             announced.had_vote || passed.is_some_and(|at| since < *at + NOTICE_BEFORE_SLEEP);
-        desired.reasons.push(notice(since, had_vote));
+        // The end of a turn with the vote is as ordinary as that of a window, so nobody is warned.
+        let text =
+            if had_vote { coded!(REASONS, "vote_passed") } else { coded!(REASONS, "notice") };
+        desired.reasons.push(notice(since, text));
     }
     AnnouncedEnd { notice: Some(since), ..announced }
 }
@@ -83,9 +86,10 @@ fn is_manual_work(task: &ObservedTask) -> bool {
         )
 }
 
-/// The announced end of a host that has the vote in place of a cheaper one: that of its own
-/// reasons. If it then only waits for the cheaper host, it needs no further half hour.
-pub(super) fn end_of_turn(
+/// The announced end of a host that has the vote in place of a cheaper one. Only its other reasons
+/// count, not the vote. Their end is remembered for half an hour, so that the host needs no further
+/// notice if the cheaper one takes the vote back in that time.
+pub(super) fn end_of_stand_in(
     facts: &Facts<'_>,
     host: &HostName,
     desired: &DesiredState,
@@ -136,9 +140,8 @@ fn is_paused_on_purpose(desired: &DesiredState) -> bool {
         || desired.pauses.iter().any(|pause| pause.by != PausedBy::Shutdown)
 }
 
-fn notice(since: Timestamp, had_vote: bool) -> Reason {
-    // A turn with the vote is as ordinary as the end of a window, so nobody is warned.
-    let text = if had_vote { coded!(REASONS, "vote_passed") } else { coded!(REASONS, "notice") };
+/// The reason that keeps a host on for the half hour of notice.
+fn notice(since: Timestamp, text: (&str, String)) -> Reason {
     Reason {
         until: Some(since + NOTICE_BEFORE_SLEEP),
         ..Reason::new(ReasonSource::Notice, text, since)

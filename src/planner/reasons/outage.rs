@@ -17,8 +17,8 @@ use crate::ledger::{Lease, LeaseOrigin, LeaveCause, Ledger};
 const READINGS_DIFFER_BY: Duration = Duration::from_mins(1);
 /// The service starts within this time after its machine has booted.
 const SERVICE_STARTS_WITHIN: Duration = Duration::from_mins(10);
-/// A service has had its first look at the cluster within this time.
-const FIRST_LOOK: Duration = Duration::from_mins(1);
+/// A service has had its first observation at the cluster within this time.
+const FIRST_OBSERVED_WITHIN: Duration = Duration::from_mins(1);
 
 /// The gravest outage that holds for a host or a guest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -127,11 +127,13 @@ pub(crate) fn mains_reported_back(facts: &Facts<'_>) -> Option<Timestamp> {
     battery_times(facts.policy, facts.ledger, facts.seen).filter_map(|time| time.until).max()
 }
 
-/// Whether an always-on host, or the machine of `spot`, has come back since a host was `missed`.
-/// If the first look of the service missed it, that boot is a little older.
+/// Whether the power has returned since a host was `missed`, as the boot of an always-on host or of
+/// the machine of `spot` shows. If the service missed the host right after its own start, that boot
+/// came a few minutes earlier, and still counts.
 pub(crate) fn power_returned_after(facts: &Facts<'_>, missed: Timestamp) -> bool {
-    let is_first_look = facts.ledger.started.is_some_and(|started| missed < started + FIRST_LOOK);
-    let allowance = if is_first_look { SERVICE_STARTS_WITHIN } else { Duration::ZERO };
+    let is_first_observation =
+        facts.ledger.started.is_some_and(|started| missed < started + FIRST_OBSERVED_WITHIN);
+    let allowance = if is_first_observation { SERVICE_STARTS_WITHIN } else { Duration::ZERO };
     let latest = facts.ledger.power_back.max(facts.seen.own_boot);
     latest.is_some_and(|back| missed <= back + allowance)
 }

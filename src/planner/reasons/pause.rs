@@ -41,7 +41,8 @@ impl ActivePause {
         self.until.unwrap_or(Timestamp::MAX)
     }
 
-    /// When a manual shutdown drops to the line of `spot down`, unless it ends before that.
+    /// When a manual shutdown loses its high rank and counts only like a plain `spot down`. `None`
+    /// for other pauses, and if the pause ends before that.
     pub fn drops_at(&self) -> Option<Timestamp> {
         let at = self.since + LEFT_OFF;
         (self.rank == Rank::Shutdown && at < self.end()).then_some(at)
@@ -109,14 +110,16 @@ pub(crate) fn manual_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<Acti
     (!facts.has_expired(pause.end())).then_some(pause)
 }
 
-/// Without a named end, these last until the next window or backup, or until a condition becomes
-/// true.
+/// A stored pause, by `spot down` or idleness, if it is still in force. Without a named end it
+/// lasts until the next window or backup, or until a condition becomes true.
 pub fn down_or_idle(facts: &Facts<'_>, host: &HostName, pause: &Pause) -> Option<ActivePause> {
-    let rank = match (pause.is_command(), pause.until) {
-        (true, Some(_)) => Rank::TimedDown,
-        (true, None) => Rank::Down,
+    let rank = if !pause.is_command() {
         // Idleness ends only the open windows.
-        (false, _) => Rank::Routine,
+        Rank::Routine
+    } else if pause.until.is_some() {
+        Rank::TimedDown
+    } else {
+        Rank::Down
     };
     let since = pause.since;
     let signalled = condition_counts_since(facts, host).filter(|at| *at > since);

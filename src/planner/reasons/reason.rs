@@ -77,9 +77,9 @@ pub enum ReasonSource {
     },
     /// It carries guests that have no room elsewhere.
     Pool,
-    /// A guest is to run that lies there, or needs its storage.
+    /// A guest is to run that lies on this host, or needs a storage that this host serves.
     Fetch,
-    /// A stopped guest lies there that another one needs.
+    /// Another guest needs a stopped guest that lies on this host.
     NeededGuest,
     /// It is used or about to be: by a door, the power button, a later lease, its storage.
     Use,
@@ -107,8 +107,8 @@ pub enum Urgency {
     Needed,
     /// Also in a dry run, and while it is drained.
     Commanded,
-    /// Before the machines with its storages. Such a reason is never new, so it ends no pause after
-    /// a failed wake.
+    /// Without waiting for the machines that serve the host's storages. Such a reason never counts
+    /// as new, so it does not cut short the wait after a failed wake.
     Vital,
 }
 

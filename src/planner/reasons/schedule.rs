@@ -30,7 +30,8 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
         return Vec::new();
     }
     let horizon = facts.now + soon(facts, host, settings);
-    let open = facts.open_windows(host).iter().filter(|window| !skips_rest_of(facts, host, window));
+    let open =
+        facts.open_windows(host).iter().filter(|window| !skips_remainder_of(facts, host, window));
     let coming = facts.next_windows(host).iter().filter(|window| window.opening.opens <= horizon);
     let mut reasons = Vec::new();
     for window in open.chain(coming) {
@@ -59,7 +60,7 @@ pub fn is_too_short_a_rest(off_until: Timestamp, closes: Timestamp, min_on: Dura
 }
 
 /// Whether a time off has left too little of `window` to wake `host` for it.
-fn skips_rest_of(facts: &Facts<'_>, host: &HostName, window: &ScheduledWindow<'_>) -> bool {
+fn skips_remainder_of(facts: &Facts<'_>, host: &HostName, window: &ScheduledWindow<'_>) -> bool {
     let record = facts.ledger.host(host);
     let (Some(settings), Some(closes)) = (facts.policy.host(host), window.opening.closes) else {
         return false;
@@ -68,12 +69,14 @@ fn skips_rest_of(facts: &Facts<'_>, host: &HostName, window: &ScheduledWindow<'_
     let pauses = record.pauses.iter().filter_map(|pause| pause.until);
     let mut ends =
         bookings.chain(pauses).chain(record.last_booked_off).chain(record.last_timed_pause);
-    !record.member
-        && ends.any(|end| {
-            window.opening.opens < end
-                && end <= facts.now
-                && is_too_short_a_rest(end, closes, settings.min_on)
-        })
+    if record.member {
+        return false;
+    }
+    ends.any(|end| {
+        window.opening.opens < end
+            && end <= facts.now
+            && is_too_short_a_rest(end, closes, settings.min_on)
+    })
 }
 
 fn window_reason(facts: &Facts<'_>, host: &HostName, policy: &str, opening: Opening) -> Reason {
@@ -133,9 +136,10 @@ fn backup_servers(
     if guests.is_empty() { vec![GuestScope::None] } else { guests }
 }
 
-/// How long before its opening a window counts as a reason. A host that is off needs its lead. For
-/// a host that is on, a power-off is not worth it if it would be off for less than half an hour or
-/// its `min_off`. Once guests were stopped for it, a shorter sleep is better than none.
+/// How long before its opening a window counts as a reason. For a host that is off, that is the
+/// time it needs to wake. A host that is on stays on unless it could sleep for half an hour and for
+/// its `min_off`. The half hour is waived once guests have been stopped for the sleep, because they
+/// are interrupted already.
 pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Duration {
     let record = facts.ledger.host(host);
     if !record.member {

@@ -18,7 +18,7 @@ use super::load::UseState;
 use super::{Blocked, blocked};
 use crate::ledger::{Entry, LastUse, Postponement, Sending};
 
-/// What the journal does not know yet.
+/// The entries for guests whose kind of sending differs from what the journal has.
 pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
     let journaled = &facts.ledger.uses.sending;
     let watched: BTreeSet<&Vmid> =
@@ -65,7 +65,8 @@ fn outlasts_limit(facts: &Facts<'_>, guest: Guest<'_>, since: Timestamp) -> bool
     goes_on && since < end && end <= facts.now
 }
 
-/// Whether it runs, and has been watched for long enough to have shown a burst.
+/// Whether a guest runs, and has shown no load although it was watched for long enough to see a
+/// burst.
 fn is_seen_quiet(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let Some(run) = guest.record.runs() else { return false };
     let watched_since = facts.ledger.started.unwrap_or(run.at).max(run.at + BUSY_STARTING_FOR);

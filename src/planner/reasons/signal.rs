@@ -117,7 +117,7 @@ pub fn changed_conditions(facts: &Facts<'_>) -> Vec<Entry> {
     due.map(|(_, entry)| entry).collect()
 }
 
-/// Conditions whose last reading differs from what counts, and when they turn if it stays so.
+/// Conditions whose last reading differs from what counts, and when they flip if it stays so.
 pub fn pending_changes(facts: &Facts<'_>) -> Vec<(Timestamp, Entry)> {
     let conditions: BTreeSet<&Condition> = facts.policy.conditions().collect();
     conditions.into_iter().filter_map(|condition| next_change(facts, condition)).collect()
@@ -142,11 +142,14 @@ fn next_change(facts: &Facts<'_>, condition: &Condition) -> Option<(Timestamp, E
     if holds == counts || (holds && signal.fault.is_some()) {
         return None;
     }
-    let delay = match (holds, condition.lasts) {
-        (true, Some(lasts)) => lasts,
-        (true, None) if on_battery(reading) => SELF_TEST,
-        (true, None) => Duration::ZERO,
-        (false, _) => SIGNAL_COUNTS_ON,
+    let delay = if !holds {
+        SIGNAL_COUNTS_ON
+    } else if let Some(lasts) = condition.lasts {
+        lasts
+    } else if on_battery(reading) {
+        SELF_TEST
+    } else {
+        Duration::ZERO
     };
     let earlier = signal.before.iter();
     let differing =
@@ -215,7 +218,9 @@ fn why_unread(facts: &Facts<'_>, host: &HostName, condition: &Condition) -> Opti
     is_incomparable.then(|| blocked!("signal_unread/odd", host, signal = name, reading, condition))
 }
 
-/// The delay of [`unread`] begins anew with the service, so the journal's block stands meanwhile.
+/// The block for an unreadable signal that was journaled before the service restarted. A new
+/// service reports such a signal only after `REPORTED_UNREAD_AFTER`, so the old block is kept
+/// meanwhile, or it would seem to have been resolved.
 fn unread_before_restart(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
     let started = facts.ledger.started.filter(|at| facts.now < *at + 2 * REPORTED_UNREAD_AFTER)?;
     let block = blocked!("signal_unread", host, signal = "", why = "");

@@ -1,13 +1,14 @@
 //! Storages that a machine or a host serves: what needs one is a reason for its server.
 //!
 //! PVE mounts a network file system on every host that has it enabled, and such a host hangs while
-//! the server is off. So there each host that is on, or about to be, is a reason for a machine. Any
-//! other kind of storage is needed by the guests that use it, and by a host that boots: PVE starts
-//! its guests before `spot` can read what they use.
+//! the server is off. So a machine that serves one must be on while any of those hosts is on, or
+//! about to be. Any other kind of storage is needed by the guests that use it, and by a host that
+//! boots: PVE starts its guests before `spot` can read what they use.
 //!
-//! A host of the cluster is only woken for such guests. Once they run, the inhibitors keep it on,
-//! so that it takes no guests for a reason which ends when they have moved. A guest that serves a
-//! storage is needed by the same guests (`dependencies`), and is kept running by the same checks.
+//! A server that is itself a host of the cluster gets a reason only until it is up and those guests
+//! run. After that the inhibitors keep it on. A lasting reason would draw guests to it, and might
+//! end just when they have moved. A guest that serves a storage is needed by the same guests
+//! (`dependencies`), and is kept running by the same checks.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -93,10 +94,14 @@ pub fn keeps_server_on(facts: &Facts<'_>, host: &HostName, server: &HostName) ->
     settings.serves.iter().any(|served| {
         let Serves::Storage { name, busy_when } = served else { return false };
         let mut listed = facts.seen.storages.iter().filter(|storage| storage.name == *name);
-        // A hook may disable the storage before its server goes off.
-        let is_stuck_mount = settings.before_off.is_empty() && listed.clone().any(is_mounted);
-        listed.any(|storage| storage.host == *host)
-            && (is_stuck_mount || (*busy_when == BusyWhen::Guests && may_use(facts, host, name)))
+        if !listed.clone().any(|storage| storage.host == *host) {
+            return false;
+        }
+        // A mount needs its server all the time, unless a `before_off` hook may disable it.
+        if settings.before_off.is_empty() && listed.any(is_mounted) {
+            return true;
+        }
+        *busy_when == BusyWhen::Guests && may_use(facts, host, name)
     })
 }
 
@@ -155,22 +160,39 @@ fn reason_to_serve(
     let mut guests_on_storage = facts.guests_on(host).filter(|guest| {
         guest.facts(facts.seen).is_some_and(|config| config.needed.contains(&storage.name))
     });
-    let guest = guests_on_storage.find(|guest| {
-        if is_machine && guest.status.may_run() {
-            return true;
-        }
-        if is_on(facts, host) && guest.status == RunState::Running {
-            return !facts.seen.is_member(server);
-        }
-        let asked_for = reasons.iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid));
-        asked_for || (wanted_since.is_some() && timed::should_run(facts, *guest))
-    })?;
+    let guest = guests_on_storage
+        .find(|guest| guest_needs_server(facts, *guest, server, reasons, wanted_since))?;
     // A request for the guest is new demand, however long its host has been on.
     let requests = reasons.iter().filter(|reason| reason.guests == GuestScope::Only(guest.vmid));
     let since = requests.map(|request| request.since).fold(since, Timestamp::max);
     let text =
         coded!(REASONS, "storage/guest", guest = guest.vmid, user = host, storage = storage.name);
     Some(Reason::new(source, text, since))
+}
+
+/// Whether a guest with a disk on a storage of `server` is a reason for that server now.
+/// `host_reasons` and `host_wanted_since` describe the guest's own host.
+fn guest_needs_server(
+    facts: &Facts<'_>,
+    guest: Guest<'_>,
+    server: &HostName,
+    host_reasons: &[Reason],
+    host_wanted_since: Option<Timestamp>,
+) -> bool {
+    // A machine stays on for as long as the guest may be running.
+    if facts.seen.is_machine(server) && guest.status.may_run() {
+        return true;
+    }
+    // A host of the cluster is only woken for a running guest. Then the inhibitors keep it on.
+    if is_on(facts, &guest.host) && guest.status == RunState::Running {
+        return !facts.seen.is_member(server);
+    }
+    // Somebody has asked for this very guest.
+    if host_reasons.iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid)) {
+        return true;
+    }
+    // The guest is due to be started, and its host has a reason to be on.
+    host_wanted_since.is_some() && timed::should_run(facts, guest)
 }
 
 /// Since when `host` has had these `reasons`; `None` if it has none, or is left off in spite of

@@ -24,13 +24,14 @@ pub fn why_down(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     let command = command.map(|stop| format!("{} asked for it", stop.by));
     command
         .or_else(|| why_rested(facts, guest))
-        .or_else(|| rested_with_host(facts, guest))
+        .or_else(|| why_kept_down_with_host(facts, guest))
         .or_else(|| outside_its_windows(facts, guest))
 }
 
-/// A guest that was stopped for the `rest_when` of a host that stayed on does not start before that
-/// host would have been woken. Otherwise unsteady mains would start and stop it again and again.
-fn rested_with_host(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
+/// Why a guest stays down that was stopped for its host's `rest_when`, although the host never went
+/// off. The guest waits until the condition no longer counts, as the host would have. Otherwise
+/// unsteady mains would start and stop it again and again.
+fn why_kept_down_with_host(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     if guest.status.may_run() {
         return None;
     }
@@ -48,8 +49,10 @@ fn rested_with_host(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
 /// Whether a stopped guest is to be started: it ran until its host went down or `spot` stopped it,
 /// or a window of its own has opened since it stopped.
 pub fn should_run(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    let is_due = (guest.record.should_run() && !awaits_next_window(facts, guest))
-        || (has_window_opened_since_last_event(facts, guest) && guest.record.runs().is_none());
+    let is_due_back = guest.record.should_run() && !awaits_next_window(facts, guest);
+    let is_due_by_own_window =
+        || has_window_opened_since_last_event(facts, guest) && guest.record.runs().is_none();
+    let is_due = is_due_back || is_due_by_own_window();
     is_due && why_down(facts, guest).is_none() && original_of(facts, guest).is_none()
 }
 
@@ -105,10 +108,18 @@ pub fn why_rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
         let is_up = guest.status.may_run()
             && facts.seen.is_member(&guest.host)
             && !facts.ledger.has_request_for(guest.vmid);
-        let is_exempt = was_started_manually_since
-            || (is_up && facts.has_ceased(&rest.is))
-            || (!rest.over_leases && has_lease(facts, guest));
-        (!is_exempt).then(|| format!("{} (policy {})", rest.is, rule.name))
+        if was_started_manually_since {
+            return None;
+        }
+        // A condition that only lingers after its last fulfilment stops no running guest.
+        if is_up && facts.has_ceased(&rest.is) {
+            return None;
+        }
+        // A lease for the guest wins, unless the `rest_when` overrides leases.
+        if !rest.over_leases && has_lease(facts, guest) {
+            return None;
+        }
+        Some(format!("{} (policy {})", rest.is, rule.name))
     })
 }
 
@@ -117,7 +128,7 @@ fn outside_its_windows(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     if !guest.has_schedule() || guest.own_window_open_at(facts.now).is_some() {
         return None;
     }
-    // It has just started, and it is not known yet by whom.
+    // The guest has just started, and it is not known yet whether a person did that.
     let has_just_started = guest.status.may_run()
         && facts.seen.is_member(&guest.host)
         && guest.record.runs().is_none();

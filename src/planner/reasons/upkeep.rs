@@ -39,7 +39,7 @@ const WINDOWS_SEARCHED: usize = 32;
 const DAY: Duration = Duration::from_hours(24);
 /// After this many windows in which a chore was not done, the host is no longer woken for it.
 const TRIES_AT_MOST: u32 = 3;
-/// The next window is among so many dates of a timer: the first may be over.
+/// How many dates of a timer are tried, from today or this month on. The first may have passed.
 const DATES_SEARCHED: usize = 2;
 
 /// A period in which a host is on for a chore.

@@ -59,7 +59,7 @@ enum Preference {
     On,
     /// Its schedule is paused by `spot down`, but it has been started since then.
     StartedInPause,
-    /// It is on, and a person wants it off. No host is woken for that.
+    /// It is on, and a person wants it off. It keeps the vote rather than have another host woken.
     SentOff,
     /// It is off, or its power-off has been requested.
     Off,
@@ -99,8 +99,9 @@ impl QuorumHosts {
         if !facts.ledger.host(host).member {
             return Reason::new(ReasonSource::Rescue, coded!(REASONS, "rescue"), since);
         }
-        // A host that has the vote because it is on anyway gets no further guests for it.
-        // Nor does one whose boot is not explained yet: after a power cut it may only be the first.
+        // Guests move only to a usual voter, not to a host that has the vote because it is on
+        // anyway. They also wait until the voter's boot is explained: after a power cut it may
+        // merely be the first host that is back.
         let is_explained = facts.ledger.host(host).off.is_none();
         let gets_guests =
             self.is_usual(host) && is_explained && is_there_to_stay(facts, host, since);
@@ -321,7 +322,7 @@ fn may_be_woken_for_votes(facts: &Facts<'_>, host: &HostName) -> bool {
     let can_wake = facts.policy.host(host).is_some_and(|settings| settings.can_wake());
     let is_left_off = is_set_aside_against(facts, host, Wish::QUORUM)
         || pause_against(facts, host, Wish::QUORUM).is_some();
-    // Whether a QDevice votes is read after the first look.
+    // Whether a QDevice votes is read after the first observation.
     let need_is_known = facts.ledger.device.is_some() || facts.seen.quorate == Some(false);
     can_wake && !is_left_off && need_is_known
 }

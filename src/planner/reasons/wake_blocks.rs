@@ -22,7 +22,8 @@ pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> PlanR
         return blocked!("off_on_battery", host).temporary();
     }
     let by_schedule = |reason: &Reason| reason.source.urgency() <= Urgency::Scheduled;
-    // A machine is still woken for the hosts that are on and need its storage.
+    // In an outage, scheduled wakes and those for a use wait for the mains. The exception is the
+    // use of a machine: hosts that are on may need its storage.
     let can_wait = |reason: &Reason| {
         (reason.source.urgency() == Urgency::Needed && !facts.seen.is_machine(host))
             || by_schedule(reason)

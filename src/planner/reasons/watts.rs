@@ -1,4 +1,4 @@
-//! What a host draws: its measured averages, else the figures of its policy.
+//! What a host draws: its measured averages, else the `watts:` of its policy.
 
 use spot_policy::{Host, Watts};
 
@@ -11,7 +11,7 @@ pub fn while_on(settings: &Host, record: &HostRecord) -> Option<f64> {
     measured.or(settings.watts.figures.map(|watts| watts.idle))
 }
 
-/// The best figures for estimates. A measured average has the host's usual load in it.
+/// The best known watts, for estimates. A measured average has the host's usual load in it.
 pub fn figures(settings: &Host, record: &HostRecord) -> Option<Watts> {
     let has_meter = settings.watts.from.is_some();
     let measured_off = if has_meter { record.energy.watts_off() } else { None };

@@ -10,7 +10,7 @@ use super::facts::Facts;
 /// The longest duration of a test wake, which takes a drain, a shutdown and a boot; after this it
 /// has failed.
 pub(crate) const PROOF_WITHIN: Duration = Duration::from_hours(3);
-/// The answers of a turn are at most this much younger than its entries.
+/// How much later than the timestamp of a turn's entries an answer may arrive in that turn.
 const MAX_ANSWER_LAG: Duration = Duration::from_secs(30);
 
 /// The ways of its policy that can switch `host` on, in their order.
@@ -34,7 +34,9 @@ pub fn untested(facts: &Facts<'_>, host: &HostName, way: &str) -> bool {
 pub(crate) fn test_goes_on(facts: &Facts<'_>, host: &HostName) -> bool {
     let Some(asked) = facts.ledger.test_wakes.get(host) else { return false };
     let record = facts.ledger.host(host);
-    // A machine without an uptime counts as booted when it answers, a moment into that turn.
+    // A machine without an uptime counts as booted when it answers, which is slightly after the
+    // time of that turn's entries. The margin keeps the way that woke it from seeming older than
+    // the boot.
     let came_up = record.came_up.map(|at| at - MAX_ANSWER_LAG);
     let last_round = came_up.max(record.power_offs.back().copied());
     let has_tried_a_way = record.ways.values().any(|tried| Some(tried.at) >= last_round);
