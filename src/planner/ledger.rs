@@ -134,7 +134,7 @@ pub struct BlockRecord {
     #[serde(rename = "told")]
     pub reported_at: Timestamp,
     pub sentence: String,
-    /// It is a refusal of the safety check.
+    /// Whether the block is a refusal of the safety check.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub refused: bool,
     /// The remedy of a refusal, and its end if that is known.
@@ -148,9 +148,9 @@ pub struct PolicyRecord {
     pub author: Option<String>,
     pub subject: Option<String>,
     pub committed: Option<Timestamp>,
-    /// When it came into force.
+    /// When the policy came into force.
     pub taken: Timestamp,
-    /// What it changed when it came into force.
+    /// What the policy changed when it came into force, one sentence each.
     #[serde(default)]
     pub changes: Vec<String>,
 }
@@ -212,7 +212,7 @@ pub struct Ledger {
     #[serde(skip_serializing_if = "Voters::is_empty")]
     pub voters: Voters,
     pub backups: Backups,
-    /// What a standalone host has; no other host tells that while it is off.
+    /// The guests and storages of a standalone host. No other host can list them while it is off.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub inventory: Option<Inventory>,
     /// Tasks that belong to `spot`, or were reported as another `spot`'s.
@@ -229,7 +229,7 @@ pub struct Ledger {
     pub was_unseen: Option<(Timestamp, Timestamp)>,
     /// The commit of the policy in force.
     pub policy: Option<String>,
-    /// Its other details.
+    /// The author, subject and changes of that commit.
     pub policy_record: Option<PolicyRecord>,
     /// Why a newer policy was refused, as reported.
     pub policy_refused: Option<String>,
@@ -238,7 +238,7 @@ pub struct Ledger {
     pub term: u64,
     /// When a service last started.
     pub started: Option<Timestamp>,
-    /// The time of the last entry before that: until then at least, another service was running.
+    /// The time of the last entry before `started`. The previous service ran at least until then.
     pub noted_before: Option<Timestamp>,
     /// When a service last started after more than a quick restart.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -343,8 +343,8 @@ impl Ledger {
         self.policy_record.as_ref().map(|record| record.taken)
     }
 
-    /// Whether a service has been running from `since` until now, but for a quick restart.
-    /// Otherwise the time since then measures its absence.
+    /// Whether a service has been running from `since` until now, apart from a quick restart. If
+    /// not, the time since then includes time in which `spot` could neither observe nor act.
     pub fn is_watched_since(&self, since: Timestamp) -> bool {
         const NEGLIGIBLE_ABSENCE: Duration = Duration::from_mins(1);
         let was_quick_restart =
@@ -363,8 +363,9 @@ impl Ledger {
         self.blocked.iter().filter(|(_, block)| block.refused).map(|(key, _)| key)
     }
 
-    /// What last happened to a guest since its host came up. `spot` moves a stopped guest only to
-    /// start it, so what was before that does not count either.
+    /// The last start or stop of a guest, unless it was before its host came up or before `spot`
+    /// last moved the guest. `spot` moves a stopped guest only to start it, so a move counts like a
+    /// boot.
     pub fn since_boot(&self, guest: Vmid) -> Option<&LastGuestEvent> {
         let record = self.guest(guest);
         let moved = record.placed.as_ref().map(|placed| placed.at);

@@ -64,7 +64,7 @@ use under_way::operations;
 pub use under_way::{MigrationProgressView, OperationView};
 pub use usage::{PowerDraw, Usage, power_draw};
 pub use votes::{EvidenceCode, VoterView, VotesView};
-use votes::{evidence_word, votes, weaker};
+use votes::{evidence_weakness, evidence_word, votes};
 
 use crate::ledger::Ledger;
 use crate::plan::Plan;
@@ -360,7 +360,7 @@ impl Status {
             standalone: seen.standalone.is_some(),
             votes: votes(seen, ledger),
             evidence: policy.map(|policy| evidence_word(policy.quorum().evidence)),
-            evidence_weaker: policy.and_then(|policy| weaker(policy.quorum().evidence)),
+            evidence_weaker: policy.and_then(|policy| evidence_weakness(policy.quorum().evidence)),
             here: here_word(&service_state.here),
             hosts,
             guests: guests(policy, seen, (ledger, plan)),
@@ -599,16 +599,16 @@ pub struct EntryView {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename = "undertaking")]
     pub operation: Option<OperationId>,
-    /// It says only that a request was accepted, or that it is done.
+    /// The entry says only that a request was accepted, or that it is done.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_receipt: bool,
     /// The move that begins with it. Like `packets`, it is known only in the service's process.
     #[serde(skip)]
     pub begins: Option<Move>,
-    /// It is a round of wake-up packets, or the answer to one.
+    /// The entry is a round of wake-up packets, or the answer to one.
     #[serde(skip)]
     pub packets: bool,
-    /// It names a limit of the cluster, and nothing that has happened.
+    /// The entry names a limit of the cluster, and nothing that has happened.
     #[serde(skip)]
     pub is_limit: bool,
     /// The entry itself, for an interface that needs more than its sentence.

@@ -159,7 +159,8 @@ impl Ledger {
             Entry::GuestHarmed { guest, to, harm } => {
                 let record = self.guest_mut(*guest);
                 record.harms.insert(to.clone(), (**harm).clone());
-                // The way back does not wait for the pause after the failed start.
+                // Forget the failed start, so that its retry pause does not delay moving the guest
+                // back.
                 if harm.start_failed {
                     record.failures.remove(&AttemptKind::Guest);
                 }
@@ -225,7 +226,8 @@ impl Ledger {
             }
             Entry::InventorySeen { inventory, .. } => {
                 self.inventory = Some(inventory.clone());
-                // The host may have been a cluster of one until now.
+                // The host is standalone now. Forget the votes, in case it was a cluster of one
+                // until now.
                 self.votes = None;
                 self.device = None;
                 self.config_version = None;

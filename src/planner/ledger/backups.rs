@@ -17,12 +17,14 @@ use spot_model::{BackupJob, BackupRun, BackupStage, CLOCK_SKEW, HostName, Observ
 
 use super::backup_results::JobResult;
 
-/// PVE's scheduler runs once a minute and staggers jobs with the same start time.
+/// How long after its due time a backup may begin and still belong to that run. PVE's scheduler
+/// runs once a minute and staggers jobs with the same start time.
 const LATE_AT_MOST: Duration = Duration::from_secs(10 * 60);
 /// After one host has begun a job, the others follow within this time: each runs the job for its
 /// own guests with its own scheduler.
 pub(crate) const ALL_BEGUN_WITHIN: Duration = Duration::from_secs(3 * 60);
-/// A running backup is matched by its start time; the longest take a day or two.
+/// How long a past due time is kept. A running backup is matched to it by its start time, and the
+/// longest backups take a day or two.
 const SLOTS_KEPT_FOR: Duration = Duration::from_secs(3 * 24 * 3600);
 /// More than any cluster announces in that time; the oldest are dropped first.
 const SLOTS_AT_MOST: usize = 2_000;
@@ -63,8 +65,9 @@ pub struct RunningBackup {
 }
 
 impl BackupSlot {
-    /// PVE may have passed its time before `spot` has: PVE has its own clock, and its answer comes
-    /// a moment after `now`.
+    /// Whether the time of this run has come, by the clock of `spot` or because PVE already
+    /// announces the next run. PVE can be ahead: it has its own clock, and its answer comes a
+    /// moment after `now`.
     fn has_fallen_due(&self, now: Timestamp, last_due: &BTreeMap<String, Timestamp>) -> bool {
         self.at <= now || last_due.get(&self.job) == Some(&self.at)
     }

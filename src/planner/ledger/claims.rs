@@ -21,10 +21,13 @@ use super::lease::BY_HAND;
 #[serde(transparent)]
 pub struct LeaseTally(BTreeMap<HostName, BTreeMap<String, Option<Timestamp>>>);
 
-/// A key that is no holder. It marks a host that was shut down manually, and its time is long past.
-const SHUT_DOWN: &str = "";
-/// Another key that is no holder. Its time is the boot of a host that was switched on manually.
-const SWITCHED_ON: &str = "\n";
+/// A marker among the holders of a host: the host was shut down manually, so none of its claims
+/// counts. Its time is long past and means nothing. Both markers are stored in snapshots, under
+/// keys that no holder can have.
+const SHUT_DOWN_MARKER: &str = "";
+/// A marker among the holders of a host: the host was switched on manually. Its time is that of the
+/// boot, which `power_returned` compares with the end of an outage.
+const SWITCHED_ON_MARKER: &str = "\n";
 /// A boot this close to the end of an outage was not manual.
 const NEAR_AN_OUTAGE: Duration = Duration::from_secs(600);
 
@@ -33,7 +36,7 @@ impl LeaseTally {
     /// `suspended` guests.
     pub fn any_in_force(&self, host: &HostName, now: Timestamp, suspended: &[Vmid]) -> bool {
         let Some(claims) = self.0.get(host) else { return false };
-        if claims.contains_key(SHUT_DOWN) {
+        if claims.contains_key(SHUT_DOWN_MARKER) {
             return false;
         }
         claims.iter().any(|(key, until)| {
@@ -74,10 +77,10 @@ impl LeaseTally {
             }
             Entry::HostUp { host, booted, until, .. } => {
                 let claims = self.claims_mut(host);
-                claims.remove(SHUT_DOWN);
+                claims.remove(SHUT_DOWN_MARKER);
                 if until.is_some() {
                     claims.insert(claim_key(BY_HAND, None), *until);
-                    claims.insert(SWITCHED_ON.to_owned(), Some(*booted));
+                    claims.insert(SWITCHED_ON_MARKER.to_owned(), Some(*booted));
                 }
             }
             Entry::LeaseEnded { host, by, guest, .. } => self.end(host, by.as_deref(), *guest),
@@ -97,7 +100,8 @@ impl LeaseTally {
             // Each claim that a manual shutdown ends has an entry of its own. If a UPS shut the
             // host down, the claims stand.
             Entry::HostLeft { host, leaving: LeaveCause::ByOthers, .. } => {
-                self.claims_mut(host).insert(SHUT_DOWN.to_owned(), Some(Timestamp::UNIX_EPOCH));
+                self.claims_mut(host)
+                    .insert(SHUT_DOWN_MARKER.to_owned(), Some(Timestamp::UNIX_EPOCH));
             }
             _others => {}
         }
@@ -111,7 +115,7 @@ impl LeaseTally {
     /// ended that.
     fn add(&mut self, host: &HostName, key: String, until: Option<Timestamp>, is_restored: bool) {
         let claims = self.claims_mut(host);
-        let earlier_has_ended = claims.contains_key(SHUT_DOWN) && !is_restored;
+        let earlier_has_ended = claims.contains_key(SHUT_DOWN_MARKER) && !is_restored;
         let end = claims.entry(key).or_insert(until);
         let later_end = end.zip(until).map(|(earlier, new)| earlier.max(new));
         *end = if earlier_has_ended { until } else { later_end };
@@ -141,12 +145,12 @@ impl LeaseTally {
     /// A host that came up when the power returned was not switched on manually.
     fn power_returned(&mut self, at: Timestamp) {
         for claims in self.0.values_mut() {
-            let booted = claims.get(SWITCHED_ON).copied().flatten();
+            let booted = claims.get(SWITCHED_ON_MARKER).copied().flatten();
             let apart = booted.map(|booted| booted.duration_since(at).unsigned_abs());
             if apart.is_none_or(|apart| apart <= NEAR_AN_OUTAGE) {
                 claims.remove(&claim_key(BY_HAND, None));
             }
-            claims.remove(SHUT_DOWN);
+            claims.remove(SHUT_DOWN_MARKER);
         }
     }
 }

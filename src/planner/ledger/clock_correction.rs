@@ -41,8 +41,8 @@ impl ClockCorrection {
 }
 
 impl super::Ledger {
-    /// Statistics keep their times, and so do bookings. A lease or pause keeps its length, even if
-    /// its end was given as a time of day.
+    /// Shifts the times that were recorded with the wrong clock, except those of statistics and
+    /// bookings. A lease or pause keeps its length, even if its end was given as a time of day.
     pub(super) fn correct_times(&mut self, correction: ClockCorrection) {
         for (name, host) in &mut self.hosts {
             for lease in &mut host.leases {

@@ -18,7 +18,7 @@ pub struct ConditionRecord {
     pub reading: String,
 }
 
-/// By the condition as it is written: `builds > 0`.
+/// The record of each condition, keyed by its text in the policy: `builds > 0`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Conditions(BTreeMap<String, ConditionRecord>);

@@ -16,7 +16,8 @@ pub struct DeclinedPowerOff {
     pub code: BlockCode,
     pub why: String,
     pub remedy: Text,
-    /// The fingerprint of what a refusal rests on; a change ends it sooner.
+    /// A fingerprint of the facts behind a refusal. If they change, the next try need not wait for
+    /// `again`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rests_on: Option<u64>,
 }

@@ -17,11 +17,12 @@ const COUNTED_CLIENTS: usize = 8;
 const SHARE_KNOWN_FOR: Duration = Duration::from_hours(30 * 24);
 /// Of more shares than this, the one that has been silent for longest is forgotten.
 const SHARES_AT_MOST: usize = 32;
-/// A guest that is busy after every start seems to be used each time. So after this many wakes by
-/// reconnecting clients in a row, use no longer shows that the client is a person.
+/// Use of the guest normally shows that the client that woke it is no mounted share. But a guest
+/// that is busy after every start seems to be used each time, so after this many wakes in a row by
+/// reconnecting clients, use no longer clears the client.
 const RECONNECT_WAKES_IN_A_ROW: u32 = 3;
 
-/// By the holder of the door's lease.
+/// The clients of each door, keyed by the name under which the door holds its lease.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct DoorClients(BTreeMap<String, ClientsOfDoor>);
@@ -29,13 +30,13 @@ pub struct DoorClients(BTreeMap<String, ClientsOfDoor>);
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ClientsOfDoor {
-    /// The last wake, until it is known whether it was of use.
+    /// The client that last woke a guest, and that guest, until the guest is used or stops unused.
     unproven_wake: Option<(IpAddr, Vmid)>,
     /// The request that opened the door, while it is in use.
     pub opened_by: Option<Caller>,
-    /// The oldest first.
+    /// The clients whose wakes were not followed by any use, the oldest first.
     pub in_vain: Vec<WakesInVain>,
-    /// They called right after a shutdown, and have not been silent since.
+    /// The clients that called right after a shutdown, and have not been silent since.
     pub reconnecting: BTreeSet<IpAddr>,
     /// The clients that woke the guest by reconnecting and have not used it, each with the time at
     /// which it last reconnected.
@@ -116,8 +117,9 @@ impl ClientsOfDoor {
 
     fn note_call(&mut self, at: Timestamp, caller: Caller, guest: Option<Vmid>, reconnects: bool) {
         self.opened_by = Some(caller);
-        // Only a door at the guest's own address needs a proof of use. Any other door sees the use
-        // itself, as further requests.
+        // Only a door at the guest's own address has to wait for a sign of use, because it no
+        // longer gets the requests once the guest runs. Any other door sees the use itself, as
+        // further requests.
         let is_at_own_address = caller.port.is_some();
         self.unproven_wake =
             if is_at_own_address { guest.map(|guest| (caller.client, guest)) } else { None };

@@ -11,7 +11,8 @@ use serde::{Deserialize, Serialize};
 use super::entry::Entry;
 use super::lease::LeaseOrigin;
 
-/// By the holder of the door's lease: when the lease was ended, if it was.
+/// The doors in use, keyed by the name under which each holds its lease. The value says when that
+/// lease was ended, if it was.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct DoorsInUse(BTreeMap<String, Option<Timestamp>>);

@@ -30,6 +30,7 @@ pub const LATE_STOP_WITHIN: Duration = Duration::from_hours(1);
 /// A host or guest that is back within this time has only been restarted.
 pub const RESTART_WITHIN: Duration = Duration::from_mins(10);
 
-/// Timers go on after an absence of at most this long, counted from the last sign of life, which is
-/// up to five minutes older than the end of a service.
+/// After an absence of the service of at most this long, timers continue instead of starting anew.
+/// The absence counts from the last sign of life, which may be up to five minutes before the
+/// service ended.
 pub const QUICK_RESTART: Duration = Duration::from_mins(10);

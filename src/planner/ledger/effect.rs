@@ -13,7 +13,7 @@ use super::host::OffRecord;
 use super::lease::Lease;
 use super::pause::Pause;
 
-/// Each gives the new value of what it names.
+/// One further change to the ledger. A variant carries the new value, not a rule to compute it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Effect {

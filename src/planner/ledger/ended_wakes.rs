@@ -1,4 +1,5 @@
-//! The wakes that ended before their host was seen. They may have woken it all the same.
+//! The wakes that ended before their host was seen. A host that boots slowly may still appear
+//! afterwards, and its boot is then explained by such a wake.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -6,10 +7,11 @@ use spot_model::operation::{Operation, OperationStage};
 
 use super::clock_correction::ClockCorrection;
 
-/// This many wakes last longer than any boot, so an older one cannot be its cause.
+/// How many wakes are kept. Together they last longer than any boot, so an older wake cannot have
+/// caused one.
 const KEPT: usize = 3;
 
-/// The latest of them since the host went off; the newest last.
+/// The latest wakes that have ended since the host went off; the newest last.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EndedWakes(Vec<EndedWake>);
 
@@ -33,8 +35,9 @@ impl EndedWakes {
         self.0.clear();
     }
 
-    /// Those that may have caused a boot at this time, the newest first. A boot after the notice of
-    /// a failure may be the owner's answer to it.
+    /// The wakes that may have caused the boot at `booted`, the newest first. A failed wake does
+    /// not explain a later boot: the owner was told of the failure, and may have pressed the power
+    /// button.
     pub fn possible_causes(&self, booted: Timestamp) -> impl Iterator<Item = &Operation> {
         let possible = self.0.iter().rev().filter(move |EndedWake { wake, ended }| {
             wake.stage != OperationStage::Failed || booted <= *ended

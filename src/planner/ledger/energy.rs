@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 const MONTHS: usize = 13;
 /// The average follows the latest two months, so that new hardware shows in it.
 const AVERAGE_MONTHS: usize = 2;
-/// A shorter measurement shows mostly a boot.
+/// No average is given for a shorter measurement, because that would mostly show a boot.
 const AVERAGE_AFTER_MILLISECONDS: u64 = 600_000;
 
 /// An amount of energy, and the time in which it was drawn.
@@ -31,9 +31,10 @@ pub struct EnergyUse {
     pub off: EnergyAmount,
     /// Measured on its way between the two, or while it was lost; in neither average.
     pub between: EnergyAmount,
-    /// By the figures of its policy, or by its averages while its meter did not answer.
+    /// Not measured: estimated from the `watts` of its policy, or from its averages while its meter
+    /// did not answer.
     pub estimated: EnergyAmount,
-    /// What it would have drawn more if it had been on while it was off.
+    /// The extra energy that the host would have used if it had stayed on instead of being off.
     pub saved: EnergyAmount,
     /// In billionths of the currency's unit, at the prices of those moments, which may be negative.
     /// `None`: no price was known.

@@ -60,7 +60,7 @@ pub enum LeaveCause {
     ByOthers,
     /// It was shut down while a UPS on battery called for that, so nobody meant it to be off.
     OnBattery,
-    /// It was off before the first look.
+    /// It was off before the first observation.
     BeforeFirstLook,
     /// It was lost: a crash, a power cut, a cable.
     Vanished,
@@ -70,7 +70,7 @@ pub enum LeaveCause {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum BootCause {
-    /// It was on at the very first look.
+    /// It was on at the very first observation.
     Found,
     #[serde(rename = "called")]
     Woken,
@@ -100,7 +100,7 @@ pub enum StopCause {
 }
 
 impl StopCause {
-    /// Whether `spot` stopped the guest to empty its host.
+    /// Whether `spot` stopped the guest to drain its host.
     pub fn is_for_drain(self) -> bool {
         matches!(self, StopCause::ShutDown | StopCause::Hibernated)
     }
@@ -110,9 +110,10 @@ impl StopCause {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Sending {
-    /// Since this time nothing else shows that it is in use.
+    /// Since this time, sending is the only sign that the guest is in use.
     Alone(Timestamp),
-    /// It has outlasted the limit of a use, and no longer counts as one.
+    /// The guest has been sending for longer than a use may last, so sending no longer counts as
+    /// use.
     Constant,
 }
 
@@ -158,12 +159,12 @@ pub enum Entry {
         until: Option<Timestamp>,
         because: Option<String>,
         by: String,
-        /// The only guest that comes along.
+        /// Set if the lease is for this guest alone; other guests are not started for it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         guest: Option<Vmid>,
         #[serde(rename = "claim", default, skip_serializing_if = "is_default")]
         origin: LeaseOrigin,
-        /// No guest comes along.
+        /// The lease is for the host alone; no guest is started for it.
         #[serde(default, skip_serializing_if = "is_default")]
         alone: bool,
         /// When the next window opens, for a pause that lasts until then.
@@ -174,7 +175,7 @@ pub enum Entry {
         longer: Option<Timestamp>,
         #[serde(default, skip_serializing_if = "is_default")]
         tag: CommandTag,
-        /// It stands again after an undo, and had begun then.
+        /// Set if an undo has brought back this lease or pause: when it originally began.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         restored_since: Option<Timestamp>,
         /// What an undo of its command brings back.
@@ -193,7 +194,8 @@ pub enum Entry {
         host: HostName,
         by: String,
     },
-    /// That command has stopped while the host was on. It stays drained, and is left to its owner.
+    /// The `spot drain` of `RebootExpected` has stopped while the host was on. The host stays
+    /// drained, and is left to its owner.
     RebootNoLongerExpected {
         host: HostName,
     },
@@ -202,7 +204,7 @@ pub enum Entry {
         host: HostName,
         lease: Lease,
     },
-    /// It has begun, or will not.
+    /// A booked lease has begun, or will never begin.
     BookingEnded {
         host: HostName,
         by: String,
@@ -215,7 +217,7 @@ pub enum Entry {
         host: HostName,
         booking: OffBooking,
     },
-    /// It is over, or was cancelled.
+    /// A booking to be off is over, or was cancelled.
     OffBookingEnded {
         host: HostName,
         booking: OffBooking,
@@ -226,7 +228,7 @@ pub enum Entry {
         guest: Vmid,
         host: HostName,
         by: String,
-        /// It returns with the next window of its host.
+        /// The guest returns with the next window of its host.
         #[serde(default, skip_serializing_if = "is_default")]
         returns: bool,
     },
@@ -287,7 +289,7 @@ pub enum Entry {
         host: Option<HostName>,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         guest: Option<Vmid>,
-        /// A UPS on battery rests its host.
+        /// The lease ends because a UPS is on battery, and the host is to be powered off.
         #[serde(default, skip_serializing_if = "is_default")]
         battery: bool,
     },
@@ -379,7 +381,7 @@ pub enum Entry {
         host: HostName,
         way: String,
     },
-    /// A host whose policy names its ways is up after a wake: by this way, or although it failed.
+    /// A host is up after a wake. `woke` says whether this way from its policy woke it.
     WayTried {
         host: HostName,
         way: String,
@@ -412,7 +414,7 @@ pub enum Entry {
         from: Timestamp,
         until: Timestamp,
     },
-    /// Its API answered once, and it saw quorum.
+    /// The API of the host answered once, and the host saw quorum.
     HostAnswered {
         host: HostName,
         uptime_seconds: u64,
@@ -431,7 +433,7 @@ pub enum Entry {
         host: HostName,
         equipment: Equipment,
     },
-    /// The same again a moment later: it may take guests.
+    /// The host has answered with quorum a second time, so it may take guests.
     HostReady {
         host: HostName,
         boot_seconds: Option<u64>,
@@ -473,7 +475,7 @@ pub enum Entry {
     PoolNeeds {
         host: HostName,
     },
-    /// They have had room elsewhere since then.
+    /// The guests have had room without this host `since` then.
     PoolSpares {
         host: HostName,
         since: Timestamp,
@@ -505,7 +507,7 @@ pub enum Entry {
         host: HostName,
         health: super::upkeep::HostHealth,
     },
-    /// It is on, or is being woken, in the window for a chore.
+    /// The host is on, or is being woken, in the window for a chore.
     UpkeepTried {
         host: HostName,
         chore: super::upkeep::Chore,
@@ -568,7 +570,7 @@ pub enum Entry {
         from: HostName,
         to: HostName,
     },
-    /// It stopped and will be started again.
+    /// A guest stopped, and will be started again.
     #[serde(rename = "guest_parked")]
     GuestStopped {
         guest: Vmid,
@@ -585,7 +587,7 @@ pub enum Entry {
         #[serde(default, skip_serializing_if = "is_default")]
         stays_off: bool,
     },
-    /// A drain is about to shut it down or hibernate it.
+    /// A drain is about to shut down or hibernate this guest instead of migrating it.
     GuestNotMoved {
         guest: Vmid,
         why: NotMoved,
@@ -600,7 +602,7 @@ pub enum Entry {
         guest: Vmid,
         means: Option<Vmid>,
     },
-    /// It runs.
+    /// A guest was seen to run.
     #[serde(rename = "guest_back")]
     GuestRunning {
         guest: Vmid,
@@ -626,7 +628,8 @@ pub enum Entry {
         guest: Option<Vmid>,
         quiet_since: Option<Timestamp>,
     },
-    /// `None`: the sending of this guest is nothing special any more.
+    /// What the network traffic of a guest says about its use has changed. `None`: it is a normal
+    /// sign of use again.
     SendingChanged {
         guest: Vmid,
         sending: Option<Sending>,
@@ -646,18 +649,18 @@ pub enum Entry {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         stays_on: bool,
     },
-    /// PVE could not start it at boot, because a storage was missing. It will be started.
+    /// PVE could not start a guest at boot, because a storage was missing. `spot` will start it.
     GuestStartFailed {
         guest: Vmid,
         host: HostName,
         why: String,
     },
-    /// It was shut down or died, and stays off until it is started manually.
+    /// A guest was shut down or died, and stays off until it is started manually.
     GuestLeftAlone {
         guest: Vmid,
         why: String,
     },
-    /// It was deleted, or its number belongs to another guest now.
+    /// A guest was deleted, or its number belongs to another guest now.
     GuestGone {
         guest: Vmid,
     },

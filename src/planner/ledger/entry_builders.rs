@@ -15,7 +15,7 @@ impl Lease {
         self.entry(host, None)
     }
 
-    /// The entry by which it stands again, with its original beginning.
+    /// The entry that brings this lease back, with its original beginning.
     pub fn restored(self, host: &HostName) -> Entry {
         let since = self.since;
         self.entry(host, Some(since))
@@ -70,7 +70,7 @@ impl Pause {
         self.entry(host, opens, None, replaces)
     }
 
-    /// The entry by which it stands again, with its original beginning.
+    /// The entry that brings this pause back, with its original beginning.
     pub fn restored(self, host: &HostName) -> Entry {
         let since = self.since;
         self.entry(host, None, Some(since), Replaced::default())

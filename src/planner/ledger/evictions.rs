@@ -1,4 +1,4 @@
-//! Guests that `spot` moved or stopped to empty a host, and how often something brought them back.
+//! Guests that `spot` moved or stopped to drain a host, and how often something brought them back.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -22,9 +22,9 @@ pub enum AttemptKind {
     PowerOff,
     /// To switch it off because nothing needs it: it was refused, or waited in vain.
     Drain,
-    /// The same, after its guests were stopped for it, which is an outage each time.
+    /// Like `Drain`, but guests were already stopped for it, so each try is an outage for them.
     DrainWithStops,
-    /// To migrate a VM live to this host: the last one died.
+    /// To migrate a VM live to this host: the last VM did not survive that.
     Arrival,
     /// Any request for this guest.
     Guest,
@@ -36,7 +36,8 @@ pub enum AttemptKind {
     Restart,
 }
 
-/// The first pause, the factor for each further one, and the longest.
+/// For each kind of attempt: the pause after the first failure, the factor by which each further
+/// failure lengthens it, and the longest pause.
 const PAUSES: [(AttemptKind, Duration, u32, Duration); 9] = [
     (AttemptKind::Wake, MINUTE.saturating_mul(5), 2, MINUTE.saturating_mul(30)),
     (AttemptKind::PowerOff, MINUTE.saturating_mul(10), 1, MINUTE.saturating_mul(10)),
@@ -55,7 +56,7 @@ pub struct Failure {
     pub times: u32,
     pub at: Timestamp,
     pub because: Option<String>,
-    /// The target of a guest, if it matters.
+    /// The host to which a guest was to move, if the failure depends on that host.
     #[serde(default)]
     pub to: Option<HostName>,
 }

@@ -1,5 +1,5 @@
-//! Is this host going off? The answer by the journal, for the plan and for the service. The safety
-//! check and the simulated cluster answer for themselves.
+//! How far the power-off of a host has got, according to the journal. The plan and the service use
+//! this; the safety check and the simulated cluster work it out independently.
 
 use std::collections::BTreeSet;
 
@@ -60,8 +60,8 @@ impl Ledger {
         hosts.collect()
     }
 
-    /// When a guest was last stopped for the power-off of `host`, if it is still down: since the
-    /// host came up, or since that power-off was last declined.
+    /// When a guest that is still down was last stopped for the power-off of `host`. Only stops
+    /// count that came after the host came up, and after its power-off was last declined.
     pub fn stopped_for_power_off(&self, host: &HostName) -> Option<Timestamp> {
         let record = self.host(host);
         let since = record.came_up.max(record.declined.as_ref().map(|declined| declined.since));

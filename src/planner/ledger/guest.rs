@@ -52,9 +52,10 @@ pub enum GuestState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RunOrigin {
-    /// It was due back with its host when it started.
+    /// When the guest started, it was due to come back with its host anyway.
     DueBack,
-    /// It would be off without a request, which does not count as a start in PVE.
+    /// The guest runs only because it was requested. Unlike a start in PVE, that does not make it
+    /// come back with its host later.
     Request,
     /// That request has ended, and `spot` has stopped the guest for the sleep of its host.
     EndedRequest,
@@ -68,7 +69,8 @@ pub struct Home {
     pub since: Option<Timestamp>,
 }
 
-/// That a person brought a guest up: by a start, a power button, a packet, a door or a command.
+/// The record that a person brought a guest up: by a start, a power button, a packet, a door or a
+/// command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BroughtUp {
     pub at: Timestamp,
@@ -100,7 +102,8 @@ impl StopRequest {
         at < self.expires() + LATE_STOP_WITHIN
     }
 
-    /// When it is given up if the shutdown has not begun. A later one would surprise the user.
+    /// When the request is given up if the shutdown has not begun. A later shutdown would surprise
+    /// the user.
     pub fn expires(&self) -> Timestamp {
         self.since + STOP_REQUEST_LASTS
     }
@@ -127,7 +130,7 @@ pub struct GuestRecord {
     /// `spot` began its last run because a person or a door asked for this very guest.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub started_on_request: bool,
-    /// `None`: it counts as started in PVE.
+    /// `None`: the run is treated like one that somebody started in PVE.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub run_origin: Option<RunOrigin>,
     /// The command that is to end its last run, or has ended it.
@@ -260,7 +263,8 @@ impl GuestRecord {
         self.failures.insert(tried, failure);
     }
 
-    /// Its host has gone off, so the sleep for which it was stopped can no longer be called off.
+    /// Marks a guest that only ran for a request as staying off. That happens once its host is off,
+    /// because until then the sleep may be called off and the guest started again.
     pub(super) fn end_requested_run(&mut self) {
         self.run_origin = None;
         self.not_moved = None;
@@ -280,7 +284,8 @@ impl GuestRecord {
         self.harms.retain(|to, harm| *to != host || harm.how != Migration::Offline);
     }
 
-    /// It counts as stopped with its host, so that it will be started.
+    /// PVE could not start the guest at boot. It is recorded as stopped with its host, so that
+    /// `spot` starts it later.
     pub(super) fn start_at_boot_failed(&mut self, at: Timestamp, host: &HostName) {
         let beside = match self.last.take().map(|last| last.what) {
             Some(GuestState::Stopped { beside, .. }) => beside,
@@ -300,6 +305,8 @@ impl GuestRecord {
 
     /// Records a start or a stop. Earlier failures no longer count after that.
     pub(super) fn set_state(&mut self, at: Timestamp, host: &HostName, what: GuestState) {
+        // This step and `run_began` below read the previous state, so `last` is replaced after
+        // them.
         let what = self.apply_stop_request(at, what);
         if what == GuestState::Off {
             self.run_origin = None;
@@ -322,16 +329,26 @@ impl GuestRecord {
     /// The state that a guest really gets, given a `spot down --guest` for it. Drops that request
     /// if it no longer applies.
     fn apply_stop_request(&mut self, at: Timestamp, state: GuestState) -> GuestState {
-        // A guest whose host goes down before the shutdown that a person asked for stays off too.
         let is_requested_stop = state != GuestState::Runs && self.pending_stop(at).is_some();
         let is_stop_by_spot =
             matches!(state, GuestState::Stopped { how, .. } if how != StopCause::WithHost);
         let request = self.stop_request.as_ref().filter(|request| request.explains_stop(at));
-        let returns = request.is_some_and(|request| request.returns)
-            && (is_requested_stop || is_stop_by_spot);
-        let state = if is_requested_stop && !returns { GuestState::Off } else { state };
-        let is_unrelated_stop = matches!(state, GuestState::Stopped { .. }) && !returns;
-        if self.runs().is_none() || is_unrelated_stop {
+        let request_allows_return = request.is_some_and(|request| request.returns);
+
+        // A request ends with the run that it was for.
+        if self.runs().is_none() {
+            self.stop_request = None;
+        }
+        // The guest is stopped only until its usual hours, and the request is kept to show that.
+        if request_allows_return && (is_requested_stop || is_stop_by_spot) {
+            return state;
+        }
+        // The guest stays off as requested, even if its host went down before its own shutdown.
+        if is_requested_stop {
+            return GuestState::Off;
+        }
+        // The request has not caused this stop, so it no longer applies.
+        if matches!(state, GuestState::Stopped { .. }) {
             self.stop_request = None;
         }
         state

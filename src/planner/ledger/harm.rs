@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 use spot_model::HostName;
 use spot_model::request::Migration;
 
-/// A live migration that did harm is tried once more after this time …
+/// A live migration that did harm is tried once more after this time.
 const LIVE_RETRIED_AFTER: Duration = Duration::from_hours(1);
-/// … and any other move after this time, because it interrupts the guest even if it works.
+/// Any other move waits this long, because it interrupts the guest even if it works.
 const RESTART_RETRIED_AFTER: Duration = Duration::from_hours(24);
 /// After this many harmful moves in a row, `spot` makes no further one by itself.
 const HARMS_AT_MOST: u32 = 2;

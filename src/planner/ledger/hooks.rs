@@ -18,7 +18,7 @@ pub struct HookRecord {
     pub prepared: Option<Vec<String>>,
     /// The hooks of `after_on` that are still to run, in order.
     pub due: Vec<String>,
-    /// The failures of the first of them.
+    /// The failures of the first hook in `due`.
     pub failure: Option<Failure>,
     /// The hooks of `after_on` that were given up, each with its failures.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -27,7 +27,8 @@ pub struct HookRecord {
     /// policy no longer names them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub owed: Vec<String>,
-    /// When the last hook ended. What was read before may no longer be true.
+    /// When the last hook ended. A hook may change the host, so older observations may be out of
+    /// date.
     pub ended_at: Option<Timestamp>,
 }
 
@@ -78,12 +79,14 @@ impl HookRecord {
                     done.push(run.hook);
                 }
             }
-            // The record of the declined power-off has its cause.
+            // Nothing is kept here: the failure declines the power-off, and that record names the
+            // cause.
             (HookPoint::BeforeOff, Some(_)) => {}
             (HookPoint::AfterOn, None) => {
                 self.settle(&run.hook);
             }
-            // Earlier hooks have become due again while it ran, and it has its turn after them.
+            // Other hooks became due ahead of this one while it ran. Its failure is not counted,
+            // because `failure` belongs to the first due hook; it runs again after them.
             (HookPoint::AfterOn, Some(_)) if self.due.first() != Some(&run.hook) => {}
             (HookPoint::AfterOn, Some(why)) => {
                 let failure = Failure::again(self.failure.as_ref(), at, Some(why.clone()));

@@ -50,8 +50,8 @@ pub struct OffRecord {
     /// When it had left the cluster; with guests that stop slowly that is minutes later.
     #[serde(default)]
     pub gone: Option<Timestamp>,
-    /// It was shut down manually while the cluster lost its quorum. It counts as lost until the
-    /// majority has seen it leave.
+    /// The host was shut down manually while the cluster lost its quorum. It counts as lost until
+    /// the majority has seen it leave.
     #[serde(default)]
     pub in_order: bool,
 }
@@ -67,7 +67,8 @@ impl OffRecord {
         matches!(self.by, LeaveCause::Vanished | LeaveCause::OnBattery) && !self.in_order
     }
 
-    /// When it had left, before it `booted`; a leave noticed later gives no such time.
+    /// When the host had left the cluster before the boot at `booted`. If its leaving was noticed
+    /// only after that boot, or not at all, `at` is used instead.
     pub fn gone(&self, booted: Timestamp) -> Timestamp {
         self.gone.filter(|gone| *gone <= booted).unwrap_or(self.at)
     }
@@ -81,7 +82,7 @@ pub struct EndedLease {
     pub ended_by: String,
 }
 
-/// When a way was last tried, and whether it woke its host.
+/// When a way to wake a host, such as a smart plug, was last tried, and whether the host woke.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WayAttempt {
     pub at: Timestamp,
@@ -101,7 +102,7 @@ pub struct HostRecord {
     /// The leases of jobs that ran out since a person last switched it off; the newest last.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub lapsed: Vec<Lease>,
-    /// It has had a lease since `spot` last powered it off.
+    /// Whether the host has had a lease since `spot` last powered it off.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub was_asked_for: bool,
     /// Leases that begin later.
@@ -109,12 +110,13 @@ pub struct HostRecord {
     /// The times in which it is booked to be off, until they are over.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub off_bookings: Vec<OffBooking>,
-    /// When the last of those times ran out. The windows that it skipped end no pause afterwards.
+    /// When the last of `off_bookings` ran out. A window that opened during that booking was
+    /// skipped, so it does not count as the next window that ends a pause.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_booked_off: Option<Timestamp>,
     /// Leases that others ended, as of the last time that happened.
     pub ended: Vec<EndedLease>,
-    /// One for each author, the newest last.
+    /// The pauses of its schedule: one for each author, the newest last.
     #[serde(alias = "pause", deserialize_with = "one_or_many")]
     pub pauses: Vec<Pause>,
     /// When the last pause with a named end ran out.
@@ -142,8 +144,9 @@ pub struct HostRecord {
     /// Whether it is a member of the cluster, and since when that has been so.
     pub member: bool,
     pub since: Option<Timestamp>,
-    /// When it was first seen ready since then, and when a second answer confirmed it.
+    /// When its API first answered with quorum after it joined the cluster.
     pub answering: Option<Timestamp>,
+    /// When a second answer confirmed that, so that the host may take guests.
     pub ready: Option<Timestamp>,
     /// When it booted, by the uptime it reported itself.
     pub booted: Option<Timestamp>,
@@ -155,7 +158,8 @@ pub struct HostRecord {
     pub last_wake_packet: Option<Timestamp>,
     #[serde(skip_serializing_if = "EndedWakes::is_empty")]
     pub ended_wakes: EndedWakes,
-    /// When `spot` last switched on a plug of it that it still owed, which may start it.
+    /// When `spot` last switched a smart plug of the host on again that it had switched off for a
+    /// wake. The returning power may start the host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename = "socket_restored")]
     pub plug_restored: Option<Timestamp>,
@@ -184,7 +188,8 @@ pub struct HostRecord {
     #[serde(skip_serializing_if = "VecDeque::is_empty")]
     pub power_offs: VecDeque<Timestamp>,
     pub processor: Option<CpuModel>,
-    /// Kept because guests are planned for a host while it is off.
+    /// Its architecture, version of PVE and bridges. They are kept because guests are planned for a
+    /// host while it is off.
     pub equipment: Equipment,
     pub memory_bytes: Option<u64>,
     /// The storages for guests that were not active when it last became ready.
@@ -202,10 +207,11 @@ pub struct HostRecord {
     /// How long it was seen off.
     #[serde(rename = "rests")]
     pub off_times: OffTimes,
-    /// Whether no person is behind its start: `spot` woke it, or the returning mains did.
+    /// Whether the host came up without a person: `spot` woke it, or the power returned after an
+    /// outage.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub woken: bool,
-    /// The ways that its policy names, as far as they were tried.
+    /// The last attempt of each way to wake the host, keyed by the name of the way in its policy.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub ways: BTreeMap<String, WayAttempt>,
     #[serde(skip_serializing_if = "MonthlyEnergy::is_empty")]
@@ -291,8 +297,8 @@ impl HostRecord {
         self.pauses.iter().any(|pause| pause.until.is_some())
     }
 
-    /// Whether it has been on ever since this `spot down`. Only then can anybody undo it, and only
-    /// then do the leases come back that it ended.
+    /// Whether the host has stayed on ever since this `spot down`. Only then can anybody undo the
+    /// command, and only then does an undo bring back the leases that it ended.
     pub fn has_stayed_on_since(&self, down: &Pause) -> bool {
         self.member && self.since <= Some(down.since)
     }
@@ -306,11 +312,12 @@ impl HostRecord {
         self.failures.get(&tried)
     }
 
-    /// Whether it was seen to wake with the settings of this fingerprint. The policy's word that it
-    /// wakes (`vouched`) counts only until a wake was tried.
-    pub fn proven(&self, print: &str, vouched: bool) -> bool {
+    /// Whether the host was seen to wake with the wake settings of this fingerprint. `vouched`
+    /// means that the policy claims that it wakes; the claim counts only while the ledger has
+    /// neither a proof nor a reason for doubt.
+    pub fn proven(&self, fingerprint: &str, vouched: bool) -> bool {
         match &self.proof {
-            Some(proof) => proof == print,
+            Some(proof) => proof == fingerprint,
             None => vouched && self.unproven_because.is_none(),
         }
     }
@@ -328,7 +335,8 @@ impl HostRecord {
         latest.copied().max().map_or(0, |worst| u64::try_from(worst).unwrap_or(0))
     }
 
-    /// Keeps the leases that a job may take again, because nobody has ended them.
+    /// Maintains `lapsed`: the leases of jobs that ran out by themselves. A job may take such a
+    /// lease again, unless a person has switched the host off since.
     fn note_lapsed_leases(&mut self, at: Timestamp, entry: &Entry) {
         const KEPT: usize = 50;
         if let Entry::LeaseEnded { by: Some(by), ended_by: None, .. } = entry {
@@ -354,6 +362,7 @@ impl HostRecord {
         reason = "`Ledger::write` names every entry, and passes only these on"
     )]
     pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
+        // This comes first, because it copies leases that the entry is about to remove.
         self.note_lapsed_leases(at, entry);
         match entry {
             // Up to schema 5, `spot undo` restored the pause of a manual shutdown in this way.
@@ -460,7 +469,8 @@ impl HostRecord {
             Entry::WakeFailed { attempts, .. } => {
                 let failure = Failure { times: *attempts, at, because: None, to: None };
                 self.failures.insert(AttemptKind::Wake, failure);
-                // With pauses between attempts, this duration says nothing about the next wake.
+                // The wake now includes a pause before its next attempt, so its duration must not
+                // be used to correct later estimates.
                 self.expected = None;
             }
             Entry::HookStarted { host, hook, point, after_on } => {
@@ -539,6 +549,7 @@ impl HostRecord {
             && let Some(lease) = requested
             && self.rebooted_by.as_ref() != Some(&lease.by)
         {
+            // `ended` lists only the leases that were ended together, in this same instant.
             self.ended.retain(|earlier| earlier.at == at);
             self.ended.push(EndedLease { at, by: lease.by.clone(), ended_by: ended_by.to_owned() });
         }
@@ -564,7 +575,8 @@ impl HostRecord {
         if pause.command.is_some() || is_restored {
             self.pauses.retain(|earlier| earlier.by != pause.by);
         } else {
-            // No command made it, or it is from schema 6 or earlier, where a host had one pause.
+            // A pause without a command replaces all others. Either `spot` itself made it, or it is
+            // from schema 6 or earlier, where a host had only one pause.
             self.pauses.clear();
         }
         self.pauses.push(pause);

@@ -16,7 +16,8 @@ use spot_model::{CLOCK_SKEW, ObservedTask, TaskKind, TaskStarter};
 
 /// Older tasks are ignored: a journal may have been lost since.
 const MAX_TASK_AGE: Duration = Duration::from_secs(600);
-/// Kept for longer than that, to allow for clock differences and late answers.
+/// Our own tasks are remembered for longer than [`MAX_TASK_AGE`], to allow for clock differences
+/// and late answers.
 const RETENTION: Duration = Duration::from_secs(7200);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,7 +25,8 @@ pub struct KnownTasks {
     by_upid: BTreeMap<String, Timestamp>,
     /// Guests with a request whose answer is missing or unclear, by number.
     unclear: BTreeMap<String, Timestamp>,
-    /// The same for settled requests: the period in which their tasks may have begun.
+    /// Guests whose request was settled without a clear answer, each with the period in which its
+    /// task may have begun.
     #[serde(default)]
     settled: BTreeMap<String, (Timestamp, Timestamp)>,
 }

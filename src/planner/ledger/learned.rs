@@ -1,7 +1,7 @@
 //! Learned speeds and durations: how fast guests migrate, and how long a wake really took.
 //!
-//! Estimates keep their errors, and only delays are added to the next one: a host that is ready
-//! early costs minutes, one that is late misses its window.
+//! The error of each estimate is recorded, but only a delay corrects the next estimate: a host that
+//! is ready early wastes some minutes of power, while one that is late misses its window.
 
 use std::collections::VecDeque;
 

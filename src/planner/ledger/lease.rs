@@ -44,7 +44,7 @@ pub struct CommandTag {
     /// The beginning of the booking that has become this lease.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub booked_from: Option<Timestamp>,
-    /// A `spot down` had ended it, and was undone.
+    /// A `spot down` had ended the lease, and `spot undo` has brought it back.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_restored: bool,
 }
@@ -64,9 +64,9 @@ pub struct Lease {
     pub since: Timestamp,
     pub until: Option<Timestamp>,
     pub because: Option<String>,
-    /// The only guest that comes along.
+    /// Set if the lease is for this guest alone; other guests are not started for it.
     pub guest: Option<Vmid>,
-    /// No guest comes along.
+    /// The lease is for the host alone; no guest is started for it.
     #[serde(default)]
     pub alone: bool,
     #[serde(default, skip_serializing_if = "CommandTag::is_empty")]
@@ -83,7 +83,7 @@ pub fn job_holder(user: &str, number: u32) -> String {
 }
 
 impl Lease {
-    /// Its place in the order of instructions.
+    /// The number by which this lease is ordered among commands, pauses and other leases.
     pub fn number(&self) -> CommandNumber {
         self.tag.command.unwrap_or(CommandNumber::at(self.since))
     }
@@ -108,14 +108,15 @@ pub enum LeaseOrigin {
     #[default]
     #[serde(rename = "asked")]
     Requested,
-    /// The same without a length: it lasts for the host's `lease`, or until the host is idle.
+    /// Like `Requested`, but without a length: it lasts for the host's `lease`, or until the host
+    /// is idle.
     #[serde(rename = "asked_open")]
     RequestedWithoutLength,
     /// A magic packet asked for it.
     Knock,
     /// The host was switched on manually.
     Button,
-    /// The host was on when `spot` first looked; a person may be using it.
+    /// The host was on when `spot` first observed it; a person may be using it.
     Found,
     /// The host came up again right after `spot` had powered it off: manually, or by itself.
     CameBack,

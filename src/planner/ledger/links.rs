@@ -1,10 +1,11 @@
-//! The links for another hour that were sent in notifications and are not used yet.
+//! The unused links in notifications with which the owner keeps a host on for another hour.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::HostName;
 
-/// What is kept of a link. The link itself cannot be made from it.
+/// The record of one link. It has only a digest of the key, so the link cannot be rebuilt from the
+/// journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HourLink {
     pub host: HostName,

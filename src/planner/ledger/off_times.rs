@@ -2,7 +2,7 @@
 //!
 //! Only time that `spot` observed counts. A lost host may still consume power, so it counts
 //! nothing. Neither does time in which no service was running or the cluster could not be seen. So
-//! the figure is never too high.
+//! the total is never too high.
 //!
 //! Durations are summed in whole seconds, so that a snapshot and the entries after it give the same
 //! total as all entries.
@@ -20,7 +20,7 @@ const SHORTEST_TIME_ON: Duration = Duration::from_mins(30);
 /// Single periods are kept for this long; of older ones only the sum.
 pub(super) const RECENT: Duration = Duration::from_secs(7 * 24 * 3600);
 /// With a `min_on` of 15 minutes, a host cannot be off more often than this in a week. Beyond it,
-/// the oldest periods drop out of the week's figure, but not out of the total.
+/// the oldest periods drop out of the week's sum, but not out of the total.
 const PERIODS_AT_MOST: usize = 672;
 
 /// The time one host was off.
@@ -61,14 +61,6 @@ impl OffTimes {
         })
     }
 
-    fn count(&mut self, at: Timestamp, off: bool) {
-        match (self.since, off) {
-            (None, true) => self.since = Some(at),
-            (Some(_), false) => self.end(at),
-            (None, false) | (Some(_), true) => {}
-        }
-    }
-
     fn end(&mut self, at: Timestamp) {
         let Some(since) = self.since.take().filter(|since| *since < at) else { return };
         self.seconds += seconds_between(since, at);
@@ -95,11 +87,16 @@ impl Ledger {
             if presence != Presence::Unseen && self.watched {
                 record.off_times.counted_since.get_or_insert(at);
             }
-            record.off_times.count(at, is_seen_off);
+            if is_seen_off {
+                record.off_times.since.get_or_insert(at);
+            } else {
+                record.off_times.end(at);
+            }
         }
     }
 
-    /// After `last` nothing is known: no service was running, or the clock stepped.
+    /// Ends all open periods at `last`, the last moment that is known: afterwards no service was
+    /// running, or the clock stepped.
     pub(super) fn interrupt_off_time(&mut self, last: Option<Timestamp>) {
         for record in self.hosts.values_mut() {
             match last {

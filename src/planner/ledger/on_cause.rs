@@ -44,8 +44,9 @@ pub struct OnCause {
 }
 
 impl OnCause {
-    /// Whether the hours of both are added up. The sentences of blocks and of the pool change with
-    /// their figures; the others name the policy, the person or the guest.
+    /// Whether both are the same cause, so that their hours are added up. Sentences about blocks,
+    /// the pool and votes can change over time, and are ignored. Other sentences are compared,
+    /// because they name the policy, the person or the guest.
     pub fn is_same_as(&self, other: &OnCause) -> bool {
         let sentence_varies = matches!(self.kind, OnKind::Blocked | OnKind::Guests | OnKind::Vote);
         (self.kind, &self.code, self.guest) == (other.kind, &other.code, other.guest)

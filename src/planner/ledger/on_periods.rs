@@ -1,5 +1,5 @@
-//! When a host was on for the pool, because guests had no room elsewhere. From these periods follow
-//! its starts of a day, and how long room usually lasts.
+//! The periods in which a host was on for the pool, because guests had no room elsewhere. They show
+//! how often the host was started in a day, and how long the breaks last in which it is not needed.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -7,13 +7,13 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// Older periods say little about today.
+/// Older periods are dropped, because they say little about the present load.
 const RETENTION: Duration = Duration::from_hours(14 * 24);
-/// More than a host with the usual `starts_a_day` has in that time.
+/// The most periods that are kept. A host with the usual `starts_a_day` has fewer in [`RETENTION`].
 const KEPT: usize = 120;
-/// Breaks that began this close to a time of day count for it …
+/// A past break predicts a new one if both begin this close to the same time of day.
 const NEAR_SECONDS: i64 = 2 * 3600;
-/// … if there were this many.
+/// With fewer such breaks, nothing is predicted.
 const BREAKS_AT_LEAST: usize = 3;
 const DAY_SECONDS: i64 = 24 * 3600;
 
@@ -27,7 +27,7 @@ pub struct OnPeriod {
     pub started: Option<Timestamp>,
 }
 
-/// The newest last.
+/// The periods of one host, the newest last.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct OnPeriods(VecDeque<OnPeriod>);

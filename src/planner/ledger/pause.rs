@@ -19,7 +19,8 @@ pub struct Pause {
     pub command: Option<CommandNumber>,
 }
 
-/// The journal and the JSON have it in the place of a user's name.
+/// Who or what paused a schedule. In the journal and in JSON this is one string: the name of the
+/// user, or a fixed phrase for the other causes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "String", into = "String")]
 pub enum PausedBy {
@@ -62,7 +63,7 @@ impl Pause {
         matches!(&self.by, PausedBy::Command(by) if by == user)
     }
 
-    /// Its place in the order of instructions.
+    /// The number by which this pause is ordered among commands, leases and other pauses.
     pub fn number(&self) -> CommandNumber {
         self.command.unwrap_or(CommandNumber::at(self.since))
     }

@@ -1,7 +1,7 @@
-//! The plugs that `spot` has switched off, and owes to switch on again.
+//! The smart plugs that `spot` has switched off for a wake, and must switch on again.
 //!
-//! The debt begins with the intent, before the request is sent. It outlasts the wake, the policy
-//! and the process that began it.
+//! A plug is listed as soon as `spot` intends to switch it off, before the request is sent. It
+//! stays listed even if the wake ends, the policy changes or the service restarts.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use spot_model::request::{Request, RequestResult};
 
 use super::entry::Entry;
 
-/// By the name of the way.
+/// The plugs, keyed by their name as a way to wake the host.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CutPlugs(BTreeMap<String, CutPlug>);
 

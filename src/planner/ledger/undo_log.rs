@@ -54,8 +54,8 @@ impl UndoLog {
         record.map(|(_, replaced)| replaced.clone()).unwrap_or_default()
     }
 
-    /// Notes what `command` replaced. Only the records of those commands are kept that are still
-    /// `in_force`, or that an undo can bring back into force.
+    /// Notes what `command` replaced. A record is kept only if its command is still `in_force`, or
+    /// if an undo can bring that command back into force.
     pub(super) fn note(
         &mut self,
         command: CommandNumber,
@@ -66,6 +66,8 @@ impl UndoLog {
         if !replaced.is_empty() {
             self.0.push((command, replaced.clone()));
         }
+        // Newest first, so that chains are followed: if C replaced B and B replaced A, undoing C
+        // brings back B, whose undo needs its record of A.
         for (number, replaced) in self.0.iter().rev() {
             if in_force.contains(number) {
                 in_force.extend(replaced.commands());

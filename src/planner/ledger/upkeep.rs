@@ -136,7 +136,8 @@ impl PoolRecord {
                 let shown_start = since.filter(|at| *at <= now);
                 let since = match kind {
                     ScanKind::Scrub => shown_start.or(known_start),
-                    // With a failing disk it begins again and again, which must not move its limit.
+                    // With a failing disk a resilver begins again and again. The first beginning is
+                    // kept, so that the time limit that counts from it does not move.
                     ScanKind::Resilver => known_start.or(shown_start),
                 };
                 record.running = Some((kind, since.unwrap_or(now)));

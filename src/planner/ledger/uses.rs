@@ -21,7 +21,7 @@ pub struct Uses {
     pub guests: BTreeMap<Vmid, LastUse>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub sending: BTreeMap<Vmid, Sending>,
-    /// Of hosts with `idle:`, since they came up.
+    /// The last use of each host with `idle:`, since that host came up.
     pub hosts: BTreeMap<HostName, LastUse>,
     pub postponed: BTreeMap<HostName, Postponement>,
     /// For each guest, when a sleep last began to wait to see whether its load means use.
@@ -52,6 +52,8 @@ impl Uses {
                 if let Some(sending) = sending {
                     self.sending.insert(*guest, *sending);
                 }
+                // The guest turns out to send all the time, so its real use ended when sending
+                // became the only sign of it.
                 if let (Some(since), Some(Sending::Constant)) = (alone_since, sending) {
                     self.guests.insert(*guest, LastUse::Ended(since));
                 }

@@ -19,7 +19,7 @@ pub struct Voters {
     pub called: BTreeMap<HostName, Timestamp>,
     /// When each former voter passed its vote on.
     pub passed: BTreeMap<HostName, Timestamp>,
-    /// The calls for which a host came up.
+    /// Each host that came up because it was called to take a vote over, and when it came up.
     starts: Vec<(HostName, Timestamp)>,
 }
 

@@ -6,7 +6,7 @@ use spot_model::WolState;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct WakeCardRecord {
-    /// As of the host's last report.
+    /// The name of the card, as of the last report of its host.
     pub name: String,
     pub wol: WolState,
     /// Its state when the host last went off.
@@ -26,6 +26,7 @@ impl WakeCardRecord {
     pub fn is_setback(&self, wol: WolState) -> bool {
         let before = self.at_last_wake.unwrap_or(wol);
         if before == WolState::Unknown {
+            // Without a known state to compare with, only a card that has vanished is worse.
             wol == WolState::Missing
         } else {
             wol < before && wol != WolState::Unknown

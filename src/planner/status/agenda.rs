@@ -26,7 +26,7 @@ const DAYS_AT_MOST: u32 = 400;
 /// How far ahead the hours of hosts are worked out.
 const DAYS_WITH_HOURS: u32 = 31;
 /// The longest list; a longer one would fill the memory of a small host.
-const WINDOWS: usize = 100_000;
+const WINDOWS_AT_MOST: usize = 100_000;
 
 /// `spot agenda`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -132,9 +132,9 @@ fn signal_sentences(rule: &Rule) -> Vec<String> {
         let during = if rule.run.is_empty() { "" } else { " during its windows" };
         sentences.push(format!("policy {policy} switches it on{during} when {condition}"));
     }
-    if let Some(rest) = &rule.rest_when {
-        let paused = if rest.over_leases { "its schedule and its leases" } else { "its schedule" };
-        sentences.push(format!("policy {policy} pauses {paused} when {}", rest.is));
+    if let Some(pause) = &rule.rest_when {
+        let paused = if pause.over_leases { "its schedule and its leases" } else { "its schedule" };
+        sentences.push(format!("policy {policy} pauses {paused} when {}", pause.is));
     }
     sentences
 }
@@ -175,9 +175,9 @@ impl WindowView {
         WindowView::new(host, policy, Opening { opens: lease.since, closes: lease.until })
     }
 
-    /// Where its drawing ends. A window that ends with its backups has no known end: it is drawn as
-    /// long as these took before, and at least until `now` if it is open. One that has been open
-    /// for longer than any backup takes never closes.
+    /// Until when the window is drawn in a chart. A window that ends with its backups has no known
+    /// end: it is drawn as long as these took before, and at least until `now` if it is open. A
+    /// window that has been open for longer than any backup takes is drawn without an end.
     pub fn drawn_until(&self, backup: Option<Duration>, now: Timestamp) -> Timestamp {
         match self.closes {
             Some(closes) => closes,
@@ -221,7 +221,7 @@ impl QuietView {
         let end = from.checked_add(A_DAY * days.min(DAYS_AT_MOST)).unwrap_or(Timestamp::MAX);
         let mut views = Vec::new();
         for (name, host) in policy.hosts() {
-            for quiet in stretches::between(&host.quiet, from, end).take(WINDOWS) {
+            for quiet in stretches::between(&host.quiet, from, end).take(WINDOWS_AT_MOST) {
                 views.push(QuietView {
                     host: name.clone(),
                     from: quiet.opens,
@@ -295,9 +295,10 @@ impl Agenda {
         let days = days.min(DAYS_AT_MOST);
         let end = from.checked_add(A_DAY * days).unwrap_or(Timestamp::MAX);
         let backups = with_later_runs(policy, backups, from, end);
-        let mut list = WindowList { windows: Vec::new(), end, most: WINDOWS };
+        let mut list = WindowList { windows: Vec::new(), end, most: WINDOWS_AT_MOST };
         for rule in policy.rules().iter().filter(|rule| rule.when.is_none()) {
-            // One more than fits, which gives the time at which the list ends.
+            // Take one window more than the list can hold: its opening is the time at which the
+            // list is cut.
             let run = stretches::between(&rule.run, from, list.end).take(list.most + 1);
             let run = Vec::from_iter(run);
             for host in &rule.hosts {
@@ -370,12 +371,7 @@ fn joined(mut windows: Vec<Opening>, backups: Vec<Opening>) -> Vec<Opening> {
     // unknown end would swallow all later ones.
     let scheduled = windows.clone();
     for backup in backups {
-        let meets = |window: &Opening| {
-            let reaches = window.closes.is_none_or(|closes| backup.opens <= closes);
-            let reached = backup.closes.is_some_and(|closes| window.opens <= closes);
-            (window.opens <= backup.opens && reaches) || (backup.opens <= window.opens && reached)
-        };
-        match scheduled.iter().position(meets) {
+        match scheduled.iter().position(|window| meets(window, &backup)) {
             Some(index) => {
                 let window = &mut windows[index];
                 window.opens = window.opens.min(backup.opens);
@@ -386,6 +382,16 @@ fn joined(mut windows: Vec<Opening>, backups: Vec<Opening>) -> Vec<Opening> {
         }
     }
     windows
+}
+
+/// Whether a scheduled window and the window of a backup overlap or touch.
+fn meets(window: &Opening, backup: &Opening) -> bool {
+    // The backup opens during the window.
+    if window.opens <= backup.opens && window.closes.is_none_or(|closes| backup.opens <= closes) {
+        return true;
+    }
+    // The window opens during the backup. That is not assumed of a backup with an unknown end.
+    backup.opens <= window.opens && backup.closes.is_some_and(|closes| window.opens <= closes)
 }
 
 #[cfg(test)]
@@ -496,7 +502,7 @@ policies:
         let policy = spot_policy::text::must_read(&dense);
         let from: Timestamp = "2026-11-23T00:00:00Z".parse().expect("an instant");
         let agenda = Agenda::of(&policy, &[], None, from, 7);
-        assert!(agenda.windows.len() <= WINDOWS);
+        assert!(agenda.windows.len() <= WINDOWS_AT_MOST);
         let cut = agenda.cut_at.expect("seven days have 151,200 of them");
         assert!(agenda.windows.iter().all(|one| one.opens < cut));
         assert!(cut.duration_since(from) > SignedDuration::from_hours(24 * 4), "{cut}");

@@ -1,4 +1,5 @@
-//! What a booking to be off will affect, told when it is made: nobody is asked when it begins.
+//! What a booking to be off will affect. The user is told when booking, because nobody is asked for
+//! confirmation when the booking begins.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -18,9 +19,10 @@ use crate::reasons::time_off::{delayed_window, end_of_whole_days, is_not_ready, 
 use crate::reasons::{Facts, Guest, active_with_ends};
 
 /// Backups that are due later than this after a booking are not affected by its end.
-const LOOKS_BEYOND_END: Duration = Duration::from_hours(12);
+const BACKUPS_AFFECTED_WITHIN: Duration = Duration::from_hours(12);
 
-/// The end of a new booking to be off. Only that of whole days can differ from `until`.
+/// The real end of a new booking to be off. It is `until`, except that a booking of whole days gets
+/// its end from `end_of_whole_days`.
 pub fn settled_end(
     facts: &Facts<'_>,
     host: &HostName,
@@ -30,8 +32,12 @@ pub fn settled_end(
     let local = facts.policy.zone().map(|zone| from.to_zoned(zone.clone()));
     let Some(midnight) = local.and_then(|from| last_midnight(&from, until)) else { return until };
     let just_before = midnight.timestamp() - Duration::from_secs(1);
-    let backups =
-        with_later_runs(facts.policy, &facts.backups, just_before, just_before + LOOKS_BEYOND_END);
+    let backups = with_later_runs(
+        facts.policy,
+        &facts.backups,
+        just_before,
+        just_before + BACKUPS_AFFECTED_WITHIN,
+    );
     let end = end_of_whole_days(facts, host, &midnight, &backups);
     if from < end { end } else { midnight.timestamp() }
 }
@@ -242,6 +248,7 @@ impl Preview<'_> {
         sentences.collect()
     }
 
+    /// Whether a backup job needs the host, for its storage or for guests that are down with it.
     fn is_needed_by(&self, job: &BackupJob) -> bool {
         let Preview { facts, host, .. } = *self;
         let Facts { policy, seen, ledger, .. } = *facts;
@@ -251,11 +258,12 @@ impl Preview<'_> {
         let has_storage = job.storage.as_ref().is_some_and(|storage| {
             facts.policy.is_on_for_backups(host, storage) || self.storages().contains(&storage)
         });
+        let runs_on_host = job.node.as_ref().is_none_or(|node| node == host);
         let has_guests = facts.guests_on(host).any(|guest| {
             job.whose.includes(guest.vmid, guest.pool.as_deref())
                 && self.is_down_with_host(guest.vmid)
         });
-        has_storage || (has_guests && job.node.as_ref().is_none_or(|node| node == host))
+        has_storage || (runs_on_host && has_guests)
     }
 
     /// The runs of `job` that are due during the booking, or before the host has booted after it.
@@ -264,8 +272,12 @@ impl Preview<'_> {
         let schedule = Some(job.schedule.clone());
         let run = BackupRun { schedule, ..BackupRun::new("", BackupStage::Due(next)) };
         let just_before = self.from - Duration::from_secs(1);
-        let later =
-            later_runs(&run, self.facts.policy.zone(), just_before, self.until + LOOKS_BEYOND_END);
+        let later = later_runs(
+            &run,
+            self.facts.policy.zone(),
+            just_before,
+            self.until + BACKUPS_AFFECTED_WITHIN,
+        );
         let later = later
             .into_iter()
             .filter_map(|run| if let BackupStage::Due(at) = run.stage { Some(at) } else { None });
@@ -293,10 +305,16 @@ impl Preview<'_> {
         if guest.host != *self.host {
             return false;
         }
+        // A guest that is stopped or pinned is not migrated.
+        if !guest.status.may_run() || guest.pinned() {
+            return true;
+        }
+        // Its rule prefers no other host, and lets the guest sleep with this one.
         let prefers_no_other_host = guest.preferred_hosts().iter().all(|host| host == self.host);
-        !guest.status.may_run()
-            || guest.pinned()
-            || (prefers_no_other_host && guest.may_sleep_with_host())
-            || self.plan.forecasts.iter().any(|forecast| forecast.guest == vmid)
+        if prefers_no_other_host && guest.may_sleep_with_host() {
+            return true;
+        }
+        // The plan has a forecast for each guest that cannot migrate.
+        self.plan.forecasts.iter().any(|forecast| forecast.guest == vmid)
     }
 }

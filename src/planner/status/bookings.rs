@@ -33,7 +33,8 @@ impl Status {
 }
 
 impl BookingView {
-    /// All bookings, the first one first. One to be on becomes a lease when it begins.
+    /// All bookings, the earliest first. A booking to be on is listed only until it begins, because
+    /// it then becomes a lease.
     pub fn all(ledger: &Ledger) -> Vec<BookingView> {
         let mut bookings = Vec::new();
         for (host, record) in &ledger.hosts {
@@ -68,7 +69,7 @@ impl BookingView {
         }
     }
 
-    /// What tells it from the other bookings of its host that begin at the same time.
+    /// A key that distinguishes this booking from others of its host that begin at the same time.
     pub fn key(&self) -> String {
         format!("{}-{}-{}", self.state(), self.guest.map_or(0, |guest| guest.0), self.by)
     }

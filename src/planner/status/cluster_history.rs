@@ -42,17 +42,17 @@ impl ClusterHistory {
     ) -> ClusterHistory {
         let mut history = ClusterHistory { from, ..ClusterHistory::default() };
         for (at, entry) in entries {
-            history.take(at, entry);
+            history.note_entry(at, entry);
             history.on_times.take(at, entry);
         }
         history
     }
 
-    fn departs(&mut self, guest: Vmid, host: &HostName, at: Timestamp, pace: Option<u64>) {
+    fn note_departure(&mut self, guest: Vmid, host: &HostName, at: Timestamp, pace: Option<u64>) {
         self.departures.push(GuestDeparture { guest, host: host.clone(), at, pace });
     }
 
-    fn take(&mut self, at: Timestamp, entry: &Entry) {
+    fn note_entry(&mut self, at: Timestamp, entry: &Entry) {
         match entry {
             Entry::BackupBegan { upid, started, .. } => {
                 self.backups.insert(upid.clone(), *started);
@@ -65,9 +65,9 @@ impl ClusterHistory {
             Entry::GuestMoved { guest, from, bytes, seconds, .. } => {
                 let pace =
                     bytes.zip(*seconds).and_then(|(bytes, seconds)| bytes.checked_div(seconds));
-                self.departs(*guest, from, at, pace);
+                self.note_departure(*guest, from, at, pace);
             }
-            Entry::GuestStopped { guest, host, .. } => self.departs(*guest, host, at, None),
+            Entry::GuestStopped { guest, host, .. } => self.note_departure(*guest, host, at, None),
             _ => {}
         }
     }

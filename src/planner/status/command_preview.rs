@@ -20,7 +20,8 @@ pub struct CommandPreview {
     pub guests: Vec<GuestPreview>,
     /// What keeps the host on for now, one sentence each.
     pub needed: Vec<String>,
-    /// Those of `needed` that are reasons and not blocks. Only the service's process knows them.
+    /// The sentences in `needed` that are reasons and not blocks. Only the service's process knows
+    /// them.
     #[serde(skip)]
     pub reasons: Vec<String>,
     /// For a test wake: the report with the state of the network card is still being read.
@@ -46,7 +47,7 @@ pub struct GuestPreview {
 }
 
 codes! {
-    /// What becomes of a guest when its host is emptied.
+    /// What becomes of a guest when its host is drained.
     OutcomeCode {
         Moves "moves"
         Restarts "restarts"

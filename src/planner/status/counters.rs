@@ -17,7 +17,7 @@ use crate::ledger::{Entry, LeaveCause, StopCause};
 /// kind.
 const TRACKED_REQUESTS: usize = 1_000;
 /// The most labels of one kind (clauses, hosts, …); names from outside must not exhaust memory.
-const MOST: usize = 200;
+const LABELS_AT_MOST: usize = 200;
 
 /// Histogram bounds in seconds for turns: a turn returns within 5 s, and a request takes up to 10.
 pub const TURN_BOUNDS: &[f64] = &[0.005, 0.02, 0.1, 0.5, 1.0, 2.0, 5.0, 10.0, 30.0];
@@ -135,18 +135,18 @@ impl Counters {
     pub fn record(&mut self, entry: &Entry) {
         match entry {
             Entry::Begun { purpose: Move::Wake(host), .. } => {
-                self.host(host, |counters| counters.wakes += 1);
+                self.update_host(host, |counters| counters.wakes += 1);
             }
             Entry::WakeFailed { host, .. } => {
-                self.host(host, |counters| counters.failed_wakes += 1);
+                self.update_host(host, |counters| counters.failed_wakes += 1);
             }
             Entry::HostReady { host, boot_seconds: Some(seconds) } => {
                 let took = Duration::from_secs(*seconds);
-                self.host(host, |counters| counters.woke.add(took));
+                self.update_host(host, |counters| counters.woke.add(took));
             }
             Entry::HostLeft { host, leaving, seconds, .. } => {
                 let took = seconds.map(Duration::from_secs);
-                self.host(host, |counters| {
+                self.update_host(host, |counters| {
                     *counters.left.entry(leave_cause_word(*leaving)).or_default() += 1;
                     if let Some(took) = took {
                         counters.stopped.add(took);
@@ -188,22 +188,23 @@ impl Counters {
             }
             OperationEvent::Answered { .. } | OperationEvent::Ended { .. } => {}
             OperationEvent::Settled { request_id, outcome } => {
-                // The request was usually sent before the service started.
+                // A request that is not tracked, usually because it was sent before the service
+                // started, gets the label `earlier`.
                 let request = self.in_flight.remove(request_id).unwrap_or("earlier");
                 *self.outcomes.entry((request, outcome_word(outcome))).or_default() += 1;
             }
         }
     }
 
-    fn host(&mut self, host: &HostName, change: impl FnOnce(&mut PowerCounters)) {
-        if self.hosts.len() < MOST || self.hosts.contains_key(host) {
+    fn update_host(&mut self, host: &HostName, change: impl FnOnce(&mut PowerCounters)) {
+        if self.hosts.len() < LABELS_AT_MOST || self.hosts.contains_key(host) {
             change(self.hosts.entry(host.clone()).or_default());
         }
     }
 }
 
 fn count(counts: &mut BTreeMap<String, u64>, key: String) {
-    if counts.len() < MOST || counts.contains_key(&key) {
+    if counts.len() < LABELS_AT_MOST || counts.contains_key(&key) {
         *counts.entry(key).or_default() += 1;
     }
 }
@@ -288,7 +289,7 @@ mod tests {
             tally.record(&Entry::WakeFailed { host: format!("h{n}").as_str().into(), attempts: 1 });
         }
         tally.record(&Entry::WakeFailed { host: "h0".into(), attempts: 2 });
-        assert_eq!(tally.hosts.len(), MOST);
+        assert_eq!(tally.hosts.len(), LABELS_AT_MOST);
         assert_eq!(tally.hosts[&HostName::from("h0")].failed_wakes, 2);
     }
 }

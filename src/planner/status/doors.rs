@@ -13,9 +13,10 @@ use crate::plan::Plan;
 use crate::reasons::Blocked;
 use crate::reasons::door_address::DoorAddressView;
 
-/// Default times for booting a host and starting a guest, used until they have been measured.
-const BOOT_TAKES: u64 = 180;
-const START_TAKES: u64 = 10;
+/// How long a boot is assumed to take until one has been measured.
+const DEFAULT_BOOT_SECONDS: u64 = 180;
+/// How long the start of a guest is assumed to take.
+const GUEST_START_SECONDS: u64 = 10;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DoorView {
@@ -78,10 +79,12 @@ impl DoorView {
             idle_seconds: door.idle.as_secs(),
             asked: door.asked,
             until: if lease.is_some() { door.in_use_until() } else { None },
-            ready_in_seconds: match (is_open, host) {
-                (true, _) => 0,
-                (false, Some(host)) => seconds_until_open(door, host, ledger, seen.at.civil),
-                (false, None) => BOOT_TAKES,
+            ready_in_seconds: if is_open {
+                0
+            } else if let Some(host) = host {
+                seconds_until_open(door, host, ledger, seen.at.civil)
+            } else {
+                DEFAULT_BOOT_SECONDS
             },
             why: block.map(|block| block.sentence.clone()),
             own_address: plan.door_addresses.get(holder).cloned(),
@@ -154,24 +157,32 @@ pub fn door_is_open(door: &Door, seen: &Observation, ledger: &Ledger, plan: &Pla
     }
 }
 
-/// PVE lists a guest as stopped for up to ten seconds after its start, but the task ends at once.
+/// Whether a guest runs. The status in PVE is used last, because PVE lists a guest as stopped for
+/// up to ten seconds after its start, while the start task ends at once.
 fn runs(vmid: Vmid, guest: &ObservedGuest, seen: &Observation, ledger: &Ledger) -> bool {
+    if guest.status.is_suspended() {
+        return false;
+    }
     let last = ledger.guests.get(&vmid).and_then(|record| record.last.as_ref());
+    // A start has finished that the ledger does not have yet.
     let start = seen.start_of(vmid, last.map(|last| last.at));
-    let started = start.is_some_and(|task| !task.running());
-    let runs = last.is_some_and(|last| last.what == GuestState::Runs);
-    (runs || started || (last.is_none() && guest.status == RunState::Running))
-        && !guest.status.is_suspended()
+    if start.is_some_and(|task| !task.running()) {
+        return true;
+    }
+    match last {
+        Some(last) => last.what == GuestState::Runs,
+        None => guest.status == RunState::Running,
+    }
 }
 
 /// The remaining time of a boot, by the slowest recent one, and of the guest's start.
 fn seconds_until_open(door: &Door, host: &HostName, ledger: &Ledger, now: Timestamp) -> u64 {
     let record = ledger.host(host);
-    let start = if door.guest().is_some() { START_TAKES } else { 0 };
+    let start = if door.guest().is_some() { GUEST_START_SECONDS } else { 0 };
     if record.ready.is_some() {
         return start;
     }
-    let boot = Duration::from_secs(record.boot_seconds().unwrap_or(BOOT_TAKES));
+    let boot = Duration::from_secs(record.boot_seconds().unwrap_or(DEFAULT_BOOT_SECONDS));
     let wake = ledger.waking(host);
     let elapsed = wake.map_or(Duration::ZERO, |wake| now.duration_since(wake.since).unsigned_abs());
     boot.saturating_sub(elapsed).as_secs() + start

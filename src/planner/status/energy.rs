@@ -1,6 +1,6 @@
 //! Energy and money by month: what each host has used, and what its sleep has saved.
 //!
-//! A figure is estimated if any part of it was not measured. What was saved is always an estimate.
+//! An amount is estimated if any part of it was not measured. What was saved is always an estimate.
 
 use std::collections::BTreeMap;
 
@@ -76,7 +76,8 @@ impl EnergyView {
         self.months.chunk_by(|row, next| row.month == next.month).take(before + 1).flatten()
     }
 
-    /// Those rows as people read them: month, host, its draw now, what it used, what it saved.
+    /// The rows of [`EnergyView::latest`] as people read them: month, host, its draw now, what it
+    /// used, what it saved.
     pub fn rows<'a>(
         &self,
         now: impl Fn(&HostName) -> Option<&'a Usage>,

@@ -125,8 +125,8 @@ impl StoppedBySpotView {
         Some(StoppedBySpotView { how, since: last.at, why })
     }
 
-    /// A guest that a request in flight has stopped. The ledger notes that only when the request
-    /// has ended, and a migration may hang for hours.
+    /// The stop of a guest by a request that is still in flight. The ledger records a stop only
+    /// when the request has ended, and a migration may hang for hours.
     fn by_request(ledger: &Ledger, vmid: Vmid) -> Option<StoppedBySpotView> {
         let (_, _, sent) =
             ledger.in_flight().find(|(.., sent)| sent.request.guest() == Some(vmid))?;
@@ -217,12 +217,13 @@ pub(super) fn guests(
         };
         let asked =
             lease_to_start(&leases, ledger, vmid).filter(|lease| !runs || lease.host != guest.host);
-        if !runs && stop_record.is_none() && asked.is_none() && left_off.is_none() {
+        let is_shown = runs || stop_record.is_some() || asked.is_some() || left_off.is_some();
+        if !is_shown {
             continue;
         }
         // For some minutes, PVE goes on listing the guests of a host that has left as running.
-        let is_back = stop_record.is_none() || ledger.host(&guest.host).ready.is_some();
-        let is_stale = runs && (seen.is_absent(&guest.host) || !is_back);
+        let awaits_host = stop_record.is_some() && ledger.host(&guest.host).ready.is_none();
+        let is_stale = runs && (seen.is_absent(&guest.host) || awaits_host);
         let status: RunCode =
             if is_stale { RunState::Unknown.word().into() } else { guest.status.word().into() };
         views.push(GuestView {
@@ -249,7 +250,7 @@ fn lease_to_start(
     GuestLeaseView::of(unspent, vmid)
 }
 
-/// The guests that `listed` leaves out, except templates: they were stopped whenever `spot` looked.
+/// The guests that `listed` leaves out, except templates. `spot` has never seen them running.
 pub fn stopped_guests(
     policy: Option<&Policy>,
     seen: &Observation,

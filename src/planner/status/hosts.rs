@@ -344,7 +344,8 @@ impl StatusInputs<'_> {
         }
     }
 
-    /// Adds to a pause that a drain's program has caused it, or that upkeep will interrupt it.
+    /// Refines the sentence of a reason to be off: it says if the program of `spot drain` shut the
+    /// host down, and if a window for upkeep will wake the host in between.
     fn explain_pause(&self, host: &HostName, mut reason: ReasonView) -> ReasonView {
         if reason.code == ReasonCode::ShutByHand && self.ledger.host(host).rebooted_by.is_some() {
             reason.sentence = "it shut down for the program of `spot drain`".to_owned();

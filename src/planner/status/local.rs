@@ -69,6 +69,7 @@ impl LocalClock {
 
     /// `text` with local times, and with the names of its guests and users as people read them.
     pub fn with_names(&self, text: &Text, names: &GuestNames) -> Text {
+        // The name of the guest in the previous span, if that span was a guest with a name.
         let mut named: Option<&String> = None;
         text.reworded(|words, span| match (span, named.take()) {
             (Span::Time(at), _) => self.when(at),

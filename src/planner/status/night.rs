@@ -41,8 +41,8 @@ impl CarrierView {
     }
 }
 
-/// `otherwise: shutdown` is proposed only for guests that lack it, and never for those on a host
-/// that is always on.
+/// What would let `host` sleep. `otherwise: shutdown` is proposed only for guests that lack it, and
+/// never for those on a host that is always on.
 fn remedy(host: &HostName, carries: &CarriedGuests, inputs: &StatusInputs<'_>) -> String {
     let StatusInputs { policy, seen, ledger, .. } = inputs;
     let mut without_shutdown = Vec::new();
@@ -59,6 +59,8 @@ fn remedy(host: &HostName, carries: &CarriedGuests, inputs: &StatusInputs<'_>) -
             any_may_be_stopped = true;
         }
     }
+    // Unless the policy says where the QDevice runs, any guest may be running it, so even a guest
+    // whose rule allows a stop is kept on.
     let has_voting_qdevice = matches!(ledger.device, Some((_, 1.., _)));
     if any_may_be_stopped
         && has_voting_qdevice
@@ -70,17 +72,21 @@ fn remedy(host: &HostName, carries: &CarriedGuests, inputs: &StatusInputs<'_>) -
     }
     let proposes_shutdown = !without_shutdown.is_empty();
     let guests = CarriedGuests { guests: without_shutdown, ..carries.clone() }.named();
-    let hosts = list(carries.full.first());
-    match (carries.bytes.div_ceil(1 << 30), proposes_shutdown) {
-        (0, true) => format!("set `otherwise: shutdown` for {guests}"),
-        (0, false) => {
-            format!("`spot why {host}` shows what keeps its guests there once it is not needed")
-        }
-        (gib, true) => {
-            format!("add {gib} GiB of memory to {hosts}, or set `otherwise: shutdown` for {guests}")
-        }
-        (gib, false) => format!("add {gib} GiB of memory to {hosts}"),
+    let mut remedies = Vec::new();
+    let missing_gib = carries.bytes.div_ceil(1 << 30);
+    if missing_gib > 0 {
+        let hosts = list(carries.full.first());
+        remedies.push(format!("add {missing_gib} GiB of memory to {hosts}"));
     }
+    if proposes_shutdown {
+        remedies.push(format!("set `otherwise: shutdown` for {guests}"));
+    }
+    if remedies.is_empty() {
+        return format!(
+            "`spot why {host}` shows what keeps its guests there once it is not needed"
+        );
+    }
+    remedies.join(", or ")
 }
 
 #[cfg(test)]

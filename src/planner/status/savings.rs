@@ -1,7 +1,7 @@
 //! What powering off has saved: hours, energy and money.
 //!
 //! A host that is off draws its `watts: off` in place of its `idle`; the difference is saved. The
-//! figures use the current watts and price. They are low estimates: only observed periods count
+//! amounts use the current watts and price. They are low estimates: only observed periods count
 //! (`ledger::off_times`), and the host is assumed to have been idle. Unknown values are `null`: no
 //! energy without `watts`, no money without a price.
 
@@ -85,13 +85,13 @@ impl Savings {
         price: Option<&Price>,
         now: Timestamp,
     ) -> Savings {
-        let spared = |seconds: u64| PeriodSavings::of(seconds, watts, price);
+        let saved_in = |seconds: u64| PeriodSavings::of(seconds, watts, price);
         let Some(since) = off_times.counted_since else { return Savings::default() };
         Savings {
             since: Some(since),
-            day: spared(off_times.seconds_within(DAY, now)),
-            week: spared(off_times.seconds_within(WEEK, now)),
-            total: spared(off_times.seconds(now)),
+            day: saved_in(off_times.seconds_within(DAY, now)),
+            week: saved_in(off_times.seconds_within(WEEK, now)),
+            total: saved_in(off_times.seconds(now)),
             currency: price.map(|price| price.currency.clone()),
         }
     }

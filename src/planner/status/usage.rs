@@ -31,7 +31,7 @@ pub struct PowerDraw {
     pub measured: bool,
 }
 
-/// The figure of its meter, else the estimate.
+/// What a host draws now: the reading of its meter, or else an estimate from its load.
 #[expect(clippy::cast_precision_loss, reason = "watts are within 0 and some thousands")]
 pub fn power_draw(
     host: &HostName,
@@ -40,7 +40,7 @@ pub fn power_draw(
     (seen, ledger): (&Observation, &Ledger),
 ) -> Option<PowerDraw> {
     let record = ledger.host(host);
-    // A figure from before it went on or off says nothing about now.
+    // A reading from before the host went on or off says nothing about now.
     if let Some(meter) = &settings.watts.from
         && let Some(stamped) = seen.answers.get(&Question::Power(meter.clone()))
         && Some(stamped.asked.civil) >= record.since
@@ -50,7 +50,7 @@ pub fn power_draw(
         return Some(PowerDraw { watts: milliwatts as f64 / 1_000.0, measured: true });
     }
     let load = Usage::of(seen.hosts.get(host), None).cpu_percent.unwrap_or(0);
-    let watts = draws(state, &figures(settings, record)?, load)?;
+    let watts = estimated_watts(state, &figures(settings, record)?, load)?;
     Some(PowerDraw { watts, measured: false })
 }
 
@@ -77,7 +77,7 @@ impl Usage {
 
 /// The draw of a lost host is unknown: it may be running or off.
 #[expect(clippy::cast_precision_loss, reason = "a percentage is small")]
-fn draws(state: HostState, watts: &Watts, cpu_percent: u64) -> Option<f64> {
+fn estimated_watts(state: HostState, watts: &Watts, cpu_percent: u64) -> Option<f64> {
     let on = watts.idle + (watts.busy - watts.idle) * cpu_percent as f64 / 100.0;
     match state {
         HostState::On
@@ -105,7 +105,11 @@ mod tests {
             (HostState::Lost, 0, None),
             (HostState::Unknown, 0, None),
         ] {
-            assert_eq!(draws(state, &watts, percent), draws_watts, "{state:?} at {percent} %");
+            assert_eq!(
+                estimated_watts(state, &watts, percent),
+                draws_watts,
+                "{state:?} at {percent} %"
+            );
         }
     }
 }

@@ -107,7 +107,7 @@ pub(super) fn evidence_word(evidence: EvidencePolicy) -> EvidenceCode {
 }
 
 /// A sentence shown wherever the configured evidence weakens the safety check.
-pub(super) fn weaker(evidence: EvidencePolicy) -> Option<String> {
+pub(super) fn evidence_weakness(evidence: EvidencePolicy) -> Option<String> {
     match EvidenceKind::from(evidence) {
         EvidenceKind::Runtime => None,
         EvidenceKind::Configured => Some(

@@ -22,7 +22,7 @@ use spot_model::{HostName, Vmid};
 use super::{Published, VERSION};
 use crate::ledger::{OnCause, OnKind};
 
-/// How many days it looks back, and ahead.
+/// How many days the report covers before now, and how many after.
 pub const DAYS: u32 = 7;
 const LENGTH: SignedDuration = SignedDuration::from_hours(24 * DAYS as i64);
 /// The cause of a host is journaled again at this interval, so that a reader of the last days finds
@@ -165,8 +165,9 @@ fn past_of(
     (periods, totals.collect())
 }
 
-/// The largest cause that the owner has not asked for, else the largest that they can shorten.
-/// Causes are compared by energy if that is known of all, and by hours otherwise.
+/// The change that would save most: the largest cause that the owner has not asked for, or else the
+/// largest one that they can shorten. Causes are compared by energy if that is known for all of
+/// them, and by hours otherwise.
 fn best_change(hosts: &[HostWeek]) -> Option<BestChange> {
     let all = hosts.iter().flat_map(|week| week.causes.iter().map(|total| (&week.host, total)));
     let changeable: Vec<(&HostName, &CauseTotal)> = all

@@ -54,7 +54,8 @@ impl HostRecord {
         }
     }
 
-    /// Whether `spot down` came after its drain, which alone would leave it on.
+    /// Whether a `spot down` is newer than the drain of the host, if it has one. A drain alone
+    /// leaves the host on.
     pub fn is_sent_off_after_drain(&self) -> bool {
         self.down_since() > self.drained().map(|hold| hold.since)
     }
@@ -70,7 +71,7 @@ impl HostRecord {
             self.drains.push(DrainCommand { by: by.to_owned(), number });
         }
         if self.drains.len() > UNDO_STEPS {
-            // The first one began the drain, and is kept.
+            // Drop the second oldest command. The oldest began the drain, and is kept.
             self.drains.remove(1);
         }
     }

@@ -30,8 +30,9 @@ impl OnClaim {
     }
 }
 
-/// The periods `within` these times of a host that `is_on` at their beginning, or is not. Where
-/// claims overlap, the one whose kind comes first counts.
+/// The periods `within` these times in which the claims keep a host on. `is_on` says whether the
+/// host is on at the beginning. Where claims overlap, the one whose kind comes first names the
+/// period.
 pub(super) fn periods(
     mut claims: Vec<OnClaim>,
     within: &Range<Timestamp>,
@@ -49,6 +50,8 @@ pub(super) fn periods(
             present.push(claim);
         }
         present.retain(|claim| claim.times.end > start);
+        // When the host is on in this stretch: any claim keeps a host on, but only some wake one
+        // that is off. `until` means that it stays off.
         let from = match present.iter().map(|claim| claim.wakes).max() {
             Some(_) if is_on => start,
             Some(Wakes::Always) => start,
@@ -65,7 +68,8 @@ pub(super) fn periods(
     periods
 }
 
-/// A host that is woken `within` these times stays on for its `min_on`.
+/// Lengthens the periods so that a host stays on for its `min_on` after each wake, though not
+/// beyond its next wake. A host that is already on at the beginning of `within` was not woken.
 pub(super) fn prolong(periods: &mut [WeekPeriod], within: &Range<Timestamp>, min_on: Duration) {
     let mut next_wake = within.end;
     for unbroken in periods.chunk_by_mut(|period, next| period.until == next.from).rev() {
@@ -79,7 +83,8 @@ pub(super) fn prolong(periods: &mut [WeekPeriod], within: &Range<Timestamp>, min
     }
 }
 
-/// The periods of two possible courses in one list. A time that only one of them has is open.
+/// Merges the periods for an early and for a late ending into one list. A time that only one of
+/// them covers is marked as `open`, which means uncertain.
 pub(super) fn merged(early: &[WeekPeriod], late: &[WeekPeriod]) -> Vec<WeekPeriod> {
     let mut periods = Vec::new();
     let edges = early.iter().chain(late).flat_map(|period| [period.from, period.until]);

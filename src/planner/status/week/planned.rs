@@ -24,7 +24,7 @@ use crate::status::{Agenda, HostView, Published, StateCode, Status, WindowView};
 /// The time by which a host is woken ahead of a window is shown only if it is longer than this.
 const SHOWN_LEAD: Duration = Duration::from_mins(10);
 const SHORTEST_BACKUP: Duration = Duration::from_mins(1);
-/// No more backups, or windows that depend on a signal, are shown of one rule.
+/// The most backups, or windows that depend on a signal or on prices, that are shown for one rule.
 const STAYS_AT_MOST: usize = 1_000;
 
 /// When one host will be on.
@@ -186,11 +186,16 @@ impl<'p> Outlook<'p> {
     }
 
     fn own_claims(&self, host: &HostName, outlook: &HostOutlook, ending: Ending) -> Vec<OnClaim> {
-        let for_good = |kind, why: &str, wakes| OnClaim::new(self.times.clone(), kind, why, wakes);
+        let throughout =
+            |kind, why: &str, wakes| OnClaim::new(self.times.clone(), kind, why, wakes);
         if self.policy.host(host).is_some_and(|settings| settings.tier == Tier::Low) {
-            return vec![for_good(OnKind::AlwaysOn, &phrase!(REASONS, "always_on"), Wakes::Always)];
+            return vec![throughout(
+                OnKind::AlwaysOn,
+                &phrase!(REASONS, "always_on"),
+                Wakes::Always,
+            )];
         } else if let Some(why) = &outlook.set_aside {
-            return vec![for_good(OnKind::LeftAlone, why, Wakes::Always)];
+            return vec![throughout(OnKind::LeftAlone, why, Wakes::Always)];
         }
         let mut claims = self.window_claims(host, outlook, ending);
         for stay in &outlook.stays {
@@ -205,7 +210,7 @@ impl<'p> Outlook<'p> {
         }
         claims.extend(self.vote_claims(host, outlook, ending, &claims));
         if let Some((kind, why)) = &outlook.obstacle {
-            claims.push(for_good(*kind, why, Wakes::Never));
+            claims.push(throughout(*kind, why, Wakes::Never));
         }
         claims
     }
@@ -235,6 +240,8 @@ impl<'p> Outlook<'p> {
             for mut part in as_carried_out(&claim, outlook.lead, outlook, ending) {
                 let is_remainder =
                     claim.times.start < part.times.start && part.times.end == claim.times.end;
+                // A pause has covered the beginning of the window. What is left is too short to
+                // wake the host for.
                 if is_remainder && is_too_short_a_rest(part.times.start, part.times.end, min_on) {
                     part.wakes = Wakes::Never;
                 }
@@ -257,19 +264,8 @@ impl<'p> Outlook<'p> {
             self.voters.iter().filter(|voter| voter.ending == ending && voter.host == *host);
         for VotingTime { times, .. } in voting {
             let vote = cause::vote().sentence;
-            // A stand-in gets no further notice if its own reasons have only just ended. It goes off
-            // as soon as its successor is ready, which is just before the window of that host.
-            let own_end = own_claims
-                .iter()
-                .filter(|claim| claim.wakes != Wakes::Never && claim.times.start <= times.end)
-                .map(|claim| claim.times.end)
-                .max();
-            let has_just_ended =
-                |end: Timestamp| end < times.end && times.end <= end + NOTICE_BEFORE_SLEEP;
-            if self.stand_ins.contains(host)
-                && times.end < self.times.end
-                && own_end.is_some_and(has_just_ended)
-            {
+            if self.leaves_without_notice(host, times.end, own_claims) {
+                // The successor is ready just before its window opens.
                 let until_relieved = times.start..times.end - Duration::from_secs(1);
                 claims.push(OnClaim::new(until_relieved, OnKind::Vote, &vote, Wakes::Always));
                 continue;
@@ -285,7 +281,33 @@ impl<'p> Outlook<'p> {
         claims
     }
 
-    /// A host is on whenever another one is that needs its storage or one of its guests.
+    /// Whether `host` goes off as soon as its turn with the vote ends at `vote_end`, instead of
+    /// staying on for [`NOTICE_BEFORE_SLEEP`].
+    fn leaves_without_notice(
+        &self,
+        host: &HostName,
+        vote_end: Timestamp,
+        own_claims: &[OnClaim],
+    ) -> bool {
+        // Only a host that has the vote in place of a cheaper one leaves at once.
+        if !self.stand_ins.contains(host) {
+            return false;
+        }
+        // The outlook ends here, but the turn with the vote may go on.
+        if vote_end >= self.times.end {
+            return false;
+        }
+        // The host gets no further notice if its own reasons to be on have only just ended.
+        let own_end = own_claims
+            .iter()
+            .filter(|claim| claim.wakes != Wakes::Never && claim.times.start <= vote_end)
+            .map(|claim| claim.times.end)
+            .max();
+        own_end.is_some_and(|end| end < vote_end && vote_end <= end + NOTICE_BEFORE_SLEEP)
+    }
+
+    /// The times in which `server` is on because another host that needs its storage or one of its
+    /// guests is on.
     fn claims_of_users(&self, server: &HostOutlook, ending: Ending) -> Vec<OnClaim> {
         let mut claims = Vec::new();
         for (user, outlook) in self.hosts.iter().filter(|(host, _)| server.users.contains(host)) {
@@ -294,8 +316,8 @@ impl<'p> Outlook<'p> {
             let hours = HostHours { host: user.clone(), periods };
             let (next_sleep, _) = hours.next_sleep(self.times.start);
             for period in hours.periods {
-                let is_new = !outlook.is_on || next_sleep < period.from;
-                let is_kept_off = if is_new {
+                let follows_a_wake = !outlook.is_on || next_sleep < period.from;
+                let is_kept_off = if follows_a_wake {
                     server.is_closed_to_demand_at(period.from, ending)
                 } else {
                     server.is_paused_at(period.from, ending)
@@ -325,7 +347,9 @@ pub(in crate::status) fn is_paused(window: &WindowView, published: &Published) -
     can_pause && claims::without(left, outlook.pauses_if(Ending::Early)).is_empty()
 }
 
-/// What the pauses leave of a claim, and the time before it in which the host is on already.
+/// The parts of a claim that no pause covers; a claim that always wakes its host is kept whole. If
+/// the claim begins on time, the time before it is claimed too: the host is woken `lead` ahead,
+/// and a host that is still on does not go off for less than its shortest sleep.
 fn as_carried_out(
     claim: &OnClaim,
     lead: Duration,
@@ -416,7 +440,8 @@ fn uncertain_windows(
         .collect()
 }
 
-/// While no host at all is powered off, nobody knows whether this one sleeps when its reasons end.
+/// The uncertain stay of a host after its reasons end, while a block stops all power-offs in the
+/// cluster. Nobody knows whether the block will be lifted by then.
 fn blocked_power_offs(host: &HostView, status: &Status) -> Option<ForeseenStay> {
     let stops_all = |code: &BlockCode| code.blocks_all() || code.stops_all_power_offs();
     let block = status.holds.iter().find(|block| stops_all(&block.code))?;
