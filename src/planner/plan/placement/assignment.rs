@@ -123,6 +123,7 @@ pub enum MissingResource {
 }
 
 /// A place for every workload, in their order; or the workloads left over, and what is missing.
+/// A *room* is the free capacity of one host, and is referred to by its index in `rooms`.
 pub fn assign(rooms: &[HostCapacity], workloads: &[Workload]) -> Result<Vec<Place>, Shortfall> {
     search::best(rooms, workloads)
 }

@@ -2,7 +2,7 @@
 //! guests.
 //!
 //! No guest moves before all guests of the set have a place. Capacity counts as taken if it was
-//! promised earlier in the turn, or if a guest arrived so recently that the host's own figures do
+//! promised earlier in the turn, or if a guest arrived so recently that the host's own report does
 //! not show it yet.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,14 +26,14 @@ use crate::reasons::{Blocker, Guest, PlanResult};
 
 /// The minimum reserve on a target, if the reserve is given in percent.
 const LEAST_RESERVE_BYTES: u64 = 1 << 30;
-/// Hosts broadcast their figures every 10 s: a guest that arrived shows in the next report but one.
+/// Hosts broadcast their load every 10 s: a guest that arrived shows in the next report but one.
 pub const SHOWN_WITHIN: Duration = Duration::from_secs(25);
 /// What a host that is off is assumed to use for itself once it is on.
 const OWN_USE_BYTES: u64 = 2 << 30;
 /// Stopping a guest ranks below any host.
 const STOP_RANK: u32 = 1_000;
 
-/// Capacity promised to guests that the hosts' own figures do not show yet.
+/// Capacity promised to guests that the hosts' own reports do not show yet.
 #[derive(Clone, Default)]
 pub struct Reservations {
     memory: BTreeMap<HostName, u64>,
@@ -108,16 +108,16 @@ impl Reservations {
     }
 }
 
-/// Whether a guest is arriving somewhere. Until its host's figures settle, they may count its
-/// memory in addition to what was promised.
+/// Whether a guest is arriving somewhere. Its memory may then count twice: in the report of its new
+/// host, and in the [`Reservations`].
 pub fn is_any_guest_arriving(ctx: &PlanContext<'_>) -> bool {
     let mut placed = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     ctx.ledger.requested().any(Request::migrates)
         || placed.any(|placed| ctx.replan_if_future(placed.at + SHOWN_WITHIN))
 }
 
-/// Whether `host` may have room for `guest` although its figures show none, because they may count
-/// a guest that is arriving there in addition to what was promised to it.
+/// Whether `host` may have room for `guest` although it seems full, because another guest is
+/// arriving there whose memory may count twice.
 pub fn is_room_uncertain(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bool {
     let rules = RoomRules { keeps_reserve: true, preempts: !guest.preemptible() };
     let Ok(unpromised) = room(ctx, &Reservations::default(), host, rules) else { return false };
@@ -130,7 +130,8 @@ pub fn is_room_uncertain(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostNam
         || moves.any(|placed| placed.to == *host && ctx.replan_if_future(placed.at + SHOWN_WITHIN))
 }
 
-/// Whether a block of this kind stands for `guest`. A doubt about the room does not lift it.
+/// Whether a block with this `code` has already been reported for `guest`. Callers keep such a
+/// block while the room is uncertain.
 pub fn is_reported(ctx: &PlanContext<'_>, guest: Vmid, code: &BlockCode) -> bool {
     ctx.ledger.blocked.keys().any(|key| key.guest == Some(guest) && key.code == *code)
 }
@@ -240,7 +241,7 @@ pub fn free_bytes(ctx: &PlanContext<'_>, promised: &Reservations, host: &HostNam
     room(ctx, promised, host, rules).ok().map(|room| room.free_bytes)
 }
 
-/// Whether `host` has the memory for a guest, unless one of the two figures is unknown.
+/// Whether `host` has the memory for a guest. It is assumed to if either amount is unknown.
 pub fn has_room(
     ctx: &PlanContext<'_>,
     promised: &Reservations,
@@ -263,8 +264,8 @@ pub struct Candidate<'a> {
     pub may_stop: bool,
     /// It only starts where it ran before, so the host's reserve is not kept free.
     pub starts_in_place: bool,
-    /// It ran there together with all guests that run there now, so there is room for it, even if
-    /// the figures say otherwise because they count a balloon, a container's limit or a full cache.
+    /// The guest ran there together with all guests that run there now, so it fits, even if the
+    /// host seems full because a balloon, a container's limit or a full cache is counted.
     pub had_capacity: bool,
     /// Its local disks migrate with it.
     pub local_disks: bool,
@@ -300,8 +301,8 @@ pub enum Placement {
     Stopped,
 }
 
-/// The candidates without a place, by their indexes, and why: for now while a figure is missing,
-/// or because no host has room for them beside the others.
+/// The candidates without a place, by their indexes, and why: for now while a memory size is
+/// unknown, or because no host has room for them beside the others.
 pub type Unplaced = Vec<(usize, Blocker)>;
 
 /// Why the first of them has no place.
@@ -583,7 +584,7 @@ struct LeftOver<'a> {
 impl LeftOver<'_> {
     /// Why it has no place. `has_others` says whether other guests were assigned with it.
     fn cause(&self, ctx: &PlanContext<'_>, rooms: &Rooms, has_others: bool) -> Blocker {
-        // A host whose figures are still missing may have room.
+        // A host whose memory is not known yet may have room.
         for (host, capacity) in rooms.names.iter().zip(&rooms.capacities) {
             if let Err(why) = capacity
                 && self.candidate.may_go_to(host)

@@ -15,7 +15,7 @@ const USABLE_PERCENT: u64 = 90;
 pub struct Demand {
     pub(crate) names: Vec<HostName>,
     pub(crate) rooms: Vec<HostCapacity>,
-    /// Each with the room where it runs now.
+    /// Each guest's workload, with the index of the room where it runs now.
     pub(crate) workloads: Vec<(Workload, usize)>,
 }
 

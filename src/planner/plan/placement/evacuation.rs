@@ -63,8 +63,9 @@ pub enum Departure {
         how: Migration,
         local_disks: bool,
     },
-    /// It can migrate to one of these hosts; the choice is made for all guests together. It stays
-    /// unassigned while it has no room by figures that may count an arriving guest twice.
+    /// The guest can migrate to one of these hosts; the choice is made for all guests together. It
+    /// stays unassigned while it finds no room and the hosts may be counting an arriving guest
+    /// twice.
     Unassigned {
         how: Migration,
         local_disks: bool,
@@ -160,7 +161,8 @@ fn is_halted(guest: Guest<'_>) -> bool {
 
 /// What becomes of a guest that no other host takes.
 pub fn departure_without_target(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
-    apply_otherwise(ctx, guest, keeps_host_on(guest, "", String::new()), NotMoved::OtherHostsOff)
+    let block_without_cause = keeps_host_on(guest, "", String::new());
+    apply_otherwise(ctx, guest, block_without_cause, NotMoved::OtherHostsOff)
 }
 
 /// What a drain would report of a guest that is known to keep its host on.
@@ -223,7 +225,7 @@ pub fn guests_to_stop(ctx: &PlanContext<'_>, host: &HostName) -> Option<BTreeSet
 /// A guest is interrupted only if everything that depends on it stops too, and so can go first.
 /// Returns whether any guest was kept.
 fn keep_needed_guests(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) -> bool {
-    // While the departure of any guest is undecided, none is stopped.
+    // An undecided guest may count as stopping: the drain stops no guest until all are decided.
     let may_stop_here = departures.iter().filter(|(guest, departure)| match departure {
         Ok(Departure::Unassigned { .. }) => guest.may_sleep_with_host(),
         Ok(departure) => !departure.migrates(),
@@ -308,7 +310,7 @@ fn leaves_stopped(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 }
 
 /// Whether a guest is stopped after a failed move although its rule does not allow stopping it.
-/// Until it has left, its host does not count as empty.
+/// Until it has left, its host does not count as drained.
 fn stuck_after_move(guest: Guest<'_>) -> bool {
     let how = guest.record.stopped().map(|(_, how)| how);
     let died = how == Some(StopCause::Died);
@@ -437,8 +439,9 @@ fn apply_place(
     let Departure::Unassigned { how, local_disks, hosts, if_unplaced } = departure else {
         return Ok(departure);
     };
-    // No guest is stopped, or newly reported to stay, by figures that may count another one twice.
-    let needs_certain_figures = match &place {
+    // While a guest arrives, its memory may count twice: in its new host's report, and as a
+    // reservation. Such a false lack of room must neither stop a guest nor be reported as new.
+    let needs_certain_room = match &place {
         FoundPlace::Placed(Placement::Stopped) => true,
         FoundPlace::NoRoom(_) => {
             goal == PlacementGoal::AsManyAsFit
@@ -448,7 +451,7 @@ fn apply_place(
             false
         }
     };
-    if needs_certain_figures && hosts.iter().any(|(host, _)| is_room_uncertain(ctx, guest, host)) {
+    if needs_certain_room && hosts.iter().any(|(host, _)| is_room_uncertain(ctx, guest, host)) {
         return Ok(Departure::Unassigned { how, local_disks, hosts, if_unplaced });
     }
     match place {
@@ -468,7 +471,7 @@ fn apply_place(
             Err(Blocker::AwaitingData)
         }
         FoundPlace::NoRoom(why) => without_target(ctx, guest, if_unplaced, Some(why)),
-        // There is nothing to report of this guest.
+        // Another guest is why the host stays on, so nothing is reported of this one.
         FoundPlace::OthersLackRoom => Err(Blocker::AwaitingData),
     }
 }
@@ -582,7 +585,8 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
         let not_moved = if guest.pinned() { NotMoved::Pinned } else { NotMoved::BatchWork };
         return apply_otherwise(ctx, guest, pinned, not_moved);
     }
-    // Its configuration need not be read: it would not leave in any case.
+    // A guest whose rule allows neither a stop nor another host stays in any case, so its
+    // configuration need not be read.
     let keeps_awake_by_rule = guest.rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake);
     if keeps_awake_by_rule && fallback_hosts(ctx, guest).next().is_none() {
         return held_by_its_rule(guest).lasting();
@@ -702,7 +706,7 @@ fn apply_otherwise(
     if rule.otherwise.hibernates() && failed_hibernation.is_none() && can_hibernate(ctx, guest)? {
         return Ok(Departure::Hibernate(decisive_cause(ctx, guest, not_moved)));
     }
-    // The HA manager would start its guest again.
+    // A guest of the HA manager is not shut down, because the manager would start it again.
     if rule.otherwise.shuts_down() && guest.ha.is_none() {
         return match could_not_stop(ctx, guest, AttemptKind::Stop) {
             None => Ok(Departure::ShutDown(decisive_cause(ctx, guest, not_moved))),

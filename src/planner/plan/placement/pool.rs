@@ -42,15 +42,16 @@ use crate::reasons::{Blocked, CarriedGuests, GuestScope, Reason, ReasonSource, b
 const CHOICE_INTERVAL: Duration = Duration::from_secs(60);
 /// … and the outlook for the night at this one.
 const OUTLOOK_INTERVAL: Duration = Duration::from_mins(5);
-/// While guests move or hosts come up, both stand for this long at most.
+/// While guests move or hosts come up, the choice and the outlook are kept for up to this long.
 const MAX_CHOICE_AGE: Duration = Duration::from_mins(30);
 
-/// What the pool passes from turn to turn. Without it, only its short waits begin anew.
+/// What the pool passes from turn to turn. Losing it is harmless: the timers start again.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct PoolState {
     choice: PoolChoice,
     chosen_at: Option<Timestamp>,
-    /// These go on after a quick restart of the service.
+    /// Since when each host has been needed or spare. These timers survive a quick restart of the
+    /// service.
     pub watches: BTreeMap<HostName, NeedTimer>,
     /// The hosts that will stay on for guests when all windows and leases have ended.
     pub night: Vec<Carrier>,
@@ -62,13 +63,34 @@ pub struct PoolState {
     sleep_watches: BTreeMap<HostName, SleepWatch>,
 }
 
+/// Whether what the hosts report of their memory can be used to choose among them.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Readings {
+    Reliable,
+    Unreliable,
+}
+
+/// What goes on in the cluster. It decides how long an earlier result of the pool is reused.
+#[derive(Clone, Copy)]
+enum ClusterActivity {
+    /// A guest migrates and counts on two hosts, or a host comes up and reports no memory yet.
+    InMotion,
+    /// The [`fingerprint`] has changed in this turn.
+    JustChanged,
+    Quiet,
+}
+
 /// Gives the hosts that the pool needs their reasons, and notes which others stay on anyway.
 pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageOutput) {
     ctx.sleep_watches.replace(postponement::watches(ctx, &before.sleep_watches));
-    let has_figures = is_measured(ctx) && !has_started_while_guests_move(ctx, before);
+    let readings = if is_measured(ctx) && !has_started_while_guests_move(ctx, before) {
+        Readings::Reliable
+    } else {
+        Readings::Unreliable
+    };
     let mut pool = PoolState { watches: BTreeMap::new(), ..before.clone() };
     let mut output = StageOutput::default();
-    if has_figures {
+    if readings == Readings::Reliable {
         output = voters::choose(ctx);
         pool = renew_choice(ctx, pool);
     }
@@ -79,7 +101,7 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
             continue;
         }
         let choice = &pool.choice;
-        let timer = next_timer(ctx, choice, host, before.watches.get(host), has_figures);
+        let timer = next_timer(ctx, choice, host, before.watches.get(host), readings);
         let replaced =
             choice.carriers.keys().any(|other| needed_since(ctx, other) > needed_since(ctx, host));
         let verdict = hysteresis::judge(ctx, host, timer, replaced);
@@ -100,9 +122,11 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
     for (host, reason) in reasons {
         ctx.add_reason(&host, reason);
     }
-    // Storages come last: the hosts that need them are reasons for their servers.
+    // A host that is to be on needs the servers of its storages, so they get their reasons after
+    // the pool's hosts, and before `postpone` looks at which hosts have none.
     add_storage_reasons(ctx);
     output.add(postponement::postpone(ctx));
+    // A host whose sleep now waits for a guest has gained a reason, and needs its servers too.
     if !ctx.waited_for.is_empty() {
         add_storage_reasons(ctx);
     }
@@ -116,19 +140,23 @@ fn next_timer(
     choice: &PoolChoice,
     host: &HostName,
     last: Option<&NeedTimer>,
-    has_figures: bool,
+    readings: Readings,
 ) -> NeedTimer {
+    let is_unreliable = readings == Readings::Unreliable;
     let need = match last {
-        // While figures are missing, the previous result is kept.
-        Some(last) if !has_figures => last.need,
+        // Without reliable readings, the need of the previous turn is kept.
+        Some(last) if is_unreliable => last.need,
         None if overflow::inherited(ctx, host) => Some(PoolNeed::Room),
-        None if !has_figures => ctx.ledger.host(host).on_periods.open().map(|_| PoolNeed::Full),
+        // There is no previous turn either, so the journal says whether the host was needed.
+        None if is_unreliable => ctx.ledger.host(host).on_periods.open().map(|_| PoolNeed::Full),
         Some(_) | None => ctx.with_freshness(Freshness::Cached, || present_need(ctx, choice, host)),
     };
     let is_overruled = need.is_some() && kept_off(ctx, host);
     NeedTimer::after(last, if is_overruled { None } else { need }, ctx.now)
 }
 
+/// Gives each storage server the reasons that follow from those that its users have so far. A
+/// second call adds only what is new.
 fn add_storage_reasons(ctx: &mut PlanContext<'_>) {
     for server in ctx.policy.hosts().keys() {
         if ctx.desired_state(server).is_none_or(|desired| desired.off_for_test_wake) {
@@ -174,44 +202,70 @@ fn fingerprint(ctx: &PlanContext<'_>) -> u64 {
     hasher.finish()
 }
 
-/// Makes the choice of hosts and the outlook for the night anew, unless they are recent enough, or
-/// the figures are unreliable because guests move or hosts come up.
+/// Works out the choice of hosts and the outlook for the night again, unless they can be reused.
 fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
-    // A guest on its way counts on two hosts, and a host that comes up has no figures yet.
-    let in_motion = is_any_guest_arriving(ctx)
-        || ctx.desired.keys().any(|host| matches!(ctx.state(host), HostState::Waking(_)));
-    let fingerprint = fingerprint(ctx);
-    let changes_now = pool.fingerprint != fingerprint;
-    if changes_now {
-        pool.fingerprint = fingerprint;
-        pool.changed_at = Some(ctx.now);
-    }
-    let choice_is_outdated = changes_now || predates_change(ctx, pool.chosen_at, pool.changed_at);
-    let is_steady = !pool.choice.carriers.is_empty() && pool.choice.certain && !choice_is_outdated;
-    let choice_stands = (in_motion && is_recent(ctx, pool.chosen_at, MAX_CHOICE_AGE))
-        || (is_steady && is_recent(ctx, pool.chosen_at, CHOICE_INTERVAL));
+    let activity = note_activity(ctx, &mut pool);
     let without_reason = hosts_without_reason(ctx);
+    let has_new_host_without_reason = !without_reason.is_subset(&pool.choice.without_reason);
     if without_reason.is_empty() {
         pool.choice = PoolChoice::default();
         pool.chosen_at = Some(ctx.now);
-    } else if !choice_stands || !without_reason.is_subset(&pool.choice.without_reason) {
+    } else if has_new_host_without_reason || !can_reuse_choice(ctx, &pool, activity) {
         let choice = ctx.with_freshness(Freshness::Cached, || {
             choice::choose_carriers(ctx, |host| ctx.lasts(host, SAVING_LASTS))
         });
         pool.choice = PoolChoice { without_reason, ..choice };
         pool.chosen_at = Some(ctx.now);
     }
-    let outlook_stands = if in_motion {
-        is_recent(ctx, pool.foreseen_at, MAX_CHOICE_AGE)
-    } else {
-        let is_outdated = changes_now || predates_change(ctx, pool.foreseen_at, pool.changed_at);
-        is_recent(ctx, pool.foreseen_at, OUTLOOK_INTERVAL) && !is_outdated
-    };
-    if !outlook_stands {
+    if !can_reuse_outlook(ctx, &pool, activity) {
         pool.night = ctx.with_freshness(Freshness::CachedOnly, || night::carriers(ctx));
         pool.foreseen_at = Some(ctx.now);
     }
     pool
+}
+
+/// Finds out what goes on in the cluster, and notes a change of the fingerprint in `pool`.
+fn note_activity(ctx: &PlanContext<'_>, pool: &mut PoolState) -> ClusterActivity {
+    let in_motion = is_any_guest_arriving(ctx)
+        || ctx.desired.keys().any(|host| matches!(ctx.state(host), HostState::Waking(_)));
+    let fingerprint = fingerprint(ctx);
+    let has_changed = pool.fingerprint != fingerprint;
+    if has_changed {
+        pool.fingerprint = fingerprint;
+        pool.changed_at = Some(ctx.now);
+    }
+    if in_motion {
+        ClusterActivity::InMotion
+    } else if has_changed {
+        ClusterActivity::JustChanged
+    } else {
+        ClusterActivity::Quiet
+    }
+}
+
+fn can_reuse_choice(ctx: &PlanContext<'_>, pool: &PoolState, activity: ClusterActivity) -> bool {
+    match activity {
+        ClusterActivity::InMotion => is_recent(ctx, pool.chosen_at, MAX_CHOICE_AGE),
+        ClusterActivity::JustChanged => false,
+        // A choice that keeps no host on, or that lacked a guest's configuration, is checked in
+        // every turn.
+        ClusterActivity::Quiet if pool.choice.carriers.is_empty() || !pool.choice.certain => false,
+        ClusterActivity::Quiet => {
+            is_recent(ctx, pool.chosen_at, CHOICE_INTERVAL)
+                && !predates_change(ctx, pool.chosen_at, pool.changed_at)
+        }
+    }
+}
+
+fn can_reuse_outlook(ctx: &PlanContext<'_>, pool: &PoolState, activity: ClusterActivity) -> bool {
+    match activity {
+        ClusterActivity::InMotion => is_recent(ctx, pool.foreseen_at, MAX_CHOICE_AGE),
+        ClusterActivity::JustChanged => false,
+        ClusterActivity::Quiet => {
+            is_recent(ctx, pool.foreseen_at, OUTLOOK_INTERVAL)
+                && !predates_change(ctx, pool.foreseen_at, pool.changed_at)
+        }
+    }
 }
 
 /// Whether a result was `made` under the present policy, and less than `max_age` ago.
@@ -220,8 +274,8 @@ fn is_recent(ctx: &PlanContext<'_>, made: Option<Timestamp>, max_age: Duration) 
         && made.is_some_and(|at| (at..at + max_age).contains(&ctx.now))
 }
 
-/// Whether a result was `made` before the last change. A change counts at once, and again when the
-/// hosts' figures show it.
+/// Whether a result was `made` before the last change. A change outdates results twice: at once,
+/// and again when it shows in the memory that the hosts report.
 fn predates_change(
     ctx: &PlanContext<'_>,
     made: Option<Timestamp>,

@@ -29,8 +29,8 @@ use crate::reasons::{
     Blocked, Blocker, Guest, GuestScope, Reason, ReasonSource, blocked, outage, timed,
 };
 
-/// A host that passes its vote to a cheaper one this soon after its own reasons have ended goes off
-/// by its schedule.
+/// If a dearer voter passes its vote on within this time after its own reasons have ended, its
+/// sleep still counts as scheduled, and not as a saving (see `is_saving`).
 const HANDOVER_WITHIN: Duration = Duration::from_mins(30);
 /// The pool makes its choice at least this often while it keeps a host for a guest in use.
 const POOL_REVIEW_INTERVAL: Duration = Duration::from_mins(2);
@@ -102,9 +102,10 @@ fn update_watch(ctx: &PlanContext<'_>, host: &HostName, update: impl FnOnce(&mut
     }
 }
 
-/// Whether `host` keeps its vote or its guests for now, so that no host is woken to replace one
-/// that could not sleep. The change begins in time for the limit.
-pub fn keeps_its_place(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+/// Whether `host` must keep its vote or its guests for now, because its sleep would interrupt a
+/// guest in use. No host is then woken to replace it, until shortly before the limit of that wait.
+/// A yes is noted in the host's watch, where `postpone` finds it later in the turn.
+pub fn defers_replacement(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let waits = waits_of(ctx, host, postponement(ctx, host, ctx.now));
     let keeps = waits.iter().any(|wait| {
         wait.is_in_use
@@ -122,7 +123,8 @@ fn never_migrates_live(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.kind == GuestKind::Ct || intrinsic_obstacle(ctx, guest, hosts).is_some()
 }
 
-/// Gives each host whose sleep waits the reasons for that. It must follow the pool.
+/// Gives each host whose sleep waits the reasons for that. It must run after the pool has added its
+/// reasons and chosen the voters, because only then is it known whose sleep is due.
 pub fn postpone(ctx: &mut PlanContext<'_>) -> StageOutput {
     let mut output = StageOutput::default();
     let hosts: Vec<HostName> = ctx.sleep_watches.borrow().keys().cloned().collect();
@@ -184,13 +186,15 @@ fn is_for_use_of_guest(reason: &Reason) -> bool {
 }
 
 /// Whether the pool or the vote keeps `host` on only because a guest is in use.
-fn is_kept(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+fn is_kept_for_guest_in_use(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     watch_of(ctx, host).kept_at.is_some_and(|at| ctx.now < at + POOL_REVIEW_INTERVAL)
 }
 
 fn sleep_of(ctx: &PlanContext<'_>, host: &HostName) -> Sleep {
     let others = || ctx.reasons(host).iter().filter(|reason| !is_for_use_of_guest(reason));
-    if others().next().is_none() || (is_kept(ctx, host) && !has_own_reason(ctx, host)) {
+    if others().next().is_none()
+        || (is_kept_for_guest_in_use(ctx, host) && !has_own_reason(ctx, host))
+    {
         return Sleep::Due;
     }
     let ends: Option<Vec<Timestamp>> = others().map(|reason| reason.until).collect();
@@ -200,7 +204,7 @@ fn sleep_of(ctx: &PlanContext<'_>, host: &HostName) -> Sleep {
     }
 }
 
-/// The postponement that stands, or the one that would begin if the sleep is `due` then.
+/// The postponement in the journal, or the one that would begin if the sleep is `due` then.
 fn postponement(ctx: &PlanContext<'_>, host: &HostName, due: Timestamp) -> Postponement {
     if let Some(standing) = ctx.ledger.uses.postponed.get(host)
         && !has_own_reason(ctx, host)
@@ -210,7 +214,8 @@ fn postponement(ctx: &PlanContext<'_>, host: &HostName, due: Timestamp) -> Postp
     Postponement { due, is_saving: is_saving(ctx, host) }
 }
 
-/// Whether a host has stayed on beyond its own reasons, for its vote or for the pool.
+/// Whether the sleep of a host is a saving that nobody has scheduled: the host has stayed on beyond
+/// its own reasons, for its vote or for the pool.
 fn is_saving(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     let own_end = watch_of(ctx, host).own_reason_at;
@@ -236,10 +241,11 @@ fn is_overridden(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         desired.down().is_some() && record.down_since() >= record.booted.max(record.came_up);
     let postponed = ctx.ledger.uses.postponed.get(host).map(|postponement| postponement.due);
     let own_end = postponed.or(watch_of(ctx, host).own_reason_at);
-    let rests = ctx.pausing_signal(host).is_some_and(|(_, _, rest)| own_end <= Some(rest.since));
+    let is_paused_by_signal =
+        ctx.pausing_signal(host).is_some_and(|(_, _, pause)| own_end <= Some(pause.since));
     let is_set_aside = desired.left_alone.is_some() || desired.drained.is_some();
     let is_commanded = is_sent_off || desired.off_for_test_wake || is_set_aside;
-    is_commanded || rests || outage::affecting(ctx, host, None).is_some()
+    is_commanded || is_paused_by_signal || outage::affecting(ctx, host, None).is_some()
 }
 
 /// The guests on `host` that have load, and that its sleep might interrupt.
@@ -278,8 +284,9 @@ fn waits_of(ctx: &PlanContext<'_>, host: &HostName, sleep: Postponement) -> Vec<
     loaded_guests(ctx, host).into_iter().filter_map(wait).collect()
 }
 
-/// Load that is not yet use delays a sleep once: from when it was due, or from the end of the last
-/// use that delayed it. It is too late for that when guests have been stopped for the sleep.
+/// The reason to wait for a guest whose load may or may not turn out to be use. Such load delays a
+/// sleep only briefly, counted from when the sleep was due, or from the end of the last use that
+/// delayed it. It delays nothing once guests have been stopped for the sleep.
 fn while_uncertain(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
@@ -313,19 +320,21 @@ fn interrupted(ctx: &PlanContext<'_>, host: &HostName, waits: &[Wait]) -> BTreeS
     if waits.is_empty() {
         return BTreeSet::new();
     }
-    // The host that would take its guests is not on yet.
-    if is_kept(ctx, host) {
+    // No replacement for this host has been woken yet, so a trial drain would find no targets. Only
+    // the guests that can never migrate live count as interrupted.
+    if is_kept_for_guest_in_use(ctx, host) {
         let guests = waits.iter().filter_map(|wait| ctx.guest(wait.guest));
         return guests
             .filter(|guest| never_migrates_live(ctx, *guest))
             .map(|guest| guest.vmid)
             .collect();
     }
-    // Whether a needed guest keeps the host on is known only later, when other hosts are planned.
+    // Needs between guests are ignored here: they are known only when other hosts are planned.
     let departures = departures_by_rule(ctx, &mut Reservations::in_flight(ctx), host);
     let is_postponed = ctx.ledger.uses.postponed.contains_key(host);
     let is_blocked =
         departures.iter().any(|(_, departure)| departure.as_ref().is_err_and(Blocker::is_lasting));
+    // A host that will not go off anyway interrupts no guest.
     if !is_expected_to_wake(ctx, host) || (is_blocked && !is_postponed) {
         return BTreeSet::new();
     }
@@ -418,7 +427,7 @@ fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     let reasons = ctx.reasons(host);
     let only_use =
         !reasons.is_empty() && reasons.iter().all(|reason| reason.code == ReasonCode::AtWork);
-    if !only_use && !is_kept(ctx, host) {
+    if !only_use && !is_kept_for_guest_in_use(ctx, host) {
         return Vec::new();
     }
     let unread = |guest: Guest<'_>| {

@@ -86,7 +86,7 @@ fn next_to_leave(
     smallest_sufficient.or(movable.last()).map(|(_, vmid)| *vmid)
 }
 
-/// Whether a guest has left `host` so recently that its figures may still count that guest.
+/// Whether a guest has left `host` so recently that its reported load may still count that guest.
 fn has_guest_just_left(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let mut moves = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     moves.any(|placed| placed.from == *host && ctx.replan_if_future(placed.at + SHOWN_WITHIN))

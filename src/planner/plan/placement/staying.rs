@@ -2,7 +2,7 @@
 //!
 //! That is a guest whose rule does not let it stop, and one on which something depends that lasts:
 //! another such guest, a guest on a host that stays on, or the mount of such a host. The pool, the
-//! choice of the voters and the forecasts look ahead with this; the drain has the last word.
+//! choice of the voters and the forecasts look ahead with this. The drain makes its own checks.
 
 use std::collections::BTreeSet;
 
@@ -21,6 +21,11 @@ use crate::reasons::{Blocked, Guest, blocked};
 /// Says which hosts are assumed to stay on, beside those that are always on.
 pub type StaysOn<'s> = &'s dyn Fn(&HostName) -> bool;
 
+/// The [`StaysOn`] that assumes no host to stay on beside those that are always on.
+pub fn only_always_on(_host: &HostName) -> bool {
+    false
+}
+
 /// A guest that keeps `host` on, whichever other hosts are on.
 pub fn stuck_guest(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
     let may_not_stop =
@@ -29,7 +34,7 @@ pub fn stuck_guest(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
     let stuck = may_not_stop()
         .find(|guest| guest.pinned() || fallback_hosts(ctx, *guest).next().is_none())
         .or_else(|| may_not_stop().find(|guest| cannot_migrate(ctx, *guest)))
-        .or_else(|| kept_for_others(ctx, host, &|_| false));
+        .or_else(|| kept_for_others(ctx, host, &only_always_on));
     stuck.map(|guest| guest.vmid)
 }
 
@@ -44,7 +49,8 @@ pub fn stuck_after_its_start<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Opti
 
 /// Whether a running guest needs room on some host for good.
 pub fn must_run(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    guest.needs_room() && (!may_stop(ctx, guest) || lasting_need(ctx, guest, &|_| false).is_some())
+    guest.needs_room()
+        && (!may_stop(ctx, guest) || lasting_need(ctx, guest, &only_always_on).is_some())
 }
 
 /// A guest that keeps `host` on, or has it woken, because it is needed for good and cannot leave
@@ -60,9 +66,14 @@ pub fn kept_for_others<'a>(
     let is_off = !ctx.seen.is_member(host);
     ctx.guests_on(host).find(|guest| {
         let runs = !is_off && guest.status.may_run();
-        (runs || guest.record.should_run())
-            && lasting_need(ctx, *guest, stays_on).is_some()
-            && (is_off || guest.kind == GuestKind::Ct || cannot_migrate(ctx, *guest))
+        if !runs && !guest.record.should_run() {
+            return false;
+        }
+        if lasting_need(ctx, *guest, stays_on).is_none() {
+            return false;
+        }
+        // Only a VM on a host that is on can leave without an interruption, by a live migration.
+        is_off || guest.kind == GuestKind::Ct || cannot_migrate(ctx, *guest)
     })
 }
 

@@ -18,12 +18,13 @@ use crate::reasons::storage::{configured_at, is_mounted, served_by_guest};
 use crate::reasons::{Blocked, Facts, Guest, blocked};
 
 /// How often a member's report is read while its votes are in disorder.
-const DISORDER_AGAIN: Duration = Duration::from_mins(9);
+const DISORDER_READ_INTERVAL: Duration = Duration::from_mins(9);
 
 pub(in crate::plan) fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let mut found = policies_without_job(ctx.policy, ctx.seen);
     found.extend(mismatched_needs(ctx));
-    // The hosts' reports are kept only for minutes, so a finding from them would come and go.
+    // No further addresses are passed. They come from the hosts' reports, which are kept only for
+    // minutes, so a finding that relied on them would come and go.
     found.extend(undeclared_storages(ctx.policy, ctx.seen, &BTreeMap::new()));
     let doors = ctx.seen.doors.iter().map(|(holder, door)| (Door::name(holder), &door.behind));
     found.extend(doors.filter_map(|(door, target)| door_without_target(ctx, door, target)));
@@ -41,7 +42,7 @@ pub(in crate::plan) fn votes_in_disorder(ctx: &PlanContext<'_>) -> Option<Blocke
     if standing.is_some()
         && let Some(host) = &ctx.seen.seen_from
     {
-        ctx.ask_every(Question::Evidence(host.clone()), DISORDER_AGAIN);
+        ctx.ask_every(Question::Evidence(host.clone()), DISORDER_READ_INTERVAL);
     }
     let reports = ctx.seen.hosts.keys().filter_map(|host| {
         let read = ctx.seen.answers.get(&Question::Evidence(host.clone()))?;
@@ -210,7 +211,7 @@ pub fn door_without_target(facts: &Facts<'_>, door: &str, target: &DoorTarget) -
     }
 }
 
-/// Whether only the figures of PVE tell when a guest is in use.
+/// Whether only the load that PVE reports tells when a guest is in use.
 pub fn is_judged_by_load(guest: Guest<'_>) -> bool {
     use_settings(guest).is_some_and(|settings| settings.when.is_none())
 }

@@ -16,7 +16,7 @@ use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::evacuation::{
     Departure, departure_without_target, intrinsic_obstacle, may_stop,
 };
-use crate::plan::placement::staying::lasting_need;
+use crate::plan::placement::staying::{lasting_need, only_always_on};
 use crate::reasons::{Blocker, Guest, PlanResult};
 
 /// This long before a window opens or closes, the facts of its guests are read …
@@ -95,12 +95,12 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
         return None;
     }
     let host = guest.host.clone();
-    let host_sleeps = sleeps(ctx.policy, &host);
+    let host_sleeps = tier_allows_sleep(ctx.policy, &host);
     let (why, departure, need) = ctx.with_freshness(Freshness::CachedOnly, || {
         Some((
             intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps))?,
             departure_without_target(ctx, guest),
-            lasting_need(ctx, guest, &|_| false),
+            lasting_need(ctx, guest, &only_always_on),
         ))
     })?;
     let fate =
@@ -115,15 +115,12 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
 
 /// How a guest that a person asks for would keep `host` on after its lease, if it might.
 pub fn outlasts_lease(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> Option<String> {
-    if !sleeps(ctx.policy, host)
-        || guest.has_schedule()
-        || guest.preemptible()
-        || may_stop(ctx, guest)
-    {
+    let host_sleeps = tier_allows_sleep(ctx.policy, host);
+    if !host_sleeps || guest.has_schedule() || guest.preemptible() || may_stop(ctx, guest) {
         return None;
     }
     let vmid = guest.vmid;
-    let obstacle = intrinsic_obstacle(ctx, guest, targets(ctx, guest, true));
+    let obstacle = intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps));
     let remedy = "With `otherwise: shutdown` in its rule, spot shuts it down for you";
     let is_known_to_migrate = guest.status == RunState::Running && guest.facts(ctx.seen).is_some();
     match obstacle {
@@ -188,7 +185,10 @@ fn ask_about(ctx: &PlanContext<'_>, guest: Guest<'_>, hosts_near_edge: &BTreeSet
             is_near_edge && !(is_recent(stamped) && is_about_this_host)
         }
         // The agenda must know from the start whether a guest will keep its host on.
-        None => is_near_edge || (sleeps(ctx.policy, &guest.host) && !guest.may_sleep_with_host()),
+        None => {
+            is_near_edge
+                || (tier_allows_sleep(ctx.policy, &guest.host) && !guest.may_sleep_with_host())
+        }
     };
     if needs_facts {
         ctx.ask_facts(guest.vmid);
@@ -201,15 +201,15 @@ fn ask_about(ctx: &PlanContext<'_>, guest: Guest<'_>, hosts_near_edge: &BTreeSet
 
 fn may_sleep(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let frozen = ctx.left_alone(host);
-    !frozen && sleeps(ctx.policy, host)
+    !frozen && tier_allows_sleep(ctx.policy, host)
 }
 
 /// Whether its host may sleep some day, or another one is better for it.
 fn may_have_to_move(policy: &Policy, guest: Guest<'_>) -> bool {
-    !guest.template && (sleeps(policy, &guest.host) || prefers_another_host(guest))
+    !guest.template && (tier_allows_sleep(policy, &guest.host) || prefers_another_host(guest))
 }
 
-fn sleeps(policy: &Policy, host: &HostName) -> bool {
+fn tier_allows_sleep(policy: &Policy, host: &HostName) -> bool {
     policy.host(host).is_some_and(|host| host.tier != Tier::Low)
 }
 

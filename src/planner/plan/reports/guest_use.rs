@@ -30,7 +30,7 @@ pub struct GuestUse {
     pub sent_bytes_per_second: Option<u64>,
 }
 
-/// The plan is made again when one of these uses is over or reaches its limit.
+/// The guests that are in use. The plan is made again when a use is over or reaches its limit.
 pub fn guests_in_use(ctx: &PlanContext<'_>) -> BTreeMap<Vmid, GuestUse> {
     let mut in_use = BTreeMap::new();
     for guest in ctx.seen.activity.guests.keys().filter_map(|vmid| ctx.guest(*vmid)) {

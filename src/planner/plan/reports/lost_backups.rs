@@ -118,9 +118,10 @@ impl<'a> Run<'a> {
         is_left_out || pending.any(|(host, _)| *host == loss.host || !self.job.repeats)
     }
 
-    /// Whether a result may be recorded now. A loss waits until all hosts have begun, so that one
-    /// warning names the gravest. If the owner keeps the host off, it waits only until the warning
-    /// that foretold it ends, so that there is no gap between the two.
+    /// Whether a result may be recorded now. A loss is recorded only when all hosts have begun
+    /// their tasks, so that one warning names the gravest. A loss on a host that the owner keeps
+    /// off is recorded sooner: just when the advance warning of `missed_backups` ends, so that no
+    /// gap opens between the two warnings.
     fn is_final(self, result: &HostResult) -> bool {
         let after = match result {
             HostResult::Succeeded => return true,
@@ -206,7 +207,8 @@ impl<'a> Run<'a> {
         let Run { ctx, job, due } = self;
         let record = ctx.ledger.host(host);
         let was_off = is_off_since(ctx, host, due);
-        // If it went to sleep after a run that this service did not watch, only it knows the task.
+        // If the host went to sleep after a run that this service did not watch, its task can be
+        // looked up only when it is on again.
         let is_unknown = !was_off
             && ctx.ledger.backups.watched > Some(due)
             && record.off.is_some_and(|off| !off.is_unwanted());
@@ -334,20 +336,36 @@ impl<'a> Run<'a> {
     /// Whether the owner has repeated the run. With several jobs for the guests of one host,
     /// nothing shows which of them that was.
     fn was_repeated_on(self, host: &HostName) -> bool {
-        let jobs = self.ctx.ledger.backups.jobs.iter();
-        let others = jobs.filter(|job| job.enabled && job.id != self.job.id);
-        let mut others = others.map(|job| Run { job, ..self });
-        // The task of a job for one guest bears its number, so one without it is for other guests.
-        let is_for_one_guest =
-            matches!(&self.job.whose, BackupSelection::Only(named) if named.len() == 1);
-        let is_repetition = |task: &ObservedTask| {
-            let may_be_foreign =
-                || is_for_one_guest || others.clone().any(|other| other.may_have_started(task));
-            self.has_all_guests(task) && (task.guest.is_some() || !may_be_foreign())
-        };
         let mut tasks = self.ctx.seen.tasks.iter().filter(|task| self.is_followed_by(task, host));
-        tasks.any(|task| task.succeeded() == Some(true) && is_repetition(task))
-            && !others.any(|other| other.covers(host))
+        tasks.any(|task| task.succeeded() == Some(true) && self.is_repeated_by(task))
+            && !self.other_jobs().any(|other| other.covers(host))
+    }
+
+    /// Whether `task` backs up the guests of this run, and does not belong to another job.
+    fn is_repeated_by(self, task: &ObservedTask) -> bool {
+        if !self.has_all_guests(task) {
+            return false;
+        }
+        // The task names a guest, and this run has no other on that host.
+        if task.guest.is_some() {
+            return true;
+        }
+        // The task of a job for one guest bears its number, so one without it is for other guests.
+        if matches!(&self.job.whose, BackupSelection::Only(named) if named.len() == 1) {
+            return false;
+        }
+        !self.other_jobs().any(|other| other.may_have_started(task))
+    }
+
+    /// The other enabled jobs, each as if it had been due at the same time.
+    fn other_jobs(self) -> impl Iterator<Item = Run<'a>> {
+        let Run { ctx, job, due } = self;
+        let jobs = ctx.ledger.backups.jobs.iter();
+        jobs.filter(move |other| other.enabled && other.id != job.id).map(move |other| Run {
+            ctx,
+            job: other,
+            due,
+        })
     }
 
     /// Whether PVE's scheduler may have started `task` for any run of this job.
@@ -437,7 +455,8 @@ fn is_told_to_stay_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         || paused(ctx, host).is_some_and(|pause| pause.is_instruction())
 }
 
-/// Whether that command came early enough for a warning before the backup was `due`.
+/// Whether the owner froze, drained or sent off `host` early enough to be warned before the backup
+/// was `due`, or has booked that time off.
 fn was_warned_of(ctx: &PlanContext<'_>, host: &HostName, due: Timestamp) -> bool {
     let record = ctx.ledger.host(host);
     let set_aside = record.frozen().into_iter().chain(record.drained()).map(|mark| mark.since);

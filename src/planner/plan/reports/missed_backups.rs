@@ -65,7 +65,7 @@ fn missed_on_host(
     at: Timestamp,
 ) -> Vec<Blocked> {
     let drained = server_drained(ctx, host, job, at);
-    // A host that waits for the next run can only miss the one after it.
+    // A host that stays on for the next run of the job can only miss the run after that one.
     let following = waits_for_next_run(ctx, host, job)
         .then(|| BackupJob { next_run: job.run_after(at, ctx.policy.zone()), ..job.clone() });
     let job = following.as_ref().unwrap_or(job);
@@ -304,7 +304,7 @@ fn guests_asleep(
     Some(blocked!("backup_missed", host, job = job.id, at, guests, storage))
 }
 
-/// Whether a guest lies on its host while the host is off.
+/// Whether a guest stays on its host, stopped, while the host is off, instead of migrating.
 fn sleeps_with_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let is_down_already = !ctx.seen.is_member(&guest.host) || guest.status == RunState::Stopped;
     is_down_already || for_guest(ctx, guest).is_some_and(|forecast| forecast.stops)

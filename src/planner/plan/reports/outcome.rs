@@ -58,7 +58,7 @@ pub fn outcomes(ctx: &PlanContext<'_>, host: &HostName) -> Vec<(Vmid, GuestOutco
         };
         outcomes.insert(guest.vmid, outcome.unwrap_or(GuestOutcome::Unknown));
     }
-    // If one guest stays, all do, unless the host is drained.
+    // A sleep moves no guest if one has to stay. Only `spot drain` moves the others all the same.
     if !ctx.drained_by_command(host)
         && outcomes.values().any(|outcome| *outcome == GuestOutcome::Stays)
     {

@@ -38,8 +38,9 @@ fn others_could_vote(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     others.map(|other| votes_of(ctx, other)).sum::<u32>() >= quorum.open_votes
 }
 
-/// `None` for a tag or a need, which the owner has chosen. The list of problems judges the rules of
-/// the guests, as it does for any other host.
+/// The block that keeps `host` from sleeping. There is none for a stay tag or a needed guest,
+/// because the owner has chosen those. Whether a stuck guest is a problem is decided later by the
+/// list of problems, as for any other host.
 fn obstacle(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
     match lasting_obstacle(ctx, host)? {
         LastingObstacle::UnreliableWake => wake_card::obstacle(ctx, host),
@@ -54,9 +55,9 @@ fn only_carries_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     ctx.seen.is_member(host)
         && !reasons.is_empty()
         && reasons.iter().all(|reason| {
-            let has_turn =
+            let is_dearer_voter =
                 matches!(reason.source, ReasonSource::Votes) && !ctx.quorum_hosts.is_usual(host);
-            has_turn || matches!(reason.source, ReasonSource::Pool)
+            is_dearer_voter || matches!(reason.source, ReasonSource::Pool)
         })
 }
 

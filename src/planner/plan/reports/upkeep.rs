@@ -20,7 +20,7 @@ const SCRUB_OVERDUE_AFTER: Duration = Duration::from_hours(70 * 24);
 const READ_INTERVAL: Duration = Duration::from_hours(24);
 /// … and this often while a change is expected, or after a failure.
 const SHORT_READ_INTERVAL: Duration = Duration::from_mins(10);
-/// The start of a host's guests comes first.
+/// Nothing is read for this long after a host is ready, so that its guests are started first.
 const READ_AFTER_READY: Duration = Duration::from_mins(2);
 
 /// The warnings about all hosts of the policy.
@@ -92,14 +92,14 @@ fn scrub_warning(
 ) -> Option<Blocked> {
     let last_scrub = |pool: &PoolRecord| pool.scrubbed.unwrap_or(pool.first_seen);
     let is_scrubbing = record.health.running_scans().any(|(_, kind, _)| kind == ScanKind::Scrub);
-    let in_vain = settings.upkeep && is_given_up(record, Chore::Scrub, now) && !is_scrubbing;
+    let has_given_up = settings.upkeep && is_given_up(record, Chore::Scrub, now) && !is_scrubbing;
     let pools = record.health.pools.iter();
     let overdue =
-        pools.filter(|(_, pool)| in_vain || last_scrub(pool) + SCRUB_OVERDUE_AFTER <= now);
+        pools.filter(|(_, pool)| has_given_up || last_scrub(pool) + SCRUB_OVERDUE_AFTER <= now);
     let date = overdue.clone().map(|(_, pool)| last_scrub(pool)).max()?.strftime("%F");
     let pools = Vec::from_iter(overdue.map(|(name, _)| name.as_str()));
     let names = pools.join(" ");
-    if in_vain {
+    if has_given_up {
         return Some(blocked!("scrub_overdue/in_vain", host, names));
     }
     let pools = list(pools);
@@ -113,9 +113,9 @@ fn certificate_warning(
     record: &UpkeepRecord,
     now: Timestamp,
 ) -> Option<Blocked> {
-    let in_vain = settings.upkeep && is_given_up(record, Chore::Renewal, now);
+    let has_given_up = settings.upkeep && is_given_up(record, Chore::Renewal, now);
     let needs_owner = |certificate: &&Certificate| {
-        let is_left_to_owner = in_vain || certificate.pinned;
+        let is_left_to_owner = has_given_up || certificate.pinned;
         certificate.ends <= now + EXPIRY_WARNED_BEFORE
             || (is_left_to_owner && is_due(certificate, now))
     };
@@ -133,11 +133,11 @@ fn certificate_warning(
     let wake_would_help = settings.tier != Tier::Low
         && certificate.renewed_from().is_some()
         && !certificate.pinned
-        && !in_vain;
+        && !has_given_up;
     let prevention = if wake_would_help { prevention(settings) } else { String::new() };
     Some(if certificate.ends <= now {
         blocked!("certificate_ends/expired", host, date, renewal, prevention)
-    } else if in_vain {
+    } else if has_given_up {
         blocked!("certificate_ends/in_vain", host, date, renewal)
     } else {
         blocked!("certificate_ends", host, date, renewal, prevention)

@@ -19,7 +19,7 @@ use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::capacity::{Candidate, Reservations, demand};
 use crate::plan::placement::demand::Demand;
 use crate::plan::placement::evacuation::reachable;
-use crate::plan::placement::postponement::keeps_its_place;
+use crate::plan::placement::postponement::defers_replacement;
 use crate::plan::placement::staying::{must_run, stuck_guest};
 use crate::reasons::cost::{costs, saves_enough};
 use crate::reasons::schedule::{kept_off, openings};
@@ -28,7 +28,8 @@ use crate::reasons::{Blocker, CarriedGuests, Guest};
 
 /// A block that has stood for this long is not expected to end soon.
 const LASTING_BLOCK: Duration = Duration::from_mins(30);
-/// A host that is going off, or was told to, stays only if no other set is enough.
+/// Added to the cost of a host that is going off, or was told to, so that it is chosen only if no
+/// other set is enough.
 const COST_OF_GOING_OFF: u64 = 1 << 40;
 /// Hosts are exchanged at most once in this time.
 const MIN_EXCHANGE_INTERVAL: Duration = Duration::from_hours(12);
@@ -98,8 +99,9 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         stays_on: impl Fn(&HostName) -> bool,
         runs: impl Fn(Guest<'_>) -> bool,
     ) -> PoolProblem<'s, 'a> {
-        // The drain has the last word: a host that it cannot empty stays on, although the pool sees
-        // room for its guests. If the pool sees none either, the host remains a choice.
+        // A host whose drain has been stuck for a while stays on, even if the pool sees room for
+        // its guests elsewhere. So the problem is solved once, and set up again with those stuck
+        // hosts kept on that the solution would have let sleep.
         let problem = PoolProblem::keeping(ctx, &stays_on, &runs, &BTreeSet::new());
         let is_drain_stuck =
             |host: &HostName| has_lasted(ctx, host, |code| *code == BlockCode::GuestStays);
@@ -132,7 +134,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         for host in on {
             if stays_on(host) && ctx.open_to_guests(host) {
                 base.insert(host);
-            } else if !kept.contains(host) && !is_held(ctx, host) {
+            } else if !kept.contains(host) && !is_kept_on_by_obstacle(ctx, host) {
                 options.push(host);
             } else if may_take_guests(ctx, host) {
                 base.insert(host);
@@ -232,7 +234,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
                 return false;
             }
         }
-        !replaced.into_iter().any(|host| keeps_its_place(self.ctx, host))
+        !replaced.into_iter().any(|host| defers_replacement(self.ctx, host))
     }
 
     /// The hosts of a set that the pool keeps on, with what each of them carries.
@@ -297,12 +299,15 @@ fn was_started_lately(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// Whether no inhibitor would keep a host on.
 pub fn is_uninhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
+    // The host may still have guests, so the inhibitors of a drained host do not apply yet.
+    let is_drained = false;
     // The cached answers are checked first, so that a known inhibitor is not read again every time.
-    let cached = ctx.with_freshness(Freshness::Cached, || inhibitors(ctx, host, settings, false));
+    let cached =
+        ctx.with_freshness(Freshness::Cached, || inhibitors(ctx, host, settings, is_drained));
     if cached.iter().any(|blocker| *blocker != Blocker::AwaitingData) {
         return false;
     }
-    ctx.with_freshness(Freshness::Fresh, || inhibitors(ctx, host, settings, false)).is_empty()
+    ctx.with_freshness(Freshness::Fresh, || inhibitors(ctx, host, settings, is_drained)).is_empty()
 }
 
 /// Whether the pool may give guests to a host: nobody has sent it off or drained it.
@@ -318,7 +323,7 @@ fn has_lasted(ctx: &PlanContext<'_>, host: &HostName, kind: impl Fn(&BlockCode) 
 }
 
 /// Whether something other than room keeps a host on.
-fn is_held(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+fn is_kept_on_by_obstacle(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
     let keeps_host_on = |code: &BlockCode| {
         !matches!(code, BlockCode::GuestStays | BlockCode::ZfsScan)

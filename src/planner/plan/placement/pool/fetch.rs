@@ -39,7 +39,8 @@ fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
     }
     let since = match cause {
         StopCause::WithHost => {
-            // Without the loss of its host, it would be running there or on another one.
+            // The guest is fetched only if a regular sleep of its host would have left it running,
+            // there or on another host.
             (!guest.may_sleep_with_host() || belongs_elsewhere(ctx, guest)).then_some(stopped.at)
         }
         _ if guest.has_schedule() => None,
@@ -52,10 +53,12 @@ fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
         return None;
     }
     let stopped_with_host = cause == StopCause::WithHost;
-    // Once the host is back, a guest that does not start does not keep it on.
     let is_due = match (record.off, record.came_up) {
+        // Only a host that was lost is woken, not one that was meant to go off.
         (Some(off), _) if stopped_with_host => off.is_unwanted(),
+        // The host is woken once: not if it has gone off after the guest became due.
         (Some(off), _) => off.at < since,
+        // The host is back. A guest that does not start keeps it on only for a while.
         (None, came_up) => came_up.is_some_and(|at| stopped.at < at && ctx.now < at + FETCH_WITHIN),
     };
     let guests = if stopped_with_host { GuestScope::None } else { GuestScope::Only(guest.vmid) };

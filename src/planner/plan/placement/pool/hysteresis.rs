@@ -19,10 +19,12 @@ use crate::reasons::{Blocked, blocked};
 
 /// A host is woken to replace a dearer one when that has been possible for this long.
 const EXCHANGE_AFTER: Duration = Duration::from_mins(5);
-/// Room counts when it has lasted for this long. If it is expected to last, guests move then.
+/// When the other hosts have had room for this long, the host counts as spare. If the room is
+/// expected to last, its guests move then.
 const ROOM_COUNTS_AFTER: Duration = Duration::from_mins(10);
-/// Otherwise it must outlast a lunch break, and the usual break by a few minutes.
+/// If the room is not expected to last, the guests move only when it has outlasted a lunch break …
 const SHORTEST_BREAK: Duration = Duration::from_mins(65);
+/// … and has lasted this much longer than it usually does at that time of day.
 const BEYOND_USUAL_BREAK: Duration = Duration::from_mins(5);
 
 /// Why the pool needs a host.
@@ -129,13 +131,14 @@ fn while_spare(
         return PoolVerdict::default();
     };
     let room_since = period.until.unwrap_or(since);
-    let is_helper = ctx.policy.when_full_rules(host).next().is_some();
-    let may_linger = is_on(ctx, host) && !kept_off(ctx, host) && (is_helper || !replaced);
+    let may_linger = may_linger(ctx, host, replaced);
     let until = gathers_at(ctx, host, room_since);
     let lingers = may_linger && ctx.replan_if_future(until);
     let period_is_open = period.until.is_none();
-    let period_ends =
-        period_is_open && (!lingers || !ctx.replan_if_future(room_since + ROOM_COUNTS_AFTER));
+    // While the host lingers, the journal ends its period only once the room has lasted, so that a
+    // short dip in the load does not count as a break.
+    let awaits_lasting_room = || lingers && ctx.replan_if_future(room_since + ROOM_COUNTS_AFTER);
+    let period_ends = period_is_open && !awaits_lasting_room();
     // If the host has been off since that period, it is now on for another reason.
     let stays_on = lingers && (period_is_open || is_on_for_pool(ctx, host));
     let on = OnForPool { need: PoolNeed::Past, since: period.from, until: Some(until) };
@@ -146,9 +149,19 @@ fn while_spare(
     }
 }
 
+/// Whether a host that the pool no longer needs may stay on for a while, in case the need returns.
+fn may_linger(ctx: &PlanContext<'_>, host: &HostName, replaced: bool) -> bool {
+    if !is_on(ctx, host) || kept_off(ctx, host) {
+        return false;
+    }
+    // A host that another has replaced goes at once, unless `when_full:` could wake it again.
+    let is_helper = ctx.policy.when_full_rules(host).next().is_some();
+    is_helper || !replaced
+}
+
 /// When the guests of `host` are gathered elsewhere, if they have had room since `room_since`.
 fn gathers_at(ctx: &PlanContext<'_>, host: &HostName, room_since: Timestamp) -> Timestamp {
-    // Only a helper would be woken again.
+    // The longer waits below avoid waking a host again soon, which only `when_full:` would do.
     if ctx.policy.when_full_rules(host).next().is_none() {
         return room_since + ROOM_COUNTS_AFTER;
     }
@@ -167,7 +180,7 @@ fn gathers_at(ctx: &PlanContext<'_>, host: &HostName, room_since: Timestamp) -> 
     }
 }
 
-/// Whether a host is on for the pool, or has waited since then for room to last.
+/// Whether the pool needs a host, or needed it during this boot and still lets it linger.
 pub fn is_on_for_pool(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     let Some(period) = record.on_periods.last() else { return false };

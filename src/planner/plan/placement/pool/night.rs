@@ -18,8 +18,8 @@ use crate::reasons::{Blocked, Blocker, CarriedGuests, ReasonSource};
 pub struct Carrier {
     pub host: HostName,
     pub carries: CarriedGuests,
-    /// One of these guests, with what depends on it, or what it would miss on another host that it
-    /// prefers.
+    /// Why the host cannot sleep, told of one of the guests that it carries: what depends on that
+    /// guest, or what the guest would lack on another host that it prefers.
     pub obstacle: Option<(Vmid, Blocked)>,
 }
 
@@ -62,7 +62,7 @@ fn carrying_stuck_guest(guest: Vmid) -> CarriedGuests {
     CarriedGuests { guests: vec![guest], full: Vec::new(), bytes: 0 }
 }
 
-/// The first obstacle of guests that do not stay for lack of room.
+/// What keeps the first of the carried guests on its host. `None` if the cause is lack of room.
 fn obstacle(
     ctx: &PlanContext<'_>,
     carries: &CarriedGuests,

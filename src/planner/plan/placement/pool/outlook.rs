@@ -16,7 +16,7 @@ use super::stay::{
 };
 use crate::ledger::{AttemptKind, Lease, OnKind, Postponement, SHORTEST_SLEEP};
 use crate::plan::context::PlanContext;
-use crate::plan::placement::staying::{kept_for_others, stuck_after_its_start};
+use crate::plan::placement::staying::{kept_for_others, only_always_on, stuck_after_its_start};
 use crate::plan::state::HostState;
 use crate::reasons::activity::use_state;
 use crate::reasons::in_use::{self, USUAL_WAIT_AT_MOST};
@@ -84,11 +84,13 @@ pub struct ForeseenStay {
 /// How a stay counts when the voters are chosen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trust {
-    /// From this time on it may earn its host a turn with the vote.
+    /// From this time on, the stay may earn its host a turn with the vote.
     From(Timestamp),
-    /// It earns no turn, but its host keeps a vote that it has.
+    /// The stay does not get its host the vote, but lets it keep a vote that it has.
     KeepsVote,
+    /// A person may switch the host off at any moment: it was switched on or rebooted manually.
     PowerButton,
+    /// The stay has no bearing on the votes.
     Ignored,
 }
 
@@ -335,8 +337,10 @@ fn obstacle(ctx: &PlanContext<'_>, host: &HostName) -> Option<(OnKind, String)> 
 
 /// The hosts that need a storage or a guest of `server`.
 fn users(ctx: &PlanContext<'_>, server: &HostName) -> Vec<HostName> {
-    let has_needed_guest = kept_for_others(ctx, server, &|_| true).is_some()
-        && kept_for_others(ctx, server, &|_| false).is_none();
+    // A guest of `server` is needed if all hosts are on, but not by those that are always on.
+    let all_hosts = |_: &HostName| true;
+    let has_needed_guest = kept_for_others(ctx, server, &all_hosts).is_some()
+        && kept_for_others(ctx, server, &only_always_on).is_none();
     let users = ctx.policy.hosts().keys().filter(|user| {
         keeps_server_on(ctx, user, server)
             || (has_needed_guest && kept_for_others(ctx, server, &|on| on == *user).is_some())

@@ -44,7 +44,7 @@ pub fn margin_without(ctx: &PlanContext<'_>, host: &HostName) -> Option<Margin> 
 /// This happens with the journal of an older version, which lacks the entries of the pool.
 pub fn inherited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
-    // The notice before a sleep is given just because no reason is known.
+    // A notice does not count: it announces the sleep of a host that has no reason to be on.
     let has_reason = ctx.reasons(host).iter().any(|reason| reason.source != ReasonSource::Notice);
     let unexplained = record.on_periods.last().is_none() && !has_reason && !ctx.is_leaving(host);
     let hosts = helper_rules(ctx, host).flat_map(|when| &when.hosts).collect();
@@ -71,7 +71,8 @@ pub fn need(ctx: &PlanContext<'_>, host: &HostName) -> Option<PoolNeed> {
     }
     let record = ctx.ledger.host(host);
     let waits_to_run = |guest: Guest<'_>| ctx.should_run(guest) && !guest.preemptible();
-    // Until they run again, nothing shows whether they have room elsewhere.
+    // While the guests of a lost host are stopped, nothing shows whether they would have room
+    // elsewhere, so the pool goes on needing that host.
     let lost =
         record.off.is_some_and(|off| off.is_unwanted()) && ctx.guests_on(host).any(waits_to_run);
     if lost && record.on_periods.open().is_some() {
@@ -81,13 +82,13 @@ pub fn need(ctx: &PlanContext<'_>, host: &HostName) -> Option<PoolNeed> {
 }
 
 /// Whether `helper` would be of use: the hosts in `when` are full, a guest there may go to it, and
-/// none of them is about to help first.
+/// none of those hosts is itself a helper that is about to be woken.
 fn would_relieve(ctx: &PlanContext<'_>, helper: &HostName, when: &WhenFull) -> bool {
     let may_go_to_helper =
         |guest: Guest<'_>| may_help(ctx, guest, helper) && !never_fits(ctx, guest, helper);
     full(ctx, when)
         && when.hosts.iter().any(|host| ctx.guests_on(host).any(may_go_to_helper))
-        && !when.hosts.iter().any(|host| comes_first(ctx, host, when))
+        && !when.hosts.iter().any(|host| is_woken_first(ctx, host, when))
 }
 
 /// Whether `helper` has no room for a guest even if nothing is promised to others.
@@ -98,7 +99,7 @@ fn never_fits(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> boo
 }
 
 /// Whether `host` is off and will be woken to help others of `when`.
-fn comes_first(ctx: &PlanContext<'_>, host: &HostName, when: &WhenFull) -> bool {
+fn is_woken_first(ctx: &PlanContext<'_>, host: &HostName, when: &WhenFull) -> bool {
     let record = ctx.ledger.host(host);
     let can_be_woken = record.hold.is_none() && record.failure(AttemptKind::Wake).is_none();
     let helps_the_same_hosts =

@@ -1,4 +1,5 @@
-//! How long a host stays on without its vote: whether the vote can be entrusted to it for nothing.
+//! How long a host would stay on without the vote. For that time, giving it the vote costs no
+//! power.
 
 use std::time::Duration;
 
@@ -10,13 +11,13 @@ use super::choice::is_kept_by_tag;
 use super::overflow::is_helper;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::evacuation::may_stop;
-use crate::plan::placement::staying::{kept_for_others, stuck_guest};
+use crate::plan::placement::staying::{kept_for_others, only_always_on, stuck_guest};
 use crate::reasons::wake_card::is_expected_to_wake;
 use crate::reasons::{Guest, Reason, ReasonSource};
 
-/// A vote is handed over only for this long or more.
+/// The shortest turn with the vote: a dearer host gets the vote only if it stays on for this long.
 pub const TURN_LASTS: Duration = Duration::from_hours(2);
-/// Two reports of the same boot differ by less.
+/// Two readings of the time of the same boot differ by less than this.
 const SAME_BOOT_WITHIN: Duration = Duration::from_mins(1);
 
 /// How long a host is expected to stay on without a vote, from the shortest to the longest.
@@ -71,11 +72,12 @@ impl Stay {
         if stays_indefinitely(ctx, host) {
             return Stay { expected: ExpectedStay::Indefinitely, until: None };
         }
-        let expected = match (longest, is_long_inhibited(ctx, host)) {
-            (Some(_), true) => ExpectedStay::TwoHoursOrMore,
-            (Some(longest), false) => longest,
-            (None, true) => ExpectedStay::Inhibited,
-            (None, false) => ExpectedStay::NoReason,
+        let is_inhibited = is_long_inhibited(ctx, host);
+        let expected = match longest {
+            Some(_) if is_inhibited => ExpectedStay::TwoHoursOrMore,
+            Some(longest) => longest,
+            None if is_inhibited => ExpectedStay::Inhibited,
+            None => ExpectedStay::NoReason,
         };
         if helping.is_some() {
             return Stay { expected, until: None };
@@ -103,10 +105,11 @@ fn stay_for(
 ) -> ExpectedStay {
     let end = fixed_end(reason);
     let outlasts_handover = end.is_none_or(|end| ctx.replan_if_future(end - handover_takes));
-    let outlasts_turn = end.is_none_or(|end| end >= ctx.now + TURN_LASTS) && reason.lasts(ctx.now);
+    let lasts_two_hours =
+        end.is_none_or(|end| end >= ctx.now + TURN_LASTS) && reason.lasts(ctx.now);
     if is_manual(reason) || was_rebooted_in(ctx, host, reason) {
         if outlasts_handover { ExpectedStay::PowerButton } else { ExpectedStay::Briefly }
-    } else if outlasts_turn && is_trusted(ctx, reason) {
+    } else if lasts_two_hours && is_trusted(ctx, reason) {
         ExpectedStay::TwoHoursOrMore
     } else if outlasts_handover {
         ExpectedStay::BeyondHandover
@@ -115,7 +118,8 @@ fn stay_for(
     }
 }
 
-/// How long a host stays on that relieves full hosts now. Nobody knows the end of that.
+/// The stay of a helper that is on because other hosts are full. Its end is unknown, so it counts
+/// as long only when it has lasted for two hours.
 fn stay_as_helper(ctx: &PlanContext<'_>, host: &HostName) -> Option<ExpectedStay> {
     let period = ctx.ledger.host(host).on_periods.open()?;
     if !is_helper(ctx, host) {
@@ -197,7 +201,7 @@ pub fn lasting_obstacle<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<La
     // A guest with windows of its own keeps its host on only until they close, unless another
     // one needs it.
     if guest.has_schedule() || may_stop(ctx, guest) {
-        kept_for_others(ctx, host, &|_| false).map(|_| LastingObstacle::NeededGuest)
+        kept_for_others(ctx, host, &only_always_on).map(|_| LastingObstacle::NeededGuest)
     } else {
         Some(LastingObstacle::StuckGuest(guest))
     }

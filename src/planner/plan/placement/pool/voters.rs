@@ -4,8 +4,8 @@
 //! Every member votes in corosync. A host "has the vote", or is a *voter*, if `spot` relies on it
 //! for the quorum and therefore keeps it on. The hosts that are always on or that `quorum.voters`
 //! names are fixed voters (`reasons/votes.rs`); only the rest are chosen here. The *usual* voters
-//! are the cheapest that suffice. A dearer host that is on anyway takes a *turn*, so that a usual
-//! voter can sleep.
+//! are the cheapest that suffice. A dearer host that is on anyway takes a *turn with the vote*, so
+//! that a usual voter can sleep.
 //!
 //! The choice is made in four steps, one file each:
 //!
@@ -50,7 +50,8 @@ pub fn choose(ctx: &mut PlanContext<'_>) -> StageOutput {
         if let Some(handover) = handover::next_handover(ctx, &candidates, &choice, voter) {
             announce_handover(ctx, voter, &handover);
         }
-        // It must not begin to go off before the next plan finds it in the journal.
+        // `reasons/votes.rs` learns of a new voter only in the next plan, from the journal. Until
+        // then this reason keeps the host from being drained.
         if !ctx.wanted(voter) {
             let reason = Reason::new(ReasonSource::Votes, coded!(REASONS, "votes"), ctx.now);
             ctx.add_reason(voter, reason);
@@ -86,7 +87,7 @@ fn is_missing_voter(ctx: &PlanContext<'_>, candidates: &Candidates<'_>, host: &H
         && !candidates.voters.contains(host)
 }
 
-/// Writes the end of its turn and its successors into the reason of a voter.
+/// Writes into the reason of a voter when it will pass the vote on, and to which hosts.
 fn announce_handover(ctx: &mut PlanContext<'_>, voter: &HostName, handover: &Handover) {
     let Some(desired) = ctx.desired.get_mut(voter) else { return };
     let successors = &handover.successors;

@@ -1,4 +1,4 @@
-//! The hosts from which the voters are chosen, and whether hosts may take turns at all.
+//! The hosts from which the voters are chosen, and whether hosts may take turns with the vote.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,9 +36,9 @@ pub struct Candidates<'a> {
     pub free: Hosts<'a>,
     /// The hosts that are ready or may be woken, the cheapest first.
     pub by_cost: Vec<&'a HostName>,
-    /// What it costs to keep each host on: its watts, or a figure for its tier.
+    /// What it costs to keep each host on: its watts, or an estimate by its tier.
     pub costs: BTreeMap<&'a HostName, u64>,
-    /// How long before the end of its turn a voter begins to pass the vote on.
+    /// How long a handover takes. A voter begins one this long before its own reasons end.
     pub handover_takes: Duration,
 }
 
@@ -103,8 +103,9 @@ impl<'a> Candidates<'a> {
         });
     }
 
-    /// The hosts that have the vote in place of a usual voter that is `on` and could have it, and
-    /// did not take it for a turn of two hours. No more votes are given back than have returned.
+    /// The dearer voters that only stand in for a usual voter which is `on` again. One that was
+    /// given a regular turn with the vote does not count. Only as many are returned as the usual
+    /// voters that are back can replace with their votes.
     fn find_stand_ins(&self, ctx: &PlanContext<'_>, on: &[(&'a HostName, Stay)]) -> Hosts<'a> {
         let quorum = &ctx.quorum_hosts;
         let returned = Vec::from_iter(on.iter().map(|(host, _)| *host).filter(|host| {
@@ -121,7 +122,8 @@ impl<'a> Candidates<'a> {
         let mut stand_ins = Hosts::new();
         let mut votes_given_back = 0;
         for (host, stay) in dearer_voters {
-            let replaced = returned.iter().filter(|usual| !rests_for_a_turn(ctx, usual, stay));
+            let replaced =
+                returned.iter().filter(|usual| !was_relieved_for_a_turn(ctx, usual, stay));
             if votes_given_back < replaced.map(|usual| votes_of(ctx, usual)).sum() {
                 votes_given_back += votes_of(ctx, host);
                 stand_ins.insert(host);
@@ -158,8 +160,9 @@ impl<'a> Candidates<'a> {
         }
     }
 
-    /// Whether a host is to be off until a named time, and could not give the vote back after its
-    /// lease, because only a cheaper host is woken for that.
+    /// Whether the vote would keep a host on through a pause with a named end. Say it was woken
+    /// during `spot down --for`: after that lease it could pass the vote on only if a cheaper host
+    /// were woken, and none of the present voters is cheaper.
     fn would_stay_on_in_its_pause(&self, ctx: &PlanContext<'_>, host: &HostName) -> bool {
         let record = ctx.ledger.host(host);
         (record.pause_has_named_end() || record.booked_off_until(ctx.now).is_some())
@@ -172,16 +175,16 @@ impl<'a> Candidates<'a> {
     }
 }
 
-/// Whether a usual voter has passed its vote on since it came up, to a host whose `stay` then had
-/// two hours or more to go.
-fn rests_for_a_turn(ctx: &PlanContext<'_>, usual: &HostName, stay: Stay) -> bool {
+/// Whether a `usual` voter was relieved by a host that takes a regular turn with the vote: it has
+/// passed the vote on since it came up, and that host's `stay` then had two hours or more to go.
+fn was_relieved_for_a_turn(ctx: &PlanContext<'_>, usual: &HostName, stay: Stay) -> bool {
     let Some(&passed) = ctx.ledger.voters.passed.get(usual) else { return false };
     ctx.ledger.host(usual).since <= Some(passed)
         && stay.until.is_some_and(|until| until >= passed + TURN_LASTS)
 }
 
-/// Whether a host may have the vote only for a while. Whoever shuts such a host down manually costs
-/// the cluster its quorum until a stand-in has booted. That must be harmless: no watchdog of the HA
+/// Whether hosts may take turns with the vote. If somebody shuts such a voter down manually, the
+/// cluster has no quorum until a stand-in has booted. That must be harmless: no watchdog of the HA
 /// manager runs, a stand-in is woken, and its vote restores the quorum.
 pub fn turns_are_safe(ctx: &PlanContext<'_>) -> bool {
     if ctx.ledger.plain_majority.is_none()

@@ -60,17 +60,17 @@ pub fn vote_cost(host: &ReadyHost, turns_allowed: bool) -> VoteCost {
         // A host that is frozen or was sent off gets no vote, but a frozen voter keeps its own.
         _ if host.instruction.is_some() && !is_voter => VoteCost::Unsuitable,
         _ if host.instruction == Some(Instruction::LeaveAlone) => VoteCost::Free,
-        // A host that can never go off takes the vote, even where hosts take no turns.
+        // A host that can never go off takes the vote, even if turns with the vote are not allowed.
         Indefinitely => VoteCost::Free,
-        // A host that stays on for two hours or more takes a turn.
+        // A host that stays on for two hours or more takes a turn with the vote.
         TwoHoursOrMore | Inhibited if turns_allowed => VoteCost::Free,
         // A host that is on for less, or for its power button, replaces no cheaper voter.
         TwoHoursOrMore | BeyondHandover | PowerButton | Briefly if is_newcomer => {
             VoteCost::Unsuitable
         }
-        // Without turns the vote stays with the cheapest hosts.
+        // If turns with the vote are not allowed, it stays with the cheapest hosts.
         _ if !turns_allowed => VoteCost::KeepsItOn,
-        // A stand-in gives the vote back.
+        // A stand-in counts with its power, so that the usual voter gets the vote back.
         _ if host.role == Role::StandIn => VoteCost::KeepsItOn,
         // A voter keeps the vote until it is time to wake the cheaper host.
         BeyondHandover if is_voter => VoteCost::Free,

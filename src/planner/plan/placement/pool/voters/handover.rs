@@ -12,7 +12,7 @@ use crate::reasons::cost::saves_enough;
 pub struct Handover {
     /// `None` while the successors are late.
     pub at: Option<Timestamp>,
-    /// Their names, for a sentence.
+    /// The names of the hosts that take the vote over, as a list for a sentence.
     pub successors: String,
 }
 

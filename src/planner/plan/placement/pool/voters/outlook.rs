@@ -1,4 +1,4 @@
-//! Which hosts will be on for their votes at later times, by the turns that can be foreseen.
+//! Which hosts will be on for their votes at later times, as far as that can be foreseen.
 //!
 //! At each edge of a window or a lease it asks [`vote_cost`], as the plan will when that time
 //! comes. Each plan keeps the few facts that this needs, so that others can look ahead when they
@@ -13,7 +13,7 @@ use spot_policy::Policy;
 
 use super::candidates::turns_are_safe;
 use super::cost::{Instruction, ReadyHost, Role, VoteCost, vote_cost};
-use super::search::Precedence;
+use super::search::{Precedence, VoteClaim};
 use crate::ledger::OnKind;
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::pool::hysteresis::without_starts_until;
@@ -38,6 +38,7 @@ pub struct VoteOutlook {
     candidates: Vec<FutureVoter>,
     /// The votes that the chosen ones must have together.
     open_votes: u32,
+    /// Whether dearer hosts may take turns with the vote.
     turns_allowed: bool,
 }
 
@@ -101,7 +102,7 @@ impl RankedCandidate<'_> {
     }
 
     /// Whether it would have the vote during a window or a lease of its own.
-    fn takes_a_turn(&self) -> bool {
+    fn votes_during_own_stay(&self) -> bool {
         let has_end = self.stay.has_own_reason() && self.stay != ExpectedStay::Indefinitely;
         matches!(self.priority, VoterPriority::Free(_)) && has_end
     }
@@ -119,13 +120,15 @@ impl VoteOutlook {
         self.candidates.iter().filter(|voter| voter.is_stuck).map(|voter| &voter.host)
     }
 
-    /// The usual voters that have the vote, although it is the turn of another host that is on.
+    /// The usual voters that still have the vote, although another host is on that should have
+    /// taken it over.
     pub fn unrelieved_voters(&self, ctx: &PlanContext<'_>) -> Vec<&HostName> {
         if !self.turns_allowed {
             return Vec::new();
         }
         let unhindered = self.clone().without_obstacles();
-        // The last hours of a turn would be too short to begin one.
+        // The stages begin two hours ago. A host with less than two hours left would not be given
+        // the vote now, but may have been due to get it earlier.
         let stages = unhindered.stages(ctx.policy, self.now - TURN_LASTS, Ending::Early);
         let present = stages.take_while(|stage| stage.from <= self.now).last();
         let due = present.map(|stage| stage.voters).unwrap_or_default();
@@ -206,7 +209,8 @@ impl VoteOutlook {
 
     /// The hosts that are expected to have the vote `at` that time without a window or a lease.
     pub fn voters_at(&self, policy: &Policy, at: Timestamp) -> Vec<&HostName> {
-        // Turns of more than a few hours ago matter only among hosts that cost about the same.
+        // Who had the vote more than a few hours before `at` matters only among hosts that cost
+        // about the same, because there the vote stays where it is. Otherwise fewer stages suffice.
         let has_equals =
             self.candidates.windows(2).any(|pair| !saves_enough(pair[0].cost, pair[1].cost));
         let from = if !self.turns_allowed {
@@ -305,7 +309,7 @@ impl VoteOutlook {
             votes += voter.votes;
             stage.voters.push(&voter.host);
             stage.on.push(&voter.host);
-            if !candidate.takes_a_turn() {
+            if !candidate.votes_during_own_stay() {
                 stage.on_for_vote.push(&voter.host);
             }
         }
@@ -332,6 +336,7 @@ impl VoteOutlook {
             let Some(mut priority) = state.priority(&ready, voter.cost, self.turns_allowed) else {
                 continue;
             };
+            // `spot down` on a cheap voter is no reason to wake a dearer host that would be off.
             let stays_off = || !was_on && !ready.is_usual_voter && state.reasons().is_empty();
             if is_cheaper_voter_sent_off && stays_off() {
                 priority = VoterPriority::LastResort;
@@ -411,6 +416,14 @@ impl CandidateState<'_> {
         self.outlook.quiet_until(self.policy, self.host, self.at)
     }
 
+    /// Whether the vote alone may keep the host on, or have it woken.
+    fn may_be_on_for_vote(&self) -> bool {
+        if self.is_paused() {
+            return false;
+        }
+        self.was_on || self.may_be_woken()
+    }
+
     /// Whether its quiet hours and its `starts_a_day` allow a wake for its vote.
     fn may_be_woken(&self) -> bool {
         let has_starts_left = self.without_starts_until.is_none_or(|until| until <= self.at);
@@ -439,6 +452,8 @@ impl CandidateState<'_> {
         let reasons = self.reasons();
         let stays = reasons.iter().map(|(end, trust)| self.expected_stay(*end, *trust));
         let stay = stays.max().unwrap_or_default();
+        // As in `stays_indefinitely`, an obstacle does not count while a person may switch the host
+        // off at any moment.
         let is_distrusted = reasons.iter().any(|(_, trust)| {
             *trust == Trust::PowerButton || matches!(*trust, Trust::From(from) if self.at < from)
         });
@@ -461,12 +476,12 @@ impl CandidateState<'_> {
 
     /// How a reason that lasts until `end` counts for the vote.
     fn expected_stay(&self, end: Timestamp, trust: Trust) -> ExpectedStay {
-        // A turn begins a little before the edge, so exactly two hours are enough to begin one. A
-        // host that has the vote already needs more.
+        // A host is woken a little before its window or lease begins, so one of exactly two hours
+        // is enough to get the vote. A host that has the vote already needs more than two hours.
         let margin = if self.was_voter { Duration::from_secs(1) } else { Duration::ZERO };
-        let turn_ends = self.at + TURN_LASTS + margin;
+        let two_hours_later = self.at + TURN_LASTS + margin;
         match trust {
-            Trust::From(from) if from <= self.at && turn_ends <= end => {
+            Trust::From(from) if from <= self.at && two_hours_later <= end => {
                 ExpectedStay::TwoHoursOrMore
             }
             Trust::From(_) | Trust::KeepsVote => ExpectedStay::BeyondHandover,
@@ -497,14 +512,17 @@ impl CandidateState<'_> {
         }
         let vote_cost = vote_cost(host, turns_allowed);
         if vote_cost == VoteCost::Free {
-            let precedence =
-                Precedence::of(self.was_voter, host.is_usual_voter, host.stay.is_long());
-            return Some(VoterPriority::Free(precedence));
+            let claim = VoteClaim {
+                is_voter: self.was_voter,
+                is_usual: host.is_usual_voter,
+                stays_long: host.stay.is_long(),
+            };
+            return Some(VoterPriority::Free(claim.precedence()));
         }
         if host.instruction == Some(Instruction::LeaveAlone) {
             return Some(VoterPriority::Unsuitable);
         }
-        if !is_on && (self.is_paused() || (!self.was_on && !self.may_be_woken())) {
+        if !is_on && !self.may_be_on_for_vote() {
             return None;
         }
         Some(if vote_cost == VoteCost::KeepsItOn {
@@ -523,8 +541,8 @@ impl CandidateState<'_> {
         edges.extend(self.quiet_until());
         edges.extend(self.without_starts_until);
         for (end, trust) in self.reasons() {
-            let too_short_for_a_turn = end - TURN_LASTS;
-            edges.extend([end, too_short_for_a_turn]);
+            let two_hours_before_end = end - TURN_LASTS;
+            edges.extend([end, two_hours_before_end]);
             if let Trust::From(trusted) = trust {
                 edges.push(trusted);
             }

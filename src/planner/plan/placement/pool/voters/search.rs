@@ -1,6 +1,6 @@
 //! The search for the cheapest set of hosts that has the votes and carries the guests.
 
-use std::cell::OnceCell;
+use std::cell::{Cell, OnceCell};
 
 use spot_model::{HostName, Question};
 
@@ -10,7 +10,7 @@ use crate::plan::placement::capacity::is_any_guest_arriving;
 use crate::plan::placement::pool::cheapest::cheapest;
 use crate::plan::placement::pool::choice::{PoolProblem, is_uninhibited};
 use crate::plan::placement::pool::stay::TURN_LASTS;
-use crate::plan::placement::postponement::keeps_its_place;
+use crate::plan::placement::postponement::defers_replacement;
 use crate::plan::placement::staying::{kept_for_others, possible_disk_users};
 use crate::reasons::Guest;
 use crate::reasons::activity::use_state;
@@ -30,25 +30,40 @@ pub struct VoterChoice<'a> {
 /// The cheapest choice of voters. A host gives up its vote only if it could then go off.
 pub fn best_choice<'a>(ctx: &PlanContext<'a>, candidates: &Candidates<'a>) -> VoterChoice<'a> {
     let mut free = candidates.free.clone();
-    // A handover that has begun is finished.
+    // Once a host has been woken to take a vote over, an inhibitor or a guest in use on the present
+    // voter does not cancel that handover.
     let handover_has_begun = !ctx.ledger.voters.called.is_empty();
     loop {
         let choice = VoteSearch::new(ctx, candidates, &free).choose();
         if handover_has_begun {
             return choice;
         }
-        // An inhibitor or a guest in use would keep this voter on without its vote, so it costs
-        // nothing either.
-        let inhibited = candidates.voters.difference(&choice.next_voters).copied().find(|host| {
-            let has_own_reason = candidates.ready[*host].expected.has_own_reason();
-            let is_inhibited = || !has_own_reason && !is_uninhibited(ctx, host);
-            // A usual voter that is still on does not begin a sleep for the last minutes of a use.
-            let is_ending = candidates.stand_ins.contains(*host) && !is_used_now(ctx, host);
-            !free.contains(*host) && (is_inhibited() || (!is_ending && keeps_its_place(ctx, host)))
-        });
-        let Some(inhibited) = inhibited else { return choice };
-        free.insert(inhibited);
+        let mut relieved = candidates.voters.difference(&choice.next_voters).copied();
+        let still_on = relieved
+            .find(|host| !free.contains(*host) && stays_on_without_vote(ctx, candidates, host));
+        let Some(still_on) = still_on else { return choice };
+        // Replacing this voter would save nothing, so the search is repeated with it as free.
+        free.insert(still_on);
     }
+}
+
+/// Whether an inhibitor or a guest in use would keep `voter` on after it has passed its vote on.
+fn stays_on_without_vote(
+    ctx: &PlanContext<'_>,
+    candidates: &Candidates<'_>,
+    voter: &HostName,
+) -> bool {
+    // Inhibitors matter only if the voter would go off now, which it does without a reason.
+    let has_own_reason = candidates.ready[voter].expected.has_own_reason();
+    if !has_own_reason && !is_uninhibited(ctx, voter) {
+        return true;
+    }
+    // The guests of this stand-in have gone quiet, so their use is about to end. If it kept the
+    // vote, the usual voter would go off, only to be woken again a few minutes later.
+    if candidates.stand_ins.contains(voter) && !is_used_now(ctx, voter) {
+        return false;
+    }
+    defers_replacement(ctx, voter)
 }
 
 fn is_used_now(ctx: &PlanContext<'_>, host: &HostName) -> bool {
@@ -70,24 +85,33 @@ pub enum Precedence {
     /// A voter that stays on for two hours or more remains one, a usual voter first.
     UsualVoterThatStays,
     VoterThatStays,
-    /// Otherwise the vote returns to a usual voter that is on anyway, so that this does not sleep
-    /// for a short time.
+    /// Otherwise the vote returns to a usual voter that is on anyway. That host would else go off,
+    /// and be woken for the vote again within two hours.
     UsualVoterThatVotes,
     UsualVoter,
     Voter,
     Other,
 }
 
-impl Precedence {
-    /// `is_usual` says that the host is a usual voter, and is on anyway.
-    pub fn of(is_voter: bool, is_usual: bool, stays_long: bool) -> Precedence {
-        match (is_voter, is_usual) {
-            (true, true) if stays_long => Precedence::UsualVoterThatStays,
-            (true, false) if stays_long => Precedence::VoterThatStays,
-            (true, true) => Precedence::UsualVoterThatVotes,
-            (false, true) => Precedence::UsualVoter,
-            (true, false) => Precedence::Voter,
-            (false, false) => Precedence::Other,
+/// The facts about a host that decide its [`Precedence`].
+pub struct VoteClaim {
+    pub is_voter: bool,
+    /// The host is a usual voter, and is on anyway.
+    pub is_usual: bool,
+    /// The host stays on for two hours or more.
+    pub stays_long: bool,
+}
+
+impl VoteClaim {
+    pub fn precedence(&self) -> Precedence {
+        if !self.is_voter {
+            if self.is_usual { Precedence::UsualVoter } else { Precedence::Other }
+        } else if self.stays_long {
+            if self.is_usual { Precedence::UsualVoterThatStays } else { Precedence::VoterThatStays }
+        } else if self.is_usual {
+            Precedence::UsualVoterThatVotes
+        } else {
+            Precedence::Voter
         }
     }
 }
@@ -101,6 +125,9 @@ struct VoteSearch<'s, 'a> {
     options: Vec<&'a HostName>,
     /// Worked out only if a set is tried for which guests would have to move.
     room: OnceCell<PoolProblem<'s, 'a>>,
+    /// Set when a set of hosts was judged by room that is not known for sure, because guests are
+    /// moving or their configurations are being read. The result of the search is then discarded.
+    has_used_uncertain_room: Cell<bool>,
 }
 
 impl<'s, 'a> VoteSearch<'s, 'a> {
@@ -110,7 +137,14 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         free: &'s Hosts<'a>,
     ) -> VoteSearch<'s, 'a> {
         let options = candidates.by_cost.iter().copied().filter(|host| !free.contains(host));
-        VoteSearch { ctx, candidates, free, options: options.collect(), room: OnceCell::new() }
+        VoteSearch {
+            ctx,
+            candidates,
+            free,
+            options: options.collect(),
+            room: OnceCell::new(),
+            has_used_uncertain_room: Cell::new(false),
+        }
     }
 
     fn choose(&self) -> VoterChoice<'a> {
@@ -123,8 +157,7 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         let voters = self.voters_among(&kept_on);
         let mut choice = VoterChoice { next_voters: voters.clone(), voters, called: Hosts::new() };
         self.call_cheaper_hosts(&kept_on, &mut choice);
-        // While guests move or their configurations are being read, their room is not known.
-        if self.room.get().is_some_and(|room| !room.certain || is_any_guest_arriving(self.ctx)) {
+        if self.has_used_uncertain_room.get() {
             return self.unchanged();
         }
         choice
@@ -143,8 +176,9 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         }
     }
 
-    /// Calls hosts that are off if they save a tenth compared with those that are `kept_on`. A host
-    /// that may not come is still called, and so is the next cheapest.
+    /// Calls hosts that are off if they cost a tenth less than those that are `kept_on`. If the
+    /// cheapest host may not come up, for example because its last wake failed, it is called all
+    /// the same, and a second round also calls the cheapest that is expected to come.
     fn call_cheaper_hosts(&self, kept_on: &Hosts<'a>, choice: &mut VoterChoice<'a>) {
         for among in [Among::All, Among::ReadyOrReachable] {
             let cheaper = self.cheapest_set(among, &Hosts::new());
@@ -197,14 +231,16 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         with_taken(kept, &open, &taken)
     }
 
-    /// The cost of a host in the search. None is woken in place of one that costs about the same.
+    /// The cost of a host in the search. A host that is on gets a discount, so that no host is
+    /// woken to replace one that costs about the same.
     fn weight(&self, host: &HostName) -> u64 {
         let is_on = self.candidates.is_ready(host) || is_called(self.ctx, host);
         weighted(self.candidates.costs[host], is_on)
     }
 
-    /// A host keeps the servers of its storages on, and the hosts of the guests that its own need.
-    /// So a set pays for those of them that are `open` to the choice.
+    /// Whether `set` includes every `open` host that it would keep on anyway: the servers of its
+    /// storages, and the hosts of guests that its own guests need. A set without them would look
+    /// cheaper than it is.
     fn contains_its_servers(&self, set: &Hosts<'a>, open: &[&'a HostName]) -> bool {
         let mut left_out = open.iter().filter(|host| !set.contains(**host));
         let stays_on = |host: &HostName| set.contains(host) || self.takes_guests_anyway(host);
@@ -220,8 +256,14 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
 
     fn carries_the_guests(&self, set: &Hosts<'a>) -> bool {
         let mut left_out = self.options.iter().filter(|host| !set.contains(*host));
-        left_out.all(|host| self.ctx.runs_no_guest(host))
-            || self.room.get_or_init(|| self.measure_room()).has_room(set)
+        if left_out.all(|host| self.ctx.runs_no_guest(host)) {
+            return true;
+        }
+        let room = self.room.get_or_init(|| self.measure_room());
+        if !room.certain || is_any_guest_arriving(self.ctx) {
+            self.has_used_uncertain_room.set(true);
+        }
+        room.has_room(set)
     }
 
     fn measure_room(&self) -> PoolProblem<'s, 'a> {
@@ -268,7 +310,7 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         let stays_long =
             self.candidates.ready.get(host).is_some_and(|stay| stay.expected.is_long());
         let is_usual = self.ctx.quorum_hosts.is_usual(host) && self.free.contains(host);
-        Precedence::of(is_voter, is_usual, stays_long)
+        VoteClaim { is_voter, is_usual, stays_long }.precedence()
     }
 }
 
