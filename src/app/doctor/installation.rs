@@ -92,18 +92,11 @@ async fn repository(config: &Config, checks: &mut DoctorFindings) {
     let mut results = checks.start("repository", format!("git ls-remote, for {place}"));
     match branch.check_remote().await {
         Ok(()) => results.good("repository", format!("{place} can be reached")),
-        Err(trouble) => match trouble.split_once("; ") {
-            Some((why, remedy)) => results.fault(
-                "repository",
-                format!("{place} cannot be reached: {why}"),
-                remedy.to_string(),
-            ),
-            None => results.fault(
-                "repository",
-                format!("{place} cannot be reached: {trouble}"),
-                "check `policies` in spot.yaml, and the network",
-            ),
-        },
+        Err(error) => results.fault(
+            "repository",
+            format!("{place} cannot be reached: {}", error.cause()),
+            error.remedy().unwrap_or("check `policies` in spot.yaml, and the network"),
+        ),
     }
     if branch.transport().is_insecure() && branch.signers.is_none() {
         results.warning(

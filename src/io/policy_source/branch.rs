@@ -205,9 +205,10 @@ impl Branch {
     }
 
     /// For `spot doctor`: checks that the remote has the branch, without fetching it.
-    pub async fn check_remote(&self) -> Result<(), String> {
+    pub async fn check_remote(&self) -> Result<(), MirrorError> {
         let mirror = Mirror { branch: self, folder: PathBuf::new() };
-        mirror.remote_digits().await.map(|_| ()).map_err(|trouble| trouble.describe())
+        mirror.remote_digits().await?;
+        Ok(())
     }
 
     fn environment(&self) -> Vec<(&'static str, OsString)> {

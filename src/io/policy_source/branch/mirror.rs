@@ -32,6 +32,14 @@ pub struct MirrorError {
 }
 
 impl MirrorError {
+    pub fn cause(&self) -> &str {
+        &self.sentence
+    }
+
+    pub fn remedy(&self) -> Option<&'static str> {
+        if self.remedy.is_empty() { None } else { Some(self.remedy) }
+    }
+
     pub fn describe(&self) -> String {
         match self.remedy {
             "" => self.sentence.clone(),

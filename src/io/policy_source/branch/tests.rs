@@ -9,6 +9,7 @@ use std::process::Command;
 use spot_policy::text::LARGEST_FILE_BYTES;
 use tempfile::TempDir;
 
+use super::super::program::GitError;
 use super::super::{PolicyOrigin, PolicySource};
 use super::mirror::NEWEST;
 use super::*;
@@ -588,5 +589,13 @@ fn the_last_fetched_commit_can_be_inspected_even_if_invalid() {
     let gone =
         Branch::new(&home.work().display().to_string(), "gone", ".", Duration::from_secs(60));
     let told = now(gone.unwrap().check_remote()).unwrap_err();
-    assert!(told.contains("the repository has no branch `gone`"), "{told}");
+    assert!(told.cause().contains("the repository has no branch `gone`"), "{told:?}");
+}
+
+#[test]
+fn a_complaint_of_git_with_a_semicolon_is_not_taken_for_a_remedy() {
+    let complaint = "RPC failed; curl 28 Operation timed out";
+    let failed = GitError::Exited { code: Some(128), complaint: complaint.to_owned() };
+    let error = MirrorError::from(failed);
+    assert_eq!((error.cause(), error.remedy()), (complaint, None));
 }
