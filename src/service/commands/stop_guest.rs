@@ -40,12 +40,7 @@ impl CommandContext<'_> {
         let is_request =
             |lease: &Lease| lease.guest == Some(vmid) && lease.origin != LeaseOrigin::Start;
         for (host, lease) in self.ledger.leases().filter(|(_, lease)| is_request(lease)) {
-            // The sender of a wake-up packet is an address, and nobody who has to be told.
-            accepted.entries.push(if lease.origin == LeaseOrigin::Knock {
-                lease.ended(host, format!("{by} ended it"), None)
-            } else {
-                self.end_lease(host, lease, by)
-            });
+            accepted.entries.push(self.end_lease(host, lease, by));
             if lease.by == by {
                 accepted.sentences.push(format!("your request no longer keeps {host} on").into());
             } else {
@@ -82,6 +77,8 @@ impl CommandContext<'_> {
             ("the HA manager controls it".into(), IN_PVE)
         } else if let Some(storage) = guest.served_storages().first() {
             (format!("it serves the storage {storage}"), IN_PVE)
+        } else if !users.is_empty() {
+            (format!("it is needed by {users}"), "first stop the guests that need it")
         } else if !guest.record.started_on_request || guest.record.runs().is_none() {
             let why = "spot did not start it on request, but it came up with its host, by a policy \
                        or in PVE";
@@ -90,8 +87,6 @@ impl CommandContext<'_> {
             && self.seen.guest_facts(vmid).is_some_and(|config| config.onboot)
         {
             ("it starts at boot on a host that is always on".into(), IN_PVE)
-        } else if !users.is_empty() {
-            (format!("it is needed by {users}"), "first stop the guests that need it")
         } else if let Some(lock) = guest.busy_lock() {
             (format!("it is locked ({lock})"), "try again when that task has ended")
         } else if !guest.status.can_shut_down() {

@@ -85,6 +85,18 @@ fn yes_does_not_stop_the_guest_of_spot_of_the_qdevice_or_of_a_storage() {
 }
 
 #[test]
+fn down_names_the_running_guest_that_needs_this_one() {
+    let more = "guests:
+  - { vmid: 104, kind: ct, name: database, host: host1 }
+  - { vmid: 105, kind: ct, name: wiki, host: host1 }";
+    let rules = "guests:\n  - { match: { name: wiki }, needs: [104] }";
+    let home = Home::of(&WORLD.replace("guests:", more), &POLICY.replace("guests:", rules));
+    let _service = home.service();
+    let (code, _, err) = home.spot(&["down", "--guest", "database", "--yes"]);
+    assert!(code == 1 && err.contains("it is needed by") && !err.contains("in PVE"), "{err}");
+}
+
+#[test]
 fn a_booking_names_its_length_the_guests_that_stop_and_the_host_that_votes_instead() {
     let wiki = "guests:\n  - { vmid: 203, kind: ct, name: wiki, host: host2 }";
     let world = WORLD.replace("votes: 3", "votes: 1").replace(", state: off", "");
