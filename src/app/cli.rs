@@ -124,7 +124,7 @@ pub enum ClusterCommand {
     Down(DownArgs),
     /// Take back your `spot up`, `spot down` or `spot drain`, or a booking
     Undo(UndoArgs),
-    /// End your lease, or the pause or drain of a host
+    /// End a host's drain, or else your leases and anybody's pause
     Release(UndoArgs),
     /// Move all guests off a host, and keep it on and empty
     #[command(alias = "empty")]
