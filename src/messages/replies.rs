@@ -24,6 +24,7 @@ pub const ROWS: &[Row] = &[
     ("others/stand", "{host} stays on for {leases}", ""),
     ("replaces", "this replaces {earlier}", ""),
     ("undo/lease", "{host} stays on for {lease}", ""),
+    ("undo/lease_overruled", "{lease} does not come back, because {pause} came later", ""),
     (
         "undo/lease_lost",
         "{lease} does not come back, because {host} has not stayed on. To take a new one: [spot up {host}]",
@@ -114,7 +115,11 @@ pub const ROWS: &[Row] = &[
         "{host} was shut down manually, and not by a command of {by}",
         "to let it follow its schedule again: [spot undo {host} --yes]",
     ),
-    ("only_others", "{host} is on only for {leases}", "to end that too: [spot undo {host} --yes]"),
+    (
+        "only_others",
+        "you have nothing to end for {host}, and ending {leases} needs a confirmation",
+        "to confirm it: [spot undo {host} --yes]",
+    ),
     ("in_use", "{host} is on for {leases}", "[spot undo {host}] first"),
     ("in_use/others", "{host} is on for {leases}", "[spot undo {host} --yes] first"),
     ("in_use/drained", "{host} is drained", "[spot undrain {host}] first"),

@@ -173,8 +173,10 @@ impl CommandContext<'_> {
         for booking in bookings.filter(|booking| !has_own || booking.by == requester.by) {
             let Lease { by, since, .. } = booking;
             if !has_own && !requester.confirmed {
-                let leases = format!("{by} has booked {host} from {since:.0}");
-                return Err(refused!("only_others", host, leases));
+                return Err(CommandReply::refused(
+                    format!("the booking by {by} for {host} from {since:.0} is not yours"),
+                    format!("to cancel it all the same: spot release {host} --yes"),
+                ));
             }
             accepted.entries.push(booking.unbooked(host, format!("{} ended it", requester.by)));
             let sentence = format!("the booking by {by} for {host} from {since:.0} is cancelled");

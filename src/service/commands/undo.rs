@@ -171,8 +171,16 @@ impl CommandContext<'_> {
         } else if !is_set_aside && self.standing_pauses(host).all(|other| other == pause) {
             accepted.sentences.push(text!(REPLIES, "release/pause", host));
         }
+        // A later `spot down` of another user would have ended the same leases.
+        let later_down = self
+            .standing_pauses(host)
+            .find(|other| other.is_command() && other.since > pause.since);
         for mut lease in self.restorable_leases(host, pause.number()) {
-            if is_still_on {
+            if let Some(later_down) = later_down {
+                let lease = describe_lease(host, &lease, requester.by);
+                let pause = describe_pause(host, later_down, requester.by);
+                accepted.sentences.push(text!(REPLIES, "undo/lease_overruled", lease, pause));
+            } else if is_still_on {
                 let warning = self.outage_warning(host, lease.guest, requester.confirmed)?;
                 accepted.sentences.extend(warning);
                 lease.tag.is_restored = true;

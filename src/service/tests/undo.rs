@@ -73,6 +73,27 @@ async fn the_pauses_of_two_users_stand_side_by_side() {
 }
 
 #[tokio::test]
+async fn undo_of_a_down_brings_back_no_lease_against_a_later_down() {
+    let mut home = with_host3_on().await;
+    home.ask_as(down_for(2), true).await;
+    home.later(60).await;
+    home.ask_by("carl", down_for(1), false).await;
+    let reply = said(home.ask(undo()).await.0);
+    assert!(reply.contains("does not come back, because carl's pause"), "{reply}");
+    assert!(home.holders().is_empty());
+    assert_eq!(home.host3().pauses.len(), 1);
+}
+
+#[tokio::test]
+async fn a_refused_undo_names_the_lease_of_another_user_and_no_reason_of_the_host() {
+    let mut home = with_host3_on().await;
+    let CommandReply::Refused { sentence, .. } = home.ask(undo()).await.0 else {
+        panic!("anna has nothing to undo");
+    };
+    assert!(sentence.starts_with("you have nothing to end for host3, and ending bert's lease"));
+}
+
+#[tokio::test]
 async fn undo_of_a_second_drain_leaves_the_first_and_the_earlier_lease() {
     let mut home = with_host3_on().await;
     home.ask_as(drain("host3"), true).await;
