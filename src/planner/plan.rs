@@ -248,7 +248,8 @@ fn report_in_every_turn(
 ) {
     reports::lost_backups::report(ctx, collected, &mut plan.findings);
     plan.findings.extend(reports::watchdog::report(ctx));
-    plan.coming_sleeps = hosts::coming_sleeps::report(ctx, &before.coming_sleeps);
+    plan.coming_sleeps =
+        hosts::coming_sleeps::report(ctx, &plan.vote_outlook, &before.coming_sleeps);
     plan.ahead = ahead::estimates(ctx);
     plan.in_use = reports::guest_use::guests_in_use(ctx);
     plan.findings.extend(crate::reasons::sending::constant_senders(ctx));

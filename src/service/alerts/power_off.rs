@@ -27,6 +27,8 @@ enum Prospect<'s> {
     ReasonEnds,
     /// Its guests will have no other place once all windows and leases have ended.
     MayCarryGuests,
+    /// The cluster is expected to need its vote by then.
+    MayGetVote,
     /// Its power-off would have to wait for this block.
     MayWait(BlockView),
     /// One of its guests cannot leave.
@@ -59,7 +61,10 @@ pub fn announced_power_off(host: &HostView, status: &Status) -> Option<(Timestam
         Prospect::NoLongerNeeded | Prospect::ReasonEnds => {
             Some((announcement.end, announcement.confirmed_after()))
         }
-        Prospect::MayCarryGuests | Prospect::MayWait(_) | Prospect::GuestStays { .. } => None,
+        Prospect::MayCarryGuests
+        | Prospect::MayGetVote
+        | Prospect::MayWait(_)
+        | Prospect::GuestStays { .. } => None,
     }
 }
 
@@ -148,6 +153,8 @@ impl<'s> Announcement<'s> {
             Prospect::MayWait(block)
         } else if self.status.night.iter().any(|carrier| carrier.host == *name) {
             Prospect::MayCarryGuests
+        } else if self.status.coming_sleeps.get(name).is_some_and(|sleep| sleep.may_get_vote) {
+            Prospect::MayGetVote
         } else if self.reason.code == ReasonCode::Notice {
             Prospect::NoLongerNeeded
         } else {
@@ -198,6 +205,9 @@ impl<'s> Announcement<'s> {
             Prospect::MayCarryGuests => to_keep_on(format!(
                 "{name} is due to be powered off at {until}, but it may have to stay on for guests \
                  that no other host can take"
+            )),
+            Prospect::MayGetVote => to_keep_on(format!(
+                "{name} is due to be powered off at {until}, but it may have to stay on for its vote"
             )),
             Prospect::MayWait(block) => to_keep_on(format!(
                 "{name} is not needed after {until}, but its power-off may have to wait: {}",

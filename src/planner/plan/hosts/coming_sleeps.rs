@@ -14,6 +14,7 @@ use super::undone::may_evict_again;
 use crate::ledger::NOTICE_BEFORE_SLEEP;
 use crate::plan::constraints::inhibit::{backup_soon_at, inhibitors};
 use crate::plan::context::PlanContext;
+use crate::plan::placement::pool::VoteOutlook;
 use crate::reasons::load::SPIKES_DELAY_AT_MOST;
 use crate::reasons::{
     Blocked, Blocker, DesiredState, Facts, PlanResult, Reason, ReasonSource, desires, in_use,
@@ -39,6 +40,8 @@ pub struct ComingSleep {
     /// The power-off comes within half an hour after the end of a window, so at about the usual
     /// time.
     pub follows_window: bool,
+    /// The host is expected to have the vote by then, which would keep it on.
+    pub may_get_vote: bool,
     next_read: Timestamp,
     /// Set while answers are missing.
     asked_at: Option<Timestamp>,
@@ -46,7 +49,13 @@ pub struct ComingSleep {
 
 impl ComingSleep {
     fn new(verdict: SleepVerdict, next_read: Timestamp) -> ComingSleep {
-        ComingSleep { verdict, follows_window: false, next_read, asked_at: None }
+        ComingSleep {
+            verdict,
+            follows_window: false,
+            may_get_vote: false,
+            next_read,
+            asked_at: None,
+        }
     }
 }
 
@@ -61,7 +70,11 @@ pub enum SleepVerdict {
 
 pub type ComingSleeps = BTreeMap<HostName, ComingSleep>;
 
-pub(in crate::plan) fn report(ctx: &PlanContext<'_>, before: &ComingSleeps) -> ComingSleeps {
+pub(in crate::plan) fn report(
+    ctx: &PlanContext<'_>,
+    voters: &VoteOutlook,
+    before: &ComingSleeps,
+) -> ComingSleeps {
     // Looking ahead goes through the whole cluster, so hosts with the same end share the result.
     let mut scheduled = BTreeMap::new();
     let sleeps = ctx.policy.hosts().keys().filter_map(|host| {
@@ -73,7 +86,8 @@ pub(in crate::plan) fn report(ctx: &PlanContext<'_>, before: &ComingSleeps) -> C
             judge_sleep(ctx, host, end, before.get(host))?
         };
         let follows_window = follows_window(ctx, host, end);
-        Some((host.clone(), ComingSleep { follows_window, ..sleep }))
+        let may_get_vote = voters.voters_at(ctx.policy, end).contains(&host);
+        Some((host.clone(), ComingSleep { follows_window, may_get_vote, ..sleep }))
     });
     sleeps.collect()
 }
