@@ -44,6 +44,8 @@ pub(super) fn required(problem: &Problem, status: &Status) -> Proof {
         Proof::GuestRuns if runs() && guest_waits => Proof::HostSeen,
         Proof::GuestRuns if runs() => Proof::NotFound,
         Proof::DoorListens if !is_closed() => Proof::NotFound,
+        // The door listens all along, but its guest would not start.
+        Proof::DoorListens if refuses_its_guest(problem, status) => Proof::GuestRuns,
         proof => proof,
     };
     let delays_sleep = should_be_off && (problem.code.keeps_on() || guest_waits);
@@ -62,7 +64,13 @@ pub(super) fn ending(
     stopped: &[GuestView],
 ) -> Option<Ending> {
     let host = host_of(problem, status);
-    let guest = guest_of(problem, &status.guests).or_else(|| guest_of(problem, stopped));
+    let vmid = if is_about_guest_of_door(proof, problem) {
+        let Some(door) = door_of(problem, status) else { return Some(Ending::Dropped) };
+        door.guest
+    } else {
+        problem.guest
+    };
+    let guest = status.guests.iter().chain(stopped).find(|guest| Some(guest.vmid) == vmid);
     if problem.fault && host.is_some_and(|host| host.state.is_in_transition()) {
         return None;
     }
@@ -76,7 +84,7 @@ pub(super) fn ending(
         return Some(Ending::Dropped);
     }
     let is_removed =
-        (problem.host.is_some() && host.is_none()) || (problem.guest.is_some() && guest.is_none());
+        (problem.host.is_some() && host.is_none()) || (vmid.is_some() && guest.is_none());
     let was_never_raised = problem.raised.is_none();
     let Verdict { is_solved, is_dropped } = verdict(proof, problem, guest, last_found, status);
     if is_solved {
@@ -86,6 +94,16 @@ pub(super) fn ending(
     } else {
         None
     }
+}
+
+fn refuses_its_guest(problem: &Problem, status: &Status) -> bool {
+    problem.code == BlockCode::DoorUnusable
+        && door_of(problem, status)
+            .is_some_and(|door| door.state == DoorState::Refused && door.guest.is_some())
+}
+
+fn is_about_guest_of_door(proof: Proof, problem: &Problem) -> bool {
+    problem.code == BlockCode::DoorUnusable && proof == Proof::GuestRuns
 }
 
 /// What a status says about the proof of a problem. If both are true, the problem is solved.
