@@ -52,7 +52,7 @@ fn an_end_repeats_the_sentence_that_was_sent() {
 
 #[test]
 fn the_problem_of_a_door_is_over_when_its_guest_runs_again() {
-    const NAS_STARTED_AT_MINUTE: u64 = 24 * 60 + 30;
+    const NAS_STARTED_AT_MINUTE: u64 = 24 * 60 + 10;
     let ends = lines("door-works-again-when-its-guest-can-start", "(over) door app wakes nothing");
     let [(minute, _)] = &ends[..] else { panic!("{ends:?}") };
     assert!(*minute >= NAS_STARTED_AT_MINUTE, "{ends:?}");

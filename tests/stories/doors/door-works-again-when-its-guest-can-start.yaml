@@ -26,7 +26,7 @@ begins: Mon 15:00
 events:
   - { at: "Mon 19:55", stop_guest: 110 }
   - { at: "Mon 21:00", door: { name: app, from: 192.168.1.40 } }
-  - { at: "Tue 15:30", start_guest: 110 }
+  - { at: "Tue 15:10", start_guest: 110 }
 ends: Tue 16:30
 expect:
   - { at: "Tue 16:00", running: [110, 111] }
