@@ -9,7 +9,7 @@ use spot_model::HostName;
 use spot_model::operation::{OperationEvent, OperationId, OperationStage, Outcome};
 use spot_model::request::{Request, RequestResult};
 use spot_planner::ledger::Entry;
-use spot_planner::status::{ClusterHistory, EntryKind, EntryView, ServiceTrouble, Who};
+use spot_planner::status::{ClusterHistory, EntryKind, EntryView, GuestNames, ServiceTrouble, Who};
 
 use crate::journal::{HistoryFilter, Journal, JournalError, StoredEntry};
 
@@ -102,6 +102,8 @@ pub struct HistorySearch {
     pub operation: Option<OperationId>,
     /// All must occur in the sentence or its subject, regardless of case.
     pub words: Vec<String>,
+    /// Entries name a guest by its number, so a word that is its name also finds that number.
+    pub guest_names: GuestNames,
     /// Only entries older than this one.
     pub before: Option<u64>,
     /// The maximum number of results.
@@ -129,7 +131,7 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
     let words: Vec<String> = criteria.words.iter().map(|word| word.to_lowercase()).collect();
     let has_all_words = |view: &EntryView| {
         let text = format!("{} {}", view.who, view.sentence).to_lowercase();
-        words.iter().all(|word| text.contains(word))
+        words.iter().all(|word| text.contains(word) || names_guest(&text, word, criteria))
     };
     let mut found = SearchResults { before: criteria.before, ..SearchResults::default() };
     for _ in 0..PAGES_PER_SEARCH {
@@ -159,6 +161,15 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
         }
     }
     Ok(found)
+}
+
+/// Whether `text` has the number of a guest that is called `name`.
+fn names_guest(text: &str, name: &str, criteria: &HistorySearch) -> bool {
+    let mut called = criteria.guest_names.iter().filter(|(_, own)| own.eq_ignore_ascii_case(name));
+    called.any(|(vmid, _)| {
+        let number = vmid.to_string();
+        text.split(|letter: char| !letter.is_ascii_alphanumeric()).any(|word| word == number)
+    })
 }
 
 /// What happened to every host since `from`, for the timeline.

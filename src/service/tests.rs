@@ -428,6 +428,28 @@ fn the_history_of_an_operation_is_found_by_its_number() {
     assert_eq!(search(&path, &by_word).unwrap().entries.len(), 1);
 }
 
+#[test]
+fn a_search_for_the_name_of_a_guest_finds_the_entries_with_its_number() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("journal.db");
+    let mut store = Journal::open(&path, "home", "host1").unwrap();
+    let stop = |vmid| Entry::GuestStopRequested {
+        guest: spot_model::Vmid(vmid),
+        host: "host3".into(),
+        by: "anna".into(),
+        returns: false,
+    };
+    store.record(start(), &[stop(203), stop(1203)]).unwrap();
+
+    let by_name = HistorySearch {
+        words: vec!["Games".into()],
+        guest_names: [(spot_model::Vmid(203), "games".into())].into(),
+        limit: 100,
+        ..HistorySearch::default()
+    };
+    assert_eq!(search(&path, &by_name).unwrap().entries.len(), 1);
+}
+
 /// The part scripts rely on: names and nulls.
 #[tokio::test]
 async fn the_status_has_all_documented_fields() {

@@ -52,6 +52,7 @@ pub(super) async fn page(
         host: (!wanted.host.is_empty()).then(|| HostName::new(wanted.host.as_str())),
         operation: wanted.words.split_whitespace().find_map(operation_of),
         words: words.take(WORDS).map(str::to_owned).collect(),
+        guest_names: ctx.guest_names().clone(),
         before,
         limit: A_PAGE,
     };

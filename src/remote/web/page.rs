@@ -251,6 +251,10 @@ impl<'a> PageContext<'a> {
         self.names.get(&guest).map(String::as_str)
     }
 
+    pub(super) fn guest_names(&self) -> &GuestNames {
+        &self.names
+    }
+
     /// The time of the last observation, with the time zone that the page uses.
     fn clock(&self) -> Markup {
         let at = self.local.at(self.status().at);
