@@ -111,9 +111,10 @@ fn goes_off_soon(status: &Status, host: &HostView) -> Option<Timestamp> {
 pub(super) fn button(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let (label, meaning) = advice!(PAGE, "hour");
     html! {
-        @if let Some(session) = &ctx.session && goes_off_soon(ctx.status(), host).is_some() {
+        @if let Some(session) = &ctx.session && let Some(goes_off) = goes_off_soon(ctx.status(), host) {
             form.hour method="post" action={ (host_path(&host.name)) "/hour" } {
                 input type="hidden" name="form" value=(session.form);
+                input type="hidden" name="goes_off" value=(goes_off.to_string());
                 button type="submit" title=(meaning) {
                     (label) span.unseen { " for " (plain(host.name.as_str())) }
                 }
@@ -148,6 +149,8 @@ struct HourForm {
     /// The CSRF token of the session.
     #[serde(default)]
     form: String,
+    /// The end that the card has shown. A second click thus asks for the same hour as the first.
+    goes_off: Option<Timestamp>,
 }
 
 async fn press_button(
@@ -164,7 +167,10 @@ async fn press_button(
     let Some(host) = ctx.status().hosts.iter().find(|host| host.name.as_str() == name) else {
         return actions::nothing_there();
     };
-    let goes_off = goes_off_soon(ctx.status(), host);
+    let goes_off = match given.goes_off {
+        Some(shown) => Some(shown.min(ctx.status().at + OFFERED_BEFORE_SLEEP)),
+        None => goes_off_soon(ctx.status(), host),
+    };
     let command = Command::AnotherHour { host: host.name.clone(), goes_off };
     match accepted(&ctx, actions::put(&web, command, &session.by).await) {
         Ok(_) => Redirect::to(&format!("{}?{PRESSED}", host_path(&host.name))).into_response(),

@@ -880,19 +880,23 @@ async fn a_card_offers_another_hour_after_the_login() {
         assert_eq!(fixture.post("/host/host3/hour", &cookie, "form=wrong").await.status, 403);
 
         let mut asks = std::mem::replace(&mut fixture.asks, mpsc::channel(1).1);
-        let service = async {
-            let Submission { command, reply_to, .. } = asks.recv().await.unwrap();
-            let taken = CommandReply::Accepted { sentences: Vec::new(), follow: Vec::new() };
-            reply_to.unwrap().send(taken).unwrap();
-            command
+        let shown = format!("form={form}&goes_off={}", goes_off.unwrap());
+        let mut press = async |body: &str| {
+            let service = async {
+                let Submission { command, reply_to, .. } = asks.recv().await.unwrap();
+                let taken = CommandReply::Accepted { sentences: Vec::new(), follow: Vec::new() };
+                reply_to.unwrap().send(taken).unwrap();
+                command
+            };
+            let (answer, command) =
+                tokio::join!(fixture.post("/host/host3/hour", &cookie, body), service);
+            (answer.status, command)
         };
-        let body = format!("form={form}");
-        let (answer, command) =
-            tokio::join!(fixture.post("/host/host3/hour", &cookie, &body), service);
-        assert_eq!(
-            (answer.status, command),
-            (303, Command::AnotherHour { host: "host3".into(), goes_off })
-        );
+        let expected = (303, Command::AnotherHour { host: "host3".into(), goes_off });
+        assert_eq!(press(&format!("form={form}")).await, expected);
+        // The second click of a double click arrives when the host's end has moved.
+        fixture.publications.send_replace(published("host3"));
+        assert_eq!(press(&shown).await, expected);
     };
     LocalSet::new().run_until(work).await;
 }
