@@ -397,7 +397,9 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host2'").await;
         browser.until(&format!("!document.querySelector(\"{ends}\")")).await;
-        // A tab that was left open with that form ends no newer lease.
+        browser.goto(&home.url("/ask/down/host2")).await;
+        let old_turn_off = browser.script(FORM_FIELDS).await;
+        // A tab that was left open with one of these forms ends no newer lease.
         browser.goto(&home.url("/ask/up/host2?hours=2&because=games")).await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host2'").await;
@@ -407,6 +409,12 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
         );
         browser.script(&again).await;
         browser.until("window.answered").await;
+        let again = format!(
+            "fetch('/ask/down/host2', {{ method: 'POST', body: new URLSearchParams({old_turn_off}) }})\
+             .then(answer => answer.text()).then(page => window.askedAgain = page)"
+        );
+        browser.script(&again).await;
+        browser.until("window.askedAgain.includes('Nothing has been done yet')").await;
         browser.goto(&home.url("/host/host2")).await;
         browser.loads("(games)").await;
     });

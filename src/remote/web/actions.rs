@@ -442,11 +442,10 @@ async fn ask(
     } else {
         // The button confirms the effect only on the people and for the time listed beside it.
         let shown = preview(&web, command.clone(), &session.by).await;
-        let others = others(&shown);
-        if !others.is_empty() && others != given.others || !given.times_were_shown() {
+        if ends_more_than_was_shown(&action, &given, &shown) || !given.times_were_shown() {
             return confirmation(&ctx, session, &action, &given, &shown);
         }
-        if others.is_empty() {
+        if others(&shown).is_empty() {
             command = command.clone().leaving_others().unwrap_or(command);
         }
     }
@@ -516,6 +515,26 @@ pub(super) async fn put(web: &Web, ask: Command, by: &str) -> Result<CommandRepl
             "The history shows whether it did.".to_owned(),
         ))),
     }
+}
+
+/// Whether the action would now affect other people, or end an instruction, in a way that the page
+/// with the button did not show.
+fn ends_more_than_was_shown(
+    action: &Action,
+    given: &ActionForm,
+    preview: &Result<CommandReply, ServiceTrouble>,
+) -> bool {
+    let others = others(preview);
+    if !others.is_empty() && others != given.others {
+        return true;
+    }
+    // A booking replaces only its user's booking for the same time, as a double click does.
+    if matches!(action, Action::Book(..)) || !given.from.is_empty() {
+        return false;
+    }
+    let Some(shown) = &given.ends else { return false };
+    let was_shown = |name: &str| shown.split_whitespace().any(|known| known == name);
+    !ends(preview).split_whitespace().all(was_shown)
 }
 
 /// The reasons of other people who need the host.
@@ -608,6 +627,11 @@ fn effects_section(
                 p.note role="status" {
                     "Nothing has been done yet. This preview now uses the time you entered. "
                     "Check it, and confirm."
+                }
+            } @else if !given.form.is_empty() && ends_more_than_was_shown(asked, given, shown) {
+                p.note role="status" {
+                    "Nothing has been done yet, because something has changed since the page was "
+                    "shown. Check the new preview, and confirm."
                 }
             }
             (what_happens(ctx, asked, shown))
