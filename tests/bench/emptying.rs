@@ -142,7 +142,7 @@ impl Instance {
             .iter()
             .map(|bytes_per_second| Link { bytes_per_second: *bytes_per_second, at_once })
             .collect();
-        let network = Network { links: &links, each: None, overhead: Duration::ZERO };
+        let network = Network { links: &links, speed_limit: None, overhead: Duration::ZERO };
         let transfer =
             |job: &Job| Transfer { from: job.from, to: job.to, bytes: job.bytes, class: 0 };
         self.simulate(true, |waiting, running| {
