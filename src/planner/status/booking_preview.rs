@@ -13,6 +13,7 @@ use spot_policy::Serves;
 use super::Agenda;
 use super::backup_runs::{later_runs, with_later_runs};
 use crate::ledger::OffBooking;
+use crate::plan::hosts::ahead::lead_times;
 use crate::plan::{Ending, Plan, VoteOutlook};
 use crate::reasons::foreign_backups::ForeignBackups;
 use crate::reasons::time_off::{delayed_window, end_of_whole_days, is_not_ready, last_midnight};
@@ -38,7 +39,10 @@ pub fn settled_end(
         just_before,
         just_before + BACKUPS_AFFECTED_WITHIN,
     );
-    let end = end_of_whole_days(facts, host, &midnight, &backups);
+    // A command is judged before the plan, so its facts do not have the lead times yet.
+    let mut facts = Facts::new(facts.policy, facts.seen, facts.ledger, facts.now);
+    facts.leads = lead_times(&facts, &BTreeMap::new());
+    let end = end_of_whole_days(&facts, host, &midnight, &backups);
     if from < end { end } else { midnight.timestamp() }
 }
 
