@@ -9,7 +9,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("bookings of a host", "service/commands/booking", "BOOKINGS"),
     ("commands for a host", "planner/ledger/undo_log", "UNDO_STEPS"),
     ("power-offs of one host", "planner/plan/hosts/hourly_limit", "POWER_OFFS_AN_HOUR"),
-    ("a host that stays on", "planner/plan/hosts/questions", "UNRELIABLE_CARD_AGAIN"),
+    ("a host that stays on", "planner/plan/hosts/questions", "UNRELIABLE_CARD_READ_EVERY"),
     ("a guest that comes back", "planner/plan/hosts/undone", "UNDONE_AT_MOST"),
     ("open problems", "service/problems", "PROBLEMS_AT_MOST"),
     ("a test wake", "planner/reasons/ways", "PROOF_WITHIN"),

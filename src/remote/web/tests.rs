@@ -326,7 +326,7 @@ fn only_forms_of_the_same_session_are_accepted() {
         assert_eq!(by, "anna (at the page)");
         let (shown, (ask, _)) =
             tokio::join!(other.get("/ask/thaw/host1", &cookie), answered(&mut fixture));
-        assert!(matches!(ask, Command::Preview { .. }) && shown.body.contains("so it would"));
+        assert!(matches!(ask, Command::Preview { .. }) && shown.body.contains("So it would"));
 
         assert_eq!(fixture.post("/logout", &cookie, "form=").await.status, 403);
         assert_eq!(fixture.post("/logout", &cookie, &right).await.status, 303);
