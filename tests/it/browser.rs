@@ -708,6 +708,8 @@ fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
 
         // With the keyboard alone: first the link to the content, then everything in reading order.
         browser.goto(&home.url("/")).await;
+        // Live updates would change the elements while their order is read.
+        browser.script("window.fetch = () => new Promise(() => {})").await;
         let all = "[...document.querySelectorAll('a[href], button, summary, input')]
             .filter((element) => element.checkVisibility())";
         let mut order = Vec::new();
