@@ -643,6 +643,8 @@ fn a_refused_door_is_started_anyway_by_whoever_knows_the_password() {
     let home = with_doors(LLM_DOOR);
     until(&home, |status| status["quorate"] == true);
     assert_eq!(home.run(&["down", "host3", "--for", "5h", "--yes", "--no-wait"]).0, 0);
+    let at_once = get(home.web_address(), &format!("/door/llm?token={TOKEN}"), "");
+    assert!(at_once.status == 503 && !at_once.body.contains("is starting"), "{}", at_once.body);
     let path = format!("/door/llm?token={TOKEN}&wait=5m");
     let refused = get(home.web_address(), &path, "");
     assert_eq!(refused.status, 503);

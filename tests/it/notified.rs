@@ -59,6 +59,21 @@ fn the_problem_of_a_door_is_over_when_its_guest_runs_again() {
 }
 
 #[test]
+fn a_failed_backup_names_its_guests_and_says_when_its_log_can_be_read() {
+    let sent = lines("a-foreign-task-hides-no-failed-backup", "(warning) backup job");
+    let names_guest = |what: &str| what.contains("where it covers guest ");
+    let (_, warning) = sent.iter().find(|(_, what)| names_guest(what)).expect("a guest is named");
+    assert!(warning.contains("PVE shows the log of that task only while"), "{warning}");
+}
+
+#[test]
+fn a_remedy_that_moves_local_disks_names_the_downtime() {
+    let sent = lines("a-container-keeps-the-usual-voter-from-its-rest", "local_disks: move");
+    assert!(!sent.is_empty());
+    assert!(sent.iter().all(|(_, what)| what.contains("is down for that time")), "{sent:?}");
+}
+
+#[test]
 fn a_stopped_guest_is_no_news_on_another_host() {
     let sent = lines("notice-of-a-stopped-guest-that-is-moved", ") guest 152 was shut down");
     assert_eq!(sent.len(), 1, "{sent:?}");

@@ -126,12 +126,18 @@ fn remedy_for_all(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> String {
     }
     let keys = keys.unwrap_or_else(|| vec!["otherwise: shutdown"]);
     let vmid = guest.vmid;
-    if guest.rule.is_some() {
+    let copies_disks = Obstacle::Disk.lifted_by().is_some_and(|key| keys.contains(&key));
+    let remedy = if guest.rule.is_some() {
         let keys = list(keys.iter().map(|key| format!("`{key}`")));
         phrase!(CAUSES, "remedy/rule_keys", keys, vmid)
     } else {
         let rule = format!("- {{ match: {{ vmid: [{vmid}] }}, {} }}", keys.join(", "));
         phrase!(CAUSES, "remedy/rule_new", rule)
+    };
+    if copies_disks {
+        format!("{remedy}; each move then copies the disks, and a container is down for that time")
+    } else {
+        remedy
     }
 }
 
