@@ -335,6 +335,32 @@ fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
 
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
+fn a_live_update_keeps_the_focus_on_the_heading_of_a_folded_section() {
+    play(async |home, browser| {
+        browser.goto(&home.url("/")).await;
+        let heading = "document.querySelector('[data-live] details[id] > summary')";
+        browser.until(&format!("{heading} !== null")).await;
+        // From now on every live part seems to have changed in each turn.
+        let script = format!(
+            "const realFetch = window.fetch;
+             window.fetch = async (...request) => {{
+                 const page = await (await realFetch(...request)).text();
+                 return new Response(page.replaceAll(' data-live', ` data-at=${{Date.now()}} data-live`));
+             }};
+             window.heading = {heading};
+             window.heading.focus();
+             return window.heading.parentElement.id;"
+        );
+        let section = browser.script(&script).await;
+        browser.until("!window.heading.isConnected").await;
+        let focused = "const focused = document.activeElement;
+                       return [focused.localName, focused.parentElement.id]";
+        assert_eq!(browser.script(focused).await, json!(["summary", section]));
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
 fn an_open_private_page_shows_the_login_once_its_session_has_ended() {
     play(async |home, browser| {
         drop(home.running.take());

@@ -23,22 +23,29 @@
     light.textContent = words;
   };
 
-  // Focus, opened details and scroll positions are kept.
-  const exchange = (old, fresh) => {
-    const focused = document.activeElement;
-    const inside = old.contains(focused);
-    const path = inside && (focused.id || focused.getAttribute("href"));
-    const open = [...old.querySelectorAll("details[open][id]")].map((one) => one.id);
-    const scrolled = [...old.querySelectorAll("[tabindex='0']")].map((one) => [one.scrollLeft, one.scrollTop]);
+  // What a control is recognised by after an update, even if its label has changed.
+  const identity = (control) => {
+    if (control.id) return `#${control.id}`;
+    if (control.matches("summary")) return control.parentElement.id && `summary of #${control.parentElement.id}`;
+    return control.getAttribute("href");
+  };
+
+  const scrollAreas = (part) => [...part.querySelectorAll("[tabindex='0']")];
+
+  // Replaces a part of the page, and keeps its focus, opened details and scroll positions.
+  const replacePart = (old, fresh) => {
+    const focused = old.contains(document.activeElement) && identity(document.activeElement);
+    const opened = [...old.querySelectorAll("details[open][id]")].map((details) => details.id);
+    const positions = scrollAreas(old).map((area) => [area.scrollLeft, area.scrollTop]);
     const next = document.importNode(fresh, true);
     old.replaceWith(next);
-    for (const id of open) document.getElementById(id)?.setAttribute("open", "");
-    [...next.querySelectorAll("[tabindex='0']")].forEach((one, place) => {
-      if (scrolled[place]) [one.scrollLeft, one.scrollTop] = scrolled[place];
+    for (const id of opened) document.getElementById(id)?.setAttribute("open", "");
+    scrollAreas(next).forEach((area, index) => {
+      if (positions[index]) [area.scrollLeft, area.scrollTop] = positions[index];
     });
-    if (path) {
-      const same = (one) => one.id === path || one.getAttribute("href") === path;
-      [...next.querySelectorAll("a, button, [tabindex], summary")].find(same)?.focus({ preventScroll: true });
+    if (focused) {
+      const controls = [...next.querySelectorAll("a, button, [tabindex], summary")];
+      controls.find((control) => identity(control) === focused)?.focus({ preventScroll: true });
     }
   };
 
@@ -60,7 +67,7 @@
         const now = fresh.getElementById(old.id);
         if (!now || now.outerHTML === sent.get(old.id)) continue;
         sent.set(old.id, now.outerHTML);
-        exchange(old, now);
+        replacePart(old, now);
       }
       const news = states().filter((one) => !before.includes(one));
       if (news.length && said) said.textContent = news.join(", ");
