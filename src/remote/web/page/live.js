@@ -3,24 +3,24 @@
 "use strict";
 (() => {
   const parts = () => [...document.querySelectorAll("[data-live][id]")];
-  const light = document.getElementById("live");
-  const said = document.getElementById("said");
-  const AGAIN_MS = 3000;
-  const TOO_LONG_MS = 20000;
+  const indicator = document.getElementById("live");
+  const announcer = document.getElementById("said");
+  const RECONNECT_MS = 3000;
+  const FETCH_TIMEOUT_MS = 20000;
   const TYPING_MS = 300;
   const LOG_IN_FIRST = 401;
-  // As received: details opened or scrolled by the reader do not count as differences.
-  const sent = new Map(parts().map((part) => [part.id, part.outerHTML]));
+  // Each part as the service sent it, so that what the reader opens or scrolls is no difference.
+  const received = new Map(parts().map((part) => [part.id, part.outerHTML]));
   let busy = false;
-  let waiting = false;
+  let renewAgain = false;
   // Closed while the page is hidden, because browsers limit the connections to one server.
   let source = null;
 
   const show = (state, words) => {
-    if (!light) return;
-    light.hidden = false;
-    light.dataset.state = state;
-    light.textContent = words;
+    if (!indicator) return;
+    indicator.hidden = false;
+    indicator.dataset.state = state;
+    indicator.textContent = words;
   };
 
   // What a control is recognised by after an update, even if its label has changed.
@@ -54,10 +54,10 @@
       `${host.dataset.host} is ${host.querySelector(".state").textContent}`);
 
   const renew = async () => {
-    if (busy) { waiting = true; return; }
+    if (busy) { renewAgain = true; return; }
     busy = true;
     try {
-      const signal = AbortSignal.timeout(TOO_LONG_MS);
+      const signal = AbortSignal.timeout(FETCH_TIMEOUT_MS);
       const answer = await fetch(location.href, { credentials: "same-origin", signal });
       if (answer.status === LOG_IN_FIRST) { location.reload(); return; }
       if (!answer.ok) throw new Error(answer.statusText);
@@ -65,28 +65,28 @@
       const before = states();
       for (const old of parts()) {
         const now = fresh.getElementById(old.id);
-        if (!now || now.outerHTML === sent.get(old.id)) continue;
-        sent.set(old.id, now.outerHTML);
+        if (!now || now.outerHTML === received.get(old.id)) continue;
+        received.set(old.id, now.outerHTML);
         replacePart(old, now);
       }
-      const news = states().filter((one) => !before.includes(one));
-      if (news.length && said) said.textContent = news.join(", ");
+      const news = states().filter((state) => !before.includes(state));
+      if (news.length && announcer) announcer.textContent = news.join(", ");
       document.documentElement.dataset.renewed = String(Number(document.documentElement.dataset.renewed || 0) + 1);
       show("on", "live");
     } catch (_) {
       show("off", "not live");
     }
     busy = false;
-    if (waiting) { waiting = false; renew(); }
+    if (renewAgain) { renewAgain = false; renew(); }
   };
 
   // Without a valid session, the reload shows the login.
-  const refused = async () => {
+  const recoverFromRefusal = async () => {
     try {
       const answer = await fetch("/events", { method: "HEAD", credentials: "same-origin" });
       if (answer.status === LOG_IN_FIRST) { location.reload(); return; }
     } catch (_) { /* The service does not answer; the next attempt follows. */ }
-    setTimeout(follow, AGAIN_MS);
+    setTimeout(follow, RECONNECT_MS);
   };
 
   const follow = () => {
@@ -98,18 +98,18 @@
       // The browser reconnects by itself unless the request was refused.
       if (source?.readyState !== EventSource.CLOSED) return;
       source = null;
-      refused();
+      recoverFromRefusal();
     });
   };
 
   // A hidden page needs no updates; once it is visible, the first event comes at once.
-  const look = () => {
+  const followIfVisible = () => {
     if (!document.hidden) return follow();
     source?.close();
     source = null;
   };
 
-  // Another duration is another page; what has been typed goes along.
+  // Each duration is a link to another page. Its address takes along what has been typed so far.
   for (const link of document.querySelectorAll(".lengths a")) {
     link.addEventListener("click", () => {
       const address = new URL(link.href);
@@ -120,21 +120,21 @@
 
   // The preview follows the times that are typed, so that one press confirms what is shown.
   const times = [...document.querySelectorAll(".ask #from, .ask #until")];
-  let newest = 0;
-  const preview = async (mine) => {
-    if (mine !== newest) return;
+  let lastEdit = 0;
+  const preview = async (edit) => {
+    if (edit !== lastEdit) return;
     const address = new URL(location.href);
     for (const field of times) address.searchParams.set(field.name, field.value);
     try {
       const answer = await fetch(address, { credentials: "same-origin" });
       const fresh = new DOMParser().parseFromString(await answer.text(), "text/html").getElementById("effects");
-      if (fresh && mine === newest) document.getElementById("effects").replaceChildren(...fresh.childNodes);
+      if (fresh && edit === lastEdit) document.getElementById("effects").replaceChildren(...fresh.childNodes);
     } catch (_) { /* The button then shows the preview first. */ }
   };
-  for (const field of times) field.addEventListener("input", () => setTimeout(preview, TYPING_MS, ++newest));
+  for (const field of times) field.addEventListener("input", () => setTimeout(preview, TYPING_MS, ++lastEdit));
 
   if (parts().length) {
-    document.addEventListener("visibilitychange", look);
+    document.addEventListener("visibilitychange", followIfVisible);
     follow();
   }
 })();
