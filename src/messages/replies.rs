@@ -117,8 +117,8 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "only_others",
-        "you have nothing to end for {host}, and ending {leases} needs a confirmation",
-        "to confirm it: [spot undo {host} --yes]",
+        "{host} has no lease of yours, only {leases}",
+        "to end that all the same: [spot undo {host} --yes]",
     ),
     ("in_use", "{host} is on for {leases}", "[spot undo {host}] first"),
     ("in_use/others", "{host} is on for {leases}", "[spot undo {host} --yes] first"),

@@ -90,7 +90,7 @@ async fn a_refused_undo_names_the_lease_of_another_user_and_no_reason_of_the_hos
     let CommandReply::Refused { sentence, .. } = home.ask(undo()).await.0 else {
         panic!("anna has nothing to undo");
     };
-    assert!(sentence.starts_with("you have nothing to end for host3, and ending bert's lease"));
+    assert!(sentence.starts_with("host3 has no lease of yours, only bert's lease"));
 }
 
 #[tokio::test]
