@@ -25,7 +25,7 @@ const BACKUPS_AFFECTED_WITHIN: Duration = Duration::from_hours(12);
 /// The real end of a new booking to be off. It is `until`, except that a booking of whole days gets
 /// its end from `end_of_whole_days`.
 pub fn settled_end(
-    facts: &Facts<'_>,
+    mut facts: Facts<'_>,
     host: &HostName,
     from: Timestamp,
     until: Timestamp,
@@ -40,7 +40,6 @@ pub fn settled_end(
         just_before + BACKUPS_AFFECTED_WITHIN,
     );
     // A command is judged before the plan, so its facts do not have the lead times yet.
-    let mut facts = Facts::new(facts.policy, facts.seen, facts.ledger, facts.now);
     facts.leads = lead_times(&facts, &BTreeMap::new());
     let end = end_of_whole_days(&facts, host, &midnight, &backups);
     if from < end { end } else { midnight.timestamp() }

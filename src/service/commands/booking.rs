@@ -53,7 +53,7 @@ impl CommandContext<'_> {
             self.ensure_not_low(host, settings)?;
             self.ensure_not_frozen(host)?;
             self.ensure_not_own_host(host)?;
-            let until = self.facts().map_or(until, |facts| settled_end(&facts, host, from, until));
+            let until = self.facts().map_or(until, |facts| settled_end(facts, host, from, until));
             let booking =
                 OffBooking { by: by.to_owned(), from, until, command: Some(self.new_number()) };
             let mut accepted = self.book(&BookingView::off(host, &booking))?;
