@@ -1,6 +1,6 @@
 //! Finds the commit that `spot --version` names.
 //!
-//! Only release builds name one, so that a commit does not compile the program again for its tests.
+//! Only release builds name it. Otherwise every commit would recompile the program for the tests.
 
 use std::path::Path;
 use std::process::Command;
@@ -9,8 +9,8 @@ fn main() {
     println!("cargo::rerun-if-changed=src/app/build.rs");
     // Sources that were unpacked inside another repository must not name its commit.
     let commit = if is_release() && Path::new(".git").exists() { commit() } else { None };
-    let named = commit.map(|commit| format!(" ({commit})")).unwrap_or_default();
-    println!("cargo::rustc-env=SPOT_VERSION={}{named}", env!("CARGO_PKG_VERSION"));
+    let suffix = commit.map(|commit| format!(" ({commit})")).unwrap_or_default();
+    println!("cargo::rustc-env=SPOT_VERSION={}{suffix}", env!("CARGO_PKG_VERSION"));
 }
 
 /// Only the profiles that are shipped optimise for size.
@@ -19,7 +19,7 @@ fn is_release() -> bool {
 }
 
 fn commit() -> Option<String> {
-    // This log grows with every commit and checkout.
+    // The reflog changes with every commit and checkout, so Cargo then runs this script again.
     let log = git(&["rev-parse", "--git-path", "logs/HEAD"])?;
     if Path::new(&log).exists() {
         println!("cargo::rerun-if-changed={log}");
@@ -30,6 +30,6 @@ fn commit() -> Option<String> {
 fn git(arguments: &[&str]) -> Option<String> {
     // In a container, root builds another user's checkout. It is trusted: this script is part of it.
     let trusted = format!("safe.directory={}", std::env::current_dir().ok()?.display());
-    let done = Command::new("git").args(["-c", &trusted]).args(arguments).output().ok()?;
-    done.status.success().then(|| String::from_utf8_lossy(&done.stdout).trim().to_owned())
+    let output = Command::new("git").args(["-c", &trusted]).args(arguments).output().ok()?;
+    output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }

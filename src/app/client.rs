@@ -43,10 +43,10 @@ pub fn unresponsive_service<'a>(service: impl Into<Target<'a>>) -> Option<(Strin
 /// One document from the service; `None` if none runs.
 pub async fn query_service<D: DeserializeOwned>(
     service: impl Into<Target<'_>>,
-    look: Query,
+    query: Query,
 ) -> anyhow::Result<Option<D>> {
     let Some(mut client) = connect_service(service).await? else { return Ok(None) };
-    let document = client.query(look).await.map_err(with_remedy)?;
+    let document = client.query(query).await.map_err(with_remedy)?;
     Ok(Some(serde_json::from_value(document).map_err(|error| {
         anyhow::anyhow!("the service is of another version ({error}); restart it")
     })?))

@@ -22,23 +22,14 @@ pub struct ConfigPath {
 }
 
 impl ConfigPath {
+    /// The file that a command reads; `named` is the value of `--config`.
     pub fn to_read(named: Option<PathBuf>) -> ConfigPath {
-        let usual =
-            |path: &PathBuf| path.canonicalize().is_ok_and(|p| p == Path::new(DEFAULT_FILE));
-        let near = || {
-            let near = [Some(HERE.into()), own()].into_iter().flatten().find(|path| ours(path));
-            near.filter(|path| !usual(path)).unwrap_or_else(|| DEFAULT_FILE.into())
-        };
-        ConfigPath { named: named.is_some(), path: named.unwrap_or_else(near) }
+        ConfigPath { named: named.is_some(), path: named.unwrap_or_else(find_existing) }
     }
 
-    /// In `/etc/spot` if the user may write there, otherwise in the user's own folder.
+    /// The file that `spot init` creates; `named` is the value of `--config`.
     pub fn to_write(named: Option<PathBuf>) -> ConfigPath {
-        let usual = Path::new(DEFAULT_FILE);
-        let may_write = |folder| access(folder, AccessFlags::W_OK).is_ok();
-        let for_all = geteuid().is_root() || usual.parent().is_some_and(may_write);
-        let new = || if for_all { usual.into() } else { own().unwrap_or_else(|| usual.into()) };
-        ConfigPath { named: named.is_some(), path: named.unwrap_or_else(new) }
+        ConfigPath { named: named.is_some(), path: named.unwrap_or_else(path_for_new_file) }
     }
 
     /// The file in use, or else the place for a new one.
@@ -64,15 +55,37 @@ impl ConfigPath {
     }
 }
 
+/// The file in the present folder or in the user's folder, and otherwise the default one.
+fn find_existing() -> PathBuf {
+    let candidates = [Some(PathBuf::from(HERE)), user_file()];
+    let Some(path) = candidates.into_iter().flatten().find(|path| is_trusted(path)) else {
+        return DEFAULT_FILE.into();
+    };
+    // Within `/etc/spot`, `./spot.yaml` is the default file and must be recognised as such.
+    let is_default = path.canonicalize().is_ok_and(|real| real == Path::new(DEFAULT_FILE));
+    if is_default { DEFAULT_FILE.into() } else { path }
+}
+
+/// In `/etc/spot` if the user may write there, otherwise in the user's own folder.
+fn path_for_new_file() -> PathBuf {
+    let default = Path::new(DEFAULT_FILE);
+    let may_write = |folder| access(folder, AccessFlags::W_OK).is_ok();
+    if geteuid().is_root() || default.parent().is_some_and(may_write) {
+        return default.into();
+    }
+    user_file().unwrap_or_else(|| default.into())
+}
+
 /// `~/.config/spot/spot.yaml`, or the same below `$XDG_CONFIG_HOME`.
-fn own() -> Option<PathBuf> {
-    let kept = std::env::var_os("XDG_CONFIG_HOME").map(PathBuf::from);
-    let kept = kept.filter(|folder| folder.is_absolute());
-    let folder = kept.or_else(|| Some(std::env::home_dir()?.join(".config")))?;
+fn user_file() -> Option<PathBuf> {
+    let xdg_folder = std::env::var_os("XDG_CONFIG_HOME").map(PathBuf::from);
+    let xdg_folder = xdg_folder.filter(|folder| folder.is_absolute());
+    let folder = xdg_folder.or_else(|| Some(std::env::home_dir()?.join(".config")))?;
     Some(folder.join("spot/spot.yaml"))
 }
 
-fn ours(path: &Path) -> bool {
+/// Whether `path` is a file that belongs to root or to this user.
+fn is_trusted(path: &Path) -> bool {
     let owners = [0, geteuid().as_raw()];
     std::fs::metadata(path).is_ok_and(|file| file.is_file() && owners.contains(&file.uid()))
 }

@@ -22,39 +22,41 @@ use crate::terminal::output;
 /// The journal's name in the state folder.
 const JOURNAL: &str = "journal.db";
 
-/// How far the system clock is behind, as the service of this process estimates it. Connections are
-/// prepared before the service exists, and again at a reload.
+/// How far the system clock is behind, as the service of this process estimates it. It is a static
+/// because the TLS connections that use it are prepared before the service exists, and at a reload.
 pub static CLOCK_OFFSET: LazyLock<ClockOffset> = LazyLock::new(ClockOffset::default);
 
 /// Reads `spot.yaml`; reports all errors, each with its line.
 pub fn read_config(path: &Path) -> anyhow::Result<Config> {
     ensure_exists(path)?;
-    Config::read(path).map_err(describe)
+    Config::read(path).map_err(faults_as_error)
 }
 
-/// The same for commands that only contact the service: the secrets may be unreadable for this
-/// user, or in the service's own environment.
+/// Reads `spot.yaml` but not the secrets that it refers to, which may be unreadable for this user,
+/// or exist only in the service's environment.
 pub fn read_config_without_secrets(path: &Path) -> anyhow::Result<Config> {
     ensure_exists(path)?;
-    Config::read_without_secrets(path).map_err(describe)
+    Config::read_without_secrets(path).map_err(faults_as_error)
 }
 
 /// Reads `spot.yaml` for a command whose output may end in a log, so no error quotes the file.
 pub fn read_config_redacted(path: &Path, secretless: bool) -> anyhow::Result<Config> {
     ensure_exists(path)?;
     Config::read_redacted(path, secretless).map_err(|faults| {
-        let quoted = format!(
+        let note = format!(
             "This message does not quote the file, which may hold secrets. `spot check {}` shows \
              the full error.",
             path.display()
         );
-        anyhow::anyhow!("{}\n{quoted}", describe(faults))
+        anyhow::anyhow!("{}\n{note}", faults_as_error(faults))
     })
 }
 
-/// The same without secrets, but faults do not matter while the service runs and can be asked.
+/// Reads `spot.yaml` for a command that only talks to the service: without secrets, and with
+/// redacted errors. Faults in the file are only a warning as long as the service's socket answers.
 pub fn read_config_for_service(path: &Path) -> anyhow::Result<Config> {
-    read_config_redacted(path, true).or_else(|faults| {
+    let secretless = true;
+    read_config_redacted(path, secretless).or_else(|faults| {
         let answers = |config: &Config| UnixStream::connect(&config.socket).is_ok();
         let config = Config::salvage(path).filter(answers).ok_or(faults)?;
         let place = path.display();
@@ -77,7 +79,7 @@ fn ensure_exists(path: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn describe(faults: Vec<String>) -> anyhow::Error {
+fn faults_as_error(faults: Vec<String>) -> anyhow::Error {
     match faults.as_slice() {
         [fault] => anyhow::anyhow!("{fault}"),
         many => anyhow::anyhow!("spot.yaml has {} faults:\n  {}", many.len(), many.join("\n  ")),
@@ -91,13 +93,14 @@ pub fn journal_path(config: &Config) -> PathBuf {
 /// Completes the observation of a standalone host that the journal knows as shut down. Without
 /// that knowledge its silence stays a gap, because its address may be wrong.
 pub fn complete_standalone(config: &Config, seen: &mut Observation) {
-    let Some(only) = seen.standalone.as_ref().filter(|standalone| standalone.silent_for.is_some())
+    let Some(silent) =
+        seen.standalone.as_ref().filter(|standalone| standalone.silent_for.is_some())
     else {
         return;
     };
     let ledger = Journal::read_only(&journal_path(config)).and_then(|journal| journal.replay());
     let Ok(ledger) = ledger else { return };
-    let record = ledger.host(&only.host);
+    let record = ledger.host(&silent.host);
     if record.presence() == Presence::Off && ledger.inventory.is_some() {
         detect::complete_standalone(seen, &ledger, None);
     }
@@ -129,8 +132,8 @@ pub fn counted_backend<C: Clock>(
         .filter(|(name, _)| !config.machines.machines.contains_key(*name))
         .map(|(name, host)| (name.clone(), host.node.clone()))
         .collect();
-    let keys = config.clone();
-    let passwords = move |name: &str| Ok(keys.credential(name)?.reveal().to_owned());
+    let credentials = config.clone();
+    let passwords = move |name: &str| Ok(credentials.credential(name)?.reveal().to_owned());
     let waker = NetworkWaker::new(config.wake_only.clone(), passwords);
     let backend = PveBackend::new(transport, waker, clock, config.endpoints(&nodes));
     Ok((backend.standalone(config.standalone), calls))

@@ -14,7 +14,8 @@ use anyhow::Context;
 /// The name of a policy file that `spot` writes.
 pub const FIRST_POLICY: &str = "home.yaml";
 
-/// The second line of a first policy. An advice puts its own title above it.
+/// The second line of the policy that `spot init` writes. `spot advise` puts its own title above
+/// it, so that it is no longer the second line.
 pub const STARTER_MARK: &str =
     "# Written by `spot init` as a starting point: change whatever does not fit.";
 
@@ -25,26 +26,26 @@ pub fn is_starter_policy(text: &str) -> bool {
 
 /// Makes the folder and those above it. One that exists keeps its mode.
 pub fn folder(path: &Path, mode: u32) -> anyhow::Result<()> {
+    create_folders(path, mode).with_context(|| format!("cannot make the folder {}", path.display()))
+}
+
+fn create_folders(path: &Path, mode: u32) -> std::io::Result<()> {
     let is_missing = |folder: &&Path| !folder.as_os_str().is_empty() && !folder.exists();
     let missing: Vec<&Path> = path.ancestors().take_while(is_missing).collect();
-    let made = std::fs::DirBuilder::new().recursive(true).mode(mode).create(path).and_then(|()| {
-        missing.iter().try_for_each(|made| {
-            // `a/..` is missing only until `a` is made.
-            let is_new = made.file_name().is_some();
-            if is_new {
-                std::fs::set_permissions(made, Permissions::from_mode(mode))
-            } else {
-                Ok(())
-            }
-        })
-    });
-    made.with_context(|| format!("cannot make the folder {}", path.display()))
+    std::fs::DirBuilder::new().recursive(true).mode(mode).create(path)?;
+    for created in missing {
+        // `a/..` counts as missing until `a` is created, but it is an old folder that keeps its mode.
+        if created.file_name().is_some() {
+            std::fs::set_permissions(created, Permissions::from_mode(mode))?;
+        }
+    }
+    Ok(())
 }
 
 /// Keeps a file that will be overwritten under another name, with its permissions, and without
 /// overwriting earlier copies.
 pub fn keep(path: &Path) -> anyhow::Result<PathBuf> {
-    /// So many copies should be cleaned up first.
+    /// With this many copies, the owner has to clean up before another one is made.
     const KEPT_AT_MOST: u32 = 100;
     for nth in 1..=KEPT_AT_MOST {
         let mut old = path.as_os_str().to_owned();
@@ -64,14 +65,14 @@ pub fn keep(path: &Path) -> anyhow::Result<PathBuf> {
 /// Gives an existing file a new text, and keeps a copy. Its owner, its mode and a link to it stay.
 pub fn replace(path: &Path, text: &str) -> anyhow::Result<()> {
     use std::os::unix::fs::{MetadataExt, chown};
-    let cannot = || format!("cannot write {}", path.display());
-    let file = path.canonicalize().with_context(cannot)?;
-    let old = file.metadata().with_context(cannot)?;
+    let cannot_write = || format!("cannot write {}", path.display());
+    let file = path.canonicalize().with_context(cannot_write)?;
+    let old = file.metadata().with_context(cannot_write)?;
     let temporary = file.with_extension("changed");
     put(&temporary, text, old.mode() & 0o777)?;
-    chown(&temporary, Some(old.uid()), Some(old.gid())).with_context(cannot)?;
+    chown(&temporary, Some(old.uid()), Some(old.gid())).with_context(cannot_write)?;
     keep(&file)?;
-    std::fs::rename(&temporary, &file).with_context(cannot)
+    std::fs::rename(&temporary, &file).with_context(cannot_write)
 }
 
 /// Writes a temporary file and renames it, so that no reader gets half a file.

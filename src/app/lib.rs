@@ -24,8 +24,8 @@ mod terminal;
 
 use jiff::Timestamp;
 
-/// The time for commands that end at once: the wall clock, or that of their service if it differs.
-/// Longer commands take their time from a backend.
+/// The present time for short-lived commands: the wall clock, shifted to the service's clock if the
+/// two differ. Long-running commands take their time from a backend.
 #[expect(clippy::disallowed_methods, reason = "commands that end at once have no site to ask")]
 fn now() -> Timestamp {
     Timestamp::now() + client::service_view::clock_offset()

@@ -25,10 +25,10 @@ impl LocalMachine {
         let mut machine = LocalMachine::default();
         for interface in getifaddrs().into_iter().flatten() {
             let Some(address) = interface.address else { continue };
-            if let Some(four) = address.as_sockaddr_in() {
-                machine.addresses.insert(IpAddr::V4(four.ip()));
-            } else if let Some(six) = address.as_sockaddr_in6() {
-                machine.addresses.insert(IpAddr::V6(six.ip()));
+            if let Some(ipv4) = address.as_sockaddr_in() {
+                machine.addresses.insert(IpAddr::V4(ipv4.ip()));
+            } else if let Some(ipv6) = address.as_sockaddr_in6() {
+                machine.addresses.insert(IpAddr::V6(ipv6.ip()));
             } else if let Some(bytes) = address.as_link_addr().and_then(|link| link.addr())
                 && bytes != [0; 6]
             {
@@ -38,7 +38,7 @@ impl LocalMachine {
         machine
     }
 
-    /// Every machine has loopback addresses.
+    /// Whether this machine has `address`. Loopback does not count, because every machine has it.
     pub fn has_address(&self, address: IpAddr) -> bool {
         !address.is_loopback() && self.addresses.contains(&address)
     }
@@ -49,8 +49,8 @@ impl LocalMachine {
 
     /// The host whose address in spot.yaml belongs to this machine.
     pub fn host<'a>(&self, config: &'a Config) -> Option<(&'a HostName, IpAddr)> {
-        config.access.addresses.iter().find_map(|(host, door)| {
-            let place = door.url.strip_prefix("https://")?.trim_end_matches('/');
+        config.access.addresses.iter().find_map(|(host, api)| {
+            let place = api.url.strip_prefix("https://")?.trim_end_matches('/');
             let address = place.parse::<SocketAddr>().ok()?.ip();
             self.has_address(address).then_some((host, address))
         })
@@ -60,10 +60,10 @@ impl LocalMachine {
 /// `here` of spot.yaml. If this machine contradicts it, it counts as unknown, and nothing is
 /// powered off until the owner has corrected it.
 pub fn here(config: &Config) -> Here {
-    judged(config, &LocalMachine::this())
+    checked_here(config, &LocalMachine::this())
 }
 
-fn judged(config: &Config, machine: &LocalMachine) -> Here {
+fn checked_here(config: &Config, machine: &LocalMachine) -> Here {
     let Some((host, address)) = machine.host(config) else { return config.here.clone() };
     match &config.here {
         Here::Host(here) if here == host => config.here.clone(),
@@ -102,7 +102,7 @@ mod tests {
                  file: token }}\n{here}"
             );
             std::fs::write(&place, text).unwrap();
-            judged(&Config::read(&place).unwrap(), &machine)
+            checked_here(&Config::read(&place).unwrap(), &machine)
         };
         assert_eq!(found("192.168.1.11", "here: host2"), Here::Host("host2".into()));
         for elsewhere in ["here: host1", "here: outside", "here: { vmid: 105 }", ""] {
@@ -112,6 +112,6 @@ mod tests {
         assert!(!machine.has_address("127.0.0.1".parse().unwrap()));
         let config = Config::read(folder.path().join("spot.yaml")).unwrap();
         let config = Config { here: Here::Outside, ..config };
-        assert_eq!(judged(&config, &LocalMachine::default()), Here::Outside);
+        assert_eq!(checked_here(&config, &LocalMachine::default()), Here::Outside);
     }
 }

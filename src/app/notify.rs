@@ -14,21 +14,24 @@ pub async fn notify(config: &Config) -> anyhow::Result<Exit> {
     }
     let journal = Journal::read_only(&connect::journal_path(config)).ok();
     let cluster = journal.as_ref().and_then(|journal| journal.cluster()).unwrap_or("cluster");
-    let mut all = Exit::Success;
-    let letters =
-        config.notices.iter().filter(|way| matches!(way.provider, Provider::Mail(_))).count();
-    for way in &config.notices {
-        let name = match &way.provider {
-            Provider::Mail(mail) if letters > 1 => format!("mail to {}", mail.to.email),
-            how => how.name().to_owned(),
+    let mut exit = Exit::Success;
+    let mail_channels = config
+        .notices
+        .iter()
+        .filter(|channel| matches!(channel.provider, Provider::Mail(_)))
+        .count();
+    for channel in &config.notices {
+        let name = match &channel.provider {
+            Provider::Mail(mail) if mail_channels > 1 => format!("mail to {}", mail.to.email),
+            provider => provider.name().to_owned(),
         };
-        match notify::send_test(&way.provider, cluster, crate::now()).await {
+        match notify::send_test(&channel.provider, cluster, crate::now()).await {
             Ok(()) => output::line(&format!("{name}: sent"))?,
             Err(why) => {
-                all = Exit::Failure;
+                exit = Exit::Failure;
                 output::line(&format!("{name}: not sent: {}", output::plain(&why)))?;
             }
         }
     }
-    Ok(all)
+    Ok(exit)
 }

@@ -30,9 +30,15 @@ use crate::terminal::{Exit, hints, output};
 /// How long a command waits for a service that was stopped, and how often it looks.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(120);
 const RESTART_POLL: Duration = Duration::from_millis(250);
-/// How often a test wake looks for the report of its host, which takes 6 to 11 s.
+/// How often a test wake asks whether the host has reported the Wake-on-LAN setting of its network
+/// card. That report takes 6 to 11 s.
 const CARD_POLL: Duration = Duration::from_secs(1);
 const CARD_POLLS: u32 = 20;
+
+/// The values of `confirmed` when a command is submitted. To an unconfirmed command the service may
+/// reply with a question.
+pub const CONFIRMED: bool = true;
+pub const UNCONFIRMED: bool = false;
 
 /// Sends one command over a connection of its own.
 pub async fn submit(
@@ -53,14 +59,15 @@ pub struct Submitted {
 }
 
 impl Submitted {
-    fn whole(reply: CommandReply) -> Submitted {
+    /// A reply to the command as it was given, with no leases of others left over.
+    fn complete(reply: CommandReply) -> Submitted {
         Submitted { reply, other_leases_remain: false }
     }
 
     /// The user has said no.
     fn unconfirmed() -> Submitted {
         let (sentence, remedy) = advice!(COMMANDS, "unconfirmed");
-        Submitted::whole(CommandReply::Refused { sentence, remedy: remedy.into() })
+        Submitted::complete(CommandReply::Refused { sentence, remedy: remedy.into() })
     }
 }
 
@@ -111,32 +118,42 @@ pub async fn confirm_and_submit(
         reply @ (CommandReply::Accepted { .. }
         | CommandReply::Refused { .. }
         | CommandReply::Preview { .. }) => {
-            return Ok(Submitted::whole(reply));
+            return Ok(Submitted::complete(reply));
         }
     };
-    // Nobody can be asked, so try the form of the command that leaves the leases of others alone.
-    if !terminal
-        && let Some(sparing_others) = command.clone().leaving_others()
-        && let reply @ CommandReply::Accepted { .. } = submit(sparing_others, false).await?
-    {
-        let other_leases_remain = matches!(command, Command::Down { .. });
-        return Ok(Submitted { reply, other_leases_remain });
-    }
-    // The service asks to confirm `up` and a test wake only in a dry run or in an outage. In mode
-    // `act` it must be an outage, so the command goes ahead, and its reply warns of the outage.
-    if !terminal
-        && matches!(command, Command::Up { .. } | Command::TestWake { .. })
-        && let CommandReply::Preview { plan, .. } =
-            submit(Command::Preview { of: Box::new(command.clone()) }, false).await?
-        && plan.mode == ModeCode::Act
-    {
-        return Ok(Submitted::whole(submit(command, true).await?));
+    if !terminal && let Some(submitted) = submit_unattended(&command, &submit).await? {
+        return Ok(submitted);
     }
     if confirm(&sentence).await? {
-        Ok(Submitted::whole(submit(command, true).await?))
+        Ok(Submitted::complete(submit(command, CONFIRMED).await?))
     } else {
         Ok(Submitted::unconfirmed())
     }
+}
+
+/// Tries to get by without the confirmation that the service wants, because there is no terminal.
+/// `None` if the command does need one.
+async fn submit_unattended(
+    command: &Command,
+    submit: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
+) -> anyhow::Result<Option<Submitted>> {
+    // The form of the command that leaves the leases of others alone may need no confirmation.
+    if let Some(sparing_others) = command.clone().leaving_others()
+        && let reply @ CommandReply::Accepted { .. } = submit(sparing_others, UNCONFIRMED).await?
+    {
+        let other_leases_remain = matches!(command, Command::Down { .. });
+        return Ok(Some(Submitted { reply, other_leases_remain }));
+    }
+    // The service asks to confirm `up` and a test wake only in a dry run or in an outage. In mode
+    // `act` it must be an outage, so the command goes ahead, and its reply warns of the outage.
+    if matches!(command, Command::Up { .. } | Command::TestWake { .. })
+        && let CommandReply::Preview { plan, .. } =
+            submit(Command::Preview { of: Box::new(command.clone()) }, UNCONFIRMED).await?
+        && plan.mode == ModeCode::Act
+    {
+        return Ok(Some(Submitted::complete(submit(command.clone(), CONFIRMED).await?)));
+    }
+    Ok(None)
 }
 
 /// Asks the user to agree to the preview that was `shown`, and then sends the command.
@@ -160,7 +177,7 @@ async fn ask_and_submit(
             Some(_) | None => break,
         }
     }
-    Ok(Submitted::whole(match submit(command, true).await? {
+    Ok(Submitted::complete(match submit(command, CONFIRMED).await? {
         // These sentences have already been shown.
         CommandReply::Accepted { follow, .. } => {
             CommandReply::Accepted { sentences: vec![], follow }
@@ -178,7 +195,7 @@ pub struct DrainPreview {
 }
 
 impl DrainPreview {
-    /// Prints the effects after these sentences.
+    /// Prints the sentences in `first`, and then the effects of the command.
     pub fn print(&self, first: &[Text]) -> anyhow::Result<()> {
         let guests = self.effects.iter().flat_map(|effect| &effect.guests);
         let names = guest_names(guests.map(|preview| (preview.guest, preview.name.as_deref())));
@@ -202,6 +219,7 @@ impl DrainPreview {
     }
 }
 
+/// Asks the service what `command` would do. `None` if it drains no host, or would be refused.
 pub async fn preview(
     command: &Command,
     submit: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
@@ -214,7 +232,7 @@ pub async fn preview(
     let mut latest = None;
     for _ in 0..ATTEMPTS {
         let CommandReply::Preview { mut sentences, effects, plan, others, .. } =
-            submit(Command::Preview { of: Box::new(command.clone()) }, false).await?
+            submit(Command::Preview { of: Box::new(command.clone()) }, UNCONFIRMED).await?
         else {
             // The command itself will be refused with the same sentence.
             return Ok(None);
@@ -222,9 +240,9 @@ pub async fn preview(
         if plan.mode == ModeCode::DryRun {
             sentences.push(text!(REPLIES, "dry/acts"));
         }
-        let known = !effects.iter().any(CommandPreview::unknown);
+        let effects_are_known = !effects.iter().any(CommandPreview::unknown);
         latest = Some(DrainPreview { sentences, others, effects });
-        if known {
+        if effects_are_known {
             break;
         }
     }
@@ -245,8 +263,8 @@ pub async fn preview_test_wake(
 ) -> anyhow::Result<Option<TestWakePreview>> {
     let test = Command::TestWake { host: host.clone() };
     let Some(mut shown) = preview(&test, submit).await? else { return Ok(None) };
-    let of_every_test = [text!(REPLIES, "prove", host), text!(REPLIES, "dry/acts")];
-    shown.sentences.retain(|sentence| !of_every_test.contains(sentence));
+    let routine_sentences = [text!(REPLIES, "prove", host), text!(REPLIES, "dry/acts")];
+    shown.sentences.retain(|sentence| !routine_sentences.contains(sentence));
     Ok(shown.effects.pop().map(|effect| TestWakePreview { effect, warnings: shown.sentences }))
 }
 
@@ -326,8 +344,8 @@ pub async fn confirm(sentence: &str) -> anyhow::Result<bool> {
     prompt_yes_no(&format!("{sentence} ")).await
 }
 
-/// Asks a yes-or-no question. The answer is read on another thread, because without a service the
-/// turns run in this process and must not be blocked.
+/// Asks `Go on?` after `sentence`, which may be empty. The answer is read on another thread,
+/// because without a service the turns run in this process and must not be blocked.
 pub async fn prompt_yes_no(sentence: &str) -> anyhow::Result<bool> {
     let mut err = std::io::stderr();
     write!(err, "{sentence}Go on? [y/N] ")?;
@@ -358,9 +376,9 @@ pub async fn print_progress(
     service: Target<'_>,
     printer: &mut ProgressPrinter,
 ) -> anyhow::Result<Exit> {
-    let mut news = subscribe(service).await?.context(phrase!(COMMANDS, "stopped/long"))?;
+    let mut feed = subscribe(service).await?.context(phrase!(COMMANDS, "stopped/long"))?;
     loop {
-        match news.next().await {
+        match feed.next().await {
             Ok(Some(FeedEvent::Entry(entry))) => printer.entry(&entry)?,
             Ok(Some(FeedEvent::Status(status))) => {
                 if let Some(exit) = printer.update(&status)? {
@@ -380,7 +398,7 @@ pub async fn print_progress(
                      again: systemctl start spot"
                 );
                 output::remark(&output::Console::stdout(now).localised(&stopped));
-                news = wait_for_restart(service).await?;
+                feed = wait_for_restart(service).await?;
             }
             Err(fault) => return Err(client::with_remedy(fault)),
         }
@@ -393,8 +411,8 @@ pub async fn await_release(
     id: &str,
     until: Timestamp,
 ) -> anyhow::Result<bool> {
-    let mut news = subscribe(service).await?.context(phrase!(COMMANDS, "stopped/long"))?;
-    while let Some(event) = news.next().await.map_err(client::with_remedy)? {
+    let mut feed = subscribe(service).await?.context(phrase!(COMMANDS, "stopped/long"))?;
+    while let Some(event) = feed.next().await.map_err(client::with_remedy)? {
         let FeedEvent::Status(status) = event else { continue };
         let mut commands = status.commands.iter().flatten();
         if !commands.any(|command| command.id == id && command.state == CommandState::Refused) {
@@ -420,16 +438,16 @@ async fn subscribe(service: Target<'_>) -> anyhow::Result<Option<Subscription>> 
     reason = "a real process starts, whatever a site's clock says"
 )]
 async fn wait_for_restart(service: Target<'_>) -> anyhow::Result<Subscription> {
-    let again = async {
+    let reconnect = async {
         loop {
             tokio::time::sleep(RESTART_POLL).await;
-            if let Ok(Some(news)) = subscribe(service).await {
-                return news;
+            if let Ok(Some(feed)) = subscribe(service).await {
+                return feed;
             }
         }
     };
-    let again = tokio::time::timeout(RESTART_TIMEOUT, again).await;
-    again.map_err(|_late| anyhow::anyhow!(phrase!(COMMANDS, "stopped/long")))
+    let feed = tokio::time::timeout(RESTART_TIMEOUT, reconnect).await;
+    feed.map_err(|_late| anyhow::anyhow!(phrase!(COMMANDS, "stopped/long")))
 }
 
 /// Prints the progress: new lines, and on a terminal one more line that is overwritten.
@@ -480,15 +498,7 @@ impl ProgressPrinter {
         self.clear();
         let Some(unfulfilled) = self.progress.unfulfilled() else {
             if self.terminal {
-                // The status line is cut to the terminal's width, because a wrapped line cannot be
-                // overwritten.
-                let status_line =
-                    console.localised(&output::plain(&self.progress.status_line(status.at)));
-                let status_line: String = status_line.chars().take(console.width - 1).collect();
-                let mut err = std::io::stderr();
-                let _ = write!(err, "\r\x1b[K{status_line}");
-                let _ = err.flush();
-                self.status_line_shown = true;
+                self.draw_status_line(&console, status.at);
             }
             return Ok(None);
         };
@@ -502,6 +512,16 @@ impl ProgressPrinter {
             print_refusal(&sentence, &console.localised(&command.remedy));
         }
         Ok(Some(if unfulfilled.is_empty() { Exit::Success } else { Exit::Failure }))
+    }
+
+    fn draw_status_line(&mut self, console: &output::Console, at: Timestamp) {
+        let line = console.localised(&output::plain(&self.progress.status_line(at)));
+        // The line is cut to the terminal's width, because a wrapped line cannot be overwritten.
+        let line: String = line.chars().take(console.width - 1).collect();
+        let mut err = std::io::stderr();
+        let _ = write!(err, "\r\x1b[K{line}");
+        let _ = err.flush();
+        self.status_line_shown = true;
     }
 
     /// The followed commands, as the service last showed them.

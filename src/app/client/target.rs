@@ -24,7 +24,7 @@ impl<'a> From<&'a Config> for Target<'a> {
 }
 
 impl<'a> Target<'a> {
-    /// The `spot.yaml` by which a command can do without the service.
+    /// The local `spot.yaml`, with which a command can work while no service runs.
     pub fn config(self) -> Option<&'a Config> {
         match self {
             Target::Local(config) => Some(config),
@@ -55,7 +55,7 @@ pub struct Remote {
 }
 
 impl Remote {
-    /// Whether the environment names one. `--config` counts more, because it was typed.
+    /// Whether `SPOT_URL` selects a remote service. An explicit `--config` overrides it.
     pub fn is_named(place: &ConfigPath) -> bool {
         !place.named && variable("SPOT_URL").is_some()
     }
@@ -63,9 +63,10 @@ impl Remote {
     /// Asks the service that the environment names for its time zone.
     pub async fn open() -> anyhow::Result<Remote> {
         let Some(token) = variable("SPOT_API_TOKEN").map(Secret::new) else {
-            let sentence = "SPOT_URL is set, but SPOT_API_TOKEN is not".to_owned();
-            let remedy = "set it to one of `page.tokens` in the service's spot.yaml".to_owned();
-            anyhow::bail!("{sentence}; {remedy}");
+            anyhow::bail!(
+                "SPOT_URL is set, but SPOT_API_TOKEN is not; set it to one of `page.tokens` in the \
+                 service's spot.yaml"
+            );
         };
         let url = variable("SPOT_URL").unwrap_or_default();
         let service = RemoteService::new(&url, &token).map_err(with_remedy)?;

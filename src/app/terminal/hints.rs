@@ -9,9 +9,9 @@ use spot_messages::{Span, Text, UnitCommand};
 
 use crate::config::DEFAULT_FILE;
 
-/// The options to insert after `spot`, if the service is not systemd's unit; set once, before the
-/// first output.
-static NAMED: OnceLock<Option<String>> = OnceLock::new();
+/// The options to insert after `spot`; set once, before the first output. `None` if commands need no
+/// change, because the service is systemd's unit `spot`.
+static OPTIONS: OnceLock<Option<String>> = OnceLock::new();
 /// The unit that takes the place of `spot` in commands for systemd, if it is an instance.
 static INSTANCE: OnceLock<String> = OnceLock::new();
 /// Exists while systemd manages services.
@@ -26,8 +26,9 @@ pub fn uses_systemd() -> bool {
 pub fn instance(config: &Path) -> Option<&str> {
     let usual = Path::new(DEFAULT_FILE);
     let folder = config.parent()?;
-    let below = folder.parent() == usual.parent() && config.file_name() == usual.file_name();
-    if below { folder.file_name()?.to_str() } else { None }
+    let is_in_subfolder =
+        folder.parent() == usual.parent() && config.file_name() == usual.file_name();
+    if is_in_subfolder { folder.file_name()?.to_str() } else { None }
 }
 
 /// The systemd unit that reads this file, if one does.
@@ -39,15 +40,17 @@ pub fn unit(config: &Path) -> Option<String> {
 /// Sets the options to insert. `named`: the user gave `--config`, so every command needs it too.
 pub fn init(config: &Path, named: bool) {
     // systemd's unit reads the default file.
-    let usual = config == Path::new(DEFAULT_FILE);
-    let named = match (usual, named) {
-        (false, true) => Some(format!("--config {} ", quoted(&config.display().to_string()))),
-        (true, _) if uses_systemd() => None,
-        (_, _) => Some(String::new()),
+    let is_default = config == Path::new(DEFAULT_FILE);
+    let options = if is_default && uses_systemd() {
+        None
+    } else if named && !is_default {
+        Some(format!("--config {} ", quoted(&config.display().to_string())))
+    } else {
+        Some(String::new())
     };
     // An error means that it was set before, with the same arguments.
-    let _ = NAMED.set(named);
-    if !usual
+    let _ = OPTIONS.set(options);
+    if !is_default
         && uses_systemd()
         && let Some(unit) = unit(config)
     {
@@ -57,18 +60,18 @@ pub fn init(config: &Path, named: bool) {
 
 /// `text` with every command in the form that works here.
 pub fn adapted(text: &Text) -> Text {
-    match NAMED.get() {
-        Some(Some(options)) => with(text, options),
+    match OPTIONS.get() {
+        Some(Some(options)) => rewrite_commands(text, options),
         Some(None) | None => text.clone(),
     }
 }
 
-/// The same for a sentence without spans.
+/// Like [`adapted`], for a plain string.
 pub fn adapt_commands(text: &str) -> String {
     adapted(&text.into()).into()
 }
 
-fn with(text: &Text, options: &str) -> Text {
+fn rewrite_commands(text: &Text, options: &str) -> Text {
     let program = format!("spot {options}");
     let program = program.trim_end();
     text.reworded(|words, span| match (span, INSTANCE.get()) {
@@ -92,8 +95,8 @@ fn without_systemd(command: UnitCommand, program: &str) -> String {
 
 /// Quotes a path for a shell.
 pub fn quoted(path: &str) -> String {
-    let plain = |c: char| c.is_alphanumeric() || "/._-+:@,".contains(c);
-    if path.chars().all(plain) {
+    let is_safe = |c: char| c.is_alphanumeric() || "/._-+:@,".contains(c);
+    if path.chars().all(is_safe) {
         path.to_owned()
     } else {
         format!("'{}'", path.replace('\'', r"'\''"))
@@ -137,10 +140,13 @@ mod tests {
                 "spot demo; spot wakes it, as spot uploads; /run/spot up",
             ),
         ] {
-            assert_eq!(with(&text.into(), "--config a "), typed);
+            assert_eq!(rewrite_commands(&text.into(), "--config a "), typed);
         }
         // In a container, with the default file.
-        assert_eq!(with(&"start it: systemctl start spot".into(), ""), "start it: spot run");
+        assert_eq!(
+            rewrite_commands(&"start it: systemctl start spot".into(), ""),
+            "start it: spot run"
+        );
         assert_eq!(quoted("my home/it's.yaml"), r"'my home/it'\''s.yaml'");
     }
 }

@@ -27,6 +27,7 @@ pub struct Interrupted;
 pub struct Prompter {
     terminal: bool,
     yes: bool,
+    /// The flags of the questions that could not be asked.
     missing: Vec<String>,
 }
 
@@ -53,6 +54,7 @@ impl Prompter {
         self.terminal
     }
 
+    /// Notes that the question of `flag` got no answer, for [`Prompter::all_answered`].
     pub fn missing(&mut self, flag: &str) {
         self.missing.push(flag.to_owned());
     }
@@ -66,9 +68,11 @@ impl Prompter {
         if self.missing.is_empty() {
             return Ok(());
         }
-        let why = "there is no terminal for questions, so these options are required:".to_owned();
-        let or = "(--yes accepts the suggested values)".to_owned();
-        anyhow::bail!("{why}\n  {}\n{or}", self.missing.join("\n  "))
+        anyhow::bail!(
+            "there is no terminal for questions, so these options are required:\n  {}\n\
+             (--yes accepts the suggested values)",
+            self.missing.join("\n  ")
+        )
     }
 
     /// `None`: there was no answer, which [`Prompter::all_answered`] reports later.
@@ -93,7 +97,7 @@ impl Prompter {
         }
         loop {
             let offer = proposal.map(|proposal| format!(" [{proposal}]")).unwrap_or_default();
-            let answer = line(&format!("{text}{offer}: "))?;
+            let answer = read_line(&format!("{text}{offer}: "))?;
             let answer = match (answer.trim(), proposal) {
                 ("", Some(proposal)) => proposal.to_owned(),
                 (answer, _) => answer.to_owned(),
@@ -116,7 +120,7 @@ impl Prompter {
         read: impl Fn(&str) -> Result<T, String>,
     ) -> anyhow::Result<Option<T>> {
         loop {
-            let answer = line(&format!("{text}: "))?;
+            let answer = read_line(&format!("{text}: "))?;
             let answer = answer.trim();
             if answer.is_empty() {
                 return Ok(None);
@@ -128,8 +132,8 @@ impl Prompter {
         }
     }
 
-    /// After a wrong answer: at a terminal the question is asked again, a wrong flag ends the
-    /// command.
+    /// Reports a wrong answer. `Ok` means that the caller asks again. If the answer was `given` by
+    /// a flag, or nobody can be asked, `why` is returned and ends the command.
     pub fn again(&self, given: bool, why: anyhow::Error) -> anyhow::Result<()> {
         if given || !self.is_interactive() { Err(why) } else { prompt(&format!("  {why:#}\n")) }
     }
@@ -202,12 +206,12 @@ impl Prompter {
             None => "y/n",
         };
         loop {
-            let answer = line(&format!("{text} [{offer}] "))?;
+            let answer = read_line(&format!("{text} [{offer}] "))?;
             match answer.trim() {
                 "" if proposal.is_some() => return Ok(proposal),
                 "" => prompt("  An answer is needed here.\n")?,
                 answer => match yes_or_no(answer) {
-                    Ok(said) => return Ok(Some(said)),
+                    Ok(is_yes) => return Ok(Some(is_yes)),
                     Err(why) => prompt(&format!("  {why}\n"))?,
                 },
             }
@@ -221,7 +225,7 @@ impl Prompter {
             return Ok(None);
         }
         loop {
-            let typed = unseen(&format!("{text}: "))?;
+            let typed = read_without_echo(&format!("{text}: "))?;
             prompt("\n")?;
             if !typed.is_empty() {
                 return Ok(Some(Secret::new(typed)));
@@ -234,15 +238,18 @@ impl Prompter {
 fn chosen_item(items: &[String], answer: &str) -> Result<usize, String> {
     let answer = answer.to_lowercase();
     let mut named = items.iter().enumerate().filter(|(index, item)| {
-        let item = item.to_lowercase();
-        let rest = item.strip_prefix(&answer);
-        answer.parse() == Ok(index + 1)
-            || rest.is_some_and(|rest| !rest.starts_with(|c: char| c.is_alphanumeric() || c == '-'))
+        answer.parse() == Ok(index + 1) || begins_with_words(&item.to_lowercase(), &answer)
     });
     match (named.next(), named.next()) {
         (Some((index, _)), None) => Ok(index),
         _ => Err(format!("Answer with a number from 1 to {}.", items.len())),
     }
+}
+
+/// `move it` begins with the word `move`, but `move-once` and `moves` do not.
+fn begins_with_words(text: &str, words: &str) -> bool {
+    let Some(rest) = text.strip_prefix(words) else { return false };
+    !rest.starts_with(|c: char| c.is_alphanumeric() || c == '-')
 }
 
 pub fn yes_or_no(text: &str) -> Result<bool, String> {
@@ -260,7 +267,8 @@ fn prompt(text: &str) -> anyhow::Result<()> {
 }
 
 /// One line, wrapped between words at the terminal's width. Trailing whitespace is kept: a line
-/// break, or the space before the answer. Names from the cluster may contain anything.
+/// break, or the space before the answer. Control characters are escaped, because names from the
+/// cluster may contain anything.
 pub fn wrapped(text: &str) -> String {
     let end = &text[text.trim_end().len()..];
     let text = text.trim_end();
@@ -270,8 +278,9 @@ pub fn wrapped(text: &str) -> String {
     format!("{empty_lines}{}{end}", console.wrapped(indent, indent, &plain(text.trim())))
 }
 
-/// An Enter that was pressed during a wait would accept the next proposal unseen. Input for
-/// questions that go to no terminal comes from a program, which need not wait for them.
+/// Drops keys that were typed before a question: an Enter pressed during a wait would accept the
+/// next proposal unseen. If standard error is no terminal, a program sends the answers, perhaps in
+/// advance, and they are kept.
 fn discard_early_keys() {
     if std::io::stderr().is_terminal() {
         // It fails only if the input is no terminal, and then no key waits.
@@ -280,7 +289,7 @@ fn discard_early_keys() {
 }
 
 /// Asks `question`, and reads one line.
-fn line(question: &str) -> anyhow::Result<String> {
+fn read_line(question: &str) -> anyhow::Result<String> {
     discard_early_keys();
     if terminal::can_redraw() {
         return terminal::line(&wrapped(question));
@@ -296,19 +305,19 @@ fn line(question: &str) -> anyhow::Result<String> {
 /// Reads one line from the terminal without echo. The terminal neither shows nor interprets input
 /// from the question on, because the secret may be pasted at once, and Ctrl-C must not end the
 /// program and leave the terminal without echo. The password prompt of `dialoguer` does neither.
-fn unseen(question: &str) -> anyhow::Result<String> {
+fn read_without_echo(question: &str) -> anyhow::Result<String> {
     let stdin = std::io::stdin();
     let before = termios::tcgetattr(&stdin)?;
-    let mut mute = before.clone();
-    mute.local_flags &= !(LocalFlags::ECHO | LocalFlags::ICANON | LocalFlags::ISIG);
-    termios::tcsetattr(&stdin, SetArg::TCSANOW, &mute)?;
+    let mut no_echo = before.clone();
+    no_echo.local_flags &= !(LocalFlags::ECHO | LocalFlags::ICANON | LocalFlags::ISIG);
+    termios::tcsetattr(&stdin, SetArg::TCSANOW, &no_echo)?;
     discard_early_keys();
-    let typed = prompt(question).and_then(|()| until_enter(stdin.lock()));
+    let typed = prompt(question).and_then(|()| read_until_enter(stdin.lock()));
     termios::tcsetattr(&stdin, SetArg::TCSANOW, &before)?;
     typed
 }
 
-fn until_enter(from: impl BufRead) -> anyhow::Result<String> {
+fn read_until_enter(from: impl BufRead) -> anyhow::Result<String> {
     const CTRL_C: u8 = 3;
     const CTRL_D: u8 = 4;
     const CTRL_U: u8 = 21;
@@ -335,7 +344,7 @@ mod tests {
 
     #[test]
     fn a_secret_can_be_corrected_while_typing() {
-        let typed = |bytes: &[u8]| until_enter(bytes);
+        let typed = |bytes: &[u8]| read_until_enter(bytes);
         assert_eq!(typed(b"secreX\x7ft\n").unwrap(), "secret");
         assert_eq!(typed(b"wrong\x15right\r").unwrap(), "right");
         assert!(typed(b"sec\x03").unwrap_err().to_string().contains("cancelled"));
@@ -363,8 +372,8 @@ mod tests {
         assert_eq!(ask.text(question("--b", None, Some("y")), plain).unwrap(), None);
         assert_eq!(ask.decide("--c", "?", None).unwrap(), None);
         assert_eq!(ask.confirm_in_person("--d", "?").unwrap(), None);
-        let said = ask.all_answered().unwrap_err().to_string();
-        assert!(said.contains("--b\n  --c\n  --d") && !said.contains("--a"), "{said}");
+        let error = ask.all_answered().unwrap_err().to_string();
+        assert!(error.contains("--b\n  --c\n  --d") && !error.contains("--a"), "{error}");
 
         let mut yes = Prompter { terminal: false, yes: true, missing: Vec::new() };
         assert_eq!(yes.text(question("--b", None, Some("y")), plain).unwrap().unwrap(), "y");

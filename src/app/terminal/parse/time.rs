@@ -59,7 +59,7 @@ impl Day {
         }
     }
 
-    /// Its date, if a day of the week may be `first` at the earliest.
+    /// The date of this day. A weekday means the first such day on or after `first`.
     fn date(self, today: Date, first: Date) -> Option<Date> {
         match self {
             Day::Today => Some(today),
@@ -115,7 +115,8 @@ impl TypedTime {
         earliest.time_zone().to_timestamp(civil).ok()
     }
 
-    /// The first such instant `after` that one. A form that does not recur may lie before it.
+    /// The first matching instant later than `after`. A form that does not recur, such as a date,
+    /// gives its one instant even if that is earlier.
     fn next(self, today: Date, after: &Zoned) -> Option<Timestamp> {
         let first = self.on_or_after(today, after)?;
         if first > after.timestamp() || self == TypedTime::Now {
@@ -124,7 +125,8 @@ impl TypedTime {
         self.on_or_after(today, &after.tomorrow().ok()?)
     }
 
-    /// Whether these words meant `beginning` when they were typed shortly before it.
+    /// Whether this time would have meant `beginning`, had it been typed earlier on that day or on
+    /// the day before.
     fn could_have_named(self, beginning: &Zoned) -> bool {
         let just_before = beginning.saturating_sub(Duration::from_secs(1));
         let days = [beginning.date()].into_iter().chain(beginning.date().yesterday());
@@ -132,7 +134,13 @@ impl TypedTime {
             .any(|at| at == beginning.timestamp())
     }
 
-    /// The start of an agenda. A day of the week may be today.
+    /// Whether this is a day such as `Sat` or `tomorrow`, without a time of day.
+    fn is_relative_day(self) -> bool {
+        matches!(self, TypedTime::WholeDay(Day::Today | Day::Tomorrow | Day::Next(_)))
+    }
+
+    /// The instant in `zone` at which an agenda starts. A weekday may mean today, even though its
+    /// midnight has passed; a time of day means its next occurrence.
     pub fn within(self, zone: &TimeZone) -> Option<Timestamp> {
         let now = crate::now().to_zoned(zone.clone());
         if let TypedTime::TimeOfDay(_) = self {
@@ -172,7 +180,7 @@ fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp
         return Ok(now.timestamp());
     }
     // `--until Sat` may mean either end of that day.
-    if !is_beginning && matches!(typed, TypedTime::WholeDay(day) if !matches!(day, Day::Date(_))) {
+    if !is_beginning && typed.is_relative_day() {
         return Err(unreadable());
     }
     let after = if is_beginning { now.saturating_sub(PRESENT_MINUTE) } else { now.clone() };
@@ -184,9 +192,11 @@ fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp
     Ok(at)
 }
 
-/// The beginning of a booking, which may have passed; `None` stands for the word `now`. A whole day
-/// means the only one of the host's `beginnings` on that day, and otherwise its midnight. Words such
-/// as `Sat 09:00` mean a booking that has begun if they fit no coming one.
+/// The beginning of the booking that `spot undo --from` names; `None` stands for the word `now`.
+///
+/// `beginnings` are those of the host's bookings. A day without a time means the booking of that day
+/// if there is exactly one, and otherwise its midnight. If no booking begins at the next occurrence
+/// of a time such as `Sat 09:00`, it means the latest booking that has begun at such a time.
 pub fn booking(
     text: &str,
     now: &Zoned,

@@ -42,7 +42,7 @@ pub fn line(question: &str) -> anyhow::Result<String> {
     let (before, last) = question.split_at(question.rfind('\n').map_or(0, |at| at + 1));
     terminal.write_str(before)?;
     let input = Input::<String>::with_theme(&Verbatim).with_prompt(last).allow_empty(true);
-    input.interact_text_on(&terminal).map_err(|error| describe(error.into()))
+    input.interact_text_on(&terminal).map_err(|error| input_error(error.into()))
 }
 
 /// Lets the user pick a row with the arrow keys, or type an answer that `read` turns into a row.
@@ -64,29 +64,34 @@ pub fn menu(
         }
         text += &super::wrapped(&format!("{hint} {typed}"));
         terminal.write_str(&text)?;
-        let key = terminal.read_key().map_err(describe)?;
+        let key = terminal.read_key().map_err(input_error)?;
         terminal.clear_line()?;
         terminal.clear_last_lines(text.matches('\n').count())?;
         match key {
             Key::ArrowDown | Key::Tab => {
-                (marked, typed) = ((marked + 1) % rows.len(), String::new())
+                marked = (marked + 1) % rows.len();
+                typed.clear();
             }
             Key::ArrowUp | Key::BackTab => {
-                (marked, typed) = ((marked + rows.len() - 1) % rows.len(), String::new());
+                marked = (marked + rows.len() - 1) % rows.len();
+                typed.clear();
             }
             Key::Char(character) if !character.is_control() => typed.push(character),
             Key::Backspace => drop(typed.pop()),
             Key::Enter if typed.trim().is_empty() => return Ok(marked),
             Key::Enter => match read(typed.trim()) {
                 Ok(picked) => return Ok(picked),
-                Err(why) => (hint, typed) = (why, String::new()),
+                Err(why) => {
+                    hint = why;
+                    typed.clear();
+                }
             },
             _ => {}
         }
     }
 }
 
-fn describe(error: std::io::Error) -> anyhow::Error {
+fn input_error(error: std::io::Error) -> anyhow::Error {
     match error.kind() {
         ErrorKind::Interrupted => super::Interrupted.into(),
         ErrorKind::UnexpectedEof => anyhow::anyhow!(super::INPUT_ENDED),
