@@ -29,10 +29,12 @@ mod why;
 mod without_service;
 
 use std::ffi::OsString;
+use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use bundle::Naming;
 use clap::{Args, FromArgMatches, Parser, Subcommand};
 pub use output_schema::output_schema;
 pub use reference::reference;
@@ -54,9 +56,9 @@ pub struct Cli {
     /// /etc/spot/spot.yaml]
     #[arg(long, global = true, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// Where that is
+    /// The configuration file in use: that of `--config`, or the one that was found.
     #[arg(skip)]
-    pub(crate) place: ConfigPath,
+    pub(crate) config_path: ConfigPath,
     /// Answer yes to every question
     #[arg(long, short, global = true)]
     pub yes: bool,
@@ -275,7 +277,7 @@ pub struct StatusArgs {
     #[arg(long)]
     pub watch: bool,
     #[command(flatten)]
-    pub look: OutputArgs,
+    pub output: OutputArgs,
 }
 
 #[derive(Debug, Args)]
@@ -284,7 +286,7 @@ pub struct WhyArgs {
     #[arg(value_name = "HOST|GUEST", value_parser = parse::host)]
     pub host: HostName,
     #[command(flatten)]
-    pub look: OutputArgs,
+    pub output: OutputArgs,
 }
 
 #[derive(Debug, Args)]
@@ -300,7 +302,7 @@ pub struct AgendaArgs {
     #[arg(value_parser = clap::value_parser!(u16).range(1..=400))]
     pub days: u16,
     #[command(flatten)]
-    pub look: OutputArgs,
+    pub output: OutputArgs,
 }
 
 #[derive(Debug, Args)]
@@ -324,7 +326,7 @@ pub struct HistoryArgs {
     #[arg(long, requires = "bundle")]
     pub names: bool,
     #[command(flatten)]
-    pub look: OutputArgs,
+    pub output: OutputArgs,
 }
 
 #[derive(Debug, Args)]
@@ -352,7 +354,7 @@ pub struct DemoArgs {
     #[arg(long, value_name = "FILE")]
     pub requests: Option<PathBuf>,
     /// Play story files, and check what each of them expects
-    #[arg(long, value_name = "FILE", num_args = 1.., long_help = demo::STORY)]
+    #[arg(long, value_name = "FILE", num_args = 1.., long_help = demo::STORY_HELP)]
     #[arg(conflicts_with_all = ["policies", "bundle", "world", "days", "page", "seed", "requests"])]
     pub story: Vec<PathBuf>,
     /// Show what `spot advise` proposes for a simulated cluster, based on when its guests are used
@@ -395,6 +397,19 @@ pub struct SimulateArgs {
     pub requests: Option<PathBuf>,
 }
 
+/// Whether a command waits until the service has carried it out.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Wait {
+    UntilDone,
+    No,
+}
+
+impl Wait {
+    fn from_no_wait_flag(no_wait: bool) -> Wait {
+        if no_wait { Wait::No } else { Wait::UntilDone }
+    }
+}
+
 /// For usage errors, and for anything that prevents a command from doing its work.
 const EXIT_ERROR: u8 = 2;
 
@@ -404,12 +419,12 @@ pub fn main() -> ExitCode {
     let cli = matches.and_then(|matches| Cli::from_arg_matches(&matches));
     let mut cli = cli.unwrap_or_else(|error| manual::with_visible_suggestions(error).exit());
     let named = cli.config.take();
-    cli.place = match cli.command {
+    cli.config_path = match cli.command {
         CliCommand::Init(_) => ConfigPath::to_write(named),
         CliCommand::Setup(_) => ConfigPath::to_continue(named),
         _ => ConfigPath::to_read(named),
     };
-    hints::init(&cli.place.path, cli.place.named);
+    hints::init(&cli.config_path.path, cli.config_path.named);
     match dispatch(&cli) {
         Ok(Exit::Success) => ExitCode::SUCCESS,
         Ok(Exit::Failure) => ExitCode::FAILURE,
@@ -418,35 +433,38 @@ pub fn main() -> ExitCode {
             ExitCode::SUCCESS
         }
         Err(error) => {
-            let said = format!("{error:#}");
-            let lines: Vec<String> = said.lines().map(output::plain).collect();
-            let said = output::readable(&hints::adapt_commands(&lines.join("\n")));
-            // If standard error is closed as well, the error cannot be reported.
-            let _ =
-                std::io::Write::write_fmt(&mut std::io::stderr(), format_args!("spot: {said}\n"));
+            print_error(&error);
             ExitCode::from(EXIT_ERROR)
         }
     }
 }
 
+fn print_error(error: &anyhow::Error) {
+    let with_causes = format!("{error:#}");
+    let lines: Vec<String> = with_causes.lines().map(output::plain).collect();
+    let message = output::readable(&hints::adapt_commands(&lines.join("\n")));
+    // If standard error is closed as well, the error cannot be reported.
+    let _ = writeln!(std::io::stderr(), "spot: {message}");
+}
+
 fn dispatch(cli: &Cli) -> anyhow::Result<Exit> {
     match &cli.command {
-        CliCommand::Check(args) => block_on(check::check(&cli.place, args)),
-        CliCommand::Agenda(args) => block_on(agenda::agenda(&cli.place, args)),
+        CliCommand::Check(args) => block_on(check::check(&cli.config_path, args)),
+        CliCommand::Agenda(args) => block_on(agenda::agenda(&cli.config_path, args)),
         CliCommand::Demo(args) => block_on(demo::demo(args, cli.yes)),
         CliCommand::Simulate(args) => block_on(simulate::simulate(args)),
-        CliCommand::Setup(args) => block_on(setup::setup(&cli.place, args, cli.yes)),
-        CliCommand::Init(args) => block_on(init::init(&cli.place.path, args, cli.yes)),
+        CliCommand::Setup(args) => block_on(setup::setup(&cli.config_path, args, cli.yes)),
+        CliCommand::Init(args) => block_on(init::init(&cli.config_path.path, args, cli.yes)),
         CliCommand::Completions { shell } => {
             completions::completions(&mut manual::grammar(), *shell)
         }
         CliCommand::Man { to } => manual::pages(to.as_deref()),
-        CliCommand::HostNames => block_on(completions::host_names(&cli.place.path)),
-        CliCommand::HostsOff => removal::hosts_off(&cli.place.path),
+        CliCommand::HostNames => block_on(completions::host_names(&cli.config_path.path)),
+        CliCommand::HostsOff => removal::hosts_off(&cli.config_path.path),
         CliCommand::Rights(args) => rights::rights(args),
         CliCommand::Schema { of } => schema::schema(*of),
         CliCommand::Cluster(ClusterCommand::Quorum(args)) if quorum::needs_no_cluster(args) => {
-            quorum::from_file(&cli.place, args)
+            quorum::from_file(&cli.config_path, args)
         }
         CliCommand::Cluster(command) => block_on(dispatch_with_config(cli, command)),
     }
@@ -484,31 +502,10 @@ fn only_asks_service(command: &ClusterCommand) -> bool {
     }
 }
 
-async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Result<Exit> {
-    let place = &cli.place.path;
-    let only_asks = only_asks_service(command);
-    let (remote, config);
-    let named = Remote::is_named(&cli.place) && !matches!(command, ClusterCommand::Reload(_));
-    let service = if named && only_asks {
-        remote = Remote::open().await?;
-        remote.target()
-    } else if named && place.try_exists().is_ok_and(|exists| !exists) {
-        return Err(local_only());
-    } else {
-        cli.place.print_if_unusual();
-        config = if only_asks {
-            connect::read_config_for_service(place)?
-        } else if matches!(command, ClusterCommand::Run(_)) {
-            connect::read_config_redacted(place, false)?
-        } else {
-            connect::read_config(place)?
-        };
-        Target::Local(&config)
-    };
-    if let Some(zone) = service.zone() {
-        output::set_time_zone(zone);
-    }
-    if matches!(
+/// Whether a command reads or prints times and guests without a status at hand, and so has to fetch
+/// the service's clock and the names of guests first.
+fn needs_service_view(command: &ClusterCommand) -> bool {
+    matches!(
         command,
         ClusterCommand::Up(_)
             | ClusterCommand::Down(_)
@@ -516,7 +513,38 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
             | ClusterCommand::Release(_)
             | ClusterCommand::Drain(_)
             | ClusterCommand::TestWake(_)
-    ) {
+    )
+}
+
+async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Result<Exit> {
+    let path = &cli.config_path.path;
+    let needs_only_service = only_asks_service(command);
+    let (remote, config);
+    // A reload always goes to the local service, whatever `SPOT_URL` says.
+    let is_remote =
+        Remote::is_named(&cli.config_path) && !matches!(command, ClusterCommand::Reload(_));
+    let service = if is_remote && needs_only_service {
+        remote = Remote::open().await?;
+        remote.target()
+    } else if is_remote && path.try_exists().is_ok_and(|exists| !exists) {
+        return Err(local_only());
+    } else {
+        cli.config_path.print_if_unusual();
+        config = if needs_only_service {
+            connect::read_config_for_service(path)?
+        } else if matches!(command, ClusterCommand::Run(_)) {
+            // The service's errors go to a log, so they must not quote the file.
+            let secretless = false;
+            connect::read_config_redacted(path, secretless)?
+        } else {
+            connect::read_config(path)?
+        };
+        Target::Local(&config)
+    };
+    if let Some(zone) = service.zone() {
+        output::set_time_zone(zone);
+    }
+    if needs_service_view(command) {
         service_view::adopt(service).await;
     }
     run_cluster_command(cli, service, command).await
@@ -527,49 +555,54 @@ async fn run_cluster_command(
     service: Target<'_>,
     command: &ClusterCommand,
 ) -> anyhow::Result<Exit> {
-    let place = &cli.place.path;
+    let path = &cli.config_path.path;
     let config = || service.config().ok_or_else(local_only);
-    let ask = |ask, wait| change::execute(cli, service, ask, wait);
+    let execute = |command, wait| change::execute(cli, service, command, wait);
     match command {
         ClusterCommand::Status(args) => query::status(service, args).await,
         ClusterCommand::Plan(args) => query::plan(service, *args).await,
         ClusterCommand::Why(args) => query::why(service, args).await,
-        ClusterCommand::History(HistoryArgs { bundle: Some(place), names, .. }) => {
-            bundle::write(config()?, place, *names).await
+        ClusterCommand::History(HistoryArgs { bundle: Some(file), names, .. }) => {
+            let naming = if *names { Naming::Real } else { Naming::Anonymous };
+            bundle::write(config()?, file, naming).await
         }
         ClusterCommand::History(args) => query::history(service, args).await,
         ClusterCommand::Up(args) => up_drain::up(cli, service, args).await,
-        ClusterCommand::Down(args) => ask(change::down(service, args)?, !args.no_wait).await,
+        ClusterCommand::Down(args) => {
+            execute(change::down(service, args)?, Wait::from_no_wait_flag(args.no_wait)).await
+        }
         ClusterCommand::Undo(args) => {
-            change::take_back(cli, service, args, |host| Command::Undo { host }).await
+            change::undo_each_host(cli, service, args, |host| Command::Undo { host }).await
         }
         ClusterCommand::Drain(args) => up_drain::drain(cli, service, args).await,
         ClusterCommand::TestWake(HostWaitArgs { host, no_wait }) => {
-            ask(Command::TestWake { host: host.clone() }, !no_wait).await
+            execute(Command::TestWake { host: host.clone() }, Wait::from_no_wait_flag(*no_wait))
+                .await
         }
         ClusterCommand::Undrain(HostArgs { host }) => {
-            ask(Command::Undrain { host: host.clone() }, false).await
+            execute(Command::Undrain { host: host.clone() }, Wait::No).await
         }
         ClusterCommand::Release(args) => {
-            change::take_back(cli, service, args, |host| Command::Release { host }).await
+            change::undo_each_host(cli, service, args, |host| Command::Release { host }).await
         }
         ClusterCommand::Freeze(HostArgs { host }) => {
-            ask(Command::Freeze { host: host.clone() }, false).await
+            execute(Command::Freeze { host: host.clone() }, Wait::No).await
         }
         ClusterCommand::Unfreeze(HostArgs { host }) => {
-            ask(Command::Unfreeze { host: host.clone() }, false).await
+            execute(Command::Unfreeze { host: host.clone() }, Wait::No).await
         }
         ClusterCommand::Notify => notify::notify(config()?).await,
         ClusterCommand::Doctor(args) => doctor::doctor(config()?, *args).await,
-        ClusterCommand::Advise(args) => advise::advise(config()?, place, args, cli.yes).await,
+        ClusterCommand::Advise(args) => advise::advise(config()?, path, args, cli.yes).await,
         ClusterCommand::Quorum(args) => quorum::quorum(config()?, args).await,
         ClusterCommand::Reload(_) => reload::reload(config()?).await,
-        ClusterCommand::Run(args) => daemon::run(place, config()?, args).await,
+        ClusterCommand::Run(args) => daemon::run(path, config()?, args).await,
     }
 }
 
 fn local_only() -> anyhow::Error {
-    let sentence = "this command needs spot.yaml, and does not work through SPOT_URL".to_owned();
-    let remedy = "run it on the machine where the service runs".to_owned();
-    anyhow::anyhow!("{sentence}; {remedy}")
+    anyhow::anyhow!(
+        "this command needs spot.yaml, and does not work through SPOT_URL; run it on the machine \
+         where the service runs"
+    )
 }

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, ToSpan, Zoned};
+use jiff::{Timestamp, ToSpan};
 use spot_model::HostName;
 use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::{WeekPeriod, kind_name};
@@ -19,7 +19,7 @@ use spot_planner::status::{Agenda, WindowView};
 use spot_policy::Policy;
 use spot_remote::control::Query;
 
-use super::AgendaArgs;
+use super::{AgendaArgs, show};
 use crate::client::target::{Remote, Target};
 use crate::config_path::ConfigPath;
 use crate::terminal::output::{Console, Style, plain, table};
@@ -30,24 +30,27 @@ use crate::{check, client, connect};
 const DRAWN_DAYS: u32 = 31;
 /// If there are more days than this, those without a window share a line.
 const UNFOLDED_DAYS: u32 = 14;
+/// An hour in which a host is off.
 const EMPTY: char = '·';
+/// An hour in which a host is on for one of its windows.
+const IN_WINDOW: char = '█';
 /// An hour in which a host is on outside its windows.
 const OTHER_REASON: char = '▒';
-/// An hour in which it may be on.
-const OPEN: char = '░';
-pub(super) const OPEN_MEANS: &str = "may be on, depending on signals and prices, or on how long a backup, the use of a \
+/// An hour in which a host may be on.
+const MAYBE_ON: char = '░';
+pub(super) const MAYBE_ON_LEGEND: &str = "may be on, depending on signals and prices, or on how long a backup, the use of a \
      guest or a fault lasts";
-const HOURS: usize = 24;
+const HOURS: i8 = 24;
 
 pub async fn agenda(config: &ConfigPath, args: &AgendaArgs) -> anyhow::Result<Exit> {
     let (agenda, zone) = match &args.policies {
-        Some(path) => read(check::load_policy(path)?, args),
-        None => match asked(config, args).await? {
+        Some(path) => from_files(check::load_policy(path)?, args),
+        None => match query_running_service(config, args).await? {
             Some(agenda) => agenda,
-            None => read(check::find_policy(config, None)?, args),
+            None => from_files(check::find_policy(config, None)?, args),
         },
     };
-    if args.look.json {
+    if args.output.json {
         output::json(&agenda)?
     } else {
         // A time without a date means today, even if the agenda begins on another day.
@@ -63,9 +66,9 @@ pub async fn agenda(config: &ConfigPath, args: &AgendaArgs) -> anyhow::Result<Ex
 }
 
 /// The agenda of policies that are read from files.
-fn read(policy: Policy, args: &AgendaArgs) -> (Agenda, Option<TimeZone>) {
-    let waits = policy.rules().iter().filter(|rule| rule.for_backups.is_some());
-    for rule in waits {
+fn from_files(policy: Policy, args: &AgendaArgs) -> (Agenda, Option<TimeZone>) {
+    let backup_rules = policy.rules().iter().filter(|rule| rule.for_backups.is_some());
+    for rule in backup_rules {
         output::remark(&format!(
             "The windows of {} are not shown: only the running service knows PVE's backup jobs.",
             plain(&rule.name)
@@ -78,28 +81,28 @@ fn read(policy: Policy, args: &AgendaArgs) -> (Agenda, Option<TimeZone>) {
 }
 
 /// The agenda of the policy in force, with PVE's backup jobs; `None` if no service runs.
-async fn asked(
+async fn query_running_service(
     config: &ConfigPath,
     args: &AgendaArgs,
 ) -> anyhow::Result<Option<(Agenda, Option<TimeZone>)>> {
     if Remote::is_named(config) {
-        return of_service(Remote::open().await?.target(), args).await;
+        return query_agenda(Remote::open().await?.target(), args).await;
     }
     if !config.path.exists() {
         return Ok(None);
     }
     config.print_if_unusual();
     let config = connect::read_config_for_service(&config.path)?;
-    of_service(Target::Local(&config), args).await
+    query_agenda(Target::Local(&config), args).await
 }
 
-async fn of_service(
+async fn query_agenda(
     service: Target<'_>,
     args: &AgendaArgs,
 ) -> anyhow::Result<Option<(Agenda, Option<TimeZone>)>> {
     let zone = service.zone();
-    let ask = Query::Agenda { days: u32::from(args.days), from: begins(args, zone.as_ref()) };
-    let agenda: Option<Agenda> = client::query_service(service, ask).await?;
+    let query = Query::Agenda { days: u32::from(args.days), from: begins(args, zone.as_ref()) };
+    let agenda: Option<Agenda> = client::query_service(service, query).await?;
     Ok(agenda.map(|agenda| (agenda, zone)))
 }
 
@@ -110,16 +113,12 @@ fn begins(args: &AgendaArgs, zone: Option<&TimeZone>) -> Option<Timestamp> {
 
 /// One host after the other, with a line for each day, or for each window if there are many days.
 pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
-    let doors: String =
-        agenda.doors.iter().map(|door| format!("\n{}\n", plain(&door.describe()))).collect();
-    let doors = doors + &super::show::bookings(console, &agenda.bookings);
-    let doors = doors + &super::show::night(console, &agenda.night);
-    let doors = doors + &super::show::voters(console, &agenda.voters);
+    let footer = footer(console, agenda);
     let planned = agenda.hours.iter().filter(|hours| !hours.periods.is_empty());
     let mut by_host: BTreeMap<&HostName, Vec<&WindowView>> =
         planned.map(|hours| (&hours.host, Vec::new())).collect();
     if agenda.windows.is_empty() && agenda.on_demand.is_empty() && by_host.is_empty() {
-        return format!("No window opens within {} days.\n{doors}", agenda.days);
+        return format!("No window opens within {} days.\n{footer}", agenda.days);
     }
     for on_demand in &agenda.on_demand {
         by_host.entry(&on_demand.host).or_default();
@@ -138,19 +137,19 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
         out += &format!("\n{}\n", console.style(Style::Bold, host.as_str()));
         let planned = agenda.hours_of(host).map(|hours| hours.periods.as_slice());
         let rows = if agenda.days <= DRAWN_DAYS {
-            days(console, agenda, windows, planned)
+            day_rows(console, agenda, windows, planned)
         } else {
-            windows.iter().map(|window| listed(console, window)).collect()
+            windows.iter().map(|window| window_row(console, window)).collect()
         };
         if !windows.is_empty() || planned.is_some_and(|periods| !periods.is_empty()) {
             out += &table(console, &rows);
         }
         if let Some(why) = why_it_stays_on(agenda, host) {
             let sentence = format!("it stays on: {}", console.localised(&plain(why)));
-            out += &format!("{}\n", console.wrapped("  ", "    ", &sentence));
+            out += &console.paragraph("  ", "    ", &sentence);
         }
         for on_demand in agenda.on_demand.iter().filter(|on_demand| on_demand.host == **host) {
-            out += &format!("{}\n", console.wrapped("  ", "    ", &plain(&on_demand.sentence)));
+            out += &console.paragraph("  ", "    ", &plain(&on_demand.sentence));
         }
     }
     out += &legend(console, &out);
@@ -160,7 +159,16 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
             console.local(at).strftime("%a %Y-%m-%d %H:%M:%S")
         );
     }
-    out + &doors
+    out + &footer
+}
+
+/// The sections below the chart.
+fn footer(console: &Console, agenda: &Agenda) -> String {
+    let mut out: String =
+        agenda.doors.iter().map(|door| format!("\n{}\n", plain(&door.describe()))).collect();
+    out += &show::bookings(console, &agenda.bookings);
+    out += &show::hosts_kept_on(console, &agenda.night);
+    out + &show::voters(console, &agenda.voters)
 }
 
 /// Explains those signs of the `chart` that do not stand for a window.
@@ -172,61 +180,75 @@ fn legend(console: &Console, chart: &str) -> String {
              vote\n"
         );
     }
-    if chart.contains(OPEN) {
-        out += &format!("\n{}\n", console.wrapped("", "  ", &format!("{OPEN} {OPEN_MEANS}")));
+    if chart.contains(MAYBE_ON) {
+        out +=
+            &format!("\n{}\n", console.wrapped("", "  ", &format!("{MAYBE_ON} {MAYBE_ON_LEGEND}")));
     }
     out
 }
 
-/// The guest, block or command that keeps `host` on, unless the list for the night names it.
+/// The guest, block or command that keeps `host` on, unless the footer lists that host as kept on
+/// for guests.
 fn why_it_stays_on<'a>(agenda: &'a Agenda, host: &HostName) -> Option<&'a str> {
-    let held = agenda.hours_of(host)?.periods.iter().rfind(|period| {
+    let period_kept_on = agenda.hours_of(host)?.periods.iter().rfind(|period| {
         !period.open && matches!(period.kind, OnKind::Guests | OnKind::Blocked | OnKind::LeftAlone)
     })?;
     let is_listed = agenda.night.iter().any(|carrier| carrier.host == *host);
-    (!is_listed).then_some(held.sentence.as_str())
+    (!is_listed).then_some(period_kept_on.sentence.as_str())
 }
 
-fn listed(console: &Console, window: &WindowView) -> Vec<String> {
+fn window_row(console: &Console, window: &WindowView) -> Vec<String> {
     let at = |at: Timestamp| console.local(at).strftime("%a %Y-%m-%d %H:%M").to_string();
     let closes = window.closes.map_or("not known".into(), at);
     vec![format!("  {}", at(window.opens)), format!("to {closes}"), plain(&window.named())]
 }
 
 /// One row for each day: its hours, and the windows that open on it.
-fn days(
+fn day_rows(
     console: &Console,
     agenda: &Agenda,
     windows: &[&WindowView],
     planned: Option<&[WeekPeriod]>,
 ) -> Vec<Vec<String>> {
     let mut named = periods_outside_windows(windows, planned.unwrap_or_default(), agenda.end());
-    named.extend(windows.iter().map(|window| {
-        let delay = planned.and_then(|planned| delay(console, window, planned, agenda.at));
-        (window.opens, window.closes, window.named() + &delay.unwrap_or_default())
-    }));
-    named.sort_by_key(|(opens, ..)| *opens);
+    for window in windows {
+        let delay = planned.and_then(|planned| delay_remark(console, window, planned, agenda.at));
+        let name = window.named() + &delay.unwrap_or_default();
+        named.push(NamedPeriod { from: window.opens, until: window.closes, name });
+    }
+    named.sort_by_key(|period| period.from);
     let first = console.local(agenda.at).date();
     let count = i64::from(agenda.days);
     let row = |day: i64| {
         let date = first.checked_add(day.days()).ok()?;
         // A window that opened before the first day is shown on the first day.
         let of_day =
-            named.iter().filter(|(opens, ..)| console.local(*opens).date().max(first) == date);
-        let descriptions: Vec<String> = of_day.map(|period| brief(console, date, period)).collect();
+            named.iter().filter(|period| console.local(period.from).date().max(first) == date);
+        let descriptions: Vec<String> =
+            of_day.map(|period| describe_period(console, date, period)).collect();
         let name = format!("  {}", date.strftime("%a %m-%d"));
-        Some(vec![name, hours(console, date, agenda, windows, planned), descriptions.join(", ")])
+        Some(vec![
+            name,
+            hour_cells(console, date, agenda, windows, planned),
+            descriptions.join(", "),
+        ])
     };
-    // One more day would be shown only in part.
+    // An agenda that starts within a day reaches into one more day. That one gets no row.
     let rows: Vec<Vec<String>> = (0..count).map_while(row).collect();
-    if agenda.days <= UNFOLDED_DAYS { rows } else { folded(&rows) }
+    if agenda.days <= UNFOLDED_DAYS { rows } else { fold_empty_days(&rows) }
 }
 
-/// A beginning, an end if it is known, and what keeps the host on in between.
-type NamedPeriod = (Timestamp, Option<Timestamp>, String);
+/// A time in which a host is on.
+struct NamedPeriod {
+    from: Timestamp,
+    /// `None` if the end is not known.
+    until: Option<Timestamp>,
+    /// What keeps the host on.
+    name: String,
+}
 
 /// A remark if quiet hours or a pause keep the host off when a window opens.
-fn delay(
+fn delay_remark(
     console: &Console,
     window: &WindowView,
     planned: &[WeekPeriod],
@@ -245,39 +267,46 @@ fn delay(
     }
 }
 
-/// The periods that no window explains. Those that are open, or last until the `end`, have no known
-/// end.
+/// The `planned` periods that no window explains. One that is only possible (`open`), or that lasts
+/// until the `end` of the agenda, has no known end.
 fn periods_outside_windows(
     windows: &[&WindowView],
     planned: &[WeekPeriod],
     end: Timestamp,
 ) -> Vec<NamedPeriod> {
     let mut named = Vec::new();
-    for same in planned
-        .chunk_by(|period, next| (period.until, &period.sentence) == (next.from, &next.sentence))
-    {
-        let first = &same[0];
-        let last = &same[same.len() - 1];
+    let continues = |period: &WeekPeriod, next: &WeekPeriod| {
+        period.until == next.from && period.sentence == next.sentence
+    };
+    for run in planned.chunk_by(continues) {
+        let first = &run[0];
         let is_booked =
             first.kind == OnKind::Person && windows.iter().any(|window| window.opens == first.from);
-        if !matches!(first.kind, OnKind::Schedule | OnKind::Switching) && !is_booked {
-            // The half hour of notice counts too, so that the end is the time of the power-off.
-            let next = |period: &WeekPeriod| planned.iter().find(|next| next.from == period.until);
-            let notice = next(last)
-                .filter(|period| period.kind == OnKind::Switching && next(period).is_none());
-            let last = notice.unwrap_or(last);
-            let until = Some(last.until).filter(|until| *until < end && !last.open);
-            // Times are shown in minutes, so a shorter period would end when it begins.
-            if until.is_none_or(|until| first.from + Duration::from_mins(1) <= until) {
-                named.push((first.from, until, kind_name(first.kind)));
-            }
+        if is_booked || matches!(first.kind, OnKind::Schedule | OnKind::Switching) {
+            continue;
+        }
+        let last = &run[run.len() - 1];
+        let last = notice_after(last, planned).unwrap_or(last);
+        let until = (last.until < end && !last.open).then_some(last.until);
+        // Times are shown in minutes, so a shorter period would end when it begins.
+        if until.is_none_or(|until| first.from + Duration::from_mins(1) <= until) {
+            named.push(NamedPeriod { from: first.from, until, name: kind_name(first.kind) });
         }
     }
     named
 }
 
+/// The time of notice between `period` and the host's power-off, if that follows directly. It is
+/// listed as a part of `period`, so that the listed end is the time of the power-off.
+fn notice_after<'a>(period: &WeekPeriod, planned: &'a [WeekPeriod]) -> Option<&'a WeekPeriod> {
+    let starting_at = |at: Timestamp| planned.iter().find(|next| next.from == at);
+    let next = starting_at(period.until)?;
+    let ends_in_power_off = next.kind == OnKind::Switching && starting_at(next.until).is_none();
+    ends_in_power_off.then_some(next)
+}
+
 /// One row for days in a row that have no window, so that the weeks of a month stand out.
-fn folded(rows: &[Vec<String>]) -> Vec<Vec<String>> {
+fn fold_empty_days(rows: &[Vec<String>]) -> Vec<Vec<String>> {
     let empty = |row: &Vec<String>| row[1].chars().all(|cell| cell == EMPTY);
     let fold = |days: &[Vec<String>]| match days {
         [first, .., last] => {
@@ -288,9 +317,8 @@ fn folded(rows: &[Vec<String>]) -> Vec<Vec<String>> {
     rows.chunk_by(|row, next| empty(row) && empty(next)).map(fold).collect()
 }
 
-/// One cell for each hour of the day, filled if the host is on in it. The windows stand in where
-/// nothing is `planned`: without a service, and for the hours that are over.
-fn hours(
+/// One cell for each hour of the day.
+fn hour_cells(
     console: &Console,
     date: Date,
     agenda: &Agenda,
@@ -298,37 +326,60 @@ fn hours(
     planned: Option<&[WeekPeriod]>,
 ) -> String {
     let zone = console.local(console.now).time_zone().clone();
-    let hour = |hour: i8| -> Option<Zoned> { date.at(hour, 0, 0, 0).to_zoned(zone.clone()).ok() };
-    let backup = agenda.backup_seconds.map(Duration::from_secs);
-    let until = |window: &WindowView| window.drawn_until(backup, agenda.at);
-    let is_on_in = |window: &WindowView| {
-        let mut periods = planned.into_iter().flatten();
-        periods.any(|period| period.from < until(window) && window.opens < period.until)
-    };
-    let cell = |at: usize| {
-        let from = i8::try_from(at).ok().and_then(hour)?;
+    let cell = |hour: i8| {
+        let from = date.at(hour, 0, 0, 0).to_zoned(zone.clone()).ok()?;
         let to = from.checked_add(1.hour()).ok()?;
-        let from = from.timestamp();
-        let to = to.timestamp();
-        let periods =
-            planned.into_iter().flatten().filter(|period| period.from < to && from < period.until);
-        let mut drawn = windows
-            .iter()
-            .filter(|window| !window.paused && window.opens < to && until(window) > from);
-        if planned.is_none() || to <= agenda.at {
-            let is_on = drawn.any(|window| !is_booked_off(agenda, &window.host, from..to));
-            return Some(if is_on { '█' } else { EMPTY });
-        }
-        Some(match periods.map(|period| (period.open, period.kind)).min() {
-            Some((false, OnKind::Schedule)) => '█',
-            Some((false, _)) => OTHER_REASON,
-            Some((true, _)) => OPEN,
-            // Only the agenda knows how long the last backups took.
-            None if drawn.any(|window| window.closes.is_none() && is_on_in(window)) => OPEN,
-            None => EMPTY,
-        })
+        Some(hour_cell(from.timestamp()..to.timestamp(), agenda, windows, planned))
     };
     (0..HOURS).filter_map(cell).collect()
+}
+
+/// Whether the host is on in `hour`, and why. Only a service knows what is `planned`, and only for
+/// the future; the other hours are drawn from the windows alone.
+fn hour_cell(
+    hour: Range<Timestamp>,
+    agenda: &Agenda,
+    windows: &[&WindowView],
+    planned: Option<&[WeekPeriod]>,
+) -> char {
+    let backup = agenda.backup_seconds.map(Duration::from_secs);
+    let drawn_span = |window: &WindowView| window.opens..window.drawn_until(backup, agenda.at);
+    let mut open_windows =
+        windows.iter().filter(|window| !window.paused && overlap(&drawn_span(window), &hour));
+    let planned = match planned {
+        Some(planned) if agenda.at < hour.end => planned,
+        Some(_) | None => {
+            let is_on =
+                open_windows.any(|window| !is_booked_off(agenda, &window.host, hour.clone()));
+            return if is_on { IN_WINDOW } else { EMPTY };
+        }
+    };
+    // A certain period counts before one that is only possible (`open`).
+    let strongest =
+        periods_within(planned, hour.clone()).min_by_key(|period| (period.open, period.kind));
+    // A backup window has no end. If the host is on for it at all, it may be on for as long as the
+    // last backups took, which the planned periods do not include.
+    let backup_may_run = |window: &WindowView| {
+        window.closes.is_none() && periods_within(planned, drawn_span(window)).next().is_some()
+    };
+    match strongest {
+        Some(period) if period.open => MAYBE_ON,
+        Some(period) if period.kind == OnKind::Schedule => IN_WINDOW,
+        Some(_) => OTHER_REASON,
+        None if open_windows.any(|window| backup_may_run(window)) => MAYBE_ON,
+        None => EMPTY,
+    }
+}
+
+fn periods_within(
+    planned: &[WeekPeriod],
+    span: Range<Timestamp>,
+) -> impl Iterator<Item = &WeekPeriod> {
+    planned.iter().filter(move |period| overlap(&(period.from..period.until), &span))
+}
+
+fn overlap(first: &Range<Timestamp>, second: &Range<Timestamp>) -> bool {
+    first.start < second.end && second.start < first.end
 }
 
 /// Whether a booking keeps `host` off for all of `times`, and no booking has it on in between.
@@ -340,14 +391,15 @@ fn is_booked_off(agenda: &Agenda, host: &HostName, times: Range<Timestamp>) -> b
 }
 
 /// `08:00-18:00 office-hours`
-fn brief(console: &Console, date: Date, (from, until, name): &NamedPeriod) -> String {
+fn describe_period(console: &Console, date: Date, period: &NamedPeriod) -> String {
     /// Beyond a week, the name of a weekday is ambiguous.
-    const A_WEEK: i64 = 6;
+    const WEEKDAY_WITHIN_DAYS: i64 = 6;
+    let NamedPeriod { from, until, name } = period;
     let clock = |at: Timestamp| {
         let at = console.local(at);
         let form = match at.date().duration_since(date).as_hours() / 24 {
             0 => "%H:%M",
-            days if days.abs() <= A_WEEK => "%a %H:%M",
+            days if days.abs() <= WEEKDAY_WITHIN_DAYS => "%a %H:%M",
             _ => "%Y-%m-%d",
         };
         at.strftime(form).to_string()
@@ -356,9 +408,9 @@ fn brief(console: &Console, date: Date, (from, until, name): &NamedPeriod) -> St
     let closes = until.map_or("?".into(), clock);
     // In the hour that occurs twice when summer time ends, only the zone's abbreviation tells the
     // two times apart.
-    let letters = |at: Timestamp| console.local(at).strftime("%H:%M %Z").to_string();
+    let with_zone = |at: Timestamp| console.local(at).strftime("%H:%M %Z").to_string();
     let (opens, closes) = match *until {
-        Some(at) if closes == opens => (letters(*from), letters(at)),
+        Some(at) if closes == opens => (with_zone(*from), with_zone(at)),
         Some(_) | None => (opens, closes),
     };
     format!("{opens}-{closes} {}", plain(name))
@@ -400,7 +452,8 @@ policies:
         let from: Timestamp = "2026-11-23T05:30:00Z".parse().unwrap();
         let policy = must_read("{ timezone: UTC, hosts: { host1: { tier: low } } }");
         let mut agenda = Agenda::of(&policy, &[], None, from, 2);
-        let (until, sentence) = (agenda.end(), "guest 130 cannot leave".to_owned());
+        let until = agenda.end();
+        let sentence = "guest 130 cannot leave".to_owned();
         let periods = vec![WeekPeriod { from, until, kind: OnKind::Guests, sentence, open: false }];
         agenda.hours.push(HostHours { host: "host2".into(), periods });
         let drawn = draw(&Console::stdout(from).in_zone(TimeZone::UTC), &agenda);
@@ -412,7 +465,8 @@ policies:
         let from: Timestamp = "2026-11-23T08:00:00Z".parse().unwrap();
         let end = from + Duration::from_hours(24);
         for (seconds, listed) in [(20, 0), (60, 1)] {
-            let (until, sentence) = (from + Duration::from_secs(seconds), String::new());
+            let until = from + Duration::from_secs(seconds);
+            let sentence = String::new();
             let period = WeekPeriod { from, until, kind: OnKind::Person, sentence, open: false };
             assert_eq!(periods_outside_windows(&[], &[period], end).len(), listed, "{seconds} s");
         }
@@ -465,11 +519,10 @@ policies:
     fn a_backup_window_without_an_end_is_drawn_as_long_as_backups_take() {
         let at: Timestamp = "2026-11-23T05:30:00Z".parse().unwrap();
         let policy = must_read("{ timezone: UTC, hosts: { host1: { tier: low } } }");
-        let (host, policy_name) = ("host2".into(), "nightly".to_owned());
         let opens = "2026-11-23T20:00:00Z".parse().unwrap();
         let window = WindowView {
-            host,
-            policy: policy_name,
+            host: "host2".into(),
+            policy: "nightly".to_owned(),
             opens,
             closes: None,
             cheapest: None,

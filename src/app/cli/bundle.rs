@@ -31,6 +31,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 use shapes::Anonymiser;
+pub use shapes::Naming;
 use snapshot::{bundle_state, world};
 use spot_backend::{Backend, RealClock};
 use spot_io::policy_source::PolicyRevision;
@@ -55,7 +56,7 @@ const VERSION: u32 = 1;
 /// The number of newest journal entries; a few weeks for an ordinary home.
 const ENTRIES: u32 = 2_000;
 /// The number of tries until the observation is complete; the first one may come too early.
-const LOOKS: u32 = 5;
+const OBSERVATION_ATTEMPTS: u32 = 5;
 /// How long the configurations of all guests may take to arrive.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(50);
 /// The name that replaces all users.
@@ -75,7 +76,8 @@ pub struct Bundle {
     world: Value,
     #[serde(default)]
     doors: Vec<BundleDoor>,
-    standing: BundleState,
+    #[serde(rename = "standing")]
+    state: BundleState,
     #[serde(default)]
     status: Value,
     #[serde(default)]
@@ -91,10 +93,13 @@ struct BundleState {
     #[serde(default)]
     bookings: Vec<BundleBooking>,
     frozen: Vec<HostName>,
-    emptying: Vec<HostName>,
+    #[serde(rename = "emptying")]
+    draining: Vec<HostName>,
+    /// Hosts that have passed a test wake.
     proven: Vec<HostName>,
     /// Hosts that are on, and for which `spot` has already decided how they came to be on.
-    ours: Vec<HostName>,
+    #[serde(rename = "ours")]
+    with_known_boot: Vec<HostName>,
     /// When those hosts came up.
     #[serde(default)]
     came_up: BTreeMap<HostName, Timestamp>,
@@ -102,8 +107,8 @@ struct BundleState {
     #[serde(default)]
     missing: Vec<HostName>,
     /// Guests that `spot` stopped and will start again.
-    #[serde(default)]
-    parked: Vec<BundleStoppedGuest>,
+    #[serde(rename = "parked", default)]
+    stopped_guests: Vec<BundleStoppedGuest>,
     /// The number of failed wakes in a row, by host.
     #[serde(default)]
     failed_wakes: BTreeMap<HostName, u32>,
@@ -126,15 +131,15 @@ struct BundleLease {
     guest: Option<Vmid>,
     #[serde(rename = "claim", default)]
     origin: LeaseOrigin,
-    /// The door that holds it.
+    /// The door that holds the lease, if one does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     door: Option<String>,
 }
 
 impl BundleLease {
-    /// The entry that grants it, for times that are `later` by this much.
-    fn entry(&self, later: SignedDuration) -> Entry {
-        let until = self.until.map(|until| until + later);
+    /// The journal entry that grants this lease, with its end moved by `shift`.
+    fn entry(&self, shift: SignedDuration) -> Entry {
+        let until = self.until.map(|until| until + shift);
         match self.wants {
             Wants::On => {
                 let by = self.door.as_deref().map_or_else(|| OWNER.to_owned(), Door::holder);
@@ -154,17 +159,17 @@ struct BundleBooking {
     from: Timestamp,
     until: Timestamp,
     guest: Option<Vmid>,
-    /// No guest comes along.
+    /// `--alone`: the guests that prefer the host are not moved there.
     alone: bool,
 }
 
 impl BundleBooking {
-    /// The entry that makes it, for times that are `later` by this much.
-    fn entry(&self, later: SignedDuration) -> Entry {
+    /// The journal entry that makes this booking, with its times moved by `shift`.
+    fn entry(&self, shift: SignedDuration) -> Entry {
         let host = self.host.clone();
         let by = OWNER.to_owned();
-        let from = self.from + later;
-        let until = self.until + later;
+        let from = self.from + shift;
+        let until = self.until + shift;
         match self.wants {
             Wants::On => {
                 let BundleBooking { guest, alone, .. } = *self;
@@ -193,9 +198,8 @@ struct BundleInput<'f> {
     versions: BTreeMap<HostName, String>,
 }
 
-/// Writes a bundle of the cluster's present state; with `real`, it keeps the real names, for use at
-/// home only.
-pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<Exit> {
+/// Writes a bundle of the cluster's present state to `path`.
+pub async fn write(config: &Config, path: &Path, naming: Naming) -> anyhow::Result<Exit> {
     let files = config.policies.in_force(&config.state);
     let policy = files.read().policy;
     let seen = observe(config, policy.as_ref()).await?;
@@ -212,7 +216,7 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
             (Ledger::default(), Vec::new())
         }
     };
-    let found = BundleInput {
+    let input = BundleInput {
         versions: versions(config, &seen).await?,
         files: &files,
         seen: &seen,
@@ -223,14 +227,14 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
         here: &config.here,
         doors: doors_of(config, status.as_ref()),
     };
-    let bundle = Bundle::of(&found, Anonymiser::new(real));
+    let bundle = Bundle::new(&input, Anonymiser::new(naming));
     let text = serde_json::to_vec_pretty(&bundle)?;
     let mut options = std::fs::OpenOptions::new();
-    let file = options.write(true).create(true).truncate(true).mode(0o600).open(place);
-    let shown = plain(&place.display().to_string());
+    let file = options.write(true).create(true).truncate(true).mode(0o600).open(path);
+    let shown = plain(&path.display().to_string());
     file.and_then(|mut file| file.write_all(&text))
         .with_context(|| format!("cannot write {shown}"))?;
-    let names = if real {
+    let note = if naming == Naming::Real {
         format!(
             "names and MAC addresses are the real ones, so keep it to yourself: `home: {shown}` in a \
              story plays on this cluster"
@@ -242,7 +246,7 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
         )
     };
     output::line(&format!(
-        "{shown}: {} policy files, {} hosts, {} guests, {} journal entries; {names}",
+        "{shown}: {} policy files, {} hosts, {} guests, {} journal entries; {note}",
         bundle.policies.len(),
         seen.hosts.len(),
         seen.guests.len(),
@@ -256,7 +260,7 @@ async fn observe(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Obs
     let clock = RealClock::new(config.clock_trusted);
     let mut backend = connect::backend(config, policy, clock)?.only_reading();
     let mut seen = backend.observe(&[]).await;
-    for _ in 1..LOOKS {
+    for _ in 1..OBSERVATION_ATTEMPTS {
         if !seen.hosts.is_empty() && !seen.guests.is_empty() {
             break;
         }
@@ -304,59 +308,59 @@ impl BundleInput<'_> {
 }
 
 impl Bundle {
-    fn of(found: &BundleInput<'_>, mut names: Anonymiser) -> Bundle {
+    fn new(input: &BundleInput<'_>, mut names: Anonymiser) -> Bundle {
         // Hosts are numbered first, in the order of all tables, regardless of where a name occurs
         // first.
-        for host in found.seen.hosts.keys() {
-            names.of(NameKind::Host, host.as_str());
+        for host in input.seen.hosts.keys() {
+            names.alias(NameKind::Host, host.as_str());
         }
-        let policies = found.files.files.iter();
+        let policies = input.files.files.iter();
         let policies = policies.filter_map(|file| serde_yaml::from_str::<Value>(&file.text).ok());
         let policies = policies.map(|mut file| {
-            snapshot::spell_out(&mut file, found.seen);
-            names.take_policy(&file)
+            snapshot::resolve_names(&mut file, input.seen);
+            names.filter_policy(&file)
         });
         let policies = policies.collect();
-        let policy = found.files.read().policy;
-        let world = world(found, policy.as_ref(), &mut names);
-        let doors = found.doors.iter().map(|(name, door)| BundleDoor::of(name, door, &mut names));
+        let policy = input.files.read().policy;
+        let world = world(input, policy.as_ref(), &mut names);
+        let doors = input.doors.iter().map(|(name, door)| BundleDoor::new(name, door, &mut names));
         let doors = doors.collect();
-        let standing = bundle_state(found, &mut names);
+        let state = bundle_state(input, &mut names);
         let value = |converted: serde_json::Result<Value>| converted.unwrap_or(Value::Null);
-        let status = value(serde_json::to_value(found.status));
-        let ledger = value(serde_json::to_value(found.ledger));
-        let entry = |kept: &StoredEntry| {
+        let status = value(serde_json::to_value(input.status));
+        let ledger = value(serde_json::to_value(input.ledger));
+        let entry = |stored: &StoredEntry| {
             json!({
-                "seq": kept.seq, "at": kept.at, "kind": kept.kind, "host": kept.host,
-                "guest": kept.guest, "entry": value(serde_json::to_value(&kept.entry)),
+                "seq": stored.seq, "at": stored.at, "kind": stored.kind, "host": stored.host,
+                "guest": stored.guest, "entry": value(serde_json::to_value(&stored.entry)),
             })
         };
-        let entries: Vec<Value> = found.entries.iter().map(entry).collect();
+        let entries: Vec<Value> = input.entries.iter().map(entry).collect();
         Bundle {
             version: VERSION,
             spot: env!("CARGO_PKG_VERSION").to_owned(),
-            at: found.at(),
-            mode: mode_word(found.mode),
-            here: match found.here {
-                Here::Host(host) => Some(names.of(NameKind::Host, host.as_str()).into()),
+            at: input.at(),
+            mode: mode_word(input.mode),
+            here: match input.here {
+                Here::Host(host) => Some(names.alias(NameKind::Host, host.as_str()).into()),
                 nameless => here_word(nameless),
             },
             policies,
             world,
             doors,
-            standing,
-            status: names.take(&shapes::STATUS, &status),
-            ledger: names.take(&shapes::LEDGER, &ledger),
-            entries: entries.iter().map(|entry| names.take(&shapes::ENTRY, entry)).collect(),
+            state,
+            status: names.filter(&shapes::STATUS, &status),
+            ledger: names.filter(&shapes::LEDGER, &ledger),
+            entries: entries.iter().map(|entry| names.filter(&shapes::ENTRY, entry)).collect(),
         }
     }
 
     /// Reads a bundle from its file.
-    pub fn read(place: &Path) -> anyhow::Result<Bundle> {
-        let shown = plain(&place.display().to_string());
+    pub fn read(path: &Path) -> anyhow::Result<Bundle> {
+        let shown = plain(&path.display().to_string());
         let mut bytes = Vec::new();
         // The size is not checked beforehand, because a pipe or a device has none.
-        std::fs::File::open(place)
+        std::fs::File::open(path)
             .and_then(|file| file.take(LARGEST_BYTES + 1).read_to_end(&mut bytes))
             .with_context(|| format!("cannot read {shown}"))?;
         anyhow::ensure!(bytes.len() as u64 <= LARGEST_BYTES, "{shown} is larger than any bundle");
@@ -371,7 +375,7 @@ impl Bundle {
             version: u32,
             spot: String,
         }
-        let cut_off = |why: &serde_json::Error| why.is_eof() && bytes.starts_with(b"{");
+        let is_truncated = |why: &serde_json::Error| why.is_eof() && bytes.starts_with(b"{");
         match serde_json::from_slice::<BundleHeader>(bytes) {
             Ok(BundleHeader { version: VERSION, .. }) => {}
             Ok(BundleHeader { version, spot }) => {
@@ -382,7 +386,7 @@ impl Bundle {
                     env!("CARGO_PKG_VERSION")
                 ));
             }
-            Err(why) if cut_off(&why) => {
+            Err(why) if is_truncated(&why) => {
                 return Err("is truncated: it was not copied completely".into());
             }
             Err(_) => return Err("is not a bundle written by spot history --bundle".into()),
@@ -395,13 +399,14 @@ impl Bundle {
         Ok(bundle)
     }
 
-    /// A replay moves all times by the same length, which must not take one out of the calendar.
+    /// Whether all times are within a century of the bundle's own. A replay shifts them, which must
+    /// not overflow a `Timestamp`.
     fn has_plausible_times(&self) -> bool {
         const CENTURY: Duration = Duration::from_hours(100 * 365 * 24);
-        let ends = self.standing.leases.iter().filter_map(|lease| lease.until.as_ref());
-        let booked = self.standing.bookings.iter().flat_map(|booked| [&booked.from, &booked.until]);
+        let ends = self.state.leases.iter().filter_map(|lease| lease.until.as_ref());
+        let booked = self.state.bookings.iter().flat_map(|booked| [&booked.from, &booked.until]);
         let requests = self.doors.iter().filter_map(|door| door.asked.as_ref());
-        let mut times = self.standing.came_up.values().chain(ends).chain(booked).chain(requests);
+        let mut times = self.state.came_up.values().chain(ends).chain(booked).chain(requests);
         spot_model::outside_time::is_plausible(&self.at)
             && times.all(|time| time.duration_since(self.at).unsigned_abs() < CENTURY)
     }
@@ -425,18 +430,19 @@ impl Bundle {
 
     /// A sentence that says where a replay begins.
     pub fn describe(&self) -> String {
-        let BundleState { leases, frozen, emptying, missing, parked, .. } = &self.standing;
+        let BundleState { leases, frozen, draining, missing, stopped_guests, .. } = &self.state;
         let counted = [
             (leases.len(), "lease"),
-            (self.standing.bookings.len(), "booking"),
+            (self.state.bookings.len(), "booking"),
             (frozen.len(), "frozen host"),
-            (emptying.len(), "host being emptied"),
+            (draining.len(), "host being emptied"),
             (missing.len(), "missing host"),
-            (parked.len(), "guest put away"),
+            (stopped_guests.len(), "guest put away"),
         ];
-        let some = counted.iter().filter(|(count, _)| *count > 0);
-        let some: Vec<String> = some.map(|(count, what)| format!("{count} {what}")).collect();
-        let with = if some.is_empty() { String::new() } else { format!(" ({})", some.join(", ")) };
+        let parts = counted.iter().filter(|(count, _)| *count > 0);
+        let parts: Vec<String> = parts.map(|(count, what)| format!("{count} {what}")).collect();
+        let with =
+            if parts.is_empty() { String::new() } else { format!(" ({})", parts.join(", ")) };
         format!(
             "It begins as spot {} found that home at {}{with}; moves and boots that were under way \
              then begin anew.",
@@ -467,14 +473,17 @@ impl Bundle {
         }
     }
 
-    /// The home for a story, which takes place at another time.
+    /// The home for a story, with all policy files merged into one. The story may take place at any
+    /// time.
     pub fn into_home(self) -> BundledHome {
         let mut policy = Map::new();
         for file in self.policies.iter().filter_map(Value::as_object) {
             for (key, value) in file {
                 match (policy.get_mut(key), value) {
-                    (Some(Value::Array(all)), Value::Array(more)) => all.extend(more.clone()),
-                    (Some(Value::Object(all)), Value::Object(more)) => all.extend(more.clone()),
+                    (Some(Value::Array(merged)), Value::Array(more)) => merged.extend(more.clone()),
+                    (Some(Value::Object(merged)), Value::Object(more)) => {
+                        merged.extend(more.clone())
+                    }
                     (_, value) => drop(policy.insert(key.clone(), value.clone())),
                 }
             }
@@ -483,8 +492,8 @@ impl Bundle {
         let here = self.here();
         let at = self.at;
         let doors = self.doors();
-        let standing = Box::new(move |policy: &Policy, at| self.entries_at(policy, at));
-        BundledHome { world, policy, here, at, doors, initial_entries: standing }
+        let initial_entries = Box::new(move |policy: &Policy, at| self.entries_at(policy, at));
+        BundledHome { world, policy, here, at, doors, initial_entries }
     }
 
     /// The journal entries at the beginning of the replay.
@@ -492,12 +501,12 @@ impl Bundle {
         self.entries_at(policy, self.at)
     }
 
-    /// The same for another time: at `at`, hosts have been on and leases last for as long as at the
-    /// bundle's own time.
+    /// The journal entries for a replay that begins `at` another time. All times are shifted alike,
+    /// so uptimes and the remaining lengths of leases are as in the bundle.
     fn entries_at(&self, policy: &Policy, at: Timestamp) -> Vec<Entry> {
-        let later = at.duration_since(self.at);
-        let BundleState { frozen, emptying, proven, ours, awake, .. } = &self.standing;
-        let BundleState { missing, parked, failed_wakes, came_up, .. } = &self.standing;
+        let shift = at.duration_since(self.at);
+        let BundleState { frozen, draining, proven, with_known_boot, awake, .. } = &self.state;
+        let BundleState { missing, stopped_guests, failed_wakes, came_up, .. } = &self.state;
         let by = || OWNER.to_owned();
         let mut entries: Vec<Entry> = Vec::new();
         entries.extend(awake.iter().map(|host| Entry::HostJoined {
@@ -513,23 +522,25 @@ impl Bundle {
             began: None,
             gone: None,
         }));
-        entries.extend(ours.iter().map(|host| Entry::HostUp {
+        entries.extend(with_known_boot.iter().map(|host| Entry::HostUp {
             host: host.clone(),
-            booted: came_up.get(host).map_or(at, |came_up| *came_up + later),
+            booted: came_up.get(host).map_or(at, |came_up| *came_up + shift),
             how: BootCause::Woken,
             until: None,
         }));
-        let print = |host: &HostName| Some((host.clone(), policy.host(host)?.wake_fingerprint()));
-        entries.extend(
-            proven.iter().filter_map(print).map(|(host, print)| Entry::WakeProven { host, print }),
-        );
+        for host in proven {
+            if let Some(settings) = policy.host(host) {
+                let print = settings.wake_fingerprint();
+                entries.push(Entry::WakeProven { host: host.clone(), print });
+            }
+        }
         entries.extend(
             failed_wakes.iter().map(|(host, attempts)| Entry::WakeFailed {
                 host: host.clone(),
                 attempts: *attempts,
             }),
         );
-        entries.extend(parked.iter().map(|stopped| Entry::GuestStopped {
+        entries.extend(stopped_guests.iter().map(|stopped| Entry::GuestStopped {
             guest: stopped.guest,
             kind: stopped.kind,
             host: stopped.host.clone(),
@@ -543,13 +554,13 @@ impl Bundle {
             by: by(),
             keeps_drain: true,
         }));
-        entries.extend(emptying.iter().map(|host| Entry::DrainRequested {
+        entries.extend(draining.iter().map(|host| Entry::DrainRequested {
             host: host.clone(),
             by: by(),
             command: None,
         }));
-        entries.extend(self.standing.bookings.iter().map(|booking| booking.entry(later)));
-        entries.extend(self.standing.leases.iter().map(|lease| lease.entry(later)));
+        entries.extend(self.state.bookings.iter().map(|booking| booking.entry(shift)));
+        entries.extend(self.state.leases.iter().map(|lease| lease.entry(shift)));
         entries
     }
 }

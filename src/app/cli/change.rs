@@ -8,7 +8,7 @@ use spot_planner::status::Status;
 use spot_remote::control::Query;
 use spot_service::{Command, CommandReply};
 
-use super::{Cli, DownArgs, LeaseArgs, UndoArgs, UpArgs, without_service};
+use super::{Cli, DownArgs, LeaseArgs, UndoArgs, UpArgs, Wait, without_service};
 use crate::client;
 use crate::client::command::{Consent, Submitted, confirm_and_submit, follow, print_reply, submit};
 use crate::client::target::Target;
@@ -28,20 +28,23 @@ fn lease_term(
     from: Option<&String>,
     lease: &LeaseArgs,
 ) -> anyhow::Result<LeaseTerm> {
-    let named = from.or(lease.until.as_ref()).and_then(|_| service.zone());
-    let zone = named.unwrap_or_else(TimeZone::system);
-    let time = |flag: &str, text: &String, after: Timestamp| {
+    // Finding the zone may mean reading the policies, so it is skipped if no time was typed.
+    let has_times = from.is_some() || lease.until.is_some();
+    let policy_zone = if has_times { service.zone() } else { None };
+    let zone = policy_zone.unwrap_or_else(TimeZone::system);
+    let parse_and_echo = |flag: &str, text: &String, after: Timestamp| {
         let at = parse::time(flag, text, &after.to_zoned(zone.clone()));
         let at = at.map_err(anyhow::Error::msg)?;
-        let said = at.to_zoned(zone.clone()).strftime("%a %Y-%m-%d %H:%M");
+        let local = at.to_zoned(zone.clone()).strftime("%a %Y-%m-%d %H:%M");
         let zone = zone.iana_name().unwrap_or("this machine's time zone");
-        output::remark(&format!("{flag} {said} ({zone})"));
+        output::remark(&format!("{flag} {local} ({zone})"));
         anyhow::Ok(at)
     };
     let now = crate::now();
-    let from = from.map(|text| time("from", text, now)).transpose()?;
+    let from = from.map(|text| parse_and_echo("from", text, now)).transpose()?;
+    // A beginning that is not in the future means at once, which is no booking.
     let from = from.filter(|from| *from > now);
-    let until = lease.until.as_ref().map(|text| time("until", text, from.unwrap_or(now)));
+    let until = lease.until.as_ref().map(|text| parse_and_echo("until", text, from.unwrap_or(now)));
     let for_seconds = lease.length.map(|length| length.as_secs());
     Ok(LeaseTerm { from, until: until.transpose()?, for_seconds })
 }
@@ -75,24 +78,25 @@ pub fn down(service: Target<'_>, args: &DownArgs) -> anyhow::Result<Command> {
     })
 }
 
-/// `spot undo` and `spot release`. A refusal for one host does not keep it from the others.
-pub async fn take_back(
+/// `spot undo` and `spot release`: sends `command_for` each host, or with `--from` cancels its
+/// booking. After a refusal for one host, the other hosts are still tried.
+pub async fn undo_each_host(
     cli: &Cli,
     service: Target<'_>,
     args: &UndoArgs,
-    plain: fn(HostName) -> Command,
+    command_for: fn(HostName) -> Command,
 ) -> anyhow::Result<Exit> {
     let mut exit = Exit::Success;
     for host in args.hosts.iter().cloned() {
         let command = match &args.from {
             Some(text) => {
                 let now = crate::now().to_zoned(service.zone().unwrap_or_else(TimeZone::system));
-                let from = parse::booking(text, &now, &beginnings(service, &host).await?);
+                let from = parse::booking(text, &now, &booking_beginnings(service, &host).await?);
                 Command::CancelBooking { host, from: from.map_err(anyhow::Error::msg)?, key: None }
             }
-            None => plain(host),
+            None => command_for(host),
         };
-        if execute(cli, service, command, false).await? != Exit::Success {
+        if execute(cli, service, command, Wait::No).await? != Exit::Success {
             exit = Exit::Failure;
         }
     }
@@ -100,17 +104,20 @@ pub async fn take_back(
 }
 
 /// When the bookings of `host` begin.
-async fn beginnings(service: Target<'_>, host: &HostName) -> anyhow::Result<Vec<Timestamp>> {
+async fn booking_beginnings(
+    service: Target<'_>,
+    host: &HostName,
+) -> anyhow::Result<Vec<Timestamp>> {
     let status = client::query_service::<Status>(service, Query::Status).await?;
     Ok(status.map(|status| status.booking_beginnings(host)).unwrap_or_default())
 }
 
-/// Sends the command to the service; with `wait`, waits until it is done.
-pub async fn execute(
+/// Sends the command to the service, or carries it out in this process if no service runs.
+pub(super) async fn execute(
     cli: &Cli,
     service: Target<'_>,
     command: Command,
-    wait: bool,
+    wait: Wait,
 ) -> anyhow::Result<Exit> {
     if client::connect_service(service).await?.is_none() {
         if let Some((sentence, remedy)) = client::unresponsive_service(service) {
@@ -133,7 +140,7 @@ pub async fn execute(
         return Ok(Exit::Failure);
     }
     match reply {
-        CommandReply::Accepted { follow, .. } if wait && !follow.is_empty() => {
+        CommandReply::Accepted { follow, .. } if wait == Wait::UntilDone && !follow.is_empty() => {
             self::follow(service, follow).await
         }
         _ => Ok(Exit::Success),

@@ -48,13 +48,13 @@ fn host_command(command: &clap::Command) -> Option<HostCommand> {
         let names = arg.get_value_names().unwrap_or_default();
         names.iter().any(|name| matches!(name.as_str(), "HOST" | "HOST,…" | "HOST|GUEST"))
     };
-    let takes: Vec<&clap::Arg> = command.get_arguments().filter(takes_host).collect();
+    let host_args: Vec<&clap::Arg> = command.get_arguments().filter(takes_host).collect();
     let host_command = HostCommand {
         command: command.get_name().to_owned(),
-        positional: takes.iter().any(|arg| arg.is_positional()),
-        options: takes.iter().filter_map(|arg| arg.get_long()).map(str::to_owned).collect(),
+        positional: host_args.iter().any(|arg| arg.is_positional()),
+        options: host_args.iter().filter_map(|arg| arg.get_long()).map(str::to_owned).collect(),
     };
-    (!takes.is_empty()).then_some(host_command)
+    (!host_args.is_empty()).then_some(host_command)
 }
 
 /// A `--config` typed before the TAB applies here too.
@@ -68,29 +68,32 @@ const BASH_HOSTS: &str = r#"_spot_hosts() {
 
 "#;
 
-/// Adds the names to the word lists of commands and options that take hosts.
+/// Adds the names of hosts to clap's script. That script has a `case` arm for each command, with the
+/// command's words in `opts="…"`, and within it an arm for each option, which completes file names.
 fn bash(text: &str, host_commands: &[HostCommand]) -> String {
     let mut out = BASH_HOSTS.to_owned();
-    let mut within: Option<&HostCommand> = None;
-    let mut option_of_hosts = false;
+    let mut current_command: Option<&HostCommand> = None;
+    let mut option_takes_hosts = false;
     for line in text.lines() {
-        let bare = line.trim();
-        if let Some(command) = bare.strip_prefix("spot__subcmd__").and_then(|b| b.strip_suffix(')'))
+        let trimmed = line.trim();
+        if let Some(command) =
+            trimmed.strip_prefix("spot__subcmd__").and_then(|rest| rest.strip_suffix(')'))
         {
             let named = |candidate: &&HostCommand| candidate.command.replace('-', "__") == command;
-            within = host_commands.iter().find(named);
+            current_command = host_commands.iter().find(named);
         }
-        let positional = within.is_some_and(|command| command.positional);
-        if let Some(option) = bare.strip_prefix("--").and_then(|bare| bare.strip_suffix(')')) {
-            option_of_hosts =
-                within.is_some_and(|command| command.options.iter().any(|known| known == option));
+        let positional = current_command.is_some_and(|command| command.positional);
+        if let Some(option) = trimmed.strip_prefix("--").and_then(|rest| rest.strip_suffix(')')) {
+            option_takes_hosts = current_command
+                .is_some_and(|command| command.options.iter().any(|known| known == option));
         }
-        let line = match (bare.strip_prefix("opts=\"").and_then(|b| b.strip_suffix('"')), bare) {
+        let word_list = trimmed.strip_prefix("opts=\"").and_then(|rest| rest.strip_suffix('"'));
+        let line = match (word_list, trimmed) {
             (Some(words), _) if positional => {
-                line.replace(bare, &format!("opts=\"{words} $(_spot_hosts)\""))
+                line.replace(trimmed, &format!("opts=\"{words} $(_spot_hosts)\""))
             }
-            (None, "COMPREPLY=($(compgen -f \"${cur}\"))") if option_of_hosts => {
-                option_of_hosts = false;
+            (None, "COMPREPLY=($(compgen -f \"${cur}\"))") if option_takes_hosts => {
+                option_takes_hosts = false;
                 line.replace("-f", "-W \"$(_spot_hosts)\" --")
             }
             _ => line.to_owned(),
@@ -112,13 +115,13 @@ const ZSH_HOSTS: &str = r#"_spot_hosts() {
 
 /// Replaces the default completion of each host argument by the names of hosts.
 fn zsh(text: &str) -> String {
-    let takes = |line: &str| {
+    let takes_host = |line: &str| {
         let positional =
             ["'*::hosts", "':host", "'::host"].iter().any(|name| line.trim().starts_with(name));
         positional || line.contains(":HOST:_default'") || line.contains(":HOST,…:_default'")
     };
     let line = |line: &str| {
-        if takes(line) {
+        if takes_host(line) {
             line.replace(":_default'", ":_spot_hosts'") + "\n"
         } else {
             format!("{line}\n")
@@ -149,9 +152,9 @@ fn fish(mut text: String, host_commands: &[HostCommand]) -> String {
 /// All known hosts, one on each line; nothing if none are known.
 pub async fn host_names(place: &Path) -> anyhow::Result<Exit> {
     let Ok(config) = Config::read_without_secrets(place) else { return Ok(Exit::Success) };
-    let told =
+    let reply =
         tokio::time::timeout(LIMIT, client::query_service::<Status>(&config, Query::Status)).await;
-    let mut names: BTreeSet<String> = match told {
+    let mut names: BTreeSet<String> = match reply {
         Ok(Ok(Some(status))) => status.hosts.iter().map(|host| host.name.to_string()).collect(),
         Ok(Ok(None) | Err(_)) | Err(_) => BTreeSet::new(),
     };
@@ -162,8 +165,8 @@ pub async fn host_names(place: &Path) -> anyhow::Result<Exit> {
         }
     }
     // A shell evaluates this output, so only plain names are printed.
-    let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
-    for name in names.iter().filter(|name| name.chars().all(plain) && !name.starts_with('-')) {
+    let is_safe = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
+    for name in names.iter().filter(|name| name.chars().all(is_safe) && !name.starts_with('-')) {
         output::line(name)?;
     }
     Ok(Exit::Success)

@@ -26,9 +26,9 @@ use std::time::Duration;
 
 use anyhow::Context;
 use jiff::Timestamp;
-use narrator::{Aside, EventPrinter, Narrator};
+use narrator::{EventPrinter, Format, Narrator, UserEvent};
 use pace::{Publications, SkippingBackend};
-use script::{Act, Script};
+use script::{Script, UserCommand};
 use serde_json::Value;
 use spot_backend::{AnyBackend, Backend, Clock, WorkGuard};
 use spot_messages::list;
@@ -58,12 +58,12 @@ const WORLD: &str = include_str!("demo/world.yaml");
 /// This long after a command, the service knows whether it can be carried out.
 const JUDGED_WITHIN: Duration = Duration::from_secs(40);
 /// The number of commands that wait for the next turn.
-const MAILBOX: usize = 16;
+const MAILBOX_SIZE: usize = 16;
 
 /// The maximum length of a demo that runs until Ctrl-C.
 const DAYS_AT_MOST: u16 = 30;
 
-pub use stories::HELP as STORY;
+pub use stories::HELP as STORY_HELP;
 
 pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
     if args.setup {
@@ -97,19 +97,19 @@ impl Home {
         };
         let world = match (&bundle, &args.world) {
             (Some(bundle), _) => bundle.world(),
-            (None, Some(path)) => simulate::text(path)?,
+            (None, Some(path)) => simulate::read_text(path)?,
             (None, None) => built_in_world(&policy)?,
         };
         let mut world = World::read(&world).map_err(anyhow::Error::msg)?;
         if args.policies.is_some() {
-            name_unused_rules(&policy, &world);
+            warn_of_unused_rules(&policy, &world);
         }
-        let mut script = Script::of(&policy, &world);
+        let mut script = Script::new(&policy, &world);
         if let Some(bundle) = &bundle {
             // With a bundle, no commands are added to those in its journal.
             script = script.without_people(bundle.here());
         }
-        world.add_script(script.scenes(&policy)?);
+        world.add_script(script.cluster_events(&policy)?);
         if let Some(seed) = args.seed {
             world.add_script(draw_faults(seed, &simulate::fault_scope(&world, days)));
         }
@@ -123,7 +123,7 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let (clock, setting_up) = start_clock(start, args.page.is_some());
     let cluster = world.cluster().to_owned();
     let world = world.share(&clock);
-    let log = args.requests.as_deref().map(simulate::log).transpose()?;
+    let log = args.requests.as_deref().map(simulate::request_log).transpose()?;
     let publications = Publications::default();
     let backend = backend(&policy, &world, &clock, log);
     let backend = SkippingBackend::new(backend, world.clone(), publications.clone());
@@ -136,18 +136,19 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
 
     let console = Console::stdout(start).in_zone(script.zone.clone());
     let output_closed = Arc::new(Notify::new());
-    let lines = EventPrinter::new(console.clone(), args.json, args.verbose);
-    let (asides, aside_receiver) = mpsc::unbounded_channel();
-    let narrator = Narrator::new(lines, world.clone(), aside_receiver, output_closed.clone());
-    narrator.begin(days, &policy, bundle.as_ref())?;
-    let narrating = tokio::task::spawn_local(narrator.tell(service.entries().subscribe()));
+    let printer = EventPrinter::new(console.clone(), event_format(args));
+    let (user_events, user_event_receiver) = mpsc::unbounded_channel();
+    let narrator =
+        Narrator::new(printer, world.clone(), user_event_receiver, output_closed.clone());
+    narrator.print_introduction(days, &policy, bundle.as_ref())?;
+    let narrating = tokio::task::spawn_local(narrator.narrate(service.entries().subscribe()));
 
-    let (mailbox, submissions) = mpsc::channel(MAILBOX);
+    let (mailbox, submissions) = mpsc::channel(MAILBOX_SIZE);
     if let Some((listen, folder)) = args.page.zip(folder.as_ref()) {
         let page = page::open(listen, folder, &service, mailbox.clone(), &script.zone).await?;
         tokio::task::spawn_local(page);
     } else {
-        // The clock of a page must go on evenly, so turns are skipped only without one.
+        // This switches the skipping of idle turns on. A page needs a clock that runs evenly.
         publications.get_or_init(|| published.clone());
     }
     let (policy_sender, policies) = mpsc::channel(1);
@@ -155,15 +156,15 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     policy_sender.send(PolicyUpdate::Valid { policy: Box::new(policy), commit }).await?;
     let (end_sender, ended) = oneshot::channel();
     let length = Duration::from_hours(24) * u32::from(days);
-    let user = User { clock: clock.clone(), mailbox, published: published.clone(), asides };
-    let user_task = user.act(script.acts(days), length, end_sender, setting_up);
+    let user = User { clock: clock.clone(), mailbox, published: published.clone(), user_events };
+    let user_task = user.send_commands(script.commands(days), length, end_sender, setting_up);
     let user_task = tokio::task::spawn_local(user_task);
     let stop = wait_for_end(ended, &output_closed, folder.is_some());
     let (_backend, store) = service.run(InboxReceivers::new(submissions, policies), stop).await;
     user_task.abort();
     let refusals = narrating.await??;
     let tally = world.lock().expect("no code panics while it holds the world").tally();
-    let summary = DemoSummary::of(&tally, refusals);
+    let summary = DemoSummary::new(&tally, refusals);
     if args.json {
         summary.print_json()?;
     } else {
@@ -175,6 +176,16 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
         }
     }
     Ok(if summary.all_rules_held() { Exit::Success } else { Exit::Failure })
+}
+
+fn event_format(args: &DemoArgs) -> Format {
+    if args.json {
+        Format::Json
+    } else if args.verbose {
+        Format::FullLog
+    } else {
+        Format::Outcomes
+    }
 }
 
 /// Starts the simulated clock. It stands still until the returned guard is dropped, so that no time
@@ -280,9 +291,9 @@ fn program() -> String {
     output::plain(&program.to_string_lossy())
 }
 
-/// An owner's rules name the guests of another cluster. Without a word, the day would seem to show
-/// what these rules do.
-fn name_unused_rules(policy: &Policy, world: &World) {
+/// Names the guest rules that match no simulated guest. An owner's policies are written for other
+/// guests, and without this remark the demo would seem to show what those rules do.
+fn warn_of_unused_rules(policy: &Policy, world: &World) {
     let rule_of = |guest: &spot_sim::guests::Guest| {
         let rule = policy.guest_rule(&GuestTraits {
             vmid: guest.vmid,
@@ -313,8 +324,8 @@ fn policy(named: Option<&Path>) -> anyhow::Result<Policy> {
     text::read(&[file]).policy.context("the built-in policies are not valid")
 }
 
-/// The built-in cluster, with the hosts on that `policy` keeps always on. If those have the quorum,
-/// the others begin the day off, because `spot` powers off only hosts that it has seen to wake.
+/// The built-in cluster. If the hosts of `tier: low` are a majority, only they are on at first: the
+/// others would never go off, because `spot` powers off only hosts that it has seen to wake.
 fn built_in_world(policy: &Policy) -> anyhow::Result<String> {
     let mut world: Value = serde_yaml::from_str(WORLD)?;
     let is_low = |name: &Value| {
@@ -322,7 +333,8 @@ fn built_in_world(policy: &Policy) -> anyhow::Result<String> {
         policy.host(&name).is_some_and(|host| host.tier == Tier::Low)
     };
     let hosts = world["hosts"].as_array_mut().context("the built-in cluster has no hosts")?;
-    if 2 * hosts.iter().filter(|host| is_low(&host["name"])).count() <= hosts.len() {
+    let low_hosts = hosts.iter().filter(|host| is_low(&host["name"])).count();
+    if 2 * low_hosts <= hosts.len() {
         return Ok(WORLD.to_owned());
     }
     for host in hosts {
@@ -341,36 +353,36 @@ struct User {
     clock: LeapClock,
     mailbox: mpsc::Sender<Submission>,
     published: watch::Receiver<Arc<Published>>,
-    asides: mpsc::UnboundedSender<(Timestamp, Aside)>,
+    user_events: mpsc::UnboundedSender<(Timestamp, UserEvent)>,
 }
 
 impl User {
     /// Sends each command at its time, and ends the demo after `length`.
-    async fn act(
+    async fn send_commands(
         self,
-        acts: Vec<Act>,
+        commands: Vec<UserCommand>,
         length: Duration,
-        over: oneshot::Sender<()>,
+        end_sender: oneshot::Sender<()>,
         mut working: WorkGuard,
     ) {
         let start = self.clock.true_instant();
-        for Act { at, command, typed } in acts {
+        for UserCommand { at, command, typed } in commands {
             let after = at.duration_since(start).unsigned_abs();
             working = self.clock.rest_until(after, working).await;
-            self.tell(Aside::Typed(format!("{} runs `{typed}`", script::USER)));
+            self.report(UserEvent::Typed(format!("{} runs `{typed}`", script::USER)));
             let by = script::USER.to_owned();
-            let asking = Submission { command, by, confirmed: true, reply_to: None };
-            if self.mailbox.send(asking).await.is_err() {
+            let submission = Submission { command, by, confirmed: true, reply_to: None };
+            if self.mailbox.send(submission).await.is_err() {
                 return;
             }
             working = self.clock.rest_until(after + JUDGED_WITHIN, working).await;
             if let Some(why) = self.refusal_since(at) {
-                self.tell(Aside::Refused(why));
+                self.report(UserEvent::Refused(why));
             }
         }
         let working = self.clock.rest_until(length, working).await;
         // An error means that the service has ended already.
-        let _ = over.send(());
+        let _ = end_sender.send(());
         drop(working);
     }
 
@@ -382,9 +394,9 @@ impl User {
         refused.map(|command| command.sentence.clone())
     }
 
-    fn tell(&self, aside: Aside) {
+    fn report(&self, event: UserEvent) {
         // An error means that the output was closed, which ends the demo.
-        let _ = self.asides.send((self.clock.true_instant(), aside));
+        let _ = self.user_events.send((self.clock.true_instant(), event));
     }
 }
 

@@ -21,7 +21,7 @@ use spot_service::{Command, CommandReply, JobStep};
 
 use super::{Cli, UpArgs};
 use crate::client;
-use crate::client::command::{self, ProgressPrinter};
+use crate::client::command::{self, CONFIRMED, ProgressPrinter};
 use crate::client::target::Target;
 use crate::terminal::{Exit, output};
 
@@ -49,7 +49,6 @@ pub async fn up(
     anyhow::ensure!(
         !has_times && !args.no_wait,
         "the lease lasts while the program runs; leave out --for, --until, --from and --no-wait"
-            .to_owned()
     );
     let job = Job::new(service).await?;
     let program = Program::new(&args.program)?;
@@ -73,7 +72,8 @@ pub async fn up(
     Ok(Exit::OfProgram(ending.code()))
 }
 
-/// `None` if the program was not run.
+/// Waits for the hosts and runs the program, and keeps the leases meanwhile. `None` if the program
+/// was not run.
 async fn run_when_ready(
     job: &Job<'_>,
     reply: CommandReply,
@@ -92,7 +92,11 @@ async fn run_when_ready(
         ));
     }
     let work = async {
-        if signals.unless_interrupted(job.is_carried_out(reply)).await.transpose()? != Some(true) {
+        let hosts_are_ready = match signals.unless_interrupted(job.follow_to_end(reply)).await {
+            Some(succeeded) => succeeded?,
+            None => false,
+        };
+        if !hosts_are_ready {
             output::remark(&format!("{} was not run.", program.name()));
             return Ok(None);
         }
@@ -120,8 +124,8 @@ impl<'a> Job<'a> {
 
     /// Sends a step that takes effect at once, and returns the ids in its reply. A refusal is an
     /// error.
-    async fn take_step(&self, step: JobStep) -> anyhow::Result<Vec<String>> {
-        match self.submit(step, true).await? {
+    async fn submit_confirmed(&self, step: JobStep) -> anyhow::Result<Vec<String>> {
+        match self.submit(step, CONFIRMED).await? {
             CommandReply::Accepted { follow, .. } => Ok(follow),
             CommandReply::Refused { sentence, remedy } => anyhow::bail!("{sentence}; {remedy}"),
             other => Err(unexpected(&other)),
@@ -140,13 +144,14 @@ impl<'a> Job<'a> {
         Ok(command::confirm_and_submit(up, consent, submit).await?.reply)
     }
 
-    /// Prints the progress of a command until it has ended.
-    async fn is_carried_out(&self, reply: CommandReply) -> anyhow::Result<bool> {
+    /// Prints the progress of a command until it has ended; returns whether it was carried out.
+    async fn follow_to_end(&self, reply: CommandReply) -> anyhow::Result<bool> {
         let CommandReply::Accepted { follow, .. } = reply else { return Ok(false) };
         let mut printer = ProgressPrinter::new(follow.clone());
         printer.offers_undo = false;
         let exit = command::print_progress(self.service, &mut printer).await?;
-        // A command that was ended at once by another one is never listed.
+        // A command that another one cancelled at once never shows in a status, so no failure is
+        // reported for it. It was not carried out either.
         Ok(exit == Exit::Success && printer.listed_commands() == follow.len())
     }
 
@@ -155,24 +160,24 @@ impl<'a> Job<'a> {
         let mut has_failed = false;
         loop {
             pause(EXTEND_EVERY).await;
-            let why = match self.take_step(JobStep::Extend).await {
-                Ok(kept) if needed.iter().all(|lease| kept.contains(lease)) => None,
+            let why = match self.submit_confirmed(JobStep::Extend).await {
+                Ok(extended) if needed.iter().all(|lease| extended.contains(lease)) => None,
                 Ok(_) => Some(
                     "A lease of this program was ended, so its host may go off. See spot history."
                         .to_owned(),
                 ),
                 Err(why) => Some(format!("spot cannot extend the lease: {why}.")),
             };
-            if let (Some(why), false) = (&why, has_failed) {
+            if !has_failed && let Some(why) = &why {
                 output::remark(why);
             }
             has_failed = why.is_some();
         }
     }
 
-    /// A failure changes no exit code, because the leases run out by themselves.
+    /// Ends the job's leases. A failure is only a remark, because they expire by themselves.
     async fn end(&self) {
-        if let Err(why) = retry(RELEASE_TIMEOUT, || self.take_step(JobStep::End)).await {
+        if let Err(why) = retry(RELEASE_TIMEOUT, || self.submit_confirmed(JobStep::End)).await {
             output::remark(&format!(
                 "spot could not end the lease, which runs out within an hour: {why}."
             ));

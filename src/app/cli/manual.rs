@@ -35,15 +35,17 @@ const GROUPS: [(&str, &[&str]); 6] = [
     ("Files for shells and editors", &["completions", "schema", "man"]),
 ];
 
-/// The meanings of the exit codes 0 and 1, separated by `; `. That of 2 is the same everywhere.
-const ANSWERED: &str = "0: success";
-const DONE: &str = "0: done; 1: refused or not done";
-const CLEAN: &str = "0: no faults; 1: faults were found";
-const PLAIN: &str = "0: done";
+type Lines = &'static [&'static str];
+
+/// The usual meanings of the exit codes 0 and 1. That of 2 is the same everywhere.
+const ANSWERED: Lines = &["0: success"];
+const DONE: Lines = &["0: done", "1: refused or not done"];
+const CLEAN: Lines = &["0: no faults", "1: faults were found"];
+const PLAIN: Lines = &["0: done"];
 const FAILED: &str = "2: usage, configuration or connection error";
 
-/// Examples, and the meaning of the exit code.
-const MANUAL: &[(&str, &[&str], &str)] = &[
+/// For each command: its name, its examples, and the meanings of its exit codes.
+const MANUAL: &[(&str, Lines, Lines)] = &[
     ("status", &["spot status", "spot status host3", "spot status --watch"], ANSWERED),
     ("why", &["spot why host3", "spot why desktop"], ANSWERED),
     (
@@ -83,23 +85,23 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
     (
         "quorum",
         &["spot quorum", "spot quorum --off host2,host3", "spot quorum --advise"],
-        "0: success; 1: with --off, the quorum would be lost",
+        &["0: success", "1: with --off, the quorum would be lost"],
     ),
     ("doctor", &["spot doctor", "spot doctor -v"], CLEAN),
-    ("notify", &["spot notify"], "0: all were sent; 1: at least one was not sent"),
-    ("run", &["spot --config spot.yaml run"], "0: the service was stopped"),
-    ("reload", &["spot reload"], "0: the service loaded spot.yaml; 1: the service refused it"),
+    ("notify", &["spot notify"], &["0: all were sent", "1: at least one was not sent"]),
+    ("run", &["spot --config spot.yaml run"], &["0: the service was stopped"]),
+    ("reload", &["spot reload"], &["0: the service loaded spot.yaml", "1: the service refused it"]),
     ("agenda", &["spot agenda", "spot agenda --policies policies --days 14"], ANSWERED),
     ("check", &["spot check policies", "spot check spot.yaml", "spot check --live"], CLEAN),
     (
         "setup",
         &["spot setup", "spot setup --yes --test-wake no --arm no"],
-        "0: every step was done or left for later; 1: a step could not be finished",
+        &["0: every step was done or left for later", "1: a step could not be finished"],
     ),
     (
         "init",
         &["spot init", "spot --config try/spot.yaml init"],
-        "0: the files were written; 1: faults were found",
+        &["0: the files were written", "1: faults were found"],
     ),
     (
         "advise",
@@ -119,7 +121,7 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
             "spot demo --page 127.0.0.1:8080",
             "spot demo --story evening.yaml",
         ],
-        "0: all safety rules held; 1: a rule was broken or a story failed",
+        &["0: all safety rules held", "1: a rule was broken or a story failed"],
     ),
     (
         "simulate",
@@ -134,22 +136,29 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
         PLAIN,
     ),
 ];
-const WHOLE: (&[&str], &str) = (
-    &["spot demo", "spot setup", "spot status", "spot up host3 --for 4h"],
-    "0: success; 1: refused, not done, or faults were found",
-);
 
-/// The examples of a command, and the meanings of its exit codes.
-pub fn of(command: &str) -> (&'static [&'static str], Vec<&'static str>) {
-    let found = MANUAL.iter().find(|(name, ..)| *name == command);
-    let (examples, codes) = found.map_or(WHOLE, |(_, examples, codes)| (examples, codes));
-    (examples, codes.split("; ").chain([FAILED]).collect())
+/// The examples and the exit codes of `spot` itself.
+const GENERAL_EXAMPLES: Lines =
+    &["spot demo", "spot setup", "spot status", "spot up host3 --for 4h"];
+const GENERAL_EXIT_CODES: Lines = &["0: success", "1: refused, not done, or faults were found"];
+
+pub fn examples(command: &str) -> Lines {
+    let entry = MANUAL.iter().find(|(name, ..)| *name == command);
+    entry.map_or(GENERAL_EXAMPLES, |(_, examples, _)| *examples)
 }
 
-/// The meanings of the exit codes of a command, if they differ from the usual ones.
-pub fn special_exit_codes(command: &str) -> Option<&'static str> {
+/// The meanings of all exit codes of a command.
+fn exit_codes(command: &str) -> Vec<&'static str> {
+    let entry = MANUAL.iter().find(|(name, ..)| *name == command);
+    let codes = entry.map_or(GENERAL_EXIT_CODES, |(.., codes)| *codes);
+    codes.iter().copied().chain([FAILED]).collect()
+}
+
+/// The meanings of the exit codes of a command in one line, if they differ from the usual ones.
+pub fn special_exit_codes(command: &str) -> Option<String> {
     let (.., codes) = MANUAL.iter().find(|(name, ..)| *name == command)?;
-    (![ANSWERED, DONE, CLEAN, PLAIN].contains(codes)).then_some(*codes)
+    let is_usual = [ANSWERED, DONE, CLEAN, PLAIN].contains(codes);
+    (!is_usual).then(|| codes.join("; "))
 }
 
 /// The visible commands by task; one that is in no group comes last.
@@ -188,9 +197,8 @@ fn overview(grammar: &Command) -> String {
 /// The grammar as `--help` shows it.
 pub fn grammar() -> Command {
     let describe = |command: Command| {
-        let (examples, codes) = of(command.get_name());
-        let examples = examples.join("\n  ");
-        let codes = codes.join("\n  ");
+        let examples = examples(command.get_name()).join("\n  ");
+        let codes = exit_codes(command.get_name()).join("\n  ");
         command.after_help(format!("Examples:\n  {examples}\n\nExit code:\n  {codes}"))
     };
     let grammar = describe(Cli::command()).mut_subcommands(describe);
@@ -218,11 +226,11 @@ pub fn pages(folder: Option<&Path>) -> anyhow::Result<Exit> {
 fn page(command: &Command) -> anyhow::Result<Vec<u8>> {
     let mut text = Vec::new();
     clap_mangen::Man::new(command.clone()).render(&mut text)?;
-    let (examples, codes) = of(command.get_name());
+    let examples = examples(command.get_name());
     // A plain `-` would become a typographic hyphen, which does not work when copied into a shell.
     let literal = |text: &str| text.replace('\\', "\\e").replace('-', "\\-");
     let examples: Vec<String> = examples.iter().map(|example| literal(example)).collect();
-    let codes = codes.join("\n.br\n");
+    let codes = exit_codes(command.get_name()).join("\n.br\n");
     let more =
         format!(".SH EXAMPLES\n.nf\n{}\n.fi\n.SH \"EXIT STATUS\"\n{codes}\n", examples.join("\n"));
     text.extend(more.into_bytes());
@@ -239,8 +247,8 @@ pub fn normalise_args(args: impl Iterator<Item = OsString>) -> Vec<OsString> {
     args
 }
 
-/// Names of other programs for these commands.
-const MEANT: [(&str, &str); 12] = [
+/// Words that a user may know from other programs, each with the command that is suggested for it.
+const SYNONYMS: [(&str, &str); 12] = [
     ("stop", "down"),
     ("shutdown", "down"),
     ("poweroff", "down"),
@@ -267,8 +275,8 @@ pub fn with_visible_suggestions(mut error: clap::Error) -> clap::Error {
     }
     let typed = error.get(ContextKind::InvalidSubcommand).map(ToString::to_string);
     let word = typed.as_deref().unwrap_or_default();
-    let known = MEANT.iter().find(|(other, _)| *other == word).map(|(_, meant)| *meant);
-    // clap suggests neither the words in `MEANT` nor `help`, so they are added here.
+    let known = SYNONYMS.iter().find(|(other, _)| *other == word).map(|(_, meant)| *meant);
+    // clap suggests neither the words in `SYNONYMS` nor `help`, so they are added here.
     if let Some(meant) = known.or_else(|| nearest(word, ["help"].into_iter())) {
         let meant = ContextValue::Strings(vec![meant.to_owned()]);
         error.insert(ContextKind::SuggestedSubcommand, meant);
@@ -278,16 +286,8 @@ pub fn with_visible_suggestions(mut error: clap::Error) -> clap::Error {
         return error;
     };
     let grammar = Cli::command();
-    let shown = |name: &String| {
-        let mut commands = grammar.get_subcommands().filter(|command| !command.is_hide_set());
-        let command = commands.find(|command| {
-            command.get_name() == name || command.get_all_aliases().any(|alias| alias == name)
-        })?;
-        let visible = command.get_visible_aliases().any(|alias| alias == name);
-        Some(if visible { name.clone() } else { command.get_name().to_owned() })
-    };
     let mut proposed: Vec<String> = Vec::new();
-    for name in names.iter().filter_map(shown) {
+    for name in names.iter().filter_map(|name| visible_name(&grammar, name)) {
         if !proposed.contains(&name) {
             proposed.push(name);
         }
@@ -296,6 +296,20 @@ pub fn with_visible_suggestions(mut error: clap::Error) -> clap::Error {
         error.insert(ContextKind::SuggestedSubcommand, ContextValue::Strings(proposed));
     }
     error
+}
+
+/// `name` if `--help` shows it, the command's main name if it is a hidden alias, and `None` for a
+/// hidden command.
+fn visible_name(grammar: &Command, name: &str) -> Option<String> {
+    for command in grammar.get_subcommands().filter(|command| !command.is_hide_set()) {
+        if command.get_visible_aliases().any(|alias| alias == name) {
+            return Some(name.to_owned());
+        }
+        if command.get_name() == name || command.get_all_aliases().any(|alias| alias == name) {
+            return Some(command.get_name().to_owned());
+        }
+    }
+    None
 }
 
 #[cfg(test)]
@@ -316,8 +330,8 @@ mod tests {
             ("stop", "'down'"),
             ("hlep", "'help'"),
         ] {
-            let said = proposed(typed);
-            assert!(said.contains(name), "{typed}: {said}");
+            let error_text = proposed(typed);
+            assert!(error_text.contains(name), "{typed}: {error_text}");
         }
         assert!(!proposed("host-name").contains("host-names"));
         let error = grammar().try_get_matches_from(["spot", "undo", "--guest", "web"]).unwrap_err();
@@ -326,9 +340,9 @@ mod tests {
 
     #[test]
     fn every_example_of_a_command_is_valid() {
-        for command in Cli::command().get_subcommands().filter(|one| !one.is_hide_set()) {
-            let (examples, _) = of(command.get_name());
-            assert_ne!(examples, WHOLE.0, "{}", command.get_name());
+        for command in Cli::command().get_subcommands().filter(|command| !command.is_hide_set()) {
+            let examples = examples(command.get_name());
+            assert_ne!(examples, GENERAL_EXAMPLES, "{}", command.get_name());
             for example in examples {
                 let words = example.split(['|', '>']).next().unwrap_or_default().split_whitespace();
                 let read = grammar().try_get_matches_from(words);

@@ -4,6 +4,7 @@ use spot_messages::advice;
 use spot_model::HostName;
 use spot_planner::status::{MonthView, Status};
 
+/// Removes all that concerns only other hosts; without a `host`, the status is unchanged.
 /// Quorum, policy and blocks of the whole cluster stay, because they concern every host.
 pub fn to_host(mut status: Status, host: Option<&HostName>) -> anyhow::Result<Status> {
     let Some(host) = host else { return Ok(status) };
@@ -15,11 +16,11 @@ pub fn to_host(mut status: Status, host: Option<&HostName>) -> anyhow::Result<St
         .guests
         .retain(|guest| guest.host == *host || guest.asked.iter().any(|lease| lease.host == *host));
     let guests = &status.guests;
-    let is_here = |vmid| guests.iter().any(|guest| guest.vmid == vmid);
+    let is_kept_guest = |vmid| guests.iter().any(|guest| guest.vmid == vmid);
     status.holds.retain(|block| match &block.host {
         Some(about) if about == host => true,
-        Some(_) => block.guest.is_some_and(is_here),
-        None => block.guest.is_none_or(is_here),
+        Some(_) => block.guest.is_some_and(is_kept_guest),
+        None => block.guest.is_none_or(is_kept_guest),
     });
     status.problems.retain(|problem| problem.host.as_ref().is_none_or(|about| about == host));
     status.doors.retain(|door| door.host.as_ref() == Some(host));
@@ -31,7 +32,7 @@ pub fn to_host(mut status: Status, host: Option<&HostName>) -> anyhow::Result<St
     }
     status.forecasts.retain(|forecast| forecast.host == *host);
     status.night.retain(|carrier| carrier.host == *host);
-    // Each month ends with the sum of its hosts.
+    // Each month ends with a row without a host for its total, which here equals this host's row.
     let months = status.energy.months.iter().filter(|month| month.host.as_ref() == Some(host));
     let with_sum = |month: &MonthView| [month.clone(), MonthView { host: None, ..month.clone() }];
     status.energy.months = months.flat_map(with_sum).collect();

@@ -25,25 +25,25 @@ use crate::connect::{self, journal_error};
 use crate::terminal::output::{self, Console, plain};
 use crate::terminal::{Exit, OutputArgs};
 
-/// A request is followed by three receipts at most.
+/// A request to PVE is followed by up to three receipts in the journal, which get no line of text.
 const ENTRIES_PER_LINE: u32 = 4;
 /// The most entries that the service returns at once.
 const ENTRIES_AT_MOST: u32 = 10_000;
 
 pub async fn status(service: Target<'_>, args: &StatusArgs) -> anyhow::Result<Exit> {
     if args.watch {
-        return watch::watch(service, args.host.as_ref(), args.look).await;
+        return watch::watch(service, args.host.as_ref(), args.output).await;
     }
     let status: Status = match query_service(service, Query::Status).await? {
         Some(status) => status,
-        None => remembered(service)?.status(),
+        None => offline_state(service)?.status(),
     };
-    print_status(&narrow::to_host(status, args.host.as_ref())?, args.look)?;
+    print_status(&narrow::to_host(status, args.host.as_ref())?, args.output)?;
     Ok(Exit::Success)
 }
 
-fn print_status(status: &Status, form: OutputArgs) -> anyhow::Result<()> {
-    if form.json {
+fn print_status(status: &Status, format: OutputArgs) -> anyhow::Result<()> {
+    if format.json {
         output::json(status)
     } else {
         let console = Console::stdout(status.at).with_guest_names(status.guest_names());
@@ -51,48 +51,42 @@ fn print_status(status: &Status, form: OutputArgs) -> anyhow::Result<()> {
     }
 }
 
-pub async fn plan(service: Target<'_>, form: OutputArgs) -> anyhow::Result<Exit> {
-    let asked: Option<PlanView> = query_service(service, Query::Plan).await?;
-    let looked = asked.is_some();
-    let plan = match asked {
+pub async fn plan(service: Target<'_>, format: OutputArgs) -> anyhow::Result<Exit> {
+    let from_service: Option<PlanView> = query_service(service, Query::Plan).await?;
+    let service_runs = from_service.is_some();
+    let plan = match from_service {
         Some(plan) => plan,
-        None => remembered(service)?.plan(),
+        None => offline_state(service)?.plan(),
     };
-    let console = Console::stdout(plan.at).with_guest_names(names(service).await);
-    match (form.json, looked) {
-        (true, _) => output::json(&plan)?,
-        (false, true) => output::raw(show::plan(&console, &plan).as_bytes())?,
-        (false, false) => output::raw(show::unplanned(&console, &plan).as_bytes())?,
+    let console = Console::stdout(plan.at).with_guest_names(fetch_guest_names(service).await);
+    if format.json {
+        output::json(&plan)?;
+    } else if service_runs {
+        output::raw(show::plan(&console, &plan).as_bytes())?;
+    } else {
+        output::raw(show::plan_without_service(&console, &plan).as_bytes())?;
     }
     Ok(Exit::Success)
 }
 
 pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
-    let (mut status, runs): (Status, bool) = match query_service(service, Query::Status).await? {
-        Some(status) => (status, true),
-        None => (remembered(service)?.status(), false),
+    let status: Option<Status> = query_service(service, Query::Status).await?;
+    let service_runs = status.is_some();
+    let status = match status {
+        Some(status) => status,
+        None => offline_state(service)?.status(),
     };
-    let Some(known) = status.why(&args.host) else {
-        // An older service refuses this query, and then only the guests of its status are known.
-        let stopped = query_service::<Vec<GuestView>>(service, Query::StoppedGuests).await;
-        for guest in stopped.ok().flatten().unwrap_or_default() {
-            // It may have been stopped between the two answers.
-            if status.guests.iter().all(|listed| listed.vmid != guest.vmid) {
-                status.guests.push(guest);
-            }
-        }
-        let templates = query_service::<Vec<GuestView>>(service, Query::Templates).await;
-        let templates = templates.ok().flatten().unwrap_or_default();
-        return super::why::guest(&status, &templates, args.host.as_str(), args.look);
+    let Some(from_status) = status.why(&args.host) else {
+        return why_guest(service, status, args).await;
     };
     // Only the service knows the next window.
-    let asked: Option<WhyView> = if runs {
+    let from_service: Option<WhyView> = if service_runs {
         query_service(service, Query::Why { host: args.host.clone() }).await?
     } else {
         None
     };
-    let why = asked.unwrap_or(known);
-    if args.look.json {
+    let why = from_service.unwrap_or(from_status);
+    if args.output.json {
         output::json(&why)?
     } else {
         let console = Console::stdout(why.at).with_guest_names(status.guest_names());
@@ -101,17 +95,36 @@ pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
     Ok(Exit::Success)
 }
 
+/// `spot why` for a name that is no host's, and so may be a guest's.
+async fn why_guest(
+    service: Target<'_>,
+    mut status: Status,
+    args: &WhyArgs,
+) -> anyhow::Result<Exit> {
+    // An older service refuses this query, and then only the guests of its status are known.
+    let stopped = query_service::<Vec<GuestView>>(service, Query::StoppedGuests).await;
+    for guest in stopped.ok().flatten().unwrap_or_default() {
+        // A guest that was stopped between the two queries is in both answers.
+        if status.guests.iter().all(|listed| listed.vmid != guest.vmid) {
+            status.guests.push(guest);
+        }
+    }
+    let templates = query_service::<Vec<GuestView>>(service, Query::Templates).await;
+    let templates = templates.ok().flatten().unwrap_or_default();
+    super::why::guest(&status, &templates, args.host.as_str(), args.output)
+}
+
 pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<Exit> {
     if args.week {
         return week(service, args).await;
     }
-    // The text leaves receipts out, and has its number of lines nonetheless.
-    let limit = if args.look.json { args.last } else { args.last * ENTRIES_PER_LINE };
+    // The text leaves receipts out, so more entries are fetched to fill `--last` lines.
+    let limit = if args.output.json { args.last } else { args.last * ENTRIES_PER_LINE };
     let limit = limit.min(ENTRIES_AT_MOST);
-    let look = Query::History { host: args.host.clone(), since: None, limit: Some(limit) };
-    let history: History = match query_service(service, look).await? {
+    let query = Query::History { host: args.host.clone(), since: None, limit: Some(limit) };
+    let history: History = match query_service(service, query).await? {
         Some(history) => history,
-        None => remembered(service)?.history(args.host.clone(), limit)?,
+        None => offline_state(service)?.history(args.host.clone(), limit)?,
     };
     if let Some(host) = &args.host
         && history.entries.is_empty()
@@ -120,10 +133,11 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
             "The journal has nothing about {host}; spot status lists the hosts."
         ));
     }
-    if args.look.json {
+    if args.output.json {
         output::json(&HistoryDocument::from(history))?
     } else {
-        let console = Console::stdout(crate::now()).with_guest_names(names(service).await);
+        let console =
+            Console::stdout(crate::now()).with_guest_names(fetch_guest_names(service).await);
         let line = |entry: &EntryView| {
             // Times in a sentence are shown relative to its entry.
             let then = console.clone().at(entry.at);
@@ -140,33 +154,27 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
 async fn week(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<Exit> {
     let week: Week = match query_service(service, Query::Week { host: args.host.clone() }).await? {
         Some(week) => week,
-        None => remembered(service)?.week(args.host.as_ref())?,
+        None => offline_state(service)?.week(args.host.as_ref())?,
     };
-    if args.look.json {
+    if args.output.json {
         output::json(&week)?;
     } else {
-        let console = Console::stdout(week.at).with_guest_names(names(service).await);
+        let console = Console::stdout(week.at).with_guest_names(fetch_guest_names(service).await);
         output::raw(super::week::show(&console, &week).as_bytes())?;
     }
     Ok(Exit::Success)
 }
 
 /// The names of guests, from the service or its journal; without them, numbers are shown.
-async fn names(service: Target<'_>) -> GuestNames {
+async fn fetch_guest_names(service: Target<'_>) -> GuestNames {
     if let Ok(Some(status)) = query_service::<Status>(service, Query::Status).await {
         return status.guest_names();
     }
     let Some(config) = service.config() else { return GuestNames::new() };
-    let journal =
+    let ledger =
         Journal::read_only(&connect::journal_path(config)).and_then(|journal| journal.replay());
-    journal.map_or_else(
-        |_| GuestNames::new(),
-        |ledger| {
-            guest_names(
-                ledger.guests.iter().map(|(guest, record)| (*guest, record.name.as_deref())),
-            )
-        },
-    )
+    let Ok(ledger) = ledger else { return GuestNames::new() };
+    guest_names(ledger.guests.iter().map(|(guest, record)| (*guest, record.name.as_deref())))
 }
 
 /// The content of the journal while no service runs.
@@ -178,17 +186,17 @@ struct OfflineState {
     mode: ModeCode,
     here: Option<HereCode>,
     /// Why the service could not be asked.
-    unasked: String,
+    why_no_service: String,
 }
 
 /// Opens the journal for reading, and prints its age to standard error.
-fn remembered(service: Target<'_>) -> anyhow::Result<OfflineState> {
+fn offline_state(service: Target<'_>) -> anyhow::Result<OfflineState> {
     let Some(config) = service.config() else { anyhow::bail!("the service does not answer") };
-    let place = connect::journal_path(config);
-    let held = unresponsive_service(config).map(|(why, _)| why);
-    let unasked = held.clone().unwrap_or("no service runs".into());
-    let journal = Journal::read_only(&place).map_err(|fault| {
-        anyhow::anyhow!("{unasked}, and {}; {}", fault.sentence(), fault.remedy())
+    let path = connect::journal_path(config);
+    let unresponsive = unresponsive_service(config).map(|(why, _)| why);
+    let why_no_service = unresponsive.clone().unwrap_or("no service runs".into());
+    let journal = Journal::read_only(&path).map_err(|fault| {
+        anyhow::anyhow!("{why_no_service}, and {}; {}", fault.sentence(), fault.remedy())
     })?;
     let ledger = journal.replay().map_err(journal_error)?;
     let age = ledger.noted_at.map(|at| crate::now().duration_since(at));
@@ -197,8 +205,8 @@ fn remembered(service: Target<'_>) -> anyhow::Result<OfflineState> {
         Some(Err(_)) => "its last entry is in the future".into(),
         None => "it is empty".into(),
     };
-    let said = held.unwrap_or("No service runs".into());
-    output::remark(&format!("{said}; this is from its journal, and {age}."));
+    let headline = unresponsive.unwrap_or("No service runs".into());
+    output::remark(&format!("{headline}; this is from its journal, and {age}."));
     let mode = spot_planner::status::mode_word(config.mode);
     let policy = config.policies.in_force(&config.state).read().policy.unwrap_or_default();
     Ok(OfflineState {
@@ -207,7 +215,7 @@ fn remembered(service: Target<'_>) -> anyhow::Result<OfflineState> {
         policy,
         mode,
         here: spot_planner::status::here_word(&config.here),
-        unasked,
+        why_no_service,
     })
 }
 
@@ -215,8 +223,8 @@ impl OfflineState {
     /// Only the recorded state: without an observation there are no reasons and no votes.
     fn status(&self) -> Status {
         let now = Moment { civil: crate::now(), monotonic: Duration::ZERO };
-        let unseen = Observation::blank(now);
-        let facts = Facts::new(&self.policy, &unseen, &self.ledger, now.civil);
+        let no_observation = Observation::blank(now);
+        let facts = Facts::new(&self.policy, &no_observation, &self.ledger, now.civil);
         Status {
             version: spot_planner::status::VERSION,
             cluster: self.journal.cluster().map(str::to_owned),
@@ -239,12 +247,12 @@ impl OfflineState {
             coming_sleeps: Default::default(),
             problems: spot_service::problems::remembered(&self.journal),
             solved: Vec::new(),
-            holds: self.holds(None),
+            holds: self.blocks(None),
             forecasts: Vec::new(),
             night: Vec::new(),
             savings: Savings::default(),
             energy: spot_planner::status::EnergyView::of(&self.ledger, None, None),
-            gaps: vec![format!("could not see the cluster: {}", self.unasked)],
+            gaps: vec![format!("could not see the cluster: {}", self.why_no_service)],
             poll_has_gap: false,
             trouble: None,
             config_change: None,
@@ -262,12 +270,12 @@ impl OfflineState {
             if stop_record.is_none() && asked.is_none() {
                 return None;
             }
-            let lies = last.map(|last| &last.host).or(asked.as_ref().map(|asked| &asked.host))?;
+            let host = last.map(|last| &last.host).or(asked.as_ref().map(|asked| &asked.host))?;
             Some(GuestView {
                 vmid: *vmid,
                 kind: record.kind.unwrap_or(GuestKind::Vm),
                 name: record.name.clone(),
-                host: lies.clone(),
+                host: host.clone(),
                 status: RunState::Unknown.word().into(),
                 stop_record,
                 left_off: None,
@@ -297,7 +305,7 @@ impl OfflineState {
             since: record.since,
             main_reason: None,
             reasons: Vec::new(),
-            holds: self.holds(Some(name)),
+            holds: self.blocks(Some(name)),
             lease: leases.first().cloned(),
             leases,
             booked: record.bookings.iter().map(|lease| lease.since).min(),
@@ -316,19 +324,24 @@ impl OfflineState {
         }
     }
 
-    fn holds(&self, host: Option<&HostName>) -> Vec<BlockView> {
-        let recorded_blocks = self.ledger.blocked.iter();
-        let ours = recorded_blocks.filter(|(key, _)| host.is_none() || key.host.as_ref() == host);
-        ours.map(|(key, standing)| BlockView {
-            part: None,
-            code: key.code.clone(),
-            host: key.host.clone(),
-            guest: key.guest,
-            sentence: standing.sentence.clone(),
-            remedy: "start the service: systemctl start spot".into(),
-            until: None,
-        })
-        .collect()
+    /// The recorded blocks of `host`, or all of them.
+    fn blocks(&self, host: Option<&HostName>) -> Vec<BlockView> {
+        let of_host = self
+            .ledger
+            .blocked
+            .iter()
+            .filter(|(key, _)| host.is_none() || key.host.as_ref() == host);
+        of_host
+            .map(|(key, block)| BlockView {
+                part: None,
+                code: key.code.clone(),
+                host: key.host.clone(),
+                guest: key.guest,
+                sentence: block.sentence.clone(),
+                remedy: "start the service: systemctl start spot".into(),
+                until: None,
+            })
+            .collect()
     }
 
     /// Without an observation there is no plan, but the last known blocks are still useful.
@@ -336,25 +349,27 @@ impl OfflineState {
         PlanView::of(&Plan::default(), &self.status())
     }
 
-    /// The week before the last entry. The turns with the vote are not known without the service.
+    /// The week before the last entry. Only the service knows when hosts will be on for their
+    /// votes, so those periods are missing.
     fn week(&self, host: Option<&HostName>) -> anyhow::Result<Week> {
         let status = narrow::to_host(self.status(), host)?;
         let since = Week::journal_since(status.at);
         let kinds = EntryKind::OF_TIMELINE;
         let filter = HistoryFilter { since: Some(since), kinds, ..HistoryFilter::default() };
-        let kept = self.journal.history(&filter).map_err(journal_error)?;
-        let past = ClusterHistory::of(since, kept.iter().map(|kept| (kept.at, &kept.entry)));
+        let stored = self.journal.history(&filter).map_err(journal_error)?;
+        let past =
+            ClusterHistory::of(since, stored.iter().map(|stored| (stored.at, &stored.entry)));
         let policy = Some(self.policy.clone().into());
         Ok(Week::of(&Published { policy, ..Published::unplanned(status) }, &past.on_times, host))
     }
 
     fn history(&self, host: Option<HostName>, limit: u32) -> anyhow::Result<History> {
         let filter = HistoryFilter { host, limit: Some(limit), ..HistoryFilter::default() };
-        let kept = self.journal.history(&filter).map_err(journal_error)?;
+        let stored = self.journal.history(&filter).map_err(journal_error)?;
         Ok(History {
             version: spot_planner::status::VERSION,
             cluster: self.journal.cluster().map(str::to_owned),
-            entries: kept.iter().map(entry_view).collect(),
+            entries: stored.iter().map(entry_view).collect(),
         })
     }
 }

@@ -66,7 +66,7 @@ fn section(command: &Command, explained: &mut Explained) -> String {
             );
         }
     }
-    let (examples, _) = manual::of(name);
+    let examples = manual::examples(name);
     out += &format!("\n```sh\n{}\n```\n", examples.join("\n"));
     out.extend(manual::special_exit_codes(name).map(|codes| format!("\nExit code {codes}.\n")));
     out

@@ -10,26 +10,25 @@ use crate::terminal::{Exit, hints, output};
 
 pub async fn reload(config: &Config) -> anyhow::Result<Exit> {
     let Some(mut client) = client::connect_service(config).await? else {
-        let sentence = "no service runs, so there is nothing to reload".to_owned();
-        let remedy = "systemctl start spot".to_owned();
-        anyhow::bail!("{sentence}; {remedy}");
+        anyhow::bail!("no service runs, so there is nothing to reload; systemctl start spot");
     };
-    let (exit, said) = match client.admin::<Vec<ServiceTrouble>>(Admin::Reload).await {
+    match client.admin::<Vec<ServiceTrouble>>(Admin::Reload).await {
         Ok(warnings) => {
-            let reloaded =
-                ["The service has reloaded spot.yaml, and reads the policies again.".to_owned()]
-                    .into_iter();
-            (Exit::Success, reloaded.chain(warnings.iter().map(with_its_remedy)).collect())
+            output::line("The service has reloaded spot.yaml, and reads the policies again.")?;
+            for warning in &warnings {
+                print_trouble(warning)?;
+            }
+            Ok(Exit::Success)
         }
-        Err(ControlError::Refused(refused)) => (Exit::Failure, vec![with_its_remedy(&refused)]),
-        Err(error) => return Err(client::with_remedy(error)),
-    };
-    for line in said {
-        output::line(&output::plain(&line))?;
+        Err(ControlError::Refused(refusal)) => {
+            print_trouble(&refusal)?;
+            Ok(Exit::Failure)
+        }
+        Err(error) => Err(client::with_remedy(error)),
     }
-    Ok(exit)
 }
 
-fn with_its_remedy(ServiceTrouble { sentence, remedy }: &ServiceTrouble) -> String {
-    hints::adapt_commands(&format!("{sentence}; {remedy}"))
+fn print_trouble(ServiceTrouble { sentence, remedy }: &ServiceTrouble) -> anyhow::Result<()> {
+    let line = hints::adapt_commands(&format!("{sentence}; {remedy}"));
+    Ok(output::line(&output::plain(&line))?)
 }

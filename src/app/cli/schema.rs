@@ -10,8 +10,8 @@ pub enum FileKind {
     Config,
 }
 
-pub fn schema(of: FileKind) -> anyhow::Result<Exit> {
-    output::json(&match of {
+pub fn schema(kind: FileKind) -> anyhow::Result<Exit> {
+    output::json(&match kind {
         FileKind::Policy => spot_policy::schema::schema(),
         FileKind::Config => crate::config::schema::schema(),
     })?;

@@ -5,6 +5,7 @@
 
 use std::io::Write;
 use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
 use anyhow::Context;
@@ -23,10 +24,10 @@ use crate::terminal::{Exit, output};
 const LARGEST_FILE_BYTES: u64 = 4 << 20;
 
 pub async fn simulate(args: &SimulateArgs) -> anyhow::Result<Exit> {
-    let mut world = World::read(&text(&args.world)?)
+    let mut world = World::read(&read_text(&args.world)?)
         .map_err(|fault| anyhow::anyhow!("{}: {fault}", args.world.display()))?;
     if let Some(script) = &args.script {
-        world.add_script(self::script(script)?);
+        world.add_script(read_script(script)?);
     }
     if let Some(seed) = args.seed {
         let scope = fault_scope(&world, 1);
@@ -34,7 +35,7 @@ pub async fn simulate(args: &SimulateArgs) -> anyhow::Result<Exit> {
         world.add_script(draw_machine_faults(seed, &world, scope.span, scope.faults / 2));
     }
     let clock = ScaledClock::new(world.start(), args.speed).map_err(anyhow::Error::msg)?;
-    let about = format!(
+    let headline = format!(
         "the simulated cluster {} (hosts: {}, guests: {}), at {:.0}, speed {}",
         world.cluster(),
         world.hosts().count(),
@@ -42,19 +43,19 @@ pub async fn simulate(args: &SimulateArgs) -> anyhow::Result<Exit> {
         clock.now().civil,
         args.speed,
     );
-    let log = args.requests.as_deref().map(log).transpose()?;
+    let log = args.requests.as_deref().map(request_log).transpose()?;
     let shared = Arc::new(Mutex::new(world));
-    let serving = serve(shared.clone(), args.listen, args.magic, clock, log)
+    let server = serve(shared.clone(), args.listen, args.magic, clock, log)
         .await
         .map_err(anyhow::Error::msg)?;
-    announce(&about, &serving, &beside(&shared, &serving))?;
+    announce(&headline, &server, &device_config(&shared, &server))?;
     terminated().await.context("cannot install the signal handlers")?;
-    output::raw(seen(&shared).as_bytes())?;
+    output::raw(tally_line(&shared).as_bytes())?;
     Ok(Exit::Success)
 }
 
 /// What the simulated cluster has counted, as one line of JSON.
-fn seen(world: &SharedWorld) -> String {
+fn tally_line(world: &SharedWorld) -> String {
     let tally = world.lock().expect("no code panics while it holds the world").tally();
     let line = serde_json::json!({
         "wakes": tally.wakes,
@@ -69,34 +70,49 @@ fn seen(world: &SharedWorld) -> String {
 }
 
 /// The lines of `spot.yaml` that follow its hosts: `standalone`, machines, BMCs and sockets.
-fn beside(world: &SharedWorld, serving: &RunningServer) -> String {
+fn device_config(world: &SharedWorld, server: &RunningServer) -> String {
     let world = world.lock().expect("no code panics while it holds the world");
-    let line = |name: &str, key: &str, more: &dyn Fn(&str) -> String| {
-        let (url, pin) = &serving.devices[name];
-        format!("  {name}: {{ {key}: \"{url}\", {}, pins: [\"{pin}\"] }}\n", more(url))
-    };
-    let machines = world.machines().map(|machine| {
-        if machine.is_pbs() {
-            line(machine.name.as_str(), "pbs", &|_| {
-                format!("token: {{ id: \"{PBS_TOKEN}\", env: SPOT_TOKEN }}")
-            })
+    let mut out = String::new();
+    if world.is_standalone() {
+        out += "standalone: true\n";
+    }
+    let mut machines = String::new();
+    for machine in world.machines() {
+        let name = machine.name.as_str();
+        let (url, pin) = &server.devices[name];
+        let settings = if machine.is_pbs() {
+            format!("pbs: \"{url}\", token: {{ id: \"{PBS_TOKEN}\", env: SPOT_TOKEN }}")
         } else {
-            line(machine.name.as_str(), "url", &|url| {
-                format!("off: {{ url: \"{url}/poweroff\", method: POST }}")
-            })
-        }
-    });
-    let ways = world.ways().iter().map(|(name, way)| match way {
+            format!("url: \"{url}\", off: {{ url: \"{url}/poweroff\", method: POST }}")
+        };
+        machines += &device_line(name, &settings, pin);
+    }
+    if !machines.is_empty() {
+        out += &format!("machines:\n{machines}");
+    }
+    if !world.ways().is_empty() {
+        out += "ways:\n";
+    }
+    for (name, way) in world.ways() {
+        let (url, pin) = &server.devices[name];
+        out += &device_line(name, &way_settings(way, url), pin);
+    }
+    out
+}
+
+fn device_line(name: &str, settings: &str, pin: &str) -> String {
+    format!("  {name}: {{ {settings}, pins: [\"{pin}\"] }}\n")
+}
+
+/// The settings in `spot.yaml` for a simulated BMC, plug or button that is served at `url`.
+fn way_settings(way: &WayFile, url: &str) -> String {
+    match way {
         WayFile::Redfish(_) => {
-            line(name, "redfish", &|_| format!("user: {BMC_USER}, password: {{ env: SPOT_TOKEN }}"))
+            format!("redfish: \"{url}\", user: {BMC_USER}, password: {{ env: SPOT_TOKEN }}")
         }
-        WayFile::Plug(_) => line(name, "tasmota", &|_| "off_below: 5".into()),
-        WayFile::Button(_) => {
-            let (url, pin) = &serving.devices[name];
-            format!("  {name}: {{ on: {{ url: \"{url}\", method: POST }}, pins: [\"{pin}\"] }}\n")
-        }
+        WayFile::Plug(_) => format!("tasmota: \"{url}\", off_below: 5"),
+        WayFile::Button(_) => format!("on: {{ url: \"{url}\", method: POST }}"),
         WayFile::Assistant(_) => {
-            let (url, pin) = &serving.devices[name];
             let turn = |how: &str| {
                 let body = r#"'{"entity_id": "switch.plug"}'"#;
                 format!("{how}: {{ url: \"{url}/api/services/switch/turn_{how}\", body: {body} }}")
@@ -104,36 +120,29 @@ fn beside(world: &SharedWorld, serving: &RunningServer) -> String {
             let on = turn("on");
             let off = turn("off");
             let watts = format!("{{ url: \"{url}/api/states/sensor.plug_power\", json: /state }}");
-            format!(
-                "  {name}: {{ {on}, {off}, watts: {watts}, off_below: 5, pins: [\"{pin}\"] }}\n"
-            )
+            format!("{on}, {off}, watts: {watts}, off_below: 5")
         }
-    });
-    let sections: [(&str, String); 2] =
-        [("machines", machines.collect()), ("ways", ways.collect())];
-    let sections = sections.into_iter().filter(|(_, lines)| !lines.is_empty());
-    let standalone = world.is_standalone().then(|| "standalone: true\n".to_owned());
-    standalone.into_iter().chain(sections.map(|(key, lines)| format!("{key}:\n{lines}"))).collect()
+    }
 }
 
-fn announce(about: &str, serving: &RunningServer, beside: &str) -> anyhow::Result<()> {
-    let (token, secret) = &serving.token;
-    let mut out = format!("{}\n\n", output::plain(about));
-    for (host, url) in &serving.urls {
-        let fingerprint = serving.fingerprints.get(host).map_or("", String::as_str);
+fn announce(headline: &str, server: &RunningServer, device_config: &str) -> anyhow::Result<()> {
+    let (token, secret) = &server.token;
+    let mut out = format!("{}\n\n", output::plain(headline));
+    for (host, url) in &server.urls {
+        let fingerprint = server.fingerprints.get(host).map_or("", String::as_str);
         out += &format!("{host}  {url}  {fingerprint}\n");
     }
-    out += &format!("magic packets  udp {}\n", serving.magic);
+    out += &format!("magic packets  udp {}\n", server.magic);
     out += &format!("token  {token}={secret}\n\n");
     out += "# Certificates are new at every start: pins from an earlier one no longer fit.\n";
     out += "# spot.yaml for it; the secret in the environment: SPOT_TOKEN\nhosts:\n";
-    for (host, url) in &serving.urls {
-        let fingerprint = serving.fingerprints.get(host).map_or("", String::as_str);
+    for (host, url) in &server.urls {
+        let fingerprint = server.fingerprints.get(host).map_or("", String::as_str);
         out += &format!("  {host}: {{ url: \"{url}\", pins: [\"{fingerprint}\"] }}\n");
     }
-    out += beside;
+    out += device_config;
     out += &format!("token: {{ id: \"{token}\", env: SPOT_TOKEN }}\n");
-    out += &format!("wake_only: [\"{}\"]\n", serving.magic);
+    out += &format!("wake_only: [\"{}\"]\n", server.magic);
     out += "mode: act\nhere: outside\nclock: trust\n";
     out += "state: state\nsocket: spot.sock\npolicies: policies\n";
     out += "\nserving until Ctrl-C\n";
@@ -149,7 +158,7 @@ pub fn fault_scope(world: &World, days: u16) -> FaultScope {
 }
 
 /// The text of a file written by a user.
-pub fn text(path: &Path) -> anyhow::Result<String> {
+pub fn read_text(path: &Path) -> anyhow::Result<String> {
     let shown = path.display();
     let size = std::fs::metadata(path).with_context(|| format!("cannot read {shown}"))?.len();
     anyhow::ensure!(size <= LARGEST_FILE_BYTES, "{shown} is too large: {size} bytes");
@@ -158,27 +167,27 @@ pub fn text(path: &Path) -> anyhow::Result<String> {
 }
 
 /// A list of events in the cluster, with their times.
-fn script(path: &Path) -> anyhow::Result<Vec<Scripted>> {
+fn read_script(path: &Path) -> anyhow::Result<Vec<Scripted>> {
     let shown = path.display();
     let yaml: serde_yaml::Value =
-        serde_yaml::from_str(&text(path)?).with_context(|| format!("{shown} is not YAML"))?;
+        serde_yaml::from_str(&read_text(path)?).with_context(|| format!("{shown} is not YAML"))?;
     // Converted through JSON, in which an event has the form `key: value`.
     let json = serde_json::to_value(yaml).with_context(|| format!("{shown} has no plain form"))?;
     serde_json::from_value(json).with_context(|| format!("{shown} is not a script"))
 }
 
 /// Logs a line for every request; a failure to write is reported once.
-pub fn log(path: &Path) -> anyhow::Result<Log> {
+pub fn request_log(path: &Path) -> anyhow::Result<Log> {
     let file = std::fs::File::create(path)
         .with_context(|| format!("cannot write requests to {}", path.display()))?;
-    let file = Mutex::new((file, false));
+    let file = Mutex::new(file);
+    let has_failed = AtomicBool::new(false);
     Ok(Arc::new(move |request: &RequestLine| {
-        let mut guard = file.lock().expect("no code panics while it writes a line");
-        let (file, failed) = &mut *guard;
+        let mut file = file.lock().expect("no code panics while it writes a line");
         let mut line = serde_json::to_string(request).unwrap_or_default();
         line.push('\n');
         if let Err(error) = file.write_all(line.as_bytes())
-            && !std::mem::replace(failed, true)
+            && !has_failed.swap(true, Ordering::Relaxed)
         {
             output::remark(&format!("spot: requests can no longer be written: {error}"));
         }

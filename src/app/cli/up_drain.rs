@@ -5,12 +5,12 @@ use std::ffi::OsString;
 use anyhow::Context;
 use spot_messages::phrase;
 use spot_model::{HostName, Tier};
-use spot_planner::status::Status;
+use spot_planner::status::{HostView, Status};
 use spot_remote::control::Query;
 use spot_service::Command;
 
 use super::change::{self, execute};
-use super::{Cli, DrainArgs, UpArgs, job};
+use super::{Cli, DrainArgs, UpArgs, Wait, job};
 use crate::client::target::Target;
 use crate::terminal::{Exit, output, parse};
 use crate::{check, client};
@@ -33,7 +33,7 @@ pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result
         return Ok(Exit::Success);
     }
     let up = change::up(service, args, hosts)?;
-    execute(cli, service, up, !args.no_wait).await
+    execute(cli, service, up, Wait::from_no_wait_flag(args.no_wait)).await
 }
 
 pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::Result<Exit> {
@@ -45,11 +45,10 @@ pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::
         anyhow::bail!(
             "to drain several hosts, name a program to run for each, as in `spot drain host2 \
              host3 -- ./update`"
-                .to_owned()
         )
     };
     let drain = Command::Drain { host: host.clone(), leave_others: false };
-    execute(cli, service, drain, !args.no_wait).await
+    execute(cli, service, drain, Wait::from_no_wait_flag(args.no_wait)).await
 }
 
 /// A closed pipe is a success for other commands, but here it means that the program has not run.
@@ -60,7 +59,8 @@ fn fail_on_closed_output(error: anyhow::Error) -> anyhow::Result<Exit> {
     }
 }
 
-/// The words after `--` are a program only if a host stands before it, and else the hosts.
+/// Returns the hosts and the program. The words after `--` are the program if a host stands before
+/// the dashes; otherwise those words are the hosts, and there is no program.
 fn hosts_and_program<'a>(
     hosts: &[HostName],
     after_dashes: &'a [OsString],
@@ -82,7 +82,9 @@ async fn hosts_instead_of_program(
     service: Target<'_>,
     after_dashes: &[OsString],
 ) -> Option<Vec<HostName>> {
-    after_dashes.first().filter(|first| !job::is_program(first))?;
+    if job::is_program(after_dashes.first()?) {
+        return None;
+    }
     let named = after_dashes.iter().map(|word| parse::host(word.to_str()?).ok());
     let named = named.collect::<Option<Vec<HostName>>>()?;
     let status = client::query_service::<Status>(service, Query::Status).await.ok()?;
@@ -110,11 +112,17 @@ async fn switchable_hosts(service: Target<'_>) -> anyhow::Result<Vec<HostName>> 
     };
     anyhow::ensure!(
         status.commands.is_some(),
-        "the service does not know the hosts yet; `spot status` says why".to_owned()
+        "the service does not know the hosts yet; `spot status` says why"
     );
-    let hosts = status.hosts.into_iter().filter(|host| {
-        host.node.is_some()
-            && (host.switchable() || host.answering.is_none() || host.state.is_down())
-    });
+    let hosts = status.hosts.into_iter().filter(is_included_in_all);
     Ok(hosts.map(|host| host.name).collect())
+}
+
+fn is_included_in_all(host: &HostView) -> bool {
+    // A machine outside the cluster has no node.
+    if host.node.is_none() {
+        return false;
+    }
+    let is_on = host.answering.is_some() && !host.state.is_down();
+    host.switchable() || !is_on
 }

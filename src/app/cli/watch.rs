@@ -22,37 +22,37 @@ use crate::terminal::output::{self, Console};
 use crate::terminal::{Exit, OutputArgs};
 
 /// Switches to the alternate screen without a cursor; and back.
-const OPEN: &[u8] = b"\x1b[?1049h\x1b[?25l\x1b[2J";
-const CLOSE: &[u8] = b"\x1b[?25h\x1b[?1049l";
+const ENTER_ALTERNATE_SCREEN: &[u8] = b"\x1b[?1049h\x1b[?25l\x1b[2J";
+const LEAVE_ALTERNATE_SCREEN: &[u8] = b"\x1b[?25h\x1b[?1049l";
 /// Used if the terminal does not report its height.
-const HEIGHT: usize = 24;
+const DEFAULT_HEIGHT: usize = 24;
 
 /// The alternate screen of the terminal, until this is dropped.
 struct Screen {
     /// The terminal's previous input settings.
-    keys: Option<Termios>,
+    saved_settings: Option<Termios>,
 }
 
 impl Screen {
     fn open() -> anyhow::Result<Screen> {
         let stdin = std::io::stdin();
-        let keys = if stdin.is_terminal() { tcgetattr(&stdin).ok() } else { None };
-        if let Some(keys) = &keys {
+        let saved_settings = if stdin.is_terminal() { tcgetattr(&stdin).ok() } else { None };
+        if let Some(saved_settings) = &saved_settings {
             // Reads each key at once, without echo. Ctrl-C keeps its function.
-            let mut key_by_key = keys.clone();
+            let mut key_by_key = saved_settings.clone();
             key_by_key.local_flags.remove(LocalFlags::ICANON | LocalFlags::ECHO);
             tcsetattr(&stdin, SetArg::TCSANOW, &key_by_key)?;
         }
-        let screen = Screen { keys };
-        output::raw(OPEN)?;
+        let screen = Screen { saved_settings };
+        output::raw(ENTER_ALTERNATE_SCREEN)?;
         Ok(screen)
     }
 
     /// Notified when `q` is pressed.
-    fn leaving(&self) -> Arc<Notify> {
-        let leaving = Arc::new(Notify::new());
-        let pressed = leaving.clone();
-        if self.keys.is_some() {
+    fn quit_key(&self) -> Arc<Notify> {
+        let quit_key = Arc::new(Notify::new());
+        let pressed = quit_key.clone();
+        if self.saved_settings.is_some() {
             // The thread waits for keys as long as the program runs.
             std::thread::spawn(move || {
                 let mut keys = std::io::stdin().lock().bytes();
@@ -61,16 +61,16 @@ impl Screen {
                 }
             });
         }
-        leaving
+        quit_key
     }
 }
 
 impl Drop for Screen {
     fn drop(&mut self) {
         // If the terminal is gone there is nothing to restore.
-        let _ = output::raw(CLOSE);
-        if let Some(keys) = &self.keys {
-            let _ = tcsetattr(std::io::stdin(), SetArg::TCSANOW, keys);
+        let _ = output::raw(LEAVE_ALTERNATE_SCREEN);
+        if let Some(settings) = &self.saved_settings {
+            let _ = tcsetattr(std::io::stdin(), SetArg::TCSANOW, settings);
         }
     }
 }
@@ -78,7 +78,7 @@ impl Drop for Screen {
 pub async fn watch(
     target: Target<'_>,
     host: Option<&HostName>,
-    form: OutputArgs,
+    format: OutputArgs,
 ) -> anyhow::Result<Exit> {
     let Some(client) = client::connect_service(target).await? else {
         if let Some((sentence, remedy)) = client::unresponsive_service(target) {
@@ -88,16 +88,16 @@ pub async fn watch(
             "no service runs, so there is nothing to watch; start it: systemctl start spot"
         );
     };
-    let mut news = client.follow().await.map_err(client::with_remedy)?;
+    let mut feed = client.follow().await.map_err(client::with_remedy)?;
     let mut resized = signal(SignalKind::window_change())?;
     let mut stop = std::pin::pin!(spot_service::terminated());
-    let screen = if output::terminal() && !form.json { Some(Screen::open()?) } else { None };
-    let leaving = screen.as_ref().map(Screen::leaving).unwrap_or_default();
+    let screen = if output::terminal() && !format.json { Some(Screen::open()?) } else { None };
+    let quit_key = screen.as_ref().map(Screen::quit_key).unwrap_or_default();
     let mut shown: Option<Box<Status>> = None;
-    let mut said = String::new();
+    let mut last_printed = None;
     loop {
-        let heard = tokio::select! {
-            heard = news.next() => heard.map_err(client::with_remedy)?,
+        let event = tokio::select! {
+            event = feed.next() => event.map_err(client::with_remedy)?,
             _ = resized.recv() => {
                 if let (Some(status), Some(_)) = (&shown, &screen) {
                     draw(status)?;
@@ -105,17 +105,19 @@ pub async fn watch(
                 continue;
             }
             _ = &mut stop => return Ok(Exit::Success),
-            () = leaving.notified() => return Ok(Exit::Success),
+            () = quit_key.notified() => return Ok(Exit::Success),
         };
-        match heard {
+        match event {
             None => anyhow::bail!("the service has ended"),
             Some(FeedEvent::Entry(_)) => continue,
             Some(FeedEvent::Status(status)) => {
                 let status = Box::new(narrow::to_host(*status, host)?);
-                match &screen {
-                    _ if form.json => output::json_line(&status)?,
-                    Some(_) => draw(&status)?,
-                    None => say(&status, &mut said)?,
+                if format.json {
+                    output::json_line(&status)?;
+                } else if screen.is_some() {
+                    draw(&status)?;
+                } else {
+                    print_if_changed(&status, &mut last_printed)?;
                 }
                 shown = Some(status);
             }
@@ -125,11 +127,12 @@ pub async fn watch(
 
 fn draw(status: &Status) -> anyhow::Result<()> {
     let console = Console::stdout(status.at).with_guest_names(status.guest_names());
-    let height = output::height().unwrap_or(HEIGHT);
+    let height = output::height().unwrap_or(DEFAULT_HEIGHT);
     Ok(output::raw(frame(&show::status(&console, status), height).as_bytes())?)
 }
 
-/// Overwrites the present text, and clears everything below it.
+/// `text` with the escape codes that overwrite the screen from its top and clear the remainder. Lines
+/// beyond `height` are replaced by their count.
 fn frame(text: &str, height: usize) -> String {
     let lines: Vec<&str> = text.trim_end().lines().collect();
     let room = height.max(2);
@@ -149,15 +152,16 @@ fn frame(text: &str, height: usize) -> String {
     out + "\x1b[J"
 }
 
-/// Prints the status if it differs from `said`; a new time alone does not count.
-fn say(status: &Status, said: &mut String) -> anyhow::Result<()> {
+/// Prints the status if it differs from the last one. Both are compared with a fixed time of
+/// observation, so that a new time alone does not count.
+fn print_if_changed(status: &Status, last_printed: &mut Option<String>) -> anyhow::Result<()> {
     let console = Console::stdout(status.at).with_guest_names(status.guest_names());
-    let timeless = show::status_seen(&console, status, jiff::Timestamp::UNIX_EPOCH);
-    if timeless != *said {
-        let between = if said.is_empty() { "" } else { "\n" };
+    let timeless = show::status_observed_at(&console, status, jiff::Timestamp::UNIX_EPOCH);
+    if last_printed.as_ref() != Some(&timeless) {
+        let between = if last_printed.is_none() { "" } else { "\n" };
         output::raw(format!("{between}{}", show::status(&console, status)).as_bytes())?;
     }
-    *said = timeless;
+    *last_printed = Some(timeless);
     Ok(())
 }
 

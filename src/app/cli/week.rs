@@ -14,7 +14,7 @@ pub fn show(console: &Console, week: &Week) -> String {
     let mut out = String::new();
     for host in &week.hosts {
         out += &format!("{}\n", console.style(Style::Bold, host.host.as_str()));
-        // Its calendar would be one letter throughout.
+        // A host that is always on gets no calendar, which would be one letter throughout.
         if !host.planned.iter().any(|period| period.kind == OnKind::AlwaysOn) {
             out += &calendar(console, week, host);
         }
@@ -29,12 +29,12 @@ pub fn show(console: &Console, week: &Week) -> String {
     let kinds =
         week.kinds().into_iter().map(|kind| format!("{} {}", letter(kind), kind_name(kind)));
     let legend = kinds.collect::<Vec<_>>().join(", ");
-    let mut paragraph = |text: &str| out += &(console.wrapped("", "  ", text) + "\n");
+    let mut paragraph = |text: &str| out += &console.paragraph("", "  ", text);
     if !legend.is_empty() {
         paragraph(&format!("{legend}. Small letters are planned. A dot is off, or not observed."));
     }
     if week.hosts.iter().flat_map(|host| &host.planned).any(|period| period.open) {
-        paragraph(&format!("? {}.", super::agenda::OPEN_MEANS));
+        paragraph(&format!("? {}.", super::agenda::MAYBE_ON_LEGEND));
     }
     match &week.saves_most {
         Some(change) => {

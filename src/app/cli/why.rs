@@ -37,7 +37,7 @@ pub fn guest(
     status: &Status,
     templates: &[GuestView],
     name: &str,
-    form: OutputArgs,
+    format: OutputArgs,
 ) -> anyhow::Result<Exit> {
     let guest = find(status, &status.guests, name)
         .or_else(|unknown| find(status, templates, name).map_err(|_| unknown))?;
@@ -70,7 +70,7 @@ pub fn guest(
             .cloned()
             .collect(),
     };
-    if form.json {
+    if format.json {
         output::json(&report)?;
     } else if templates.contains(guest) {
         let vmid = guest.vmid;
@@ -86,71 +86,76 @@ pub fn guest(
 }
 
 fn find<'s>(status: &Status, guests: &'s [GuestView], name: &str) -> anyhow::Result<&'s GuestView> {
-    let numbered = guests.iter().find(|guest| guest.vmid.to_string() == name);
-    let named =
+    if let Some(guest) = guests.iter().find(|guest| guest.vmid.to_string() == name) {
+        return Ok(guest);
+    }
+    let has_name =
         |guest: &&GuestView| guest.name.iter().any(|known| known.eq_ignore_ascii_case(name));
-    let named: Vec<&GuestView> = guests.iter().filter(named).collect();
-    let (why, remedy) = match (numbered, named.as_slice()) {
-        (Some(guest), _) | (None, &[guest]) => return Ok(guest),
-        (None, []) => {
-            let known = narrow::host_names(status);
-            match status.gaps.first() {
-                Some(why) if status.quorate.is_none() => (
-                    format!(
-                        "spot knows no host called {name}, and cannot look for such a guest now: \
-                         {}",
-                        plain(why)
-                    ),
-                    format!("try again when spot sees the cluster; known hosts: {known}"),
-                ),
-                _ if name.parse::<u32>().is_ok() => (
-                    format!("spot knows no guest with the number {name}"),
-                    "check the number in PVE, and that the API token may see the guest".to_owned(),
-                ),
-                _ => (
-                    format!("spot knows no host or guest called {name}"),
-                    format!(
-                        "for a guest on a host that is off, try its number; known hosts: {known}"
-                    ),
-                ),
-            }
-        }
-        (None, all) => (
-            format!("several guests are named {name}"),
-            format!("name one by its number: {}", list(all.iter().map(|guest| guest.vmid))),
+    let named: Vec<&GuestView> = guests.iter().filter(has_name).collect();
+    match named[..] {
+        [guest] => Ok(guest),
+        [] => Err(not_found(status, name)),
+        _ => anyhow::bail!(
+            "several guests are named {name}; name one by its number: {}",
+            list(named.iter().map(|guest| guest.vmid))
         ),
-    };
-    anyhow::bail!("{why}; {remedy}")
+    }
+}
+
+/// The error for a `name` that belongs to neither a host nor a guest.
+fn not_found(status: &Status, name: &str) -> anyhow::Error {
+    let hosts = narrow::host_names(status);
+    if status.quorate.is_none()
+        && let Some(gap) = status.gaps.first()
+    {
+        anyhow::anyhow!(
+            "spot knows no host called {name}, and cannot look for such a guest now: {}; try again \
+             when spot sees the cluster; known hosts: {hosts}",
+            plain(gap)
+        )
+    } else if name.parse::<u32>().is_ok() {
+        anyhow::anyhow!(
+            "spot knows no guest with the number {name}; check the number in PVE, and that the API \
+             token may see the guest"
+        )
+    } else {
+        anyhow::anyhow!(
+            "spot knows no host or guest called {name}; for a guest on a host that is off, try its \
+             number; known hosts: {hosts}"
+        )
+    }
 }
 
 fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String {
     let guest = report.guest;
     let label = console.guest(guest.vmid);
     let host = plain(guest.host.as_str());
-    let unseen = RunCode::from(RunState::Unknown.word());
+    let unknown = RunCode::from(RunState::Unknown.word());
     let mut out = match &guest.status {
         RunCode::Running => format!("{label} runs on {host}."),
-        state if *state == unseen => format!("{label} was last seen on {host}."),
+        state if *state == unknown => format!("{label} was last seen on {host}."),
         state => format!("{label} is {} on {host}.", plain(state.as_str())),
     } + "\n";
-    for line in causes(console, status, guest).into_iter().chain(placement(console, status, guest))
-    {
-        out += &format!("{}\n", console.wrapped("  ", "    ", &line));
+    let mut lines = why_off(console, guest);
+    lines.extend(demand(console, status, guest));
+    lines.extend(placement(console, status, guest));
+    for line in lines {
+        out += &console.paragraph("  ", "    ", &line);
     }
     out + &show::under_way(console, &report.operations)
-        + &show::held(console, &report.holds)
-        + &show::acceptable(console, &report.problems)
-        + &show::ahead(console, &report.forecasts)
+        + &show::blocks(console, &report.holds)
+        + &show::problems_to_accept(console, &report.problems)
+        + &show::forecasts(console, &report.forecasts)
 }
 
-/// Why it is off, and who needs it.
-fn causes(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> {
+/// Why the guest is off, and how to start it. Empty if it runs.
+fn why_off(console: &Console, guest: &GuestView) -> Vec<String> {
     let mut lines = Vec::new();
-    if let Some(away) = &guest.stop_record {
-        let how = show::how_stopped(away.how);
-        let since = console.when(away.since);
+    if let Some(stop) = &guest.stop_record {
+        let how = show::how_stopped(stop.how);
+        let since = console.when(stop.since);
         lines.push(format!("It has been off since {since}: {how}."));
-        lines.extend(away.why.as_deref().map(plain));
+        lines.extend(stop.why.as_deref().map(plain));
     } else if let Some(since) = guest.left_off {
         lines.push(format!(
             "It has been off since {}. It was stopped manually or shut itself down, so it stays \
@@ -163,6 +168,12 @@ fn causes(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
     if !lines.is_empty() && guest.asked.is_none() {
         lines.push(adapt_commands(&format!("`spot up --guest {}` starts it now.", guest.vmid)));
     }
+    lines
+}
+
+/// The use, leases, other guests and doors that need the guest, and the guests that it needs.
+fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> {
+    let mut lines = Vec::new();
     if let Some(in_use) = guest.in_use {
         lines.push(match in_use.over_at {
             Some(until) => format!(
@@ -203,7 +214,7 @@ fn causes(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
     lines
 }
 
-/// Its rule, and the state of its own host and of those that it would prefer to it.
+/// The guest's rule, then the states of the hosts that it prefers to its present one, and of that one.
 fn placement(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> {
     let mut lines = Vec::new();
     let mut prefer: &[HostName] = &[];
@@ -219,29 +230,30 @@ fn placement(console: &Console, status: &Status, guest: &GuestView) -> Vec<Strin
                 let hosts = Vec::from_iter(prefer.iter().map(HostName::as_str)).join(", then ");
                 lines.push(format!("Its rule prefers {}.", plain(&hosts)));
             }
-            lines.extend(match rule.otherwise {
-                OtherwiseCode::Migrate => Some(
-                    "If its host goes off and no preferred host is on, it moves to any other."
-                        .to_owned(),
-                ),
-                OtherwiseCode::Hibernate => Some(
-                    "If its host goes off and no preferred host takes it, it is hibernated."
-                        .to_owned(),
-                ),
-                OtherwiseCode::ShutDown => Some(
-                    "If its host goes off and no preferred host takes it, it is shut down."
-                        .to_owned(),
-                ),
-                OtherwiseCode::KeepAwake => Some(
-                    "As long as it cannot move to a preferred host, it keeps its present host on."
-                        .to_owned(),
-                ),
-                OtherwiseCode::Other(_) => None,
-            });
+            lines.extend(otherwise_sentence(&rule.otherwise).map(str::to_owned));
         }
     }
     let names = prefer.iter().take_while(|host| **host != guest.host).chain([&guest.host]);
     let hosts = names.filter_map(|name| status.hosts.iter().find(|host| host.name == *name));
     lines.extend(hosts.map(|host| show::host_briefly(console, host)));
     lines
+}
+
+/// What a rule's `otherwise` does to the guest; `None` for a value that this version does not know.
+fn otherwise_sentence(otherwise: &OtherwiseCode) -> Option<&'static str> {
+    Some(match otherwise {
+        OtherwiseCode::Migrate => {
+            "If its host goes off and no preferred host is on, it moves to any other."
+        }
+        OtherwiseCode::Hibernate => {
+            "If its host goes off and no preferred host takes it, it is hibernated."
+        }
+        OtherwiseCode::ShutDown => {
+            "If its host goes off and no preferred host takes it, it is shut down."
+        }
+        OtherwiseCode::KeepAwake => {
+            "As long as it cannot move to a preferred host, it keeps its present host on."
+        }
+        OtherwiseCode::Other(_) => return None,
+    })
 }

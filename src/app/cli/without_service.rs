@@ -16,7 +16,7 @@ use spot_service::{Command, CommandReply, InboxReceivers, PolicyUpdate, Submissi
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{broadcast, mpsc, oneshot, watch};
 
-use super::Cli;
+use super::{Cli, Wait};
 use crate::client::command::{
     Consent, ProgressPrinter, Submitted, confirm_and_submit, print_reply,
 };
@@ -26,12 +26,13 @@ use crate::{connect, daemon};
 
 const NO_SERVICE: &str = "no service runs; start it: systemctl start spot";
 
-pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<Exit> {
+pub(super) async fn execute(cli: &Cli, command: Command, wait: Wait) -> anyhow::Result<Exit> {
     check_is_possible(&command, wait)?;
     // This process contacts the cluster itself, so it needs the secrets.
-    let config = &connect::read_config(&cli.place.path)?;
+    let config = &connect::read_config(&cli.config_path.path)?;
     let policy = load_policy(config).await;
-    // Fetched files belong to the service's user, even after a failure.
+    // Loading may have fetched files as root. They must go to the service's user even if it failed,
+    // so the error is returned only afterwards.
     daemon::restore_state_ownership(&config.state);
     let (policy, commit) = policy?;
     output::remark("No service runs; this command does the work itself.");
@@ -45,41 +46,36 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     let mut publications = service.published();
     let mut entries = service.entries().subscribe();
 
-    let (mailbox, asks) = mpsc::channel(1);
-    let (news, policies) = mpsc::channel(1);
-    news.send(PolicyUpdate::Valid { policy, commit }).await?;
+    let (mailbox, submissions) = mpsc::channel(1);
+    let (policy_sender, policies) = mpsc::channel(1);
+    policy_sender.send(PolicyUpdate::Valid { policy, commit }).await?;
     let (halt, halted) = oneshot::channel::<()>();
     let stop = async {
         // A dropped sender stops the service too.
         let _ = halted.await;
     };
-    let turning = tokio::task::spawn_local(service.run(InboxReceivers::new(asks, policies), stop));
+    let service_task =
+        tokio::task::spawn_local(service.run(InboxReceivers::new(submissions, policies), stop));
 
     // Commands are judged by the last observation, so the first turn comes before them.
     publications.changed().await?;
     let submit = async |command: Command, confirmed: bool| -> anyhow::Result<CommandReply> {
-        let (answer, answered) = oneshot::channel();
-        let submission = Submission { command, by: user_name(), confirmed, reply_to: Some(answer) };
+        let (reply_sender, reply_receiver) = oneshot::channel();
+        let submission =
+            Submission { command, by: user_name(), confirmed, reply_to: Some(reply_sender) };
         mailbox.send(submission).await.map_err(|_| anyhow::anyhow!("spot has stopped polling"))?;
-        Ok(answered.await?)
+        Ok(reply_receiver.await?)
     };
-    // These turns carry out only this command, so in mode `act` it needs no confirmation. Without
-    // `--yes` the leases of others stay.
-    let consent = if cli.yes {
-        Consent::Full
-    } else if config.mode == Mode::Act {
-        Consent::ExceptForPreview
-    } else {
-        Consent::NotGiven
-    };
+    let consent = consent(cli, config.mode);
+    // Without `--yes` the leases of others stay.
     let command =
         if cli.yes { command } else { command.clone().leaving_others().unwrap_or(command) };
     let submitted = confirm_and_submit(command.clone(), consent, submit).await?;
     let exit = follow(submitted, &mut publications, &mut entries).await;
-    // However it has ended, the stop is orderly: that switches a socket on again which a wake has
-    // switched off.
+    // The service is stopped in order even after an error: a wake may have switched a smart plug
+    // off, and the stop switches it on again.
     drop(halt);
-    turning.await?;
+    service_task.await?;
     daemon::restore_state_ownership(&config.state);
     let exit = exit?;
     if exit == Exit::Success && !matches!(command, Command::TestWake { .. }) {
@@ -88,14 +84,29 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     Ok(exit)
 }
 
+/// The turns of this process always run as a dry run, in which the service wants every command
+/// confirmed. An owner whose `spot.yaml` says `mode: act` is spared that question.
+fn consent(cli: &Cli, configured: Mode) -> Consent {
+    if cli.yes {
+        Consent::Full
+    } else if configured == Mode::Act {
+        Consent::ExceptForPreview
+    } else {
+        Consent::NotGiven
+    }
+}
+
 /// Without a service only `up`, `down` and `test-wake` work, and only if the caller waits for them.
-fn check_is_possible(command: &Command, wait: bool) -> anyhow::Result<()> {
+fn check_is_possible(command: &Command, wait: Wait) -> anyhow::Result<()> {
     let is_possible = matches!(
         command,
         Command::Up { from: None, .. } | Command::Down { .. } | Command::TestWake { .. }
     );
     anyhow::ensure!(is_possible, NO_SERVICE);
-    anyhow::ensure!(wait, "no service runs, so this command has to wait: leave out --no-wait");
+    anyhow::ensure!(
+        wait == Wait::UntilDone,
+        "no service runs, so this command has to wait: leave out --no-wait"
+    );
     Ok(())
 }
 
@@ -110,7 +121,7 @@ async fn follow(
         return Ok(Exit::Failure);
     }
     let CommandReply::Accepted { follow, .. } = submitted.reply else { return Ok(Exit::Failure) };
-    // These signals would end the process. Without a terminal it goes on as long as it can.
+    // Catching SIGHUP keeps the process at work if its terminal is closed.
     let _hangups = signal(SignalKind::hangup())?;
     let mut terminated = std::pin::pin!(terminated());
     let mut printer = ProgressPrinter::new(follow);
@@ -140,7 +151,7 @@ async fn follow(
 /// there is none, because the user is waiting.
 async fn load_policy(config: &Config) -> anyhow::Result<(Box<Policy>, Commit)> {
     let mut source = PolicySource::new(&config.policies, &config.state);
-    let found = match &config.policies {
+    let update = match &config.policies {
         PolicyOrigin::Folder(_) => source.reload().await,
         PolicyOrigin::Branch(_) => match source.remembered() {
             Some(remembered) => Some(remembered),
@@ -148,7 +159,7 @@ async fn load_policy(config: &Config) -> anyhow::Result<(Box<Policy>, Commit)> {
         },
     };
     let unreached = source.reach().and_then(|reach| reach.trouble.clone());
-    match found {
+    match update {
         Some(
             SourceUpdate::Valid { policy, commit, .. }
             | SourceUpdate::Remembered { policy, commit },

@@ -12,6 +12,8 @@ use jiff::{Timestamp, Zoned};
 use serde::Serialize;
 use spot_messages::Text;
 use spot_model::Vmid;
+pub use spot_planner::status::plain;
+use spot_planner::status::{GuestNames, LocalClock, needs_escape};
 use unicode_width::UnicodeWidthChar;
 
 /// The time zone of the policies, once they are read; the machine of `spot` is often in UTC.
@@ -78,11 +80,11 @@ pub fn readable(text: &str) -> String {
         return text.to_owned();
     };
     let width = usize::from(width.0).max(WIDTH_AT_LEAST);
-    let whole = |line: &str| {
+    let wrap_line = |line: &str| {
         let indent = &line[..line.len() - line.trim_start().len()];
         wrapped(width, indent, &format!("{indent}  "), line)
     };
-    text.lines().map(whole).collect::<Vec<_>>().join("\n")
+    text.lines().map(wrap_line).collect::<Vec<_>>().join("\n")
 }
 
 /// Prints an indented JSON document.
@@ -108,9 +110,6 @@ fn escape_controls(json: &str) -> String {
     }
     text
 }
-
-pub use spot_planner::status::plain;
-use spot_planner::status::{GuestNames, LocalClock, needs_escape};
 
 /// Whether standard output is a terminal.
 pub fn terminal() -> bool {
@@ -159,10 +158,10 @@ impl Console {
     /// The present standard output.
     #[expect(clippy::disallowed_methods, reason = "how wide the terminal is, as the shell says")]
     pub fn stdout(now: Timestamp) -> Console {
-        let said = std::env::var("COLUMNS").ok().and_then(|text| text.parse().ok());
-        let seen = size().map(|(width, _)| width);
+        let from_shell = std::env::var("COLUMNS").ok().and_then(|text| text.parse().ok());
+        let from_terminal = size().map(|(width, _)| width);
         Console {
-            width: said.or(seen).unwrap_or(WIDTH).max(WIDTH_AT_LEAST),
+            width: from_shell.or(from_terminal).unwrap_or(WIDTH).max(WIDTH_AT_LEAST),
             colour: colourful(),
             zone: ZONE.get().cloned().unwrap_or_else(TimeZone::system),
             now,
@@ -238,42 +237,47 @@ impl Console {
     pub fn wrapped(&self, first: &str, indent: &str, text: &str) -> String {
         wrapped(self.width, first, indent, text)
     }
+
+    /// Like [`Console::wrapped`], with a line break at the end.
+    pub fn paragraph(&self, first: &str, indent: &str, text: &str) -> String {
+        self.wrapped(first, indent, text) + "\n"
+    }
 }
 
 fn wrapped(width: usize, first: &str, indent: &str, text: &str) -> String {
     let mut out = String::new();
     let mut line = first.to_owned();
-    let mut empty = true;
+    let mut has_words = false;
     for word in text.split_whitespace() {
-        let fits = display_width(&line) + display_width(word) + usize::from(!empty) <= width;
-        if !fits && !empty {
+        let fits = display_width(&line) + display_width(word) + usize::from(has_words) <= width;
+        if !fits && has_words {
             out += line.trim_end();
             out.push('\n');
             line = indent.to_owned();
-            empty = true;
+            has_words = false;
         }
-        if !empty {
+        if has_words {
             line.push(' ');
         }
         line += word;
-        empty = false;
+        has_words = true;
     }
     out + line.trim_end()
 }
 
 /// The displayed width of a text, without colour codes.
 pub fn display_width(text: &str) -> usize {
-    let mut places = 0;
-    let mut escape = false;
+    let mut columns = 0;
+    let mut in_escape = false;
     for c in text.chars() {
-        match (escape, c) {
-            (false, '\x1b') => escape = true,
-            (false, _) => places += c.width().unwrap_or(0),
-            (true, 'm') => escape = false,
+        match (in_escape, c) {
+            (false, '\x1b') => in_escape = true,
+            (false, _) => columns += c.width().unwrap_or(0),
+            (true, 'm') => in_escape = false,
             (true, _) => {}
         }
     }
-    places
+    columns
 }
 
 /// Columns as wide as their widest cell, with two spaces between them. The last column is wrapped
@@ -299,7 +303,8 @@ pub fn table(console: &Console, rows: &[Vec<String>]) -> String {
         }
         let cell = row.last().map_or("", String::as_str);
         let column = display_width(&start);
-        // A short cell stays in its column; a long text gets at least half of the width.
+        // A text of up to two lines stays in its column. A longer one continues further left if
+        // that is needed to give it half of the width.
         let is_short = display_width(cell) <= 2 * console.width.saturating_sub(column);
         let indent = " ".repeat(if is_short { column } else { column.min(console.width / 2) });
         out += &console.wrapped(&start, &indent, cell);
@@ -357,13 +362,13 @@ mod tests {
 
     #[test]
     fn times_are_as_short_as_possible() {
-        for (at, said) in [
+        for (at, expected) in [
             ("2026-11-23T18:00:00Z", "18:00"),
             ("2026-11-24T07:30:00Z", "Tue 07:30"),
             ("2026-12-24T07:30:00Z", "Thu 24 Dec 07:30"),
             ("2027-12-24T07:30:00Z", "2027-12-24 07:30"),
         ] {
-            assert_eq!(console().when(at.parse().unwrap()), said);
+            assert_eq!(console().when(at.parse().unwrap()), expected);
         }
     }
 }

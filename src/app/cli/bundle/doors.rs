@@ -18,7 +18,7 @@ pub(super) struct BundleDoor {
     idle_seconds: u32,
     /// The last request.
     pub asked: Option<Timestamp>,
-    /// Only a door at the address of its guest or machine has them.
+    /// `None` unless the door listens at the address of its guest or machine.
     ports: Option<Vec<String>>,
 }
 
@@ -31,19 +31,17 @@ enum BundleTarget {
 }
 
 impl BundleDoor {
-    pub(super) fn of(name: &str, door: &Door, names: &mut Anonymiser) -> BundleDoor {
+    pub(super) fn new(name: &str, door: &Door, names: &mut Anonymiser) -> BundleDoor {
         let behind = match &door.behind {
             DoorTarget::Guest(guest) => BundleTarget::Guest(*guest),
             DoorTarget::GuestNamed(guest) => {
-                BundleTarget::GuestNamed(names.of(NameKind::Guest, guest))
+                BundleTarget::GuestNamed(names.alias(NameKind::Guest, guest))
             }
-            DoorTarget::Host(host) => {
-                BundleTarget::Host(HostName::new(names.of(NameKind::Host, host.as_str())))
-            }
+            DoorTarget::Host(host) => BundleTarget::Host(names.host_alias(host)),
         };
         let ports = |address: &OwnAddress| address.ports.iter().map(ToString::to_string).collect();
         BundleDoor {
-            name: names.of(NameKind::Door, name),
+            name: names.alias(NameKind::Door, name),
             behind,
             idle_seconds: u32::try_from(door.idle.as_secs()).unwrap_or(u32::MAX),
             asked: door.asked,
@@ -51,7 +49,7 @@ impl BundleDoor {
         }
     }
 
-    /// The door of a replay. `number` makes its address, which is reserved for documentation.
+    /// The door of a replay. Its address is `198.51.100.number`, in a range reserved for documentation.
     fn replayed(&self, number: u8) -> Door {
         let behind = match &self.behind {
             BundleTarget::Guest(guest) => DoorTarget::Guest(*guest),

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use serde_json::{Map, Value};
-use spot_model::{Mac, PACKET};
+use spot_model::{HostName, Mac, PACKET};
 use spot_planner::plan::constraints::inhibit::STAY_TAG;
 use spot_policy::crontab::Crontab;
 use spot_policy::schema::schema;
@@ -18,7 +18,7 @@ use spot_story::copy::{NameKind, is_word};
 /// The shape of one field of a document.
 pub enum Shape {
     /// A number or a boolean.
-    Figure,
+    Number,
     Time,
     /// A cron expression, a date, a duration, a size: digits, names of days and months, units.
     Schedule,
@@ -31,37 +31,37 @@ pub enum Shape {
     List(&'static Shape),
     Map(&'static [(&'static str, Shape)]),
     /// A map from names to values of one shape.
-    By(NameKind, &'static Shape),
+    KeyedByName(NameKind, &'static Shape),
     /// The first shape that matches.
     Either(&'static [Shape]),
 }
 
 use Shape::{
-    By, Condition, Either, Figure, List, Map as Fields, Named, Schedule, Time, Word, Zone,
+    Condition, Either, KeyedByName, List, Map as Fields, Named, Number, Schedule, Time, Word, Zone,
 };
 
 const HOST: Shape = Named(NameKind::Host);
-const AMOUNT: Shape = Either(&[Figure, Schedule]);
+const AMOUNT: Shape = Either(&[Number, Schedule]);
 
-const HOLDS: Shape =
-    List(&Fields(&[("code", Word), ("host", HOST), ("guest", Figure), ("until", Time)]));
+const BLOCKS: Shape =
+    List(&Fields(&[("code", Word), ("host", HOST), ("guest", Number), ("until", Time)]));
 const LEASE: Shape = Fields(&[("wants", Word), ("until", Time), ("granted", Time)]);
 
 /// The output of `spot status --json`.
 pub const STATUS: Shape = Fields(&[
-    ("version", Figure),
+    ("version", Number),
     ("at", Time),
     ("mode", Word),
-    ("policy", Fields(&[("age", Figure), ("taken", Time), ("committed", Time), ("reached", Time)])),
-    ("quorate", Figure),
-    ("standalone", Figure),
+    ("policy", Fields(&[("age", Number), ("taken", Time), ("committed", Time), ("reached", Time)])),
+    ("quorate", Number),
+    ("standalone", Number),
     (
         "votes",
         Fields(&[
-            ("expected", Figure),
-            ("present", Figure),
-            ("needed", Figure),
-            ("spare", Figure),
+            ("expected", Number),
+            ("present", Number),
+            ("needed", Number),
+            ("spare", Number),
             ("source", Word),
         ]),
     ),
@@ -75,20 +75,20 @@ pub const STATUS: Shape = Fields(&[
             ("desired", Word),
             ("since", Time),
             ("reasons", List(&Fields(&[("code", Word), ("until", Time)]))),
-            ("holds", HOLDS),
+            ("holds", BLOCKS),
             ("lease", LEASE),
-            ("guests", List(&Figure)),
-            ("frozen", Figure),
-            ("emptying", Figure),
-            ("proving", Figure),
-            ("proven", Figure),
+            ("guests", List(&Number)),
+            ("frozen", Number),
+            ("emptying", Number),
+            ("proving", Number),
+            ("proven", Number),
             ("answering", Time),
             ("ready", Time),
         ])),
     ),
-    ("undertakings", List(&Fields(&[("id", Figure), ("host", HOST), ("since", Time)]))),
-    ("holds", HOLDS),
-    ("problems", HOLDS),
+    ("undertakings", List(&Fields(&[("id", Number), ("host", HOST), ("since", Time)]))),
+    ("holds", BLOCKS),
+    ("problems", BLOCKS),
 ]);
 
 /// The ledger that results from the journal.
@@ -96,7 +96,7 @@ pub const LEDGER: Shape = Fields(&[
     ("last_at", Time),
     (
         "hosts",
-        By(
+        KeyedByName(
             NameKind::Host,
             &Fields(&[
                 ("presence", Word),
@@ -105,71 +105,71 @@ pub const LEDGER: Shape = Fields(&[
                 ("ready", Time),
                 ("booted", Time),
                 ("called", Time),
-                ("woken", Figure),
-                ("wanted", Figure),
-                ("failed_wakes", Figure),
+                ("woken", Number),
+                ("wanted", Number),
+                ("failed_wakes", Number),
                 ("last_failed_wake", Time),
-                ("config_version_at_leave", Figure),
+                ("config_version_at_leave", Number),
                 ("last_failed_stop", Time),
-                ("boots", List(&Figure)),
-                ("shutdowns", List(&Figure)),
-                ("link_pace", Figure),
-                ("estimate_errors", List(&Figure)),
+                ("boots", List(&Number)),
+                ("shutdowns", List(&Number)),
+                ("link_pace", Number),
+                ("estimate_errors", List(&Number)),
             ]),
         ),
     ),
-    ("leases", By(NameKind::Host, &LEASE)),
-    ("last_undertaking", Figure),
-    ("last_request", Figure),
-    ("config_version", Figure),
+    ("leases", KeyedByName(NameKind::Host, &LEASE)),
+    ("last_undertaking", Number),
+    ("last_request", Number),
+    ("config_version", Number),
     ("config_changed", Time),
     ("clock_stepped", Time),
-    ("term", Figure),
+    ("term", Number),
 ]);
 
 /// A journal entry of any kind, without its sentences and users.
 pub const ENTRY: Shape = Fields(&[
-    ("seq", Figure),
+    ("seq", Number),
     ("at", Time),
     ("kind", Word),
     ("host", HOST),
-    ("guest", Figure),
+    ("guest", Number),
     (
         "entry",
         Fields(&[
             ("host", HOST),
             ("from", HOST),
             ("to", HOST),
-            ("guest", Figure),
+            ("guest", Number),
             ("kind", Word),
             ("how", Word),
             ("wants", Word),
             ("until", Time),
-            ("first_look", Figure),
-            ("same_boot", Figure),
-            ("uptime_seconds", Figure),
-            ("boot_seconds", Figure),
-            ("move_seconds", Figure),
-            ("expected_seconds", Figure),
-            ("took_seconds", Figure),
-            ("for_seconds", Figure),
-            ("seconds", Figure),
-            ("bytes", Figure),
-            ("beside", Figure),
-            ("guests", Figure),
-            ("attempts", Figure),
+            ("first_look", Number),
+            ("same_boot", Number),
+            ("uptime_seconds", Number),
+            ("boot_seconds", Number),
+            ("move_seconds", Number),
+            ("expected_seconds", Number),
+            ("took_seconds", Number),
+            ("for_seconds", Number),
+            ("seconds", Number),
+            ("bytes", Number),
+            ("beside", Number),
+            ("guests", Number),
+            ("attempts", Number),
             ("leaving", Word),
-            ("config_version", Figure),
-            ("version", Figure),
-            ("votes", Either(&[Figure, By(NameKind::Host, &Figure)])),
-            ("cast", Figure),
+            ("config_version", Number),
+            ("version", Number),
+            ("votes", Either(&[Number, KeyedByName(NameKind::Host, &Number)])),
+            ("cast", Number),
             ("opens", Time),
             ("code", Word),
             ("clause", Word),
             ("mode", Word),
-            ("term", Figure),
-            ("id", Figure),
-            ("rewritten", Figure),
+            ("term", Number),
+            ("id", Number),
+            ("rewritten", Number),
         ]),
     ),
 ]);
@@ -177,138 +177,120 @@ pub const ENTRY: Shape = Fields(&[
 /// Longer texts are no schedules.
 const LONGEST_SCHEDULE: usize = 48;
 
+/// Which names a bundle contains.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Naming {
+    Anonymous,
+    /// `--names`: for a bundle that the owner does not pass on.
+    Real,
+}
+
 /// The real names, and the replacement of each.
 #[derive(Debug)]
 pub struct Anonymiser {
-    /// Names are kept, because the bundle is for use at home only.
-    real: bool,
+    naming: Naming,
     known: BTreeMap<NameKind, BTreeMap<String, String>>,
 }
 
 impl Anonymiser {
-    /// With `real`, names are kept.
-    pub fn new(real: bool) -> Anonymiser {
-        Anonymiser { real, known: BTreeMap::new() }
+    pub fn new(naming: Naming) -> Anonymiser {
+        Anonymiser { naming, known: BTreeMap::new() }
     }
 
     /// The replacement of a name; always the same for the same name.
-    pub fn of(&mut self, kind: NameKind, name: &str) -> String {
+    pub fn alias(&mut self, kind: NameKind, name: &str) -> String {
         // A MAC can be written in several ways, and tags ignore case.
         let name = match (kind, name.parse::<Mac>()) {
             (NameKind::Mac, Ok(mac)) => mac.to_string(),
             (NameKind::Mac | NameKind::Tag, _) => name.to_ascii_lowercase(),
             _ => name.to_owned(),
         };
-        if self.real
-            || kind == NameKind::Tag && name == STAY_TAG
-            || kind == NameKind::Way && name == PACKET
-        {
+        // These names mean something to `spot`, so a replay needs them unchanged.
+        let is_keyword =
+            matches!((kind, name.as_str()), (NameKind::Tag, STAY_TAG) | (NameKind::Way, PACKET));
+        if self.naming == Naming::Real || is_keyword {
             return name;
         }
         let known = self.known.entry(kind).or_default();
         let number = known.len() + 1;
-        let word = match kind {
-            NameKind::Host => "host",
-            NameKind::Node => "node",
-            NameKind::Guest => "guest",
-            NameKind::Tag => "tag",
-            NameKind::Pool => "pool",
-            NameKind::Storage => "storage",
-            NameKind::Rule => "policy",
-            NameKind::Signal => "signal",
-            NameKind::Group => "group",
-            NameKind::Backup => "backup",
-            NameKind::Way => "way",
-            NameKind::Door => "door",
-            NameKind::Card => "card",
-            NameKind::Processor => "processor",
-            NameKind::Bridge => "bridge",
-            NameKind::Mac => "",
-        };
-        let made_up = || match kind {
-            NameKind::Mac => {
-                format!("02:00:00:00:{:02x}:{:02x}", number >> 8 & 0xff, number & 0xff)
-            }
-            _ => format!("{word}-{number}"),
-        };
-        known.entry(name).or_insert_with(made_up).clone()
+        known.entry(name).or_insert_with(|| invented_name(kind, number)).clone()
+    }
+
+    pub fn host_alias(&mut self, host: &HostName) -> HostName {
+        HostName::new(self.alias(NameKind::Host, host.as_str()))
     }
 
     /// The parts of a policy file that cannot hold a secret, by the schema of policies: names that
     /// it defines are replaced, and other texts are kept if they are keywords or amounts.
-    pub fn take_policy(&mut self, file: &Value) -> Value {
+    pub fn filter_policy(&mut self, file: &Value) -> Value {
         let schema = schema();
-        self.keep_described(&schema, &schema["$defs"], file).unwrap_or(Value::Null)
+        self.filter_by_schema(&schema, &schema["$defs"], file).unwrap_or(Value::Null)
     }
 
-    fn keep_described(&mut self, schema: &Value, defined: &Value, value: &Value) -> Option<Value> {
+    fn filter_by_schema(
+        &mut self,
+        schema: &Value,
+        definitions: &Value,
+        value: &Value,
+    ) -> Option<Value> {
         if let Some(name) = schema["$ref"].as_str().and_then(|path| path.rsplit('/').next()) {
-            let shape = match name {
-                "host" => Named(NameKind::Host),
-                "node" => Named(NameKind::Node),
-                "mac" => Named(NameKind::Mac),
-                "guest" => Named(NameKind::Guest),
-                "tag" => Named(NameKind::Tag),
-                "pool" => Named(NameKind::Pool),
-                "storage" => Named(NameKind::Storage),
-                "group" => Named(NameKind::Group),
-                "policy" => Named(NameKind::Rule),
-                "signal" => Named(NameKind::Signal),
-                "way" => Named(NameKind::Way),
-                "zone" => Zone,
-                "condition" => Condition,
-                _ => return self.keep_described(&defined[name], defined, value),
+            return match shape_of_definition(name) {
+                Some(shape) => self.filter_by_shape(&shape, value),
+                None => self.filter_by_schema(&definitions[name], definitions, value),
             };
-            return self.keep_known(&shape, value);
         }
-        // `watts` is a mapping or a single figure.
-        let figure = schema["type"].is_array() && !value.is_object();
-        if !figure && let Some(keys) = schema["properties"].as_object() {
+        // A field with several types, such as `watts`, may be a mapping or a single number.
+        let is_scalar_form = schema["type"].is_array() && !value.is_object();
+        if !is_scalar_form && let Some(keys) = schema["properties"].as_object() {
             let given = value.as_object()?;
             let kept = keys.iter().filter_map(|(key, schema)| {
-                Some((key.clone(), self.keep_described(schema, defined, given.get(key)?)?))
+                Some((key.clone(), self.filter_by_schema(schema, definitions, given.get(key)?)?))
             });
             let kept: Map<String, Value> = kept.collect();
-            // A credential's name is left out, and so is the password that needs it.
-            let mut needed = schema["required"].as_array().into_iter().flatten();
-            let whole = needed.all(|key| key.as_str().is_some_and(|key| kept.contains_key(key)));
-            return whole.then_some(Value::Object(kept));
+            // An object that has lost a required field would be invalid, so it is left out entirely.
+            // That happens to a password, because the name of its credential is never kept.
+            let mut required = schema["required"].as_array().into_iter().flatten();
+            let is_complete =
+                required.all(|key| key.as_str().is_some_and(|key| kept.contains_key(key)));
+            return is_complete.then_some(Value::Object(kept));
         }
+        // The only mapping of a policy whose keys are free is `hosts`.
         if let (Some(hosts), schema @ Value::Object(_)) =
             (value.as_object(), &schema["additionalProperties"])
         {
             let kept = hosts.iter().filter_map(|(name, host)| {
-                let host = self.keep_described(schema, defined, host)?;
-                Some((self.of(NameKind::Host, name), host))
+                let host = self.filter_by_schema(schema, definitions, host)?;
+                Some((self.alias(NameKind::Host, name), host))
             });
             return Some(Value::Object(kept.collect()));
         }
         match (value, &schema["items"], schema["anyOf"].as_array()) {
             (Value::Array(items), item_schema @ Value::Object(_), _) => {
-                let kept =
-                    items.iter().filter_map(|item| self.keep_described(item_schema, defined, item));
+                let kept = items
+                    .iter()
+                    .filter_map(|item| self.filter_by_schema(item_schema, definitions, item));
                 Some(kept.collect())
             }
             (Value::Object(_) | Value::Array(_), _, None) => None,
-            (_, _, Some(ways)) => {
-                ways.iter().find_map(|schema| self.keep_described(schema, defined, value))
-            }
+            (_, _, Some(alternatives)) => alternatives
+                .iter()
+                .find_map(|schema| self.filter_by_schema(schema, definitions, value)),
             _ if schema["enum"].is_array() || schema["const"].is_string() => {
-                self.keep_known(&Word, value)
+                self.filter_by_shape(&Word, value)
             }
-            _ => self.keep_known(&AMOUNT, value),
+            _ => self.filter_by_shape(&AMOUNT, value),
         }
     }
 
     /// The allowed parts of a document; null if there are none.
-    pub fn take(&mut self, shape: &Shape, value: &Value) -> Value {
-        self.keep_known(shape, value).unwrap_or(Value::Null)
+    pub fn filter(&mut self, shape: &Shape, value: &Value) -> Value {
+        self.filter_by_shape(shape, value).unwrap_or(Value::Null)
     }
 
-    fn keep_known(&mut self, shape: &Shape, value: &Value) -> Option<Value> {
+    fn filter_by_shape(&mut self, shape: &Shape, value: &Value) -> Option<Value> {
         let text = value.as_str();
         match shape {
-            Figure => (value.is_number() || value.is_boolean()).then(|| value.clone()),
+            Number => (value.is_number() || value.is_boolean()).then(|| value.clone()),
             Time => {
                 let at: Timestamp = text?.parse().ok()?;
                 Some(at.to_string().into())
@@ -320,47 +302,92 @@ impl Anonymiser {
                 let name = &condition.signal;
                 let rest = condition.right_side();
                 let value = rest.split_once(' ').map_or("", |(_, value)| value);
-                let plain = is_word(value) || value.parse::<f64>().is_ok();
-                plain.then(|| format!("{} {rest}", self.of(NameKind::Signal, name)).into())
+                let is_allowed = is_word(value) || value.parse::<f64>().is_ok();
+                is_allowed.then(|| format!("{} {rest}", self.alias(NameKind::Signal, name)).into())
             }
             Word => text.filter(|text| is_word(text)).map(Into::into),
             Named(kind) => {
                 // YAML may read a name as a number.
                 let name = text.map_or_else(|| value.to_string(), str::to_owned);
-                let plain = value.is_string() || value.is_number();
-                plain.then(|| self.of(*kind, &name).into())
+                let is_allowed = value.is_string() || value.is_number();
+                is_allowed.then(|| self.alias(*kind, &name).into())
             }
             List(item_shape) => {
                 let items = value.as_array()?.iter();
-                Some(items.filter_map(|item| self.keep_known(item_shape, item)).collect())
+                Some(items.filter_map(|item| self.filter_by_shape(item_shape, item)).collect())
             }
             Fields(fields) => {
                 let given = value.as_object()?;
-                let mut taken = Map::new();
+                let mut kept = Map::new();
                 for (key, shape) in *fields {
                     if let Some(value) =
-                        given.get(*key).and_then(|field| self.keep_known(shape, field))
+                        given.get(*key).and_then(|field| self.filter_by_shape(shape, field))
                     {
-                        taken.insert((*key).to_owned(), value);
+                        kept.insert((*key).to_owned(), value);
                     }
                 }
-                Some(Value::Object(taken))
+                Some(Value::Object(kept))
             }
-            By(kind, value_shape) => {
-                let mut taken = Map::new();
+            KeyedByName(kind, value_shape) => {
+                let mut kept = Map::new();
                 for (name, value) in value.as_object()? {
-                    if let Some(value) = self.keep_known(value_shape, value) {
-                        taken.insert(self.of(*kind, name), value);
+                    if let Some(value) = self.filter_by_shape(value_shape, value) {
+                        kept.insert(self.alias(*kind, name), value);
                     }
                 }
-                Some(Value::Object(taken))
+                Some(Value::Object(kept))
             }
-            Either(shapes) => shapes.iter().find_map(|shape| self.keep_known(shape, value)),
+            Either(shapes) => shapes.iter().find_map(|shape| self.filter_by_shape(shape, value)),
         }
     }
 }
 
-/// Whether one of the readers of schedules and amounts accepts it; an address is never accepted.
+/// `host-1`, `guest-2`, or a locally administered MAC address.
+fn invented_name(kind: NameKind, number: usize) -> String {
+    let word = match kind {
+        NameKind::Host => "host",
+        NameKind::Node => "node",
+        NameKind::Guest => "guest",
+        NameKind::Tag => "tag",
+        NameKind::Pool => "pool",
+        NameKind::Storage => "storage",
+        NameKind::Rule => "policy",
+        NameKind::Signal => "signal",
+        NameKind::Group => "group",
+        NameKind::Backup => "backup",
+        NameKind::Way => "way",
+        NameKind::Door => "door",
+        NameKind::Card => "card",
+        NameKind::Processor => "processor",
+        NameKind::Bridge => "bridge",
+        NameKind::Mac => {
+            return format!("02:00:00:00:{:02x}:{:02x}", number >> 8 & 0xff, number & 0xff);
+        }
+    };
+    format!("{word}-{number}")
+}
+
+/// The shape for those definitions of the policy schema that need a check or a replacement of their own.
+fn shape_of_definition(name: &str) -> Option<Shape> {
+    Some(match name {
+        "host" => Named(NameKind::Host),
+        "node" => Named(NameKind::Node),
+        "mac" => Named(NameKind::Mac),
+        "guest" => Named(NameKind::Guest),
+        "tag" => Named(NameKind::Tag),
+        "pool" => Named(NameKind::Pool),
+        "storage" => Named(NameKind::Storage),
+        "group" => Named(NameKind::Group),
+        "policy" => Named(NameKind::Rule),
+        "signal" => Named(NameKind::Signal),
+        "way" => Named(NameKind::Way),
+        "zone" => Zone,
+        "condition" => Condition,
+        _ => return None,
+    })
+}
+
+/// Whether `text` parses as a schedule or an amount. An address never does.
 pub fn is_schedule(text: &str) -> bool {
     let percent = text.strip_suffix('%').map(str::trim).and_then(|text| text.parse::<u8>().ok());
     text.len() <= LONGEST_SCHEDULE

@@ -67,7 +67,7 @@ fn host(node: &str, member: bool) -> ObservedHost {
 }
 
 fn bundle() -> (Bundle, String) {
-    bundle_with(Anonymiser::new(false))
+    bundle_with(Anonymiser::new(Naming::Anonymous))
 }
 
 fn bundle_with(names: Anonymiser) -> (Bundle, String) {
@@ -217,7 +217,7 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
             ("secret-host".into(), "hunter2".into()),
         ]),
     };
-    let bundle = Bundle::of(&found, names);
+    let bundle = Bundle::new(&found, names);
     let text = serde_json::to_string_pretty(&bundle).unwrap();
     (bundle, text)
 }
@@ -277,10 +277,10 @@ fn a_bundle_can_be_replayed() {
 
 #[test]
 fn with_real_names_a_bundle_becomes_a_story() {
-    let (mut bundle, text) = bundle_with(Anonymiser::new(true));
+    let (mut bundle, text) = bundle_with(Anonymiser::new(Naming::Real));
     let (written, hours) = (bundle.at, std::time::Duration::from_hours);
-    bundle.standing.ours = vec!["host1".into()];
-    bundle.standing.came_up = [("host1".into(), written - hours(5))].into();
+    bundle.state.with_known_boot = vec!["host1".into()];
+    bundle.state.came_up = [("host1".into(), written - hours(5))].into();
     for secret in ["192.168.7.13", "ada@example.org"] {
         assert!(!text.contains(secret), "{secret} in {text}");
     }
@@ -337,9 +337,9 @@ fn an_address_is_not_taken_for_a_schedule() {
 
 #[test]
 fn replaced_names_keep_their_meaning() {
-    let mut names = Anonymiser::new(false);
-    let mac = names.of(NameKind::Mac, "A8-A1-59-00-00-02");
-    assert_eq!(mac, names.of(NameKind::Mac, "a8:a1:59:00:00:02"));
-    assert_eq!(names.of(NameKind::Tag, "NAS"), names.of(NameKind::Tag, "nas"));
-    assert_eq!(names.of(NameKind::Tag, "spot-stay"), "spot-stay");
+    let mut names = Anonymiser::new(Naming::Anonymous);
+    let mac = names.alias(NameKind::Mac, "A8-A1-59-00-00-02");
+    assert_eq!(mac, names.alias(NameKind::Mac, "a8:a1:59:00:00:02"));
+    assert_eq!(names.alias(NameKind::Tag, "NAS"), names.alias(NameKind::Tag, "nas"));
+    assert_eq!(names.alias(NameKind::Tag, "spot-stay"), "spot-stay");
 }

@@ -14,11 +14,11 @@ use crate::terminal::{Exit, OutputArgs, output};
 
 /// A home as the installer of PVE leaves it, with a month of use.
 const WORLD: &str = include_str!("habits.yaml");
-/// What its owner changes in the proposal.
+/// What the simulated owner changes in the proposal.
 const CHOICES: [&str; 2] = ["dns=move-once", "shutdown"];
 
 pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
-    let text = args.world.as_deref().map_or(Ok(WORLD.to_owned()), simulate::text)?;
+    let text = args.world.as_deref().map_or(Ok(WORLD.to_owned()), simulate::read_text)?;
     let world = spot_sim::World::read(&text).map_err(anyhow::Error::msg)?;
     let policy = args.policies.as_deref().map(check::load_policy).transpose()?;
     let files = args.policies.as_deref().map(|path| read_folder(path).files).unwrap_or_default();

@@ -24,13 +24,14 @@ use super::wording::Wording;
 use crate::cli::bundle::Bundle;
 use crate::terminal::output::{self, Console, Style, plain};
 
-/// After this time without news, by the clock of the person who watches, a line says how far it is;
-/// the next one comes after twice that time.
+/// After this much real time without a journal entry, a line shows the simulated time. The delay
+/// doubles with each further such line.
 const PROGRESS_LINE_DELAY: Duration = Duration::from_secs(5);
 /// The user who acts in the simulated cluster.
 const OWNER: &str = "owner";
-/// For this long the service only notes which hosts are on, which the introduction has said.
-const FIRST_LOOK: Duration = Duration::from_secs(20);
+/// In this time after its start, the service records which hosts it found on or off. The brief
+/// output skips those entries, because the introduction has said the same.
+const FIRST_OBSERVATION: Duration = Duration::from_secs(20);
 
 /// One event in the output of `--json`.
 #[derive(Serialize)]
@@ -58,7 +59,7 @@ impl<'a> DemoEvent<'a> {
 }
 
 /// What the simulated user sees in the terminal, and the journal does not have.
-pub enum Aside {
+pub enum UserEvent {
     /// A command line.
     Typed(String),
     /// Why a command is not carried out.
@@ -66,64 +67,79 @@ pub enum Aside {
 }
 
 pub struct Narrator {
-    lines: EventPrinter,
+    printer: EventPrinter,
     wording: Wording,
     world: SharedWorld,
     /// The number of cluster events already printed.
     narrated: usize,
-    asides: mpsc::UnboundedReceiver<(Timestamp, Aside)>,
-    /// Those that have arrived, and wait for the entries before them.
-    waiting: VecDeque<(Timestamp, Aside)>,
-    /// The next lease or pause would only repeat the command that was just printed.
+    user_events: mpsc::UnboundedReceiver<(Timestamp, UserEvent)>,
+    /// User events that have arrived, but are printed only after the journal entries before them.
+    waiting: VecDeque<(Timestamp, UserEvent)>,
+    /// A command was just printed, so the entry of its lease or pause would only repeat it.
     has_typed: bool,
-    first_look_ends: Timestamp,
+    first_observation_ends: Timestamp,
     refusals: u32,
     /// Notified when standard output is closed.
-    broken: Arc<Notify>,
+    output_closed: Arc<Notify>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Format {
+    /// A line of JSON for every event.
+    Json,
+    /// A line of text for every event.
+    FullLog,
+    /// A line of text for outcomes only.
+    Outcomes,
 }
 
 /// The output, line by line.
 pub struct EventPrinter {
     pub console: Console,
-    json: bool,
-    whole: bool,
+    format: Format,
     date: Option<Date>,
     /// Hosts whose packets have been reported since the last reason to wake them.
-    called: BTreeSet<(Who, String)>,
+    reported_packets: BTreeSet<(Who, String)>,
     moves: Option<Moves>,
 }
 
 /// Guests that went the same way one after the other. They share a line, which is not printed yet.
 struct Moves {
     last_at: Timestamp,
-    way: [HostName; 2],
+    /// The source and the target.
+    route: [HostName; 2],
     guests: Vec<Vmid>,
 }
 
 impl Narrator {
     pub fn new(
-        lines: EventPrinter,
+        printer: EventPrinter,
         world: SharedWorld,
-        asides: mpsc::UnboundedReceiver<(Timestamp, Aside)>,
-        broken: Arc<Notify>,
+        user_events: mpsc::UnboundedReceiver<(Timestamp, UserEvent)>,
+        output_closed: Arc<Notify>,
     ) -> Narrator {
-        let first_look_ends = lines.console.now + FIRST_LOOK;
+        let first_observation_ends = printer.console.now + FIRST_OBSERVATION;
         Narrator {
-            lines,
+            printer,
             wording: Wording::default(),
             world,
             narrated: 0,
-            asides,
+            user_events,
             waiting: VecDeque::new(),
             has_typed: false,
-            first_look_ends,
+            first_observation_ends,
             refusals: 0,
-            broken,
+            output_closed,
         }
     }
 
-    pub fn begin(&self, days: u16, policy: &Policy, bundle: Option<&Bundle>) -> anyhow::Result<()> {
-        if self.lines.json {
+    pub fn print_introduction(
+        &self,
+        days: u16,
+        policy: &Policy,
+        bundle: Option<&Bundle>,
+    ) -> anyhow::Result<()> {
+        if self.printer.format == Format::Json {
             return Ok(());
         }
         let days = if days == 1 { "One day".to_owned() } else { format!("{days} days") };
@@ -141,7 +157,7 @@ impl Narrator {
             Some(bundle) => format!("{text} {}", bundle.describe()),
             None => text,
         };
-        Ok(output::line(&self.lines.console.wrapped("", "", &text))?)
+        Ok(output::line(&self.printer.console.wrapped("", "", &text))?)
     }
 
     fn first_state(&self) -> String {
@@ -157,63 +173,63 @@ impl Narrator {
     }
 
     /// Prints all events until the service has ended; returns the number of refusals.
-    pub async fn tell(
+    pub async fn narrate(
         mut self,
         mut entries: broadcast::Receiver<EntryView>,
     ) -> anyhow::Result<u32> {
         let narrated = self.listen(&mut entries).await;
         if narrated.is_err() {
-            self.broken.notify_one();
+            self.output_closed.notify_one();
         }
         narrated?;
         Ok(self.refusals)
     }
 
     async fn listen(&mut self, entries: &mut broadcast::Receiver<EntryView>) -> anyhow::Result<()> {
-        self.name_guests();
-        let mut patience = PROGRESS_LINE_DELAY;
+        self.refresh_guest_names();
+        let mut delay = PROGRESS_LINE_DELAY;
         loop {
-            let Ok(news) = tokio::time::timeout(patience, entries.recv()).await else {
-                self.lines.print_moves()?;
-                self.still_runs();
-                patience *= 2;
+            let Ok(received) = tokio::time::timeout(delay, entries.recv()).await else {
+                self.printer.print_moves()?;
+                self.print_simulated_time();
+                delay *= 2;
                 continue;
             };
-            patience = PROGRESS_LINE_DELAY;
-            match news {
+            delay = PROGRESS_LINE_DELAY;
+            match received {
                 Ok(entry) => {
-                    self.world_until(Some(entry.at))?;
-                    self.entry(&entry)?;
+                    self.print_cluster_events_until(Some(entry.at))?;
+                    self.print_entry(&entry)?;
                 }
                 Err(RecvError::Lagged(missed)) => {
                     output::remark(&format!("({missed} lines were skipped)"));
                 }
                 Err(RecvError::Closed) => {
-                    self.asides_until(Timestamp::MAX)?;
-                    self.world_until(None)?;
-                    return self.lines.print_moves();
+                    self.print_user_events_until(Timestamp::MAX)?;
+                    self.print_cluster_events_until(None)?;
+                    return self.printer.print_moves();
                 }
             }
         }
     }
 
-    /// A quiet night has no lines, and takes a while on a slow machine.
-    fn still_runs(&self) {
+    /// Shows that the demo still runs: a quiet night has no lines, and takes a while on a slow machine.
+    fn print_simulated_time(&self) {
         let now = self.world.lock().expect("no code panics while it holds the world").now();
-        let now = self.lines.console.local(now).strftime("%A, %H:%M").to_string();
+        let now = self.printer.console.local(now).strftime("%A, %H:%M").to_string();
         output::remark(&format!("(it is {now} in the simulated cluster)"));
     }
 
-    fn name_guests(&mut self) {
+    fn refresh_guest_names(&mut self) {
         let names = {
             let world = self.world.lock().expect("no code panics while it holds the world");
             guest_names(world.guests().map(|guest| (guest.vmid, Some(guest.name.as_str()))))
         };
-        self.lines.console = self.lines.console.clone().with_guest_names(names);
+        self.printer.console = self.printer.console.clone().with_guest_names(names);
     }
 
     /// Prints the events in the cluster before `until`.
-    fn world_until(&mut self, until: Option<Timestamp>) -> anyhow::Result<()> {
+    fn print_cluster_events_until(&mut self, until: Option<Timestamp>) -> anyhow::Result<()> {
         let events: Vec<LoggedEvent> = {
             let world = self.world.lock().expect("no code panics while it holds the world");
             // At the same time, a command comes before its effects.
@@ -222,95 +238,102 @@ impl Narrator {
         };
         // Only the simulated owner creates and removes guests, so their names are refreshed after
         // the owner's events. JSON output does not use the names.
-        if !self.lines.json && events.iter().any(|event| event.who == OWNER) {
-            self.name_guests();
+        if self.printer.format != Format::Json && events.iter().any(|event| event.who == OWNER) {
+            self.refresh_guest_names();
         }
         for LoggedEvent { at, who, what } in &events {
             self.narrated += 1;
-            self.lines.line(*at, who, what, None)?;
+            self.printer.event(*at, who, what, None)?;
         }
         Ok(())
     }
 
-    fn asides_until(&mut self, until: Timestamp) -> anyhow::Result<()> {
-        while let Ok(aside) = self.asides.try_recv() {
-            self.waiting.push_back(aside);
+    fn print_user_events_until(&mut self, until: Timestamp) -> anyhow::Result<()> {
+        while let Ok(event) = self.user_events.try_recv() {
+            self.waiting.push_back(event);
         }
-        while let Some((at, aside)) = self.waiting.pop_front_if(|(at, _)| *at <= until) {
-            self.has_typed = matches!(aside, Aside::Typed(_));
-            self.refusals += u32::from(!self.has_typed);
-            self.lines.aside(at, &aside)?;
+        while let Some((at, event)) = self.waiting.pop_front_if(|(at, _)| *at <= until) {
+            self.has_typed = matches!(event, UserEvent::Typed(_));
+            if matches!(event, UserEvent::Refused(_)) {
+                self.refusals += 1;
+            }
+            self.printer.user_event(at, &event)?;
         }
         Ok(())
     }
 
-    fn entry(&mut self, entry: &EntryView) -> anyhow::Result<()> {
-        self.refusals += u32::from(entry.kind == EntryKind::Refused);
-        self.asides_until(entry.at)?;
+    fn print_entry(&mut self, entry: &EntryView) -> anyhow::Result<()> {
+        if entry.kind == EntryKind::Refused {
+            self.refusals += 1;
+        }
+        self.print_user_events_until(entry.at)?;
         let repeats_command =
             entry.kind == EntryKind::LeaseGranted && std::mem::take(&mut self.has_typed);
-        let is_first_look = entry.at < self.first_look_ends
+        let is_first_observation = entry.at < self.first_observation_ends
             && matches!(entry.kind, EntryKind::HostReady | EntryKind::HostLeft);
-        if (is_first_look || repeats_command) && self.lines.is_brief() {
+        if (is_first_observation || repeats_command) && self.printer.is_brief() {
             return Ok(());
         }
         let mut shown = entry.clone();
         if let Some(source) = &entry.source
-            && self.lines.is_brief()
+            && self.printer.is_brief()
         {
             let Some(sentence) = self.wording.sentence(source) else { return Ok(()) };
             shown.sentence = sentence;
         }
-        self.lines.line(shown.at, shown.who.as_str(), &shown.sentence, Some(&shown))
+        self.printer.event(shown.at, shown.who.as_str(), &shown.sentence, Some(&shown))
     }
 }
 
 impl EventPrinter {
-    /// With `whole` every event gets a line, otherwise only outcomes do.
-    pub fn new(console: Console, json: bool, whole: bool) -> EventPrinter {
-        EventPrinter { console, json, whole, date: None, called: BTreeSet::new(), moves: None }
+    pub fn new(console: Console, format: Format) -> EventPrinter {
+        EventPrinter { console, format, date: None, reported_packets: BTreeSet::new(), moves: None }
     }
 
     fn is_brief(&self) -> bool {
-        !self.json && !self.whole
+        self.format == Format::Outcomes
     }
 
-    fn matters(&self, who: &str, entry: Option<&EntryView>) -> bool {
+    fn is_shown(&self, who: &str, entry: Option<&EntryView>) -> bool {
+        if self.format == Format::FullLog {
+            return true;
+        }
+        let Some(entry) = entry else { return who == OWNER };
         // The start of a wake or a drain is printed, because it says why. Of other operations
         // only the outcome is printed.
-        let matters = |entry: &EntryView| {
-            matches!(entry.begins, Some(Move::Wake(_) | Move::Drain(_)))
-                || EntryKind::OUTCOMES.contains(&entry.kind) && !entry.is_limit
-        };
-        self.whole || entry.map_or(who == OWNER, matters)
-    }
-
-    /// Whether these are further packets to a host that is already being woken.
-    fn repeats(&mut self, entry: &EntryView) -> bool {
-        if matches!(entry.kind, EntryKind::HostReady | EntryKind::WakeFailed | EntryKind::Begun) {
-            self.called.retain(|(who, _)| *who != entry.who);
+        if matches!(entry.begins, Some(Move::Wake(_) | Move::Drain(_))) {
+            return true;
         }
-        entry.packets && !self.called.insert((entry.who.clone(), entry.sentence.clone()))
+        EntryKind::OUTCOMES.contains(&entry.kind) && !entry.is_limit
     }
 
-    pub fn line(
+    /// Whether `entry` reports packets that were reported before in the same wake. It also notes
+    /// what was reported, and forgets that when an operation begins or a wake ends.
+    fn repeats_packets(&mut self, entry: &EntryView) -> bool {
+        if matches!(entry.kind, EntryKind::HostReady | EntryKind::WakeFailed | EntryKind::Begun) {
+            self.reported_packets.retain(|(who, _)| *who != entry.who);
+        }
+        entry.packets && !self.reported_packets.insert((entry.who.clone(), entry.sentence.clone()))
+    }
+
+    pub fn event(
         &mut self,
         at: Timestamp,
         who: &str,
         what: &str,
         entry: Option<&EntryView>,
     ) -> anyhow::Result<()> {
-        if self.json {
+        if self.format == Format::Json {
             return output::json_line(&DemoEvent::new(at, who, what, entry));
         }
-        if !self.matters(who, entry) || entry.is_some_and(|entry| self.repeats(entry)) {
+        if !self.is_shown(who, entry) || entry.is_some_and(|entry| self.repeats_packets(entry)) {
             return Ok(());
         }
         if let Some(EntryView { kind: EntryKind::GuestMoved, guest, moved, .. }) = entry
-            && let Some((guest, way)) = guest.zip(moved.as_ref())
+            && let Some((guest, route)) = guest.zip(moved.as_ref())
             && self.is_brief()
         {
-            return self.note_move(at, guest, way);
+            return self.note_move(at, guest, route);
         }
         self.print_moves()?;
         let style = match entry.map(|entry| &entry.kind) {
@@ -325,34 +348,39 @@ impl EventPrinter {
         self.print(at, mark, &what, style)
     }
 
-    fn aside(&mut self, at: Timestamp, aside: &Aside) -> anyhow::Result<()> {
-        if self.json {
+    fn user_event(&mut self, at: Timestamp, event: &UserEvent) -> anyhow::Result<()> {
+        if self.format == Format::Json {
             return Ok(());
         }
         self.print_moves()?;
-        match aside {
-            Aside::Typed(line) => self.print(at, '·', line, Some(Style::Bold)),
-            Aside::Refused(why) => {
+        match event {
+            UserEvent::Typed(line) => self.print(at, '·', line, Some(Style::Bold)),
+            UserEvent::Refused(why) => {
                 self.print(at, ' ', &format!("refused: {why}"), Some(Style::Red))
             }
         }
     }
 
-    fn note_move(&mut self, at: Timestamp, guest: Vmid, way: &[HostName; 2]) -> anyhow::Result<()> {
+    fn note_move(
+        &mut self,
+        at: Timestamp,
+        guest: Vmid,
+        route: &[HostName; 2],
+    ) -> anyhow::Result<()> {
         if let Some(moves) = &mut self.moves
-            && moves.way == *way
+            && moves.route == *route
         {
             moves.last_at = at;
             moves.guests.push(guest);
             return Ok(());
         }
         self.print_moves()?;
-        self.moves = Some(Moves { last_at: at, way: way.clone(), guests: vec![guest] });
+        self.moves = Some(Moves { last_at: at, route: route.clone(), guests: vec![guest] });
         Ok(())
     }
 
     fn print_moves(&mut self) -> anyhow::Result<()> {
-        let Some(Moves { last_at, way: [from, to], guests }) = self.moves.take() else {
+        let Some(Moves { last_at, route: [from, to], guests }) = self.moves.take() else {
             return Ok(());
         };
         let noun = if guests.len() == 1 { "guest" } else { "guests" };
@@ -374,7 +402,9 @@ impl EventPrinter {
             let date = local.strftime("%A, %-d %B %Y").to_string();
             output::line(&format!("\n{}", self.console.style(Style::Bold, &date)))?;
         }
-        let time = local.strftime(if self.whole { "%H:%M:%S" } else { "%H:%M" }).to_string();
+        let time = local
+            .strftime(if self.format == Format::FullLog { "%H:%M:%S" } else { "%H:%M" })
+            .to_string();
         let start = format!("{} {mark} ", self.console.style(Style::Dim, &time));
         let indent = " ".repeat(output::display_width(&start) + 2);
         let what = self.console.localised(&plain(what));

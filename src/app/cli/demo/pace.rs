@@ -16,9 +16,9 @@ use spot_story::STRIDE;
 use tokio::sync::watch;
 
 /// If the service waits this long after a turn, nothing is in progress.
-const QUIET: Duration = Duration::from_secs(29);
+const IDLE_WAIT: Duration = Duration::from_secs(29);
 /// This long after a change, PVE has reported it, and turns have seen that.
-const CALM: Duration = Duration::from_secs(90);
+const SETTLE_TIME: Duration = Duration::from_secs(90);
 
 /// What the service publishes. It is set once the service exists, which needs the backend first.
 pub type Publications = Rc<OnceCell<watch::Receiver<Arc<Published>>>>;
@@ -32,7 +32,7 @@ pub struct SkippingBackend<B> {
     /// The number of changes in the cluster so far.
     changes: Cell<u64>,
     /// When something last happened, by the monotonic clock.
-    stirred: Cell<Duration>,
+    last_activity: Cell<Duration>,
 }
 
 impl<B: Backend> SkippingBackend<B> {
@@ -42,7 +42,7 @@ impl<B: Backend> SkippingBackend<B> {
             world,
             publications,
             changes: Cell::default(),
-            stirred: Cell::default(),
+            last_activity: Cell::default(),
         }
     }
 
@@ -50,20 +50,20 @@ impl<B: Backend> SkippingBackend<B> {
     fn longest_wait(&self, began: Moment) -> Option<Duration> {
         let published = self.publications.get()?.borrow();
         if !published.plan.moves.is_empty() || !published.status.operations.is_empty() {
-            self.stirred.set(began.monotonic);
+            self.last_activity.set(began.monotonic);
             return None;
         }
         let due = published.plan.revisit_at.map(|due| due.duration_since(began.civil));
         Some(due.map_or(STRIDE, |due| Duration::try_from(due).unwrap_or_default().min(STRIDE)))
     }
 
-    fn is_calm(&self) -> bool {
+    fn has_settled(&self) -> bool {
         let now = self.now().monotonic;
         let changes = self.world.lock().expect("no code panics while it holds the world").changes();
         if self.changes.replace(changes) != changes {
-            self.stirred.set(now);
+            self.last_activity.set(now);
         }
-        now >= self.stirred.get() + CALM
+        now >= self.last_activity.get() + SETTLE_TIME
     }
 }
 
@@ -82,13 +82,14 @@ impl<B: Backend> Backend for SkippingBackend<B> {
         self.inner.wait_until(at).await;
         let Some(longest) = longest else { return };
         let mut step_began = began;
-        // A step that is shorter than `QUIET` has ended for an answer that the next turn needs.
-        while self.now().since(step_began) >= QUIET
-            && self.now().since(began) + QUIET <= longest
-            && self.is_calm()
+        // A step that is shorter than `IDLE_WAIT` means that the service waits for something
+        // specific, such as an answer of PVE, so the next turn is not skipped.
+        while self.now().since(step_began) >= IDLE_WAIT
+            && self.now().since(began) + IDLE_WAIT <= longest
+            && self.has_settled()
         {
             step_began = self.now();
-            self.inner.wait_until(step_began.plus(QUIET)).await;
+            self.inner.wait_until(step_began.plus(IDLE_WAIT)).await;
         }
     }
 

@@ -26,19 +26,19 @@ use tokio::sync::{broadcast, mpsc};
 use crate::terminal::{output, parse};
 
 const PASSWORD: &str = "demo";
-/// The interval of turns while something is in progress …
-const LIVELY: Duration = Duration::from_secs(5);
-/// … at a tenth of the real time: a host boots in ten seconds, and a day takes some minutes.
-const LIVELY_SPEED: u32 = 10;
+/// Turns are at most this far apart while something is in progress.
+const BUSY_INTERVAL: Duration = Duration::from_secs(5);
+/// How much faster than real time the clock runs then: a host boots in ten seconds.
+const BUSY_SPEED: u32 = 10;
 /// While nothing happens, time runs faster.
 const QUIET_SPEED: u32 = 1_000;
 
 /// The number of folder names that are tried.
-const NAMES: u32 = 100;
+const FOLDER_ATTEMPTS: u32 = 100;
 
 /// How long a jump of the clock takes in real time.
 pub fn pause(leap: Duration) -> Duration {
-    if leap <= LIVELY { leap / LIVELY_SPEED } else { leap / QUIET_SPEED }
+    if leap <= BUSY_INTERVAL { leap / BUSY_SPEED } else { leap / QUIET_SPEED }
 }
 
 /// The price of a kilowatt-hour in the simulated home.
@@ -51,16 +51,18 @@ pub struct JournalFolder(PathBuf);
 
 impl JournalFolder {
     pub fn new() -> anyhow::Result<JournalFolder> {
-        let all = std::env::temp_dir();
+        let temp_dir = std::env::temp_dir();
         let name = format!("spot-demo-{}", std::process::id());
-        let mut folder = all.join(&name);
-        for other in 1.. {
+        let mut folder = temp_dir.join(&name);
+        for attempt in 1.. {
             match std::fs::DirBuilder::new().mode(0o700).create(&folder) {
                 Ok(()) => break,
                 // The folder belongs to another program, or to a killed demo with the same process
                 // id.
-                Err(fault) if fault.kind() == ErrorKind::AlreadyExists && other < NAMES => {
-                    folder = all.join(format!("{name}-{other}"));
+                Err(fault)
+                    if fault.kind() == ErrorKind::AlreadyExists && attempt < FOLDER_ATTEMPTS =>
+                {
+                    folder = temp_dir.join(format!("{name}-{attempt}"));
                 }
                 Err(fault) => {
                     let place = folder.display();
@@ -127,14 +129,14 @@ pub async fn open<S: Backend>(
 /// The API, through which the command line reaches the demo's service.
 fn api<S: Backend>(folder: &JournalFolder, service: &Service<S>, feed: &ServiceFeed) -> web::Api {
     let journal = folder.journal();
-    let recall = move |host: Option<&HostName>, since, limit| {
+    let read_history = move |host: Option<&HostName>, since, limit| {
         spot_service::history(&journal, host, since, limit)
     };
     let control = ControlServer {
         mailbox: feed.mailbox.clone(),
         published: service.published(),
         entries: relayed(service.entries().subscribe()),
-        read_history: Arc::new(recall),
+        read_history: Arc::new(read_history),
         read_past: feed.past.clone(),
         backup_took: Arc::new(|_| None),
         // A demo has no spot.yaml that could change or be reloaded.
@@ -153,8 +155,8 @@ fn api<S: Backend>(folder: &JournalFolder, service: &Service<S>, feed: &ServiceF
     web::Api { control, tokens, parsers }
 }
 
-/// A channel of its own for the API. That outlives the service, and the demo ends only when the
-/// service's channel has closed.
+/// Copies the journal entries into a second channel for the API. The API outlives the service, so a
+/// sender of the service's channel in its hands would keep that open, and the demo would never end.
 fn relayed(mut incoming: broadcast::Receiver<EntryView>) -> broadcast::Sender<EntryView> {
     const ENTRIES_AT_MOST: usize = 1024;
     let relay = broadcast::Sender::new(ENTRIES_AT_MOST);

@@ -25,16 +25,16 @@ const DAY: Duration = Duration::from_hours(24);
 
 /// A command of the user.
 #[derive(Clone)]
-pub struct Act {
+pub struct UserCommand {
     pub at: Timestamp,
     pub command: Command,
-    /// The same on the command line.
+    /// The command as the user would type it.
     pub typed: String,
 }
 
 pub struct Script {
     /// The strongest host that may sleep.
-    wanted: Option<HostName>,
+    strongest: Option<HostName>,
     /// A cheaper host that may sleep.
     voter: Option<HostName>,
     start: Timestamp,
@@ -43,7 +43,7 @@ pub struct Script {
 }
 
 impl Script {
-    pub fn of(policy: &Policy, world: &World) -> Script {
+    pub fn new(policy: &Policy, world: &World) -> Script {
         let of_tier = |tier: Tier| {
             let hosts = policy.hosts().iter().filter(move |(_, host)| host.tier == tier);
             hosts.map(|(name, _)| name).find(|name| world.host(name).is_some()).cloned()
@@ -52,7 +52,7 @@ impl Script {
         let zone = windows.map(|window| window.zone()).min_by_key(|zone| zone.iana_name());
         let mut may_sleep = [Tier::High, Tier::Medium].into_iter().filter_map(of_tier);
         Script {
-            wanted: may_sleep.next(),
+            strongest: may_sleep.next(),
             voter: may_sleep.next(),
             start: world.start(),
             here: of_tier(Tier::Low).map_or(Here::Outside, Here::Host),
@@ -62,18 +62,18 @@ impl Script {
 
     /// A script in which nobody does anything.
     pub fn without_people(self, here: Here) -> Script {
-        Script { wanted: None, voter: None, here, ..self }
+        Script { strongest: None, voter: None, here, ..self }
     }
 
-    /// That time of the first day, unless the demo begins later.
-    fn first(&self, time: Time) -> Option<Timestamp> {
+    /// `time` on the first day; `None` if the demo begins after it.
+    fn on_first_day(&self, time: Time) -> Option<Timestamp> {
         let day = self.start.to_zoned(self.zone.clone()).date();
         self.zone.to_timestamp(day.to_datetime(time)).ok().filter(|at| self.start <= *at)
     }
 
     /// The events in the simulated cluster: a backup that `spot` has to wait for.
-    pub fn scenes(&self, policy: &Policy) -> anyhow::Result<Vec<Scripted>> {
-        let (Some(host), Some(at)) = (&self.wanted, self.first(BACKUP_AT)) else {
+    pub fn cluster_events(&self, policy: &Policy) -> anyhow::Result<Vec<Scripted>> {
+        let (Some(host), Some(at)) = (&self.strongest, self.on_first_day(BACKUP_AT)) else {
             return Ok(Vec::new());
         };
         if policy.scheduled(host, at, &[]).next().is_none() {
@@ -84,17 +84,19 @@ impl Script {
     }
 
     /// The commands in order of time, the same every day.
-    pub fn acts(&self, days: u16) -> Vec<Act> {
+    pub fn commands(&self, days: u16) -> Vec<UserCommand> {
         let first_day = Vec::from_iter(self.up().into_iter().chain(self.down()));
-        let mut acts = Vec::new();
+        let mut commands = Vec::new();
         for day in 0..u32::from(days) {
-            acts.extend(first_day.iter().map(|act| Act { at: act.at + DAY * day, ..act.clone() }));
+            for daily in &first_day {
+                commands.push(UserCommand { at: daily.at + DAY * day, ..daily.clone() });
+            }
         }
-        acts
+        commands
     }
 
-    fn up(&self) -> Option<Act> {
-        let host = self.wanted.as_ref()?;
+    fn up(&self) -> Option<UserCommand> {
+        let host = self.strongest.as_ref()?;
         let command = Command::Up {
             from: None,
             hosts: vec![host.clone()],
@@ -105,10 +107,10 @@ impl Script {
             alone: false,
         };
         let typed = format!("spot up {host} --for {HOURS}h");
-        Some(Act { at: self.first(UP_AT)?, command, typed })
+        Some(UserCommand { at: self.on_first_day(UP_AT)?, command, typed })
     }
 
-    fn down(&self) -> Option<Act> {
+    fn down(&self) -> Option<UserCommand> {
         let host = self.voter.as_ref()?;
         let hosts = vec![host.clone()];
         let command = Command::Down {
@@ -118,6 +120,6 @@ impl Script {
             leave_others: false,
         };
         let typed = format!("spot down {host} --for {HOURS}h");
-        Some(Act { at: self.first(DOWN_AT)?, command, typed })
+        Some(UserCommand { at: self.on_first_day(DOWN_AT)?, command, typed })
     }
 }

@@ -28,7 +28,7 @@ const LOOPBACK: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 0)
 const WORLD: &str = include_str!("stock.yaml");
 /// The service's first ten minutes take half a minute, and a test wake a quarter of one.
 const SPEED: f64 = 20.0;
-/// It opens only this simulated cluster.
+/// The secret of the API token, which is valid only in this simulated cluster.
 const SECRET: &str = "11111111-2222-3333-4444-555555555555";
 
 /// The always-on host of the simulated cluster.
@@ -43,7 +43,7 @@ struct SimulatedHost {
     leftovers: Arc<Mutex<Leftovers>>,
 }
 
-/// What `pveum` has been told.
+/// The users, tokens and roles that the simulated `pveum` has created.
 #[derive(Default)]
 struct AccessControl {
     accounts: PveAccounts,
@@ -121,7 +121,8 @@ async fn play_in(
         let exit = setup::run(&host, &host.config, &args, yes).await?;
         let choices = ["End the demo".to_owned(), "Run the setup again".to_owned()];
         let question = "\nThe simulated cluster and the web UI run until the demo ends.";
-        if Prompter::new(yes).menu(question, &choices, 0)? == 0 {
+        let end_demo = 0;
+        if Prompter::new(yes).menu(question, &choices, end_demo)? == end_demo {
             let broken = locked(&host.world).tally().promises_broken;
             anyhow::ensure!(broken.is_empty(), "safety rules were broken: {broken:?}");
             return Ok(exit);

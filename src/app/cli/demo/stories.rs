@@ -8,7 +8,7 @@ use spot_planner::status::EntryKind;
 use spot_policy::text::{self, PolicyFile};
 use spot_story::{Recording, Story, Verdict};
 
-use super::narrator::{DemoEvent, EventPrinter};
+use super::narrator::{DemoEvent, EventPrinter, Format};
 use super::summary::DemoSummary;
 use crate::cli::bundle::Bundle;
 use crate::cli::simulate;
@@ -68,11 +68,11 @@ pub async fn play(named: &[PathBuf], json: bool) -> anyhow::Result<Exit> {
             Ok(story) => {
                 let record = spot_story::record(&story).await;
                 let verdicts = spot_story::judge(&story, &record);
-                let whole = files.len() == 1;
+                let with_events = files.len() == 1;
                 if json {
-                    document(&story, &record, &verdicts, whole)?
+                    print_json(&story, &record, &verdicts, with_events)?
                 } else {
-                    print(&story, &record, &verdicts, whole)?
+                    print(&story, &record, &verdicts, with_events)?
                 }
                 verdicts.iter().all(|verdict| verdict.mismatches.is_empty())
             }
@@ -134,9 +134,10 @@ fn files(named: &[PathBuf]) -> anyhow::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// The story, or its errors.
+/// The outer error is an unreadable file, which ends the command. The inner one has the mistakes in
+/// the story, which only make this story fail.
 fn read(path: &Path) -> anyhow::Result<Result<Story, String>> {
-    let file = PolicyFile { name: path.display().to_string(), text: simulate::text(path)? };
+    let file = PolicyFile { name: path.display().to_string(), text: simulate::read_text(path)? };
     let folder = path.parent().unwrap_or(Path::new("."));
     let bundles = |name: &str| match Bundle::read(&folder.join(name)) {
         Ok(bundle) => Ok(bundle.into_home()),
@@ -159,21 +160,21 @@ fn print(
     story: &Story,
     record: &Recording,
     verdicts: &[Verdict],
-    whole: bool,
+    with_events: bool,
 ) -> anyhow::Result<()> {
     let begins = story.times.begins;
     let console = Console::stdout(begins).in_zone(story.times.zone.clone());
-    if whole {
+    if with_events {
         for line in &story.head {
             output::line(&plain(line))?;
         }
-        let mut lines = EventPrinter::new(console.clone(), false, true);
+        let mut printer = EventPrinter::new(console.clone(), Format::FullLog);
         for line in &record.lines {
-            lines.line(begins + line.at, &line.who, &line.what, line.entry.as_ref())?;
+            printer.event(begins + line.at, &line.who, &line.what, line.entry.as_ref())?;
         }
         let entries = record.lines.iter().flat_map(|line| &line.entry);
         let refused = entries.filter(|entry| entry.kind == EntryKind::Refused);
-        let summary = DemoSummary::of(&record.tally, u32::try_from(refused.count())?);
+        let summary = DemoSummary::new(&record.tally, u32::try_from(refused.count())?);
         summary.print(&console, story.lasts.try_into()?)?;
         output::line("")?;
     }
@@ -191,11 +192,11 @@ fn print(
     Ok(())
 }
 
-fn document(
+fn print_json(
     story: &Story,
     record: &Recording,
     verdicts: &[Verdict],
-    whole: bool,
+    with_events: bool,
 ) -> anyhow::Result<()> {
     let expected = verdicts.iter().map(|Verdict { expected, mismatches }| ExpectationView {
         expected,
@@ -203,7 +204,7 @@ fn document(
         but: mismatches,
     });
     let mut events = Vec::new();
-    if whole {
+    if with_events {
         for line in &record.lines {
             let at = story.times.begins + line.at;
             events.push(DemoEvent::new(at, &line.who, &line.what, line.entry.as_ref()));

@@ -18,12 +18,14 @@ pub struct DemoSummary {
     power_offs: u32,
     migrations: u32,
     restarts: u32,
-    /// Requests that the safety check refused, and commands that the service did.
+    /// Requests that the safety check refused, and commands that the service refused.
     refusals: u32,
     awake_hours: BTreeMap<HostName, f64>,
     seconds_without_quorum: u64,
     guests_lost: u32,
+    /// Harm that the injected faults caused.
     bad_luck: u32,
+    /// The safety rules that were broken.
     promises_broken: Vec<String>,
 }
 
@@ -33,7 +35,8 @@ struct SummaryLine<'a> {
 }
 
 impl DemoSummary {
-    pub fn of(tally: &Tally, refusals: u32) -> DemoSummary {
+    pub fn new(tally: &Tally, refusals: u32) -> DemoSummary {
+        // Rounded to two decimal places.
         let hours = |length: &std::time::Duration| (length.as_secs_f64() / 36.0).round() / 100.0;
         DemoSummary {
             wakes: tally.wakes,
@@ -80,9 +83,9 @@ impl DemoSummary {
     }
 
     /// A line that says that the rules held, or one for each that did not.
-    fn verdict(&self, console: &Console, before: &str) -> String {
+    fn verdict(&self, console: &Console, prefix: &str) -> String {
         if self.all_rules_held() {
-            return format!("{before}{}\n", console.style(Style::Green, "all safety rules held"));
+            return format!("{prefix}{}\n", console.style(Style::Green, "all safety rules held"));
         }
         let line = |rule| format!("  {}\n", console.style(Style::Red, &format!("broken: {rule}")));
         self.promises_broken.iter().map(line).collect()

@@ -48,10 +48,10 @@ impl Hooks for Day {
 fn play_the_day() -> Rc<Day> {
     let policy = policy(None).unwrap();
     let mut world = World::read(WORLD).unwrap();
-    let script = Script::of(&policy, &world);
-    world.add_script(script.scenes(&policy).unwrap());
+    let script = Script::new(&policy, &world);
+    world.add_script(script.cluster_events(&policy).unwrap());
     let start = world.start();
-    let commands = script.acts(1).into_iter().map(|Act { at, command, .. }| {
+    let commands = script.commands(1).into_iter().map(|UserCommand { at, command, .. }| {
         let by = script::USER.into();
         let event = ScenarioEvent::Command { ask: command, by, confirmed: true };
         (at.duration_since(start).unsigned_abs(), event)

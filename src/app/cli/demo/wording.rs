@@ -9,9 +9,9 @@ use spot_planner::ledger::{Entry, LeaveCause, NotMoved, StopCause};
 
 #[derive(Default)]
 pub struct Wording {
-    /// Why each host was last to be powered off.
+    /// The reason of each host's latest power-off, which is printed once the host is off.
     reasons_to_sleep: BTreeMap<HostName, String>,
-    /// The guests of which it has been said that they stop with their host.
+    /// The guests for which a line has explained that they stop with their host.
     explained: BTreeSet<Vmid>,
 }
 

@@ -68,13 +68,13 @@ impl Program {
         output::plain(path.rsplit('/').next().unwrap_or_default())
     }
 
-    /// Its words as a shell would take them.
+    /// The command line, quoted for a shell.
     pub fn line(&self, host: Option<&HostName>) -> String {
         let words = self.words_for(host).into_iter();
         Vec::from_iter(words.map(|word| hints::quoted(&word.to_string_lossy()))).join(" ")
     }
 
-    /// Why it could not be started for `host`, and the remedy.
+    /// Why the program cannot be started for `host`, with the remedy; `None` if it can.
     pub fn why_not_runnable(&self, host: &HostName) -> Option<String> {
         let name =
             self.words_for(Some(host)).into_iter().next().filter(|word| !is_program(word))?;
@@ -89,7 +89,7 @@ impl Program {
         })
     }
 
-    /// Its words, with `host` in place of `{host}`.
+    /// The path and the arguments, with `host` in place of `{host}`.
     fn words_for(&self, host: Option<&HostName>) -> Vec<OsString> {
         let words = self.words.iter().map(|word| match word.to_str().zip(host) {
             Some((text, host)) => text.replace("{host}", host.as_str()).into(),
@@ -120,16 +120,19 @@ impl Program {
                 signal = signals.next() => signal,
             };
             let Some(id) = child.id().map(|id| Pid::from_raw(id.cast_signed())) else { continue };
-            let mut has_got_it = comes_from_terminal(signal);
+            // A signal is forwarded, unless the program has got it too: from the terminal, or as a
+            // member of the process group.
+            let mut child_got_signal = comes_from_terminal(signal);
             if let Some(process) = &mut witness
                 && process.was_signalled().await
             {
-                has_got_it |= getpgid(Some(id)) == Ok(getpgrp());
+                child_got_signal |= getpgid(Some(id)) == Ok(getpgrp());
                 signals.skip_pending().await;
+                // The signal has killed the witness, so the next signal needs a new one.
                 witness = GroupWitness::start();
             }
-            if !has_got_it {
-                // It may have ended in this moment.
+            if !child_got_signal {
+                // This fails only if the program has just ended.
                 let _ = kill(id, signal);
             }
         };

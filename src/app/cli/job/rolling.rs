@@ -17,6 +17,7 @@ use spot_service::{Command, CommandReply, JobStep};
 
 use super::{Job, Program, Signals, pause, retry, unexpected};
 use crate::cli::{Cli, DrainArgs};
+use crate::client::command::{CONFIRMED, UNCONFIRMED};
 use crate::client::target::Target;
 use crate::client::{self, command};
 use crate::terminal::{Exit, output};
@@ -51,7 +52,7 @@ pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::
         output::remark(&format!("No host was drained, because {why}."));
         return Ok(Exit::Failure);
     }
-    let checked = rolling.job.submit(JobStep::CheckHosts(hosts.clone()), false).await?;
+    let checked = rolling.job.submit(JobStep::CheckHosts(hosts.clone()), UNCONFIRMED).await?;
     if command::print_reply(&checked)? == Exit::Failure {
         return Ok(Exit::Failure);
     }
@@ -61,8 +62,8 @@ pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::
     }
     let mut signals = Signals::listen()?;
     let exit = tokio::select! {
-        exit = rolling.take_all(&hosts, &mut signals) => exit,
-        // A reboot ends the lease of its host, which is worth no warning.
+        exit = rolling.run_for_all(&hosts, &mut signals) => exit,
+        // No lease is named as needed: a reboot ends that of its host, which deserves no warning.
         never = rolling.job.keep_leases(&[]) => match never {},
     };
     rolling.job.end().await;
@@ -79,8 +80,8 @@ impl RollingDrain<'_> {
             list(hosts)
         ));
         let status = self.status().await?;
-        let submit = async |command: Command, yes: bool| {
-            command::submit(self.job.service, command, yes).await
+        let submit = async |command: Command, confirmed: bool| {
+            command::submit(self.job.service, command, confirmed).await
         };
         for host in hosts {
             if ready_since(&status, host).is_none() {
@@ -103,12 +104,13 @@ impl RollingDrain<'_> {
         }
     }
 
-    async fn take_all(&self, hosts: &[HostName], signals: &mut Signals) -> Exit {
-        for (done, host) in hosts.iter().enumerate() {
-            let previous = hosts[..done].last();
-            if let Err(why) = self.take_host(previous, host, hosts.get(done + 1), signals).await {
+    async fn run_for_all(&self, hosts: &[HostName], signals: &mut Signals) -> Exit {
+        for (index, host) in hosts.iter().enumerate() {
+            let previous = hosts[..index].last();
+            if let Err(why) = self.run_for_host(previous, host, hosts.get(index + 1), signals).await
+            {
                 remark(&format!("Stopped at {host}: {why}."));
-                self.say_how_to_go_on(&hosts[done..]).await;
+                self.print_how_to_resume(&hosts[index..]).await;
                 return Exit::Failure;
             }
         }
@@ -116,7 +118,7 @@ impl RollingDrain<'_> {
         Exit::Success
     }
 
-    async fn take_host(
+    async fn run_for_host(
         &self,
         previous: Option<&HostName>,
         host: &HostName,
@@ -137,12 +139,14 @@ impl RollingDrain<'_> {
         if let Some(next) = next {
             // Without a lease, one of the two would go off now and be woken again at once. If the
             // next host refuses it, that shows in its own turn.
-            self.submit(self.lease_of(vec![host.clone(), next.clone()]), false).await?;
+            self.submit(self.lease_of(vec![host.clone(), next.clone()]), UNCONFIRMED).await?;
         }
         // The host stays drained if somebody else has drained it too.
-        match self.job.submit(JobStep::Undrain(host.clone()), true).await? {
+        match self.job.submit(JobStep::Undrain(host.clone()), CONFIRMED).await? {
             CommandReply::Accepted { sentences, .. } => {
-                sentences.iter().for_each(|sentence| remark(sentence))
+                for sentence in &sentences {
+                    remark(sentence);
+                }
             }
             CommandReply::Refused { sentence, remedy } => anyhow::bail!("{sentence}; {remedy}"),
             other => return Err(unexpected(&other)),
@@ -156,21 +160,25 @@ impl RollingDrain<'_> {
 
     /// Wakes and drains a host, and waits until it may reboot.
     async fn prepare(&self, host: &HostName) -> anyhow::Result<()> {
-        // The owner has confirmed a dry run, but no update during a power outage.
+        // The service wants this lease confirmed in a dry run and during a power outage. The owner
+        // has agreed to the first at the start, but not to the second.
         let is_dry_run = self.status().await?.mode == ModeCode::DryRun;
-        let woken = self.submit(self.lease_of(vec![host.clone()]), is_dry_run).await?;
-        anyhow::ensure!(self.follow(woken).await?, "the host could not be woken");
-        let drained = command::submit(self.job.service, drain_of(host), true).await?;
-        // Another host may still bring the missing votes, and the safety check waits for that.
-        let goes_on = self.follow(drained).await? || waits_for_votes(&self.status().await?, host);
-        anyhow::ensure!(goes_on, "the drain did not finish");
+        let wake_reply = self.submit(self.lease_of(vec![host.clone()]), is_dry_run).await?;
+        anyhow::ensure!(self.follow(wake_reply).await?, "the host could not be woken");
+        let drain_reply = command::submit(self.job.service, drain_of(host), CONFIRMED).await?;
+        // A drain that only lacks votes is no failure yet: another host may still bring them, and
+        // `wait_until_safe` waits for that.
+        let may_continue =
+            self.follow(drain_reply).await? || waits_for_votes(&self.status().await?, host);
+        anyhow::ensure!(may_continue, "the drain did not finish");
         self.wait_until_safe(host).await?;
-        self.job.take_step(JobStep::ExpectReboot(host.clone())).await.map(drop)
+        self.job.submit_confirmed(JobStep::ExpectReboot(host.clone())).await.map(drop)
     }
 
     /// Waits until the guests of a host that has just been undrained are back in service.
     async fn wait_for_guests(&self, host: &HostName, next: &HostName) -> anyhow::Result<()> {
-        // The host has been empty for at least this long, so every later start counts.
+        // The host was empty for the last `MIN_READY_TIME` at least, so every guest that has started
+        // there since then is one that came back.
         let began = self.status().await?.at;
         let check = JobStep::CheckGuests { host: host.clone(), since: began - MIN_READY_TIME };
         let mut reported = BTreeSet::new();
@@ -190,7 +198,7 @@ impl RollingDrain<'_> {
 
     /// Why the service refuses a check, if it does.
     async fn objection(&self, check: JobStep) -> anyhow::Result<Option<String>> {
-        match self.submit(check, false).await? {
+        match self.submit(check, UNCONFIRMED).await? {
             CommandReply::Accepted { .. } => Ok(None),
             CommandReply::Refused { sentence, .. } => Ok(Some(sentence)),
             other => Err(unexpected(&other)),
@@ -201,7 +209,7 @@ impl RollingDrain<'_> {
         match reply {
             CommandReply::Refused { sentence, remedy } => anyhow::bail!("{sentence}; {remedy}"),
             CommandReply::Confirm { sentence } => anyhow::bail!(sentence),
-            accepted => self.job.is_carried_out(accepted).await,
+            accepted => self.job.follow_to_end(accepted).await,
         }
     }
 
@@ -211,23 +219,26 @@ impl RollingDrain<'_> {
         let mut objection = None;
         loop {
             let (sentence, remedy) =
-                match self.submit(JobStep::CheckReboot(host.clone()), false).await? {
+                match self.submit(JobStep::CheckReboot(host.clone()), UNCONFIRMED).await? {
                     CommandReply::Accepted { .. } => return Ok(()),
                     CommandReply::Refused { sentence, remedy } => (sentence, remedy),
                     other => return Err(unexpected(&other)),
                 };
-            if !remedy.is_empty() && objection.as_ref() != Some(&sentence) {
+            // A refusal without a remedy only means that the check has no result yet.
+            let is_pending = remedy.is_empty();
+            if !is_pending && objection.as_ref() != Some(&sentence) {
                 let why = format!("{sentence}; {remedy}");
                 let at = format!("{limit:.0}");
                 remark(&phrase!(COMMANDS, "waits/limit", why, at));
                 objection = Some(sentence.clone());
             }
             anyhow::ensure!(self.status().await?.at < limit, objection.unwrap_or(sentence));
-            pause(if remedy.is_empty() { POLL_EVERY } else { AFTER_OBJECTION }).await;
+            pause(if is_pending { POLL_EVERY } else { AFTER_OBJECTION }).await;
         }
     }
 
-    /// Counts by the times of the service's observations, and only by those after the program.
+    /// Waits until `host` has been ready for `MIN_READY_TIME` without a break. That time is measured
+    /// by the service's observations, of which only those after the program's end count.
     async fn wait_until_back(&self, host: &HostName) -> anyhow::Result<()> {
         remark(&format!(
             "Waiting until {host} has been ready for two minutes, in case it reboots."
@@ -237,14 +248,15 @@ impl RollingDrain<'_> {
         let mut reported = BTreeSet::new();
         for _ in 0..RETURN_TIMEOUT.as_millis() / POLL_EVERY.as_millis() {
             pause(POLL_EVERY).await;
-            match self.status_at_once().await {
+            match self.status_without_retry().await {
                 Ok(status) if status.at == before => {}
                 Ok(status) if status.at > before + RETURN_TIMEOUT => break,
                 Ok(status) => {
                     if !stretch.is_long_enough(status.at, ready_since(&status, host)) {
                         continue;
                     }
-                    // The cluster shows nothing wrong with a host whose API the program has broken.
+                    // If the program has broken the host's API, the host still looks fine as a
+                    // member of the cluster. So its API is checked too.
                     let Some(why) = self.objection(JobStep::CheckApi(host.clone())).await? else {
                         return Ok(());
                     };
@@ -260,16 +272,17 @@ impl RollingDrain<'_> {
         anyhow::bail!("{host} was not ready again within {}", about(RETURN_TIMEOUT))
     }
 
-    /// `open` begins with the host at which the command has stopped.
-    async fn say_how_to_go_on(&self, open: &[HostName]) {
-        let host = &open[0];
-        let status = self.status_at_once().await.ok();
-        if status.as_ref().and_then(|status| view(status, host)).is_none_or(|view| view.draining) {
+    /// `remaining` begins with the host at which the command has stopped.
+    async fn print_how_to_resume(&self, remaining: &[HostName]) {
+        let host = &remaining[0];
+        let status = self.status_without_retry().await.ok();
+        let view = status.as_ref().and_then(|status| host_view(status, host));
+        if view.is_none_or(|view| view.draining) {
             remark(&format!(
                 "{host} stays drained; `spot undrain {host}` puts it back into service."
             ));
         }
-        let hosts = Vec::from_iter(open.iter().map(HostName::as_str)).join(" ");
+        let hosts = Vec::from_iter(remaining.iter().map(HostName::as_str)).join(" ");
         let command = format!("spot drain {hosts} -- {}", self.program.line(None));
         output::remark(&format!("To try {host} again and go on from there: {command}"));
     }
@@ -279,10 +292,10 @@ impl RollingDrain<'_> {
     }
 
     async fn status(&self) -> anyhow::Result<Status> {
-        retry(SERVICE_BACK_WITHIN, || self.status_at_once()).await
+        retry(SERVICE_BACK_WITHIN, || self.status_without_retry()).await
     }
 
-    async fn status_at_once(&self) -> anyhow::Result<Status> {
+    async fn status_without_retry(&self) -> anyhow::Result<Status> {
         let status = client::query_service(self.job.service, Query::Status).await?;
         status.with_context(|| phrase!(COMMANDS, "job/no_service"))
     }
@@ -296,7 +309,8 @@ struct ReadyStretch {
 }
 
 impl ReadyStretch {
-    /// Takes the next observation. Another `ready_since` shows a reboot between two of them.
+    /// Notes the observation made `at` that time. If `ready_since` has changed, the host has rebooted
+    /// since the last observation, and the stretch begins anew.
     fn is_long_enough(&mut self, at: Timestamp, ready_since: Option<Timestamp>) -> bool {
         if ready_since != self.ready_since {
             *self = ReadyStretch { began: at, ready_since };
@@ -305,18 +319,18 @@ impl ReadyStretch {
     }
 }
 
-fn view<'a>(status: &'a Status, host: &HostName) -> Option<&'a HostView> {
+fn host_view<'a>(status: &'a Status, host: &HostName) -> Option<&'a HostView> {
     status.hosts.iter().find(|view| view.name == *host)
 }
 
 fn ready_since(status: &Status, host: &HostName) -> Option<Timestamp> {
-    view(status, host)
+    host_view(status, host)
         .filter(|view| view.state == StateCode::On && status.quorate == Some(true))?
         .ready
 }
 
 fn waits_for_votes(status: &Status, host: &HostName) -> bool {
-    view(status, host)
+    host_view(status, host)
         .is_some_and(|view| view.holds.iter().any(|block| block.code == BlockCode::VotesShort))
 }
 

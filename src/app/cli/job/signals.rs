@@ -18,7 +18,7 @@ const SENT_TOGETHER_WITHIN: Duration = Duration::from_millis(50);
 
 pub struct Signals {
     received: mpsc::Receiver<Signal>,
-    /// Whether one of them has asked the command to end.
+    /// Whether a signal has asked the command to end; all but SIGUSR1 and SIGUSR2 do.
     was_interrupted: bool,
 }
 

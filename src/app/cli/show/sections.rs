@@ -1,0 +1,138 @@
+//! The sections that several pages share. A section without content is an empty string.
+
+use spot_messages::Text;
+use spot_planner::status::{
+    BlockView, BookingView, CarrierView, ForecastView, OperationView, Problem, Purpose, VoterView,
+};
+
+use super::{heading, section};
+use crate::terminal::hints::adapt_commands;
+use crate::terminal::output::{Console, Style, plain, table};
+
+pub fn under_way(console: &Console, operations: &[OperationView]) -> String {
+    if operations.is_empty() {
+        return String::new();
+    }
+    let mut rows = Vec::new();
+    for operation in operations {
+        let requests = operation.requests.iter().map(|request| console.localised(&plain(request)));
+        let migrations = operation
+            .migrations
+            .iter()
+            .map(|migration| format!("guest {}: {}", migration.guest, migration.describe()));
+        let migrations = migrations.map(|text| console.localised(&text));
+        let steps: Vec<String> = requests.chain(migrations).collect();
+        let what = if steps.is_empty() { "waiting".to_owned() } else { steps.join("; ") };
+        let since = console.when(operation.since);
+        rows.push(vec![
+            format!("  {}", purpose(console, &operation.purpose)),
+            format!("since {since}"),
+            what,
+        ]);
+    }
+    heading(console, "UNDER WAY") + &table(console, &rows)
+}
+
+/// The purpose of an operation, with the guest's name.
+pub(super) fn purpose(console: &Console, purpose: &Purpose) -> String {
+    console.localised(&plain(&spot_messages::purpose(&purpose.0)))
+}
+
+/// Each booking, with the command that cancels it.
+pub fn bookings(console: &Console, bookings: &[BookingView]) -> String {
+    let mut out = String::new();
+    for booking in bookings {
+        let BookingView { host, by, from, until, .. } = booking;
+        let state = booking.state();
+        let guest = booking.guest.map_or(String::new(), |guest| format!(" for guest {guest}"));
+        let line = format!("{host} {state}{guest} from {from:.0} until {until:.0}, booked by {by}");
+        let beginning = booking.typed_beginning(Some(console.local(*from).time_zone()));
+        let cancel = adapt_commands(&format!("to cancel: spot undo {host} --from {beginning}"));
+        out += &console.wrapped("  ", "    ", &console.localised(&plain(&line)));
+        out += &format!("\n    {}\n", console.style(Style::Dim, &cancel));
+    }
+    section(console, "BOOKINGS", &out)
+}
+
+/// The problems that are not accepted, each with the line that accepts it. That line is never
+/// wrapped, so that it can be copied.
+pub fn problems_to_accept(console: &Console, problems: &[Problem]) -> String {
+    let mut out = String::new();
+    for problem in problems.iter().filter(|problem| !problem.accepted) {
+        out += &console.wrapped("  ", "  ", &console.text(&problem.sentence.as_str().into()));
+        let how = format!("To get no more notifications about it, {}:", Problem::HOW_TO_ACCEPT);
+        out += &format!("\n{}", console.wrapped("    ", "    ", &how));
+        out += &format!("\n      {}\n", plain(&problem.accept_line()));
+    }
+    section(console, "PROBLEMS", &out)
+}
+
+/// The blocks, in up to three sections by their kind.
+pub fn blocks(console: &Console, all: &[BlockView]) -> String {
+    let (limits, others): (Vec<BlockView>, Vec<BlockView>) =
+        all.iter().cloned().partition(|block| block.code.is_limit());
+    let (needs, others): (Vec<BlockView>, Vec<BlockView>) =
+        others.into_iter().partition(|block| block.code.is_need());
+    let mut out = section(console, "BLOCKED", &block_lines(console, &others));
+    out += &section(console, "STILL NEEDED", &block_lines(console, &needs));
+    out + &section(console, "LIMITS", &block_lines(console, &limits))
+}
+
+/// Each block with its cause, and below it the remedy.
+pub(super) fn block_lines(console: &Console, blocks: &[BlockView]) -> String {
+    let mut out = String::new();
+    for block in blocks {
+        let sentence = Text::from(block.sentence.as_str());
+        let until = block.until.filter(|at| !sentence.names_time(*at));
+        let until = until
+            .map_or(String::new(), |at| format!(" ({} {})", block.until_label(), console.when(at)));
+        // Among blocks of several hosts, a sentence about the cluster needs the name of its host.
+        let about = block.host.as_ref().filter(|host| !sentence.names(host.as_str()));
+        let about = about.map_or(String::new(), |host| format!("{host}: "));
+        let text = format!("{about}{}{until}", console.text(&sentence));
+        out += &console.paragraph("  ", "  ", &text);
+        if !block.remedy.is_empty() {
+            out += &console.paragraph("    → ", "      ", &console.text(&block.remedy));
+        }
+    }
+    out
+}
+
+/// Guests that will not migrate when a window opens or closes.
+pub fn forecasts(console: &Console, forecasts: &[ForecastView]) -> String {
+    if forecasts.is_empty() {
+        return String::new();
+    }
+    let row = |forecast: &ForecastView| {
+        vec![
+            format!("  {}", plain(forecast.host.as_str())),
+            console.localised(&plain(&forecast.sentence)),
+        ]
+    };
+    let rows: Vec<Vec<String>> = forecasts.iter().map(row).collect();
+    heading(console, "CANNOT MIGRATE") + &table(console, &rows)
+}
+
+/// Hosts that are on for their votes, and when they pass them on.
+pub fn voters(console: &Console, voters: &[VoterView]) -> String {
+    let row = |voter: &VoterView| {
+        let until =
+            voter.until.map_or(String::new(), |until| format!(" ({})", console.when(until)));
+        vec![
+            format!("  {}", plain(voter.host.as_str())),
+            format!("{}{until}", plain(&voter.sentence)),
+        ]
+    };
+    let rows: Vec<Vec<String>> = voters.iter().map(row).collect();
+    section(console, "VOTERS", &table(console, &rows))
+}
+
+/// Hosts that stay on for guests, and what would let each of them sleep.
+pub fn hosts_kept_on(console: &Console, carriers: &[CarrierView]) -> String {
+    let lines = |carrier: &CarrierView| {
+        let sentence = console.wrapped("  ", "  ", &console.localised(&plain(&carrier.sentence)));
+        format!("{sentence}\n{}\n", console.wrapped("    → ", "      ", &plain(&carrier.remedy)))
+    };
+    let lines: String = carriers.iter().map(lines).collect();
+    section(console, "WHEN ALL WINDOWS AND LEASES HAVE ENDED", &lines)
+}

@@ -1,0 +1,140 @@
+//! The wording and the layout of the pages.
+
+use spot_model::{GuestKind, Vmid};
+use spot_planner::ledger::StopCause;
+use spot_planner::status::{
+    BlockView, GuestView, ModeCode, PeriodSavings, PlanView, Status, StoppedBySpotView, Thousandths,
+};
+
+use super::savings::savings_briefly;
+use super::sections::block_lines;
+use super::status::{guest, stopped_guest_line};
+use super::*;
+
+fn shown(vmid: u32, name: &str, status: &str, cause: Option<StopCause>) -> GuestView {
+    let since = "2026-11-23T17:02:00Z".parse().unwrap();
+    GuestView {
+        vmid: Vmid(vmid),
+        kind: GuestKind::Vm,
+        name: (!name.is_empty()).then(|| name.to_owned()),
+        host: "host3".into(),
+        status: status.into(),
+        left_off: None,
+        stop_record: cause.map(|how| StoppedBySpotView { how, since, why: None }),
+        asked: None,
+        rule: None,
+        in_use: None,
+        needs: Vec::new(),
+        started_on_request: false,
+        needed_by: Vec::new(),
+    }
+}
+
+#[test]
+fn a_cluster_wide_block_names_the_blocked_hosts() {
+    let console = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
+    let hold = |sentence: &str| BlockView {
+        part: None,
+        code: "config_settled".into(),
+        host: Some("host3".into()),
+        guest: None,
+        sentence: sentence.into(),
+        remedy: "".into(),
+        until: None,
+    };
+    let both = [hold("corosync.conf changed"), hold("host3 is frozen")];
+    assert_eq!(block_lines(&console, &both), "  host3: corosync.conf changed\n  host3 is frozen\n");
+}
+
+#[test]
+fn a_problem_stands_above_the_hosts_and_is_not_repeated_as_a_block() {
+    let now = "2026-11-23T18:00:00Z".parse().unwrap();
+    let failure = serde_json::json!([{ "code": "wake_failing", "host": "nas", "kind": "hosts",
+        "severity": "warning", "since": now, "sentence": "nas did not wake",
+        "remedy": "check its cable", "fault": true, "accepted": false }]);
+    let mut all = Status::blank(now);
+    all.problems = serde_json::from_value(failure.clone()).unwrap();
+    all.holds = serde_json::from_value(failure).unwrap();
+    let shown = status(&Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC), &all);
+    let (above, below) = shown.split_once("HOST").unwrap();
+    assert!(above.contains("nas did not wake (since 18:00)\n    → check its cable"), "{shown}");
+    assert!(!below.contains("did not wake"), "{shown}");
+}
+
+#[test]
+fn the_end_of_a_delay_is_shown_once() {
+    let console =
+        Console::stdout("2026-11-23T10:06:00Z".parse().unwrap()).in_zone(jiff::tz::TimeZone::UTC);
+    let hold = |sentence: &str| BlockView {
+        part: None,
+        code: "min_on".into(),
+        host: Some("host2".into()),
+        guest: None,
+        sentence: sentence.into(),
+        remedy: "".into(),
+        until: Some("2026-11-23T10:16:00Z".parse().unwrap()),
+    };
+    let both = [hold("host2 goes off at 2026-11-23T10:16:00Z"), hold("host2 stays on")];
+    let lines = "  host2 goes off at 10:16\n  host2 stays on (until 10:16)\n";
+    assert_eq!(block_lines(&console, &both), lines);
+}
+
+#[test]
+fn a_stopped_guest_is_shown_with_its_name_and_how_and_when_it_stopped() {
+    let console =
+        Console::stdout("2026-11-23T18:00:00Z".parse().unwrap()).in_zone(jiff::tz::TimeZone::UTC);
+    assert_eq!(guest(&shown(201, "gpu", "running", None)), "201 gpu");
+    assert_eq!(guest(&shown(202, "", "paused", None)), "202 (paused)");
+    for (how, text) in [
+        (StopCause::Hibernated, "203 desktop (hibernated by spot since 17:02)"),
+        (StopCause::ShutDown, "203 desktop (shut down by spot since 17:02)"),
+    ] {
+        assert_eq!(
+            stopped_guest_line(&console, &shown(203, "desktop", "stopped", Some(how))),
+            text
+        );
+    }
+    assert_eq!(guest(&shown(204, "\u{1b}[2J", "running", None)), "204 \\u{1b}[2J");
+}
+
+#[test]
+fn a_host_is_starting_since_its_wake_began_not_since_it_went_off() {
+    let now = "2026-11-23T18:01:00Z".parse().unwrap();
+    let mut all = Status::blank(now);
+    all.hosts = serde_json::from_value(serde_json::json!([{
+        "name": "nas", "state": "waking", "since": "2026-11-23T09:00:00Z", "reasons": [],
+        "holds": [], "guests": [], "frozen": false, "emptying": false, "proving": false,
+        "proven": true }]))
+    .unwrap();
+    all.operations = serde_json::from_value(serde_json::json!([{ "id": 1, "host": "nas",
+        "purpose": "wake nas", "requests": [], "since": "2026-11-23T18:00:00Z" }]))
+    .unwrap();
+    let console = Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC);
+    let rendered = why(&console, &all.why(&"nas".into()).unwrap());
+    assert!(rendered.lines().next().unwrap().ends_with(" since 18:00."), "{rendered}");
+    assert!(!status(&console, &all).contains("09:00"));
+}
+
+#[test]
+fn the_width_counts_columns_and_no_colour_codes() {
+    assert_eq!(crate::terminal::output::display_width("映画 cafe\u{301}"), 9);
+    let console = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
+    assert_eq!(style_lines(&console, Style::Yellow, "! one\n  two").lines().count(), 2);
+    assert_eq!(console.style(Style::Yellow, "one\ntwo").lines().count(), 1);
+    let dry_run = PlanView { mode: ModeCode::DryRun, ..PlanView::default() };
+    let drawn = plan(&console, &dry_run);
+    assert!(drawn.starts_with("Dry run: ") && !drawn.contains("\\u{"), "{drawn}");
+}
+
+#[test]
+fn savings_are_shown_as_far_as_known() {
+    let text = |seconds, kwh: Option<u64>, money: Option<u64>| {
+        let kwh = kwh.map(Thousandths);
+        let money = money.map(Thousandths);
+        savings_briefly(&PeriodSavings { asleep_seconds: seconds, kwh, money }, "EUR")
+    };
+    assert_eq!(text(Some(77_000), Some(974), Some(313)), "21 h, 1.0 kWh, 0.31 EUR");
+    assert_eq!(text(Some(77_000), Some(974), None), "21 h, 1.0 kWh");
+    assert_eq!(text(Some(300), None, None), "5 min");
+    assert_eq!(text(None, None, None), "?");
+}
