@@ -7,7 +7,7 @@
 use std::ops::Range;
 
 /// Characters, their names, and what to type instead.
-const SIGNS: &[(&str, &str, &str)] = &[
+const LOOKALIKES: &[(&str, &str, &str)] = &[
     ("\u{a0}\u{202f}\u{2007}", "a no-break space", "type a normal one"),
     (
         "\u{2000}\u{2001}\u{2002}\u{2003}\u{2004}\u{2005}\u{2006}\u{2008}\u{2009}\u{200a}\u{3000}",
@@ -25,23 +25,30 @@ const SIGNS: &[(&str, &str, &str)] = &[
     ("…", "a typographic ellipsis", "type `..`"),
 ];
 
-/// The first such character in `text`: its range, its name, and the remedy.
-pub fn first(text: &str) -> Option<(Range<usize>, String, String)> {
-    let found = |(at, sign): (usize, char)| {
-        let known = SIGNS.iter().find(|(signs, ..)| signs.contains(sign));
+/// A character that only looks like an ASCII one, with the error for it.
+pub struct Lookalike {
+    /// Its bytes in the text that was searched.
+    pub span: Range<usize>,
+    pub message: String,
+    pub help: String,
+}
+
+pub fn first(text: &str) -> Option<Lookalike> {
+    let found = |(at, character): (usize, char)| {
+        let known = LOOKALIKES.iter().find(|(characters, ..)| characters.contains(character));
         let (name, help) = match known {
             Some((_, name, help)) => (*name, (*help).to_owned()),
-            None => ("a wide letter", format!("type `{}`", narrow(sign)?)),
+            None => ("a wide letter", format!("type `{}`", narrow(character)?)),
         };
         let message = format!("this is {name}, as copied from a web page or a letter");
-        Some((at..at + sign.len_utf8(), message, help))
+        Some(Lookalike { span: at..at + character.len_utf8(), message, help })
     };
-    text.char_indices().filter(|(_, sign)| !sign.is_ascii()).find_map(found)
+    text.char_indices().filter(|(_, character)| !character.is_ascii()).find_map(found)
 }
 
 /// The ASCII character for a full-width one, as used in Asian scripts.
-fn narrow(sign: char) -> Option<char> {
+fn narrow(character: char) -> Option<char> {
     const SHIFT: u32 = 0xff01 - 0x21;
-    let wide = ('\u{ff01}'..='\u{ff5e}').contains(&sign);
-    wide.then(|| char::from_u32(u32::from(sign) - SHIFT))?
+    let wide = ('\u{ff01}'..='\u{ff5e}').contains(&character);
+    if wide { char::from_u32(u32::from(character) - SHIFT) } else { None }
 }

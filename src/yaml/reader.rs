@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 
-use super::lookalikes;
+use super::lookalikes::{self, Lookalike};
 use super::scalars::{self, ValueError};
 use super::yaml::{self, Entry, MERGE, Node, SyntaxError, Tree, Value, brief, has_colon};
 use crate::diagnostic::{Diagnostic, Severity, SourceMark};
@@ -133,7 +133,7 @@ pub struct Reader<'f> {
     file: &'f str,
     text: &'f str,
     /// The length of a byte order mark before `text`.
-    mark: usize,
+    bom_length: usize,
     line_starts: Vec<usize>,
     /// Whether values must not be quoted in errors, because they may be secrets.
     without_values: bool,
@@ -146,11 +146,11 @@ impl<'f> Reader<'f> {
     pub fn new(file: &'f str, whole: &'f str) -> Reader<'f> {
         let text = whole.strip_prefix('\u{feff}').unwrap_or(whole);
         let line_starts = line_starts(text);
-        let mark = whole.len() - text.len();
+        let bom_length = whole.len() - text.len();
         Reader {
             file,
             text,
-            mark,
+            bom_length,
             line_starts,
             without_values: false,
             faults: Vec::new(),
@@ -196,8 +196,8 @@ impl<'f> Reader<'f> {
 
     /// Whether this key or its value contains an error.
     pub fn refused(&self, at: &Located<'_>) -> bool {
-        let begins = at.key.start + self.mark;
-        let ends = at.node.span.end + self.mark;
+        let begins = at.key.start + self.bom_length;
+        let ends = at.node.span.end + self.bom_length;
         let mut errors = self.faults.iter().filter(|fault| fault.severity == Severity::Error);
         errors.any(|fault| begins <= fault.span.start && fault.span.start <= ends)
     }
@@ -233,7 +233,7 @@ impl<'f> Reader<'f> {
 
     fn report_word(&mut self, severity: Severity, at: &Position, message: String, help: String) {
         match lookalikes::first(&self.text[at.span.clone()]) {
-            Some((span, message, help)) => {
+            Some(Lookalike { span, message, help }) => {
                 let span = at.span.start + span.start..at.span.start + span.end;
                 self.report(severity, &Position { span, path: at.path.clone() }, message, help);
             }
@@ -241,9 +241,10 @@ impl<'f> Reader<'f> {
         }
     }
 
-    fn apart(&self, key: &str, value: &str) -> String {
+    fn refuse_run_together(&mut self, at: &Position, joined: RunTogether<'_>) {
+        let RunTogether { message, key, value } = joined;
         let value = if self.without_values { "…".to_owned() } else { brief(value) };
-        format!("write `{key}: {value}`")
+        self.refuse(at, message, format!("write `{key}: {value}`"));
     }
 
     /// Adds the YAML syntax errors.
@@ -252,8 +253,8 @@ impl<'f> Reader<'f> {
             if self.without_values && span.len() > SHORTEST_SECRET {
                 help = help.replace(&brief(&self.text[span.clone()]), "…");
             }
-            // Such a character may be anywhere in the line where the parser stopped, or in the line
-            // before if the parser considered it unfinished.
+            // A lookalike character may be the real cause. It can be anywhere in the line where the
+            // parser stopped, or in the line before if the parser considered it unfinished.
             let line = self.text[..span.start].rfind('\n').map_or(0, |end| end + 1);
             let before = previous_content_line(self.text, line).unwrap_or(line);
             let odd = [line, before].into_iter().find_map(|line| {
@@ -261,7 +262,7 @@ impl<'f> Reader<'f> {
                 lookalikes::first(content).map(|odd| (line, odd))
             });
             match odd {
-                Some((line, (odd, message, help))) => {
+                Some((line, Lookalike { span: odd, message, help })) => {
                     let span = line + odd.start..line + odd.end;
                     self.error(&Position { span, path }, message, help);
                 }
@@ -288,13 +289,13 @@ impl<'f> Reader<'f> {
         self.faults.push(self.mark(at).fault(severity, message, help));
     }
 
-    /// A place in the form used outside this module.
+    /// Converts a position to a file name, line and column.
     pub fn mark(&self, at: &Position) -> SourceMark {
         let (line, column) = self.line_and_column(at.span.start);
         // A range over several lines is reduced to the first one.
         let end = self.line_starts.get(line).map_or(self.text.len(), |next| *next);
         let end = at.span.end.min(at.span.start.max(self.text[..end].trim_end().len()));
-        let span = at.span.start + self.mark..end + self.mark;
+        let span = at.span.start + self.bom_length..end + self.bom_length;
         SourceMark { file: self.file.to_owned(), line, column, path: at.path.clone(), span }
     }
 
@@ -308,10 +309,9 @@ impl<'f> Reader<'f> {
     /// A mapping that allows only the keys in `known`.
     pub fn fields<'n>(&mut self, at: &Located<'n>, known: &[&str]) -> Option<Fields<'n>> {
         if let Value::Scalar { text, .. } = &at.node.value
-            && let Some((message, key, value)) = run_together(text, known)
+            && let Some(joined) = run_together(text, known)
         {
-            let help = self.apart(key, value);
-            self.refuse(&at.place(), message, help);
+            self.refuse_run_together(&at.place(), joined);
             return None;
         }
         let fields = self.open_fields(at)?;
@@ -319,25 +319,29 @@ impl<'f> Reader<'f> {
             let known_here = known.contains(&entry.key.as_str()) || entry.key == MERGE;
             if !known_here && !self.full() {
                 let place = Position { span: entry.key_span.clone(), path: fields.at(entry).path };
-                if let Some((message, key, value)) = run_together(&entry.key, known) {
-                    let help = self.apart(key, value);
-                    self.refuse(&place, message, help);
-                    continue;
-                }
-                if entry.node.is_nothing() && !has_colon(self.text, &entry.key_span) {
-                    let help = "put the whole value in quotes, from before the comma on";
-                    self.error(&place, "a comma ends a value in braces", help);
-                    continue;
-                }
-                let message = format!("unknown key `{}`", brief(&entry.key));
-                let help = match nearest(&entry.key, known.iter().copied()) {
-                    Some(near) => format!("did you mean `{near}`?"),
-                    None => format!("the keys here are {}", listed(known)),
-                };
-                self.refuse(&place, message, help);
+                self.refuse_unknown_key(&place, entry, known);
             }
         }
         Some(fields)
+    }
+
+    /// Reports a key that is not among `known`, by its most likely cause.
+    fn refuse_unknown_key(&mut self, place: &Position, entry: &Entry, known: &[&str]) {
+        if let Some(joined) = run_together(&entry.key, known) {
+            self.refuse_run_together(place, joined);
+            return;
+        }
+        if entry.node.is_nothing() && !has_colon(self.text, &entry.key_span) {
+            let help = "put the whole value in quotes, from before the comma on";
+            self.error(place, "a comma ends a value in braces", help);
+            return;
+        }
+        let message = format!("unknown key `{}`", brief(&entry.key));
+        let help = match nearest(&entry.key, known.iter().copied()) {
+            Some(near) => format!("did you mean `{near}`?"),
+            None => format!("the keys here are {}", listed(known)),
+        };
+        self.refuse(place, message, help);
     }
 
     /// A mapping whose keys are chosen by the owner.
@@ -451,9 +455,16 @@ impl<'f> Reader<'f> {
     }
 }
 
-/// YAML reads `tier:low` and `tier low` as a single word. If it begins with a known key, returns
-/// the error, the key and the value.
-fn run_together<'w>(word: &'w str, known: &[&str]) -> Option<(&'static str, &'w str, &'w str)> {
+/// A key and its value that YAML has read as a single word: `tier:low` or `tier low`.
+struct RunTogether<'w> {
+    /// Says whether the colon or the space is missing.
+    message: &'static str,
+    key: &'w str,
+    value: &'w str,
+}
+
+/// Splits `word` if it begins with one of the `known` keys.
+fn run_together<'w>(word: &'w str, known: &[&str]) -> Option<RunTogether<'w>> {
     let (key, value) = word.split_once([':', ' '])?;
     let message = if word[key.len()..].starts_with(':') {
         "the space after the colon is missing"
@@ -461,7 +472,7 @@ fn run_together<'w>(word: &'w str, known: &[&str]) -> Option<(&'static str, &'w 
         "the colon after the key is missing"
     };
     let wanted = known.contains(&key) && !value.is_empty();
-    wanted.then(|| (message, key, value.trim()))
+    wanted.then(|| RunTogether { message, key, value: value.trim() })
 }
 
 fn items<'n>(at: &Located<'n>, nodes: &'n [Node]) -> Vec<Located<'n>> {
@@ -525,11 +536,12 @@ pub fn nearest<'a>(word: &str, names: impl Iterator<Item = &'a str>) -> Option<&
     let lower = word.to_lowercase();
     // `host4` is not a misspelt `host1`.
     let letters = |text: &str| text.replace(|c: char| c.is_ascii_digit(), "");
-    let another = |name: &&str| {
+    let differs_only_in_digits = |name: &&str| {
         let name = name.to_lowercase();
         name != lower && letters(&name) == letters(&lower)
     };
-    let names = names.filter(|name| name.chars().count() <= LONGEST && !another(name));
+    let names =
+        names.filter(|name| name.chars().count() <= LONGEST && !differs_only_in_digits(name));
     let near = names.map(|name| {
         let limit = (name.chars().count().min(lower.chars().count()) / 3).max(1);
         (strsim::osa_distance(&lower, &name.to_lowercase()), limit, name)
@@ -563,7 +575,7 @@ mod tests {
     #[test]
     fn lines_and_columns_count_characters_from_one() {
         let reader = Reader::new("a.yaml", "\u{feff}ä: b\r\n  cö: d\n");
-        assert_eq!(reader.mark, 3);
+        assert_eq!(reader.bom_length, 3);
         let at = reader.text().find('d').unwrap();
         assert_eq!(reader.line_and_column(at), (2, 7));
     }

@@ -45,13 +45,13 @@ pub fn duration(text: &str) -> Result<Duration, ValueError> {
     {
         return fault(format!("`{short}` has no unit"), DURATION_FORM);
     }
-    if let Some((long, little)) = normalised.split_once(':')
+    if let Some((first, second)) = normalised.split_once(':')
         && time_of_day(&normalised).is_some()
-        && !little.contains(':')
+        && !second.contains(':')
     {
         return fault(
             format!("`{short}` may be hours or minutes"),
-            format!("write `{long}h{little}m` or `{long}m{little}s`"),
+            format!("write `{first}h{second}m` or `{first}m{second}s`"),
         );
     }
     if normalised.split(|c: char| !c.is_ascii_digit()).any(|digits| digits.len() > MOST_DIGITS) {
@@ -67,21 +67,22 @@ pub fn duration(text: &str) -> Result<Duration, ValueError> {
     }
 }
 
-/// Notations that `jiff` rejects: `4h30` for `4h30m`, and `1.5 days`, with days of 24 hours.
-fn with_small_units(said: String) -> String {
-    let digits = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
-    if said.rsplit_once('h').is_some_and(|(_, minutes)| digits(minutes.trim())) {
-        return said + "m";
+/// Rewrites two notations that `jiff` rejects: `4h30` for `4h30m`, and `1.5 days`, with days of 24
+/// hours.
+fn with_small_units(text: String) -> String {
+    let digits = |part: &str| !part.is_empty() && part.bytes().all(|b| b.is_ascii_digit());
+    if text.rsplit_once('h').is_some_and(|(_, minutes)| digits(minutes.trim())) {
+        return text + "m";
     }
-    let unit = said.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.' || c == ',');
+    let unit = text.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.' || c == ',');
     let (number, hours) = match unit.trim() {
-        "d" | "day" | "days" => (&said[..said.len() - unit.len()], 24.0),
-        "w" | "wk" | "week" | "weeks" => (&said[..said.len() - unit.len()], 7.0 * 24.0),
-        _ => return said,
+        "d" | "day" | "days" => (&text[..text.len() - unit.len()], 24.0),
+        "w" | "wk" | "week" | "weeks" => (&text[..text.len() - unit.len()], 7.0 * 24.0),
+        _ => return text,
     };
     match decimal(number).and_then(|number| number.parse::<f64>().ok()) {
         Some(number) if number.fract() > 0.0 => format!("{}h", number * hours),
-        Some(_) | None => said,
+        Some(_) | None => text,
     }
 }
 
@@ -99,23 +100,25 @@ pub fn decimal(text: &str) -> Option<String> {
 /// Parses a time of day: `8:00`, `18:30`, `8 pm`; `24:00` is the next midnight.
 pub fn time_of_day(text: &str) -> Option<Time> {
     let lower_case = text.trim().to_ascii_lowercase();
-    let half = [("am", 0), ("pm", 12)];
-    let half = half.iter().find_map(|(word, add)| Some((lower_case.strip_suffix(word)?, *add)));
-    let clock = half.map_or(lower_case.as_str(), |(clock, _)| clock.trim_end());
+    let suffixes = [("am", 0), ("pm", 12)];
+    let am_pm = suffixes
+        .iter()
+        .find_map(|(word, added_hours)| Some((lower_case.strip_suffix(word)?, *added_hours)));
+    let clock = am_pm.map_or(lower_case.as_str(), |(clock, _)| clock.trim_end());
     let mut parts = clock.split(':').map(|part| {
         let plain = (1..=2).contains(&part.len()) && part.bytes().all(|b| b.is_ascii_digit());
         if plain { part.parse::<i8>().ok() } else { None }
     });
     let hour = parts.next()??;
     let rest: Vec<i8> = parts.collect::<Option<_>>()?;
-    let (minute, second) = match (rest.as_slice(), half) {
+    let (minute, second) = match (rest.as_slice(), am_pm) {
         ([], Some(_)) => (0, 0),
         ([minute], _) => (*minute, 0),
         ([minute, second], _) => (*minute, *second),
         _ => return None,
     };
-    let hour = match half {
-        Some((_, add)) if (1..=12).contains(&hour) => hour % 12 + add,
+    let hour = match am_pm {
+        Some((_, added_hours)) if (1..=12).contains(&hour) => hour % 12 + added_hours,
         Some(_) => return None,
         None if (hour, minute, second) == (24, 0, 0) => 0,
         None => hour,
@@ -164,9 +167,9 @@ const SIZE_FORM: &str = "write a number with its unit, such as `2 GiB` or `512 M
 
 /// Parses `2 GiB`, `512 MB`, `1.5 TiB`, in any case, to bytes.
 pub fn size(text: &str) -> Result<u64, ValueError> {
-    let not_one = || fault(format!("`{}` is not a size", brief(text)), SIZE_FORM);
+    let not_a_size = || fault(format!("`{}` is not a size", brief(text)), SIZE_FORM);
     let trimmed = text.trim();
-    let (number, word) = numbered(trimmed);
+    let (number, word) = split_number(trimmed);
     let unit: u64 = match word.to_ascii_lowercase().as_str() {
         "b" => 1,
         "kib" | "ki" | "k" => 1 << 10,
@@ -178,7 +181,7 @@ pub fn size(text: &str) -> Result<u64, ValueError> {
         "gb" => 1_000_000_000,
         "tb" => 1_000_000_000_000,
         "" => return fault(format!("`{}` has no unit", brief(text)), SIZE_FORM),
-        _ => return not_one(),
+        _ => return not_a_size(),
     };
     let Some(number) = decimal(number) else {
         let message = format!("the comma in `{}` may separate thousands or decimals", brief(text));
@@ -186,13 +189,13 @@ pub fn size(text: &str) -> Result<u64, ValueError> {
     };
     let (whole, fraction) = number.split_once('.').unwrap_or((&number, ""));
     if whole.is_empty() || fraction.len() > 3 || number.ends_with('.') {
-        return not_one();
+        return not_a_size();
     }
     let Ok(whole) = whole.parse::<u64>() else {
-        return not_one();
+        return not_a_size();
     };
     let Ok(thousandths) = format!("{fraction:0<3}").parse::<u64>() else {
-        return not_one();
+        return not_a_size();
     };
     let bytes = whole.checked_mul(unit).and_then(|whole| {
         // Units are at most 2^40, so this product cannot overflow.
@@ -205,7 +208,7 @@ pub fn size(text: &str) -> Result<u64, ValueError> {
 }
 
 /// Splits a text into a number and the word after it.
-fn numbered(text: &str) -> (&str, &str) {
+fn split_number(text: &str) -> (&str, &str) {
     let number = |c: char| c.is_ascii_digit() || c == '.' || c == ',';
     let (number, word) = text.split_at(text.len() - text.trim_start_matches(number).len());
     (number, word.trim())
@@ -220,7 +223,7 @@ pub fn bandwidth(text: &str) -> Result<u64, ValueError> {
     let Some(amount) = slashed.or_else(|| trimmed.strip_suffix("ps")) else {
         return not_a_bandwidth();
     };
-    let (number, unit) = numbered(amount.trim_end());
+    let (number, unit) = split_number(amount.trim_end());
     let mut bits = unit.strip_suffix("bits").or_else(|| unit.strip_suffix("bit"));
     // `Mbps` always means bits; `Mb/s` is used for both.
     if bits.is_none() && slashed.is_none() {

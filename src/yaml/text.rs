@@ -20,39 +20,44 @@ pub const HELP: &str = "save this file as UTF-8, or remove what is not text";
 
 /// The text of a file, without its byte order mark.
 pub fn decoded(bytes: Vec<u8>) -> Result<String, EncodingError> {
-    characters(bytes).map(with_whole_escapes)
+    decode(bytes).map(join_surrogate_escapes)
 }
 
-/// JSON may write a character as two escapes, `\ud83e\udd80`, which YAML does not know.
-fn with_whole_escapes(text: String) -> String {
+/// JSON may write a character as two escapes, `\ud83e\udd80`, which YAML does not know. Replaces
+/// each such pair by its character.
+fn join_surrogate_escapes(text: String) -> String {
     let unit = |at: usize| {
         let escape = text.get(at..at + 6)?.strip_prefix("\\u")?;
         u16::from_str_radix(escape, 16).ok()
     };
-    let mut whole = String::new();
+    let mut joined = String::new();
     let mut from = 0;
     for (at, _) in text.match_indices("\\u") {
         let pair = [unit(at), unit(at + 6)].map(|unit| unit.unwrap_or_default());
-        // A backslash before it belongs to the text.
+        // After an odd number of backslashes, this one is itself escaped and begins no `\u`.
         let escaped = text[..at].bytes().rev().take_while(|b| *b == b'\\').count() % 2 == 1;
-        let sign = char::decode_utf16(pair).next().and_then(Result::ok);
-        if let Some(sign) = sign.filter(|sign| *sign > '\u{ffff}' && !escaped && at >= from) {
-            whole += &text[from..at];
-            whole.push(sign);
+        let character = char::decode_utf16(pair).next().and_then(Result::ok);
+        let is_consumed = at < from;
+        if escaped || is_consumed {
+            continue;
+        }
+        if let Some(character) = character.filter(|character| *character > '\u{ffff}') {
+            joined += &text[from..at];
+            joined.push(character);
             from = at + 12;
         }
     }
-    if from == 0 { text } else { whole + &text[from..] }
+    if from == 0 { text } else { joined + &text[from..] }
 }
 
-fn characters(bytes: Vec<u8>) -> Result<String, EncodingError> {
+fn decode(bytes: Vec<u8>) -> Result<String, EncodingError> {
     let utf16 = |pairs: &[u8], unit: fn([u8; 2]) -> u16| {
         let units = pairs.chunks(2).map(|pair| unit([pair[0], pair.get(1).copied().unwrap_or(0)]));
         let mut text = String::with_capacity(pairs.len());
-        for sign in char::decode_utf16(units) {
-            match sign {
-                Ok(sign) => text.push(sign),
-                Err(_) => return Err(behind(&text)),
+        for character in char::decode_utf16(units) {
+            match character {
+                Ok(character) => text.push(character),
+                Err(_) => return Err(error_after(&text)),
             }
         }
         Ok(text)
@@ -66,13 +71,13 @@ fn characters(bytes: Vec<u8>) -> Result<String, EncodingError> {
         Ok(text) => Ok(text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text)),
         Err(error) => {
             let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
-            Err(behind(&String::from_utf8_lossy(valid)))
+            Err(error_after(&String::from_utf8_lossy(valid)))
         }
     }
 }
 
-/// The position after a text.
-fn behind(text: &str) -> EncodingError {
+/// The error for invalid bytes that follow the valid `text`.
+fn error_after(text: &str) -> EncodingError {
     let line = text.matches('\n').count() + 1;
     EncodingError { line, column: text.rsplit('\n').next().unwrap_or_default().chars().count() + 1 }
 }

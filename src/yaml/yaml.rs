@@ -111,27 +111,31 @@ pub struct Tree {
 /// are kept. So their faults are reported in the same run, and their names are known. If the text
 /// exceeds one of the limits above, it cannot be a policy and nothing is kept.
 pub fn tree(text: &str) -> Tree {
-    built(text, Builder::of(text))
+    build(text, Builder::of(text))
 }
 
 /// The same, but aliases are accepted and replaced by their anchor's value.
 pub fn tree_with_aliases(text: &str) -> Tree {
-    built(text, Builder { anchored: Some(BTreeMap::new()), ..Builder::of(text) })
+    build(text, Builder { anchored: Some(BTreeMap::new()), ..Builder::of(text) })
 }
 
-fn built(text: &str, mut builder: Builder<'_>) -> Tree {
+fn build(text: &str, mut builder: Builder<'_>) -> Tree {
     if let Some((at, _)) = text.char_indices().filter(|(_, c)| MARKS.contains(c)).nth(MOST_MARKS) {
         let message = format!("more than {MOST_MARKS} commas, colons and brackets in one file");
         builder.refuse(at..at + 1, message, "split the file");
-        return builder.stopped();
+        return builder.into_abandoned_tree();
     }
     let mut parser = Parser::new_from_str(text);
     while let Some(event) = parser.next_event() {
         match event {
             Ok((event, span)) => {
-                if !builder.take(event, span) {
+                if !builder.process(event, span) {
                     // Once a second document begins, the first one is complete.
-                    return if builder.root.is_some() { builder.done() } else { builder.stopped() };
+                    return if builder.root.is_some() {
+                        builder.into_tree()
+                    } else {
+                        builder.into_abandoned_tree()
+                    };
                 }
             }
             Err(error) => {
@@ -139,12 +143,12 @@ fn built(text: &str, mut builder: Builder<'_>) -> Tree {
                 let broken = syntax_errors::explain(text, at, error.info(), builder.bracket());
                 let path = builder.path_to(broken.span.start);
                 builder.broken.push(SyntaxError { path, ..broken });
-                builder.keep_complete(at);
-                return Tree { cut: true, ..builder.done() };
+                builder.keep_complete_entries(at);
+                return Tree { cut: true, ..builder.into_tree() };
             }
         }
     }
-    builder.done()
+    builder.into_tree()
 }
 
 /// Converts the parser's character positions to byte positions.
@@ -183,13 +187,20 @@ impl ByteOffsets {
 struct OpenCollection {
     start: usize,
     anchor: usize,
+    /// It is written in brackets or braces, not as an indented block.
     flow: bool,
-    filled: CollectionItems,
+    contents: CollectionItems,
 }
 
 enum CollectionItems {
     List(Vec<Node>),
-    Map { entries: Vec<Entry>, seen: BTreeMap<String, usize>, key: Option<(String, Range<usize>)> },
+    Map {
+        entries: Vec<Entry>,
+        /// The position of each key so far, for the error about a duplicate.
+        seen: BTreeMap<String, usize>,
+        /// The key whose value comes next.
+        key: Option<(String, Range<usize>)>,
+    },
 }
 
 struct Builder<'t> {
@@ -258,7 +269,7 @@ impl<'t> Builder<'t> {
         let mut path = self.path_of(around);
         let key = syntax_errors::key_before(&self.text[..start]);
         if let Some(key) = key.filter(|key| path.rsplit('.').next() != Some(key)) {
-            step(&mut path, key);
+            push_key(&mut path, key);
         }
         path
     }
@@ -271,26 +282,26 @@ impl<'t> Builder<'t> {
     fn path_of<'o>(&self, opens: impl Iterator<Item = &'o OpenCollection>) -> String {
         let mut path = String::new();
         for open in opens {
-            match &open.filled {
+            match &open.contents {
                 CollectionItems::List(nodes) => path += &format!("[{}]", nodes.len()),
-                CollectionItems::Map { key: Some((key, _)), .. } => step(&mut path, key),
+                CollectionItems::Map { key: Some((key, _)), .. } => push_key(&mut path, key),
                 CollectionItems::Map { key: None, .. } => {}
             }
         }
         path
     }
 
-    fn done(self) -> Tree {
+    fn into_tree(self) -> Tree {
         Tree { root: self.root, broken: self.broken, cut: false }
     }
 
-    fn stopped(self) -> Tree {
+    fn into_abandoned_tree(self) -> Tree {
         Tree { root: None, broken: self.broken, cut: true }
     }
 
     /// Closes all sections at `at` and drops the entry in which parsing stopped. If it stopped
     /// between two entries, the last one is dropped, because a wrong indent may have cut it short.
-    fn keep_complete(&mut self, at: usize) {
+    fn keep_complete_entries(&mut self, at: usize) {
         /// The root, and one of its sections.
         const KEPT: usize = 2;
         if self.root.is_some() {
@@ -298,7 +309,7 @@ impl<'t> Builder<'t> {
         }
         let inside = self.open.len() > KEPT;
         self.open.truncate(KEPT);
-        let nothing_left = match self.open.last_mut().map(|open| &mut open.filled) {
+        let nothing_left = match self.open.last_mut().map(|open| &mut open.contents) {
             Some(CollectionItems::List(nodes)) => {
                 if !inside {
                     nodes.pop();
@@ -316,7 +327,7 @@ impl<'t> Builder<'t> {
         if nothing_left && self.open.len() == KEPT {
             // Even the type of this section is unknown.
             self.open.pop();
-            if let Some(OpenCollection { filled: CollectionItems::Map { key, .. }, .. }) =
+            if let Some(OpenCollection { contents: CollectionItems::Map { key, .. }, .. }) =
                 self.open.last_mut()
             {
                 *key = None;
@@ -327,8 +338,9 @@ impl<'t> Builder<'t> {
         }
     }
 
-    /// Processes one event; returns false if parsing cannot continue.
-    fn take(&mut self, event: Event<'_>, span: Span) -> bool {
+    /// Processes one event; returns false if parsing cannot continue, as do `document`, `begin`,
+    /// `end` and `add_node`.
+    fn process(&mut self, event: Event<'_>, span: Span) -> bool {
         let range = self.bytes.range(span);
         // The parser includes the blanks after a quoted value.
         let range = range.start..range.start + self.text[range].trim_end().len();
@@ -341,29 +353,29 @@ impl<'t> Builder<'t> {
                 {
                     let node = node.clone();
                     self.nodes += node.size();
-                    return self.place(node);
+                    return self.add_node(node);
                 }
                 self.refuse(
                     range.clone(),
                     "aliases are not accepted in a policy",
                     "write the value out where it is wanted, or put it in quotes if `*` was meant",
                 );
-                self.place(Node { span: range, value: Value::Refused })
+                self.add_node(Node { span: range, value: Value::Refused })
             }
             Event::Scalar(text, style, anchor, tag) => {
-                self.plain_only(&range, anchor, tag.is_some());
+                self.refuse_anchor_and_tag(&range, anchor, tag.is_some());
                 let plain = style == ScalarStyle::Plain;
                 let value = Value::Scalar { text: text.into_owned(), plain };
                 let node = Node { span: range, value };
-                self.name(anchor, &node);
-                self.place(node)
+                self.remember_anchor(anchor, &node);
+                self.add_node(node)
             }
             Event::SequenceStart(anchor, tag) => {
-                self.plain_only(&range, anchor, tag.is_some());
+                self.refuse_anchor_and_tag(&range, anchor, tag.is_some());
                 self.begin(range, anchor, CollectionItems::List(Vec::new()))
             }
             Event::MappingStart(anchor, tag) => {
-                self.plain_only(&range, anchor, tag.is_some());
+                self.refuse_anchor_and_tag(&range, anchor, tag.is_some());
                 let items =
                     CollectionItems::Map { entries: Vec::new(), seen: BTreeMap::new(), key: None };
                 self.begin(range, anchor, items)
@@ -385,7 +397,7 @@ impl<'t> Builder<'t> {
     }
 
     /// Stores the value of an anchor.
-    fn name(&mut self, anchor: usize, node: &Node) {
+    fn remember_anchor(&mut self, anchor: usize, node: &Node) {
         if anchor > 0
             && let Some(anchored) = &mut self.anchored
         {
@@ -393,7 +405,7 @@ impl<'t> Builder<'t> {
         }
     }
 
-    fn plain_only(&mut self, range: &Range<usize>, anchor: usize, tag: bool) {
+    fn refuse_anchor_and_tag(&mut self, range: &Range<usize>, anchor: usize, tag: bool) {
         if anchor > 0 && self.anchored.is_none() {
             self.refuse(
                 range.clone(),
@@ -410,7 +422,7 @@ impl<'t> Builder<'t> {
         }
     }
 
-    fn begin(&mut self, range: Range<usize>, anchor: usize, filled: CollectionItems) -> bool {
+    fn begin(&mut self, range: Range<usize>, anchor: usize, contents: CollectionItems) -> bool {
         if self.open.len() >= DEEPEST {
             self.refuse(
                 range,
@@ -420,7 +432,7 @@ impl<'t> Builder<'t> {
             return false;
         }
         let flow = !range.is_empty();
-        self.open.push(OpenCollection { start: range.start, anchor, flow, filled });
+        self.open.push(OpenCollection { start: range.start, anchor, flow, contents });
         true
     }
 
@@ -430,52 +442,54 @@ impl<'t> Builder<'t> {
         let stop = if open.flow { range.end } else { range.start };
         let inside = &self.text[open.start..stop.max(open.start)];
         let span = open.start..open.start + inside.trim_end().len();
-        let value = match open.filled {
+        let value = match open.contents {
             CollectionItems::List(nodes) => Value::List(nodes),
-            CollectionItems::Map { entries, .. } if open.flow => Value::Map(self.rejoined(entries)),
+            CollectionItems::Map { entries, .. } if open.flow => {
+                Value::Map(self.rejoin_split_values(entries))
+            }
             CollectionItems::Map { entries, .. } => Value::Map(entries),
         };
         let node = Node { span, value };
-        self.name(open.anchor, &node);
-        self.place(node)
+        self.remember_anchor(open.anchor, &node);
+        self.add_node(node)
     }
 
     /// Rejoins values that were split at commas. In `{ from: 0 8 * * Mon,Wed, for: 1h }` YAML sees
     /// a key `Wed` without a value.
-    fn rejoined(&mut self, entries: Vec<Entry>) -> Vec<Entry> {
-        let mut whole: Vec<Entry> = Vec::new();
-        let mut torn = BTreeSet::new();
+    fn rejoin_split_values(&mut self, entries: Vec<Entry>) -> Vec<Entry> {
+        let mut kept: Vec<Entry> = Vec::new();
+        let mut rejoined = BTreeSet::new();
         for entry in entries {
-            let last = whole.len().wrapping_sub(1);
-            match whole.last_mut() {
+            let last = kept.len().wrapping_sub(1);
+            match kept.last_mut() {
                 Some(before)
-                    if is_torn(self.text, &entry.key_span)
-                        && (torn.contains(&last) || before.node.is_plain_word()) =>
+                    if is_split_off(self.text, &entry.key_span)
+                        && (rejoined.contains(&last) || before.node.is_plain_word()) =>
                 {
                     let span = before.node.span.start..entry.key_span.end;
                     before.node = Node { span, value: Value::Refused };
-                    torn.insert(last);
+                    rejoined.insert(last);
                 }
-                Some(_) | None => whole.push(entry),
+                Some(_) | None => kept.push(entry),
             }
         }
-        for Entry { key, node, .. } in torn.into_iter().map(|at| &whole[at]) {
+        for Entry { key, node, .. } in rejoined.into_iter().map(|at| &kept[at]) {
             let mut path = self.path();
-            step(&mut path, key);
-            let said = brief(&self.text[node.span.clone()]);
-            let list = if said.contains(' ') {
+            push_key(&mut path, key);
+            let value = brief(&self.text[node.span.clone()]);
+            let list = if value.contains(' ') {
                 String::new()
             } else {
-                format!(", or in brackets if it is a list: [{said}]")
+                format!(", or in brackets if it is a list: [{value}]")
             };
-            let help = format!("put it in quotes: \"{said}\"{list}");
+            let help = format!("put it in quotes: \"{value}\"{list}");
             self.refuse_at(path, node.span.clone(), "a comma ends a value in braces", help);
         }
-        whole
+        kept
     }
 
     /// Adds a finished node as a key, a value, an item or the root.
-    fn place(&mut self, node: Node) -> bool {
+    fn add_node(&mut self, node: Node) -> bool {
         self.nodes += 1;
         if self.nodes > MOST_NODES {
             self.refuse(
@@ -487,9 +501,9 @@ impl<'t> Builder<'t> {
         }
         match self.open.last_mut() {
             None => self.root = Some(node),
-            Some(OpenCollection { filled: CollectionItems::List(nodes), .. }) => nodes.push(node),
+            Some(OpenCollection { contents: CollectionItems::List(nodes), .. }) => nodes.push(node),
             Some(OpenCollection {
-                filled: CollectionItems::Map { key: key @ None, .. }, ..
+                contents: CollectionItems::Map { key: key @ None, .. }, ..
             }) => match node.value {
                 Value::Scalar { text, .. } => *key = Some((text, node.span)),
                 Value::List(_) | Value::Map(_) | Value::Refused => {
@@ -505,17 +519,17 @@ impl<'t> Builder<'t> {
                     }
                 }
             },
-            Some(OpenCollection { filled: CollectionItems::Map { key: Some(_), .. }, .. }) => {
-                self.enter(node)
-            }
+            Some(OpenCollection {
+                contents: CollectionItems::Map { key: Some(_), .. }, ..
+            }) => self.add_entry(node),
         }
         true
     }
 
     /// Adds a value to its key, unless the key is not allowed there.
-    fn enter(&mut self, node: Node) {
+    fn add_entry(&mut self, node: Node) {
         let path = self.path();
-        let Some(OpenCollection { filled: CollectionItems::Map { entries, seen, key }, .. }) =
+        let Some(OpenCollection { contents: CollectionItems::Map { entries, seen, key }, .. }) =
             self.open.last_mut()
         else {
             return;
@@ -524,7 +538,7 @@ impl<'t> Builder<'t> {
             return;
         };
         if let Some(first) = seen.get(&key)
-            && !is_torn(self.text, &key_span)
+            && !is_split_off(self.text, &key_span)
         {
             let line = self.text[..*first].matches('\n').count() + 1;
             let message = format!("the key `{}` is given twice", brief(&key));
@@ -548,8 +562,9 @@ impl<'t> Builder<'t> {
     }
 }
 
-/// Whether a key in braces follows a comma without a blank and has no colon.
-fn is_torn(text: &str, key: &Range<usize>) -> bool {
+/// Whether a key in braces is really the rest of the previous value: it follows a comma without a
+/// blank, and has no colon.
+fn is_split_off(text: &str, key: &Range<usize>) -> bool {
     text[..key.start].ends_with(',') && !has_colon(text, key)
 }
 
@@ -562,7 +577,7 @@ pub fn has_colon(text: &str, key: &Range<usize>) -> bool {
 pub const MERGE: &str = "<<";
 
 /// Extends a path by a key.
-fn step(path: &mut String, key: &str) {
+fn push_key(path: &mut String, key: &str) {
     if !path.is_empty() {
         path.push('.');
     }
@@ -628,7 +643,7 @@ mod tests {
         ] {
             let found = broken(text);
             assert!(
-                found.iter().any(|(at, said)| at == place && said.contains(says)),
+                found.iter().any(|(at, value)| at == place && value.contains(says)),
                 "{text:?}: {found:?}"
             );
         }
@@ -661,7 +676,7 @@ mod tests {
             };
             let diagnose = |section: &Entry| match &section.node.value {
                 Value::Map(entries) => {
-                    let keys: Vec<&str> = entries.iter().map(|one| one.key.as_str()).collect();
+                    let keys: Vec<&str> = entries.iter().map(|entry| entry.key.as_str()).collect();
                     format!("{}: {}", section.key, keys.join(" "))
                 }
                 Value::List(items) => format!("{}: {}", section.key, items.len()),

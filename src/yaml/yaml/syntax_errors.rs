@@ -7,23 +7,24 @@ use std::ops::Range;
 
 use super::{SyntaxError, brief};
 
-/// The error at the point where the parser stopped; `bracket` is the innermost open one.
+/// Explains the error at `at`, where the parser stopped with its message `info`. `bracket` is the
+/// position of the innermost open bracket. The first explanation that fits is taken.
 pub(super) fn explain(text: &str, at: usize, info: &str, bracket: Option<usize>) -> SyntaxError {
     conflict(text)
         .or_else(|| fence(text))
-        .or_else(|| signed_value(text, at))
+        .or_else(|| unquoted_value(text, at))
         .or_else(|| tab(text, at, info))
         .or_else(|| quote(text, at, info))
         .or_else(|| bracket.and_then(|open| unclosed(text, open)))
         .or_else(|| second_colon(text, at, info))
         .or_else(|| comma(text, at, info))
         .or_else(|| needless_bracket(text, at, info))
-        .or_else(|| joined(text, at, info))
+        .or_else(|| missing_space(text, at, info))
         .or_else(|| missing_colon(text, at, info))
         .or_else(|| indent(text, at, info))
         .unwrap_or_else(|| {
             let end = text[at..].chars().next().filter(|c| !c.is_control());
-            broken(
+            syntax_error(
                 at..end.map_or(at, |c| at + c.len_utf8()),
                 format!("this is not YAML: {info}"),
                 "look for a missing quote, bracket or colon, or a wrong indent, here or in the \
@@ -32,7 +33,11 @@ pub(super) fn explain(text: &str, at: usize, info: &str, bracket: Option<usize>)
         })
 }
 
-fn broken(span: Range<usize>, message: impl Into<String>, help: impl Into<String>) -> SyntaxError {
+fn syntax_error(
+    span: Range<usize>,
+    message: impl Into<String>,
+    help: impl Into<String>,
+) -> SyntaxError {
     SyntaxError { span, path: String::new(), message: message.into(), help: help.into() }
 }
 
@@ -43,7 +48,7 @@ fn line_of(text: &str, at: usize) -> Range<usize> {
 }
 
 /// The byte range of `part`, which is a slice of `text`.
-fn place(text: &str, part: &str) -> Range<usize> {
+fn span_of(text: &str, part: &str) -> Range<usize> {
     let start = part.as_ptr() as usize - text.as_ptr() as usize;
     start..start + part.len()
 }
@@ -51,8 +56,8 @@ fn place(text: &str, part: &str) -> Range<usize> {
 /// Conflict markers that git leaves in a file after a failed merge.
 fn conflict(text: &str) -> Option<SyntaxError> {
     let line = text.lines().find(|line| line.starts_with("<<<<<<< "))?;
-    Some(broken(
-        place(text, line),
+    Some(syntax_error(
+        span_of(text, line),
         "a merge conflict was left in this file",
         "keep one of the two versions, and remove the lines `<<<<<<<`, `=======` and `>>>>>>>`",
     ))
@@ -62,11 +67,15 @@ fn conflict(text: &str) -> Option<SyntaxError> {
 fn fence(text: &str) -> Option<SyntaxError> {
     let line = text.lines().find(|line| line.starts_with("```"))?;
     let help = "remove the lines that begin with ```";
-    Some(broken(place(text, line), "this marks code in a chat or a README, and is not YAML", help))
+    Some(syntax_error(
+        span_of(text, line),
+        "this marks code in a chat or a README, and is not YAML",
+        help,
+    ))
 }
 
 /// A value that needs quotes, usually a cron expression.
-fn signed_value(text: &str, at: usize) -> Option<SyntaxError> {
+fn unquoted_value(text: &str, at: usize) -> Option<SyntaxError> {
     // The parser often notices a mistake lines later; a value that begins with a special character
     // is in the line of `at`.
     let value = value_in(&text[line_of(text, at)])?;
@@ -75,7 +84,11 @@ fn signed_value(text: &str, at: usize) -> Option<SyntaxError> {
         '@' | '`' | '%' => "a value may not begin with this character in YAML",
         _ => return None,
     };
-    Some(broken(place(text, value), message, format!("put it in quotes: \"{}\"", brief(value))))
+    Some(syntax_error(
+        span_of(text, value),
+        message,
+        format!("put it in quotes: \"{}\"", brief(value)),
+    ))
 }
 
 fn second_colon(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
@@ -85,7 +98,7 @@ fn second_colon(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     let value = value.trim();
     (second && colon.iter().any(|known| info.starts_with(known))).then(|| {
         let help = format!("put it in quotes: \"{}\"", brief(value));
-        broken(place(text, value), "this value has a second colon", help)
+        syntax_error(span_of(text, value), "this value has a second colon", help)
     })
 }
 
@@ -100,16 +113,16 @@ fn quote(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
             Some(sign),
         ) => {
             let help = format!("write `{sign}` where the text ends");
-            Some(broken(at..at + 1, "this quote is not closed", help))
+            Some(syntax_error(at..at + 1, "this quote is not closed", help))
         }
         ("invalid trailing content after double-quoted scalar", _) if !after_blank(text, at) => {
-            Some(broken(
+            Some(syntax_error(
                 at..at + text[at..].chars().next().map_or(0, char::len_utf8),
                 "the quotes close before this",
                 "put the whole value into one pair of quotes; inside of '…' a quote is written twice",
             ))
         }
-        ("while parsing a quoted scalar, found unknown escape character", _) => Some(broken(
+        ("while parsing a quoted scalar, found unknown escape character", _) => Some(syntax_error(
             at..at + text[at..].chars().next().map_or(0, char::len_utf8),
             "a backslash in double quotes begins an escape sequence that YAML does not know",
             "use single quotes, or write the backslash twice",
@@ -129,9 +142,9 @@ fn unclosed(text: &str, open: usize) -> Option<SyntaxError> {
         Some(at) if text[at..].starts_with(closing) => None,
         Some(at) => {
             let message = format!("`{}` does not close the `{sign}` before it", &text[at..=at]);
-            Some(broken(at..at + 1, message, format!("write `{closing}`")))
+            Some(syntax_error(at..at + 1, message, format!("write `{closing}`")))
         }
-        None => Some(broken(
+        None => Some(syntax_error(
             open..open + 1,
             format!("this `{sign}` is not closed"),
             format!("write `{closing}` where the {what} ends"),
@@ -171,8 +184,9 @@ fn after_blank(text: &str, at: usize) -> bool {
 
 /// Missing commas between values in brackets.
 fn comma(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
-    let expected = info.contains("',' or")
-        || info == "invalid trailing content after double-quoted scalar" && after_blank(text, at);
+    let follows_quotes =
+        info == "invalid trailing content after double-quoted scalar" && after_blank(text, at);
+    let expected = info.contains("',' or") || follows_quotes;
     if !expected {
         return None;
     }
@@ -181,7 +195,7 @@ fn comma(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
         key_before(&text[..at + usize::from(text[at..].starts_with(':'))]).map_or(0, str::len);
     let at = at - key;
     let word = text[at..].split([',', ' ', ':', ']', '}', '\n', '\r']).next().unwrap_or_default();
-    Some(broken(
+    Some(syntax_error(
         at..at + word.len(),
         "there is no comma before this",
         "write `, ` between two values",
@@ -192,18 +206,18 @@ fn needless_bracket(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     let sign = text[at..].chars().next().filter(|sign| matches!(sign, ']' | '}'))?;
     (info == "misplaced bracket").then(|| {
         let message = format!("this `{sign}` closes nothing");
-        broken(at..at + 1, message, "remove it, or look for the bracket that it should close")
+        syntax_error(at..at + 1, message, "remove it, or look for the bracket that it should close")
     })
 }
 
-/// The lines that say something, from the one at `at` upwards.
-fn said_until(text: &str, at: usize) -> impl Iterator<Item = &str> {
+/// The lines that are neither blank nor comments, from the one at `at` upwards.
+fn content_lines_upwards(text: &str, at: usize) -> impl Iterator<Item = &str> {
     let lines = text[..line_of(text, at).end].lines().rev().map(str::trim);
     lines.filter(|line| !line.is_empty() && !line.starts_with('#'))
 }
 
 /// `tier:high`, which YAML reads as one word that continues in the next line.
-fn joined(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
+fn missing_space(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     let unexpected = [
         "simple key expect",
         "mapping values are not allowed",
@@ -213,18 +227,18 @@ fn joined(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     if !unexpected.iter().any(|known| info.starts_with(known)) {
         return None;
     }
-    // The parser stops there, or at the next line that says something.
-    let said = said_until(text, at).take(2);
-    let (key, value) = said.filter(|line| !line.contains(": ")).find_map(|line| {
+    // The parser stops in the faulty line, or in the next one with content.
+    let lines = content_lines_upwards(text, at).take(2);
+    let (key, value) = lines.filter(|line| !line.contains(": ")).find_map(|line| {
         let (key, value) = line.trim_start_matches("- ").split_once(':')?;
-        let named = key.chars().all(|c| c.is_ascii_alphabetic() || matches!(c, '_' | '-'));
-        let said = !key.is_empty() && !value.is_empty();
-        let joined = named && said && !value.starts_with([' ', '/']);
+        let is_key = key.chars().all(|c| c.is_ascii_alphabetic() || matches!(c, '_' | '-'));
+        let has_both = !key.is_empty() && !value.is_empty();
+        let joined = is_key && has_both && !value.starts_with([' ', '/']);
         joined.then_some((key, value))
     })?;
     let help = format!("write `{key}: {}`", brief(value));
-    let at = place(text, key).start..place(text, value).end;
-    Some(broken(at, "the space after the colon is missing", help))
+    let at = span_of(text, key).start..span_of(text, value).end;
+    Some(syntax_error(at, "the space after the colon is missing", help))
 }
 
 /// A missing colon; the parser stops at the next one, some lines below.
@@ -232,9 +246,9 @@ fn missing_colon(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     if !info.starts_with("simple key expect") {
         return None;
     }
-    let key = said_until(text, at).find(|line| !line.contains(':'))?;
+    let key = content_lines_upwards(text, at).find(|line| !line.contains(':'))?;
     let help = format!("write `{}:`", brief(key));
-    Some(broken(place(text, key), "the colon after this key is missing", help))
+    Some(syntax_error(span_of(text, key), "the colon after this key is missing", help))
 }
 
 fn indent(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
@@ -248,8 +262,8 @@ fn indent(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     let line = text[line_of(text, at)].trim();
     (fits_nothing.contains(&info) && !line.is_empty()).then(|| {
         let key = line.split_once(':').map_or(line, |(key, _)| key);
-        broken(
-            place(text, key),
+        syntax_error(
+            span_of(text, key),
             "the indentation of this line does not fit the lines above",
             "items of one block begin in the same column; look at the indent here and above, \
              and for a `- ` too many or too few",
@@ -262,7 +276,7 @@ pub(super) fn column(text: &str, at: usize) -> usize {
     at - line_of(text, at).start
 }
 
-/// The same, but only for the first text in a line.
+/// The column of `at`, if only spaces precede it in its line.
 pub(super) fn leads_line(text: &str, at: usize) -> Option<usize> {
     let column = column(text, at);
     text[at - column..at].trim_matches(' ').is_empty().then_some(column)
@@ -278,7 +292,7 @@ pub(super) fn key_before(text: &str) -> Option<&str> {
 /// The tab that caused the error, if there is one. The parser stops after the tab, or at the value
 /// before it, some lines above.
 fn tab(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
-    let found = |tab: usize, message: &str, help: &str| broken(tab..tab + 1, message, help);
+    let found = |tab: usize, message: &str, help: &str| syntax_error(tab..tab + 1, message, help);
     let indents = |tab: usize| text[line_of(text, tab).start..tab].trim().is_empty();
     let indented =
         |tab| found(tab, "a tab indents this line, which YAML does not allow", "indent by spaces");
