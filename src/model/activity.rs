@@ -1,4 +1,4 @@
-//! What the service has seen of the load of guests and hosts in its earlier looks.
+//! What the service has seen of the load of guests and hosts in earlier observations.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,8 @@ use jiff::Timestamp;
 
 use super::{HostName, Vmid};
 
-/// It is not stored; the journal has only the beginning and the end of each use.
+/// The load records of guests and hosts. They are kept in memory only; the journal has only the
+/// beginning and the end of each use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GuestActivity {
     /// The guests whose use may matter.
@@ -19,7 +20,7 @@ pub struct GuestActivity {
     pub suspended: BTreeMap<Vmid, Timestamp>,
 }
 
-/// What one look shows of a guest or host.
+/// What one observation shows of a guest or host.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum LoadSample {
     #[default]
@@ -28,7 +29,7 @@ pub enum LoadSample {
     Load,
     /// Certain use: a signal says so.
     Use,
-    /// There are no figures, or they are those of a backup.
+    /// PVE reports no load, or the load is that of a backup.
     Unmeasured,
     /// The first rate of its traffic, or the first value of its signal, is still to come.
     Awaited,
@@ -36,27 +37,27 @@ pub enum LoadSample {
     Unreadable,
 }
 
-/// Load that was seen at every look from `since` on.
+/// Load that was seen in every observation from `since` on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LoadStretch {
     pub since: Timestamp,
-    /// The first look without it.
+    /// The time of the first observation without this load.
     pub until: Option<Timestamp>,
-    /// It is use, and not just a spike.
+    /// The load counts as use, not just as a spike.
     pub is_use: bool,
 }
 
 /// The past load of one guest or host, as far as it still matters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LoadRecord {
-    /// The last look, and what it showed.
+    /// The time of the last observation; `sample` is what it showed.
     pub looked: Timestamp,
     pub sample: LoadSample,
-    /// The first look after the last time that was not measured.
+    /// Since when the load has been measured without a break.
     pub measured_since: Option<Timestamp>,
-    /// Whether the guest was being backed up at the last look.
+    /// Whether the guest was being backed up in the last observation.
     pub is_backed_up: bool,
-    /// The first look after its last backup.
+    /// The time of the first observation after the guest's last backup.
     pub backup_ended: Option<Timestamp>,
     /// The present load, or the last one.
     pub stretch: Option<LoadStretch>,

@@ -32,7 +32,7 @@ pub struct BackupJob {
     /// Whether PVE catches up after boot on runs that were missed while the host was off.
     #[serde(default)]
     pub repeats: bool,
-    /// It names a hook script. One in `/etc/vzdump.conf` is not known.
+    /// The job names a hook script. A script in `/etc/vzdump.conf` cannot be seen.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_script: bool,
 }
@@ -91,7 +91,8 @@ pub struct BackupRun {
     pub stage: BackupStage,
     /// The schedule of its job, if this is the job's next run.
     pub schedule: Option<String>,
-    /// The hosts that it needs nothing of, although they are woken for backups to its storage.
+    /// The hosts that this run does not need, although a policy wakes them for backups to its
+    /// storage.
     pub spares: BTreeSet<HostName>,
 }
 

@@ -160,13 +160,13 @@ impl fmt::Display for RunState {
 
 /// One guest in `/cluster/resources`.
 ///
-/// `host`, `lock` and `tags` are exact. `status` and every figure are up to 10 s old, and up to 5
-/// minutes out of date after a host has died.
+/// `host`, `lock` and `tags` are exact. `status` and all measurements are up to 10 s old, and up to
+/// 5 minutes out of date after a host has died.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ObservedGuest {
     pub kind: GuestKind,
     pub host: HostName,
-    /// PVE drops it 5 minutes after a host went off.
+    /// PVE drops the name 5 minutes after a host went off.
     pub name: Option<String>,
     pub status: RunState,
     pub template: bool,
@@ -187,7 +187,7 @@ pub struct ObservedGuest {
 }
 
 /// What a guest's network cards and disks carry together. PVE only counts the bytes since its
-/// start, so the rate needs two looks.
+/// start, so the rate needs two observations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Traffic {
     pub bytes: u64,
@@ -224,7 +224,8 @@ impl ObservedGuest {
         }
     }
 
-    /// From now on it counts as using its host, and as locked even if PVE has released it already.
+    /// Marks a guest that PVE has stopped and will start again. It then counts as running and as
+    /// locked, even if PVE has released the lock.
     pub fn interrupt(&mut self, cause: Interruption) {
         self.status = RunState::Other(cause.state().to_owned());
         self.lock.get_or_insert_with(|| cause.lock().to_owned());
@@ -443,11 +444,11 @@ impl GuestFacts {
     /// A device whose state PVE cannot save, so that the guest cannot be hibernated. (USB devices
     /// and ports are reattached.)
     pub fn blocks_hibernation(&self) -> Option<&PassthroughDevice> {
-        let anew = |device: &PassthroughDevice| {
+        let is_reattached = |device: &PassthroughDevice| {
             let kind = device.key.trim_end_matches(|c: char| c.is_ascii_digit());
             matches!(kind, "usb" | "serial" | "parallel")
         };
-        self.devices.iter().find(|device| !anew(device))
+        self.devices.iter().find(|device| !is_reattached(device))
     }
 
     /// The size of its local volumes by storage, as far as it is known, that a migration to any of

@@ -12,7 +12,7 @@ use super::{HostName, ObservedGuest, Vmid};
 /// Every guest by its number.
 #[derive(Clone, Debug, Default)]
 pub struct Guests {
-    seen: BTreeMap<Vmid, ObservedGuest>,
+    by_vmid: BTreeMap<Vmid, ObservedGuest>,
     /// The numbers of each host's guests, once a host was asked for; made anew after every change.
     on: OnceLock<BTreeMap<HostName, Vec<Vmid>>>,
 }
@@ -25,25 +25,25 @@ impl Guests {
     ) -> impl Iterator<Item = (&'a Vmid, &'a ObservedGuest)> + use<'a> {
         let sorted = || {
             let mut on: BTreeMap<HostName, Vec<Vmid>> = BTreeMap::new();
-            for (vmid, guest) in &self.seen {
+            for (vmid, guest) in &self.by_vmid {
                 on.entry(guest.host.clone()).or_default().push(*vmid);
             }
             on
         };
         let here = self.on.get_or_init(sorted).get(host);
-        here.into_iter().flatten().filter_map(|vmid| self.seen.get_key_value(vmid))
+        here.into_iter().flatten().filter_map(|vmid| self.by_vmid.get_key_value(vmid))
     }
 }
 
 impl PartialEq for Guests {
     fn eq(&self, other: &Guests) -> bool {
-        self.seen == other.seen
+        self.by_vmid == other.by_vmid
     }
 }
 
 impl<S: Into<BTreeMap<Vmid, ObservedGuest>>> From<S> for Guests {
-    fn from(seen: S) -> Guests {
-        Guests { seen: seen.into(), on: OnceLock::new() }
+    fn from(by_vmid: S) -> Guests {
+        Guests { by_vmid: by_vmid.into(), on: OnceLock::new() }
     }
 }
 
@@ -51,14 +51,14 @@ impl Deref for Guests {
     type Target = BTreeMap<Vmid, ObservedGuest>;
 
     fn deref(&self) -> &BTreeMap<Vmid, ObservedGuest> {
-        &self.seen
+        &self.by_vmid
     }
 }
 
 impl DerefMut for Guests {
     fn deref_mut(&mut self) -> &mut BTreeMap<Vmid, ObservedGuest> {
         self.on = OnceLock::new();
-        &mut self.seen
+        &mut self.by_vmid
     }
 }
 
@@ -67,6 +67,6 @@ impl<'a> IntoIterator for &'a Guests {
     type IntoIter = std::collections::btree_map::Iter<'a, Vmid, ObservedGuest>;
 
     fn into_iter(self) -> Self::IntoIter {
-        self.seen.iter()
+        self.by_vmid.iter()
     }
 }

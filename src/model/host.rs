@@ -87,13 +87,7 @@ impl FromStr for Mac {
     fn from_str(text: &str) -> Result<Mac, String> {
         let parts: Vec<&str> = text.trim().split([':', '-', '.', ' ']).collect();
         let digits: String = match parts.len() {
-            // Some systems omit every leading zero. If only one is missing, a digit was probably
-            // lost.
-            6 if parts.iter().all(|part| part.len() == 2)
-                || !parts
-                    .iter()
-                    .any(|part| part.is_empty() || part.len() == 2 && part.starts_with('0')) =>
-            {
+            6 if is_padded_consistently(&parts) => {
                 parts.iter().map(|part| format!("{part:0>2}")).collect()
             }
             1..=3 if parts.iter().all(|part| part.len() == parts[0].len()) => parts.concat(),
@@ -118,6 +112,16 @@ impl FromStr for Mac {
         }
         Ok(Mac(bytes))
     }
+}
+
+/// Whether the parts of a MAC address have all their leading zeroes, or none. Some systems omit
+/// them all; if only some are missing, a digit was probably lost.
+fn is_padded_consistently(parts: &[&str]) -> bool {
+    if parts.iter().all(|part| part.len() == 2) {
+        return true;
+    }
+    let is_padded = |part: &str| part.len() == 2 && part.starts_with('0');
+    parts.iter().all(|part| !part.is_empty() && !is_padded(part))
 }
 
 impl TryFrom<String> for Mac {
@@ -165,19 +169,19 @@ pub struct WolTarget {
 impl WolTarget {
     /// Identifies all ways of a host. A test wake remains valid while this value stays the same.
     pub fn fingerprint(ways: &[WolTarget]) -> String {
-        let mut print = String::new();
+        let mut fingerprint = String::new();
         for WolTarget { mac, broadcast, interface, password_credential, relay } in ways {
             let broadcast = broadcast.map(|address| address.to_string()).unwrap_or_default();
             let interface = interface.as_deref().unwrap_or_default();
             let password = password_credential.as_deref().unwrap_or_default();
-            print += &format!("{mac}/{broadcast}/{interface}/{password}");
+            fingerprint += &format!("{mac}/{broadcast}/{interface}/{password}");
             // Keeps the value for ways without a relay, so that older test wakes stay valid.
             if let Some(relay) = relay {
-                print += &format!("/{relay}");
+                fingerprint += &format!("/{relay}");
             }
-            print.push(';');
+            fingerprint.push(';');
         }
-        print
+        fingerprint
     }
 }
 
@@ -229,7 +233,7 @@ pub struct ObservedHost {
 }
 
 impl ObservedHost {
-    /// A host with an address, of which PVE reports no figures.
+    /// A host with an address, of which PVE reports no uptime or load.
     pub fn plain(node: &str, member: Option<bool>) -> ObservedHost {
         ObservedHost {
             node: node.into(),

@@ -79,11 +79,11 @@ impl HaStatus {
         &'a self,
         host: &'a HostName,
     ) -> impl Iterator<Item = (&'a str, &'a str)> {
-        self.on(host).filter(move |(_, state)| !self.ignores() && *state != "freeze")
+        self.active_on(host).filter(move |(_, state)| !self.ignores() && *state != "freeze")
     }
 
     /// Services on `host` that are not known to be stopped.
-    fn on<'a>(&'a self, host: &'a HostName) -> impl Iterator<Item = (&'a str, &'a str)> {
+    fn active_on<'a>(&'a self, host: &'a HostName) -> impl Iterator<Item = (&'a str, &'a str)> {
         self.services.iter().filter_map(move |(sid, (on, state))| {
             let stopped = matches!(state.as_str(), "stopped" | "disabled" | "ignored" | "error");
             (on == host && !stopped).then_some((sid.as_str(), state.as_str()))
@@ -116,7 +116,7 @@ impl HaStatus {
         if self.disarmed_mode().is_none() {
             return Vec::new();
         }
-        self.on(host).map(|(sid, _)| sid).collect()
+        self.active_on(host).map(|(sid, _)| sid).collect()
     }
 
     /// Why the HA manager would move a guest away from `host` again. It moves each resource with
@@ -137,15 +137,15 @@ impl HaStatus {
             Some(priority) => Some(i64::from(*priority)),
             None => (!place.strict).then_some(-1),
         };
-        let against = |to| HaMoveBack { place: place.clone(), not_to: host.clone(), to };
+        let move_back = |to| HaMoveBack { place: place.clone(), not_to: host.clone(), to };
         if place.unknown.is_some() {
-            return Some(against(None));
+            return Some(move_back(None));
         }
-        let Some(here) = priority(host) else { return Some(against(None)) };
-        let online = self.hosts.iter().filter(|(_, word)| *word == "online");
+        let Some(here) = priority(host) else { return Some(move_back(None)) };
+        let online = self.hosts.iter().filter(|(_, state)| *state == "online");
         let better = online.filter_map(|(other, _)| Some((priority(other)?, other)));
         let better = better.filter(|(priority, _)| place.failback && *priority > here).max();
-        better.map(|(_, other)| against(Some(other.clone())))
+        better.map(|(_, other)| move_back(Some(other.clone())))
     }
 
     /// Whether the agent holds its watchdog. It does so until ten minutes after its last service

@@ -70,7 +70,7 @@ pub use wake_card::{WakeCard, WolState};
 
 /// Clocks of the hosts and of `spot` may differ by this much.
 pub const CLOCK_SKEW: Duration = Duration::from_secs(90);
-/// The age of PVE's figures at most, while their host reports.
+/// The maximum age of PVE's measurements of a host that is reporting.
 pub const REPORTED_WITHIN: Duration = Duration::from_secs(15);
 
 /// One instant on two clocks.
@@ -414,14 +414,14 @@ pub struct StandaloneHost {
     pub silent_for: Option<Duration>,
 }
 
-/// Everything observed of the cluster in one look.
+/// Everything observed of the cluster at one time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Observation {
     /// Set by the service: only what people ask for is carried out.
     pub is_dry_run: bool,
-    /// When this look began.
+    /// When this observation began.
     pub at: Moment,
-    /// When the turn began; later than `at` if it uses an earlier look that was late.
+    /// When the turn began; later than `at` if it uses an earlier observation that arrived late.
     pub turn_began: Moment,
     pub clock: ClockState,
     /// Set by the service: when the machine that `spot` runs on booted, if that is known.
@@ -439,9 +439,9 @@ pub struct Observation {
     pub config_version: Option<u64>,
     /// Every host that is configured in `spot.yaml` or listed by PVE.
     pub hosts: BTreeMap<HostName, ObservedHost>,
-    /// What these hosts offer to guests.
+    /// What each host offers to guests.
     pub equipment: BTreeMap<HostName, ObservedEquipment>,
-    /// Those of them that are machines beside the cluster.
+    /// The hosts that are machines beside the cluster.
     pub machines: BTreeMap<HostName, MachineInfo>,
     /// The ways of `spot.yaml`, by name.
     pub ways: BTreeMap<String, PowerDeviceInfo>,
@@ -499,8 +499,9 @@ impl Observation {
         match self.clock {
             ClockState::Vouched | ClockState::Synchronised => true,
             ClockState::Unsynchronised => false,
+            ClockState::Unknown if self.standalone.is_some() => !self.clocks.is_empty(),
             // In a cluster, one of the hosts may be this machine.
-            ClockState::Unknown => self.clocks.len() > usize::from(self.standalone.is_none()),
+            ClockState::Unknown => self.clocks.len() > 1,
         }
     }
 
@@ -554,7 +555,7 @@ impl Observation {
     /// until its services have stopped.
     pub fn is_shutting_down(&self, host: &HostName) -> bool {
         let now = self.at.civil;
-        let up_since = self.hosts.get(host).and_then(|look| look.up_since(now));
+        let up_since = self.hosts.get(host).and_then(|observed| observed.up_since(now));
         shutting_down(&self.tasks, host, up_since, now)
     }
 
@@ -573,7 +574,7 @@ impl Observation {
 
     /// Whether PVE lists `host`, or `spot.yaml` names it as a machine.
     pub fn knows(&self, host: &HostName) -> bool {
-        self.is_machine(host) || self.hosts.get(host).is_some_and(|look| look.listed)
+        self.is_machine(host) || self.hosts.get(host).is_some_and(|observed| observed.listed)
     }
 
     /// The reading of the BMC or meter named `way`, if it was read at most `age` ago.
@@ -586,7 +587,7 @@ impl Observation {
 
     /// Whether `host` is a member of the cluster in this view, or a machine that is up.
     pub fn is_member(&self, host: &HostName) -> bool {
-        self.hosts.get(host).is_some_and(|look| look.member == Some(true))
+        self.hosts.get(host).is_some_and(|observed| observed.member == Some(true))
     }
 
     /// The last task that starts a guest or has started it, if it began after `since`.
@@ -602,7 +603,7 @@ impl Observation {
 
     /// Whether `host` is known not to be a member.
     pub fn is_absent(&self, host: &HostName) -> bool {
-        self.hosts.get(host).is_some_and(|look| look.member == Some(false))
+        self.hosts.get(host).is_some_and(|observed| observed.member == Some(false))
     }
 
     /// Whether a storage is active. Until its host's first report PVE has no status of it, so what
@@ -612,7 +613,7 @@ impl Observation {
             return true;
         }
         let host = self.hosts.get(&storage.host);
-        if host.is_some_and(|look| look.reported == ReportedStatus::Online) {
+        if host.is_some_and(|observed| observed.reported == ReportedStatus::Online) {
             return false;
         }
         let is_missing = self.is_member(&storage.host)

@@ -12,7 +12,7 @@ pub const PACKET: &str = "packet";
 pub const OFF_PROVEN_AFTER: Duration = Duration::from_secs(60);
 /// How long a plug stays off in a wake. A power supply notices the loss of its mains by then.
 pub const PLUG_OFF_DURATION: Duration = Duration::from_secs(15);
-/// Whatever draws more is at work, and its plug is never switched off.
+/// A machine that draws more is running, and its plug is never switched off.
 pub const OFF_AT_MOST_MILLIWATTS: u64 = 30_000;
 
 /// What `spot.yaml` says about a machine.
@@ -20,7 +20,7 @@ pub const OFF_AT_MOST_MILLIWATTS: u64 = 30_000;
 pub struct MachineInfo {
     /// Its name or IP address in the network, without a port.
     pub address: String,
-    /// It has a list of its own tasks, as a Proxmox Backup Server does.
+    /// The machine lists its own tasks, as a Proxmox Backup Server does.
     pub lists_tasks: bool,
     /// There is a way to shut it down.
     pub stoppable: bool,
@@ -30,9 +30,9 @@ pub struct MachineInfo {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PowerDeviceInfo {
     pub kind: PowerDeviceKind,
-    /// It can tell that its machine is off.
+    /// The device can tell that its machine is off.
     pub sees_off: bool,
-    /// It may be asked for watts.
+    /// The device may be asked for watts.
     pub measures: bool,
     /// Each reading logs in to a BMC.
     pub asks_bmc: bool,

@@ -110,8 +110,8 @@ pub struct Operation {
     pub wake_rounds: u32,
     #[serde(rename = "last_volley")]
     pub last_wake_round: Option<Timestamp>,
-    /// The fingerprint of the wake settings with which packets were really sent; a test wake proves
-    /// these.
+    /// The fingerprint of the wake settings with which packets were really sent; a successful test
+    /// wake is valid for these settings.
     #[serde(default)]
     #[serde(rename = "print")]
     pub fingerprint: Option<String>,

@@ -170,11 +170,11 @@ pub fn tally(
         })
         .min()
         .unwrap_or(0);
-    let shows = |view: &Evidence| view.quorum.max(counted_by_heads(view));
+    let quorum_of = |view: &Evidence| view.quorum.max(quorum_despite_options(view));
     // If no host remains, use the quorum that the stopping hosts report, at least 1, so that 0
     // votes never suffice.
-    let highest = views().map(|view| shows(view)).max();
-    let needed = highest.or_else(|| evidence.values().map(|view| shows(view).max(1)).max());
+    let highest = views().map(|view| quorum_of(view)).max();
+    let needed = highest.or_else(|| evidence.values().map(|view| quorum_of(view).max(1)).max());
     let needed = needed.unwrap_or(u32::MAX);
     let (credit, no_credit_because) =
         match device_credit(evidence, &survivors, server_lost, others_left_in_order) {
@@ -192,14 +192,14 @@ pub fn tally(
 /// last_man_standing and allow_downscale set the expected votes to the number of *members*. That
 /// exceeds their votes if some have none: with votes 1/0/0 the single vote is a majority, but the
 /// quorum is 2.
-fn counted_by_heads(view: &Evidence) -> u32 {
+fn quorum_despite_options(view: &Evidence) -> u32 {
     let both = if view.flags.contains("2Node") { view.expected / 2 + 1 } else { 0 };
-    both.max(expected_by_heads(view).map_or(0, |heads| heads / 2 + 1))
+    both.max(expected_by_member_count(view).map_or(0, |heads| heads / 2 + 1))
 }
 
 /// The value to which last_man_standing and allow_downscale lower the expected votes; `None`
 /// without them.
-fn expected_by_heads(view: &Evidence) -> Option<u32> {
+fn expected_by_member_count(view: &Evidence) -> Option<u32> {
     let by_heads = ["LastManStanding", "AllowDownscale"];
     let heads = u32::try_from(view.members.len()).unwrap_or(u32::MAX);
     by_heads.iter().any(|flag| view.flags.contains(*flag)).then_some(heads)
@@ -236,10 +236,10 @@ fn device_credit(
         }
         // Only each host's own row is reliable: it must say alive and voting, and the vote must be
         // cast for that host.
-        let own = view.members.get(*host).and_then(|m| m.device.as_deref()).unwrap_or("");
-        let mut words = own.split(',');
+        let flags = view.members.get(*host).and_then(|m| m.device.as_deref()).unwrap_or("");
+        let mut words = flags.split(',');
         if words.next() != Some("A") || words.next() != Some("V") {
-            let shown = if own.is_empty() { "nothing" } else { own };
+            let shown = if flags.is_empty() { "nothing" } else { flags };
             return Err(no_credit(format!(
                 "{host} shows its QDevice as {shown}, not as alive and voting"
             )));

@@ -115,7 +115,8 @@ impl Role {
     }
 }
 
-/// Whether a privilege allows only to look. PVE names all of those alike.
+/// Whether a privilege allows only reading. In PVE the names of all such privileges end in
+/// `.Audit`.
 pub fn is_read_only(privilege: &str) -> bool {
     privilege.ends_with(".Audit")
 }
@@ -160,8 +161,8 @@ impl RightsScope {
     /// Every missing privilege, by path.
     pub fn missing(&self, permissions: &Permissions) -> Vec<MissingPrivilege> {
         let mut missing: BTreeMap<(String, &'static str), MissingPrivilege> = BTreeMap::new();
-        let mut need = |path: String, role: &'static Role, at: usize| {
-            let (privilege, what_for) = role.privileges[at];
+        let mut need = |path: String, role: &'static Role, index: usize| {
+            let (privilege, what_for) = role.privileges[index];
             if !permissions.allow(&path, privilege) {
                 // With hibernation two roles contain it; the first is the smaller one.
                 let entry = MissingPrivilege { path: path.clone(), privilege, what_for, role };
@@ -169,28 +170,28 @@ impl RightsScope {
             }
         };
         for (path, role) in self.grants() {
-            for (at, (privilege, _)) in role.privileges.iter().enumerate() {
+            for (index, (privilege, _)) in role.privileges.iter().enumerate() {
                 let top = match (role.on, *privilege) {
                     (GrantScope::Everything, "Datastore.Audit") => "/storage",
                     (GrantScope::Everything, "Pool.Audit") => "/pool",
                     (GrantScope::Guests, _) => "/vms",
                     (GrantScope::Everything, _) => {
-                        need(path.clone(), role, at);
+                        need(path.clone(), role, index);
                         for node in &self.always_on {
-                            need(format!("/nodes/{node}"), role, at);
+                            need(format!("/nodes/{node}"), role, index);
                         }
                         continue;
                     }
                     (GrantScope::Sleepers, _) => {
-                        need(path.clone(), role, at);
+                        need(path.clone(), role, index);
                         continue;
                     }
                     // One of the storages is enough, and write access includes seeing it.
                     (GrantScope::States, _) => continue,
                 };
-                need(top.into(), role, at);
+                need(top.into(), role, index);
                 for deeper in deeper_paths(permissions, top, privilege) {
-                    need(deeper, role, at);
+                    need(deeper, role, index);
                 }
             }
         }
@@ -224,7 +225,7 @@ pub struct MissingPrivilege {
 impl MissingPrivilege {
     /// The commands that grant it to `token` (`user@realm!name`).
     pub fn grant(&self, token: &str) -> String {
-        granted(self.role, token, &self.path, self.privilege)
+        grant_commands(self.role, token, &self.path, self.privilege)
     }
 }
 
@@ -233,7 +234,7 @@ impl MissingPrivilege {
 /// The entry is made on that very path. There it adds to existing entries, whereas an entry further
 /// up would not apply to the path.
 pub fn grant(token: &str, path: &str, privilege: &str) -> String {
-    granted(Role::of(path, privilege), token, path, privilege)
+    grant_commands(Role::of(path, privilege), token, path, privilege)
 }
 
 /// The paths below `top` at which `privilege` must be checked as well, because an entry on a deeper
@@ -246,9 +247,10 @@ fn deeper_paths(permissions: &Permissions, top: &str, privilege: &str) -> Vec<St
     permissions.by_path.keys().filter(inside).cloned().collect()
 }
 
-/// Creates the role if it does not exist, because the owner may have defined other roles. The user
-/// gets it as well: a token never has more privileges than its user.
-fn granted(role: &Role, token: &str, path: &str, privilege: &str) -> String {
+/// The commands that grant a role. They create the role if it does not exist, because the owner may
+/// have defined other roles. The user gets it as well: a token never has more privileges than its
+/// user.
+fn grant_commands(role: &Role, token: &str, path: &str, privilege: &str) -> String {
     let name = role.name;
     let list = role.list();
     let user = token.split_once('!').map_or(token, |(user, _)| user);
@@ -298,7 +300,7 @@ mod tests {
             for (privilege, _) in role.privileges {
                 let less = shown(&home, Some((&path, privilege)));
                 let missing = home.missing(&less);
-                let named = missing.iter().any(|one| one.privilege == *privilege);
+                let named = missing.iter().any(|missing| missing.privilege == *privilege);
                 assert!(named, "{path} {privilege}: {missing:?}");
             }
         }
@@ -356,7 +358,10 @@ mod tests {
         permissions.by_path.insert("/vms/301".into(), [("VM.Audit".into(), true)].into());
         let paths = |permissions: &Permissions| -> Vec<String> {
             let missing = home().missing(permissions).into_iter();
-            missing.filter(|one| one.privilege == "VM.Migrate").map(|one| one.path).collect()
+            missing
+                .filter(|missing| missing.privilege == "VM.Migrate")
+                .map(|missing| missing.path)
+                .collect()
         };
         assert_eq!(paths(&permissions), ["/vms/301"], "an entry of its own takes it away");
         permissions.by_path.get_mut("/vms").unwrap().remove("VM.Migrate");

@@ -63,9 +63,9 @@ pub struct Period {
 /// A time in which a UPS said that it was on battery.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct BatteryTime {
-    /// `None` if it said so at its first reading.
+    /// `None` if the UPS was on battery at its first reading.
     pub from: Option<Timestamp>,
-    /// `None` until it says something else.
+    /// `None` while the UPS is still on battery.
     pub until: Option<Timestamp>,
 }
 
@@ -81,7 +81,7 @@ pub struct Signal {
     pub list: Vec<Period>,
     /// When the list was read, and why the last read since then failed.
     pub listed: Option<(Timestamp, Option<String>)>,
-    /// It is read from a UPS.
+    /// The signal is read from a UPS.
     pub ups: bool,
     /// The latest times in which its value was "on battery", the newest last.
     pub battery_times: Vec<BatteryTime>,
@@ -92,6 +92,8 @@ pub struct Signal {
 impl Signal {
     pub fn take(&mut self, reading: SignalReading<impl Into<SignalValues>>) {
         let at = reading.at;
+        // First apply the old list up to now, so that its last value is recorded before the reading
+        // replaces it. The second call, below, applies the new list.
         self.advance(at);
         match (reading.value.map(Into::into), &mut self.listed) {
             (Ok(SignalValues::One(value)), _) => {
@@ -102,7 +104,9 @@ impl Signal {
             (Ok(SignalValues::List(list)), _) => {
                 let begins = list.first().map_or(Timestamp::MAX, |first| first.from);
                 self.list.retain(|old| old.from < begins && old.until > at - PAST_KEPT);
-                self.list.iter_mut().for_each(|old| old.until = old.until.min(begins));
+                for old in &mut self.list {
+                    old.until = old.until.min(begins);
+                }
                 self.list.extend(list);
                 self.listed = Some((at, None));
             }
@@ -123,7 +127,8 @@ impl Signal {
                 let why = failed.unwrap_or_else(|| "its list has no value for this time".into());
                 self.fail(why, ended.until.max(read));
             }
-            // A forecast of the sun begins at sunrise.
+            // The list has not begun yet. That is no fault: a solar forecast, for example, begins
+            // at sunrise.
             None => self.fault = None,
         }
     }
@@ -138,7 +143,9 @@ impl Signal {
         // The value before the first reading is unknown.
         let last = self.last.replace((value.clone(), read));
         let last = last.map_or_else(String::new, |(last, _)| last);
-        self.before.extend((last != value).then_some((last, since)));
+        if last != value {
+            self.before.insert(last, since);
+        }
         self.before.retain(|_, until| *until + SIGNAL_COUNTS_ON.max(self.delay) >= since);
         self.fault = None;
     }

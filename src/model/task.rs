@@ -73,7 +73,8 @@ impl ObservedTask {
         self.kind == TaskKind::Migrate
     }
 
-    /// Whether it is a backup that may cover `guest`. One of several guests names none of them.
+    /// Whether it is a backup that may cover `guest`. The task of a backup of several guests names
+    /// none of them.
     pub fn may_back_up(&self, guest: Vmid) -> bool {
         self.kind == TaskKind::Backup && self.guest.is_none_or(|only| only == guest)
     }
@@ -135,7 +136,7 @@ pub fn shutdown_began(
         .filter(|task| up_since.is_none_or(|since| task.started >= since))
         .map(|task| task.started)
         .max()?;
-    let part_of_it = |task: &ObservedTask| match task.kind {
+    let is_part_of_shutdown = |task: &ObservedTask| match task.kind {
         TaskKind::StopAll | TaskKind::Stop => true,
         TaskKind::Migrate => {
             task.starter != TaskStarter::Program && task.starter != TaskStarter::Us
@@ -152,9 +153,10 @@ pub fn shutdown_began(
     };
     // A bulk shutdown from the web interface looks the same, but other tasks follow it.
     let since = || on_host().filter(|task| task.started >= stopall);
-    let went_on = since().any(|task| task.started > stopall && !part_of_it(task));
+    let other_work_followed =
+        since().any(|task| task.started > stopall && !is_part_of_shutdown(task));
     let last_sign = since()
         .map(|task| if task.running() { now } else { task.ended_at.unwrap_or(task.started) });
     let lately = last_sign.max().is_some_and(|last| now.duration_since(last) <= age);
-    (!went_on && lately).then_some(stopall)
+    (!other_work_followed && lately).then_some(stopall)
 }

@@ -10,13 +10,13 @@ use super::{Answer, HostName, Mac, Observation, Question};
 pub enum WolState {
     /// No physical card has a MAC address of the policy.
     Missing,
-    /// It has no link, so no packet reaches it.
+    /// The card has no link, so no packet reaches it.
     Unplugged,
     /// `ethtool` describes the card, but has no line about Wake-on-LAN.
     Unshown,
     /// Its driver offers no wake by a magic packet.
     Unsupported,
-    /// It supports magic packets, but is not set to wake on them.
+    /// The card supports magic packets, but is not set to wake on them.
     Disarmed,
     /// The host's report has no output of `ethtool`, as before PVE 9.2.7.
     #[default]
@@ -33,7 +33,7 @@ pub struct WakeCard {
     pub wol: WolState,
     /// Ordinary traffic or a change of the link wakes its host too.
     pub wakes_on_traffic: bool,
-    /// It is part of a bridge or bond, which brings it up at each boot.
+    /// The card is part of a bridge or bond, which brings it up at each boot.
     pub is_port: bool,
 }
 

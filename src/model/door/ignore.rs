@@ -126,7 +126,7 @@ mod tests {
     fn a_path_matches_whole_unless_it_ends_in_a_star() {
         let paths = ["/", "/health", "/api/*"].map(str::to_owned).into();
         let ignored = Ignored { paths, ..Ignored::default() };
-        assert!(["/", "/health?full=1", "/api/tags"].iter().all(|it| ignored.has_path(it)));
-        assert!(!["/chat", "/healthy", "/api", ""].iter().any(|it| ignored.has_path(it)));
+        assert!(["/", "/health?full=1", "/api/tags"].iter().all(|path| ignored.has_path(path)));
+        assert!(!["/chat", "/healthy", "/api", ""].iter().any(|path| ignored.has_path(path)));
     }
 }

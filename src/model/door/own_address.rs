@@ -75,10 +75,10 @@ impl fmt::Display for PortRange {
 /// because it sends them for the clients behind it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Gateway {
-    /// The routers that the machine of `spot` uses wake nothing.
+    /// Requests from the routers of the machine that `spot` runs on wake nothing.
     #[default]
     Ignored,
-    /// The same, and the guest's network has this one.
+    /// Like `Ignored`, and also for this router of the guest's network.
     IgnoredAt(Ipv4Addr),
     Wakes,
 }
@@ -117,14 +117,14 @@ pub struct Sleeper {
 /// What the listener may do at the address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Duty {
-    /// It answers nothing, because the door may start nothing.
+    /// The listener answers nothing, because the door may start nothing.
     Silent,
     /// The guest is off.
     Proxy,
     /// The guest is off, and is being started.
     ProxyWhileStarting,
-    /// The guest runs or may run, but its network may not be up yet. The listener goes on if it
-    /// stands in already, and does not begin.
+    /// The guest runs or may run, but its network may not be up yet. A listener that already
+    /// answers for the guest continues; no other begins to.
     Finish,
 }
 
@@ -135,7 +135,7 @@ pub struct ArpProxyOrder {
     pub sleeper: Sleeper,
     pub ports: Vec<PortRange>,
     pub gateway: Gateway,
-    /// With the hosts of the cluster.
+    /// The door's ignored clients, and the hosts of the cluster.
     pub ignored: Ignored,
     /// Clients whose requests wake nothing at present, so that they need no turn.
     pub reconnecting: BTreeSet<IpAddr>,

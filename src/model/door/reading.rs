@@ -94,8 +94,8 @@ pub fn own_address<'n>(
         parsed(reader, &at, "write `ignore`, `wakes` or the IPv4 address of the router", gateway)
     });
     let gateway = gateway.unwrap_or_default();
-    let own = OwnAddress { address, mac, ports, gateway, api_addresses: Vec::new() };
-    (reader.errors() == errors).then_some(Some(own))
+    let settings = OwnAddress { address, mac, ports, gateway, api_addresses: Vec::new() };
+    (reader.errors() == errors).then_some(Some(settings))
 }
 
 fn ports(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<Vec<PortRange>> {

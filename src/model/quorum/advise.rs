@@ -23,8 +23,9 @@ use crate::HostName;
 #[cfg(test)]
 mod tests;
 
-/// Up to this number of hosts, more than the most likely votes are tried.
-const MOST_PAIRED: usize = 8;
+/// Up to this number of hosts the search is wider: it changes the votes of pairs of hosts, and
+/// takes the vote from each host alone.
+const SMALL_CLUSTER: usize = 8;
 
 /// The cluster that the recommendation is for.
 #[derive(Clone, Debug)]
@@ -139,8 +140,8 @@ pub struct Advice {
 
 /// The cluster as it is judged: without `two_node`, with which both parts of a split go on. The
 /// gate never relies on it either, and no recommended file has it.
-fn without_two_node(home: &AdviceInput) -> AdviceInput {
-    let mut sound = home.clone();
+fn without_two_node(input: &AdviceInput) -> AdviceInput {
+    let mut sound = input.clone();
     sound.conf.quorum.two_node = None;
     sound
 }
@@ -152,48 +153,48 @@ fn stray_two_node(conf: &Conf) -> bool {
 }
 
 pub fn advise(given: &AdviceInput) -> Advice {
-    let home = &without_two_node(given);
+    let input = &without_two_node(given);
     let smallest = |set: &&BTreeSet<HostName>| {
-        !home.awake.iter().any(|other| other.is_subset(set) && other != *set)
+        !input.awake.iter().any(|other| other.is_subset(set) && other != *set)
     };
-    let awake: Vec<BTreeSet<HostName>> = home.awake.iter().filter(smallest).cloned().collect();
+    let awake: Vec<BTreeSet<HostName>> = input.awake.iter().filter(smallest).cloned().collect();
     let failing = |spare| -> Vec<_> {
-        awake.iter().filter(|set| !keeps(&home.conf, set, spare)).cloned().collect()
+        awake.iter().filter(|set| !keeps_quorum(&input.conf, set, spare)).cloned().collect()
     };
-    let remedy = |spare| match more_robust(home, &awake, spare, remedy(home, &awake, spare)) {
+    let remedy = |spare| match more_robust(input, &awake, spare, remedy(input, &awake, spare)) {
         Remedy::Nothing if stray_two_node(&given.conf) => Remedy::Change(Box::new(Change {
             votes: BTreeMap::new(),
             device: None,
             sentence: "no `two_node`, which is for two hosts; the votes stay as they are"
                 .to_owned(),
             cost: None,
-            conf: home.conf.clone(),
+            conf: input.conf.clone(),
         })),
         found => found,
     };
     let without_spare = remedy(0);
-    let with_spare = match home.spare {
+    let with_spare = match input.spare {
         0 => without_spare.clone(),
         spare => remedy(spare),
     };
-    let other = other_way(home, &awake, &with_spare);
-    let mut warnings = warnings(&given.conf, home);
+    let other = other_way(input, &awake, &with_spare);
+    let mut warnings = warnings(&given.conf, input);
     if let Remedy::Change(change) = &with_spare {
-        for warning in self::warnings(&change.conf, home) {
+        for warning in self::warnings(&change.conf, input) {
             if !warnings.contains(&warning) {
                 warnings.push(warning);
             }
         }
     }
-    if home.shared_storage && home.conf.device.is_none() && !failing(home.spare).is_empty() {
-        let needed = u32::try_from(home.conf.nodes.len() / 2 + 1).unwrap_or(u32::MAX);
-        let needed = needed.saturating_add(home.spare);
+    if input.shared_storage && input.conf.device.is_none() && !failing(input.spare).is_empty() {
+        let needed = u32::try_from(input.conf.nodes.len() / 2 + 1).unwrap_or(u32::MAX);
+        let needed = needed.saturating_add(input.spare);
         let (code, sentence, remedy) = row!(QUORUM, "even-votes-only", needed);
         warnings.push(Warning { code, sentence: format!("{sentence}; {remedy}") });
     }
     Advice {
         failing: failing(0),
-        failing_with_spare: failing(home.spare),
+        failing_with_spare: failing(input.spare),
         awake,
         without_spare,
         with_spare,
@@ -203,7 +204,7 @@ pub fn advise(given: &AdviceInput) -> Advice {
 }
 
 /// Whether these hosts stay quorate, with `spare`, when all the others go off.
-fn keeps(conf: &Conf, awake: &BTreeSet<HostName>, spare: u32) -> bool {
+fn keeps_quorum(conf: &Conf, awake: &BTreeSet<HostName>, spare: u32) -> bool {
     let ids = |hosts: &dyn Fn(&HostName) -> bool| -> BTreeSet<NodeId> {
         conf.nodes.iter().filter(|(_, node)| hosts(&node.name)).map(|(id, _)| *id).collect()
     };
@@ -217,10 +218,10 @@ fn keeps(conf: &Conf, awake: &BTreeSet<HostName>, spare: u32) -> bool {
         })
 }
 
-fn remedy(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Remedy {
-    let conf = &home.conf;
-    let all = |conf: &Conf| awake.iter().all(|set| keeps(conf, set, spare));
-    if all(conf) {
+fn remedy(input: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Remedy {
+    let conf = &input.conf;
+    let is_enough = |conf: &Conf| awake.iter().all(|set| keeps_quorum(conf, set, spare));
+    if is_enough(conf) {
         return Remedy::Nothing;
     }
     if awake.iter().any(BTreeSet::is_empty) {
@@ -230,16 +231,16 @@ fn remedy(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Remed
                 .to_owned(),
         );
     }
-    let even = with_device(conf, Algorithm::Ffsplit);
-    if conf.nodes.len().is_multiple_of(2) && all(&even.conf) {
-        return Remedy::Change(even.into());
+    let ffsplit = with_device(conf, Algorithm::Ffsplit);
+    if conf.nodes.len().is_multiple_of(2) && is_enough(&ffsplit.conf) {
+        return Remedy::Change(ffsplit.into());
     }
-    if let Some(change) = by_votes(home, awake, spare).filter(|change| all(&change.conf)) {
+    if let Some(change) = by_votes(input, awake, spare).filter(|change| is_enough(&change.conf)) {
         return Remedy::Change(change.into());
     }
-    let last = with_device(conf, Algorithm::Lms);
-    if all(&last.conf) {
-        return Remedy::Change(last.into());
+    let lms = with_device(conf, Algorithm::Lms);
+    if is_enough(&lms.conf) {
+        return Remedy::Change(lms.into());
     }
     Remedy::Impossible(format!(
         "no choice of votes or QDevice always leaves {} to spare. Keep more hosts on, or \
@@ -251,32 +252,35 @@ fn remedy(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Remed
 /// The remedy found, unless it is better to give hosts that are sometimes off no vote. That is the
 /// case if the cluster then survives more failures and none becomes critical that was not before.
 fn more_robust(
-    home: &AdviceInput,
+    input: &AdviceInput,
     awake: &[BTreeSet<HostName>],
     spare: u32,
     found: Remedy,
 ) -> Remedy {
-    let conf = &home.conf;
+    let conf = &input.conf;
     let fatal = match &found {
-        Remedy::Nothing => fatal(conf, home),
-        Remedy::Change(change) => fatal(&change.conf, home),
+        Remedy::Nothing => fatal_failures(conf, input),
+        Remedy::Change(change) => fatal_failures(&change.conf, input),
         Remedy::Impossible(_) => return found,
     };
-    if conf.device.is_some() || home.shared_storage || fatal.is_empty() {
+    if conf.device.is_some() || input.shared_storage || fatal.is_empty() {
         return found;
     }
     let sleeps = |id: &&NodeId| !awake.iter().all(|set| set.contains(&conf.nodes[*id].name));
     let sleepers: Vec<NodeId> = conf.nodes.keys().filter(sleeps).copied().collect();
-    let singly = if conf.nodes.len() <= MOST_PAIRED { sleepers.as_slice() } else { &[] };
-    let some = singly.iter().map(|id| vec![*id]).chain([sleepers.clone()]);
-    let tried = some.filter_map(|silent| {
+    let singly = if conf.nodes.len() <= SMALL_CLUSTER { sleepers.as_slice() } else { &[] };
+    let candidates = singly.iter().map(|id| vec![*id]).chain([sleepers.clone()]);
+    let tried = candidates.filter_map(|voteless| {
         let mut changed = conf.clone();
         changed.quorum.expected_votes = None;
-        let silenced = changed.nodes.iter_mut().filter(|(id, _)| silent.contains(id));
-        silenced.for_each(|(_, node)| node.votes = 0);
-        let left = self::fatal(&changed, home);
+        for (id, node) in &mut changed.nodes {
+            if voteless.contains(id) {
+                node.votes = 0;
+            }
+        }
+        let left = fatal_failures(&changed, input);
         let better = left.is_subset(&fatal) && left != fatal;
-        let keeps = better && awake.iter().all(|set| keeps(&changed, set, spare));
+        let keeps = better && awake.iter().all(|set| keeps_quorum(&changed, set, spare));
         keeps.then_some((left.len(), changed))
     });
     let Some((left, changed)) = tried.min_by_key(|(left, _)| *left) else { return found };
@@ -293,13 +297,13 @@ fn more_robust(
 }
 
 /// Hosts whose failure would end the quorum of the others, each with the set of hosts that were on.
-fn fatal(conf: &Conf, home: &AdviceInput) -> BTreeSet<(BTreeSet<HostName>, NodeId)> {
+fn fatal_failures(conf: &Conf, input: &AdviceInput) -> BTreeSet<(BTreeSet<HostName>, NodeId)> {
     let all: BTreeSet<HostName> = conf.nodes.values().map(|node| node.name.clone()).collect();
     let ids = |set: &BTreeSet<HostName>| -> BTreeSet<NodeId> {
         conf.nodes.iter().filter(|(_, node)| set.contains(&node.name)).map(|(id, _)| *id).collect()
     };
     let mut fatal = BTreeSet::new();
-    for set in home.awake.iter().chain([&all]) {
+    for set in input.awake.iter().chain([&all]) {
         for id in ids(set) {
             let mut model = Model::new(conf.clone());
             model.set_up(&ids(&all));
@@ -376,8 +380,9 @@ fn search_votes(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Option
     let enough = |votes: &[u32]| {
         let all: u32 = votes.iter().sum();
         masks.iter().all(|mask| {
-            let mine: u32 = votes.iter().zip(mask).filter(|(_, on)| **on).map(|(v, _)| v).sum();
-            u64::from(mine) >= u64::from(all / 2 + 1) + u64::from(spare)
+            let awake_votes: u32 =
+                votes.iter().zip(mask).filter(|(_, on)| **on).map(|(v, _)| v).sum();
+            u64::from(awake_votes) >= u64::from(all / 2 + 1) + u64::from(spare)
         })
     };
     let most = base.iter().sum::<u32>().saturating_add(2).saturating_add(spare.saturating_mul(2));
@@ -396,7 +401,7 @@ fn search_votes(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Option
             consider(&tried, &mut best);
         }
     }
-    if best.is_none() && base.len() <= MOST_PAIRED {
+    if best.is_none() && base.len() <= SMALL_CLUSTER {
         for first in 0..base.len() {
             for second in first + 1..base.len() {
                 let mut tried = base.clone();
@@ -424,9 +429,9 @@ fn search_votes(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Option
 }
 
 /// Changes the votes of as few hosts as possible, with the smallest sum; without a QDevice.
-fn by_votes(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Option<Change> {
-    let conf = &home.conf;
-    if conf.device.is_some() || home.shared_storage {
+fn by_votes(input: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Option<Change> {
+    let conf = &input.conf;
+    if conf.device.is_some() || input.shared_storage {
         return None;
     }
     let found = search_votes(conf, awake, spare)?;
@@ -454,26 +459,27 @@ const MOST_TRIED_PAIRED: u32 = 24;
 
 /// The alternative: a QDevice instead of uneven votes, with its cost, or votes instead of a
 /// QDevice.
-fn other_way(home: &AdviceInput, awake: &[BTreeSet<HostName>], chosen: &Remedy) -> Option<Change> {
-    let conf = &home.conf;
-    let spare = home.spare;
+fn other_way(input: &AdviceInput, awake: &[BTreeSet<HostName>], chosen: &Remedy) -> Option<Change> {
+    let conf = &input.conf;
+    let spare = input.spare;
     let uneven = |conf: &Conf| conf.nodes.values().any(|node| node.votes != 1);
-    let all = |change: &Change| awake.iter().all(|set| keeps(&change.conf, set, spare));
+    let is_enough =
+        |change: &Change| awake.iter().all(|set| keeps_quorum(&change.conf, set, spare));
     let device = || {
         let algorithm =
             if conf.nodes.len().is_multiple_of(2) { Algorithm::Ffsplit } else { Algorithm::Lms };
-        Some(with_device(conf, algorithm)).filter(all)
+        Some(with_device(conf, algorithm)).filter(is_enough)
     };
     match chosen {
         Remedy::Nothing if conf.device.is_none() && uneven(conf) => device(),
         Remedy::Change(change) if change.device.is_none() => device(),
-        Remedy::Change(_) => by_votes(home, awake, spare).filter(all),
+        Remedy::Change(_) => by_votes(input, awake, spare).filter(is_enough),
         Remedy::Nothing | Remedy::Impossible(_) => None,
     }
 }
 
 /// Risks of this file.
-fn warnings(conf: &Conf, home: &AdviceInput) -> Vec<Warning> {
+fn warnings(conf: &Conf, input: &AdviceInput) -> Vec<Warning> {
     let mut found = Vec::new();
     let mut warn = |(code, sentence, remedy)| {
         found.push(Warning { code, sentence: format!("{sentence}; {remedy}") });
@@ -481,7 +487,7 @@ fn warnings(conf: &Conf, home: &AdviceInput) -> Vec<Warning> {
     let uneven = conf.nodes.values().any(|node| node.votes != 1);
     let hosts = conf.nodes.len();
     // A host without a vote never continues alone.
-    if conf.nodes.values().any(|node| node.votes > 1) && home.shared_storage {
+    if conf.nodes.values().any(|node| node.votes > 1) && input.shared_storage {
         warn(row!(QUORUM, "uneven-votes-shared-storage"));
     }
     if let Some(device) = &conf.device {
@@ -493,9 +499,9 @@ fn warnings(conf: &Conf, home: &AdviceInput) -> Vec<Warning> {
         if device.votes.is_none() {
             warn(row!(QUORUM, "device-votes-unset"));
         }
-        if let Some(place) = &home.server_inside {
+        if let Some(place) = &input.server_inside {
             warn(row!(QUORUM, "qnetd-inside", place));
-        } else if let Some(server) = &home.server {
+        } else if let Some(server) = &input.server {
             warn(row!(QUORUM, "qnetd-unseen", server));
         }
     }

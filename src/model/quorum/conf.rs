@@ -151,6 +151,9 @@ impl Conf {
     pub fn device_conflict(&self, in_force: &ActiveOptions) -> Option<String> {
         let device = self.device.as_ref()?;
         let expected = self.quorum.expected_votes.unwrap_or(0);
+        let leaves_too_few = |device_votes: u32| {
+            device_votes > 0 && i64::from(expected) - i64::from(device_votes) < LEAST_WITHOUT_DEVICE
+        };
         let text = if in_force.last_man_standing {
             "a quorum device does not go with last_man_standing"
         } else if in_force.tie_breaker {
@@ -161,11 +164,7 @@ impl Conf {
             "the quorum device's votes must be written out where expected_votes is set"
         } else if device.votes.is_none() && !self.one_each_on_average() {
             "the quorum device's votes must be written out where not every node has one vote"
-        } else if expected > 0
-            && device.votes.is_some_and(|votes| {
-                votes > 0 && i64::from(expected) - i64::from(votes) < LEAST_WITHOUT_DEVICE
-            })
-        {
+        } else if expected > 0 && device.votes.is_some_and(leaves_too_few) {
             "the quorum device has too many votes, or expected_votes is too low"
         } else {
             return None;

@@ -77,7 +77,7 @@ impl Server {
         match algorithm {
             Algorithm::Ffsplit => {
                 if std::mem::take(&mut self.stale) {
-                    self.chosen = self.half(nodes);
+                    self.chosen = self.ffsplit_winner(nodes);
                 }
                 let chosen = self.chosen.as_ref();
                 let votes = |id: &NodeId| (*id, chosen.is_some_and(|ring| ring.contains(id)));
@@ -86,7 +86,7 @@ impl Server {
             Algorithm::Lms => {
                 let mut answers = BTreeMap::new();
                 for id in asking {
-                    if let Some(vote) = self.last_man(*id) {
+                    if let Some(vote) = self.lms_vote(*id) {
                         answers.insert(*id, vote);
                     }
                 }
@@ -97,7 +97,7 @@ impl Server {
 
     /// ffsplit: a part with more than half of the configured hosts. Between two halves, the one
     /// with more connected daemons wins, then the one with the lowest configured ID.
-    fn half(&self, nodes: &BTreeSet<NodeId>) -> Option<BTreeSet<NodeId>> {
+    fn ffsplit_winner(&self, nodes: &BTreeSet<NodeId>) -> Option<BTreeSet<NodeId>> {
         let counts = |id: &&NodeId| self.clients.contains_key(id) || self.gone == Some(**id);
         let connected = |ring: &BTreeSet<NodeId>| ring.iter().filter(counts).count();
         let preferred = nodes.first()?;
@@ -108,7 +108,8 @@ impl Server {
                 std::cmp::Ordering::Greater => true,
                 std::cmp::Ordering::Equal => {
                     let other = best.map_or(0, connected);
-                    connected(ring) > other || connected(ring) == other && ring.contains(preferred)
+                    let wins_tie = connected(ring) == other && ring.contains(preferred);
+                    connected(ring) > other || wins_tie
                 }
             };
             if better {
@@ -120,7 +121,7 @@ impl Server {
 
     /// lms: the ring with the most connected daemons, then the one with the lowest ID. A new daemon
     /// gets no answer while another ring has the vote.
-    fn last_man(&mut self, id: NodeId) -> Option<bool> {
+    fn lms_vote(&mut self, id: NodeId) -> Option<bool> {
         let us = self.clients.get(&id)?.clone();
         let mut sizes: BTreeMap<&BTreeSet<NodeId>, usize> = BTreeMap::new();
         for client in self.clients.values() {

@@ -28,11 +28,11 @@ pub struct ChangedFile {
 /// the quorum section. `Err` names what the file lacks.
 pub fn change(text: &str, from: &Conf, to: &Conf) -> Result<ChangedFile, String> {
     let lines = lines(text, from, to)?;
-    let stands = |line: &Line| match line {
+    let in_new_file = |line: &Line| match line {
         Line::Kept(text) | Line::New(text) => Some(format!("{text}\n")),
         Line::Gone(_) => None,
     };
-    Ok(ChangedFile { diff: unified(&lines), text: lines.iter().filter_map(stands).collect() })
+    Ok(ChangedFile { diff: unified(&lines), text: lines.iter().filter_map(in_new_file).collect() })
 }
 
 fn lines(text: &str, from: &Conf, to: &Conf) -> Result<Vec<Line>, String> {
@@ -53,7 +53,7 @@ fn lines(text: &str, from: &Conf, to: &Conf) -> Result<Vec<Line>, String> {
             edit.remove(&sections, key)?;
         }
     }
-    Ok(edit.done())
+    Ok(edit.into_lines())
 }
 
 /// `totem { … }` with its range of lines, including the braces.
@@ -202,7 +202,7 @@ impl Edit<'_> {
         Ok(())
     }
 
-    fn done(mut self) -> Vec<Line> {
+    fn into_lines(mut self) -> Vec<Line> {
         let mut out = Vec::new();
         for (at, line) in self.lines.iter().enumerate() {
             let kept = (*line).to_owned();

@@ -11,7 +11,9 @@ use std::fmt;
 
 use spot_messages::{list, row};
 
-use super::{CorosyncConf, DeviceConf, Evidence, device_fault, expected_by_heads, start_fault};
+use super::{
+    CorosyncConf, DeviceConf, Evidence, device_fault, expected_by_member_count, start_fault,
+};
 use crate::HostName;
 
 /// One problem with the votes.
@@ -170,15 +172,18 @@ impl VoteProblem {
 
     /// Its code, for blocked actions and JSON.
     pub fn code(&self) -> &'static str {
-        self.coded().0
+        let (code, _, _) = self.wording();
+        code
     }
 
     /// The command that fixes it, or what to wait for.
     pub fn remedy(&self) -> String {
-        self.coded().2
+        let (_, _, remedy) = self.wording();
+        remedy
     }
 
-    fn coded(&self) -> (&'static str, String, String) {
+    /// The code, the sentence and the remedy.
+    fn wording(&self) -> (&'static str, String, String) {
         let votes = |count: &u32| super::votes(*count);
         match self {
             VoteProblem::RingsDiffer { host, ring, other, other_ring } => {
@@ -237,7 +242,8 @@ impl VoteProblem {
 
 impl fmt::Display for VoteProblem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.coded().1)
+        let (_, sentence, _) = self.wording();
+        f.write_str(&sentence)
     }
 }
 
@@ -260,8 +266,9 @@ pub fn recognise(
         found.extend(device_silent(views, conf));
         found.extend(flags_pending(views, conf));
         let hosts = conf.votes.len();
-        let stray = hosts > 2 && set(conf, "two_node");
-        found.extend(stray.then_some(VoteProblem::TwoNodeAmongMore { hosts }));
+        if hosts > 2 && is_enabled(conf, "two_node") {
+            found.push(VoteProblem::TwoNodeAmongMore { hosts });
+        }
     }
     found
 }
@@ -315,7 +322,7 @@ fn not_quorate(host: &HostName, view: &Evidence) -> Option<VoteProblem> {
     }
     let host = host.clone();
     let &Evidence { total, quorum, expected, .. } = view;
-    let waits = view.flags.contains("WaitForAll") || set(&view.conf, "wait_for_all");
+    let waits = view.flags.contains("WaitForAll") || is_enabled(&view.conf, "wait_for_all");
     if waits && total >= quorum {
         Some(VoteProblem::WaitingForAll { host, total, expected })
     } else {
@@ -408,7 +415,7 @@ fn expected_unlike_the_file(
         let host = host.clone();
         let expected = view.expected;
         // Some options lower the value automatically when a host leaves.
-        let least = expected_by_heads(view).map_or(least, |heads| least.min(heads));
+        let least = expected_by_member_count(view).map_or(least, |heads| least.min(heads));
         if expected < least {
             return Some(VoteProblem::ExpectedLowered { host, expected, written: least });
         }
@@ -425,14 +432,14 @@ fn device_silent(views: &BTreeMap<HostName, &Evidence>, conf: &CorosyncConf) -> 
     let mut without_vote = Vec::new();
     let mut voting = 0;
     for (host, view) in views {
-        let own = view.members.get(host).and_then(|member| member.device.as_deref());
-        let Some(own) = own else {
+        let flags = view.members.get(host).and_then(|member| member.device.as_deref());
+        let Some(flags) = flags else {
             if counts_device(views, conf) {
                 daemon_off.push(host.clone());
             }
             continue;
         };
-        match own.split(',').next() {
+        match flags.split(',').next() {
             Some("A") if view.device_votes.is_some_and(|votes| votes > 0) => voting += 1,
             Some("A") => without_vote.push(host.clone()),
             Some(_) | None => daemon_off.push(host.clone()),
@@ -455,7 +462,7 @@ fn flags_pending(
     views: &BTreeMap<HostName, &Evidence>,
     conf: &CorosyncConf,
 ) -> Option<VoteProblem> {
-    if !set(conf, "wait_for_all") {
+    if !is_enabled(conf, "wait_for_all") {
         return None;
     }
     let lacks = |(_, view): &(&HostName, &&Evidence)| !view.flags.contains("WaitForAll");
@@ -463,6 +470,6 @@ fn flags_pending(
     (!hosts.is_empty()).then_some(VoteProblem::FlagNotInForce { flag: "wait_for_all", hosts })
 }
 
-fn set(conf: &CorosyncConf, key: &str) -> bool {
+fn is_enabled(conf: &CorosyncConf, key: &str) -> bool {
     conf.quorum.get(key).is_some_and(|value| matches!(value.as_str(), "1" | "yes" | "on"))
 }

@@ -40,7 +40,7 @@ impl CalibratedModel {
         let up: BTreeSet<NodeId> =
             evidence.keys().map(|host| ids.get(host).copied()).collect::<Option<_>>()?;
         let voting = evidence.values().any(|view| view.device_votes.is_some_and(|votes| votes > 0));
-        let shown = |model: &Model| {
+        let matches_evidence = |model: &Model| {
             let views = model.views();
             ids.iter().filter(|(_, id)| up.contains(id)).all(|(host, id)| {
                 views.get(id).is_some_and(|view| {
@@ -56,7 +56,7 @@ impl CalibratedModel {
             model.set_up(first);
             model.set_server(voting);
             model.set_up(&up);
-            if shown(&model) {
+            if matches_evidence(&model) {
                 return Some(CalibratedModel { model, ids });
             }
         }

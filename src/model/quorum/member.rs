@@ -19,13 +19,13 @@ const LAST_MAN_STANDING_WINDOW: Duration = Duration::from_secs(10);
 pub struct Flags {
     pub quorate: bool,
     pub leaving: bool,
-    /// It waits for all hosts before its first quorum.
+    /// The member waits for all hosts before its first quorum.
     pub waiting: bool,
-    /// It has not met another member yet.
+    /// The member has not met another member yet.
     pub first: bool,
     pub registered: bool,
     pub alive: bool,
-    /// The QDevice votes for it.
+    /// The QDevice votes for the member.
     pub cast: bool,
 }
 
@@ -38,7 +38,7 @@ enum PeerState {
 
 #[derive(Clone, Copy, Debug)]
 struct Peer {
-    standing: PeerState,
+    state: PeerState,
     votes: u32,
     expected: u32,
     flags: Flags,
@@ -51,6 +51,32 @@ pub enum RingMessage {
     Device { votes: u32 },
     Expect { votes: u32 },
     Votes { of: NodeId, votes: u32 },
+}
+
+/// What the local QDevice daemon reports to its corosync; see [`Flags`].
+#[derive(Clone, Copy, Debug, Default)]
+pub struct DaemonState {
+    pub registered: bool,
+    pub alive: bool,
+    pub cast: bool,
+}
+
+/// When corosync reads its file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Load {
+    /// A contradiction in the file is fatal.
+    AtStart,
+    /// A contradiction in the file disables the QDevice.
+    AtReload,
+}
+
+/// What a recount of the votes may lower.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum MayLower {
+    Nothing,
+    Quorum,
+    /// The expected votes become the number of members, and the quorum follows them.
+    ExpectedAndQuorum,
 }
 
 /// One corosync instance, from its start to its end.
@@ -73,20 +99,23 @@ pub struct Member {
     tie_breaker_read: Option<TieBreaker>,
     tie_breaker: Option<TieBreaker>,
     allow_downscale: bool,
+    /// With allow_downscale, a leaving host cannot lower the expected votes below this.
     barrier: u32,
+    /// With allow_downscale: the highest expected votes so far.
     highest_tracked: u32,
     lowest_id: Option<NodeId>,
     highest_id: Option<NodeId>,
     ring: BTreeSet<NodeId>,
     ring_before: BTreeSet<NodeId>,
+    /// A new ring has formed, and has not settled yet.
     syncing: bool,
     /// When the last_man_standing window expires.
     pub due: Option<Duration>,
     /// Whether a QDevice may register; a reload can forbid it.
     pub device_can_operate: bool,
     /// Whether its listener (the QDevice daemon) was notified since it last checked.
-    pub told_quorum: bool,
-    pub told_expected: bool,
+    pub quorum_notified: bool,
+    pub expected_notified: bool,
 }
 
 impl Member {
@@ -97,7 +126,7 @@ impl Member {
         }
         let quorum = &conf.quorum;
         let us = Peer {
-            standing: PeerState::Member,
+            state: PeerState::Member,
             votes: 1,
             expected: 0,
             flags: Flags { first: true, ..Flags::default() },
@@ -129,17 +158,16 @@ impl Member {
             syncing: false,
             due: None,
             device_can_operate: true,
-            told_quorum: false,
-            told_expected: false,
+            quorum_notified: false,
+            expected_notified: false,
         };
-        member.read(conf, true)?;
-        member.recount(false, false);
+        member.load_conf(conf, Load::AtStart)?;
+        member.recount(MayLower::Nothing);
         Ok(member)
     }
 
-    /// Loads the file: at the start, where a contradiction is fatal, or at a reload, where it
-    /// disables the QDevice.
-    fn read(&mut self, conf: &Conf, starting: bool) -> Result<(), String> {
+    fn load_conf(&mut self, conf: &Conf, load: Load) -> Result<(), String> {
+        let starting = load == Load::AtStart;
         let own_votes = conf.votes_of(self.id);
         // A running host that was removed from the list ignores the rest of the file as well.
         let sum = if own_votes.is_some() { conf.votes_sum() } else { 0 };
@@ -244,15 +272,16 @@ impl Member {
     pub fn reload(&mut self, conf: &Conf) -> Vec<RingMessage> {
         let votes = self.us().votes;
         let expected = self.us().expected;
-        self.read(conf, false).expect("nothing in the file ends a corosync that runs");
-        let mut words = self.words();
+        self.load_conf(conf, Load::AtReload)
+            .expect("nothing in the file ends a corosync that runs");
+        let mut messages = self.ring_messages();
         if self.us().votes != votes {
-            words.push(RingMessage::Votes { of: self.id, votes: self.us().votes });
+            messages.push(RingMessage::Votes { of: self.id, votes: self.us().votes });
         }
         if self.us().expected != expected {
-            words.push(RingMessage::Expect { votes: self.us().expected });
+            messages.push(RingMessage::Expect { votes: self.us().expected });
         }
-        words
+        messages
     }
 
     fn us(&self) -> &Peer {
@@ -269,21 +298,21 @@ impl Member {
     }
 
     /// The message with its own state.
-    pub fn word(&self) -> RingMessage {
+    pub fn state_message(&self) -> RingMessage {
         let Peer { votes, expected, flags, .. } = *self.us();
         RingMessage::Node { of: self.id, votes, expected, flags }
     }
 
     /// Its messages when a ring forms.
-    pub fn words(&self) -> Vec<RingMessage> {
-        vec![self.word(), RingMessage::Device { votes: self.device_votes }]
+    pub fn ring_messages(&self) -> Vec<RingMessage> {
+        vec![self.state_message(), RingMessage::Device { votes: self.device_votes }]
     }
 
     /// Announces that it leaves, if the file lets a leaving host lower the expected votes.
     pub fn leave_message(&mut self) -> Option<RingMessage> {
         self.allow_downscale.then(|| {
             self.us_mut().flags.leaving = true;
-            self.word()
+            self.state_message()
         })
     }
 
@@ -296,7 +325,7 @@ impl Member {
         let left: Vec<NodeId> = self.ring.difference(ring).copied().collect();
         for id in &left {
             if let Some(peer) = self.peers.get_mut(id) {
-                peer.standing = PeerState::Dead;
+                peer.state = PeerState::Dead;
             }
         }
         if self.last_man_standing {
@@ -313,28 +342,28 @@ impl Member {
     }
 
     fn sees(&self, id: NodeId) -> bool {
-        self.peers.get(&id).is_some_and(|peer| peer.standing == PeerState::Member)
+        self.peers.get(&id).is_some_and(|peer| peer.state == PeerState::Member)
     }
 
     /// The ring has exchanged its messages.
     pub fn settle(&mut self) {
-        self.recount(false, false);
-        self.told_quorum = true;
+        self.recount(MayLower::Nothing);
+        self.quorum_notified = true;
         self.syncing = false;
     }
 
     /// The last_man_standing window has expired.
-    pub fn stand(&mut self) {
+    pub fn expire_window(&mut self) {
         self.due = None;
         if self.quorate {
-            self.recount(true, true);
+            self.recount(MayLower::ExpectedAndQuorum);
         }
     }
 
-    pub fn receive(&mut self, from: NodeId, word: &RingMessage) {
-        match *word {
+    pub fn receive(&mut self, from: NodeId, message: &RingMessage) {
+        match *message {
             RingMessage::Node { of, votes, expected, flags } => {
-                self.hear_node(of, votes, expected, flags)
+                self.receive_node(of, votes, expected, flags)
             }
             RingMessage::Device { votes } => {
                 let sender_quorate = self.peers.get(&from).is_some_and(|peer| peer.flags.quorate);
@@ -342,38 +371,38 @@ impl Member {
                 self.device_votes =
                     if !self.quorate && sender_quorate { votes } else { before.max(votes) };
                 if self.device_votes != before {
-                    self.recount(false, false);
+                    self.recount(MayLower::Nothing);
                 }
             }
             RingMessage::Expect { votes } => {
                 self.expect(votes);
-                self.told_expected = true;
+                self.expected_notified = true;
                 self.barrier = votes;
                 if self.allow_downscale {
                     let tracked = self.highest_tracked;
                     self.us_mut().expected = self.us().expected.max(tracked);
                 }
-                self.recount(true, false);
+                self.recount(MayLower::Quorum);
             }
             RingMessage::Votes { of, votes } => {
                 if let Some(peer) = self.peers.get_mut(&of) {
                     peer.votes = votes;
-                    self.recount(true, false);
+                    self.recount(MayLower::Quorum);
                 }
             }
         }
     }
 
-    fn hear_node(&mut self, of: NodeId, votes: u32, expected: u32, flags: Flags) {
+    fn receive_node(&mut self, of: NodeId, votes: u32, expected: u32, flags: Flags) {
         let before = self.peers.get(&of).copied();
-        let unknown = Peer { standing: PeerState::Dead, votes: 0, expected: 0, flags };
+        let unknown = Peer { state: PeerState::Dead, votes: 0, expected: 0, flags };
         let peer = self.peers.entry(of).or_insert(unknown);
         peer.flags = flags;
         peer.votes = votes;
-        peer.standing = if flags.leaving { PeerState::Leaving } else { PeerState::Member };
-        let mut lower = flags.leaving;
-        if !self.quorate && flags.quorate {
-            lower = true;
+        peer.state = if flags.leaving { PeerState::Leaving } else { PeerState::Member };
+        // A member without quorum adopts the expected votes of one that has it.
+        let adopts_expected = !self.quorate && flags.quorate;
+        if adopts_expected {
             self.us_mut().expected = expected;
         }
         let ours = self.us().expected;
@@ -389,10 +418,17 @@ impl Member {
             before.votes != now.votes
                 || before.expected != now.expected
                 || before.flags != now.flags
-                || before.standing != now.standing
+                || before.state != now.state
         });
         if changed || of == self.id || flags.first {
-            self.recount(lower, flags.leaving);
+            let may_lower = if flags.leaving {
+                MayLower::ExpectedAndQuorum
+            } else if adopts_expected {
+                MayLower::Quorum
+            } else {
+                MayLower::Nothing
+            };
+            self.recount(may_lower);
         }
         // Read again, because its own message may have changed its flags meanwhile.
         let flags = self.peers[&of].flags;
@@ -405,7 +441,7 @@ impl Member {
     fn expect(&mut self, votes: u32) {
         if votes > 0 {
             for peer in self.peers.values_mut() {
-                if peer.standing == PeerState::Member {
+                if peer.state == PeerState::Member {
                     peer.expected = votes;
                 }
             }
@@ -413,7 +449,7 @@ impl Member {
     }
 
     fn members(&self) -> impl Iterator<Item = (&NodeId, &Peer)> {
-        self.peers.iter().filter(|(_, peer)| peer.standing == PeerState::Member)
+        self.peers.iter().filter(|(_, peer)| peer.state == PeerState::Member)
     }
 
     /// The votes present, as it reports them; the QDevice's count only if cast for this host.
@@ -422,9 +458,9 @@ impl Member {
         self.members().fold(device, |sum, (_, peer)| sum.saturating_add(peer.votes))
     }
 
-    /// `lower` allows the quorum to fall; `by_members` sets the expected votes to the number of
-    /// members.
-    fn recount(&mut self, lower: bool, by_members: bool) {
+    /// Calculates the quorum anew, and whether this member has it.
+    fn recount(&mut self, may_lower: MayLower) {
+        let by_members = may_lower == MayLower::ExpectedAndQuorum;
         let nodes = self.members().count();
         let most =
             self.members().fold(self.device_votes, |sum, (_, p)| sum.saturating_add(p.votes));
@@ -432,26 +468,23 @@ impl Member {
         let expect = if by_members { present } else { 0 };
         if most > self.us().expected {
             self.us_mut().expected = most;
-            self.told_expected = true;
+            self.expected_notified = true;
         }
         if self.allow_downscale {
             self.highest_tracked = self.highest_tracked.max(self.us().expected);
         }
-        let asked = if expect > 0 && lower && self.allow_downscale {
-            expect.max(self.barrier)
-        } else {
-            expect
-        };
+        let asked =
+            if expect > 0 && self.allow_downscale { expect.max(self.barrier) } else { expect };
         // Corosync stores it in eight bits.
         #[expect(clippy::cast_possible_truncation, reason = "as corosync itself wraps it")]
-        let kept = self.majority(lower, asked) as u8;
+        let kept = self.majority(may_lower, asked) as u8;
         self.quorum = kept;
         self.expect(expect);
-        self.judge();
+        self.update_quorate();
     }
 
     /// The quorum for `asked` expected votes (0: the highest value that any member expects).
-    fn majority(&self, lower: bool, asked: u32) -> u32 {
+    fn majority(&self, may_lower: MayLower, asked: u32) -> u32 {
         let total = self.total();
         let highest = match asked {
             0 => self.members().map(|(_, peer)| peer.expected).max().unwrap_or(0),
@@ -459,14 +492,14 @@ impl Member {
         };
         let half = |votes: u32| u32::try_from((u64::from(votes) + 2) / 2).unwrap_or(u32::MAX);
         let mut quorum = half(highest).max(half(total));
-        if !lower {
+        if may_lower == MayLower::Nothing {
             quorum = quorum.max(self.quorum.into());
         }
-        let voices = self.members().count() + usize::from(self.us().flags.cast);
-        if self.two_node && voices <= 2 { 1 } else { quorum }
+        let voters = self.members().count() + usize::from(self.us().flags.cast);
+        if self.two_node && voters <= 2 { 1 } else { quorum }
     }
 
-    fn judge(&mut self) {
+    fn update_quorate(&mut self) {
         let total = self.total();
         let expected = self.us().expected;
         if self.wait_for_all && self.waiting {
@@ -484,7 +517,7 @@ impl Member {
         }
         let split_off = i64::try_from(self.ring_before.len()).unwrap_or(i64::MAX)
             - i64::try_from(self.ring.len()).unwrap_or(0);
-        if total == expected / 2 && split_off < i64::from(self.quorum) && self.ties_go_here() {
+        if total == expected / 2 && split_off < i64::from(self.quorum) && self.wins_tie() {
             quorate = true;
         }
         let changed = self.quorate != quorate;
@@ -494,11 +527,11 @@ impl Member {
             self.wait(!quorate);
         }
         if changed && !self.syncing {
-            self.told_quorum = true;
+            self.quorum_notified = true;
         }
     }
 
-    fn ties_go_here(&self) -> bool {
+    fn wins_tie(&self) -> bool {
         match &self.tie_breaker {
             None => false,
             Some(TieBreaker::Lowest) => self.lowest_id.is_some_and(|id| self.sees(id)),
@@ -513,7 +546,7 @@ impl Member {
     /// `corosync-quorumtool -e`: returns the message to all, or nothing if it is refused.
     pub fn set_expected(&mut self, votes: u32) -> Option<RingMessage> {
         let total = self.total();
-        let quorum = self.majority(true, votes);
+        let quorum = self.majority(MayLower::Quorum, votes);
         if votes < total || (self.quorate && quorum > total) {
             return None;
         }
@@ -521,8 +554,9 @@ impl Member {
         Some(RingMessage::Expect { votes })
     }
 
-    /// The state reported by the local QDevice daemon; returns whether anything changed.
-    pub fn poll(&mut self, registered: bool, alive: bool, cast: bool) -> bool {
+    /// Records the state reported by the local QDevice daemon; returns whether anything changed.
+    pub fn poll(&mut self, daemon: DaemonState) -> bool {
+        let DaemonState { registered, alive, cast } = daemon;
         let before = self.us().flags;
         self.us_mut().flags = Flags { registered, alive, cast, ..before };
         self.us().flags != before

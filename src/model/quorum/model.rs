@@ -25,7 +25,7 @@ use std::time::Duration;
 
 use super::conf::{Algorithm, Conf, NodeId};
 use super::device::Server;
-use super::member::{Member, RingMessage};
+use super::member::{DaemonState, Member, RingMessage};
 
 /// A QDevice's answers may change the quorum, which triggers a new decision, and each newcomer
 /// needs a round of its own. Real clusters settle within three further rounds.
@@ -34,7 +34,7 @@ const ROUNDS_AT_MOST: usize = 256;
 /// In a new ring the messages start this many places before the lowest ID: 2 1, 1 2 3, 2 3 4 1, 3 4
 /// 5 1 2. (Read from the debug logs of some forty new and shrunk rings of two to five members; one
 /// differed.)
-const SPEAKS_BEFORE_THE_LOWEST: usize = 3;
+const FIRST_SENDER_OFFSET: usize = 3;
 
 /// The `corosync-qdevice` of one host.
 #[derive(Clone, Copy, Debug, Default)]
@@ -55,6 +55,14 @@ struct Host {
     /// The host's part of a partitioned network.
     side: usize,
     daemon: Daemon,
+}
+
+/// The result of one round of questions to the QDevice's server.
+struct ServerRound {
+    /// Whether the server votes for each host that it has decided anew.
+    answers: BTreeMap<NodeId, bool>,
+    /// No daemon is still waiting to connect. The server accepts one new daemon in each round.
+    all_connected: bool,
 }
 
 /// The values that one member reports.
@@ -113,7 +121,7 @@ impl Model {
             match next {
                 Some((due, id)) if due < then => {
                     self.now = self.now.max(due);
-                    self.member_mut(id).expect("its timer runs").stand();
+                    self.member_mut(id).expect("its timer runs").expire_window();
                     self.query_server();
                 }
                 Some(_) | None => break,
@@ -139,8 +147,8 @@ impl Model {
         }
         self.query_server();
         for id in leaving {
-            if let Some(word) = self.member_mut(*id).and_then(Member::leave_message) {
-                self.say(*id, &[word]);
+            if let Some(message) = self.member_mut(*id).and_then(Member::leave_message) {
+                self.broadcast(*id, &[message]);
             }
         }
         self.crash(leaving);
@@ -164,11 +172,11 @@ impl Model {
             match Member::start(*id, &self.conf) {
                 Ok(mut member) => {
                     // Every corosync starts alone.
-                    let first = member.word();
+                    let first = member.state_message();
                     member.receive(*id, &first);
                     member.form_ring(&BTreeSet::from([*id]), self.now);
-                    for word in member.words() {
-                        member.receive(*id, &word);
+                    for message in member.ring_messages() {
+                        member.receive(*id, &message);
                     }
                     member.settle();
                     let host = self.hosts.entry(*id).or_default();
@@ -229,10 +237,11 @@ impl Model {
 
     /// `pvecm expected`; returns false if corosync refuses it.
     pub fn set_expected(&mut self, id: NodeId, votes: u32) -> bool {
-        let Some(word) = self.member_mut(id).and_then(|member| member.set_expected(votes)) else {
+        let Some(message) = self.member_mut(id).and_then(|member| member.set_expected(votes))
+        else {
             return false;
         };
-        self.say(id, &[word]);
+        self.broadcast(id, &[message]);
         self.query_server();
         true
     }
@@ -254,21 +263,21 @@ impl Model {
         let rings: BTreeSet<_> = self.members().map(|(_, member)| member.ring().clone()).collect();
         let mut late = Vec::new();
         for ring in rings {
-            let mut said = Vec::new();
+            let mut outgoing = Vec::new();
             for id in &ring {
                 let member = self.hosts.get_mut(id).and_then(|host| host.member.as_mut());
-                said.push((*id, member.expect("it is in a ring").reload(&self.conf)));
+                outgoing.push((*id, member.expect("it is in a ring").reload(&self.conf)));
             }
-            said.rotate_left(1);
-            let lost = said.iter().position(|(id, _)| !self.listed(*id));
-            late.append(&mut said.split_off(lost.unwrap_or(said.len())));
-            for (id, words) in said {
-                self.say(id, &words);
+            outgoing.rotate_left(1);
+            let lost = outgoing.iter().position(|(id, _)| !self.listed(*id));
+            late.append(&mut outgoing.split_off(lost.unwrap_or(outgoing.len())));
+            for (id, messages) in outgoing {
+                self.broadcast(id, &messages);
             }
         }
         self.regroup();
-        for (id, words) in late {
-            self.say(id, &words);
+        for (id, messages) in late {
+            self.broadcast(id, &messages);
         }
         self.query_server();
     }
@@ -279,17 +288,17 @@ impl Model {
 
     /// Sends messages to every member in the ring of `from`, including itself, except hosts that
     /// are no longer listed.
-    fn say(&mut self, from: NodeId, words: &[RingMessage]) {
+    fn broadcast(&mut self, from: NodeId, messages: &[RingMessage]) {
         let Some(ring) = self.hosts[&from].member.as_ref().map(|member| member.ring().clone())
         else {
             return;
         };
         let reached: Vec<NodeId> =
             ring.into_iter().filter(|id| *id == from || self.listed(*id)).collect();
-        for word in words {
+        for message in messages {
             for id in &reached {
                 if let Some(member) = self.member_mut(*id) {
-                    member.receive(from, word);
+                    member.receive(from, message);
                 }
             }
         }
@@ -313,18 +322,19 @@ impl Model {
                 self.member_mut(*id).expect("it lives").form_ring(ring, now);
             }
             // Every member composes its messages before it receives the first.
-            let mut said: Vec<(NodeId, Vec<RingMessage>)> = self
+            let mut outgoing: Vec<(NodeId, Vec<RingMessage>)> = self
                 .members()
                 .filter(|(id, _)| ring.contains(id))
-                .map(|(id, member)| (id, member.words()))
+                .map(|(id, member)| (id, member.ring_messages()))
                 .collect();
-            let members = said.len();
-            said.rotate_right(SPEAKS_BEFORE_THE_LOWEST % members);
-            for (id, words) in said {
-                self.say(id, &words);
+            let members = outgoing.len();
+            outgoing.rotate_right(FIRST_SENDER_OFFSET % members);
+            for (id, messages) in outgoing {
+                self.broadcast(id, &messages);
             }
         }
-        // A ring settles only after the QDevice has voted.
+        // A ring settles only after the QDevice has voted. Settling notifies the daemons, so they
+        // query the server once more.
         self.query_server();
         for id in changed.iter().flatten() {
             self.member_mut(*id).expect("it lives").settle();
@@ -342,13 +352,13 @@ impl Model {
             Algorithm::Ffsplit => device.votes == Some(1) && member.all_have_one_vote(),
             Algorithm::Lms => true,
         };
-        member.poll(true, false, false);
-        let words: Vec<RingMessage> = member.words().into_iter().rev().collect();
+        member.poll(DaemonState { registered: true, alive: false, cast: false });
+        let messages: Vec<RingMessage> = member.ring_messages().into_iter().rev().collect();
         let keeps = self.conf.quorum.wait_for_all.is_some_and(|on| on > 0)
             && device.algorithm == Algorithm::Lms;
         let daemon = Daemon { running: true, fit, keeps, ..Daemon::default() };
         self.hosts.get_mut(&id).expect("it lives").daemon = daemon;
-        self.say(id, &words);
+        self.broadcast(id, &messages);
     }
 
     fn end_daemon(&mut self, id: NodeId) {
@@ -356,9 +366,9 @@ impl Model {
         host.daemon = Daemon::default();
         let Some(member) = &mut host.member else { return };
         if member.registered() {
-            member.poll(false, false, false);
-            let word = member.word();
-            self.say(id, &[word]);
+            member.poll(DaemonState::default());
+            let message = member.state_message();
+            self.broadcast(id, &[message]);
         }
     }
 
@@ -366,9 +376,9 @@ impl Model {
     fn query_server(&mut self) {
         let Some(device) = self.conf.device else { return };
         for _ in 0..ROUNDS_AT_MOST {
-            let asking = self.heard(device.algorithm);
-            let (answers, all_connected) = self.asked(device.algorithm, asking);
-            if !self.polled(&answers) && all_connected {
+            let asking = self.collect_notifications(device.algorithm);
+            let ServerRound { answers, all_connected } = self.ask_server(device.algorithm, asking);
+            if !self.update_members(&answers) && all_connected {
                 break;
             }
         }
@@ -376,18 +386,18 @@ impl Model {
 
     /// The hosts whose daemons were notified of a quorum change. When the expected votes change,
     /// the ffsplit daemon checks the votes again.
-    fn heard(&mut self, algorithm: Algorithm) -> BTreeSet<NodeId> {
+    fn collect_notifications(&mut self, algorithm: Algorithm) -> BTreeSet<NodeId> {
         let mut asking = BTreeSet::new();
         for (id, host) in &mut self.hosts {
             let Some(member) = &mut host.member else { continue };
-            let expected = std::mem::take(&mut member.told_expected);
+            let expected = std::mem::take(&mut member.expected_notified);
             match algorithm {
                 Algorithm::Ffsplit if expected && !member.all_have_one_vote() => {
                     host.daemon.fit = false;
                 }
                 Algorithm::Ffsplit | Algorithm::Lms => {}
             }
-            if std::mem::take(&mut member.told_quorum) {
+            if std::mem::take(&mut member.quorum_notified) {
                 asking.insert(*id);
                 if !host.daemon.connected {
                     host.daemon.casts = false;
@@ -397,12 +407,8 @@ impl Model {
         asking
     }
 
-    /// The server's answers, and whether all new daemons have got one.
-    fn asked(
-        &mut self,
-        algorithm: Algorithm,
-        mut asking: BTreeSet<NodeId>,
-    ) -> (BTreeMap<NodeId, bool>, bool) {
+    /// Connects the daemons that can reach the server, and gets its answers for those in `asking`.
+    fn ask_server(&mut self, algorithm: Algorithm, mut asking: BTreeSet<NodeId>) -> ServerRound {
         let alive = self.server.is_some();
         let mut rings = BTreeMap::new();
         for (id, host) in &mut self.hosts {
@@ -416,14 +422,16 @@ impl Model {
                 rings.insert(*id, member.ring().clone());
             }
         }
-        let Some(server) = &mut self.server else { return (BTreeMap::new(), true) };
+        let Some(server) = &mut self.server else {
+            return ServerRound { answers: BTreeMap::new(), all_connected: true };
+        };
         asking.append(&mut server.connected(&rings));
         let answers = server.answer(algorithm, &self.conf.nodes.keys().copied().collect(), &asking);
-        (answers, server.len() == rings.len())
+        ServerRound { answers, all_connected: server.len() == rings.len() }
     }
 
     /// Updates the members; returns whether anything changed.
-    fn polled(&mut self, answers: &BTreeMap<NodeId, bool>) -> bool {
+    fn update_members(&mut self, answers: &BTreeMap<NodeId, bool>) -> bool {
         let mut news = Vec::new();
         for (id, host) in &mut self.hosts {
             if !host.daemon.running {
@@ -434,8 +442,9 @@ impl Model {
                 host.daemon.casts = *vote;
             }
             let alive = host.daemon.fit && member.device_can_operate;
-            if member.poll(true, alive, alive && host.daemon.casts) {
-                news.push((*id, member.word()));
+            let cast = alive && host.daemon.casts;
+            if member.poll(DaemonState { registered: true, alive, cast }) {
+                news.push((*id, member.state_message()));
             }
         }
         // In an idle ring the lowest member holds the token. It passes the token on first, and so
@@ -444,10 +453,10 @@ impl Model {
             let ring = self.hosts[id].member.as_ref().map(Member::ring);
             ring.and_then(BTreeSet::first) == Some(id)
         });
-        for (id, word) in &news {
-            self.say(*id, &[*word]);
+        for (id, message) in &news {
+            self.broadcast(*id, &[*message]);
         }
-        !news.is_empty() || self.members().any(|(_, m)| m.told_quorum || m.told_expected)
+        !news.is_empty() || self.members().any(|(_, m)| m.quorum_notified || m.expected_notified)
     }
 }
 

@@ -36,7 +36,7 @@ pub(super) fn what_if(text: &str) -> Result<WhatIf, String> {
     // JSON may be indented by tabs, which YAML does not allow.
     let untabbed = text.trim_start().starts_with(['{', '[']).then(|| text.replace('\t', " "));
     let mut reader = Reader::new("", untabbed.as_deref().unwrap_or(text));
-    let read = whole(&mut reader);
+    let read = read_file(&mut reader);
     match (read, reader.faults.into_iter().min_by_key(|fault| fault.span.start)) {
         (Some(what_if), None) => Ok(what_if),
         (_, Some(fault)) => Err(fault.in_line()),
@@ -44,7 +44,7 @@ pub(super) fn what_if(text: &str) -> Result<WhatIf, String> {
     }
 }
 
-fn whole(reader: &mut Reader<'_>) -> Option<WhatIf> {
+fn read_file(reader: &mut Reader<'_>) -> Option<WhatIf> {
     let root = reader.root("write `nodes: [{name: n1, votes: 1}]` and a `history`")?;
     let root = Located { node: &root, path: String::new(), key: 0..0 };
     let keys = reader.fields(&root, &["nodes", "quorum", "qdevice", "history"])?;
@@ -55,7 +55,7 @@ fn whole(reader: &mut Reader<'_>) -> Option<WhatIf> {
     let device = keys.given("qdevice").map(|at| read_device(reader, &at));
     let conf = Conf {
         nodes: ids(nodes),
-        quorum: quorum.map_or(Some(QuorumConf::default()), |read| read)?,
+        quorum: quorum.unwrap_or_else(|| Some(QuorumConf::default()))?,
         device: device.map_or(Some(None), |read| read.map(Some))?,
     };
     let mut history = Vec::new();
@@ -216,17 +216,17 @@ fn read_step(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
     known: &BTreeSet<HostName>,
-    device: bool,
+    has_device: bool,
 ) -> Option<Step> {
     let keys = reader.fields(at, &STEPS)?;
     let after = match keys.given("after") {
         Some(at) => Some(duration(reader, &at)?),
         None => None,
     };
-    let change_steps = STEPS.into_iter().filter(|key| !["after", "on"].contains(key));
-    let change_steps: Vec<(&str, Located<'_>)> =
-        change_steps.filter_map(|key| Some((key, keys.given(key)?))).collect();
-    let [(key, change_step)] = &change_steps[..] else {
+    let actions = STEPS.into_iter().filter(|key| !["after", "on"].contains(key));
+    let actions: Vec<(&str, Located<'_>)> =
+        actions.filter_map(|key| Some((key, keys.given(key)?))).collect();
+    let [(key, action)] = &actions[..] else {
         return refuse(reader, at, "a step does one thing".into(), ONE_STEP);
     };
     if *key != "expected"
@@ -234,31 +234,31 @@ fn read_step(
     {
         return refuse(reader, &on, "`on` goes with `expected` only".into(), "remove it");
     }
-    if !device && ["qdevice", "daemon"].contains(key) {
+    if !has_device && ["qdevice", "daemon"].contains(key) {
         let help = "write a `qdevice` section beside `nodes`";
-        return refuse(reader, change_step, "there is no QDevice".into(), help);
+        return refuse(reader, action, "there is no QDevice".into(), help);
     }
     let act = match *key {
-        "up" => StepAction::Up(hosts(reader, change_step, known)?),
-        "crash" => StepAction::Crash(hosts(reader, change_step, known)?),
-        "partition" => StepAction::Partition(read_parts(reader, change_step, known)?),
+        "up" => StepAction::Up(hosts(reader, action, known)?),
+        "crash" => StepAction::Crash(hosts(reader, action, known)?),
+        "partition" => StepAction::Partition(read_parts(reader, action, known)?),
         "heal" => {
-            if reader.yes_or_no(change_step)? {
+            if reader.yes_or_no(action)? {
                 StepAction::Heal
             } else {
-                return refuse(reader, change_step, "`false` does nothing".into(), "write true");
+                return refuse(reader, action, "`false` does nothing".into(), "write true");
             }
         }
         "qdevice" => StepAction::Server {
-            alive: reader.one_of(change_step, &[("alive", true), ("dead", false)])?,
+            alive: reader.one_of(action, &[("alive", true), ("dead", false)])?,
         },
-        "daemon" => StepAction::Daemon(read_daemons(reader, change_step, known)?),
+        "daemon" => StepAction::Daemon(read_daemons(reader, action, known)?),
         "expected" => StepAction::Expected {
             votes: reader
-                .value(change_step, "write votes", |text| scalars::whole(text, 1, MOST_VOTES))?,
+                .value(action, "write votes", |text| scalars::whole(text, 1, MOST_VOTES))?,
             on: read_on(reader, &keys, known)?,
         },
-        _ => read_reload(reader, change_step)?,
+        _ => read_reload(reader, action)?,
     };
     Some(Step { after, act })
 }

@@ -123,18 +123,18 @@ pub fn ids(nodes: Vec<NodeConf>) -> BTreeMap<NodeId, NodeConf> {
 
 /// Simulates the history.
 pub fn answer(what_if: &WhatIf) -> Vec<StepAnswer> {
-    let mut play = WhatIfRun {
+    let mut run = WhatIfRun {
         model: Model::new(what_if.conf.clone()),
         ids: what_if.conf.nodes.iter().map(|(id, node)| (node.name.clone(), *id)).collect(),
         at: Duration::ZERO,
     };
     let mut answers = Vec::new();
     for (index, step) in what_if.history.iter().enumerate() {
-        let refused = play.take(&step.act);
+        let refused = run.apply(&step.act);
         let next = what_if.history.get(index + 1).and_then(|next| next.after).unwrap_or(BETWEEN);
-        play.at += next;
-        play.model.pass_until(play.at);
-        answers.push(StepAnswer { step: index + 1, views: play.views(), refused });
+        run.at += next;
+        run.model.pass_until(run.at);
+        answers.push(StepAnswer { step: index + 1, views: run.views(), refused });
     }
     answers
 }
@@ -146,15 +146,16 @@ struct WhatIfRun {
 }
 
 impl WhatIfRun {
-    fn take(&mut self, act: &StepAction) -> BTreeMap<HostName, String> {
+    /// Carries out a step. Returns the hosts on which corosync would not start, and why.
+    fn apply(&mut self, act: &StepAction) -> BTreeMap<HostName, String> {
         match act {
             StepAction::Up(hosts) => {
-                let refused = self.model.set_up(&self.these(hosts));
+                let refused = self.model.set_up(&self.ids_of(hosts));
                 return refused.into_iter().map(|(id, why)| (self.name(id), why)).collect();
             }
-            StepAction::Crash(hosts) => self.model.crash(&self.these(hosts)),
+            StepAction::Crash(hosts) => self.model.crash(&self.ids_of(hosts)),
             StepAction::Partition(parts) => {
-                let parts: Vec<_> = parts.iter().map(|part| self.these(part)).collect();
+                let parts: Vec<_> = parts.iter().map(|part| self.ids_of(part)).collect();
                 self.model.partition(&parts);
             }
             StepAction::Heal => self.model.heal(),
@@ -187,7 +188,7 @@ impl WhatIfRun {
         self.model.reload(conf);
     }
 
-    fn these(&self, hosts: &BTreeSet<HostName>) -> BTreeSet<NodeId> {
+    fn ids_of(&self, hosts: &BTreeSet<HostName>) -> BTreeSet<NodeId> {
         hosts.iter().map(|host| self.ids[host]).collect()
     }
 

@@ -65,7 +65,10 @@ fn shared_storage_never_gets_uneven_votes() {
         }
     }
     let three = advise(&AdviceInput { shared_storage: true, ..home("1/1/1", &["1"], 0) });
-    assert!(three.warnings.iter().any(|one| one.sentence.contains("2 hosts on")), "{three:?}");
+    assert!(
+        three.warnings.iter().any(|warning| warning.sentence.contains("2 hosts on")),
+        "{three:?}"
+    );
 }
 
 #[test]
@@ -91,7 +94,7 @@ fn two_hosts_get_an_ffsplit_qdevice() {
 #[test]
 fn two_of_four_hosts_need_a_qdevice_and_a_single_one_needs_votes() {
     let half = advise(&home("1/1/1/1", &["12", "34"], 0));
-    assert_eq!(change(&half.with_spare).device.map(|one| one.votes), Some(Some(1)));
+    assert_eq!(change(&half.with_spare).device.map(|device| device.votes), Some(Some(1)));
     let one = advise(&home("1/1/1/1", &["1"], 0));
     assert_eq!(shape(change(&one.with_spare)), "4/1/1/1");
 }
@@ -165,7 +168,7 @@ fn every_recommendation_keeps_quorum_for_each_planned_set() {
                         Remedy::Change(change) => &change.conf,
                         Remedy::Impossible(_) => continue,
                     };
-                    assert!(keeps(conf, &set(&digits), spare), "{votes:?} {digits} {spare}");
+                    assert!(keeps_quorum(conf, &set(&digits), spare), "{votes:?} {digits} {spare}");
                     advised += 1;
                 }
             }
