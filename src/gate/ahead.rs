@@ -1,8 +1,8 @@
 //! Checks ahead of a power-off: before its host is drained, before one of its guests is stopped,
 //! before a program that may reboot it, and for displays of which hosts may be off together.
 //!
-//! The same clauses answer that judge a power-off, so nothing is promised here that the gate would
-//! refuse for the same reason. Nothing here clears a request.
+//! These checks use the clauses that judge a real power-off, so nothing is promised here that the
+//! gate would refuse for the same reason. Nothing here clears a request.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +20,8 @@ use super::{
 /// Judged by everything that does not depend on the host's guests. The members' evidence is part of
 /// that before the first guest is touched, and again before each batch of guests that is stopped:
 /// the outage would be pointless if the host then stayed on. A drain that has begun goes on moving
-/// its guests. `None` clears nothing.
+/// its guests. `None` means only that this check has no objection; the request's own clauses must
+/// pass too.
 pub(super) fn against_its_power_off(
     case: &ClauseInput<'_>,
     stage: ClauseStage,
@@ -31,12 +32,17 @@ pub(super) fn against_its_power_off(
         .iter()
         .any(|operation| operation.open() && operation.purpose == *case.purpose);
     // A host that a person drains stays on afterwards, so there is no power-off to check.
-    if case.bounds.drained.contains(host) || begun && !case.request.stops_guest() {
+    if case.bounds.drained.contains(host) {
         return None;
     }
-    // Once a drain has begun, its own tasks are among those that run.
+    // Once a drain has begun, only the requests that stop a guest are checked again.
+    if begun && !case.request.stops_guest() {
+        return None;
+    }
     let applies = |clause: &Clause| {
-        clause.stage == stage && (lasts(clause) || !begun && clause.topic == Topic::Tasks)
+        // Once a drain has begun, its own migrations are among the running tasks.
+        let checks_tasks = !begun && clause.topic == Topic::Tasks;
+        clause.stage == stage && (is_independent_of_guests(clause) || checks_tasks)
     };
     let purpose = Move::PowerOff(host.clone());
     let request = Request::PowerOff { host: host.clone() };
@@ -85,18 +91,17 @@ pub fn outlook(
     })
 }
 
-/// Whether a clause is independent of the host's guests.
-fn lasts(clause: &Clause) -> bool {
+fn is_independent_of_guests(clause: &Clause) -> bool {
     match clause.topic {
         Topic::Counting | Topic::Staying | Topic::Host => true,
-        Topic::Tasks | Topic::Passing => false,
+        Topic::Tasks | Topic::Transient => false,
     }
 }
 
 fn about_votes(clause: &Clause) -> bool {
     match clause.topic {
         Topic::Counting | Topic::Staying => true,
-        Topic::Host | Topic::Tasks | Topic::Passing => false,
+        Topic::Host | Topic::Tasks | Topic::Transient => false,
     }
 }
 
@@ -119,8 +124,9 @@ pub fn against_all(
     .flatten()
 }
 
-/// Only the tally of an [`outlook`], cheap enough for thousands of sets because the members'
-/// evidence is gathered once. It is sufficient if [`against_all`] found nothing.
+/// A function that gives only the tally of an [`outlook`], cheap enough for thousands of sets
+/// because the members' evidence is gathered once. The tally alone decides only if [`against_all`]
+/// found nothing.
 pub fn remaining_votes<'a>(
     under_way: &'a [&'a Operation],
     seen: &'a Observation,
@@ -135,13 +141,14 @@ pub fn remaining_votes<'a>(
     }
 }
 
-/// The case of powering off the first host while the others have just been cleared.
+/// Calls `evaluate` for a power-off of the first host, as if those of the others had just been
+/// cleared. `None` if `hosts` is empty.
 fn off_together<R>(
     hosts: &BTreeSet<HostName>,
     under_way: &[&Operation],
     seen: &Observation,
     bounds: &Bounds,
-    look: impl FnOnce(&ClauseInput<'_>) -> R,
+    evaluate: impl FnOnce(&ClauseInput<'_>) -> R,
 ) -> Option<R> {
     let mut hosts = hosts.iter().cloned();
     let host = hosts.next()?;
@@ -151,7 +158,7 @@ fn off_together<R>(
         purpose: Move::PowerOff(host.clone()),
         request: Request::PowerOff { host },
         by_configured_votes: false,
-        looked: seen.at,
+        observed_at: seen.at,
     });
     let cleared: Vec<Cleared> = others.collect();
     let case = ClauseInput {
@@ -162,5 +169,5 @@ fn off_together<R>(
         seen,
         bounds,
     };
-    Some(look(&case))
+    Some(evaluate(&case))
 }

@@ -62,7 +62,7 @@ fn ask_again(question: Question, sentence: String) -> ClauseResult {
     ClauseResult::NeedsAnswers { questions: BTreeSet::from([question]), sentence: Some(sentence) }
 }
 
-fn lock_goes(kind: GuestKind, guest: Vmid, host: &HostName) -> String {
+fn unlock_remedy(kind: GuestKind, guest: Vmid, host: &HostName) -> String {
     let unlock = kind.unlock(guest, host);
     format!("wait until the lock is gone; if no task of guest {guest} runs any more: {unlock}")
 }
@@ -75,7 +75,7 @@ impl ClauseInput<'_> {
 
     /// PVE's name of a host.
     fn node<'h>(&'h self, host: &'h HostName) -> &'h str {
-        self.seen.hosts.get(host).map_or(host.as_str(), |look| look.node.as_str())
+        self.seen.hosts.get(host).map_or(host.as_str(), |observed| observed.node.as_str())
     }
 
     fn guest(&self) -> Option<&ObservedGuest> {
@@ -89,27 +89,28 @@ impl ClauseInput<'_> {
         in_flight.map(|asked| &asked.request).chain(cleared)
     }
 
-    /// Hosts with a power-off in progress. That of another machine changes nothing in the cluster.
+    /// Hosts with a power-off by `spot` in progress. Machines beside the cluster are left out,
+    /// unless the request is about that machine: they have no votes.
     fn stopping(&self) -> BTreeSet<&HostName> {
         let counts = |host: &&HostName| *host == self.host() || !self.seen.is_machine(host);
         self.others().filter_map(stopped_by).filter(counts).collect()
     }
 
-    /// This host, every host with a power-off by `spot`, and every host that others are shutting
-    /// down: judged together.
-    fn stops(&self) -> BTreeSet<HostName> {
-        let mut stops: BTreeSet<HostName> = self.stopping().into_iter().cloned().collect();
-        stops.insert(self.host().clone());
+    /// The hosts whose votes count as gone: this host, and every host that is being shut down or
+    /// may be soon.
+    fn leaving_hosts(&self) -> BTreeSet<HostName> {
+        let mut leaving: BTreeSet<HostName> = self.stopping().into_iter().cloned().collect();
+        leaving.insert(self.host().clone());
         let stopall =
             |task: &&spot_model::ObservedTask| task.kind == TaskKind::StopAll && task.running();
-        stops.extend(self.seen.tasks.iter().filter(stopall).map(|task| task.host.clone()));
-        stops.extend(
+        leaving.extend(self.seen.tasks.iter().filter(stopall).map(|task| task.host.clone()));
+        leaving.extend(
             self.seen.hosts.keys().filter(|host| self.seen.is_shutting_down(host)).cloned(),
         );
-        // The HA manager empties this host for its owner, who may be about to switch it off.
-        stops.extend(self.seen.in_maintenance.iter().cloned());
-        stops.extend(self.bounds.drained.iter().cloned());
-        stops
+        // The owner may be about to switch off a host that is drained or in HA maintenance.
+        leaving.extend(self.seen.in_maintenance.iter().cloned());
+        leaving.extend(self.bounds.drained.iter().cloned());
+        leaving
     }
 }
 
@@ -132,16 +133,18 @@ fn stopped_by(request: &Request) -> Option<&HostName> {
 /// any host.
 pub(super) fn known_host(case: &ClauseInput<'_>) -> ClauseResult {
     for host in case.request.hosts() {
-        let Some(look) = case.seen.hosts.get(host) else {
+        let Some(observed) = case.seen.hosts.get(host) else {
             return refuse!("known_host", host);
         };
-        if look.node.eq_ignore_ascii_case("localhost") || look.node.is_empty() {
-            return refuse!("known_host/localhost", node = look.node, host);
+        if observed.node.eq_ignore_ascii_case("localhost") || observed.node.is_empty() {
+            return refuse!("known_host/localhost", node = observed.node, host);
         }
         // PVE lists a sleeping host too. A host that is not in corosync.conf must not be touched.
         // (Rescue wakes hosts even while the listing is missing.)
-        let machine = case.seen.is_machine(host) && case.request.guest().is_none();
-        if !look.listed && !machine && case.seen.quorate.is_some() {
+        let is_machine = case.seen.is_machine(host) && case.request.guest().is_none();
+        let listing_was_read = case.seen.quorate.is_some();
+        let is_known = observed.listed || is_machine;
+        if listing_was_read && !is_known {
             return refuse!("known_host/unlisted", host);
         }
     }
@@ -205,7 +208,8 @@ pub(super) fn clock(case: &ClauseInput<'_>) -> ClauseResult {
 
 // ---- Wakes --------------------------------------------------------------------------------------
 
-/// A packet to a host that is shutting down is lost, and one to a host that is up proves nothing.
+/// A member is not woken. If it is shutting down, the packet is lost; if it is simply up, the wake
+/// would count as a success that it was not.
 pub(super) fn absent(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     refuse_if(case.seen.is_member(host), || refuse!("member", host))
@@ -241,7 +245,7 @@ pub(super) fn may_rest(case: &ClauseInput<'_>) -> ClauseResult {
 /// Evidence comes from every member directly; a host without an address could not be asked when it
 /// is up.
 pub(super) fn every_address(case: &ClauseInput<'_>) -> ClauseResult {
-    let missing = case.seen.hosts.iter().find(|(_, look)| look.listed && !look.has_url);
+    let missing = case.seen.hosts.iter().find(|(_, observed)| observed.listed && !observed.has_url);
     match missing {
         Some((host, _)) => refuse!("no_address", host),
         None => ClauseResult::Pass,
@@ -275,28 +279,33 @@ pub(super) fn nothing_in_flight(case: &ClauseInput<'_>) -> ClauseResult {
     }
 }
 
-/// A host's shutdown kills a running backup or migration, so every running task is waited for. What
-/// `spot` does here for a guest is the matter of [`nothing_in_flight`].
+/// A host's shutdown kills a running backup or migration, so every running task is waited for.
 pub(super) fn no_task(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
-    let own = |guest: Vmid| {
-        let mut others = case.others().filter(|other| other.hosts().contains(&host));
-        others.any(|other| other.guest() == Some(guest))
-    };
-    let ignored = |task: &&spot_model::ObservedTask| {
-        let is_forgotten = task.forgotten_at().is_some_and(|at| at <= case.seen.at.civil);
-        if is_forgotten || task.guest.is_some_and(own) {
-            true
-        } else if task.kind == TaskKind::Backup {
-            case.bounds.backups_ignored.contains(host)
-        } else {
-            case.bounds.tasks_ignored.contains(host)
-        }
-    };
-    let on_it = |task: &&spot_model::ObservedTask| task.host == *host && task.running();
-    match case.seen.tasks.iter().filter(on_it).find(|task| !ignored(task)) {
+    let mut running = case.seen.tasks.iter().filter(|task| task.host == *host && task.running());
+    match running.find(|task| !is_ignored(case, task)) {
         Some(task) => refuse!("no_task", host, label = task.label),
         None => ClauseResult::Pass,
+    }
+}
+
+/// Whether [`no_task`] lets the host go off although this task runs on it.
+fn is_ignored(case: &ClauseInput<'_>, task: &spot_model::ObservedTask) -> bool {
+    let host = case.host();
+    if task.forgotten_at().is_some_and(|at| at <= case.seen.at.civil) {
+        return true;
+    }
+    // `nothing_in_flight` reports what `spot` itself does for a guest on this host.
+    if let Some(guest) = task.guest {
+        let mut requests_here = case.others().filter(|other| other.hosts().contains(&host));
+        if requests_here.any(|other| other.guest() == Some(guest)) {
+            return true;
+        }
+    }
+    if task.kind == TaskKind::Backup {
+        case.bounds.backups_ignored.contains(host)
+    } else {
+        case.bounds.tasks_ignored.contains(host)
     }
 }
 
@@ -311,7 +320,7 @@ pub(super) fn no_lock(case: &ClauseInput<'_>) -> ClauseResult {
         .find_map(|(vmid, guest)| Some((*vmid, guest.kind, guest.busy_lock()?)));
     match locked {
         Some((vmid, kind, lock)) => {
-            refuse!("no_lock", vmid, host, lock, remedy = lock_goes(kind, vmid, host))
+            refuse!("no_lock", vmid, host, lock, remedy = unlock_remedy(kind, vmid, host))
         }
         None => ClauseResult::Pass,
     }
@@ -334,20 +343,20 @@ pub(super) fn nobody_arrives(case: &ClauseInput<'_>) -> ClauseResult {
     };
     // A guest that the HA manager was told to move gets its lock only when the migration begins,
     // some 10 s later.
-    let is_moving =
+    let is_moved_by_ha =
         |guest: &ObservedGuest| matches!(guest.ha.as_deref(), Some("migrate" | "relocate"));
-    let moving =
-        |guest: &ObservedGuest| guest.lock.as_deref() == Some("migrate") || is_moving(guest);
+    let is_migrating =
+        |guest: &ObservedGuest| guest.lock.as_deref() == Some("migrate") || is_moved_by_ha(guest);
     let arriving = case.seen.guests.iter().find(|(vmid, guest)| {
-        moving(guest) && case.seen.is_member(&guest.host) && !goes_elsewhere(vmid)
+        is_migrating(guest) && case.seen.is_member(&guest.host) && !goes_elsewhere(vmid)
     });
     match arriving {
         Some((vmid, guest)) => {
             let there = &guest.host;
-            let of_it = |task: &spot_model::ObservedTask| {
+            let is_its_task = |task: &spot_model::ObservedTask| {
                 task.running() && task.host == *there && task.guest == Some(*vmid)
             };
-            let running = is_moving(guest) || case.seen.tasks.iter().any(of_it);
+            let running = is_moved_by_ha(guest) || case.seen.tasks.iter().any(is_its_task);
             let unlock = guest.kind.unlock(*vmid, there);
             if running {
                 refuse!("arriving", vmid, there, host)
@@ -355,19 +364,23 @@ pub(super) fn nobody_arrives(case: &ClauseInput<'_>) -> ClauseResult {
                 refuse!("arriving/died", vmid, there, host, unlock)
             }
         }
-        None => unlocked_yet(case, goes_elsewhere),
+        None => no_migration_task(case, goes_elsewhere),
     }
 }
 
 /// A container is locked only once it has stopped, up to three minutes after its migration began,
-/// and a guest hidden from the API token never shows its lock. Their tasks show both.
-fn unlocked_yet(case: &ClauseInput<'_>, goes_elsewhere: impl Fn(&Vmid) -> bool) -> ClauseResult {
+/// and a guest hidden from the API token never shows its lock. In both cases only the task shows
+/// the migration.
+fn no_migration_task(
+    case: &ClauseInput<'_>,
+    goes_elsewhere: impl Fn(&Vmid) -> bool,
+) -> ClauseResult {
     let host = case.host();
     let may_come = |task: &&spot_model::ObservedTask| {
         let elsewhere = task.guest.is_some_and(|guest| goes_elsewhere(&guest));
         let moves = task.running() && task.moves();
-        // The task list of a host that is gone no longer changes; tasks of this host are the matter
-        // of no_task.
+        // The task list of a host that is gone no longer changes; `no_task` checks the tasks of
+        // this host.
         moves && !elsewhere && task.host != *host && case.seen.is_member(&task.host)
     };
     match case.seen.tasks.iter().find(may_come) {
@@ -400,7 +413,7 @@ pub(super) fn config_settled(case: &ClauseInput<'_>) -> ClauseResult {
     ClauseResult::Refuse { code: None, until: Some(settled), sentence, remedy: remedy.into() }
 }
 
-/// An empty host proves nothing if guests can be hidden from the API token.
+/// A host that seems to have no guests may have some that are hidden from the API token.
 pub(super) fn sees_every_guest(case: &ClauseInput<'_>) -> ClauseResult {
     let question = Question::Permissions;
     let Some(stamped) = fresh_answer(case.seen, &question) else { return ask([question]) };
@@ -420,7 +433,7 @@ pub(super) fn sees_every_guest(case: &ClauseInput<'_>) -> ClauseResult {
 }
 
 /// The question whose answer has the host's own report.
-fn own_report(case: &ClauseInput<'_>) -> Question {
+fn report_question(case: &ClauseInput<'_>) -> Question {
     match case.seen.standalone {
         Some(_) => Question::ReportedGuests(case.host().clone()),
         None => Question::Evidence(case.host().clone()),
@@ -428,7 +441,7 @@ fn own_report(case: &ClauseInput<'_>) -> Question {
 }
 
 /// Every guest on a host by its own report, including those hidden from the API token.
-fn listed_by_itself<'a>(
+fn guests_in_report<'a>(
     case: &ClauseInput<'a>,
 ) -> Result<&'a BTreeMap<Vmid, RunState>, ClauseResult> {
     let host = case.host();
@@ -438,10 +451,10 @@ fn listed_by_itself<'a>(
     // This host is always asked, whatever evidence the policy chose for the votes: only its report
     // lists every guest.
     let view = match fresh_evidence(case.seen, host) {
-        EvidenceState::Yes(view) => view,
-        EvidenceState::No => return Err(ask([Question::Evidence(host.clone())])),
+        EvidenceState::Fresh(view) => view,
+        EvidenceState::Missing => return Err(ask([Question::Evidence(host.clone())])),
         EvidenceState::Gap(why) => return Err(ask_again(Question::Evidence(host.clone()), why)),
-        EvidenceState::NotTakenOver((why, remedy)) => {
+        EvidenceState::ConfNotLoaded { why, remedy } => {
             return Err(refuse!("evidence", why, remedy));
         }
     };
@@ -451,7 +464,7 @@ fn listed_by_itself<'a>(
 /// A hidden guest always prevents the power-off.
 pub(super) fn no_hidden_guest(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
-    let listed = match listed_by_itself(case) {
+    let listed = match guests_in_report(case) {
         Ok(listed) => listed,
         Err(finding) => return finding,
     };
@@ -461,9 +474,9 @@ pub(super) fn no_hidden_guest(case: &ClauseInput<'_>) -> ClauseResult {
     }
 }
 
-fn older_than_its_emptying(case: &ClauseInput<'_>) -> bool {
+fn report_predates_last_departure(case: &ClauseInput<'_>) -> bool {
     let host = case.host();
-    let asked = case.seen.answers.get(&own_report(case)).map(|stamped| stamped.asked.civil);
+    let asked = case.seen.answers.get(&report_question(case)).map(|stamped| stamped.asked.civil);
     asked.zip(case.bounds.last_left.get(host)).is_some_and(|(asked, left)| asked <= *left)
 }
 
@@ -472,18 +485,18 @@ fn older_than_its_emptying(case: &ClauseInput<'_>) -> bool {
 pub(super) fn no_running_guest(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     // A list that cannot be read is refused by the previous clause.
-    let Ok(listed) = listed_by_itself(case) else { return ClauseResult::Pass };
+    let Ok(listed) = guests_in_report(case) else { return ClauseResult::Pass };
     let template = |vmid: &Vmid| case.seen.guests.get(vmid).is_some_and(|guest| guest.template);
     match listed.iter().find(|(vmid, state)| state.may_run() && !template(vmid)) {
-        // The report is older than the departure of the last guest; only a newer one shows who is
-        // there.
-        Some(_) if older_than_its_emptying(case) => ask([own_report(case)]),
+        // The report is older than the departure of the last guest; only a newer one shows which
+        // guests still run.
+        Some(_) if report_predates_last_departure(case) => ask([report_question(case)]),
         Some((vmid, _)) => refuse!("no_guest/reported", vmid, host),
         None => ClauseResult::Pass,
     }
 }
 
-// ---- The last look, in the turn of the request --------------------------------------------------
+// ---- The last check, in the turn of the request -------------------------------------------------
 
 /// The answer to a question asked in this turn, by the monotonic clock, so that a change of the
 /// wall clock has no effect.
@@ -507,7 +520,13 @@ pub(super) fn empty_itself(case: &ClauseInput<'_>) -> ClauseResult {
     if let Some((vmid, kind, lock)) = locked
         && !case.bounds.locks_ignored.contains(host)
     {
-        return refuse!("no_lock/reported", vmid, host, lock, remedy = lock_goes(kind, vmid, host));
+        return refuse!(
+            "no_lock/reported",
+            vmid,
+            host,
+            lock,
+            remedy = unlock_remedy(kind, vmid, host)
+        );
     }
     match guests.iter().find(|(_, guest)| guest.status.may_run() && !guest.template) {
         Some((vmid, guest)) => refuse!("no_guest/listed", vmid, host, status = guest.status),

@@ -9,9 +9,9 @@
 //!
 //! A power-off requires: fresh evidence from every member, in one ring, all quorate; enough votes
 //! without the host; the host's own lists showing no running guest; proof that `spot` sees every
-//! guest; and, in the same turn as the request, a last look by every remaining member. Anything
-//! unknown is a refusal. What remains is the time between that last look and the power-off: a crash
-//! in that interval cannot be ruled out without fencing.
+//! guest; and, in the same turn as the request, a last check with every remaining member. Anything
+//! unknown is a refusal. What remains is the time between that last check and the power-off: a
+//! crash in that interval cannot be ruled out without fencing.
 //!
 //! A standalone host has no votes. In their place it must itself say that it is in no cluster.
 //!
@@ -45,9 +45,11 @@ pub use self::ahead::{QuorumOutlook, against_all, against_reboot, outlook, remai
 pub enum QnetdIn {
     None,
     Guest(Vmid),
-    /// Its votes are needed now, and no policy says where it runs.
+    /// The QDevice's votes are needed now and no policy says where its server runs, so any guest
+    /// may be the one.
     Any,
-    /// No policy says where it runs, and its votes are not needed unless a host leaves.
+    /// No policy says where the server runs, and the QDevice's votes are not needed unless a host
+    /// leaves.
     Undeclared,
 }
 
@@ -89,7 +91,7 @@ pub struct Bounds {
     pub here: Here,
     /// Hosts on which the QDevice's server runs, according to the policy.
     pub qnetd_on: BTreeSet<HostName>,
-    /// The guest in which it runs; this guest is not stopped.
+    /// The guest in which the QDevice's server runs; this guest is not stopped.
     pub qnetd_in: QnetdIn,
     /// Hosts that are off after an orderly shutdown.
     pub known_off: BTreeSet<HostName>,
@@ -129,7 +131,7 @@ pub struct Cleared {
     request: Request,
     by_configured_votes: bool,
     /// When the observation it is based on began.
-    looked: Moment,
+    observed_at: Moment,
 }
 
 impl Cleared {
@@ -151,8 +153,9 @@ impl Cleared {
     /// changed. A wake never expires, because it does no harm.
     pub fn expired(&self, now: Moment) -> Option<String> {
         // If the machine was suspended in the meantime, only the wall clock shows it.
-        let asleep = now.civil.duration_since(self.looked.civil).try_into().unwrap_or_default();
-        let age = now.since(self.looked).max(asleep);
+        let asleep =
+            now.civil.duration_since(self.observed_at.civil).try_into().unwrap_or_default();
+        let age = now.since(self.observed_at).max(asleep);
         let late = age > CLEARANCE_LASTS && RequestClass::of(&self.request) != RequestClass::Wake;
         late.then(|| {
             let seconds = age.as_secs();
@@ -176,10 +179,10 @@ pub struct Refusal {
     pub remedy: Text,
     /// When it ends by itself, if known.
     pub until: Option<Timestamp>,
-    /// It only waits for missing answers, which is not worth reporting.
+    /// The clause only waits for missing answers, which is not worth reporting.
     pub waiting: bool,
-    /// It is based on answers that are expensive to get: repeating them at once would burden the
-    /// hosts.
+    /// The refusal is based on answers that are expensive to get: asking for them again at once
+    /// would burden the hosts.
     pub costly: bool,
 }
 
@@ -187,7 +190,8 @@ pub struct Refusal {
 pub struct Ruling {
     pub cleared: Vec<Cleared>,
     pub refusals: Vec<Refusal>,
-    /// Hosts to whose sleep nothing objects, and whose hooks must run before any request for it.
+    /// Hosts whose drain or power-off no clause objects to. Their `before_off` hooks may run now,
+    /// and must have succeeded before the request is cleared.
     pub hooks_cleared: BTreeSet<HostName>,
     /// What must be known before a refusal can become a clearance.
     pub questions: BTreeSet<Question>,
@@ -213,8 +217,8 @@ enum ClauseResult {
 }
 
 /// When a clause is checked. A later stage is checked only if the earlier ones have no objection.
-/// So expensive questions are asked only for a request that could be cleared, and the last look
-/// really is the last.
+/// So expensive questions are asked only for a request that could be cleared, and nothing slow
+/// comes between the last check and the request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum ClauseStage {
     /// With the present observation and the bounds alone.
@@ -257,7 +261,8 @@ impl RequestClass {
         }
     }
 
-    fn among(request: &Request, seen: &Observation) -> RequestClass {
+    /// Like [`RequestClass::of`], but tells the three kinds of power-off apart by the observation.
+    fn refined(request: &Request, seen: &Observation) -> RequestClass {
         let kind = RequestClass::of(request);
         if kind != RequestClass::PowerOff {
             kind
@@ -282,7 +287,7 @@ struct ClauseInput<'a> {
     bounds: &'a Bounds,
 }
 
-/// What a clause about a power-off concerns, for the checks in [`ahead`].
+/// What a clause about a power-off concerns. The checks in [`ahead`] choose their clauses by it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Topic {
     /// Whether votes can be counted and trusted. This does not depend on the host that leaves.
@@ -291,10 +296,11 @@ enum Topic {
     Staying,
     /// The host itself, whatever its guests do.
     Host,
-    /// Running tasks and migrations. Once a drain has begun, its own are among them.
+    /// Running tasks and migrations. They include those of a drain that has begun.
     Tasks,
-    /// What ends with a drain or by itself, and what is checked only in the turn of the request.
-    Passing,
+    /// Never checked ahead: an obstacle that a drain removes or that ends by itself, or a check
+    /// that belongs in the turn of the request.
+    Transient,
 }
 
 struct Clause {
@@ -346,7 +352,7 @@ const STANDALONE_OFF: &[RequestClass] = &[RequestClass::StandaloneOff];
 /// The name of a clause is stored in the journal and in the metrics, so it never changes.
 macro_rules! clause {
     ($name:ident, $concerns:expr, $stage:ident) => {
-        clause!($name, $concerns, $stage, Passing)
+        clause!($name, $concerns, $stage, Transient)
     };
     ($name:ident, $concerns:expr, $stage:ident, $topic:ident) => {
         Clause {
@@ -406,7 +412,7 @@ const CLAUSES: &[Clause] = &[
     clause!(no_hidden_guest, POWER_OFF, OnEvidence, Host),
     clause!(no_running_guest, POWER_OFF, OnEvidence),
     clause!(no_fence, MEMBER_OFF, OnEvidence),
-    // The last look, in the turn of the request.
+    // The last check, in the turn of the request.
     clause!(empty_itself, POWER_OFF, LastLook),
     clause!(survivors_agree, MEMBER_OFF, LastLook),
     clause!(device_still_votes, MEMBER_OFF, LastLook),
@@ -442,6 +448,8 @@ fn check_by(
     for (purpose, request) in requests {
         let case =
             ClauseInput { purpose, request, under_way, cleared: &ruling.cleared, seen, bounds };
+        // A request of a drain is also judged by the power-off that it leads to. The costly part of
+        // that comes last, so that no evidence is requested for a request that is refused anyway.
         let against = against_its_power_off(&case, ClauseStage::AtOnce)
             .or_else(|| judge(applies, &case))
             .or_else(|| against_its_power_off(&case, ClauseStage::OnEvidence));
@@ -459,12 +467,12 @@ fn check_by(
             }
             None => {
                 let by_configured_votes = bounds.evidence == EvidenceKind::Configured
-                    && RequestClass::among(request, seen) == RequestClass::PowerOff;
+                    && RequestClass::refined(request, seen) == RequestClass::PowerOff;
                 ruling.cleared.push(Cleared {
                     purpose: purpose.clone(),
                     request: request.clone(),
                     by_configured_votes,
-                    looked: seen.at,
+                    observed_at: seen.at,
                 });
             }
         }
@@ -485,53 +493,61 @@ struct Objection {
     questions: BTreeSet<Question>,
 }
 
-/// Checks the clauses stage by stage. The first refusal ends it; the questions of one stage are
-/// asked together.
+/// Checks the clauses stage by stage, up to the first stage that objects.
 fn judge(applies: &dyn Fn(&Clause) -> bool, case: &ClauseInput<'_>) -> Option<Objection> {
-    let kind = RequestClass::among(case.request, case.seen);
-    for stage in STAGES {
-        let refusal =
-            |clause: &Clause, code: Option<_>, until, sentence, remedy, waiting| Refusal {
-                purpose: case.purpose.clone(),
-                request: case.request.clone(),
-                clause: clause.name,
-                code: code.unwrap_or(clause.name),
-                sentence,
-                remedy,
-                until,
-                waiting,
-                costly: stage != ClauseStage::AtOnce,
-            };
-        let concerned = |clause: &&Clause| {
-            clause.stage == stage && clause.concerns.contains(&kind) && applies(clause)
-        };
-        let mut questions = BTreeSet::new();
-        let mut asking: Option<(&Clause, Option<String>)> = None;
-        for clause in CLAUSES.iter().filter(concerned) {
-            match (clause.judge)(case) {
-                ClauseResult::Pass => {}
-                ClauseResult::Refuse { code, until, sentence, remedy } => {
-                    let refusal = refusal(clause, code, until, sentence, remedy, false);
-                    return Some(Objection { refusal, questions: BTreeSet::new() });
-                }
-                ClauseResult::NeedsAnswers { questions: more, sentence } => {
-                    questions.extend(more);
-                    // A clause that has a sentence takes precedence.
-                    if asking.as_ref().is_none_or(|(_, told)| told.is_none() && sentence.is_some())
-                    {
-                        asking = Some((clause, sentence));
-                    }
+    STAGES.into_iter().find_map(|stage| judge_stage(stage, applies, case))
+}
+
+/// The first refusal of a stage. Without one, the questions of all its clauses are asked together.
+fn judge_stage(
+    stage: ClauseStage,
+    applies: &dyn Fn(&Clause) -> bool,
+    case: &ClauseInput<'_>,
+) -> Option<Objection> {
+    let kind = RequestClass::refined(case.request, case.seen);
+    let refusal_by = |clause: &Clause, sentence: String, remedy: Text| Refusal {
+        purpose: case.purpose.clone(),
+        request: case.request.clone(),
+        clause: clause.name,
+        code: clause.name,
+        sentence,
+        remedy,
+        until: None,
+        waiting: false,
+        costly: stage != ClauseStage::AtOnce,
+    };
+    let concerned = |clause: &&Clause| {
+        clause.stage == stage && clause.concerns.contains(&kind) && applies(clause)
+    };
+    let mut questions = BTreeSet::new();
+    let mut first_asking: Option<&Clause> = None;
+    let mut first_failed: Option<(&Clause, String)> = None;
+    for clause in CLAUSES.iter().filter(concerned) {
+        match (clause.judge)(case) {
+            ClauseResult::Pass => {}
+            ClauseResult::Refuse { code, until, sentence, remedy } => {
+                let code = code.unwrap_or(clause.name);
+                let refusal = Refusal { code, until, ..refusal_by(clause, sentence, remedy) };
+                return Some(Objection { refusal, questions: BTreeSet::new() });
+            }
+            ClauseResult::NeedsAnswers { questions: more, sentence } => {
+                questions.extend(more);
+                first_asking.get_or_insert(clause);
+                if let Some(sentence) = sentence {
+                    first_failed.get_or_insert((clause, sentence));
                 }
             }
         }
-        if let Some((clause, told)) = asking {
-            let waiting = told.is_none();
-            let sentence =
-                told.unwrap_or_else(|| "it waits for answers that are on their way".into());
-            let remedy = "spot asks again and continues when it has the answers".into();
-            let refusal = refusal(clause, None, None, sentence, remedy, waiting);
-            return Some(Objection { refusal, questions });
-        }
     }
-    None
+    let first_asking = first_asking?;
+    let remedy = "spot asks again and continues when it has the answers".into();
+    // A question that has failed is reported in preference to one whose answer is on its way.
+    let refusal = match first_failed {
+        Some((clause, sentence)) => refusal_by(clause, sentence, remedy),
+        None => {
+            let sentence = "it waits for answers that are on their way".into();
+            Refusal { waiting: true, ..refusal_by(first_asking, sentence, remedy) }
+        }
+    };
+    Some(Objection { refusal, questions })
 }

@@ -9,9 +9,11 @@ use crate::{ClauseInput, ClauseResult};
 /// the guest's configuration to another host without its local disks.
 pub(crate) fn no_fence(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
-    let recovered = |state: &str| !matches!(state, "error" | "freeze");
-    let managed =
-        case.seen.guests_on(host).filter(|(_, guest)| guest.ha.as_deref().is_some_and(recovered));
+    let would_be_recovered = |state: &str| !matches!(state, "error" | "freeze");
+    let managed = case
+        .seen
+        .guests_on(host)
+        .filter(|(_, guest)| guest.ha.as_deref().is_some_and(would_be_recovered));
     let services: Vec<String> = managed.map(|(vmid, guest)| guest.kind.service_id(*vmid)).collect();
     if services.is_empty() {
         return ClauseResult::Pass;

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use spot_model::request::{Migration, Request};
 use spot_model::{GuestKind, Here, RunState};
 
-use super::{lock_goes, refuse_if};
+use super::{refuse_if, unlock_remedy};
 use crate::{ClauseInput, ClauseResult, QnetdIn};
 
 /// One request at a time for each guest.
@@ -43,7 +43,7 @@ pub(crate) fn guest_as_said(case: &ClauseInput<'_>) -> ClauseResult {
                 "no_lock/guest",
                 vmid,
                 lock,
-                remedy = lock_goes(guest.kind, vmid, host)
+                remedy = unlock_remedy(guest.kind, vmid, host)
             );
         }
     }
@@ -134,11 +134,11 @@ pub(crate) fn device_guest(case: &ClauseInput<'_>) -> ClauseResult {
 
 /// `spot` must not interrupt the guest in which it runs.
 pub(crate) fn own_guest(case: &ClauseInput<'_>) -> ClauseResult {
-    let own = match &case.bounds.here {
+    let is_spots_guest = match &case.bounds.here {
         Here::Guest(here) => case.request.guest() == Some(*here),
         Here::Host(_) | Here::Outside | Here::Unknown => false,
     };
-    refuse_if(interrupts(case.request) && own, || refuse!("own_guest"))
+    refuse_if(interrupts(case.request) && is_spots_guest, || refuse!("own_guest"))
 }
 
 /// PVE refuses to hibernate an HA guest, and a shutdown would change the state that HA has to
@@ -170,8 +170,9 @@ pub(crate) fn live_only_for_vms(case: &ClauseInput<'_>) -> ClauseResult {
 pub(crate) fn may_start_guest(case: &ClauseInput<'_>) -> ClauseResult {
     let among =
         |guests: &BTreeSet<_>| case.request.guest().is_some_and(|guest| guests.contains(&guest));
-    let stops = among(&case.bounds.may_stop_guests) || among(&case.bounds.may_hibernate_guests);
-    let allowed = among(&case.bounds.may_start_guests)
-        || stops && matches!(case.request, Request::ResumeGuest { .. });
+    let may_be_stopped =
+        among(&case.bounds.may_stop_guests) || among(&case.bounds.may_hibernate_guests);
+    let may_be_resumed = may_be_stopped && matches!(case.request, Request::ResumeGuest { .. });
+    let allowed = among(&case.bounds.may_start_guests) || may_be_resumed;
     refuse_if(!allowed, || refuse!("may_start_guest"))
 }

@@ -14,14 +14,15 @@ use super::quorum::{EvidenceState, fresh_evidence};
 use super::{ask, ask_again, refuse_if, this_turn};
 use crate::{ClauseInput, ClauseResult, MachineUses, QnetdIn};
 
-/// The reading on which a plug is switched off is at most this old; it is read once more then.
+/// A plug is switched off only on the basis of a power reading that is at most this old.
 const READING_AGE: Duration = Duration::from_secs(20);
-/// A check runs beside the turns, for 30 s at most.
+/// The maximum age of a `busy_while` result. Such a check runs in the background for up to 30 s.
 const CHECK_AGE: Duration = Duration::from_secs(35);
-/// The same for storages and the configurations of guests, which are read some at a time.
+/// The maximum age of the configurations of storages and guests, which are read in batches.
 const CONFIGURATION_AGE: Duration = Duration::from_secs(60);
 const GUESTS_AT_ONCE: usize = 32;
-/// PVE has these mounted on every host that has them enabled, whatever its guests do.
+/// Storage types that PVE keeps mounted on every host where they are enabled, even if no guest uses
+/// them.
 const MOUNTED: [&str; 2] = ["nfs", "cifs"];
 
 fn refusal((sentence, remedy): (String, String)) -> ClauseResult {
@@ -32,7 +33,7 @@ fn uses<'a>(case: &ClauseInput<'a>) -> Option<&'a MachineUses> {
     case.bounds.machines.get(case.request.hosts()[0])
 }
 
-/// The answer to `question` if it is young enough, or what to do about it.
+/// The answer to `question` if it is at most `age` old; otherwise the result that asks for it.
 fn answer<'a>(
     case: &ClauseInput<'a>,
     question: Question,
@@ -47,7 +48,8 @@ fn answer<'a>(
     }
 }
 
-/// A machine that is silent may be running: only a BMC or a meter shows that it is off.
+/// A plug is cut only if a BMC or a meter shows that its machine is off. A machine that does not
+/// answer may still be running.
 pub(crate) fn proven_off(case: &ClauseInput<'_>) -> ClauseResult {
     let Request::Wake { host, step: Some(step), .. } = case.request else {
         return ClauseResult::Pass;
@@ -55,7 +57,7 @@ pub(crate) fn proven_off(case: &ClauseInput<'_>) -> ClauseResult {
     let way = &step.way;
     let plug = case.seen.ways.get(way).is_some_and(|device| device.kind == PowerDeviceKind::Plug);
     let power = case.seen.power(way, READING_AGE);
-    // The BMC that shows it off may be that of another machine.
+    // A BMC that reports "off" may belong to another machine, so the watts must be low as well.
     let off = power.is_some_and(|power| {
         power.proves_off() && power.milliwatts <= Some(OFF_AT_MOST_MILLIWATTS)
     });
@@ -68,8 +70,8 @@ pub(crate) fn machine_answers(case: &ClauseInput<'_>) -> ClauseResult {
     refuse_if(!known, || refusal(advice!(MACHINES, "machine_answers", host)))
 }
 
-/// PVE does not list the storage of a running backup, so each may be one to this machine. Its own
-/// list of tasks is empty between two guests.
+/// PVE does not list the storage of a running backup, so any backup may be writing to this machine.
+/// The machine's own task list does not help: it is empty between the backups of two guests.
 pub(crate) fn no_backup_to_it(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     let storage = uses(case).and_then(|uses| uses.backups.first());
@@ -82,7 +84,7 @@ pub(crate) fn no_backup_to_it(case: &ClauseInput<'_>) -> ClauseResult {
     }
 }
 
-/// The server of a QDevice often runs on just such a machine.
+/// The server of a QDevice often runs on a machine beside the cluster, which must then stay on.
 pub(crate) fn no_device_server(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     if case.bounds.device_votes == Some(0) || case.seen.standalone.is_some() {
@@ -91,10 +93,10 @@ pub(crate) fn no_device_server(case: &ClauseInput<'_>) -> ClauseResult {
     let Some(member) = &case.seen.seen_from else { return refuse!("device_unknown") };
     let question = Question::Evidence(member.clone());
     let device = match fresh_evidence(case.seen, member) {
-        EvidenceState::Yes(view) => view.conf.device.as_ref(),
-        EvidenceState::No => return ask([question]),
+        EvidenceState::Fresh(view) => view.conf.device.as_ref(),
+        EvidenceState::Missing => return ask([question]),
         EvidenceState::Gap(why) => return ask_again(question, why),
-        EvidenceState::NotTakenOver((why, remedy)) => return refuse!("evidence", why, remedy),
+        EvidenceState::ConfNotLoaded { why, remedy } => return refuse!("evidence", why, remedy),
     };
     let Some(device) = device else { return ClauseResult::Pass };
     let address = case.seen.machines.get(host).map(|machine| machine.address.as_str());
@@ -109,15 +111,16 @@ pub(crate) fn no_device_server(case: &ClauseInput<'_>) -> ClauseResult {
     refuse_if(undeclared, || refusal(advice!(MACHINES, "no_device_server/unknown", host)))
 }
 
-/// No host has one of its storages mounted, and no guest that runs or starts has a disk there.
+/// No host has one of the machine's storages mounted, and no guest that runs or starts has a disk
+/// there.
 pub(crate) fn storage_unused(case: &ClauseInput<'_>) -> ClauseResult {
-    match uses(case).filter(|uses| !uses.storages.is_empty()).map(|uses| storages(case, uses)) {
-        Some(Err(finding)) => finding,
-        Some(Ok(())) | None => ClauseResult::Pass,
-    }
+    let Some(uses) = uses(case).filter(|uses| !uses.storages.is_empty()) else {
+        return ClauseResult::Pass;
+    };
+    check_storages(case, uses).err().unwrap_or(ClauseResult::Pass)
 }
 
-fn storages(case: &ClauseInput<'_>, uses: &MachineUses) -> Result<(), ClauseResult> {
+fn check_storages(case: &ClauseInput<'_>, uses: &MachineUses) -> Result<(), ClauseResult> {
     let host = case.host();
     let members = case.seen.members();
     // No host is left that could use the storage, or say how it is configured.
@@ -140,39 +143,55 @@ fn storages(case: &ClauseInput<'_>, uses: &MachineUses) -> Result<(), ClauseResu
         let Some(config) = all.get(storage) else {
             return Err(refusal(advice!(MACHINES, "storage_unused/unseen", host, storage)));
         };
-        let has = |member: &&_| config.hosts.as_ref().is_none_or(|hosts| hosts.contains(*member));
+        let is_configured_on =
+            |member: &&_| config.hosts.as_ref().is_none_or(|hosts| hosts.contains(*member));
         let mut listed =
-            case.seen.hosts.iter().filter(|(_, look)| look.listed).map(|(user, _)| user);
-        if let Some(user) = listed.find(|user| has(user) && may_be_on(case, user)) {
+            case.seen.hosts.iter().filter(|(_, observed)| observed.listed).map(|(user, _)| user);
+        if let Some(user) = listed.find(|user| is_configured_on(user) && may_be_on(case, user)) {
             return Err(refusal(advice!(MACHINES, "storage_unused/absent", host, storage, user)));
         }
-        for user in members.iter().filter(has) {
-            // A hook may yet disable it; nothing is cleared until the hooks have ended.
+        for user in members.iter().filter(is_configured_on) {
+            // A `before_off` hook may yet disable the storage; nothing is cleared until the hooks
+            // have ended.
             let enabled = !config.disabled && !case.bounds.hooks_open.contains(host);
             if enabled && MOUNTED.contains(&config.kind.as_str()) {
                 return Err(refusal(advice!(MACHINES, "storage_unused", host, storage, user)));
             }
             sees_every_guest(case)?;
-            for (guest, look) in case.seen.guests_on(user) {
-                let starts = case.others().any(|other| other.guest() == Some(*guest));
-                // A backup or a clone holds a lock, also while the guest is stopped.
-                let works = starts || look.busy_lock().is_some();
-                if !works && (look.template || !look.status.may_run()) {
-                    continue;
-                }
-                match case.seen.answer(&Question::Guest(*guest), CONFIGURATION_AGE) {
-                    Some(Answer::Guest(facts)) if facts.storages.contains(storage) => {
-                        let message =
-                            advice!(MACHINES, "storage_unused/guest", host, storage, guest);
-                        return Err(refusal(message));
-                    }
-                    Some(Answer::Guest(_)) => {}
-                    Some(_) | None => unread.push(Question::Guest(*guest)),
-                }
-            }
+            unread.extend(check_guests(case, user, storage)?);
         }
     }
     if unread.is_empty() { Ok(()) } else { Err(ask(unread.into_iter().take(GUESTS_AT_ONCE))) }
+}
+
+/// Refuses if an active guest on `member` uses `storage`. Otherwise returns the questions for the
+/// active guests whose configuration must still be read.
+fn check_guests(
+    case: &ClauseInput<'_>,
+    member: &HostName,
+    storage: &str,
+) -> Result<Vec<Question>, ClauseResult> {
+    let host = case.host();
+    let mut unread = Vec::new();
+    for (guest, observed) in case.seen.guests_on(member) {
+        let has_request = case.others().any(|other| other.guest() == Some(*guest));
+        // A backup or a clone holds a lock, also while the guest is stopped.
+        let is_locked = observed.busy_lock().is_some();
+        let runs = observed.status.may_run() && !observed.template;
+        let is_active = has_request || is_locked || runs;
+        if !is_active {
+            continue;
+        }
+        match case.seen.answer(&Question::Guest(*guest), CONFIGURATION_AGE) {
+            Some(Answer::Guest(facts)) if facts.storages.contains(storage) => {
+                let message = advice!(MACHINES, "storage_unused/guest", host, storage, guest);
+                return Err(refusal(message));
+            }
+            Some(Answer::Guest(_)) => {}
+            Some(_) | None => unread.push(Question::Guest(*guest)),
+        }
+    }
+    Ok(unread)
 }
 
 /// Whether a host outside the cluster may be running guests, or is about to.
@@ -201,7 +220,7 @@ pub(crate) fn nobody_uses_it(case: &ClauseInput<'_>) -> ClauseResult {
     ClauseResult::Pass
 }
 
-/// Its own list, read in the turn of the request, shows no task.
+/// The machine's own task list, read in the turn of the request, is empty.
 pub(crate) fn no_own_task(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     let lists = case.seen.machines.get(host).is_some_and(|machine| machine.lists_tasks);

@@ -1,9 +1,9 @@
 //! The clauses that protect the cluster's quorum.
 //!
-//! Every figure comes from the members themselves, is no older than a minute, and still matches the
-//! observation; or it comes from corosync.conf, if the policy says so. The votes that remain after
-//! the power-off must be a majority plus the policy's `spare`, and every remaining member is asked
-//! once more in the turn of the request.
+//! Every vote count comes from the members themselves, is no older than a minute, and still matches
+//! the observation; or it comes from corosync.conf, if the policy says so. The votes that remain
+//! after the power-off must be a majority plus the policy's `spare`, and every remaining member is
+//! asked once more in the turn of the request.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -35,19 +35,26 @@ impl ClauseInput<'_> {
 pub(crate) fn counted(seen: &Observation) -> Option<BTreeMap<HostName, &Evidence>> {
     let members = seen.members();
     let fresh = members.iter().filter_map(|host| match fresh_evidence(seen, host) {
-        EvidenceState::Yes(evidence) => Some((host.clone(), evidence)),
-        EvidenceState::No | EvidenceState::Gap(_) | EvidenceState::NotTakenOver(_) => None,
+        EvidenceState::Fresh(evidence) => Some((host.clone(), evidence)),
+        EvidenceState::Missing | EvidenceState::Gap(_) | EvidenceState::ConfNotLoaded { .. } => {
+            None
+        }
     });
     let evidence: BTreeMap<_, _> = fresh.collect();
     (evidence.len() == members.len() && !members.is_empty()).then_some(evidence)
 }
 
 pub(super) enum EvidenceState<'a> {
-    Yes(&'a Evidence),
-    No,
+    Fresh(&'a Evidence),
+    /// Not read yet, too old, or outdated by a change in the cluster.
+    Missing,
+    /// The report could not be read, for this reason.
     Gap(String),
     /// Corosync runs with an older corosync.conf, and asking again changes nothing.
-    NotTakenOver((String, String)),
+    ConfNotLoaded {
+        why: String,
+        remedy: String,
+    },
 }
 
 /// The answer to `question`, unless it is older than evidence may be.
@@ -64,33 +71,30 @@ pub(super) fn fresh_answer<'a>(
 /// any member has booted since it was requested.
 pub(super) fn fresh_evidence<'a>(seen: &'a Observation, host: &HostName) -> EvidenceState<'a> {
     let Some(stamped) = fresh_answer(seen, &Question::Evidence(host.clone())) else {
-        return EvidenceState::No;
+        return EvidenceState::Missing;
     };
     let evidence = match &stamped.answer {
         Ok(Answer::Evidence(evidence)) => evidence,
-        Ok(_) => return EvidenceState::No,
+        Ok(_) => return EvidenceState::Missing,
         Err(gap) => return EvidenceState::Gap(gap.to_string()),
     };
     // The file was read before this observation began, so corosync has had time to apply it.
     if let (Some(file), Some(runs)) = (evidence.conf.config_version, seen.config_version)
         && file > runs
     {
-        return EvidenceState::NotTakenOver(not_taken_over(
-            &format!("corosync.conf on {host}"),
-            file,
-            runs,
-        ));
+        let (why, remedy) = not_taken_over(&format!("corosync.conf on {host}"), file, runs);
+        return EvidenceState::ConfNotLoaded { why, remedy };
     }
     let age = seen.turn_began.since(stamped.asked);
     let booted_since = |member: &HostName| {
-        let uptime = seen.hosts.get(member).and_then(|look| look.uptime_seconds);
+        let uptime = seen.hosts.get(member).and_then(|observed| observed.uptime_seconds);
         uptime.is_some_and(|uptime| Duration::from_secs(uptime).saturating_add(REPORT_LAG) < age)
     };
     let members = seen.members();
-    let overtaken = !evidence.members.keys().eq(&members)
+    let is_outdated = !evidence.members.keys().eq(&members)
         || evidence.conf.config_version != seen.config_version
         || members.iter().any(booted_since);
-    if overtaken { EvidenceState::No } else { EvidenceState::Yes(evidence) }
+    if is_outdated { EvidenceState::Missing } else { EvidenceState::Fresh(evidence) }
 }
 
 /// Evidence from every member, or configured votes if the policy chose these.
@@ -104,11 +108,11 @@ pub(crate) fn evidence(case: &ClauseInput<'_>) -> ClauseResult {
             let mut objection = None;
             for host in case.seen.members() {
                 match fresh_evidence(case.seen, &host) {
-                    EvidenceState::Yes(_) => {}
-                    EvidenceState::No => {
+                    EvidenceState::Fresh(_) => {}
+                    EvidenceState::Missing => {
                         questions.insert(Question::Evidence(host));
                     }
-                    EvidenceState::NotTakenOver((why, remedy)) => {
+                    EvidenceState::ConfNotLoaded { why, remedy } => {
                         return refuse!("evidence", why, remedy);
                     }
                     EvidenceState::Gap(why) => {
@@ -145,8 +149,8 @@ fn configured_votes<'a>(
     }
 }
 
-/// The most serious disorder of one topic.
-fn disorder(
+/// The most serious problem with the votes that concerns `about`.
+fn vote_problem(
     case: &ClauseInput<'_>,
     evidence: &BTreeMap<HostName, &Evidence>,
     about: OpenQuestion,
@@ -155,39 +159,39 @@ fn disorder(
     recognise(evidence, &node).into_iter().find(|problem| problem.about() == about)
 }
 
-/// Refuses with the code of the disorder found, if there is one.
-fn disordered(case: &ClauseInput<'_>, about: OpenQuestion) -> ClauseResult {
+/// Refuses with the code of that problem, if there is one.
+fn refuse_vote_problem(case: &ClauseInput<'_>, about: OpenQuestion) -> ClauseResult {
     let Some(evidence) = case.evidence() else { return ClauseResult::Pass };
-    match disorder(case, &evidence, about) {
-        Some(disorder) => refuse_as(&disorder, disorder.to_string()),
+    match vote_problem(case, &evidence, about) {
+        Some(problem) => refuse_as(&problem, problem.to_string()),
         None => ClauseResult::Pass,
     }
 }
 
-/// A refusal with the code and the remedy of a disorder.
-fn refuse_as(disorder: &VoteProblem, sentence: String) -> ClauseResult {
+/// A refusal with the code and the remedy of a problem with the votes.
+fn refuse_as(problem: &VoteProblem, sentence: String) -> ClauseResult {
     ClauseResult::Refuse {
-        code: Some(disorder.code()),
+        code: Some(problem.code()),
         until: None,
         sentence,
-        remedy: disorder.remedy().into(),
+        remedy: problem.remedy().into(),
     }
 }
 
 /// All members see the same ring, the same members and the same number of votes. Reading only one
 /// node gives wrong results (measured).
 pub(crate) fn same_view(case: &ClauseInput<'_>) -> ClauseResult {
-    disordered(case, OpenQuestion::Views)
+    refuse_vote_problem(case, OpenQuestion::Views)
 }
 
 pub(crate) fn every_member_quorate(case: &ClauseInput<'_>) -> ClauseResult {
-    disordered(case, OpenQuestion::Quorate)
+    refuse_vote_problem(case, OpenQuestion::Quorate)
 }
 
 /// The file is a second source: if it disagrees with the votes counted now, a change is in
 /// progress.
 pub(crate) fn configured_agrees(case: &ClauseInput<'_>) -> ClauseResult {
-    disordered(case, OpenQuestion::File)
+    refuse_vote_problem(case, OpenQuestion::File)
 }
 
 /// The central clause: when this host and all others that are shutting down are gone, the remaining
@@ -203,22 +207,18 @@ fn votes_as_counted(case: &ClauseInput<'_>) -> ClauseResult {
     let Some(evidence) = case.evidence() else { return ClauseResult::Pass };
     let result = what_stays(case, &evidence);
     refuse_if(!result.keeps(case.bounds.spare), || {
-        let sentence = too_few(case, &result);
-        if let Some(disorder) = silent_device(case, &evidence, &result) {
-            return refuse_as(&disorder, format!("{sentence}; {disorder}"));
+        let sentence = too_few_votes(case, &result);
+        if let Some(problem) = why_device_is_silent(case, &evidence, &result) {
+            return refuse_as(&problem, format!("{sentence}; {problem}"));
         }
-        let vanished = result.no_credit_because.as_ref().is_some_and(|why| why.vanished);
+        let remedy = remedy_for_votes(case, &result);
         let because = result.no_credit_because.map(|why| format!("; {}", why.sentence));
-        refuse!(
-            "votes",
-            why = sentence + &because.unwrap_or_default(),
-            remedy = votes_again(case, vanished)
-        )
+        refuse!("votes", why = sentence + &because.unwrap_or_default(), remedy)
     })
 }
 
 fn what_stays(case: &ClauseInput<'_>, evidence: &BTreeMap<HostName, &Evidence>) -> VoteTally {
-    let stops = case.stops();
+    let stops = case.leaving_hosts();
     tally(evidence, &stops, server_lost(case, evidence, &stops), others_left_in_order(case))
 }
 
@@ -246,7 +246,7 @@ fn what_stays_as_configured(
     device: u32,
 ) -> VoteTally {
     let members = case.seen.members();
-    let stops = case.stops();
+    let stops = case.leaving_hosts();
     let stays = |host: &HostName| members.contains(host) && !stops.contains(host);
     VoteTally {
         remaining: votes.iter().filter(|(host, _)| stays(host)).map(|(_, votes)| votes).sum(),
@@ -264,12 +264,17 @@ fn votes_as_configured(case: &ClauseInput<'_>) -> ClauseResult {
     };
     let result = what_stays_as_configured(case, votes, device);
     refuse_if(!result.keeps(case.bounds.spare), || {
-        refuse!("votes", why = too_few(case, &result), remedy = votes_again(case, false))
+        refuse!(
+            "votes",
+            why = too_few_votes(case, &result),
+            remedy = remedy_for_votes(case, &result)
+        )
     })
 }
 
 /// What would restore the missing votes.
-fn votes_again(case: &ClauseInput<'_>, vanished: bool) -> Text {
+fn remedy_for_votes(case: &ClauseInput<'_>, result: &VoteTally) -> Text {
+    let vanished = result.no_credit_because.as_ref().is_some_and(|why| why.vanished);
     let wake = "wake another host first; `spot quorum` shows who may be off together";
     let missing = absent(case).find(|host| !case.bounds.known_off.contains(*host));
     if vanished && let Some(host) = missing {
@@ -284,7 +289,7 @@ fn votes_again(case: &ClauseInput<'_>, vanished: bool) -> Text {
         return text!(CAUSES, "remedy/undrain/other", host, other = wake);
     }
     match case.seen.in_maintenance.iter().find(|host| *host != case.host()) {
-        // It is up, but counts as leaving.
+        // A host in HA maintenance is up, but its votes count as gone.
         Some(host) => format!(
             "`ha-manager crm-command node-maintenance disable {}` lets {host} count again; or {wake}",
             case.node(host)
@@ -293,8 +298,8 @@ fn votes_again(case: &ClauseInput<'_>, vanished: bool) -> Text {
     }
 }
 
-fn too_few(case: &ClauseInput<'_>, result: &VoteTally) -> String {
-    let stops = case.stops();
+fn too_few_votes(case: &ClauseInput<'_>, result: &VoteTally) -> String {
+    let stops = case.leaving_hosts();
     let names: Vec<&str> = stops.iter().map(HostName::as_str).collect();
     let spare = match case.bounds.spare {
         0 => String::new(),
@@ -309,15 +314,15 @@ fn too_few(case: &ClauseInput<'_>, result: &VoteTally) -> String {
 }
 
 /// Why the QDevice does not vote, if its votes would have been sufficient.
-fn silent_device(
+fn why_device_is_silent(
     case: &ClauseInput<'_>,
     evidence: &BTreeMap<HostName, &Evidence>,
     result: &VoteTally,
 ) -> Option<VoteProblem> {
     let conf = &evidence.values().next()?.conf;
-    let with_it = VoteTally { credit: written_device_votes(conf), ..result.clone() };
-    let missed = result.credit == 0 && with_it.keeps(case.bounds.spare);
-    if missed { disorder(case, evidence, OpenQuestion::Device) } else { None }
+    let with_device = VoteTally { credit: written_device_votes(conf), ..result.clone() };
+    let missed = result.credit == 0 && with_device.keeps(case.bounds.spare);
+    if missed { vote_problem(case, evidence, OpenQuestion::Device) } else { None }
 }
 
 /// Whether the power-offs would stop the QDevice's server, according to the policy or its address.
@@ -337,8 +342,8 @@ fn server_lost(
                 return false;
             };
             let by_file = view.conf.addresses.get(node).is_some_and(|all| all.contains(server));
-            let own = evidence.get(host).is_some_and(|view| view.addresses.contains(server));
-            by_file || own || server == node
+            let by_report = evidence.get(host).is_some_and(|view| view.addresses.contains(server));
+            by_file || by_report || server == node
         })
     })
 }
@@ -351,21 +356,24 @@ fn others_left_in_order(case: &ClauseInput<'_>) -> bool {
 
 /// Hosts of the cluster that are not members now.
 fn absent<'a>(case: &ClauseInput<'a>) -> impl Iterator<Item = &'a HostName> {
-    let absent =
-        case.seen.hosts.iter().filter(|(_, look)| look.listed && look.member != Some(true));
+    let absent = case
+        .seen
+        .hosts
+        .iter()
+        .filter(|(_, observed)| observed.listed && observed.member != Some(true));
     absent.map(|(host, _)| host)
 }
 
 /// A host is powered off only if it can rejoin: corosync must be able to start with its device
 /// section.
 pub(crate) fn can_return(case: &ClauseInput<'_>) -> ClauseResult {
-    disordered(case, OpenQuestion::Return)
+    refuse_vote_problem(case, OpenQuestion::Return)
 }
 
 /// Every remaining member, asked now, sees the same members as this check, and is quorate.
 pub(crate) fn survivors_agree(case: &ClauseInput<'_>) -> ClauseResult {
     let members = case.seen.members();
-    let stops = case.stops();
+    let stops = case.leaving_hosts();
     let mut questions = BTreeSet::new();
     let mut objection = None;
     for host in members.iter().filter(|host| !stops.contains(*host)) {
@@ -441,7 +449,7 @@ pub(crate) fn device_still_votes(case: &ClauseInput<'_>) -> ClauseResult {
     {
         return refuse!("qnetd/interrupted", host = case.host(), guest);
     }
-    let stops = case.stops();
+    let stops = case.leaving_hosts();
     let mut questions = BTreeSet::new();
     let mut objection = None;
     for (host, view) in evidence.iter().filter(|(host, _)| !stops.contains(*host)) {
@@ -467,8 +475,8 @@ pub(crate) fn device_still_votes(case: &ClauseInput<'_>) -> ClauseResult {
             }
         }
     }
-    // With lms the device votes for the part with the most hosts. A host that is up outside the
-    // cluster may be one.
+    // With lms the device votes for the part with the most hosts. A host that is up but not a
+    // member may form such a part, and take the vote.
     if evidence.values().any(|view| uses_lms(view)) {
         for host in absent(case) {
             let question = Question::Up(host.clone());

@@ -13,21 +13,21 @@ use super::quorum::fresh_answer;
 use super::{ask, ask_again, refuse_if, this_turn};
 use crate::{ClauseInput, ClauseResult};
 
-/// Checked before the first guest is stopped …
+/// The host's corosync.conf names no other node. Checked before the first guest is stopped.
 pub(crate) fn in_no_cluster(case: &ClauseInput<'_>) -> ClauseResult {
     let question = Question::OtherNodes(case.host().clone());
     let stamped = fresh_answer(case.seen, &question);
-    alone(case, question, stamped)
+    refuse_other_nodes(case, question, stamped)
 }
 
-/// … and once more in the turn of the request.
+/// Repeats [`in_no_cluster`] with an answer from the turn of the request.
 pub(crate) fn still_in_no_cluster(case: &ClauseInput<'_>) -> ClauseResult {
     let question = Question::OtherNodes(case.host().clone());
     let stamped = this_turn(case.seen, &question);
-    alone(case, question, stamped)
+    refuse_other_nodes(case, question, stamped)
 }
 
-fn alone(
+fn refuse_other_nodes(
     case: &ClauseInput<'_>,
     question: Question,
     stamped: Option<&StampedAnswer>,
