@@ -19,22 +19,22 @@ const LATE_AT_MOST: Duration = Duration::from_secs(10 * 60);
 impl ForBackups {
     /// The window open at `now`, with overlapping runs combined.
     pub fn open_at(&self, runs: &[BackupRun], now: Timestamp) -> Option<Opening> {
-        let open = self.stretches(runs, now).into_iter().find(|period| period.holds(now))?;
+        let open = self.periods(runs, now).into_iter().find(|period| period.contains(now))?;
         Some(Opening { opens: open.opens, closes: open.closes })
     }
 
     /// The first window that opens after `now`, as far as the runs are known. A run that is due
     /// during an open window extends it and does not count as the next one.
     pub fn next_after(&self, runs: &[BackupRun], now: Timestamp) -> Option<Opening> {
-        let next = self.stretches(runs, now).into_iter().find(|period| period.opens > now)?;
+        let next = self.periods(runs, now).into_iter().find(|period| period.opens > now)?;
         Some(Opening { opens: next.opens, closes: next.closes })
     }
 
     /// The periods in which runs need the host, in order, as known at `now`; overlapping or
     /// adjacent ones are combined.
-    fn stretches(&self, runs: &[BackupRun], now: Timestamp) -> Vec<BackupPeriod> {
+    fn periods(&self, runs: &[BackupRun], now: Timestamp) -> Vec<BackupPeriod> {
         let ours = runs.iter().filter(|run| run.storage == self.storage);
-        let mut all: Vec<BackupPeriod> = ours.filter_map(|run| self.stretch(run, now)).collect();
+        let mut all: Vec<BackupPeriod> = ours.filter_map(|run| self.period_of(run, now)).collect();
         all.sort_by_key(|period| period.opens);
         let mut joined: Vec<BackupPeriod> = Vec::new();
         for period in all {
@@ -50,7 +50,7 @@ impl ForBackups {
         joined
     }
 
-    fn stretch(&self, run: &BackupRun, now: Timestamp) -> Option<BackupPeriod> {
+    fn period_of(&self, run: &BackupRun, now: Timestamp) -> Option<BackupPeriod> {
         let (begins, until, closes) = match run.stage {
             BackupStage::Due(at) => (at, at.checked_add(LATE_AT_MOST).ok()?, None),
             // The run may end at any moment, so a later one has a window of its own.
@@ -78,7 +78,7 @@ struct BackupPeriod {
 }
 
 impl BackupPeriod {
-    fn holds(&self, now: Timestamp) -> bool {
+    fn contains(&self, now: Timestamp) -> bool {
         self.opens <= now && now < self.until
     }
 }

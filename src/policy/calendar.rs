@@ -143,7 +143,7 @@ impl Window {
             Until::To(text) => Close::To(cron(text, WindowPart::To)?),
         };
         let window = Window { from, close, except: spec.except, zone: spec.zone, needs: None };
-        window.judge(&spec.until)?;
+        window.check(&spec.until)?;
         Ok(window)
     }
 
@@ -163,7 +163,7 @@ impl Window {
 
     /// The same window, of which only `length` is needed each time.
     pub fn needing(self, length: Duration) -> Result<Window, WindowError> {
-        self.judge_need(length)?;
+        self.check_needed_length(length)?;
         Ok(Window { needs: Some(length), ..self })
     }
 
@@ -195,10 +195,10 @@ impl Window {
 
     /// The first opening that opens after `now`; `None` if none within 400 days.
     pub fn next_after(&self, now: Timestamp) -> Option<Opening> {
-        let limit = self.reached(now).date().saturating_add(HORIZON_DAYS.days());
+        let limit = self.latest_civil_time(now).date().saturating_add(HORIZON_DAYS.days());
         let mut after = match self.run_at(now) {
-            Some((_, run)) => self.reached(run.closes?),
-            None => self.reached(now),
+            Some((_, run)) => self.latest_civil_time(run.closes?),
+            None => self.latest_civil_time(now),
         };
         // Repeats only if an opening lies entirely within a spring gap.
         for _ in 0..JOINS_AT_MOST {
@@ -251,7 +251,7 @@ impl Window {
 
     /// The latest civil time, in whole seconds, that the local clock has shown by `now`. During a
     /// repeated hour that is the end of its first pass.
-    fn reached(&self, now: Timestamp) -> DateTime {
+    fn latest_civil_time(&self, now: Timestamp) -> DateTime {
         let shown = whole_seconds(self.zone.to_datetime(now));
         let just_after = now.checked_add(SignedDuration::from_nanos(1)).unwrap_or(now);
         let before_change = self.zone.preceding(just_after).next().and_then(|change| {

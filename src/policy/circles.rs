@@ -1,5 +1,5 @@
 //! Finds guests that need each other by the rules alone. A circle through tags, pools or storages
-//! shows only in the cluster, and is a block there.
+//! shows only in the cluster, where the planner reports it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -40,7 +40,8 @@ pub(super) fn first_circle<'a>(rules: &[&'a GuestRule]) -> Option<(usize, Vec<&'
     }
 }
 
-/// A rule for several guests may name one of them, which does not need itself.
+/// The guests that `guest` needs by its rule. If a rule for several guests names one of them under
+/// `needs`, that guest is not taken to need itself.
 fn needs_of<'a>(guest: &NeededGuest, rule: &'a GuestRule) -> Vec<&'a NeededGuest> {
     rule.needs.iter().filter(|needed| *needed != guest || is_for_one(&rule.matches)).collect()
 }

@@ -32,7 +32,7 @@ pub struct Condition {
     pub signal: String,
     comparison: Comparison,
     value: String,
-    /// It counts only when it has held for this long.
+    /// The condition counts only when it has held for this long.
     pub lasts: Option<Duration>,
 }
 
@@ -198,19 +198,19 @@ impl Condition {
 
 /// What to write for a number with a comma or a unit; `left` is the signal with its operator.
 fn number_meant(left: &str, value: &str) -> Option<String> {
-    let figure = |c: char| c.is_ascii_digit() || matches!(c, '.' | ',' | '-');
-    let (figures, unit) = value.split_at(value.find(|c| !figure(c)).unwrap_or(value.len()));
+    let is_numeric = |c: char| c.is_ascii_digit() || matches!(c, '.' | ',' | '-');
+    let (digits, unit) = value.split_at(value.find(|c| !is_numeric(c)).unwrap_or(value.len()));
     // `12:30` is a time, and no number with a unit.
     if unit.contains(|c: char| c.is_ascii_digit()) {
         return None;
     }
-    let meant = match decimal(figures) {
+    let meant = match decimal(digits) {
         Some(plain) => vec![plain],
         // In `1.500,5` the comma is the decimal sign.
-        None if figures.rfind(',') > figures.rfind('.') && figures.contains('.') => {
-            vec![figures.replace('.', "").replace(',', ".")]
+        None if digits.rfind(',') > digits.rfind('.') && digits.contains('.') => {
+            vec![digits.replace('.', "").replace(',', ".")]
         }
-        None => vec![figures.replace(',', ""), figures.replace(',', ".")],
+        None => vec![digits.replace(',', ""), digits.replace(',', ".")],
     };
     let meant = meant.iter().filter(|candidate| number(candidate).is_some());
     let meant: Vec<String> = meant.map(|candidate| format!("`{left} {candidate}`")).collect();

@@ -32,7 +32,7 @@ pub struct Crontab {
     /// Bit 0 is Sunday.
     weekdays: u64,
     nth: Nth,
-    /// Only a date has one.
+    /// Set only if the expression is a date.
     year: Option<i16>,
 }
 
@@ -58,11 +58,12 @@ impl FromStr for Crontab {
             return date.map(Crontab::at);
         }
         if let Some(cron) = dialects::pve_event(text) {
-            return plain(&cron);
+            return parse_crontab(&cron);
         }
-        let valid =
-            |text: &str| date::read(text).map_or_else(|| plain(text).is_ok(), |date| date.is_ok());
-        plain(text).map_err(|fault| {
+        let valid = |text: &str| {
+            date::read(text).map_or_else(|| parse_crontab(text).is_ok(), |date| date.is_ok())
+        };
+        parse_crontab(text).map_err(|fault| {
             let meant =
                 dialects::readings(text).into_iter().find(|suggestion| valid(&suggestion.cron));
             meant.map_or(fault, |dialects::Suggestion { message, cron }| CronError {
@@ -74,13 +75,13 @@ impl FromStr for Crontab {
 }
 
 /// Parses crontab's syntax only.
-fn plain(text: &str) -> Result<Crontab, CronError> {
+fn parse_crontab(text: &str) -> Result<Crontab, CronError> {
     let fields = split(text)?;
     let [seconds, minutes, hours, days, months, weekdays] = fields;
-    let (nth, weekly) = Nth::take(weekdays)?;
+    let (nth, weekly) = Nth::extract(weekdays)?;
     let every = if weekly.is_empty() { "*".to_owned() } else { weekly.join(",") };
     let fields = [seconds, minutes, hours, days, months, &every];
-    let crontab = Crontab::parsed_by_crate(fields).ok_or_else(|| explained(fields))?;
+    let crontab = Crontab::parsed_by_crate(fields).ok_or_else(|| explain_refusal(fields))?;
     if !is_any(days) && !is_any(weekdays) {
         return fault(
             format!(
@@ -99,11 +100,11 @@ fn plain(text: &str) -> Result<Crontab, CronError> {
 }
 
 /// Why the crate refuses these fields.
-fn explained(fields: [&str; 6]) -> CronError {
+fn explain_refusal(fields: [&str; 6]) -> CronError {
     let parts = FIELDS
         .iter()
         .zip(fields)
-        .flat_map(|(field, text)| text.split(',').map(move |part| field.part(part)));
+        .flat_map(|(field, text)| text.split(',').map(move |part| field.check_part(part)));
     let fault = parts.filter_map(Result::err).next();
     fault.unwrap_or_else(|| CronError {
         message: "not a cron expression".into(),
@@ -122,9 +123,10 @@ pub fn ambiguity_warning(text: &str) -> Option<CronError> {
     if !counted {
         return None;
     }
-    let read = plain(text).ok().map(|read| read.weekdays | read.nth.weekdays())?;
+    let read = parse_crontab(text).ok().map(|read| read.weekdays | read.nth.weekdays())?;
     // Sunday is 1 in Quartz, so an expression with 0 is not meant for it.
     let quartz = days.split(|c: char| !c.is_ascii_digit()).all(|digits| digits != "0");
+    // In Quartz each number means the day before, so the set of days is rotated by one.
     let meant = (read >> 1 | read << 6) & 0x7f;
     let read = day_names(read);
     let meant = day_names(meant);
@@ -208,24 +210,24 @@ const FIELDS: [Field; 6] = [
 const WEEKDAY: Field = Field { name: "day of the week", first: 0, last: 7, names: &WEEKDAYS };
 
 impl Field {
-    fn weekday(&self) -> bool {
+    fn is_weekday(&self) -> bool {
         self.last == 7
     }
 
-    /// `*`, `*/n`, `a`, `a-b` or `a-b/n`.
-    fn part(&self, text: &str) -> Result<(), CronError> {
+    /// Checks one comma-separated part: `*`, `*/n`, `a`, `a-b` or `a-b/n`.
+    fn check_part(&self, text: &str) -> Result<(), CronError> {
         let (range, step) = match text.split_once('/') {
             Some((range, step)) => (range, Some(step)),
             None => (text, None),
         };
         match (range, range.split_once('-')) {
             ("*", _) => {}
-            ("?", _) if step.is_none() && (self.weekday() || self.last == 31) => {}
-            (_, Some((first, last))) => self.ends(first, last)?,
+            ("?", _) if step.is_none() && (self.is_weekday() || self.last == 31) => {}
+            (_, Some((first, last))) => self.check_range(first, last)?,
             (_, None) => {
                 let only = self.number(range)?;
                 if let Some(step) = step {
-                    let last = if self.weekday() { 6 } else { self.last };
+                    let last = if self.is_weekday() { 6 } else { self.last };
                     return fault(
                         format!(
                             "`{text}` has a step but no range in the field for the {}",
@@ -237,7 +239,7 @@ impl Field {
             }
         }
         match step {
-            Some(step) if !self.steps(step) => fault(
+            Some(step) if !self.is_valid_step(step) => fault(
                 format!("`{step}` is not a step for the {}", self.name),
                 format!("write a number from 1 to {}", self.last),
             ),
@@ -245,21 +247,21 @@ impl Field {
         }
     }
 
-    fn steps(&self, step: &str) -> bool {
+    fn is_valid_step(&self, step: &str) -> bool {
         digits(step).is_some_and(|step| (1..=self.last).contains(&step))
     }
 
-    /// Both ends of a range, which must be in ascending order.
-    fn ends(&self, first: &str, last: &str) -> Result<(), CronError> {
+    /// Checks both ends of a range, which must be in ascending order.
+    fn check_range(&self, first: &str, last: &str) -> Result<(), CronError> {
         let from = self.number(first)?;
         let mut to = self.number(last)?;
         // In `Sat-Sun` the range ends with Sunday as 7.
-        if self.weekday() && to == 0 && from > 0 {
+        if self.is_weekday() && to == 0 && from > 0 {
             to = 7;
         }
         if from > to {
             let low = self.first;
-            let high = if self.weekday() { 6 } else { self.last };
+            let high = if self.is_weekday() { 6 } else { self.last };
             return fault(
                 format!("`{first}-{last}` runs backwards in the field for the {}", self.name),
                 format!(
@@ -290,7 +292,7 @@ impl Field {
         } else if let Some(number) = self.named(text) {
             return Ok(number);
         }
-        if self.weekday()
+        if self.is_weekday()
             && let Some(day) = dialects::weekday(text)
         {
             return fault(
@@ -325,15 +327,16 @@ fn numbered(field: &Field, text: &str) -> Option<String> {
     let number = |name: &str| digits(name).or_else(|| field.named(name));
     let part = |part: &str| {
         let (range, step) = part.split_once('/').unwrap_or((part, "1"));
+        let is_any_weekday = range == "?" && field.is_weekday();
         let (first, last) = match range.split_once('-') {
-            _ if range == "*" || range == "?" && field.weekday() => {
-                (field.first, if field.weekday() { 6 } else { field.last })
+            _ if range == "*" || is_any_weekday => {
+                (field.first, if field.is_weekday() { 6 } else { field.last })
             }
             Some((first, last)) => (number(first)?, number(last)?),
             None => (number(range)?, number(range)?),
         };
-        let last = if field.weekday() && last == 0 && first > 0 { 7 } else { last };
-        field.steps(step).then(|| format!("{first}-{last}/{step}"))
+        let last = if field.is_weekday() && last == 0 && first > 0 { 7 } else { last };
+        field.is_valid_step(step).then(|| format!("{first}-{last}/{step}"))
     };
     text.split(',').map(part).collect::<Option<Vec<_>>>().map(|parts| parts.join(","))
 }
@@ -739,7 +742,7 @@ mod tests {
         for (month, day) in months.flat_map(|month| (0..7).map(move |day| (month, day))) {
             let weekday = jiff::civil::Weekday::from_sunday_zero_offset(day).unwrap();
             for (place, nth) in [("1", 1), ("2", 2), ("3", 3), ("4", 4), ("5", 5), ("L", -1)] {
-                let set = Nth::take(&format!("{day}#{place}")).unwrap().0;
+                let set = Nth::extract(&format!("{day}#{place}")).unwrap().0;
                 let days = month.series(1.day()).take_while(|date| date.month() == month.month());
                 let named: Vec<Date> = days.filter(|date| set.names(*date)).collect();
                 assert_eq!(named, Vec::from_iter(month.nth_weekday_of_month(nth, weekday)));

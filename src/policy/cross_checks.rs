@@ -24,43 +24,44 @@ const MOST_WINDOWS: usize = 4_000;
 
 /// Combines all files into one policy and adds the faults that only show then.
 ///
-/// `missing`: some file could not be read at all. `from`: the start of the look ahead, if any.
+/// `files_missing` says that some file could not be read at all.
 pub(super) fn together(
-    pages: &mut [ParsedFile<'_>],
-    missing: bool,
-    from: Option<Timestamp>,
+    files: &mut [ParsedFile<'_>],
+    files_missing: bool,
+    look_ahead_from: Option<Timestamp>,
 ) -> Policy {
-    let lost = missing || pages.iter().any(|page| page.known != Completeness::Whole);
-    // Such a file may describe any host.
-    let blank = missing || pages.iter().any(|page| page.known == Completeness::Nothing);
-    let hosts = hosts_of_all(pages);
-    names_are_unique(pages);
-    if !lost {
-        some_host_exists(pages, &hosts);
-        accepted_problems_can_occur(pages, &hosts);
+    let is_incomplete = files_missing || files.iter().any(|file| file.known != Completeness::Whole);
+    // A file of which nothing was read may describe any host.
+    let is_any_unread =
+        files_missing || files.iter().any(|file| file.known == Completeness::Nothing);
+    let hosts = hosts_of_all(files);
+    names_are_unique(files);
+    if !is_incomplete {
+        some_host_exists(files, &hosts);
+        accepted_problems_can_occur(files, &hosts);
     }
-    if !blank {
-        names_are_known(pages, &hosts);
+    if !is_any_unread {
+        names_are_known(files, &hosts);
     }
-    low_hosts_need_no_window(pages, &hosts);
-    windows_are_countable(pages);
-    nothing_follows_any(pages);
-    needs_form_no_circle(pages);
-    helpers_take_guests(pages);
-    some_condition_wakes(pages);
-    let quorum = once(pages, "quorum", |draft| draft.quorum.as_ref());
-    let migrations = once(pages, "migrations", |draft| draft.migrations.as_ref());
-    let drafts = || pages.iter().map(|page| &page.draft);
+    low_hosts_need_no_window(files, &hosts);
+    windows_are_within_limit(files);
+    nothing_follows_any(files);
+    needs_form_no_circle(files);
+    helpers_take_guests(files);
+    some_condition_wakes(files);
+    let quorum = single_section(files, "quorum", |draft| draft.quorum.as_ref());
+    let migrations = single_section(files, "migrations", |draft| draft.migrations.as_ref());
+    let drafts = || files.iter().map(|file| &file.draft);
     let guests = drafts().flat_map(|draft| &draft.guests).map(|draft| draft.rule.clone());
     let rules = drafts().flat_map(|draft| &draft.rules).map(|draft| draft.rule.clone());
-    let files = pages.iter().flat_map(|page| {
-        page.draft
+    let rule_files = files.iter().flat_map(|file| {
+        file.draft
             .rules
             .iter()
-            .map(|draft| (draft.rule.name.clone(), page.reader.file().to_owned()))
+            .map(|draft| (draft.rule.name.clone(), file.reader.file().to_owned()))
     });
     let policy = Policy {
-        rule_files: crate::RuleFiles(files.collect()),
+        rule_files: crate::RuleFiles(rule_files.collect()),
         guests: guests.collect(),
         rules: rules.collect(),
         quorum: quorum.unwrap_or_default(),
@@ -69,34 +70,37 @@ pub(super) fn together(
             .flat_map(|draft| &draft.accepted)
             .map(|(item, _)| item.clone())
             .collect(),
-        zone: zone(pages),
+        zone: zone(files),
         hosts,
     };
-    if let Some(now) = from {
-        // What could not be read might have woken a host.
-        let mut faults = pages.iter().flat_map(|page| &page.reader.faults);
-        let lost = lost || faults.any(|fault| fault.severity == Severity::Error);
-        outlook::look(pages, &policy, now, lost);
+    if let Some(now) = look_ahead_from {
+        // A faulty or unread part may contain the window that wakes a host.
+        let mut faults = files.iter().flat_map(|file| &file.reader.faults);
+        let is_incomplete = is_incomplete || faults.any(|fault| fault.severity == Severity::Error);
+        let woken = outlook::check_windows(files, &policy, now);
+        if !is_incomplete {
+            outlook::preferred_hosts_wake_some_day(files, &policy, &woken);
+        }
     }
     policy
 }
 
 /// The time zone of a file takes precedence over that of a single policy.
-fn zone(pages: &[ParsedFile<'_>]) -> Option<TimeZone> {
-    let zones = || pages.iter().flat_map(|page| &page.reader.zones);
+fn zone(files: &[ParsedFile<'_>]) -> Option<TimeZone> {
+    let zones = || files.iter().flat_map(|file| &file.reader.zones);
     let whole = zones().find(|(_, place)| place.path == "timezone");
     whole.or_else(|| zones().next()).map(|(zone, _)| zone.clone())
 }
 
 /// All hosts by name. Duplicate names, nodes and MAC addresses are errors.
-fn hosts_of_all(pages: &mut [ParsedFile<'_>]) -> BTreeMap<HostName, Host> {
+fn hosts_of_all(files: &mut [ParsedFile<'_>]) -> BTreeMap<HostName, Host> {
     let mut hosts = BTreeMap::new();
     let mut nodes: BTreeMap<String, HostName> = BTreeMap::new();
     let mut macs: BTreeMap<Mac, HostName> = BTreeMap::new();
-    let mut files: BTreeMap<HostName, String> = BTreeMap::new();
-    for ParsedFile { reader, draft, .. } in pages {
-        for HostDraft { name, place, host, node_place, macs: own, .. } in &draft.hosts {
-            if let Some(file) = files.get(name) {
+    let mut defined_in: BTreeMap<HostName, String> = BTreeMap::new();
+    for ParsedFile { reader, draft, .. } in files {
+        for HostDraft { name, place, host, node_place, macs: host_macs, .. } in &draft.hosts {
+            if let Some(file) = defined_in.get(name) {
                 let message = format!("{name} is described twice");
                 reader.error(place, message, format!("keep one of them; the other is in {file}"));
                 continue;
@@ -113,7 +117,7 @@ fn hosts_of_all(pages: &mut [ParsedFile<'_>]) -> BTreeMap<HostName, Host> {
                 let message = format!("{other} is the node `{}` already", host.node);
                 reader.error(node_place, message, "write this host's own name in PVE under `node`");
             }
-            for (mac, place) in own {
+            for (mac, place) in host_macs {
                 if let Some(other) = macs.insert(*mac, name.clone()) {
                     let message = format!("{mac} is {other}'s already");
                     reader.error(
@@ -123,16 +127,16 @@ fn hosts_of_all(pages: &mut [ParsedFile<'_>]) -> BTreeMap<HostName, Host> {
                     );
                 }
             }
-            files.insert(name.clone(), reader.file().to_owned());
+            defined_in.insert(name.clone(), reader.file().to_owned());
             hosts.insert(name.clone(), host.clone());
         }
     }
     hosts
 }
 
-fn names_are_unique(pages: &mut [ParsedFile<'_>]) {
+fn names_are_unique(files: &mut [ParsedFile<'_>]) {
     let mut first: BTreeMap<String, String> = BTreeMap::new();
-    for ParsedFile { reader, draft, .. } in pages {
+    for ParsedFile { reader, draft, .. } in files {
         for RuleDraft { rule, name_place, .. } in &draft.rules {
             if rule.name.is_empty() {
                 continue;
@@ -149,9 +153,9 @@ fn names_are_unique(pages: &mut [ParsedFile<'_>]) {
     }
 }
 
-fn some_host_exists(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
+fn some_host_exists(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
     if hosts.is_empty()
-        && let Some(ParsedFile { reader, .. }) = pages.first_mut()
+        && let Some(ParsedFile { reader, .. }) = files.first_mut()
     {
         let help = "write `hosts:` with each host's tier, such as `host1: { tier: low }`";
         reader.error(&Position { span: 0..0, path: String::new() }, "no host is described", help);
@@ -159,17 +163,17 @@ fn some_host_exists(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Hos
 }
 
 /// Every host that a rule, a guest, a relay or `voters` refers to must be described in some file.
-fn names_are_known(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
+fn names_are_known(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
     // An invalid file may describe further hosts after the point where parsing stopped.
-    let broken = pages.iter().filter(|page| page.known == Completeness::Part);
-    let perhaps: BTreeSet<String> =
-        broken.flat_map(|page| keys_in(page.reader.text())).map(str::to_owned).collect();
-    for ParsedFile { reader, draft, .. } in pages {
+    let broken = files.iter().filter(|file| file.known == Completeness::Part);
+    let possible_hosts: BTreeSet<String> =
+        broken.flat_map(|file| keys_in(file.reader.text())).map(str::to_owned).collect();
+    for ParsedFile { reader, draft, .. } in files {
         let preferred = draft.guests.iter().flat_map(|guest| &guest.prefer);
         let wanted = draft.rules.iter().flat_map(|rule| rule.hosts.iter().chain(&rule.full));
         let relays = draft.hosts.iter().filter_map(|host| host.relay.as_ref());
         for (name, place) in preferred.chain(wanted).chain(relays).chain(&draft.voters) {
-            if hosts.contains_key(name) || perhaps.contains(name.as_str()) || reader.full() {
+            if hosts.contains_key(name) || possible_hosts.contains(name.as_str()) || reader.full() {
                 continue;
             }
             let near = nearest(name.as_str(), hosts.keys().map(HostName::as_str));
@@ -190,9 +194,9 @@ fn names_are_known(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host
     }
 }
 
-fn accepted_problems_can_occur(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
+fn accepted_problems_can_occur(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
     let hosts = Vec::from_iter(hosts.keys().map(HostName::as_str));
-    for ParsedFile { reader, draft, .. } in pages {
+    for ParsedFile { reader, draft, .. } in files {
         for (item, place) in &draft.accepted {
             if let Some((message, help)) = item.why_useless(&hosts) {
                 reader.warning(place, message, help);
@@ -210,8 +214,8 @@ fn keys_in(text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-fn low_hosts_need_no_window(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
-    for ParsedFile { reader, draft, .. } in pages {
+fn low_hosts_need_no_window(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
+    for ParsedFile { reader, draft, .. } in files {
         for (name, place) in draft.rules.iter().flat_map(|rule| &rule.hosts) {
             if hosts.get(name).is_some_and(|host| host.tier == Tier::Low) {
                 reader.error(
@@ -224,9 +228,9 @@ fn low_hosts_need_no_window(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostN
     }
 }
 
-fn windows_are_countable(pages: &mut [ParsedFile<'_>]) {
+fn windows_are_within_limit(files: &mut [ParsedFile<'_>]) {
     let mut windows = 0;
-    for ParsedFile { reader, draft, .. } in pages {
+    for ParsedFile { reader, draft, .. } in files {
         for RuleDraft { rule, name_place, .. } in &draft.rules {
             let before = windows;
             windows += rule.run.len() * rule.hosts.len();
@@ -240,10 +244,10 @@ fn windows_are_countable(pages: &mut [ParsedFile<'_>]) {
 }
 
 /// Warns of guest rules that can never be the first to match.
-fn nothing_follows_any(pages: &mut [ParsedFile<'_>]) {
+fn nothing_follows_any(files: &mut [ParsedFile<'_>]) {
     let everything = Match { any: true, ..Match::default() };
     let mut seen: Vec<Match> = Vec::new();
-    for ParsedFile { reader, draft, .. } in pages {
+    for ParsedFile { reader, draft, .. } in files {
         for GuestDraft { rule, place, .. } in &draft.guests {
             let blank = rule.matches == Match::default();
             if seen.contains(&everything) {
@@ -260,26 +264,26 @@ fn nothing_follows_any(pages: &mut [ParsedFile<'_>]) {
 }
 
 /// Guests that need each other could never be started or stopped.
-fn needs_form_no_circle(pages: &mut [ParsedFile<'_>]) {
-    let drafts: Vec<(usize, &GuestDraft)> = (pages.iter().enumerate())
-        .flat_map(|(number, page)| page.draft.guests.iter().map(move |draft| (number, draft)))
+fn needs_form_no_circle(files: &mut [ParsedFile<'_>]) {
+    let drafts: Vec<(usize, &GuestDraft)> = (files.iter().enumerate())
+        .flat_map(|(number, file)| file.draft.guests.iter().map(move |draft| (number, draft)))
         .collect();
     let rules: Vec<&GuestRule> = drafts.iter().map(|(_, draft)| &draft.rule).collect();
     let Some((rule_number, circle)) = first_circle(&rules) else { return };
     let circle = circles::describe(&circle);
-    let (page_number, draft) = drafts[rule_number];
+    let (file_number, draft) = drafts[rule_number];
     let place = draft.needs.as_ref().unwrap_or(&draft.place).clone();
     let help = "none of them could start first; remove one of these from its `needs`";
-    pages[page_number].reader.error(&place, format!("`needs` forms a circle: {circle}"), help);
+    files[file_number].reader.error(&place, format!("`needs` forms a circle: {circle}"), help);
 }
 
 /// Warns about hosts that are on while others are full but may not run any of their guests.
-fn helpers_take_guests(pages: &mut [ParsedFile<'_>]) {
-    let drafts = pages.iter().flat_map(|page| &page.draft.guests);
+fn helpers_take_guests(files: &mut [ParsedFile<'_>]) {
+    let drafts = files.iter().flat_map(|file| &file.draft.guests);
     let rules: Vec<GuestRule> = drafts.map(|draft| draft.rule.clone()).collect();
     // A guest without a rule may go anywhere.
     let Some(last) = rules.iter().position(|rule| rule.matches.any) else { return };
-    for ParsedFile { reader, draft, .. } in pages {
+    for ParsedFile { reader, draft, .. } in files {
         for RuleDraft { hosts, .. } in
             draft.rules.iter().filter(|draft| draft.rule.when_full.is_some())
         {
@@ -295,26 +299,28 @@ fn helpers_take_guests(pages: &mut [ParsedFile<'_>]) {
 
 /// Warns about a `when` that never wakes a host, because a `rest_when` pauses its schedule whenever
 /// it holds.
-fn some_condition_wakes(pages: &mut [ParsedFile<'_>]) {
-    let rules = pages.iter().flat_map(|page| &page.draft.rules);
-    let rests =
+fn some_condition_wakes(files: &mut [ParsedFile<'_>]) {
+    let rules = files.iter().flat_map(|file| &file.draft.rules);
+    let pauses =
         rules.filter_map(|draft| Some((draft.rule.rest_when.clone()?.is, draft.rule.clone())));
     // Real homes have a few; each is compared with every condition.
-    let rests: Vec<(Condition, Rule)> = rests.take(100).collect();
-    for ParsedFile { reader, draft, .. } in pages {
+    let pauses: Vec<(Condition, Rule)> = pauses.take(100).collect();
+    for ParsedFile { reader, draft, .. } in files {
         for RuleDraft { rule, when: place, .. } in &draft.rules {
             let Some((when, place)) = rule.when.as_ref().zip(place.as_ref()) else { continue };
-            let paused = rests.iter().filter(|(rests, _)| when.implies(rests)).find_map(|found| {
-                Some((found, rule.hosts.iter().find(|host| found.1.hosts.contains(host))?))
-            });
-            if let Some(((rests, other), host)) = paused {
+            let shared_host =
+                |other: &Rule| rule.hosts.iter().find(|host| other.hosts.contains(host));
+            let mut implied = pauses.iter().filter(|(pause, _)| when.implies(pause));
+            let paused =
+                implied.find_map(|(pause, other)| Some((pause, other, shared_host(other)?)));
+            if let Some((pause, other, host)) = paused {
                 let message = format!(
-                    "whenever `{when}` holds, `{rests}` pauses it, so it never wakes {host}"
+                    "whenever `{when}` holds, `{pause}` pauses it, so it never wakes {host}"
                 );
                 let help = if other.name == rule.name {
                     "correct one of the two".to_owned()
                 } else {
-                    format!("correct one of the two; `{rests}` is in the policy {}", other.name)
+                    format!("correct one of the two; `{pause}` is in the policy {}", other.name)
                 };
                 reader.warning(place, message, help);
             }
@@ -323,13 +329,13 @@ fn some_condition_wakes(pages: &mut [ParsedFile<'_>]) {
 }
 
 /// A section that may occur only once across all files.
-fn once<T: Clone>(
-    pages: &mut [ParsedFile<'_>],
+fn single_section<T: Clone>(
+    files: &mut [ParsedFile<'_>],
     key: &str,
     section: impl Fn(&FileDraft) -> Option<&(T, Position)>,
 ) -> Option<T> {
     let mut first: Option<(T, String)> = None;
-    for ParsedFile { reader, draft, .. } in pages {
+    for ParsedFile { reader, draft, .. } in files {
         let Some((value, place)) = section(draft) else { continue };
         match &first {
             None => first = Some((value.clone(), reader.file().to_owned())),

@@ -23,10 +23,10 @@ pub(super) fn readings(text: &str) -> Vec<Suggestion> {
     let quoted = text.trim();
     let shown = brief(quoted);
     [
-        meant("a field has a space in it".into(), closed_up(quoted)),
-        meant("this is a time zone, which belongs under `timezone`".into(), unzoned(&words)),
-        meant("this is a crontab's command".into(), uncommanded(&words)),
-        meant("this is the user in a system's crontab".into(), unowned(&words)),
+        meant("a field has a space in it".into(), without_inner_spaces(quoted)),
+        meant("this is a time zone, which belongs under `timezone`".into(), without_zone(&words)),
+        meant("this is a crontab's command".into(), without_command(&words)),
+        meant("this is the user in a system's crontab".into(), without_user(&words)),
         meant(
             "a cron expression with seven fields: years are not accepted".into(),
             (words.len() == 7).then(|| words[..6].join(" ")),
@@ -88,7 +88,7 @@ fn in_24_hours(text: &str) -> Option<String> {
 }
 
 /// Joins `Mon - Fri` or `Mon, Wed` into one field.
-fn closed_up(text: &str) -> Option<String> {
+fn without_inner_spaces(text: &str) -> Option<String> {
     let mut closed = text.to_owned();
     for sign in ["-", ",", "/", "#"] {
         closed = closed.split(sign).map(str::trim).collect::<Vec<_>>().join(sign);
@@ -96,24 +96,27 @@ fn closed_up(text: &str) -> Option<String> {
     (closed != text).then_some(closed)
 }
 
-fn unzoned(words: &[&str]) -> Option<String> {
+fn without_zone(words: &[&str]) -> Option<String> {
     let zoned = words.first()?.split_once('=').is_some_and(|(key, _)| key.ends_with("TZ"));
     zoned.then(|| words[1..].join(" "))
 }
 
 /// The five time fields of a crontab line that continues with a command or a user.
-fn uncommanded(words: &[&str]) -> Option<String> {
-    /// Commands without a path that are common in such lines, and the usual user.
+fn without_command(words: &[&str]) -> Option<String> {
+    /// Commands without a path that are common in such lines.
     const KNOWN: &[&str] = &["poweroff", "reboot", "halt", "shutdown", "wakeonlan", "etherwake"];
     let sixth = *words.get(5)?;
-    let field = sixth.chars().all(|c| c.is_ascii_digit() || "*?,-/#LW".contains(c));
-    let path = !field && sixth.contains(['/', '.', '~', '$', '_', '=']) || sixth.starts_with('#');
-    let more = words.len() > 6 && !field && weekday(sixth.split(['-', ',', '#']).next()?).is_none();
-    (path || more || KNOWN.contains(&sixth)).then(|| words[..5].join(" "))
+    let is_field = sixth.chars().all(|c| c.is_ascii_digit() || "*?,-/#LW".contains(c));
+    let is_path = !is_field && sixth.contains(['/', '.', '~', '$', '_', '=']);
+    let is_comment = sixth.starts_with('#');
+    let is_weekday = weekday(sixth.split(['-', ',', '#']).next()?).is_some();
+    let has_arguments = words.len() > 6 && !is_field && !is_weekday;
+    let is_command = is_path || is_comment || has_arguments || KNOWN.contains(&sixth);
+    is_command.then(|| words[..5].join(" "))
 }
 
 /// The five time fields before a user, in the form of `/etc/crontab`.
-fn unowned(words: &[&str]) -> Option<String> {
+fn without_user(words: &[&str]) -> Option<String> {
     let [_, _, _, _, _, user] = words else { return None };
     let named = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '-' | '_');
     let plain = user.starts_with(|c: char| c.is_ascii_lowercase()) && user.chars().all(named);
@@ -127,8 +130,11 @@ fn unowned(words: &[&str]) -> Option<String> {
 fn cloud_expression(text: &str) -> Option<String> {
     let inside = text.strip_prefix("cron(").and_then(|text| text.strip_suffix(')'));
     let words: Vec<&str> = inside.unwrap_or(text).split_whitespace().collect();
-    let year = words.len() == 6 && (inside.is_some() || words[2] == "?");
-    (year || inside.is_some()).then(|| words.get(..5).map(|five| five.join(" ")))?
+    let has_year = words.len() == 6 && words[2] == "?";
+    if inside.is_none() && !has_year {
+        return None;
+    }
+    Some(words.get(..5)?.join(" "))
 }
 
 /// In crontab the week begins on Sunday, in systemd on Monday.

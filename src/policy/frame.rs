@@ -12,18 +12,19 @@ use super::zones;
 
 #[derive(Default)]
 pub(crate) struct ParseContext {
-    /// That of the file, or of the policy being read.
+    /// The time zone of the file, or of the policy being read.
     pub zone: Option<TimeZone>,
     /// The missing time zone has been reported.
     warned: bool,
-    /// Those of the file, and of the policy being read.
+    /// The excepted dates of the file, and of the policy being read.
     pub except: Vec<Except>,
     /// The number of windows in the file.
     pub windows: usize,
     pub placed: LastPositions,
 }
 
-/// The values with a place that were read last.
+/// The places of the hosts, MAC addresses and windows in the section being read. Notations add to
+/// it as a side effect; the reader of a section clears it first and takes it afterwards.
 #[derive(Default)]
 pub(crate) struct LastPositions {
     pub hosts: Vec<(HostName, Position)>,
@@ -34,7 +35,8 @@ pub(crate) struct LastPositions {
 impl ParseContext {
     /// Warns at the first window that needs a time zone if none is set.
     pub fn ask_for_zone(&mut self, reader: &mut Reader<'_>, at: &Position) {
-        if self.zone.is_none() && !std::mem::replace(&mut self.warned, true) {
+        if self.zone.is_none() && !self.warned {
+            self.warned = true;
             reader.warning(
                 at,
                 "no `timezone` is given, so times are read as UTC",

@@ -15,13 +15,15 @@ pub(crate) fn explain_key_of_config(fault: &mut Diagnostic) {
     let key = fault.path.rsplit('.').next().unwrap_or_default();
     let unknown = format!("unknown key `{key}`");
     let help = format!("`{key}` belongs in spot.yaml, not in a policy");
-    if OF_CONFIG.contains(&key) && fault.message == unknown && (key == fault.path || key == "doors")
-    {
+    let is_top_level = key == fault.path;
+    let belongs_in_config = key == "doors" || (is_top_level && OF_CONFIG.contains(&key));
+    if belongs_in_config && fault.message == unknown {
         fault.help = help;
     }
 }
 
-/// Says in the error for a second `accept` how two problems are accepted. Each is offered as a line.
+/// Says in the error for a second `accept` how two problems are accepted. `spot` suggests a whole
+/// `accept:` line for each problem, so people paste two.
 pub(crate) fn explain_second_accept(fault: &mut Diagnostic) {
     if fault.message == "the key `accept` is given twice" {
         fault.help =
@@ -66,7 +68,7 @@ mod tests {
         ] {
             let text = SOUND.replace(right, guessed);
             let faults = read(&[PolicyFile { name: "a.yaml".into(), text }]).faults;
-            let fault = faults.iter().find(|it| it.help.contains("off from 01:00 to 07:00"));
+            let fault = faults.iter().find(|fault| fault.help.contains("off from 01:00 to 07:00"));
             let line = fault.expect(guessed).help.split('`').nth(1).unwrap();
             let policy = must_read(&SOUND.replace(window, line));
             let is_on = |time: &str| {

@@ -197,7 +197,7 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> 
     let fields = reader.fields(at, GuestRule::KEYS)?;
     frame.placed = Default::default();
     let mut rule = GuestRule::take(reader, &fields, frame);
-    contradictions(reader, &fields, &rule);
+    report_contradictions(reader, &fields, &rule);
     if !fields.has("otherwise") {
         rule.otherwise = match (rule.preemptible, rule.pinned) {
             (true, _) => Otherwise::ShutDown,
@@ -211,7 +211,7 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> 
 }
 
 /// Reports keys that contradict each other, or have no effect together.
-fn contradictions(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &GuestRule) {
+fn report_contradictions(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &GuestRule) {
     if rule.pinned
         && let Some(at) = fields.given("prefer")
     {
@@ -249,9 +249,8 @@ fn contradictions(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &GuestRule
     if rule.preemptible
         && let Some(at) = fields.given("preemptible")
     {
-        let stops = Otherwise::Hibernate { or: OrElse::ShutDown };
-        let stops = [Otherwise::ShutDown, stops].contains(&rule.otherwise);
-        if rule.pinned || otherwise.is_some() && !stops {
+        let forbids_stop = otherwise.is_some() && !rule.otherwise.shuts_down();
+        if rule.pinned || forbids_stop {
             let message = "a preemptible guest keeps no host on, so it must be allowed to stop";
             let help = "remove `pinned`, and write `otherwise: shutdown`";
             reader.error(&at.key_place(), message, help);

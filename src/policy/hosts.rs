@@ -154,7 +154,7 @@ section! {
 
 section! {
     /// What a host provides to others, as written.
-    struct Served {
+    struct WrittenServes {
         /// A storage that others use.
         "storage" storage: Option<String> = STORAGE, None;
         /// What makes the storage needed: `guests` that use it, or `backups` to it.
@@ -166,7 +166,7 @@ section! {
 
 section! {
     /// The power that a host draws, as written.
-    struct Drawn {
+    struct WrittenWatts {
         /// Its power draw while it is off, in watts.
         "off" off: Option<f64> = POWER, None;
         /// Its power draw while it is on and idle, in watts.
@@ -190,7 +190,7 @@ pub struct Watts {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct PowerModel {
     pub figures: Option<Watts>,
-    /// The way that measures it.
+    /// The plug or BMC under `ways:` of `spot.yaml` that measures it.
     pub from: Option<String>,
 }
 
@@ -272,7 +272,7 @@ fn host(
     at: &Located<'_>,
     frame: &mut ParseContext,
 ) -> HostDraft {
-    if !names_a_host(name) {
+    if !is_plain_name(name) {
         reader.refuse(
             &at.key_place(),
             format!("`{}` cannot be the name of a host", brief(name)),
@@ -332,7 +332,7 @@ fn add_warnings(reader: &mut Reader<'_>, fields: &Fields<'_>, name: &HostName, h
 }
 
 /// Names appear in commands, paths and metrics, so they follow the rules for host names.
-fn names_a_host(name: &str) -> bool {
+fn is_plain_name(name: &str) -> bool {
     let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
     (1..=63).contains(&name.len())
         && name.chars().all(plain)
@@ -340,7 +340,7 @@ fn names_a_host(name: &str) -> bool {
 }
 
 const NODE: Notation<String> = value!(defined("node"), NODE_HELP, |text| {
-    if names_a_host(text) {
+    if is_plain_name(text) {
         Ok(text.to_owned())
     } else {
         scalars::fault(format!("`{}` cannot be the name of a node", brief(text)), NODE_HELP)
@@ -555,7 +555,7 @@ const HOOKS: Notation<Vec<String>> = Notation {
         let help = "write the name of a hook that spot.yaml defines under `hooks:`, such as \
                     `drain-node`; a policy cannot name a program or URL itself";
         let name = |text: &str| {
-            if names_a_host(text) {
+            if is_plain_name(text) {
                 Ok(text.to_owned())
             } else {
                 scalars::fault(format!("`{}` cannot be the name of a hook", brief(text)), help)
@@ -577,7 +577,7 @@ const HOOKS: Notation<Vec<String>> = Notation {
 const SERVES: Notation<Vec<Serves>> = Notation {
     schema: || {
         let either = json!([{"required": ["storage", "busy_when"]}, {"required": ["qnetd"]}]);
-        json!({"type": "array", "items": with(Served::schema(), "oneOf", either)})
+        json!({"type": "array", "items": with(WrittenServes::schema(), "oneOf", either)})
     },
     read: |reader, at, frame| {
         let help = "write a list such as `[{ storage: pbs, busy_when: backups }]`";
@@ -588,8 +588,8 @@ const SERVES: Notation<Vec<Serves>> = Notation {
 
 fn serves(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> Option<Serves> {
     const HELP: &str = "write `{ storage: NAME, busy_when: guests }`, or `{ qnetd: true }`";
-    let fields = reader.fields(at, Served::KEYS)?;
-    let served = Served::take(reader, &fields, frame);
+    let fields = reader.fields(at, WrittenServes::KEYS)?;
+    let served = WrittenServes::take(reader, &fields, frame);
     match (fields.given("storage"), fields.given("qnetd")) {
         (Some(_), None) => {
             if !fields.has_or_misspells("busy_when") {
@@ -630,12 +630,15 @@ const INHIBIT: Notation<BTreeSet<Inhibitor>> = Notation {
             let help = format!("write `false` for one of {}", either(&known));
             reader.warning(&at.key_place(), "no inhibitor is named", help);
         }
-        let mut off = |key: &str| {
-            let at = fields.get(reader, key)?;
-            Some(!reader.yes_or_no(&at)?)
-        };
-        let off = Inhibitor::ALL.iter().filter(|(key, _)| off(key) == Some(true));
-        Some(off.map(|(_, inhibitor)| *inhibitor).collect())
+        let mut disabled = BTreeSet::new();
+        for (key, inhibitor) in Inhibitor::ALL {
+            if let Some(at) = fields.get(reader, key)
+                && reader.yes_or_no(&at) == Some(false)
+            {
+                disabled.insert(*inhibitor);
+            }
+        }
+        Some(disabled)
     },
 };
 
@@ -659,7 +662,7 @@ const WATTS: Notation<PowerModel> = Notation {
     schema: || {
         let figures = json!(["off", "idle", "busy"]);
         let together = json!({"off": figures, "idle": figures, "busy": figures});
-        let some = with(Drawn::schema(), "minProperties", json!(1));
+        let some = with(WrittenWatts::schema(), "minProperties", json!(1));
         let or_one = with(some, "type", json!(["object", "number"]));
         with(with(or_one, "minimum", json!(0)), "dependentRequired", together)
     },
@@ -672,8 +675,8 @@ const WATTS: Notation<PowerModel> = Notation {
             });
         }
         let before = reader.errors();
-        let fields = reader.fields(at, Drawn::KEYS)?;
-        let Drawn { off, idle, busy, from } = Drawn::take(reader, &fields, frame);
+        let fields = reader.fields(at, WrittenWatts::KEYS)?;
+        let WrittenWatts { off, idle, busy, from } = WrittenWatts::take(reader, &fields, frame);
         let keys = ["off", "idle", "busy"];
         if fields.has("from") && !keys.iter().any(|key| fields.has(key)) {
             return Some(PowerModel { figures: None, from });

@@ -30,14 +30,14 @@ pub(super) trait Section: Default {
     fn changes(&self, after: &Self) -> Vec<KeyChange>;
 }
 
-/// A key with another value than before, in the words of [`Said`](crate::describe::Describe).
+/// A key with another value than before, in the words of [`Describe`](crate::describe::Describe).
 pub(super) struct KeyChange {
     pub key: &'static str,
     pub from: String,
     pub to: String,
 }
 
-/// What a row tells an editor.
+/// The parts of a row that go into the JSON Schema.
 pub(super) struct KeyInfo {
     pub key: &'static str,
     pub help: &'static str,
@@ -105,7 +105,7 @@ pub(super) use value;
 macro_rules! section {
     (
         $(#[doc = $about:literal])+
-        $seen:vis struct $name:ident $(: $derived:ident)? {
+        $visibility:vis struct $name:ident $(: $derived:ident)? {
             $(
                 $(#[doc = $help:literal])+
                 $key:literal $field:ident: $type:ty = $notation:expr, $default:expr
@@ -116,7 +116,7 @@ macro_rules! section {
     ) => {
         $(#[doc = $about])+
         #[derive(Clone, Debug, PartialEq $(, $derived)?)]
-        $seen struct $name {
+        $visibility struct $name {
             $($(#[doc = $help])+ pub $field: $type,)+
             $(pub $other: $other_type,)*
         }

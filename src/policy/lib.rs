@@ -155,7 +155,7 @@ impl Policy {
         now: Timestamp,
         backups: &[BackupRun],
     ) -> impl Iterator<Item = ScheduledWindow<'_>> {
-        let windows = self.certain(host).filter_map(move |rule| {
+        let windows = self.unconditional_rules(host).filter_map(move |rule| {
             let opening = rule.open_at(now).0?;
             Some(ScheduledWindow { policy: &rule.name, opening, for_backups: false })
         });
@@ -173,7 +173,7 @@ impl Policy {
         after: Timestamp,
         backups: &[BackupRun],
     ) -> impl Iterator<Item = ScheduledWindow<'_>> {
-        let windows = self.certain(host).filter_map(move |rule| {
+        let windows = self.unconditional_rules(host).filter_map(move |rule| {
             let opening = rule.open_at(after).1?;
             Some(ScheduledWindow { policy: &rule.name, opening, for_backups: false })
         });
@@ -199,7 +199,7 @@ impl Policy {
 
     /// The `for_backups` settings of all rules for `host`.
     pub fn backups(&self, host: &HostName) -> impl Iterator<Item = (&str, &ForBackups)> {
-        let rules = self.naming(host);
+        let rules = self.rules_for(host);
         rules.filter_map(|rule| Some((rule.name.as_str(), rule.for_backups.as_ref()?)))
     }
 
@@ -215,7 +215,7 @@ impl Policy {
         host: &HostName,
         now: Timestamp,
     ) -> impl Iterator<Item = SignalRule<'_>> {
-        let rules = self.rules.iter().filter(move |rule| rule.hosts.contains(host));
+        let rules = self.rules_for(host);
         rules.filter_map(move |rule| {
             let condition = rule.when.as_ref()?;
             let closes = match rule.run.as_slice() {
@@ -228,7 +228,7 @@ impl Policy {
 
     /// The `rest_when` conditions of all rules for `host`.
     pub fn rest_conditions(&self, host: &HostName) -> impl Iterator<Item = (&Rule, &RestWhen)> {
-        let rules = self.rules.iter().filter(move |rule| rule.hosts.contains(host));
+        let rules = self.rules_for(host);
         rules.filter_map(|rule| Some((rule, rule.rest_when.as_ref()?)))
     }
 
@@ -255,7 +255,7 @@ impl Policy {
 
     /// The `when_full` settings of all rules for `host`.
     pub fn when_full_rules(&self, host: &HostName) -> impl Iterator<Item = &WhenFull> {
-        let rules = self.rules.iter().filter(move |rule| rule.hosts.contains(host));
+        let rules = self.rules_for(host);
         rules.filter_map(|rule| rule.when_full.as_ref())
     }
 
@@ -271,13 +271,13 @@ impl Policy {
     }
 
     /// All rules for `host`.
-    fn naming(&self, host: &HostName) -> impl Iterator<Item = &Rule> {
+    fn rules_for(&self, host: &HostName) -> impl Iterator<Item = &Rule> {
         self.rules.iter().filter(move |rule| rule.hosts.contains(host))
     }
 
     /// All rules for `host` that do not depend on a signal.
-    fn certain(&self, host: &HostName) -> impl Iterator<Item = &Rule> {
-        self.naming(host).filter(|rule| rule.when.is_none())
+    fn unconditional_rules(&self, host: &HostName) -> impl Iterator<Item = &Rule> {
+        self.rules_for(host).filter(|rule| rule.when.is_none())
     }
 
     /// The position of a rule within this policy.

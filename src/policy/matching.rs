@@ -15,7 +15,8 @@ enum Key<'a> {
     /// In lower case.
     Tag(Cow<'a, str>),
     Pool(&'a str),
-    /// The beginning of its name, which may be empty.
+    /// The part of the name pattern before its first `*`. Rules without any other property are
+    /// filed under the empty name.
     Name(&'a str),
 }
 

@@ -33,11 +33,15 @@ pub(super) fn end(now: Timestamp) -> Timestamp {
     now.checked_add(Duration::from_secs(days * 86_400)).unwrap_or(Timestamp::MAX)
 }
 
-/// Looks ahead from `now`. `lost`: some file could not be read, so not all windows are known.
-pub(super) fn look(pages: &mut [ParsedFile<'_>], policy: &Policy, now: Timestamp, lost: bool) {
+/// Reports what is wrong with each window from `now` on. Returns the hosts that some policy wakes.
+pub(super) fn check_windows(
+    files: &mut [ParsedFile<'_>],
+    policy: &Policy,
+    now: Timestamp,
+) -> BTreeSet<HostName> {
     let mut woken: BTreeSet<HostName> = BTreeSet::new();
-    let mut left = OPENINGS_AT_MOST;
-    for ParsedFile { reader, draft, .. } in pages.iter_mut() {
+    let mut budget = OPENINGS_AT_MOST;
+    for ParsedFile { reader, draft, .. } in files.iter_mut() {
         for RuleDraft { rule, hosts, windows, .. } in &draft.rules {
             if rule.for_backups.is_some() || rule.when.is_some() || rule.when_full.is_some() {
                 woken.extend(rule.hosts.iter().cloned());
@@ -52,7 +56,7 @@ pub(super) fn look(pages: &mut [ParsedFile<'_>], policy: &Policy, now: Timestamp
                     continue;
                 }
                 clocks_change(window, now, &mut report);
-                if let Some(host) = short(window, hosts, policy, now) {
+                if let Some(host) = host_on_too_briefly(window, hosts, policy, now) {
                     let message = format!(
                         "this window lasts at most half an hour, so spot moves no guests to \
                          {host} for it"
@@ -61,28 +65,26 @@ pub(super) fn look(pages: &mut [ParsedFile<'_>], policy: &Policy, now: Timestamp
                     report(Severity::Warning, message, help);
                 }
                 for (name, _) in hosts {
-                    let quieted = policy
+                    let effect = policy
                         .host(name)
                         .filter(|host| !host.quiet.is_empty())
-                        .map(|host| QuietEffect::of(window, host, now, &mut left));
-                    if quieted.as_ref().is_none_or(|quieted| !quieted.wholly()) {
+                        .map(|host| QuietEffect::of(window, host, now, &mut budget));
+                    if effect.as_ref().is_none_or(|effect| !effect.never_wakes()) {
                         woken.insert(name.clone());
                     }
-                    let Some(quieted) = quieted else { continue };
-                    for (message, help) in quieted.describe(name, &rule.name, window) {
+                    let Some(effect) = effect else { continue };
+                    for (message, help) in effect.describe(name, &rule.name, window) {
                         report(Severity::Warning, message, &help);
                     }
                 }
             }
         }
     }
-    if !lost {
-        preferred_hosts_wake_some_day(pages, policy, &woken);
-    }
+    woken
 }
 
 /// A host to which this window brings no guests, because it is on for half an hour or less.
-fn short<'h>(
+fn host_on_too_briefly<'h>(
     window: &Window,
     hosts: &'h [(HostName, Position)],
     policy: &Policy,
@@ -136,7 +138,8 @@ fn never_opens(window: &Window, now: Timestamp, report: &mut impl FnMut(Severity
     if let Some(opens) = once
         && window.is_excepted_from(now)
     {
-        // It may be open now without the exception, but its date is past.
+        // A window that has already begun gets only a warning, although it would still be open
+        // without the exception.
         let severity = if opens > now { Severity::Error } else { Severity::Warning };
         let message = format!("this window does not open: `except` leaves out {}", date(opens));
         report(severity, message, "move it to a policy of its own, which has no `except`");
@@ -164,65 +167,65 @@ fn never_opens(window: &Window, now: Timestamp, report: &mut impl FnMut(Severity
 struct QuietEffect {
     openings: u32,
     /// Openings that end before the host may be woken.
-    swallowed: u32,
-    /// The first of them, unless all are affected.
-    first_swallowed: Option<Timestamp>,
+    missed: u32,
+    /// The first missed opening.
+    first_missed: Option<Timestamp>,
     /// Openings for which the host is woken late.
     late: u32,
-    /// The first of them, and when the host is then woken.
+    /// The first late opening, and when the host is then woken.
     first_late: Option<(Timestamp, Timestamp)>,
 }
 
 impl QuietEffect {
-    fn of(window: &Window, host: &Host, now: Timestamp, left: &mut u32) -> QuietEffect {
-        let mut quieted = QuietEffect::default();
+    fn of(window: &Window, host: &Host, now: Timestamp, budget: &mut u32) -> QuietEffect {
+        let mut effect = QuietEffect::default();
         let mut opening = window.open_at(now).or_else(|| window.next_after(now));
         let end = end(now);
         while let Some(Opening { opens, closes }) = opening.filter(|opening| opening.opens < end) {
-            if *left == 0 {
+            if *budget == 0 {
                 break;
             }
-            *left -= 1;
-            quieted.openings += 1;
+            *budget -= 1;
+            effect.openings += 1;
             // A host that is on when quiet hours begin stays on, so only the start of the opening
             // matters.
             if host.quiet.iter().any(|quiet| quiet.open_at(opens).is_some()) {
                 match (stretches::closes(&host.quiet, opens), closes) {
                     (Some(woken), closes) if closes.is_none_or(|closes| woken < closes) => {
-                        quieted.late += 1;
-                        quieted.first_late = quieted.first_late.or(Some((opens, woken)));
+                        effect.late += 1;
+                        effect.first_late = effect.first_late.or(Some((opens, woken)));
                     }
                     (Some(_) | None, Some(_) | None) => {
-                        quieted.swallowed += 1;
-                        quieted.first_swallowed = quieted.first_swallowed.or(Some(opens));
+                        effect.missed += 1;
+                        effect.first_missed = effect.first_missed.or(Some(opens));
                     }
                 }
             }
             opening = window.next_after(opens);
         }
-        quieted
+        effect
     }
 
     /// Whether this window never wakes the host.
-    fn wholly(&self) -> bool {
-        self.openings > 0 && self.swallowed == self.openings
+    fn never_wakes(&self) -> bool {
+        self.openings > 0 && self.missed == self.openings
     }
 
     fn describe(&self, host: &HostName, policy: &str, window: &Window) -> Vec<(String, String)> {
         let shown = |at: Timestamp| at.to_zoned(window.zone().clone());
-        let QuietEffect { openings, swallowed, late, .. } = self;
-        if self.wholly() {
+        let QuietEffect { openings, missed, late, .. } = self;
+        if self.never_wakes() {
             return vec![(
                 format!("{host} has quiet hours whenever this window of `{policy}` is open"),
                 "move the window, or shorten the host's `quiet`".to_owned(),
             )];
         }
         let mut reported = Vec::new();
-        if let Some(first) = self.first_swallowed {
+        if let Some(first) = self.first_missed {
             let day = shown(first).strftime("%a %Y-%m-%d");
             reported.push((
                 format!(
-                    "{host} has quiet hours in {swallowed} of {openings} openings of this window \
+                    "{host} has quiet hours in {missed} of {openings} openings of this window \
                      of `{policy}`, first on {day}"
                 ),
                 "move the window, or shorten the host's `quiet`".to_owned(),
@@ -252,12 +255,12 @@ impl QuietEffect {
 }
 
 /// Warns if no policy ever wakes a preferred host.
-fn preferred_hosts_wake_some_day(
-    pages: &mut [ParsedFile<'_>],
+pub(super) fn preferred_hosts_wake_some_day(
+    files: &mut [ParsedFile<'_>],
     policy: &Policy,
     woken: &BTreeSet<HostName>,
 ) {
-    for ParsedFile { reader, draft, .. } in pages {
+    for ParsedFile { reader, draft, .. } in files {
         // Guests with `knock` are skipped, because a magic packet wakes their hosts too.
         for GuestDraft { prefer, .. } in draft.guests.iter().filter(|guest| !guest.rule.knock) {
             let asleep: Vec<&(HostName, Position)> = prefer

@@ -76,7 +76,7 @@ fn hosts(before: &Policy, after: &Policy, changes: &mut Vec<String>) {
 
 fn settings(name: &HostName, before: &Host, after: &Host, changes: &mut Vec<String>) {
     let mut settings = before.changes(after);
-    // What wakes it is compared as a whole.
+    // `mac` and `wake` are compared together below, by their fingerprint.
     settings.retain(|change| !["mac", "wake"].contains(&change.key));
     changes.extend(described("host", name.as_str(), settings));
     if before.wake_fingerprint() != after.wake_fingerprint() {

@@ -94,7 +94,7 @@ pub(crate) struct RuleDraft {
     pub windows: Vec<(Window, Position)>,
 }
 
-/// What says when the hosts are on.
+/// The keys that say when the hosts are on; a policy needs at least one.
 const SAYS_WHEN: [&str; 5] = ["run", "for_backups", "when", "rest_when", "when_full"];
 
 pub(super) fn keys() -> Vec<&'static str> {
@@ -133,20 +133,23 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> 
     if fields.has("run") && !fields.has("timezone") {
         frame.ask_for_zone(reader, &fields.place());
     }
-    let zone = if fields.has("timezone") {
-        // A faulty one is not missing too.
+    // The policy's own zone and exceptions apply while its keys are read; those of the file are
+    // restored afterwards.
+    let file_zone = if fields.has("timezone") {
+        // UTC stands in for a faulty zone, so that it is not also reported as missing.
         frame.zone.replace(times.zone.unwrap_or(TimeZone::UTC))
     } else {
         frame.zone.clone()
     };
-    let of_file = frame.except.len();
+    let file_exceptions = frame.except.len();
     frame.except.extend(times.except);
     frame.placed = Default::default();
     let rule = Rule::take(reader, &fields, frame);
-    frame.zone = zone;
-    frame.except.truncate(of_file);
+    frame.zone = file_zone;
+    frame.except.truncate(file_exceptions);
     let placed = std::mem::take(&mut frame.placed);
     let mut hosts = placed.hosts;
+    // `hosts` is read before `when_full`, so the places of its hosts come first.
     let full = hosts.split_off(rule.hosts.len());
     for (name, place) in full.iter().filter(|(name, _)| rule.hosts.contains(name)) {
         let help = "name the hosts that fill up here, and those that help before";
@@ -172,14 +175,14 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> 
 
 /// A policy is for hosts, or its `rest_when` for guests.
 fn hosts_or_guests(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &Rule) {
-    let Some(rests) = &rule.rest_when else {
+    let Some(rest_when) = &rule.rest_when else {
         // A faulty `rest_when` may have named guests.
         if !fields.has("rest_when") {
             fields.need(reader, "hosts", HOSTS_HELP);
         }
         return;
     };
-    if rests.guests.is_none() {
+    if rest_when.guests.is_none() {
         fields.need(reader, "hosts", HOSTS_HELP);
         return;
     }

@@ -14,7 +14,8 @@ use super::{Host, Migrations, QuorumPolicy, accept, guests, rules, windows};
 
 /// The schema of one policy file, as JSON Schema draft 2020-12.
 pub fn schema() -> Value {
-    let said = |schema: Value, description: &str| with(schema, "description", json!(description));
+    let described =
+        |schema: Value, description: &str| with(schema, "description", json!(description));
     json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "$defs": with(with(definitions(), "way", super::patterns::text()), "window", windows::schema()),
@@ -24,7 +25,7 @@ pub fn schema() -> Value {
         "additionalProperties": false,
         "properties": {
             "timezone": defined("zone"),
-            "except": said(
+            "except": described(
                 (rules::EXCEPT.schema)(),
                 "Dates on which no window of this file's policies and guests opens.",
             ),
@@ -34,16 +35,24 @@ pub fn schema() -> Value {
                 "propertyNames": {"pattern": HOST},
                 "additionalProperties": Host::schema(),
             },
-            "guests": said(guests::schema(), "Where guests run. The first rule that matches counts."),
-            "policies": said(rules::schema(), "When hosts are on."),
-            "quorum": said(
+            "guests": described(
+                guests::schema(),
+                "Where guests run. The first rule that matches counts.",
+            ),
+            "policies": described(rules::schema(), "When hosts are on."),
+            "quorum": described(
                 QuorumPolicy::schema(),
                 "How spot protects the quorum when it powers hosts off. Only one file may have this section.",
             ),
-            "accept": said(accept::schema(), "Problems that you accept. spot still lists them, but \
-             sends no notifications about them."),
-            "migrations":
-                said(Migrations::schema(), "How guests move. Only one file may have this section."),
+            "accept": described(
+                accept::schema(),
+                "Problems that you accept. spot still lists them, but sends no notifications \
+                 about them.",
+            ),
+            "migrations": described(
+                Migrations::schema(),
+                "How guests move. Only one file may have this section.",
+            ),
         },
     })
 }
@@ -224,7 +233,9 @@ mod tests {
     }
 
     fn required(schema: &Value, key: &str) -> bool {
-        schema["required"].as_array().is_some_and(|keys| keys.iter().any(|one| one == key))
+        schema["required"]
+            .as_array()
+            .is_some_and(|keys| keys.iter().any(|required| required == key))
     }
 
     /// `SPOT_BLESS=1 cargo test --lib manual` updates it.

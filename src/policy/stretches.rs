@@ -10,7 +10,7 @@ use super::calendar::{HORIZON_DAYS, Opening, Window};
 /// The maximum number of merged windows, many times the result of three shifts a day over the
 /// horizon.
 const JOINS: usize = 10_000;
-/// Each merge examines every window, so with many windows the limit is lower …
+/// Each merge examines every window, so with many windows the limit is lower, but never below this.
 const LEAST_JOINS: usize = 500;
 
 /// The period open at `now`, if any.
@@ -90,7 +90,7 @@ fn next(windows: &[Window], after: Timestamp) -> Option<Timestamp> {
     windows.iter().filter_map(|window| window.next_after(after)).map(|opening| opening.opens).min()
 }
 
-/// … so that no policy delays a turn.
+/// The maximum number of merges for these windows, which keeps a large policy from delaying a turn.
 fn joins(windows: &[Window]) -> usize {
     (JOINS / windows.len().max(1)).max(LEAST_JOINS)
 }

@@ -94,35 +94,38 @@ pub fn read_despite(
     missing: &[Diagnostic],
     from: Option<Timestamp>,
 ) -> ParsedPolicy {
-    let lost = missing.iter().any(|fault| fault.severity == Severity::Error);
+    let files_missing = missing.iter().any(|fault| fault.severity == Severity::Error);
     let mut files: Vec<&PolicyFile> = files.iter().collect();
     files.sort_by(|left, right| left.name.cmp(&right.name));
-    let mut pages: Vec<ParsedFile<'_>> = files.iter().map(|file| ParsedFile::read(file)).collect();
-    let policy = together(&mut pages, lost, from);
-    let marks = marks(&pages);
+    let mut parsed_files: Vec<ParsedFile<'_>> =
+        files.iter().map(|file| ParsedFile::read(file)).collect();
+    let policy = together(&mut parsed_files, files_missing, from);
+    let marks = marks(&parsed_files);
     let mut faults: Vec<Diagnostic> = missing.to_vec();
-    if pages.is_empty() && !lost {
+    if parsed_files.is_empty() && !files_missing {
         faults.push(Diagnostic::of_file(
             "policies",
             "there is no policy file here",
             "write one, such as policies/homelab.yaml; its name ends in .yaml",
         ));
     }
-    for page in pages {
-        let mut found = page.reader.faults;
+    for parsed in parsed_files {
+        let mut found = parsed.reader.faults;
         found.sort_by_key(|fault| fault.span.start);
-        found.iter_mut().for_each(crate::guessed_keys::explain_hours_off);
-        found.iter_mut().for_each(crate::guessed_keys::explain_key_of_config);
-        found.iter_mut().for_each(crate::guessed_keys::explain_second_accept);
+        for fault in &mut found {
+            crate::guessed_keys::explain_hours_off(fault);
+            crate::guessed_keys::explain_key_of_config(fault);
+            crate::guessed_keys::explain_second_accept(fault);
+        }
         faults.extend(found);
     }
     let refused = faults.iter().any(|fault| fault.severity == Severity::Error);
     ParsedPolicy { policy: (!refused).then_some(policy), faults, marks, left_out: Vec::new() }
 }
 
-fn marks(pages: &[ParsedFile<'_>]) -> SourceMarks {
+fn marks(parsed_files: &[ParsedFile<'_>]) -> SourceMarks {
     let mut marks = SourceMarks::default();
-    for ParsedFile { reader, draft, .. } in pages {
+    for ParsedFile { reader, draft, .. } in parsed_files {
         for host in &draft.hosts {
             marks.hosts.entry(host.name.clone()).or_insert_with(|| reader.mark(&host.place));
             if let Some((_, place)) = host.macs.first() {
@@ -184,9 +187,9 @@ impl<'f> ParsedFile<'f> {
         if file.text.len() > LARGEST_FILE_BYTES {
             let reader = Reader::new(&file.name, "");
             let draft = FileDraft::default();
-            let mut page = ParsedFile { reader, draft, known: Completeness::Nothing };
-            page.reader.faults.push(too_large(&file.name, file.text.len() as u64));
-            return page;
+            let mut parsed = ParsedFile { reader, draft, known: Completeness::Nothing };
+            parsed.reader.faults.push(too_large(&file.name, file.text.len() as u64));
+            return parsed;
         }
         let mut reader = Reader::new(&file.name, &file.text);
         let Tree { root, broken, cut } = yaml::tree(reader.text());
@@ -250,7 +253,7 @@ impl FileDraft {
         let Some(fields) = reader.fields(at, SECTIONS) else { return FileDraft::default() };
         let mut frame = ParseContext::default();
         if let Some(at) = fields.get(reader, "timezone") {
-            // A faulty one is not missing too.
+            // UTC stands in for a faulty zone, so that it is not also reported as missing.
             frame.zone = Some(frame::zone(reader, &at).unwrap_or(TimeZone::UTC));
         }
         let hosts = fields.get(reader, "hosts");
@@ -271,11 +274,12 @@ impl FileDraft {
             rules: rules.map(|at| rules::read(reader, &at, &mut frame)).unwrap_or_default(),
             quorum: {
                 frame.placed.hosts.clear();
-                quorum.map(|at| whole(reader, &at, &mut frame))
+                quorum.map(|at| cluster_section(reader, &at, &mut frame))
             },
+            // Reading `quorum` has just left the places of its `voters` there.
             voters: std::mem::take(&mut frame.placed.hosts),
             accepted: accepted.map(|at| accept::read(reader, &at, &mut frame)).unwrap_or_default(),
-            migrations: migrations.map(|at| whole(reader, &at, &mut frame)),
+            migrations: migrations.map(|at| cluster_section(reader, &at, &mut frame)),
         };
         if let Some(at) = except
             && frame.windows == quiet_windows
@@ -291,7 +295,7 @@ impl FileDraft {
 }
 
 /// A section for the whole cluster, and its place.
-fn whole<S: Section>(
+fn cluster_section<S: Section>(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
     frame: &mut ParseContext,

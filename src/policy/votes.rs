@@ -74,31 +74,31 @@ const REPORTED_AT_MOST: usize = 20;
 pub fn never_off(policy: &Policy, votes: &Votes, now: Timestamp) -> Vec<NeverOff> {
     let all = votes.all();
     let needed = votes.needed(policy);
-    let without = |hosts: &BTreeSet<&HostName>| {
+    let votes_without = |hosts: &BTreeSet<&HostName>| {
         let gone = hosts.iter().filter_map(|host| votes.hosts.get(*host)).sum::<u32>();
         all.saturating_sub(gone)
     };
     let mut found: Vec<BTreeSet<&HostName>> = Vec::new();
     for asleep in off_together(policy, now) {
-        let mut short = false;
+        let mut has_small_set = false;
         for size in 1..=LARGEST_SET.min(asleep.len()) {
             for set in sets(&asleep, size) {
-                if without(&set) < needed {
-                    short = true;
+                if votes_without(&set) < needed {
+                    has_small_set = true;
                     if !found.iter().any(|smaller| smaller.is_subset(&set)) {
                         found.push(set);
                     }
                 }
             }
         }
-        if !short && without(&asleep) < needed && !found.contains(&asleep) {
+        if !has_small_set && votes_without(&asleep) < needed && !found.contains(&asleep) {
             found.push(asleep);
         }
     }
     found
         .sort_by_key(|set| (set.len(), set.iter().map(|host| (*host).clone()).collect::<Vec<_>>()));
     let describe = |set: BTreeSet<&HostName>| NeverOff {
-        remaining: without(&set),
+        remaining: votes_without(&set),
         needed,
         hosts: set.into_iter().cloned().collect(),
     };

@@ -77,14 +77,15 @@ pub(super) const WINDOWS: Notation<Vec<Window>> = Notation {
 /// The windows of a policy, which may need only a part of each.
 pub(super) const RUN: Notation<Vec<Window>> = Notation {
     schema: || list_of(defined("window")),
-    read: |reader, at, frame| windows(reader, at, frame, ForWithTo::APart),
+    read: |reader, at, frame| windows(reader, at, frame, ForWithTo::NeededPart),
 };
 
 /// What `for` beside `to` means.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ForWithTo {
     Refused,
-    APart,
+    /// `to` ends the window, and `for` says how much of it is needed, as with `cheapest`.
+    NeededPart,
 }
 
 fn list_of(window: Value) -> Value {
@@ -129,7 +130,7 @@ fn window(
     let until = match (lasts, &to) {
         (Some(length), None) => Until::For(length),
         (None, Some(to)) => Until::To(to),
-        (Some(_), Some(to)) if both == ForWithTo::APart => Until::To(to),
+        (Some(_), Some(to)) if both == ForWithTo::NeededPart => Until::To(to),
         (Some(_), Some(_)) => {
             let message = "a window has one end: `for` or `to`, not both";
             let second = fields.given("to").map_or_else(|| at.place(), |to| to.key_place());

@@ -158,8 +158,9 @@ pub fn nearest_to(name: &str) -> Option<String> {
 /// one is likely meant: `EST`, `GMT`, `Etc/GMT-1`.
 pub fn fixed_offset_warning(zone: &TimeZone, name: &str) -> Option<(String, String)> {
     let name = name.trim();
-    let east = |sign: &str| name.to_ascii_uppercase().strip_prefix(sign)?.parse::<u8>().ok();
-    let offset = match (east("ETC/GMT-"), east("ETC/GMT+")) {
+    let hours_after = |sign: &str| name.to_ascii_uppercase().strip_prefix(sign)?.parse::<u8>().ok();
+    // The sign in these names is inverted: `Etc/GMT-1` is one hour east of Greenwich.
+    let offset = match (hours_after("ETC/GMT-"), hours_after("ETC/GMT+")) {
         (Some(hours @ 1..), _) => Some(format!("{hours} h east")),
         (_, Some(hours @ 1..)) => Some(format!("{hours} h west")),
         _ => None,

@@ -43,7 +43,7 @@ impl Window {
     }
 
     /// Rejects a window that never opens or never closes, whatever the date.
-    pub(super) fn judge(&self, until: &Until<'_>) -> Result<(), WindowError> {
+    pub(super) fn check(&self, until: &Until<'_>) -> Result<(), WindowError> {
         let fault = |part, message: &str, help: &str| {
             Err(WindowError { part, message: message.into(), help: help.into() })
         };
@@ -112,8 +112,8 @@ impl Window {
         lengths.map(|length| length.unsigned_abs()).collect()
     }
 
-    /// Its longest opening, if `to` misses the week of `from` in some months only: the first Sunday
-    /// may come before the first Saturday.
+    /// The longest opening, if the window stays open for weeks in some months only. That happens
+    /// from `Sat#1` to `Sun#1` in a month whose first Sunday comes before its first Saturday.
     pub fn misses_its_week(&self) -> Option<Duration> {
         const WEEK: Duration = Duration::from_secs(7 * 86_400);
         if !matches!(&self.close, Close::To(to) if to.counts_weeks()) {
@@ -126,7 +126,7 @@ impl Window {
     }
 
     /// Rejects a length that does not fit into every opening.
-    pub(super) fn judge_need(&self, length: Duration) -> Result<(), WindowError> {
+    pub(super) fn check_needed_length(&self, length: Duration) -> Result<(), WindowError> {
         match self.lengths().into_iter().min().filter(|shortest| *shortest < length) {
             None => Ok(()),
             Some(shortest) => Err(WindowError {
@@ -167,9 +167,11 @@ impl Window {
                 Close::For { .. } => 0,
                 Close::To(to) => usize::from(to.names_day(from.date())),
             };
-            if !std::mem::replace(&mut walked[kind], true) && window.overlaps_within_day(from) {
+            // One day of each kind is enough to find an overlap within a day.
+            if !walked[kind] && window.overlaps_within_day(from) {
                 return true;
             }
+            walked[kind] = true;
             let latest = from.date().to_datetime(window.from.last_in_day());
             let Some(next) = window.next_from(latest + 1.second(), last) else { return false };
             if window.is_open_still(latest, next) {
@@ -228,15 +230,17 @@ impl Window {
         let changes = self.zone.following(from).map(|change| change.timestamp());
         for change in changes.take_while(|at| *at < until).take(CHANGES_AT_MOST) {
             let Ok(earliest) = change.checked_sub(*length) else { continue };
-            let limit = self.reached(change).date().saturating_add(HORIZON_DAYS.days());
-            let Some(mut opening) = self.next_from(self.reached(earliest), limit) else { continue };
+            let limit = self.latest_civil_time(change).date().saturating_add(HORIZON_DAYS.days());
+            let Some(mut opening) = self.next_from(self.latest_civil_time(earliest), limit) else {
+                continue;
+            };
             for _ in 0..OPENINGS_OF_A_NIGHT {
                 let opened = self.instant(opening);
                 let Some(next) = self.next_from(opening + 1.second(), limit) else { break };
                 let opens = self.instant(next);
                 let Ok(closes) = opened.saturating_add(*length) else { break };
-                let touch = next.duration_since(opening) == *length;
-                if opened < opens && opens < closes && !touch {
+                let are_adjacent = next.duration_since(opening) == *length;
+                if opened < opens && opens < closes && !are_adjacent {
                     return Some(ClockOverlap { opens, closes });
                 }
                 if opened > change {
@@ -257,8 +261,8 @@ impl Window {
         let changes = self.zone.following(from).map(|change| change.timestamp());
         changes.take_while(|at| *at < until).take(CHANGES_AT_MOST).find_map(|change| {
             // The last time that the clock shows before the change, and the first one after it.
-            let before = self.reached(change.checked_sub(1.second()).ok()?);
-            let after = self.reached(change);
+            let before = self.latest_civil_time(change.checked_sub(1.second()).ok()?);
+            let after = self.latest_civil_time(change);
             let mut opening = before;
             for _ in 0..OPENINGS_OF_A_NIGHT {
                 opening = self.next_from(opening.checked_add(1.second()).ok()?, after.date())?;

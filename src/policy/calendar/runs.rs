@@ -15,7 +15,7 @@ pub(super) struct RunEnd {
 impl Window {
     /// An opening of the run at `now`, and the run's end.
     pub(super) fn run_at(&self, now: Timestamp) -> Option<(DateTime, RunEnd)> {
-        let reached = self.reached(now);
+        let reached = self.latest_civil_time(now);
         let from = match &self.close {
             // All openings have the same length, so the latest one closes last.
             Close::For { length, .. } => {
@@ -26,8 +26,8 @@ impl Window {
             // All earlier openings were closed by the latest `to`.
             Close::To(to) => {
                 let limit = reached.date().saturating_sub(HORIZON_DAYS.days());
-                let shut = to.previous(reached, limit).unwrap_or(limit.into());
-                self.next_from(shut, reached.date()).filter(|from| *from <= reached)?
+                let last_close = to.previous(reached, limit).unwrap_or(limit.into());
+                self.next_from(last_close, reached.date()).filter(|from| *from <= reached)?
             }
         };
         let run = self.run_from(from, self.instant(from));
@@ -40,7 +40,7 @@ impl Window {
         for _ in 0..JOINS_AT_MOST {
             let closes = match &self.close {
                 Close::For { length, dense } => {
-                    if *dense && let Some(last) = self.last_of_even_day(from) {
+                    if *dense && let Some(last) = self.last_opening_of_day(from) {
                         (from, opens) = last;
                     }
                     opens.checked_add(*length).ok()
@@ -53,8 +53,10 @@ impl Window {
             // Openings that are adjacent by civil time are also joined on the night that is an hour
             // longer.
             let reached = match &self.close {
-                Close::For { length, .. } => self.reached(closes).max(from.saturating_add(*length)),
-                Close::To(_) => self.reached(closes),
+                Close::For { length, .. } => {
+                    self.latest_civil_time(closes).max(from.saturating_add(*length))
+                }
+                Close::To(_) => self.latest_civil_time(closes),
             };
             // The latest opening within the run extends it furthest.
             let Some(joined) = self.previous_from(reached, from.date()) else {
@@ -64,7 +66,7 @@ impl Window {
                 return RunEnd { closes: Some(closes) };
             }
             let at = self.instant(joined);
-            let carries = match &self.close {
+            let extends_run = match &self.close {
                 Close::For { .. } => true,
                 // Compared as civil times: an opening whose own `to` has already passed does not
                 // extend the run.
@@ -72,7 +74,7 @@ impl Window {
                     .next(joined.saturating_add(1.second()), limit)
                     .is_none_or(|to| self.instant(to) > closes),
             };
-            if !carries {
+            if !extends_run {
                 return RunEnd { closes: Some(closes) };
             }
             if joined.date() >= limit {
@@ -93,7 +95,7 @@ impl Window {
         let mut opens = self.instant(from);
         for _ in 0..JOINS_AT_MOST {
             if let Close::For { dense: true, .. } = self.close
-                && let Some(first) = self.first_of_even_day(from)
+                && let Some(first) = self.first_opening_of_day(from)
             {
                 (from, opens) = first;
             }
@@ -121,29 +123,31 @@ impl Window {
             Close::To(to) => {
                 let ahead = until.date().saturating_add(HORIZON_DAYS.days());
                 let closes = to.next(latest.saturating_add(1.second()), ahead)?;
-                let shut = to.previous(latest, limit).unwrap_or(limit.into());
-                let earliest = self.next_from(shut, latest.date()).unwrap_or(latest);
+                let last_close = to.previous(latest, limit).unwrap_or(limit.into());
+                let earliest = self.next_from(last_close, latest.date()).unwrap_or(latest);
                 Some((earliest.min(latest), self.instant(closes)))
             }
         }
     }
 
     /// The last opening on the date of `from`, if the clock does not change in between.
-    fn last_of_even_day(&self, from: DateTime) -> Option<(DateTime, Timestamp)> {
-        self.evenly(from, from.date().to_datetime(self.from.last_in_day()))
+    fn last_opening_of_day(&self, from: DateTime) -> Option<(DateTime, Timestamp)> {
+        self.without_clock_change(from, from.date().to_datetime(self.from.last_in_day()))
     }
 
     /// The first opening on the date of `from`, if the clock does not change in between.
-    fn first_of_even_day(&self, from: DateTime) -> Option<(DateTime, Timestamp)> {
-        self.evenly(from, from.date().to_datetime(self.from.first_in_day()))
+    fn first_opening_of_day(&self, from: DateTime) -> Option<(DateTime, Timestamp)> {
+        self.without_clock_change(from, from.date().to_datetime(self.from.first_in_day()))
     }
 
-    fn evenly(&self, from: DateTime, to: DateTime) -> Option<(DateTime, Timestamp)> {
+    /// `to` with its instant, if the clock does not change between `from` and `to`.
+    fn without_clock_change(&self, from: DateTime, to: DateTime) -> Option<(DateTime, Timestamp)> {
         let at = self.instant(to);
         let elapsed = at.duration_since(self.instant(from));
         (elapsed == to.duration_since(from)).then_some((to, at))
     }
 
+    /// The first time from `at` on that matches `from` and is not on an excepted date.
     pub(super) fn next_from(&self, mut at: DateTime, limit: Date) -> Option<DateTime> {
         loop {
             let from = self.from.next(at, limit)?;
@@ -155,6 +159,7 @@ impl Window {
         }
     }
 
+    /// The last time up to `at` that matches `from` and is not on an excepted date.
     fn previous_from(&self, mut at: DateTime, limit: Date) -> Option<DateTime> {
         loop {
             let from = self.from.previous(at, limit)?;

@@ -15,7 +15,7 @@ pub(super) struct Nth([u8; PLACES.len()]);
 
 impl Nth {
     /// Takes the parts with `#` out of the field for the day of the week; also returns the others.
-    pub(super) fn take(field: &str) -> Result<(Nth, Vec<&str>), CronError> {
+    pub(super) fn extract(field: &str) -> Result<(Nth, Vec<&str>), CronError> {
         let mut nth = Nth::default();
         let mut others = Vec::new();
         for part in field.split(',') {
@@ -59,9 +59,12 @@ impl Nth {
 
     pub(super) fn names(self, date: Date) -> bool {
         let has = |place: usize| self.0[place] & 1 << date.weekday().to_sunday_zero_offset() != 0;
-        self.weekdays() != 0
-            && (has(usize::from(date.day().unsigned_abs() - 1) / 7)
-                || has(LAST) && date.day() + 7 > date.days_in_month())
+        if self.weekdays() == 0 {
+            return false;
+        }
+        let week_of_month = usize::from(date.day().unsigned_abs() - 1) / 7;
+        let is_in_last_week = date.day() + 7 > date.days_in_month();
+        has(week_of_month) || (is_in_last_week && has(LAST))
     }
 
     /// The days of the week that occur at any place.

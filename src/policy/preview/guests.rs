@@ -20,7 +20,7 @@ pub(super) fn guests(before: &[GuestRule], after: &[GuestRule], changes: &mut Ve
         match is.iter().position(|other| other == label).and_then(|place| after.get(place)) {
             Some(now) if now == rule => {}
             Some(now) => {
-                changes.push(format!("{label}: {}", treatment(rule, now)));
+                changes.push(format!("{label}: {}", changed_settings(rule, now)));
             }
             None => changes.push(format!("{label}: their rule is removed")),
         }
@@ -41,24 +41,28 @@ pub(super) fn guests(before: &[GuestRule], after: &[GuestRule], changes: &mut Ve
 /// `guests with tag gpu`
 pub fn guests_matching(matches: &Match) -> String {
     let Match { any, vmids, tag, name, pool, kind } = matches;
-    let mut said = match kind {
+    let has_no_other_key = *matches == Match { any: *any, ..Match::default() };
+    if *any && has_no_other_key {
+        return "all other guests".into();
+    }
+    let mut label = match kind {
         Some(GuestKind::Vm) => "VMs".to_owned(),
         Some(GuestKind::Ct) => "containers".to_owned(),
         None => "guests".to_owned(),
     };
     if let Some(vmids) = vmids {
-        let _ = write!(said, " {}", list(vmids));
+        let _ = write!(label, " {}", list(vmids));
     }
     for (what, value) in [("with tag", tag), ("named", name), ("of pool", pool)] {
         if let Some(value) = value {
-            let _ = write!(said, " {what} {value}");
+            let _ = write!(label, " {what} {value}");
         }
     }
-    if *any && said == "guests" { "all other guests".into() } else { said }
+    label
 }
 
 /// The settings of a rule that have changed.
-fn treatment(before: &GuestRule, after: &GuestRule) -> String {
+fn changed_settings(before: &GuestRule, after: &GuestRule) -> String {
     described("guest", "", before.changes(after)).collect::<Vec<_>>().join(", ")
 }
 

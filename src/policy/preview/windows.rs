@@ -17,10 +17,10 @@ use crate::{Policy, Rule};
 /// Windows are compared this far ahead.
 const WEEK: SignedDuration = SignedDuration::from_hours(7 * 24);
 /// Later changes are detected up to this limit, the same as in `spot check`.
-const AT_ALL: SignedDuration = SignedDuration::from_hours(400 * 24);
+const HORIZON: SignedDuration = SignedDuration::from_hours(400 * 24);
 /// The maximum number of periods for one host in a week; more are a mistake that `spot check`
 /// reports.
-const STRETCHES_AT_MOST: usize = 2_000;
+const PERIODS_AT_MOST: usize = 2_000;
 
 /// A period in which windows keep a host on.
 type WindowPeriod = (Timestamp, Timestamp);
@@ -28,37 +28,43 @@ type WindowPeriod = (Timestamp, Timestamp);
 pub(super) fn windows(before: &Policy, after: &Policy, now: Timestamp, changes: &mut Vec<String>) {
     let Ok(end) = now.checked_add(WEEK) else { return };
     for name in before.hosts().keys().filter(|name| after.host(name).is_some()) {
-        let was = stretches(before, name, now, end);
-        let is = stretches(after, name, now, end);
+        let was = periods(before, name, now, end);
+        let is = periods(after, name, now, end);
         if was != is {
             let zone = zone(after, name).or(zone(before, name)).unwrap_or(TimeZone::UTC);
             let later = |policy| {
-                let all = now.checked_add(AT_ALL).map(|all| stretches(policy, name, end, all));
+                let all = now.checked_add(HORIZON).map(|all| periods(policy, name, end, all));
                 weekdays(&all.unwrap_or_default(), &zone)
             };
-            let lasting = &later(before) ^ &later(after);
+            let changed_weekdays = &later(before) ^ &later(after);
             // The last day counts as a whole: its window may only open later than now.
             let whole = end.to_zoned(zone.clone()).end_of_day().map_or(end, |day| day.timestamp());
             // So does today: a window that was shortened may have closed already.
             let today =
                 now.to_zoned(zone.clone()).start_of_day().map_or(now, |day| day.timestamp());
-            let days = |policy| dates(&stretches(policy, name, today, whole), &zone);
-            week(name, (&was, &is), (&days(before), &days(after)), &lasting, changes);
-            next(name, &was, &is, (now, end), changes);
+            let days = |policy| dates(&periods(policy, name, today, whole), &zone);
+            describe_week(
+                name,
+                (&was, &is),
+                (&days(before), &days(after)),
+                &changed_weekdays,
+                changes,
+            );
+            describe_next_window(name, &was, &is, (now, end), changes);
         }
     }
 }
 
 /// Rules whose windows or exceptions change something only after the coming week.
 pub(super) fn later(before: &Policy, after: &Policy, now: Timestamp, changes: &mut Vec<String>) {
-    let (Ok(week), Ok(end)) = (now.checked_add(WEEK), now.checked_add(AT_ALL)) else { return };
+    let (Ok(week), Ok(end)) = (now.checked_add(WEEK), now.checked_add(HORIZON)) else { return };
     let differ = |host: &HostName, from, end| {
-        stretches(before, host, from, end) != stretches(after, host, from, end)
+        periods(before, host, from, end) != periods(after, host, from, end)
     };
     for rule in before.rules() {
         let Some(is) = after.rules().iter().find(|is| is.name == rule.name) else { continue };
-        changes.extend(needs(rule, is));
-        // Dates are told one by one.
+        changes.extend(describe_needed_length(rule, is));
+        // `dated` describes the windows that open only once.
         let recurs = |window: &&Window| window.once().is_none();
         if is.run.iter().filter(recurs).eq(rule.run.iter().filter(recurs)) {
             continue;
@@ -98,13 +104,13 @@ pub(super) fn dated(before: &Policy, after: &Policy, now: Timestamp, changes: &m
         }
     }
     for (policy, Opening { opens, closes }) in is.difference(&was) {
-        let length = length(closes.map_or(AT_ALL, |at| at.duration_since(*opens)).unsigned_abs());
+        let length = length(closes.map_or(HORIZON, |at| at.duration_since(*opens)).unsigned_abs());
         changes.push(format!("policy {policy} opens once, at {opens}, for {length}"));
     }
 }
 
 /// A change in how much of its windows a rule needs.
-fn needs(was: &Rule, is: &Rule) -> Option<String> {
+fn describe_needed_length(was: &Rule, is: &Rule) -> Option<String> {
     let needed_length = |rule: &Rule| {
         let lengths: BTreeSet<Duration> = rule.run.iter().filter_map(Window::needs).collect();
         if lengths.is_empty() { "all".to_owned() } else { list(lengths.into_iter().map(length)) }
@@ -115,15 +121,10 @@ fn needs(was: &Rule, is: &Rule) -> Option<String> {
 }
 
 /// The periods between two instants in which windows keep a host on, with adjacent ones merged.
-fn stretches(
-    policy: &Policy,
-    host: &HostName,
-    from: Timestamp,
-    end: Timestamp,
-) -> Vec<WindowPeriod> {
+fn periods(policy: &Policy, host: &HostName, from: Timestamp, end: Timestamp) -> Vec<WindowPeriod> {
     let mut found: Vec<WindowPeriod> = Vec::new();
     let mut at = from;
-    for _ in 0..STRETCHES_AT_MOST {
+    for _ in 0..PERIODS_AT_MOST {
         let opening = policy.opening(host, at, &[]).map(|(_, opening)| opening);
         match opening {
             Some(opening) => {
@@ -152,13 +153,14 @@ fn zone(policy: &Policy, host: &HostName) -> Option<TimeZone> {
     rule.and_then(|rule| rule.run.first()).map(|window| window.zone().clone())
 }
 
-/// The days, and the total hours. `lasting`: the days of the week that differ later, too; other
-/// days are those of holidays or of a single event, and told by their dates.
-fn week(
+/// Describes the days and the total hours that change in the coming week. `changed_weekdays` are
+/// the days of the week that differ in later weeks too. Any other day is a holiday or a single
+/// event, and is named by its date.
+fn describe_week(
     name: &HostName,
     (was, is): (&[WindowPeriod], &[WindowPeriod]),
     (before, after): (&BTreeSet<Date>, &BTreeSet<Date>),
-    lasting: &BTreeSet<i8>,
+    changed_weekdays: &BTreeSet<i8>,
     changes: &mut Vec<String>,
 ) {
     let hours_before = total(was);
@@ -175,14 +177,16 @@ fn week(
         }
         (false, false) => {}
     }
-    let (lost_days, lost_dates) = days_only_in(before, after, lasting);
+    let ChangedDays { weekly: lost_days, single: lost_dates } =
+        days_only_in(before, after, changed_weekdays);
     if !lost_days.is_empty() {
         changes.push(format!("{name} no longer runs on {lost_days}"));
     }
     if !lost_dates.is_empty() {
         changes.push(format!("{name} has no window on {lost_dates}"));
     }
-    let (new_days, new_dates) = days_only_in(after, before, lasting);
+    let ChangedDays { weekly: new_days, single: new_dates } =
+        days_only_in(after, before, changed_weekdays);
     if !new_days.is_empty() {
         changes.push(format!("{name} also runs on {new_days}"));
     }
@@ -196,28 +200,37 @@ fn week(
     }
 }
 
-/// The days that `dates` has and `others` lacks, as two lists in words: the days of the week that
-/// are among `lasting`, and the remaining dates.
+/// Days that are gained or lost, as lists in words; a list may be empty.
+struct ChangedDays {
+    /// `Mondays and Fridays`
+    weekly: String,
+    single: String,
+}
+
+/// The days that `dates` has and `others` lacks.
 fn days_only_in(
     dates: &BTreeSet<Date>,
     others: &BTreeSet<Date>,
-    lasting: &BTreeSet<i8>,
-) -> (String, String) {
+    changed_weekdays: &BTreeSet<i8>,
+) -> ChangedDays {
     let weekday = |date: &Date| date.weekday().to_monday_zero_offset();
     let (weekly, single): (Vec<&Date>, Vec<&Date>) =
-        dates.difference(others).partition(|date| lasting.contains(&weekday(date)));
-    (named_days(&weekly.into_iter().map(weekday).collect()), list(single))
+        dates.difference(others).partition(|date| changed_weekdays.contains(&weekday(date)));
+    ChangedDays {
+        weekly: named_days(&weekly.into_iter().map(weekday).collect()),
+        single: list(single),
+    }
 }
 
 /// The next event, if it comes earlier or later than before.
-fn next(
+fn describe_next_window(
     name: &HostName,
     was: &[WindowPeriod],
     is: &[WindowPeriod],
     (now, end): (Timestamp, Timestamp),
     changes: &mut Vec<String>,
 ) {
-    let first = |stretches: &[WindowPeriod]| stretches.first().copied();
+    let first = |periods: &[WindowPeriod]| periods.first().copied();
     let open = |stretch: Option<WindowPeriod>| stretch.is_some_and(|(opens, _)| opens <= now);
     let before = first(was);
     let after = first(is);
@@ -250,15 +263,15 @@ fn next(
     }
 }
 
-fn total(stretches: &[WindowPeriod]) -> Duration {
+fn total(periods: &[WindowPeriod]) -> Duration {
     let of = |(opens, closes): &WindowPeriod| closes.duration_since(*opens).unsigned_abs();
-    stretches.iter().map(of).sum()
+    periods.iter().map(of).sum()
 }
 
 /// The dates on which a host is on.
-fn dates(stretches: &[WindowPeriod], zone: &TimeZone) -> BTreeSet<Date> {
+fn dates(periods: &[WindowPeriod], zone: &TimeZone) -> BTreeSet<Date> {
     let mut dates = BTreeSet::new();
-    for (opens, closes) in stretches {
+    for (opens, closes) in periods {
         let first = opens.to_zoned(zone.clone()).date();
         // A period that ends at midnight does not touch the next day.
         let last = (*closes - SignedDuration::from_nanos(1)).to_zoned(zone.clone()).date();
@@ -268,9 +281,9 @@ fn dates(stretches: &[WindowPeriod], zone: &TimeZone) -> BTreeSet<Date> {
 }
 
 /// The days of the week on which a host is on in most weeks of the horizon, Monday being 0.
-fn weekdays(stretches: &[WindowPeriod], zone: &TimeZone) -> BTreeSet<i8> {
+fn weekdays(periods: &[WindowPeriod], zone: &TimeZone) -> BTreeSet<i8> {
     const MOST_WEEKS: usize = 28;
-    let dates = dates(stretches, zone);
+    let dates = dates(periods, zone);
     let on =
         |day: i8| dates.iter().filter(move |date| date.weekday().to_monday_zero_offset() == day);
     (0..7).filter(|day| on(*day).count() >= MOST_WEEKS).collect()

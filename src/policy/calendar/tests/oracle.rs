@@ -47,7 +47,7 @@ impl Pattern {
             return civil == once;
         }
         let is_nth =
-            |nth| civil.nth_weekday_of_month(nth, civil.weekday()).is_ok_and(|it| it == civil);
+            |nth| civil.nth_weekday_of_month(nth, civil.weekday()).is_ok_and(|date| date == civil);
         let weekday = civil.date().weekday().to_sunday_zero_offset();
         self.minutes.contains(&civil.minute())
             && (self.hours.is_empty() || self.hours.contains(&civil.hour()))
