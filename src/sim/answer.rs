@@ -6,15 +6,19 @@
 //! releases lack was read in PVE's sources (`versions`).
 //!
 //! The submodules: `cluster` for `/cluster`, `/access` and `/version`, `node` for `/nodes/{n}`,
-//! `guest` for the calls on one guest, `report` for the text of `/nodes/{n}/report`.
+//! `guest` for the calls on one guest, `migration` for moving it, `ha` for `/cluster/ha`, `tasks`
+//! for the tasks of a host, `report` for the text of `/nodes/{n}/report`.
 
 mod cluster;
 mod firewall;
 mod guest;
+mod ha;
 mod host_services;
+mod migration;
 mod node;
 mod past;
 mod report;
+mod tasks;
 mod versions;
 
 use std::collections::BTreeMap;
@@ -88,7 +92,7 @@ pub(crate) struct ResponseData {
 }
 
 impl ResponseData {
-    fn of(data: &impl Serialize) -> ResponseData {
+    fn new(data: &impl Serialize) -> ResponseData {
         let mut body = br#"{"data":"#.to_vec();
         serde_json::to_writer(&mut body, data).expect("JSON that was made here can be written");
         ResponseData { body, total: None, takes: Duration::ZERO }
@@ -97,7 +101,7 @@ impl ResponseData {
 
 impl From<Value> for ResponseData {
     fn from(data: Value) -> ResponseData {
-        ResponseData::of(&data)
+        ResponseData::new(&data)
     }
 }
 
@@ -119,7 +123,7 @@ pub(crate) enum ApiRefusal {
     Forwarding(u16, &'static str, Duration),
 }
 
-pub(crate) fn bad(parameter: &str, text: impl Into<String>) -> ApiRefusal {
+pub(crate) fn bad_parameter(parameter: &str, text: impl Into<String>) -> ApiRefusal {
     ApiRefusal::Parameters(BTreeMap::from([(parameter.to_owned(), text.into())]))
 }
 
@@ -131,9 +135,9 @@ pub(crate) fn failed(text: impl Into<String>) -> ApiRefusal {
 pub(crate) struct RequestContext<'a> {
     pub world: &'a mut World,
     /// The host that received the request.
-    pub asked: HostName,
+    pub receiving_host: HostName,
     /// The host that executes it.
-    pub at: HostName,
+    pub executing_host: HostName,
     pub token: Token,
     pub method: String,
     pub path: String,
@@ -144,32 +148,41 @@ type Answer = Result<ResponseData, ApiRefusal>;
 
 impl RequestContext<'_> {
     /// Checks a privilege and answers 403 without it; comes before all other checks.
-    pub(crate) fn need(&self, path: &str, privilege: &'static str) -> Result<(), ApiRefusal> {
+    pub(crate) fn require_privilege(
+        &self,
+        path: &str,
+        privilege: &'static str,
+    ) -> Result<(), ApiRefusal> {
         if self.world.allows(&self.token, path, privilege) {
             return Ok(());
         }
         Err(ApiRefusal::Right(path.to_owned(), privilege))
     }
 
-    pub(crate) fn may(&self, path: &str, privilege: &str) -> bool {
+    pub(crate) fn has_privilege(&self, path: &str, privilege: &str) -> bool {
         self.world.allows(&self.token, path, privilege)
     }
 
     /// Whether this PVE is of version 9 or later.
     pub(crate) fn is_pve_9(&self) -> bool {
-        self.since((9, 0))
+        self.is_at_least((9, 0))
     }
 
     /// Whether this PVE is of that release or a later one.
-    pub(crate) fn since(&self, release: (u32, u32)) -> bool {
-        self.world.hosts[&self.at].release() >= release
+    pub(crate) fn is_at_least(&self, release: (u32, u32)) -> bool {
+        self.world.hosts[&self.executing_host].release() >= release
     }
 
     /// Refuses parameters that the call does not have, and requires the `required` ones.
-    pub(crate) fn takes_only(&self, known: &[&str], required: &[&str]) -> Result<(), ApiRefusal> {
+    pub(crate) fn check_parameters(
+        &self,
+        known: &[&str],
+        required: &[&str],
+    ) -> Result<(), ApiRefusal> {
         let mut errors = BTreeMap::new();
-        let takes = |name: &str| known.contains(&name) && self.since(versions::learned(name));
-        for name in self.params.keys().filter(|name| !takes(name)) {
+        let is_known =
+            |name: &str| known.contains(&name) && self.is_at_least(versions::introduced_in(name));
+        for name in self.params.keys().filter(|name| !is_known(name)) {
             let text = "property is not defined in schema and the schema does not allow \
                         additional properties";
             errors.insert(name.clone(), text.to_owned());
@@ -185,7 +198,9 @@ impl RequestContext<'_> {
         match self.params.get(name).map(String::as_str) {
             None | Some("0" | "false") => Ok(false),
             Some("1" | "true") => Ok(true),
-            Some(other) => Err(bad(name, format!("type check ('boolean') failed - got '{other}'"))),
+            Some(other) => {
+                Err(bad_parameter(name, format!("type check ('boolean') failed - got '{other}'")))
+            }
         }
     }
 
@@ -193,18 +208,18 @@ impl RequestContext<'_> {
         let Some(text) = self.params.get(name) else {
             return Ok(None);
         };
-        let wrong = || bad(name, format!("type check ('integer') failed - got '{text}'"));
+        let wrong = || bad_parameter(name, format!("type check ('integer') failed - got '{text}'"));
         text.parse().map(Some).map_err(|_| wrong())
     }
 
     /// One of the allowed words; otherwise PVE's error, which lists them.
-    pub(crate) fn word(&self, name: &str, words: &[&str]) -> Result<Option<String>, ApiRefusal> {
+    pub(crate) fn choice(&self, name: &str, words: &[&str]) -> Result<Option<String>, ApiRefusal> {
         match self.params.get(name) {
             None => Ok(None),
             Some(text) if words.contains(&text.as_str()) => Ok(Some(text.clone())),
             Some(text) => {
                 let all = words.join(", ");
-                Err(bad(
+                Err(bad_parameter(
                     name,
                     format!("value '{text}' does not have a value in the enumeration '{all}'"),
                 ))
@@ -213,8 +228,8 @@ impl RequestContext<'_> {
     }
 
     /// Changes to the cluster's files need quorum on the executing host.
-    pub(crate) fn need_quorum(&self) -> Result<(), ApiRefusal> {
-        if self.world.quorate(&self.at) {
+    pub(crate) fn require_quorum(&self) -> Result<(), ApiRefusal> {
+        if self.world.quorate(&self.executing_host) {
             return Ok(());
         }
         Err(failed("cluster not ready - no quorum?"))
@@ -229,17 +244,19 @@ impl RequestContext<'_> {
             let why = format!("failed to get address info for: {node}: Name or service not known");
             return Err(failed(format!("hostname lookup '{node}' failed - {why}")));
         };
-        if target == self.asked {
+        if target == self.receiving_host {
             return Ok(Duration::ZERO);
         }
         self.world.count_request_to_missing(&target, &self.method, &self.path);
-        let cut_apart = self.world.hosts[&target].phase.in_cluster()
-            && !self.world.sees(&self.asked, &target)
+        let is_partitioned = self.world.hosts[&target].phase.in_cluster()
+            && !self.world.sees(&self.receiving_host, &target)
             && self.world.view(&target).is_some();
         match self.world.api_state(&target) {
-            _ if cut_apart => Err(ApiRefusal::Forwarding(595, "No route to host", NO_ROUTE_AFTER)),
+            _ if is_partitioned => {
+                Err(ApiRefusal::Forwarding(595, "No route to host", NO_ROUTE_AFTER))
+            }
             ApiState::Answers => {
-                self.at = target;
+                self.executing_host = target;
                 Ok(FORWARDED)
             }
             ApiState::Refuses => Err(ApiRefusal::Forwarding(595, "Connection refused", FORWARDED)),
@@ -258,13 +275,14 @@ impl RequestContext<'_> {
         if host.phase.in_cluster() {
             return;
         }
-        let long = TOO_RECENT_TO_SEE.try_into().expect("seconds");
-        let seen = host.vanished_at.is_none_or(|at| self.world.now().duration_since(at) > long);
+        let notice_time = TOO_RECENT_TO_SEE.try_into().expect("seconds");
+        let seen =
+            host.vanished_at.is_none_or(|at| self.world.now().duration_since(at) > notice_time);
         let text = format!("{what} onto {target}, which is not there");
         if seen {
             self.world.broken(SafetyRule::Missing, text)
         } else {
-            self.world.count_fault(text)
+            self.world.count_bad_luck(text)
         }
     }
 }
@@ -275,8 +293,8 @@ impl World {
         let Some(at) = self.hosts.get(target).and_then(|host| host.vanished_at) else {
             return;
         };
-        let long = TOO_RECENT_TO_SEE.try_into().expect("seconds");
-        if method != "GET" && self.now().duration_since(at) > long {
+        let notice_time = TOO_RECENT_TO_SEE.try_into().expect("seconds");
+        if method != "GET" && self.now().duration_since(at) > notice_time {
             let what = format!("{method} {path} was asked of {target}, which is missing");
             self.broken(SafetyRule::Missing, what);
         }
@@ -287,7 +305,7 @@ impl World {
 pub fn answer(world: &mut World, asked: &HostName, request: &ApiRequest) -> ApiResponse {
     let wrong = take_fault(world, asked, request);
     match wrong {
-        None => plain(world, asked, request),
+        None => answer_without_fault(world, asked, request),
         Some(Wrong::Status(status)) => refused_by_fault(status),
         Some(Wrong::Reason(reason)) => ApiResponse {
             status: 500,
@@ -296,38 +314,40 @@ pub fn answer(world: &mut World, asked: &HostName, request: &ApiRequest) -> ApiR
             body: br#"{"data":null}"#.to_vec(),
             lost: false,
             takes: AT_ONCE,
-            ..lost()
+            ..no_answer()
         },
-        Some(Wrong::Hang) => lost(),
+        Some(Wrong::Hang) => no_answer(),
         Some(Wrong::ActThenTimeOut) => {
-            let done = plain(world, asked, request);
-            ApiResponse { token: done.token, ..lost() }
+            let response = answer_without_fault(world, asked, request);
+            ApiResponse { token: response.token, ..no_answer() }
         }
-        Some(Wrong::Empty) => ApiResponse { body: Vec::new(), ..plain(world, asked, request) },
+        Some(Wrong::Empty) => {
+            ApiResponse { body: Vec::new(), ..answer_without_fault(world, asked, request) }
+        }
         Some(Wrong::Half) => {
-            let mut whole = plain(world, asked, request);
-            whole.body.truncate(whole.body.len() / 2);
-            whole
+            let mut response = answer_without_fault(world, asked, request);
+            response.body.truncate(response.body.len() / 2);
+            response
         }
         Some(Wrong::Types) => {
-            let mut whole = plain(world, asked, request);
-            if let Ok(body) = serde_json::from_slice::<Value>(&whole.body) {
-                whole.body = bytes(&turned(body));
+            let mut response = answer_without_fault(world, asked, request);
+            if let Ok(body) = serde_json::from_slice::<Value>(&response.body) {
+                response.body = bytes(&with_wrong_types(body));
             }
-            whole
+            response
         }
     }
 }
 
 fn take_fault(world: &mut World, asked: &HostName, request: &ApiRequest) -> Option<Wrong> {
-    let hit = world.answer_faults.iter_mut().find(|fault| {
+    let fault = world.answer_faults.iter_mut().find(|fault| {
         fault.times > 0
             && fault.host.as_ref().is_none_or(|host| host == asked)
             && fault.path.as_ref().is_none_or(|part| request.path.contains(part.as_str()))
             && fault.method.as_ref().is_none_or(|method| *method == request.method)
     })?;
-    hit.times -= 1;
-    let how = hit.how.clone();
+    fault.times -= 1;
+    let how = fault.how.clone();
     world.flapping.new_reason();
     world.stranding.last_fault = Some(world.now);
     world.explains_circles();
@@ -335,7 +355,7 @@ fn take_fault(world: &mut World, asked: &HostName, request: &ApiRequest) -> Opti
     Some(how)
 }
 
-fn lost() -> ApiResponse {
+fn no_answer() -> ApiResponse {
     ApiResponse {
         status: 0,
         reason: String::new(),
@@ -356,24 +376,24 @@ fn refused_by_fault(status: u16) -> ApiResponse {
         597..=599 => ApiRefusal::Forwarding(status, "Connection reset by peer", FORWARDED),
         _ => failed("got timeout"),
     };
-    written(Err(refusal), None, "", versions::NOW)
+    to_response(Err(refusal), None, "", versions::NEWEST)
 }
 
 /// Swaps the JSON types: numbers become strings, strings become lists.
-fn turned(value: Value) -> Value {
+fn with_wrong_types(value: Value) -> Value {
     match value {
         Value::Number(number) => Value::String(number.to_string()),
         Value::String(text) => Value::Array(vec![Value::String(text)]),
-        Value::Array(values) => Value::Array(values.into_iter().map(turned).collect()),
-        Value::Object(fields) => {
-            Value::Object(fields.into_iter().map(|(key, value)| (key, turned(value))).collect())
-        }
+        Value::Array(values) => Value::Array(values.into_iter().map(with_wrong_types).collect()),
+        Value::Object(fields) => Value::Object(
+            fields.into_iter().map(|(key, value)| (key, with_wrong_types(value))).collect(),
+        ),
         Value::Null | Value::Bool(_) => Value::Bool(true),
     }
 }
 
 /// The answer without injected faults.
-fn plain(world: &mut World, asked: &HostName, request: &ApiRequest) -> ApiResponse {
+fn answer_without_fault(world: &mut World, asked: &HostName, request: &ApiRequest) -> ApiResponse {
     let call = format!("{} {}", request.method, request.path);
     if !matches!(request.method.as_str(), "GET" | "POST" | "PUT" | "DELETE") {
         return ApiResponse {
@@ -386,43 +406,47 @@ fn plain(world: &mut World, asked: &HostName, request: &ApiRequest) -> ApiRespon
             token: None,
         };
     }
-    let here = world.hosts[asked].release();
-    let token = match recognise(world, here, request.authorization.as_deref()) {
+    let asked_release = world.hosts[asked].release();
+    let token = match authenticate(world, asked_release, request.authorization.as_deref()) {
         Ok(token) => token,
-        Err(refusal) => return written(Err(refusal), None, &call, here),
+        Err(refusal) => return to_response(Err(refusal), None, &call, asked_release),
     };
     let id = token.id.clone();
     let params = request.form.iter().chain(&request.query).cloned().collect();
-    let asking = RequestContext {
+    let context = RequestContext {
         world,
-        asked: asked.clone(),
-        at: asked.clone(),
+        receiving_host: asked.clone(),
+        executing_host: asked.clone(),
         token,
         method: request.method.clone(),
         path: request.path.clone(),
         params,
     };
-    let answer = route(asking);
-    let mut response = written(answer, Some(id), &call, here);
+    let answer = route(context);
+    let mut response = to_response(answer, Some(id), &call, asked_release);
     // PVE's proxy gives up on a slow host, which still carries out the request.
-    let forwarded = request.path.strip_prefix("/nodes/").is_some_and(|rest| {
-        let node = rest.split('/').next().unwrap_or_default();
+    let forwarded = request.path.strip_prefix("/nodes/").is_some_and(|subpath| {
+        let node = subpath.split('/').next().unwrap_or_default();
         world.by_node(node).is_some_and(|host| host.name != *asked)
     });
     if forwarded && response.takes > PROXY_PATIENCE {
         let given_up = ApiRefusal::Forwarding(596, "Connection timed out", PROXY_PATIENCE);
-        response = written(Err(given_up), response.token, &call, here);
+        response = to_response(Err(given_up), response.token, &call, asked_release);
     }
     response
 }
 
 /// Reads the token from the header, as PVE does.
-fn recognise(world: &World, here: (u32, u32), header: Option<&str>) -> Result<Token, ApiRefusal> {
-    let Some(rest) = header.and_then(|header| header.strip_prefix("PVEAPIToken")) else {
+fn authenticate(
+    world: &World,
+    asked_release: (u32, u32),
+    header: Option<&str>,
+) -> Result<Token, ApiRefusal> {
+    let Some(after_scheme) = header.and_then(|header| header.strip_prefix("PVEAPIToken")) else {
         return Err(ApiRefusal::Credential("No ticket".into()));
     };
     let failed = ApiRefusal::Credential("Authentication failed!".into());
-    let Some(value) = rest.strip_prefix(['=', ' ']) else {
+    let Some(value) = after_scheme.strip_prefix(['=', ' ']) else {
         return Err(failed);
     };
     let Some((id, secret)) = value.split_once('=') else {
@@ -430,37 +454,40 @@ fn recognise(world: &World, here: (u32, u32), header: Option<&str>) -> Result<To
     };
     match world.tokens.get(id) {
         Some(token) if token.secret == secret && !token.expired => Ok(token.clone()),
-        Some(_) | None if here >= versions::ONE_REFUSAL => Err(failed),
-        known => Err(ApiRefusal::Credential(versions::refused_token(id, known.map(|t| t.expired)))),
+        Some(_) | None if asked_release >= versions::ONE_REFUSAL => Err(failed),
+        known => Err(ApiRefusal::Credential(versions::refused_token(
+            id,
+            known.map(|token| token.expired),
+        ))),
     }
 }
 
-fn route(mut asking: RequestContext) -> Answer {
-    let path = asking.path.clone();
+fn route(mut context: RequestContext) -> Answer {
+    let path = context.path.clone();
     let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
-    let method = asking.method.clone();
+    let method = context.method.clone();
     match (method.as_str(), parts.as_slice()) {
-        ("GET", ["cluster", "firewall", _, ..]) => firewall::read(&asking, "/", "Sys.Audit"),
+        ("GET", ["cluster", "firewall", _, ..]) => firewall::read(&context, "/", "Sys.Audit"),
         ("GET", ["nodes", node, "firewall", _]) => {
-            firewall::read(&asking, &format!("/nodes/{node}"), "Sys.Audit")
+            firewall::read(&context, &format!("/nodes/{node}"), "Sys.Audit")
         }
         ("GET", ["nodes", _, "qemu" | "lxc", vmid, "firewall", _]) => {
-            firewall::read(&asking, &format!("/vms/{vmid}"), "VM.Audit")
+            firewall::read(&context, &format!("/vms/{vmid}"), "VM.Audit")
         }
-        (_, ["nodes", node, rest @ ..]) => node::route(asking, &method, node, rest),
+        (_, ["nodes", node, subpath @ ..]) => node::route(context, &method, node, subpath),
         ("GET", ["version"]) => {
-            asking.takes_only(&[], &[])?;
-            Ok(node::version(&asking).into())
+            context.check_parameters(&[], &[])?;
+            Ok(node::version(&context).into())
         }
         ("GET", ["nodes"]) => {
-            asking.takes_only(&[], &[])?;
-            Ok(cluster::nodes(&asking).into())
+            context.check_parameters(&[], &[])?;
+            Ok(cluster::nodes(&context).into())
         }
-        ("GET", ["storage"]) => host_services::storages(&asking),
-        ("GET", ["pools"]) => host_services::pools(&asking),
-        ("GET", ["pools", pool]) => host_services::pool(&asking, pool),
-        ("GET", ["access", "permissions"]) => cluster::permissions(&asking),
-        (_, ["cluster", rest @ ..]) => cluster::route(&mut asking, &method, rest),
+        ("GET", ["storage"]) => host_services::storages(&context),
+        ("GET", ["pools"]) => host_services::pools(&context),
+        ("GET", ["pools", pool]) => host_services::pool(&context, pool),
+        ("GET", ["access", "permissions"]) => cluster::permissions(&context),
+        (_, ["cluster", subpath @ ..]) => cluster::route(&mut context, &method, subpath),
         _ => Err(ApiRefusal::NotThere),
     }
 }
@@ -470,13 +497,18 @@ fn bytes(body: &impl Serialize) -> Vec<u8> {
 }
 
 /// Writes the answer the way the PVE version of the asked host does.
-fn written(answer: Answer, token: Option<String>, call: &str, here: (u32, u32)) -> ApiResponse {
+fn to_response(
+    answer: Answer,
+    token: Option<String>,
+    call: &str,
+    asked_release: (u32, u32),
+) -> ApiResponse {
     const JSON: Option<&str> = Some("application/json;charset=UTF-8");
     let error = |status: u16, text: &str, errors: Option<&BTreeMap<String, String>>, end: &str| {
         let first = text.lines().next().unwrap_or_default().to_owned();
         let mut body = Map::new();
         body.insert("data".into(), Value::Null);
-        if here >= versions::MESSAGES {
+        if asked_release >= versions::MESSAGES {
             body.insert("message".into(), Value::String(format!("{text}{end}")));
         }
         if let Some(errors) = errors {
@@ -485,13 +517,13 @@ fn written(answer: Answer, token: Option<String>, call: &str, here: (u32, u32)) 
         (status, first, JSON, bytes(&Value::Object(body)), AT_ONCE)
     };
     let (status, reason, content_type, body, takes) = match answer {
-        Ok(good) => {
-            let mut body = good.body;
-            if let Some(total) = good.total {
+        Ok(data) => {
+            let mut body = data.body;
+            if let Some(total) = data.total {
                 body.extend(format!(r#","total":{total}"#).bytes());
             }
             body.push(b'}');
-            (200, "OK".into(), JSON, body, AT_ONCE + good.takes)
+            (200, "OK".into(), JSON, body, AT_ONCE + data.takes)
         }
         Err(ApiRefusal::Credential(text)) => {
             (401, text.to_owned(), None, Vec::new(), REFUSED_CREDENTIAL)

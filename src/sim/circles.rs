@@ -1,9 +1,9 @@
 //! Finds hosts and guests that go round in a circle too slow for `flapping`, and hosts that are off
 //! for only a few minutes.
 //!
-//! There, a host that comes or goes is a reason for new requests. But a token that switches hosts
-//! makes such reasons itself. So here only what happens *outside* counts: events in the home,
-//! commands, the edges of windows and leases, and failures.
+//! For `flapping`, a host that comes or goes is a reason for new requests. But a token that
+//! switches hosts makes such reasons itself. So here only what happens *outside* counts: events in
+//! the home, commands, the edges of windows and leases, and failures.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -61,7 +61,8 @@ impl Circles {
     pub fn requested(&mut self, now: Timestamp, guest: Vmid, act: &GuestAction) -> Option<String> {
         self.requests.retain(|(at, ..)| now < *at + LONGEST_CIRCLE);
         self.requests.push((now, guest, act.clone()));
-        let same = self.requests.iter().filter(|(_, other, its)| (*other, its) == (guest, act));
+        let same =
+            self.requests.iter().filter(|(_, vmid, earlier)| *vmid == guest && earlier == act);
         let times: Vec<String> = same.map(|(at, ..)| time(*at)).collect();
         (times.len() == GUEST_REQUESTS_IN_A_CIRCLE).then(|| {
             format!("guest {guest} was asked {act} at {} for no new reason", times.join(", "))

@@ -121,8 +121,8 @@ impl LeapClock {
         self.leap_at_pace(|_| Duration::ZERO).await;
     }
 
-    /// The same at a pace that people can follow: `pause` returns how long a leap of that length
-    /// takes. Time does not leap past a task that begins to work during the pause.
+    /// Makes time leap at a pace that people can follow: `pause` returns how long a leap of that
+    /// length takes. Time does not leap past a task that begins to work during the pause.
     #[expect(clippy::disallowed_methods, reason = "the viewer lives in real time")]
     pub async fn leap_at_pace(self, pause: impl Fn(Duration) -> Duration) {
         let Some(quiet) = &self.0.quiet else {
@@ -160,20 +160,21 @@ impl LeapClock {
         self.0.inner.lock().expect("no code panics while it holds the clock")
     }
 
-    fn counted(&self) -> WorkGuard {
+    /// A guard for work that `at_work` includes already.
+    fn guard_for_counted_work(&self) -> WorkGuard {
         let clock = self.clone();
         WorkGuard::tracked(move || clock.leave_work())
     }
 
     fn leave_work(&self) {
         self.lock().at_work -= 1;
-        self.settle();
+        self.leap_if_idle();
     }
 
     /// Leaps if all tasks wait; with sockets, it notifies the task that leaps.
-    fn settle(&self) {
+    fn leap_if_idle(&self) {
         match &self.0.quiet {
-            Some(quiet) if self.lock().idle() => quiet.notify_one(),
+            Some(quiet) if self.lock().is_idle() => quiet.notify_one(),
             Some(_) => {}
             None => self.leap(),
         }
@@ -184,7 +185,7 @@ impl LeapClock {
     fn leap(&self) {
         let (start, target, hook) = {
             let mut inner = self.lock();
-            if !inner.idle() {
+            if !inner.is_idle() {
                 return;
             }
             let Some((deadline, _)) = inner.waiting.keys().next().copied() else {
@@ -223,7 +224,7 @@ impl LeapClock {
 }
 
 impl Inner {
-    fn idle(&self) -> bool {
+    fn is_idle(&self) -> bool {
         self.at_work <= 0 && self.woken.is_empty() && !self.leaping && !self.waiting.is_empty()
     }
 }
@@ -238,19 +239,23 @@ impl Clock for LeapClock {
 
     fn working(&self) -> WorkGuard {
         self.lock().at_work += 1;
-        self.counted()
+        self.guard_for_counted_work()
     }
 
     async fn rest_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
         if at <= self.lock().now {
             return working;
         }
-        let sleep =
-            Sleep { clock: self.clone(), key: self.register(at), stead: false, over: false };
+        let sleep = Sleep {
+            clock: self.clone(),
+            key: self.register(at),
+            for_caller: false,
+            has_ended: false,
+        };
         // The deadline is registered before the guard is dropped, so no leap can miss it.
         drop(working);
         sleep.await;
-        self.counted()
+        self.guard_for_counted_work()
     }
 
     fn state(&self) -> ClockState {
@@ -263,11 +268,16 @@ impl SimClock for LeapClock {
         if at <= self.lock().now {
             return;
         }
-        let sleep = Sleep { clock: self.clone(), key: self.register(at), stead: true, over: false };
+        let sleep = Sleep {
+            clock: self.clone(),
+            key: self.register(at),
+            for_caller: true,
+            has_ended: false,
+        };
         self.leave_work();
         sleep.await;
         // If the caller was cancelled, no other task triggers the next leap.
-        self.settle();
+        self.leap_if_idle();
     }
 }
 
@@ -275,9 +285,10 @@ impl SimClock for LeapClock {
 struct Sleep {
     clock: LeapClock,
     key: (Duration, u64),
-    /// It sleeps on behalf of a caller, whose work counts again once the sleep ends or is dropped.
-    stead: bool,
-    over: bool,
+    /// A server sleeps on behalf of a caller, whose work counts again once the sleep ends or is
+    /// dropped.
+    for_caller: bool,
+    has_ended: bool,
 }
 
 impl Future for Sleep {
@@ -296,28 +307,28 @@ impl Future for Sleep {
         if !ended {
             return Poll::Pending;
         }
-        self.over = true;
+        self.has_ended = true;
         Poll::Ready(())
     }
 }
 
 impl Drop for Sleep {
     fn drop(&mut self) {
-        if self.over {
+        if self.has_ended {
             return;
         }
         {
             let mut inner = self.clock.lock();
             let woken = inner.woken.remove(&self.key.1);
             inner.waiting.remove(&self.key);
-            match (woken, self.stead) {
+            match (woken, self.for_caller) {
                 // Woken, but dropped before it ran: the work counted for it ends.
                 (true, false) => inner.at_work -= 1,
                 (false, true) => inner.at_work += 1,
                 (true, true) | (false, false) => {}
             }
         }
-        self.clock.settle();
+        self.clock.leap_if_idle();
     }
 }
 

@@ -41,11 +41,22 @@ pub struct DeviceRequest<'a> {
     pub body: &'a str,
 }
 
-/// The status and the body; for a redirect, its target in place of the body.
-type DeviceReply = (u16, Value);
+/// The answer of a machine, BMC or plug.
+pub(crate) struct DeviceReply {
+    pub status: u16,
+    /// For a redirect, its target.
+    pub body: Value,
+}
 
-pub(crate) fn location((status, body): &DeviceReply) -> Option<&str> {
-    if *status == 308 { body.as_str() } else { None }
+impl DeviceReply {
+    fn new(status: u16, body: Value) -> DeviceReply {
+        DeviceReply { status, body }
+    }
+
+    /// The target of a redirect.
+    pub fn location(&self) -> Option<&str> {
+        if self.status == 308 { self.body.as_str() } else { None }
+    }
 }
 
 impl World {
@@ -81,33 +92,45 @@ impl World {
         let name = HostName::from(device);
         let authorization = request.authorization.unwrap_or_default();
         let reply = match self.ways().get(device).cloned() {
-            Some(WayFile::Redfish(host)) if authorization == basic => self.redfish(&host, request),
+            Some(WayFile::Redfish(host)) if authorization == basic => {
+                self.answer_as_redfish(&host, request)
+            }
             Some(WayFile::Plug(_)) if request.referer.is_none() => return None,
-            Some(WayFile::Plug(host)) => self.tasmota(&host, request),
-            Some(WayFile::Assistant(host)) => self.assistant(&host, request),
+            Some(WayFile::Plug(host)) => self.answer_as_tasmota(&host, request),
+            Some(WayFile::Assistant(host)) => self.answer_as_assistant(&host, request),
             Some(WayFile::Button(host)) => Some(self.press_if_off(&host)),
             None if request.method == "POST"
                 && self.devices.machines[&name].file.refuses_shutdown =>
             {
-                Some((403, json!({ "message": "permission check failed" })))
+                Some(DeviceReply::new(403, json!({ "message": "permission check failed" })))
             }
-            None if !self.devices.machines[&name].is_pbs() => self.plain(&name, request),
-            None if authorization == token => self.pbs(&name, request),
-            Some(WayFile::Redfish(_)) | None => Some((401, Value::Null)),
+            None if !self.devices.machines[&name].is_pbs() => {
+                self.answer_as_machine(&name, request)
+            }
+            None if authorization == token => self.answer_as_pbs(&name, request),
+            Some(WayFile::Redfish(_)) | None => Some(DeviceReply::new(401, Value::Null)),
         };
-        Some(reply.unwrap_or((404, Value::Null)))
+        Some(reply.unwrap_or(DeviceReply::new(404, Value::Null)))
     }
 
-    fn plain(&mut self, name: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
+    fn answer_as_machine(
+        &mut self,
+        name: &HostName,
+        request: &DeviceRequest<'_>,
+    ) -> Option<DeviceReply> {
         match (request.method, request.path) {
             ("GET", "/") => {}
-            ("POST", "/poweroff") => self.ask_machine_off(name),
+            ("POST", "/poweroff") => self.request_machine_shutdown(name),
             _ => return None,
         }
-        Some((200, json!({})))
+        Some(DeviceReply::new(200, json!({})))
     }
 
-    fn pbs(&mut self, name: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
+    fn answer_as_pbs(
+        &mut self,
+        name: &HostName,
+        request: &DeviceRequest<'_>,
+    ) -> Option<DeviceReply> {
         let (path, query) = request.path.split_once('?').unwrap_or((request.path, ""));
         let machine = &self.devices.machines[name];
         let data = match (request.method, path.strip_prefix("/api2/json")?) {
@@ -115,7 +138,7 @@ impl World {
                 json!({ "uptime": self.now.duration_since(machine.booted_at).as_secs() })
             }
             ("POST", "/nodes/localhost/status") if request.body == "command=shutdown" => {
-                self.ask_machine_off(name);
+                self.request_machine_shutdown(name);
                 Value::Null
             }
             ("GET", "/nodes/localhost/time") => json!({ "time": self.now.as_second() }),
@@ -131,7 +154,9 @@ impl World {
                     if ended {
                         task["endtime"] = until.as_second().into();
                     }
-                    (began >= earliest && (!ended || !query.contains("running=1"))).then_some(task)
+                    let is_filtered_out =
+                        began < earliest || (ended && query.contains("running=1"));
+                    if is_filtered_out { None } else { Some(task) }
                 };
                 machine.tasks.iter().rev().filter_map(listed).collect()
             }
@@ -140,14 +165,18 @@ impl World {
             }
             _ => return None,
         };
-        Some((200, json!({ "data": data })))
+        Some(DeviceReply::new(200, json!({ "data": data })))
     }
 
-    fn redfish(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
+    fn answer_as_redfish(
+        &mut self,
+        host: &HostName,
+        request: &DeviceRequest<'_>,
+    ) -> Option<DeviceReply> {
         let off = self.phase(host) == Some(Phase::Off);
         self.devices.bmc_logins += 1;
         let Some(path) = request.path.strip_suffix('/') else {
-            return Some((308, format!("{}/", request.path).into()));
+            return Some(DeviceReply::new(308, format!("{}/", request.path).into()));
         };
         let body = match (request.method, path) {
             ("GET", "/redfish/v1/Systems") => json!({ "Members": [{ "@odata.id": SYSTEM }] }),
@@ -163,7 +192,7 @@ impl World {
             ("POST", RESET) => {
                 let reset: Value = serde_json::from_str(request.body).unwrap_or_default();
                 if reset["ResetType"] != "On" || !off {
-                    return Some((409, Value::Null));
+                    return Some(DeviceReply::new(409, Value::Null));
                 }
                 self.tally.wakes += 1;
                 self.switch_on(host, "its BMC");
@@ -171,7 +200,7 @@ impl World {
             }
             _ => return None,
         };
-        Some((200, body))
+        Some(DeviceReply::new(200, body))
     }
 
     fn press_if_off(&mut self, host: &HostName) -> DeviceReply {
@@ -179,17 +208,21 @@ impl World {
             self.tally.wakes += 1;
             self.switch_on(host, "its button");
         }
-        (200, json!({}))
+        DeviceReply::new(200, json!({}))
     }
 
-    fn tasmota(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
+    fn answer_as_tasmota(
+        &mut self,
+        host: &HostName,
+        request: &DeviceRequest<'_>,
+    ) -> Option<DeviceReply> {
         self.end_plug_timer(host);
         let command = request.path.strip_prefix("/cm?cmnd=")?;
         let cycle = command.strip_prefix("Backlog%20Power1%20Off%3BDelay%20");
         if let Some(tenths) = cycle.and_then(|rest| rest.strip_suffix("%3BPower1%20On")) {
             self.switch_plug(host, false);
             self.start_plug_timer(host, Duration::from_millis(100) * tenths.parse().ok()?);
-            return Some((200, json!({})));
+            return Some(DeviceReply::new(200, json!({})));
         }
         let body = match command {
             "Power1%20On" => {
@@ -200,24 +233,28 @@ impl World {
             "Status%208" => json!({ "StatusSNS": { "ENERGY": { "Power": self.watts(host) } } }),
             _ => json!({ "Command": "Unknown" }),
         };
-        Some((200, body))
+        Some(DeviceReply::new(200, body))
     }
 
-    fn assistant(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
+    fn answer_as_assistant(
+        &mut self,
+        host: &HostName,
+        request: &DeviceRequest<'_>,
+    ) -> Option<DeviceReply> {
         let available = !self.devices.powerless.contains(host);
         let state = match (request.method, request.path.strip_prefix("/api/")?) {
             ("POST", service @ ("services/switch/turn_on" | "services/switch/turn_off")) => {
                 if available {
                     self.switch_plug(host, service.ends_with("on"));
                 }
-                return Some((200, json!([])));
+                return Some(DeviceReply::new(200, json!([])));
             }
             ("GET", _) if !available => "unavailable".to_owned(),
             ("GET", "states/switch.plug") => if self.has_power(host) { "on" } else { "off" }.into(),
             ("GET", "states/sensor.plug_power") => self.watts(host).to_string(),
             _ => return None,
         };
-        Some((200, json!({ "state": state })))
+        Some(DeviceReply::new(200, json!({ "state": state })))
     }
 }
 
@@ -245,8 +282,8 @@ impl MachineLink for MemoryLink {
         let reply = world.answer_device(&call.to, &request);
         let reply = reply
             .ok_or_else(|| TransportError::Unreached(format!("{} does not answer", call.to)))?;
-        let location = location(&reply).map(str::to_owned);
-        Ok(WebReply { status: reply.0, location, body: reply.1.to_string() })
+        let location = reply.location().map(str::to_owned);
+        Ok(WebReply { status: reply.status, location, body: reply.body.to_string() })
     }
 
     async fn run(&self, _program: Program) -> Result<ProgramOutput, TransportError> {

@@ -2,9 +2,12 @@
 //!
 //! One `match` covers every event, so the compiler demands a decision for a new one.
 
-use spot_model::{GuestKind, HostName, Vmid};
+mod guests;
 
-use super::guests::{Guest, GuestRunState, HaRequested};
+use spot_model::{HostName, Mac, Vmid};
+
+use super::file::CardSetting;
+use super::guests::HaRequested;
 use super::hardware::QuorumChange;
 use super::power::Phase;
 use super::script::{DeviceState, Event, Load, Subject};
@@ -23,31 +26,10 @@ impl World {
         match event {
             Event::Press(host) => self.press(host),
             Event::Reboot(host) => self.reboot(host),
-            Event::Crash(host) => {
-                if self.hosts[host].phase.in_cluster() {
-                    self.tell(host.as_str(), "its kernel hangs");
-                    self.vanish(host, Phase::Dead);
-                }
-            }
-            Event::SwitchOn(host) => {
-                if self.hosts[host].phase != Phase::Up {
-                    self.host_mut(host).mains = true;
-                    self.press(host);
-                }
-            }
-            Event::Cut(host) => {
-                self.tell(host.as_str(), "lost power");
-                self.host_mut(host).mains = false;
-                self.vanish(host, Phase::Off);
-            }
-            Event::MainsBack(host) => {
-                self.tell(host.as_str(), "has power again");
-                let there = self.host_mut(host);
-                there.mains = true;
-                if there.starts_with_power && there.phase == Phase::Off {
-                    self.power_on(host);
-                }
-            }
+            Event::Crash(host) => self.crash_host(host),
+            Event::SwitchOn(host) => self.switch_on_manually(host),
+            Event::Cut(host) => self.cut_power(host),
+            Event::MainsBack(host) => self.restore_power(host),
             Event::BootSlow { host, by } => self.host_mut(host).boot_slower_by = by.0,
             Event::NoBoot(host) => self.host_mut(host).no_boot = true,
             Event::HangInShutdown(host) => self.host_mut(host).hangs_in_shutdown = true,
@@ -55,56 +37,31 @@ impl World {
             Event::ComesBack(host) => self.host_mut(host).comes_back = true,
             Event::KeepsUptime(host) => self.host_mut(host).keeps_uptime = true,
             Event::FiguresFreeze { host, lasting } => {
-                self.host_mut(host).figures_frozen_until = Some(now + lasting.0);
-                self.tell(host.as_str(), "its pvestatd hangs");
+                self.host_mut(host).reports_frozen_until = Some(now + lasting.0);
+                self.log_event(host.as_str(), "its pvestatd hangs");
             }
             Event::TasksFreeze { lasting } => {
                 self.tasks_frozen = Some((now, now + lasting.0));
-                self.tell("cluster", "the list of tasks stands still");
+                self.log_event("cluster", "the list of tasks stands still");
             }
             Event::LosePackets { host, packets } => self.host_mut(host).packets_to_lose = *packets,
-            Event::Ethtool { host, wol, for_good } => {
-                let there = self.host_mut(host);
-                there.wol = *wol;
-                if *for_good {
-                    there.wol_after_boot = *wol;
-                }
-                self.tell("owner", format!("set the Wake-on-LAN of {host} with ethtool"));
-            }
-            Event::ChangeMac { host, mac } => {
-                let there = self.host_mut(host);
-                there.mac = Some(*mac);
-                there.wakeonlan = Some(mac.to_string());
-                self.tell("owner", format!("exchanged the network card of {host}"));
-            }
+            Event::Ethtool { host, wol, for_good } => self.set_wake_on_lan(host, *wol, *for_good),
+            Event::ChangeMac { host, mac } => self.change_mac(host, *mac),
             Event::ApiHang { host, lasting } => {
                 self.host_mut(host).api_hangs_until = Some(now + lasting.0);
-                self.tell(host.as_str(), "its API hangs");
+                self.log_event(host.as_str(), "its API hangs");
             }
             Event::ApiDown { host, lasting } => {
                 self.host_mut(host).api_down_until = Some(now + lasting.0);
-                self.tell(host.as_str(), "its API is down");
+                self.log_event(host.as_str(), "its API is down");
             }
             Event::Answers(fault) => self.answer_faults.push(fault.clone()),
-            Event::ForgetTasks(host) => {
-                for task in self.tasks.values_mut().filter(|task| task.host == *host) {
-                    task.forgotten = true;
-                }
-                self.tell(host.as_str(), "its list of tasks is lost");
-            }
+            Event::ForgetTasks(host) => self.forget_tasks(host),
             Event::TaskVanishes { kind, guest } => {
-                self.task_faults.push(TaskFault {
-                    kind: kind.clone(),
-                    guest: *guest,
-                    failure: InjectedFailure::Vanishes,
-                });
+                self.inject_task_fault(kind, *guest, InjectedFailure::Vanishes)
             }
             Event::TaskIdle { kind, guest } => {
-                self.task_faults.push(TaskFault {
-                    kind: kind.clone(),
-                    guest: *guest,
-                    failure: InjectedFailure::Idle,
-                });
+                self.inject_task_fault(kind, *guest, InjectedFailure::Idle)
             }
             Event::MigrationAborted(guest) => {
                 self.fail_migrations(*guest, InjectedFailure::Aborted)
@@ -116,67 +73,47 @@ impl World {
             Event::PausedOnArrival(guest) => self.fail_migrations(*guest, InjectedFailure::Pauses),
             Event::StorageFull(guest) => self.fail_migrations(*guest, InjectedFailure::Full),
             Event::HibernationFails(guest) => {
-                self.task_faults.push(TaskFault {
-                    kind: "qmsuspend".into(),
-                    guest: Some(*guest),
-                    failure: InjectedFailure::Aborted,
-                });
+                self.inject_task_fault("qmsuspend", Some(*guest), InjectedFailure::Aborted)
             }
             Event::Replicate { guest, to, lasting } => {
                 self.replicating.insert(*guest, to.clone());
-                self.tell(format!("guest {guest}"), format!("is being replicated to {to}"));
-                self.after(lasting.0, QueuedEvent::Replicated(*guest));
+                self.log_event(format!("guest {guest}"), format!("is being replicated to {to}"));
+                self.queue_after(lasting.0, QueuedEvent::Replicated(*guest));
             }
             Event::Task { host, kind, lasting } => {
-                let task = self.begin(host, kind, None, &Caller::root(), TaskAction::Nothing);
-                self.after(lasting.0, QueuedEvent::Ends(task));
+                let task = self.begin_task(host, kind, None, &Caller::root(), TaskAction::Nothing);
+                self.queue_after(lasting.0, QueuedEvent::Ends(task));
             }
             Event::Relocate { guest, to } => {
-                self.tell("ha", format!("moves guest {guest} to {to} of its own accord"));
+                self.log_event("ha", format!("moves guest {guest} to {to} of its own accord"));
                 self.ha_set_requested(*guest, HaRequested::Migrate(to.clone()));
             }
             Event::HaState { guest, state } => self.set_ha_state(*guest, state),
-            Event::Configure { guest, config } => self.manually(*guest, |there| {
-                there.config.extend(config.clone());
-                let name = there.config.remove("name").or(there.config.remove("hostname"));
-                if let Some(name) = name {
-                    there.name = name;
-                }
-                if let Some(onboot) = there.config.remove("onboot") {
-                    there.onboot = onboot == "1";
-                }
-                format!("changed the configuration of guest {}", there.vmid)
-            }),
+            Event::Configure { guest, config } => self.configure_guest(*guest, config),
             Event::AddBridge { host, bridge } => {
                 self.host_mut(host).bridges.insert(bridge.clone());
-                self.tell("owner", format!("added the bridge {bridge} to {host}"));
+                self.log_event("owner", format!("added the bridge {bridge} to {host}"));
             }
             Event::Upgrade { host, version } => {
                 self.host_mut(host).version.clone_from(version);
-                self.tell("owner", format!("updated {host} to PVE {version}"));
+                self.log_event("owner", format!("updated {host} to PVE {version}"));
             }
             Event::Zpool { host, does } => {
-                self.host_mut(host).upkeep.pools.iter_mut().for_each(|pool| pool.act(*does, now));
+                for pool in &mut self.host_mut(host).upkeep.pools {
+                    pool.act(*does, now);
+                }
                 let command = format!("{does:?}").to_lowercase();
-                self.tell("owner", format!("told the ZFS pools of {host} to {command}"));
+                self.log_event("owner", format!("told the ZFS pools of {host} to {command}"));
             }
             Event::UpgradeQemu { host, version } => {
                 self.host_mut(host).qemu = *version;
-                self.tell("owner", format!("updated {host} to QEMU {version}"));
+                self.log_event("owner", format!("updated {host} to QEMU {version}"));
             }
             Event::HaBlind { host, lasting } => {
                 self.ha_blind.insert(host.clone(), now + lasting.0);
-                self.tell("ha", format!("does not see {host} online"));
+                self.log_event("ha", format!("does not see {host} online"));
             }
-            Event::Maintenance { host, on } => {
-                if *on {
-                    self.in_maintenance.insert(host.clone())
-                } else {
-                    self.in_maintenance.remove(host)
-                };
-                let what = if *on { "took into" } else { "released from" };
-                self.tell("owner", format!("{what} maintenance: {host}"));
-            }
+            Event::Maintenance { host, on } => self.set_maintenance(host, *on),
             Event::ArmHa(armed) => self.ha_disarmed = !armed,
             // A host of the cluster allows it already.
             Event::AllowShutdown(_) => {}
@@ -184,221 +121,72 @@ impl World {
             Event::Noout(set) => self.noout = *set,
             Event::CephNeeded(needed) => self.ceph_needed = *needed,
             Event::DisableStorage { storage, disabled } => {
-                if let Some(there) = self.storages.get_mut(storage) {
-                    there.file.disabled = *disabled;
+                if let Some(storage) = self.storages.get_mut(storage) {
+                    storage.file.disabled = *disabled;
                 }
             }
-            Event::Qdevice(state) => {
-                let alive = *state == DeviceState::Alive;
-                self.tell("qdevice", if alive { "its server is back" } else { "its server died" });
-                if !alive {
-                    self.last_crash = Some(now);
-                }
-                self.change(&QuorumChange::DeviceServer(alive));
-            }
+            Event::Qdevice(state) => self.set_qdevice_server(*state),
             Event::QdeviceDaemon { host, runs } => {
                 if !*runs {
                     self.last_crash = Some(now);
                 }
-                self.change(&QuorumChange::DeviceDaemon(host.clone(), *runs));
+                self.change_quorum(&QuorumChange::DeviceDaemon(host.clone(), *runs));
             }
             Event::ExpectedVotes(votes) => {
-                self.tell("owner", format!("ran `pvecm expected {votes}`"));
-                self.change(&QuorumChange::Expect(*votes));
+                self.log_event("owner", format!("ran `pvecm expected {votes}`"));
+                self.change_quorum(&QuorumChange::Expect(*votes));
             }
             Event::RaiseConfig(_) => {
-                self.tell("owner", "changed corosync.conf");
-                self.change(&QuorumChange::RaiseConfig);
+                self.log_event("owner", "changed corosync.conf");
+                self.change_quorum(&QuorumChange::RaiseConfig);
             }
-            Event::CopyConfig(host) => {
-                let newest = self.hosts.keys().map(|other| self.hardware.file_version(other)).max();
-                let old = Some(self.hardware.file_version(host)) < newest;
-                if old && self.hosts[host].phase.in_cluster() {
-                    self.tell("owner", format!("copied corosync.conf to {host}"));
-                    self.change(&QuorumChange::CopyConfig(host.clone()));
-                }
-            }
+            Event::CopyConfig(host) => self.copy_corosync_conf(host),
             Event::EditVotes { host, votes } => {
-                self.tell("owner", format!("wrote {votes} votes for {host} into corosync.conf"));
+                self.log_event(
+                    "owner",
+                    format!("wrote {votes} votes for {host} into corosync.conf"),
+                );
                 self.host_mut(host).votes = *votes;
-                self.change(&QuorumChange::EditVotes(host.clone(), *votes));
+                self.change_quorum(&QuorumChange::EditVotes(host.clone(), *votes));
             }
             Event::AddNode { host, mac } => self.add_node(host, *mac),
             Event::DeleteNode(host) => self.delete_node(host),
             Event::Partition(groups) => {
-                self.tell("network", "fell apart");
+                self.log_event("network", "fell apart");
                 self.last_crash = Some(now);
-                self.change(&QuorumChange::Partition(groups.clone()));
+                self.change_quorum(&QuorumChange::Partition(groups.clone()));
             }
             Event::Heal(_) => {
-                self.tell("network", "is whole again");
-                self.change(&QuorumChange::Heal);
+                self.log_event("network", "is whole again");
+                self.change_quorum(&QuorumChange::Heal);
             }
             Event::ClockStep(ahead) => self.wall.ahead = *ahead,
             Event::ClockState(word) => self.set_clock((*word).into()),
             Event::Storage { storage, active } => {
-                if let Some(there) = self.storages.get_mut(storage) {
-                    there.active = *active;
+                if let Some(storage) = self.storages.get_mut(storage) {
+                    storage.active = *active;
                 }
             }
-            Event::Knock(subject) => {
-                let (who, mac) = match subject {
-                    Subject::Guest(guest) => (format!("guest {guest}"), self.mac_of(*guest)),
-                    Subject::Host(host) => (host.to_string(), self.hosts[host].mac),
-                };
-                if let Some(mac) = mac {
-                    self.tell(&who, "a magic packet for it was sent");
-                    self.heard.push(mac);
-                    self.magic_packet(&[&[0xff; 6][..], &mac.0.repeat(16)].concat());
-                }
-            }
-            Event::Load(Load { host, guest, cpu, memory, network, disk, bursts }) => {
-                if let Some(host) = host {
-                    let there = self.host_mut(host);
-                    there.cpu = cpu.map_or(there.cpu, |share| share.0);
-                    there.memory = memory.map_or(there.memory, |share| share.0);
-                }
-                if let Some(guest) = guest.and_then(|guest| self.guests.get_mut(&guest)) {
-                    guest.cpu = cpu.map_or(guest.cpu, |share| share.0);
-                    guest.memory = memory.map_or(guest.memory, |share| share.0);
-                    guest.network_rate = network.map_or(guest.network_rate, |rate| rate.0);
-                    guest.disk_rate = disk.map_or(guest.disk_rate, |rate| rate.0);
-                    if cpu.is_some() || network.is_some() || disk.is_some() || bursts.is_some() {
-                        guest.rhythm.bursts = bursts.map(|bursts| bursts.starting(now));
-                    }
-                    let vmid = guest.vmid;
-                    self.follow_rhythm(vmid);
-                }
-            }
-            Event::TokenExpires(id) => {
+            Event::Knock(subject) => self.send_magic_packet(subject),
+            Event::Load(load) => self.set_load(load),
+            Event::TokenExpires(id) | Event::TokenRenewed(id) => {
                 if let Some(token) = self.tokens.get_mut(id) {
-                    token.expired = true;
+                    token.expired = matches!(event, Event::TokenExpires(_));
                 }
             }
-            Event::TokenRenewed(id) => {
-                if let Some(token) = self.tokens.get_mut(id) {
-                    token.expired = false;
-                }
-            }
-            Event::Hide(_)
-            | Event::Show(_)
-            | Event::CreateGuest(_)
-            | Event::MoveGuest { .. }
-            | Event::Migrate { .. }
-            | Event::LockGuest { .. }
-            | Event::UnlockGuest(_)
-            | Event::DeleteGuest(_)
-            | Event::StartGuest(_)
-            | Event::TokenStartsGuest(_)
-            | Event::StopGuest(_)
-            | Event::PauseGuest(_)
-            | Event::SuspendGuest(_)
-            | Event::CrashGuest(_)
-            | Event::RebootGuest { .. }
-            | Event::Snapshot { .. }
-            | Event::Rollback { .. }
-            | Event::Backup { .. } => self.apply_guest_event(event),
-        }
-    }
-
-    fn fail_migrations(&mut self, guest: Vmid, failure: InjectedFailure) {
-        for kind in ["qmigrate", "vzmigrate"] {
-            self.task_faults.push(TaskFault { kind: kind.into(), guest: Some(guest), failure });
-        }
-    }
-
-    fn change(&mut self, change: &QuorumChange) {
-        let now = self.now;
-        self.hardware.turn(change, now);
-        self.membership_changed();
-    }
-
-    /// Events that concern guests.
-    pub(crate) fn apply_guest_event(&mut self, event: &Event) {
-        match event {
-            Event::CreateGuest(file) => {
-                self.put_guest(file);
-                let now = self.now;
-                let runs = self.hosts[&file.host].phase.in_cluster();
-                let there = self.guests.get_mut(&file.vmid).expect("just put");
-                there.since = now;
-                there.run = if runs { there.run } else { GuestRunState::Stopped };
-                self.tell("owner", format!("created {} {} on {}", file.kind, file.vmid, file.host));
-            }
-            Event::Migrate { guest, to } => self.migrate_manually(*guest, to),
-            Event::MoveGuest { guest, to } if !self.can_take(*guest, to) => {}
-            Event::MoveGuest { guest, to } => self.manually(*guest, |there| {
-                there.host = to.clone();
-                format!("moved guest {} to {to}", there.vmid)
-            }),
-            Event::LockGuest { guest, lock } => self.manually(*guest, |there| {
-                there.lock = Some(lock.clone());
-                format!("locked guest {} ({lock})", there.vmid)
-            }),
-            Event::UnlockGuest(guest) => self.manually(*guest, |there| {
-                there.lock = None;
-                format!("unlocked guest {}", there.vmid)
-            }),
-            Event::Hide(guest) => self.manually(*guest, |there| {
-                there.hidden = true;
-                format!("took away every token's right to see guest {}", there.vmid)
-            }),
-            Event::Show(guest) => self.manually(*guest, |there| {
-                there.hidden = false;
-                format!("gave back the right to see guest {}", there.vmid)
-            }),
-            Event::StopGuest(guest) => {
-                self.ha_agent_works(*guest);
-                self.manually(*guest, |there| {
-                    there.run = GuestRunState::Stopped;
-                    there.tell_ha("stopped");
-                    format!("stopped guest {}", there.vmid)
-                });
-            }
-            Event::PauseGuest(guest) => self.manually(*guest, |there| {
-                if there.run == GuestRunState::Running {
-                    there.run = GuestRunState::Paused;
-                }
-                format!("paused guest {}", there.vmid)
-            }),
-            Event::SuspendGuest(guest) => {
-                let able = |there: &&mut Guest| {
-                    there.kind == spot_model::GuestKind::Vm && there.run == GuestRunState::Running
-                };
-                if let Some(there) = self.guests.get_mut(guest).filter(able) {
-                    there.run = GuestRunState::Suspended;
-                    self.tell(format!("vm {guest}"), "suspended itself");
-                    self.device_server_follows();
-                    self.membership_changed();
-                }
-            }
-            Event::StartGuest(guest) => {
-                let Some(host) = self.guests.get(guest).map(|there| there.host.clone()) else {
-                    return;
-                };
-                if self.hosts[&host].phase.api_answers() && self.quorate(&host) {
-                    self.tell("owner", format!("starts guest {guest} on {host}"));
-                    if let Some(there) = self.guests.get_mut(guest) {
-                        there.tell_ha("started");
-                    }
-                    self.start_for(&host, *guest, &Caller::root());
-                }
-            }
-            Event::TokenStartsGuest(guest) => {
-                let caller = self.tokens.values().next().map(|token| token.caller());
-                // Another `spot` also starts no guest without one that it needs.
-                if let Some(caller) = caller
-                    && let Some(there) = self.guests.get(guest)
-                    && self.missing_for(there).is_none()
-                {
-                    let host = there.host.clone();
-                    self.tell("another spot", format!("starts guest {guest} on {host}"));
-                    // Its requests are not compared with those of `spot`.
-                    self.flapping.new_reason();
-                    self.start_for(&host, *guest, &caller);
-                }
-            }
+            Event::CreateGuest(file) => self.create_guest(file),
             Event::DeleteGuest(guest) => self.delete_manually(*guest),
+            Event::Migrate { guest, to } => self.migrate_manually(*guest, to),
+            Event::MoveGuest { guest, to } => self.move_manually(*guest, to),
+            Event::LockGuest { guest, lock } => self.lock_manually(*guest, lock),
+            Event::UnlockGuest(guest) => self.unlock_manually(*guest),
+            Event::Hide(guest) => self.hide_guest(*guest),
+            Event::Show(guest) => self.show_guest(*guest),
+            Event::StartGuest(guest) => self.start_manually(*guest),
+            Event::TokenStartsGuest(guest) => self.start_with_token(*guest),
+            Event::StopGuest(guest) => self.stop_manually(*guest),
+            Event::PauseGuest(guest) => self.pause_manually(*guest),
+            Event::SuspendGuest(guest) => self.suspend_to_memory(*guest),
             Event::CrashGuest(guest) => self.crash_guest(*guest),
             Event::RebootGuest { guest, lasting } => self.reboot_guest(*guest, lasting.0),
             Event::Snapshot { guest, lasting } => self.snapshot(*guest, lasting.0),
@@ -406,70 +194,138 @@ impl World {
                 self.roll_back(*guest, lasting.0, *starts)
             }
             Event::Backup { host, mode, guests, lasting } => {
-                let there: Vec<Vmid> = guests
-                    .iter()
-                    .filter(|vmid| self.guests.get(vmid).is_some_and(|guest| guest.host == *host))
-                    .copied()
-                    .collect();
-                if self.hosts[host].phase.api_answers() && !there.is_empty() {
-                    let each = lasting.0 / u32::try_from(there.len()).expect("few guests");
-                    self.back_up(host, there, *mode, each);
-                }
+                self.back_up_manually(host, guests, *mode, lasting.0)
             }
-            _ => {}
         }
     }
 
-    /// A running guest can only migrate to a host that is on, has quorum and stays on.
-    fn can_take(&self, guest: Vmid, to: &HostName) -> bool {
-        let running =
-            self.guests.get(&guest).is_some_and(|there| there.run != GuestRunState::Stopped);
-        let there = &self.hosts[to];
-        !running || (there.phase.api_answers() && self.quorate(to) && there.asked_off.is_none())
+    fn crash_host(&mut self, host: &HostName) {
+        if self.hosts[host].phase.in_cluster() {
+            self.log_event(host.as_str(), "its kernel hangs");
+            self.vanish(host, Phase::Dead);
+        }
     }
 
-    /// Another program or a person starts an ordinary migration.
-    fn migrate_manually(&mut self, guest: Vmid, to: &HostName) {
-        let Some(there) = self.guests.get(&guest) else {
-            return;
+    fn switch_on_manually(&mut self, host: &HostName) {
+        if self.hosts[host].phase != Phase::Up {
+            self.host_mut(host).mains = true;
+            self.press(host);
+        }
+    }
+
+    fn cut_power(&mut self, host: &HostName) {
+        self.log_event(host.as_str(), "lost power");
+        self.host_mut(host).mains = false;
+        self.vanish(host, Phase::Off);
+    }
+
+    fn restore_power(&mut self, host: &HostName) {
+        self.log_event(host.as_str(), "has power again");
+        let server = self.host_mut(host);
+        server.mains = true;
+        if server.starts_with_power && server.phase == Phase::Off {
+            self.power_on(host);
+        }
+    }
+
+    fn set_wake_on_lan(&mut self, host: &HostName, wol: CardSetting, for_good: bool) {
+        let server = self.host_mut(host);
+        server.wol = wol;
+        if for_good {
+            server.wol_after_boot = wol;
+        }
+        self.log_event("owner", format!("set the Wake-on-LAN of {host} with ethtool"));
+    }
+
+    fn change_mac(&mut self, host: &HostName, mac: Mac) {
+        let server = self.host_mut(host);
+        server.mac = Some(mac);
+        server.wakeonlan = Some(mac.to_string());
+        self.log_event("owner", format!("exchanged the network card of {host}"));
+    }
+
+    fn forget_tasks(&mut self, host: &HostName) {
+        for task in self.tasks.values_mut().filter(|task| task.host == *host) {
+            task.forgotten = true;
+        }
+        self.log_event(host.as_str(), "its list of tasks is lost");
+    }
+
+    fn set_maintenance(&mut self, host: &HostName, on: bool) {
+        if on {
+            self.in_maintenance.insert(host.clone())
+        } else {
+            self.in_maintenance.remove(host)
         };
-        let from = there.host.clone();
-        let kind = there.kind;
-        let is_unlocked = there.lock.is_none();
-        let restart = kind == GuestKind::Ct && there.run != GuestRunState::Stopped;
-        let can_leave = self.hosts[&from].phase.api_answers() && self.quorate(&from) && from != *to;
-        if !can_leave || !is_unlocked || there.ha.is_some() || !self.can_take(guest, to) {
-            return;
-        }
-        self.tell("owner", format!("migrates guest {guest} to {to}"));
-        let name = if kind == GuestKind::Ct { "vzmigrate" } else { "qmigrate" };
-        let aim = TaskAction::moved(to.clone(), 1, restart);
-        self.begin(&from, name, Some(guest), &Caller::root(), aim);
+        let what = if on { "took into" } else { "released from" };
+        self.log_event("owner", format!("{what} maintenance: {host}"));
     }
 
-    fn delete_manually(&mut self, guest: Vmid) {
-        let Some((host, kind)) =
-            self.guests.get(&guest).map(|there| (there.host.clone(), there.kind))
-        else {
-            return;
+    fn set_qdevice_server(&mut self, state: DeviceState) {
+        let alive = state == DeviceState::Alive;
+        self.log_event("qdevice", if alive { "its server is back" } else { "its server died" });
+        if !alive {
+            self.last_crash = Some(self.now);
+        }
+        self.change_quorum(&QuorumChange::DeviceServer(alive));
+    }
+
+    fn copy_corosync_conf(&mut self, host: &HostName) {
+        let newest = self.hosts.keys().map(|other| self.hardware.file_version(other)).max();
+        let is_outdated = Some(self.hardware.file_version(host)) < newest;
+        if is_outdated && self.hosts[host].phase.in_cluster() {
+            self.log_event("owner", format!("copied corosync.conf to {host}"));
+            self.change_quorum(&QuorumChange::CopyConfig(host.clone()));
+        }
+    }
+
+    fn send_magic_packet(&mut self, subject: &Subject) {
+        let (who, mac) = match subject {
+            Subject::Guest(guest) => (format!("guest {guest}"), self.mac_of(*guest)),
+            Subject::Host(host) => (host.to_string(), self.hosts[host].mac),
         };
-        // If the host is off, only the config file is removed, without a task.
-        if self.hosts[&host].phase.api_answers() {
-            let name = if kind == GuestKind::Ct { "vzdestroy" } else { "qmdestroy" };
-            let task = self.begin(&host, name, Some(guest), &Caller::root(), TaskAction::Nothing);
-            self.end(task, "OK");
+        if let Some(mac) = mac {
+            self.log_event(&who, "a magic packet for it was sent");
+            self.woken_macs.push(mac);
+            self.magic_packet(&[&[0xff; 6][..], &mac.0.repeat(16)].concat());
         }
-        self.guests.remove(&guest);
-        self.tell("owner", format!("deleted guest {guest}"));
     }
 
-    fn manually(&mut self, guest: Vmid, act: impl FnOnce(&mut Guest) -> String) {
-        if let Some(there) = self.guests.get_mut(&guest) {
-            let what = act(there);
-            self.tell("owner", what);
-            self.device_server_follows();
-            self.membership_changed();
+    fn set_load(&mut self, load: &Load) {
+        let Load { host, guest, cpu, memory, network, disk, bursts } = load;
+        if let Some(host) = host {
+            let host = self.host_mut(host);
+            host.cpu = cpu.map_or(host.cpu, |share| share.0);
+            host.memory = memory.map_or(host.memory, |share| share.0);
         }
+        if let Some(guest) = guest.and_then(|guest| self.guests.get_mut(&guest)) {
+            guest.cpu = cpu.map_or(guest.cpu, |share| share.0);
+            guest.memory = memory.map_or(guest.memory, |share| share.0);
+            guest.network_rate = network.map_or(guest.network_rate, |rate| rate.0);
+            guest.disk_rate = disk.map_or(guest.disk_rate, |rate| rate.0);
+            if cpu.is_some() || network.is_some() || disk.is_some() || bursts.is_some() {
+                guest.rhythm.bursts = bursts.map(|bursts| bursts.starting(self.now));
+            }
+            let vmid = guest.vmid;
+            self.follow_rhythm(vmid);
+        }
+    }
+
+    /// Makes the next task of this kind fail: that of `guest`, or any.
+    fn inject_task_fault(&mut self, kind: &str, guest: Option<Vmid>, failure: InjectedFailure) {
+        self.task_faults.push(TaskFault { kind: kind.into(), guest, failure });
+    }
+
+    fn fail_migrations(&mut self, guest: Vmid, failure: InjectedFailure) {
+        for kind in ["qmigrate", "vzmigrate"] {
+            self.inject_task_fault(kind, Some(guest), failure);
+        }
+    }
+
+    fn change_quorum(&mut self, change: &QuorumChange) {
+        let now = self.now;
+        self.hardware.turn(change, now);
+        self.membership_changed();
     }
 }
 
@@ -479,6 +335,7 @@ mod tests {
 
     use super::*;
     use crate::answer::{ApiRequest, answer};
+    use crate::guests::GuestRunState;
     use crate::random_faults::{FaultScope, draw_faults};
 
     /// The reference home with a QDevice, HA and a host whose storage others use.
@@ -562,7 +419,7 @@ guests:
                     !runs || host.phase.draws_power(),
                     "seed {seed}: {} runs on nothing:\n{}",
                     guest.vmid,
-                    world.story().iter().map(|one| format!("{one}\n")).collect::<String>()
+                    world.story().iter().map(|line| format!("{line}\n")).collect::<String>()
                 );
             }
         }

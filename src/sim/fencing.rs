@@ -23,7 +23,7 @@ impl Ha {
         (state != "ignored").then_some(ha)
     }
 
-    /// Takes the state in which nothing is under way.
+    /// Sets the shown state to the requested one, as when no migration is under way.
     pub(crate) fn settle(&mut self) {
         self.state = if self.requested == "disabled" { "stopped" } else { &self.requested }.into();
     }
@@ -35,8 +35,8 @@ impl World {
         here.filter_map(|guest| Some((guest, guest.ha.as_ref()?)))
     }
 
-    /// Whether the agent of a host holds its watchdog. Once it has had work in this boot, it does
-    /// so while any service is configured there.
+    /// Whether the agent of a host holds its watchdog. Once the agent has had work in this boot, it
+    /// holds the watchdog while any HA guest is configured on the host.
     pub(crate) fn ha_armed(&self, host: &Host) -> bool {
         let has_work = self.ha_guests_on(&host.name).any(|(_, ha)| ha.requested == "started");
         let has_service = self.ha_guests_on(&host.name).next().is_some();
@@ -44,8 +44,8 @@ impl World {
         has_work || had_work.is_some_and(|at| has_service || self.now < at + WATCHDOG_IDLE_DELAY)
     }
 
-    /// The agent on the host of a guest works on it, if the HA manager has that guest.
-    pub(crate) fn ha_agent_works(&mut self, vmid: Vmid) {
+    /// Notes that the HA agent on a guest's host has had work now, if the guest is an HA guest.
+    pub(crate) fn note_ha_agent_work(&mut self, vmid: Vmid) {
         let managed = self.guests.get(&vmid).filter(|guest| guest.ha.is_some());
         if let Some(host) = managed.map(|guest| guest.host.clone()) {
             self.host_mut(&host).ha_busy_at = Some(self.now);
@@ -56,10 +56,10 @@ impl World {
     pub(crate) fn set_ha_state(&mut self, vmid: Vmid, state: &str) {
         let Some(host) = self.guests.get(&vmid).map(|guest| guest.host.clone()) else { return };
         if self.ha_armed(&self.hosts[&host]) {
-            self.ha_agent_works(vmid);
+            self.note_ha_agent_work(vmid);
         }
         self.guests.get_mut(&vmid).expect("just seen").ha = Ha::requested(state);
-        self.tell("owner", format!("set the HA state of guest {vmid} to {state}"));
+        self.log_event("owner", format!("set the HA state of guest {vmid} to {state}"));
         if !self.hosts[&host].phase.in_cluster() {
             self.ha_will_fence(&host, FENCE_OF_ABSENT_HOST_TAKES);
         }
@@ -87,7 +87,7 @@ impl World {
 
     /// A host has left in order. Its shutdown policy decides if it is fenced `after` this time.
     pub(crate) fn ha_may_fence(&mut self, host: &HostName, after: Duration) {
-        let reboots = self.hosts[host].asked_off.is_some_and(|asked| asked.reboot);
+        let reboots = self.hosts[host].shutdown_request.is_some_and(|asked| asked.reboot);
         let fences = match self.shutdown_policy.as_deref() {
             Some("freeze" | "migrate") => false,
             Some("failover") => true,
@@ -100,7 +100,7 @@ impl World {
 
     pub(crate) fn ha_will_fence(&mut self, host: &HostName, after: Duration) {
         if !self.stopped_ha_guests(host).is_empty() {
-            self.after(after, QueuedEvent::HaFence(host.clone()));
+            self.queue_after(after, QueuedEvent::HaFence(host.clone()));
         }
     }
 
@@ -114,7 +114,7 @@ impl World {
         }
         for vmid in self.stopped_ha_guests(host) {
             self.guests.get_mut(&vmid).expect("just listed").host = to.clone();
-            self.tell(
+            self.log_event(
                 "ha",
                 format!("fences {host}, and recovers the stopped guest {vmid} on {to}"),
             );

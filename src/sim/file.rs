@@ -4,6 +4,8 @@
 //! Unknown keys are refused, because a misspelt fault would make a test pass without testing
 //! anything.
 
+mod checks;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
@@ -20,9 +22,6 @@ use super::upkeep::{CertificateFile, PoolFile};
 /// No machine boots or shuts down faster than this.
 pub const LEAST_BOOT_SECONDS: u32 = 5;
 pub const LEAST_SHUTDOWN_SECONDS: u32 = 14;
-
-/// Worlds larger than this are refused: PVE itself supports no larger cluster.
-const HOSTS_AT_MOST: usize = 32;
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -48,7 +47,7 @@ pub struct WorldFile {
     /// The one host shows no cluster.
     #[serde(default)]
     pub standalone: bool,
-    /// It only looks standalone: its corosync has never started, and corosync.conf also names
+    /// The host only looks standalone: its corosync has never started, and corosync.conf also names
     /// these nodes.
     #[serde(default)]
     pub unseen_nodes: Vec<String>,
@@ -124,7 +123,7 @@ pub struct HostFile {
     /// The Wake-on-LAN of its network card after each boot.
     #[serde(default)]
     pub wol: CardSetting,
-    /// A power-off of it breaks a safety rule.
+    /// A power-off of this host breaks a safety rule.
     #[serde(default)]
     pub always_on: bool,
     /// Boots by itself when power returns.
@@ -162,10 +161,10 @@ pub struct HostFile {
     /// PVE's `wakeonlan` property; by default the MAC address, `""` for none.
     #[serde(default)]
     pub wakeonlan: Option<String>,
-    /// It has a BMC that speaks Redfish.
+    /// The host has a BMC that speaks Redfish.
     #[serde(default)]
     pub bmc: bool,
-    /// It is behind a switched plug with a meter, and starts when that is switched on.
+    /// The host is behind a switched plug with a meter, and starts when that is switched on.
     #[serde(default)]
     pub plug: bool,
 }
@@ -178,11 +177,11 @@ pub enum CardSetting {
     Armed,
     Disarmed,
     Unsupported,
-    /// It is shown as disarmed, but the firmware arms it at each power-off.
+    /// The card is shown as disarmed, but the firmware arms it at each power-off.
     Firmware,
-    /// Its driver shows no Wake-on-LAN at all, but the firmware wakes the host.
+    /// The card's driver shows no Wake-on-LAN at all, but the firmware wakes the host.
     Unshown,
-    /// It is armed, and shows that any packet to its address would wake the host too.
+    /// The card is armed, and shows that any packet to its address would wake the host too.
     Unicast,
 }
 
@@ -208,10 +207,11 @@ pub struct MachineFile {
     pub bmc: bool,
     #[serde(default)]
     pub plug: bool,
-    /// It answers every request to shut down with 403.
+    /// The machine answers every request to shut down with 403.
     #[serde(default)]
     pub refuses_shutdown: bool,
-    /// The own jobs of a backup server: `{ id: garbage_collection, schedule: daily, lasts: 20m }`.
+    /// The jobs that a backup server runs by itself: `{ id: garbage_collection, schedule: daily,
+    /// lasts: 20m }`.
     #[serde(default)]
     pub jobs: Vec<serde_json::Map<String, serde_json::Value>>,
 }
@@ -223,7 +223,7 @@ pub enum MachineKind {
     #[default]
     #[serde(alias = "nas", alias = "pc")]
     Plain,
-    /// It answers like a Proxmox Backup Server.
+    /// A machine that answers like a Proxmox Backup Server.
     Pbs,
 }
 
@@ -344,19 +344,19 @@ pub struct GuestFile {
     /// Guests that the HA manager keeps on the same host (PVE 9: positive affinity).
     #[serde(default)]
     pub ha_with: BTreeSet<Vmid>,
-    /// Guests that it keeps on other hosts (negative affinity).
+    /// Guests that the HA manager keeps on other hosts (negative affinity).
     #[serde(default)]
     pub ha_apart: BTreeSet<Vmid>,
-    /// The hosts it prefers (node affinity); a higher number is a stronger preference.
+    /// The hosts that the guest prefers (node affinity); a higher number is a stronger preference.
     #[serde(default)]
     pub ha_likes: BTreeMap<HostName, u32>,
-    /// It may run only on those hosts.
+    /// The guest may run only on the hosts of `ha_likes`.
     #[serde(default)]
     pub ha_strict: bool,
-    /// The HA manager does not move it back to them.
+    /// The HA manager does not move the guest back to the hosts of `ha_likes`.
     #[serde(default)]
     pub ha_stays: bool,
-    /// It avoids those hosts instead (PVE 9.2: `affinity: negative`).
+    /// The guest avoids the hosts of `ha_likes` instead (PVE 9.2: `affinity: negative`).
     #[serde(default)]
     pub ha_avoids: bool,
     #[serde(default)]
@@ -366,10 +366,10 @@ pub struct GuestFile {
     /// No token may see it.
     #[serde(default)]
     pub hidden: bool,
-    /// When people use it. If it is stopped, they start it for that.
+    /// When people use the guest. If its `state` is `stopped`, they start it for each use.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub habits: Vec<Habit>,
-    /// Short load that is no use, such as that of cron jobs.
+    /// Short load that does not come from people, such as that of cron jobs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub spikes: Option<Spikes>,
 }
@@ -563,7 +563,8 @@ impl WorldFile {
             .map_err(|error| format!("the world uses YAML that has no plain form: {error}"))?;
         let file: WorldFile = serde_path_to_error::deserialize(json)
             .map_err(|error| format!("the world's `{}`: {}", error.path(), error.inner()))?;
-        file.checked()
+        file.check()?;
+        Ok(file)
     }
 
     /// Every BMC and plug.
@@ -581,126 +582,5 @@ impl WorldFile {
             }
         }
         switches
-    }
-
-    /// Checks that every name refers to something that exists, and that names are unique.
-    fn checked(self) -> Result<WorldFile, String> {
-        if self.hosts.is_empty() {
-            return Err("the world has no hosts: give it at least one under `hosts:`".into());
-        }
-        if self.hosts.len() > HOSTS_AT_MOST {
-            let many = self.hosts.len();
-            return Err(format!("the world has {many} hosts; {HOSTS_AT_MOST} is the limit"));
-        }
-        if self.standalone && (self.hosts.len() > 1 || self.qdevice.is_some()) {
-            return Err("`standalone` is for a single host without a QDevice".into());
-        }
-        if !self.standalone && !self.unseen_nodes.is_empty() {
-            return Err("`unseen_nodes` needs `standalone: true`".into());
-        }
-        let mut names = BTreeSet::new();
-        let mut nodes = BTreeSet::new();
-        for host in &self.hosts {
-            if !names.insert(&host.name) {
-                return Err(format!("two hosts are called `{}`", host.name));
-            }
-            if !nodes.insert(host.node.clone().unwrap_or_else(|| host.name.to_string())) {
-                return Err(format!("two hosts have the node name of `{}`", host.name));
-            }
-            if host.boot_seconds < LEAST_BOOT_SECONDS
-                || host.shutdown_seconds < LEAST_SHUTDOWN_SECONDS
-            {
-                return Err(format!(
-                    "`{}` is faster than any machine: give boot_seconds {LEAST_BOOT_SECONDS} or \
-                     more and shutdown_seconds {LEAST_SHUTDOWN_SECONDS} or more",
-                    host.name
-                ));
-            }
-        }
-        let mut machines = BTreeSet::new();
-        for MachineFile { name, .. } in &self.machines {
-            if names.contains(name) || !machines.insert(name) {
-                return Err(format!("`machines`: two hosts or machines are called `{name}`"));
-            }
-        }
-        let switches = self.switches();
-        let fitted = |way: &WayFile| match way {
-            WayFile::Assistant(host) => switches.contains(&WayFile::Plug(host.clone())),
-            WayFile::Button(host) => switches.contains(&WayFile::Redfish(host.clone())),
-            WayFile::Redfish(_) | WayFile::Plug(_) => switches.contains(way),
-        };
-        if let Some((name, _)) = self.ways.iter().find(|(_, way)| !fitted(way)) {
-            return Err(format!(
-                "`ways`: give the host of `{name}` its `bmc: true` or `plug: true`"
-            ));
-        }
-        let known = |host: &HostName, what: &str| {
-            if names.contains(host) {
-                Ok(())
-            } else {
-                Err(format!("{what} names `{host}`, which is not under `hosts:`"))
-            }
-        };
-        let storages: BTreeSet<&str> = self.storages.iter().map(|s| s.name.as_str()).collect();
-        for storage in &self.storages {
-            let what = format!("storage `{}`", storage.name);
-            let server = storage.served_by.iter().filter(|server| !machines.contains(server));
-            for host in storage.hosts.iter().flatten().chain(server) {
-                known(host, &what)?;
-            }
-        }
-        let mut vmids = BTreeSet::new();
-        for guest in &self.guests {
-            let what = format!("guest {}", guest.vmid);
-            known(&guest.host, &what)?;
-            if !vmids.insert(guest.vmid) {
-                return Err(format!("two guests have the number {}", guest.vmid));
-            }
-            if guest.vmid.0 < 100 {
-                return Err(format!("{what}: PVE's numbers begin at 100"));
-            }
-            let paused = matches!(guest.state, GuestState::Paused | GuestState::Hibernated);
-            if guest.kind == GuestKind::Ct && paused {
-                return Err(format!("{what}: a container can be running or stopped"));
-            }
-            if let Some(fault) = guest.habits.iter().find_map(Habit::fault) {
-                return Err(format!("a habit of {what}: {fault}"));
-            }
-            if let Some(fault) = guest.spikes.as_ref().and_then(Spikes::fault) {
-                return Err(format!("the spikes of {what}: {fault}"));
-            }
-            for disk in guest.disks.iter().flatten() {
-                if !storages.contains(disk.storage.as_str()) {
-                    return Err(format!(
-                        "{what} has a disk on `{}`, which is not under `storages:`",
-                        disk.storage
-                    ));
-                }
-            }
-        }
-        let servers = self.storages.iter().filter_map(|storage| storage.served_by_guest.as_ref());
-        let mut needed = self.guests.iter().flat_map(|guest| &guest.needs).chain(servers);
-        if let Some(guest) = needed.find(|guest| !vmids.contains(*guest)) {
-            return Err(format!(
-                "`needs` or `served_by_guest` names {guest}, which is not a guest here"
-            ));
-        }
-        if let Some(device) = &self.qdevice {
-            if let Some(host) = &device.server_on {
-                known(host, "qdevice.server_on")?;
-            }
-            if let Some(guest) = device.server_in.filter(|guest| !vmids.contains(guest)) {
-                return Err(format!("qdevice.server_in names {guest}, which is not a guest here"));
-            }
-        }
-        for scripted in &self.script {
-            let hosts = scripted.event.hosts().into_iter();
-            for host in
-                hosts.filter(|host| !scripted.event.takes_machines() || !machines.contains(host))
-            {
-                known(host, "the script")?;
-            }
-        }
-        Ok(self)
     }
 }

@@ -16,9 +16,9 @@ use jiff::Timestamp;
 use spot_model::{HostName, Vmid};
 
 /// Requests further apart than this have nothing to do with each other …
-const TOGETHER: Duration = Duration::from_secs(3600);
+const COMPARED_WITHIN: Duration = Duration::from_secs(3600);
 /// … or than this, if nobody reports commands and windows.
-const AT_ONCE: Duration = Duration::from_secs(60);
+const COMPARED_WITHIN_UNINFORMED: Duration = Duration::from_secs(60);
 /// The same failure within this time is no new reason.
 const SAME_FAILURE: Duration = Duration::from_secs(600);
 /// A migration that has failed may be tried again after this time.
@@ -45,7 +45,7 @@ impl fmt::Display for GuestAction {
 /// The requests since the last new reason.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Flapping {
-    acts: BTreeMap<Vmid, Vec<(Timestamp, GuestAction)>>,
+    requests: BTreeMap<Vmid, Vec<(Timestamp, GuestAction)>>,
     /// Guests already reported.
     reported: BTreeSet<Vmid>,
     /// When each kind of task last failed for a guest.
@@ -67,7 +67,7 @@ impl Flapping {
     }
 
     fn forget_requests(&mut self) {
-        self.acts.clear();
+        self.requests.clear();
         self.reported.clear();
     }
 
@@ -75,9 +75,9 @@ impl Flapping {
     /// may a VM's migration, after a pause.
     pub fn failed(&mut self, now: Timestamp, kind: String, guest: Option<Vmid>) {
         if kind.ends_with("start")
-            && let Some(acts) = guest.and_then(|guest| self.acts.get_mut(&guest))
+            && let Some(requests) = guest.and_then(|guest| self.requests.get_mut(&guest))
         {
-            acts.retain(|(_, act)| *act != GuestAction::Start);
+            requests.retain(|(_, action)| *action != GuestAction::Start);
         }
         if kind == "qmigrate"
             && let Some(guest) = guest
@@ -95,8 +95,9 @@ impl Flapping {
         self.retries.insert(guest, now + RETRY_DELAY);
     }
 
-    /// A task of this kind has ended, and has `worked` or not. When a guest stops that did not the
-    /// last time, nothing keeps its host on any more, which is a reason to stop the others again.
+    /// A task of this kind has ended, and has `worked` or not. If a guest stops whose last shutdown
+    /// failed, it no longer keeps its host on. That is a new reason to stop the other guests of
+    /// that host.
     pub fn ended(&mut self, kind: &str, guest: Option<Vmid>, worked: bool) {
         let stops = kind.ends_with("shutdown") || kind.ends_with("suspend");
         if !stops {
@@ -111,20 +112,20 @@ impl Flapping {
     }
 
     /// Adds a request. Returns a sentence if the guest flaps, once for each guest.
-    pub fn count(&mut self, now: Timestamp, guest: Vmid, act: GuestAction) -> Option<String> {
-        let span = if self.informed { TOGETHER } else { AT_ONCE };
-        let acts = self.acts.entry(guest).or_default();
-        acts.retain(|(at, _)| *at + span > now);
+    pub fn count(&mut self, now: Timestamp, guest: Vmid, action: GuestAction) -> Option<String> {
+        let span = if self.informed { COMPARED_WITHIN } else { COMPARED_WITHIN_UNINFORMED };
+        let requests = self.requests.entry(guest).or_default();
+        requests.retain(|(at, _)| *at + span > now);
         let retried = self.retries.remove(&guest).is_some_and(|from| from <= now);
-        if retried && matches!(act, GuestAction::Move { .. }) {
-            acts.pop_if(|(_, last)| *last == act);
+        if retried && matches!(action, GuestAction::Move { .. }) {
+            requests.pop_if(|(_, last)| *last == action);
         }
-        let before = acts.iter().rfind(|(_, earlier)| *earlier == act).map(|(at, _)| *at);
-        acts.push((now, act.clone()));
+        let before = requests.iter().rfind(|(_, earlier)| *earlier == action).map(|(at, _)| *at);
+        requests.push((now, action.clone()));
         let before = before?.strftime("%H:%M:%S");
         let again = now.strftime("%H:%M:%S");
         self.reported.insert(guest).then(|| {
-            format!("guest {guest} was asked {act} at {before} and at {again} for no new reason")
+            format!("guest {guest} was asked {action} at {before} and at {again} for no new reason")
         })
     }
 }
@@ -172,8 +173,8 @@ guests:
                     form: form.collect(),
                     authorization: Some(format!("PVEAPIToken={DEFAULT_TOKEN}={DEFAULT_SECRET}")),
                 };
-                let said = answer(world, &"a".into(), &request);
-                assert_eq!(said.status, 200, "{path}: {said:?}");
+                let response = answer(world, &"a".into(), &request);
+                assert_eq!(response.status, 200, "{path}: {response:?}");
             }
             world.advance_to(world.now() + Duration::from_secs(90));
             found.push(world.tally().broken.contains_key(&SafetyRule::Flapping));

@@ -25,10 +25,11 @@ impl World {
         let host = |host: &Host| Host { boot: 0, next_pid: 0, ..host.clone() };
         let hosts: Vec<Host> = self.hosts.values().map(host).collect();
         // Task ids depend on the order of arrival, so their positions stand for them.
-        let places: BTreeMap<TaskId, usize> = self.tasks.keys().copied().zip(0..).collect();
+        let positions: BTreeMap<TaskId, usize> = self.tasks.keys().copied().zip(0..).collect();
         let task = |task: &Task| {
-            let lively = task.running().then(|| (task.log.clone(), task.aim.clone(), task.failure));
-            (task.upid.clone(), task.ended.clone(), task.forgotten, lively)
+            let while_running =
+                task.running().then(|| (task.log.clone(), task.action.clone(), task.failure));
+            (task.upid.clone(), task.ended.clone(), task.forgotten, while_running)
         };
         let tasks: Vec<_> = self.tasks.values().map(task).collect();
         let due = |((at, _), due): (&(jiff::Timestamp, u64), &QueuedEvent)| {
@@ -36,8 +37,8 @@ impl World {
                 // Steps queued for an earlier boot never run.
                 QueuedEvent::Host(host, boot, _) if self.hosts[host].boot != *boot => return None,
                 QueuedEvent::Host(host, _, stage) => format!("{host} {stage:?}"),
-                QueuedEvent::Task(task, step) => format!("{:?} {step:?}", places.get(task)),
-                QueuedEvent::Ends(task) => format!("{:?} ends", places.get(task)),
+                QueuedEvent::Task(task, step) => format!("{:?} {step:?}", positions.get(task)),
+                QueuedEvent::Ends(task) => format!("{:?} ends", positions.get(task)),
                 QueuedEvent::Machine(..)
                 | QueuedEvent::Script(_)
                 | QueuedEvent::HaRound(_)
@@ -56,8 +57,9 @@ impl World {
         let history = (&self.tasks_frozen, &self.wall, &self.last_crash);
         let faults = (&self.answer_faults, &self.task_faults, &self.ha_blind);
         let settings = (&self.storages, &self.tokens, &self.in_maintenance, self.noout);
-        let rest = (&self.devices, &self.replicating, self.ceph_needed, settings, faults, history);
-        format!("{hardware}\n{hosts:?}\n{:?}\n{tasks:?}\n{due:?}\n{rest:?}", self.guests)
+        let others =
+            (&self.devices, &self.replicating, self.ceph_needed, settings, faults, history);
+        format!("{hardware}\n{hosts:?}\n{:?}\n{tasks:?}\n{due:?}\n{others:?}", self.guests)
     }
 }
 

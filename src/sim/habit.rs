@@ -17,7 +17,7 @@ use spot_model::Vmid;
 use super::notations::{Rate, Share, Span, Weekdays};
 use super::rhythm::Bursts;
 
-const LONGEST: Duration = Duration::from_hours(7 * 24);
+const LONGEST_USE: Duration = Duration::from_hours(7 * 24);
 const VARIES_AT_MOST: Duration = Duration::from_hours(12);
 
 /// One entry of a guest's `habits`.
@@ -37,13 +37,13 @@ pub struct Habit {
     /// The load comes only in bursts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bursts: Option<Bursts>,
-    /// How likely it is on each of its days.
+    /// How likely the use is on each of its days.
     #[serde(default = "certain")]
     pub chance: Share,
-    /// It begins up to this much earlier or later.
+    /// The use begins up to this much earlier or later.
     #[serde(default)]
     pub varies: Option<Span>,
-    /// Its user sends a wake-up packet to a guest that is off.
+    /// The user sends a wake-up packet to a guest that is off.
     #[serde(default)]
     pub knocks: bool,
 }
@@ -57,9 +57,9 @@ fn certain() -> Share {
 }
 
 impl Habit {
-    /// What is wrong with it, if anything.
+    /// What is wrong with the habit, if anything.
     pub(crate) fn fault(&self) -> Option<&'static str> {
-        if self.lasting.0.is_zero() || self.lasting.0 > LONGEST {
+        if self.lasting.0.is_zero() || self.lasting.0 > LONGEST_USE {
             return Some("`for` must be more than nothing and at most 168h");
         }
         if let Some(fault) = self.bursts.as_ref().and_then(Bursts::fault) {
@@ -74,7 +74,7 @@ impl Habit {
         self.network.map_or(0, |rate| rate.0)
     }
 
-    /// Its start and end on this date, if it occurs then.
+    /// The start and the end of the use on this date, if the habit occurs then.
     fn on(&self, date: Date, zone: &TimeZone, mut random: Rng) -> Option<(Timestamp, Timestamp)> {
         let planned = self.days.0.contains(&date.weekday().to_monday_zero_offset());
         if !planned || random.f64() >= self.chance.0 {
@@ -101,7 +101,7 @@ pub(crate) struct Occurrence<'a> {
 #[derive(Clone, Debug)]
 pub(crate) struct Routine {
     pub habits: Vec<Habit>,
-    /// Its user starts it for each use, and shuts it down afterwards.
+    /// The user starts the guest for each use, and shuts it down afterwards.
     pub on_demand: bool,
 }
 

@@ -11,6 +11,7 @@
 //! quorate when V ≥ Q. With wait_for_all a host is not quorate until it has seen all hosts once.
 //! With two_node, Q = 1.
 
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -36,8 +37,8 @@ pub struct CorosyncReport {
     pub quorum: u32,
     pub flags: Vec<&'static str>,
     pub members: Vec<Member>,
-    /// Votes that the device casts for this host. If it casts none, the second number is the
-    /// configured votes.
+    /// With a QDevice: the votes that it casts for this host and, only if it casts none, the votes
+    /// that it is configured to have.
     pub device: Option<(u32, Option<u32>)>,
 }
 
@@ -116,7 +117,8 @@ pub trait Hardware: Send {
     fn conf_text(&self, _host: &HostName) -> Option<String> {
         None
     }
-    /// A copy, and its relevant state as text; `None` for real daemons.
+    /// A copy of this implementation, and a text of the state that its future depends on; `None`
+    /// for real daemons.
     fn fork(&self) -> Option<(Box<dyn Hardware>, String)> {
         None
     }
@@ -157,12 +159,14 @@ struct Node {
     compared: bool,
     config_version: u64,
     file_version: u64,
-    side: usize,
+    /// Hosts with the same number are in the same network partition.
+    partition: usize,
     device_daemon: bool,
     expected: u32,
     /// Has seen all hosts, or a quorate member, since it last lost quorum.
     seen_all: bool,
     quorate: bool,
+    /// The lowest member, and the sequence number of the membership.
     ring: (u32, u32),
     members: BTreeSet<HostName>,
 }
@@ -179,7 +183,7 @@ impl Node {
             compared: false,
             config_version,
             file_version: config_version,
-            side: 0,
+            partition: 0,
             device_daemon: true,
             expected: 0,
             seen_all: false,
@@ -191,7 +195,7 @@ impl Node {
 }
 
 impl ComputedQuorum {
-    /// Hosts with their number and votes; all start off.
+    /// `hosts` has the name, the node ID and the votes of each host. All start off.
     pub fn new(
         hosts: &[(HostName, u32, u32)],
         device: Option<QDeviceConfig>,
@@ -222,8 +226,8 @@ impl ComputedQuorum {
 
     /// Votes that the config gives the device; by default one less than there are hosts.
     fn device_votes(&self) -> u32 {
-        let unsaid = u32::try_from(self.hosts.len()).expect("few hosts").saturating_sub(1);
-        self.device.as_ref().map_or(0, |device| device.votes.unwrap_or(unsaid))
+        let default = u32::try_from(self.hosts.len()).expect("few hosts").saturating_sub(1);
+        self.device.as_ref().map_or(0, |device| device.votes.unwrap_or(default))
     }
 
     /// Corosync reads the file of its host, which may be an older version.
@@ -248,10 +252,12 @@ impl ComputedQuorum {
         }
     }
 
-    /// The members from the view of a host on `side`: running hosts, and lost ones not yet noticed.
-    fn members_of(&self, side: usize) -> BTreeSet<HostName> {
+    /// The members as a host in `partition` sees them: running hosts, and lost ones not yet
+    /// noticed.
+    fn members_of(&self, partition: usize) -> BTreeSet<HostName> {
         let counted = |node: &Node| node.running || node.noticed_at.is_some();
-        let here = self.hosts.iter().filter(|(_, node)| counted(node) && node.side == side);
+        let here =
+            self.hosts.iter().filter(|(_, node)| counted(node) && node.partition == partition);
         here.map(|(name, _)| name.clone()).collect()
     }
 
@@ -263,23 +269,27 @@ impl ComputedQuorum {
         let lowest = |group: &BTreeSet<HostName>| {
             group.iter().map(|host| self.hosts[host].number).min().unwrap_or(u32::MAX)
         };
-        let sides: BTreeSet<usize> =
-            self.hosts.values().filter(|node| node.running).map(|node| node.side).collect();
-        let others: Vec<BTreeSet<HostName>> = sides
+        let partitions: BTreeSet<usize> =
+            self.hosts.values().filter(|node| node.running).map(|node| node.partition).collect();
+        let others: Vec<BTreeSet<HostName>> = partitions
             .into_iter()
-            .map(|side| self.members_of(side))
+            .map(|partition| self.members_of(partition))
             .filter(|group| group != members)
             .collect();
         if device.ffsplit {
             // ffsplit refuses to work unless every host has one vote and the device has one too.
-            let one_each = self.hosts.values().all(|node| node.votes == 1);
-            let twice = members.len() * 2;
-            let rival = others.iter().find(|group| group.len() == members.len());
-            device.votes == Some(1)
-                && one_each
-                && (twice > self.hosts.len()
-                    || twice == self.hosts.len()
-                        && rival.is_none_or(|group| lowest(members) < lowest(group)))
+            if device.votes != Some(1) || self.hosts.values().any(|node| node.votes != 1) {
+                return false;
+            }
+            match (members.len() * 2).cmp(&self.hosts.len()) {
+                Ordering::Greater => true,
+                Ordering::Less => false,
+                // Of two halves, the one with the lowest number wins.
+                Ordering::Equal => {
+                    let other_half = others.iter().find(|group| group.len() == members.len());
+                    other_half.is_none_or(|group| lowest(members) < lowest(group))
+                }
+            }
         } else {
             // lms counts hosts, not votes; the lowest number breaks a tie.
             let rank = |group: &BTreeSet<HostName>| (group.len(), std::cmp::Reverse(lowest(group)));
@@ -288,11 +298,18 @@ impl ComputedQuorum {
     }
 
     /// Recounts the votes after a change.
-    fn count(&mut self) {
+    fn recount(&mut self) {
         let running: Vec<HostName> = self.names(|node| node.running);
-        for host in &running {
-            let side = self.hosts[host].side;
-            let members = self.members_of(side);
+        // Each step uses the result of the one before it, from all members.
+        self.form_rings(&running);
+        self.raise_expected_votes(&running);
+        self.decide_quorum(&running);
+    }
+
+    fn form_rings(&mut self, running: &[HostName]) {
+        for host in running {
+            let partition = self.hosts[host].partition;
+            let members = self.members_of(partition);
             if self.hosts[host].members != members {
                 self.sequence += 1;
                 let lowest = members.iter().map(|name| self.hosts[name].number).min().unwrap_or(0);
@@ -305,13 +322,19 @@ impl ComputedQuorum {
                 }
             }
         }
-        for host in &running {
+    }
+
+    fn raise_expected_votes(&mut self, running: &[HostName]) {
+        for host in running {
             let members = self.hosts[host].members.clone();
             let votes: u32 = members.iter().map(|name| self.hosts[name].votes).sum();
             let most = members.iter().map(|name| self.hosts[name].expected).max().unwrap_or(0);
             let expected = most.max(votes + self.device_votes());
             self.node(host).expected = expected;
         }
+    }
+
+    fn decide_quorum(&mut self, running: &[HostName]) {
         let met_quorate: BTreeSet<HostName> = running
             .iter()
             .filter(|host| {
@@ -321,7 +344,7 @@ impl ComputedQuorum {
             })
             .cloned()
             .collect();
-        for host in &running {
+        for host in running {
             let total = self.total(host);
             let quorum = self.quorum(host);
             let sees_all = total == self.hosts[host].expected;
@@ -364,8 +387,8 @@ impl ComputedQuorum {
     /// any other host gets the cluster's file.
     fn compare_versions(&mut self, at: Timestamp) {
         for host in self.names(|node| node.running && !node.compared) {
-            let side = self.hosts[&host].side;
-            let partners = self.names(|node| node.running && node.side == side);
+            let partition = self.hosts[&host].partition;
+            let partners = self.names(|node| node.running && node.partition == partition);
             let newest = partners.iter().map(|name| self.hosts[name].config_version).max();
             let node = self.node(&host);
             node.compared = partners.len() > 1;
@@ -419,12 +442,12 @@ impl Hardware for ComputedQuorum {
         node.quorate = false;
         node.members.clear();
         self.compare_versions(at);
-        self.count();
+        self.recount();
     }
 
     fn power_off(&mut self, host: &HostName, _at: Timestamp) {
         self.stop(host);
-        self.count();
+        self.recount();
     }
 
     fn cut(&mut self, host: &HostName, at: Timestamp) {
@@ -514,13 +537,13 @@ impl Hardware for ComputedQuorum {
             }
             QuorumChange::DeviceDaemon(host, runs) => self.node(host).device_daemon = *runs,
             QuorumChange::Partition(groups) => {
-                let lonely = groups.len();
+                let first_unused = groups.len();
                 for (index, (name, node)) in self.hosts.iter_mut().enumerate() {
                     let group = groups.iter().position(|group| group.contains(name));
-                    node.side = group.unwrap_or(lonely + index);
+                    node.partition = group.unwrap_or(first_unused + index);
                 }
             }
-            QuorumChange::Heal => self.hosts.values_mut().for_each(|node| node.side = 0),
+            QuorumChange::Heal => self.hosts.values_mut().for_each(|node| node.partition = 0),
             QuorumChange::RaiseConfig => self.reload_new_file(),
             QuorumChange::AddNode(host, number) => {
                 self.hosts.insert(host.clone(), Node::new(*number, 1, self.file_version + 1));
@@ -541,7 +564,7 @@ impl Hardware for ComputedQuorum {
             }
         }
         self.compare_versions(at);
-        self.count();
+        self.recount();
     }
 
     fn next_change_at(&self) -> Option<Timestamp> {
@@ -560,7 +583,7 @@ impl Hardware for ComputedQuorum {
             self.stop(host);
         }
         if !noticed.is_empty() || !thrown_out.is_empty() {
-            self.count();
+            self.recount();
         }
     }
 
@@ -597,7 +620,7 @@ mod tests {
         }
     }
 
-    fn figures(hardware: &ComputedQuorum, host: usize) -> (u32, u32, u32, bool) {
+    fn vote_count(hardware: &ComputedQuorum, host: usize) -> (u32, u32, u32, bool) {
         let view = hardware.view(&names()[host]).expect("it runs");
         (view.expected, view.total, view.quorum, view.quorate)
     }
@@ -607,15 +630,15 @@ mod tests {
         let [one, two, three, _] = names();
         let mut hardware = hardware(&[3, 1, 1], None, false);
         hardware.power_on(&one, START);
-        assert_eq!(figures(&hardware, 0), (5, 3, 3, true));
+        assert_eq!(vote_count(&hardware, 0), (5, 3, 3, true));
         all_on(&mut hardware);
-        assert_eq!(figures(&hardware, 2), (5, 5, 3, true));
+        assert_eq!(vote_count(&hardware, 2), (5, 5, 3, true));
         hardware.power_off(&one, START);
-        assert_eq!(figures(&hardware, 1), (5, 2, 3, false));
+        assert_eq!(vote_count(&hardware, 1), (5, 2, 3, false));
         hardware.power_on(&one, START);
         hardware.power_off(&two, START);
         hardware.power_off(&three, START);
-        assert_eq!(figures(&hardware, 0), (5, 3, 3, true));
+        assert_eq!(vote_count(&hardware, 0), (5, 3, 3, true));
     }
 
     #[test]
@@ -624,10 +647,10 @@ mod tests {
         let mut hardware = hardware(&[1, 1, 1], None, false);
         all_on(&mut hardware);
         hardware.cut(&three, START);
-        assert_eq!(figures(&hardware, 0), (3, 3, 2, true));
+        assert_eq!(vote_count(&hardware, 0), (3, 3, 2, true));
         let noticed = hardware.next_change_at().expect("the others will notice");
         hardware.advance_to(noticed);
-        assert_eq!(figures(&hardware, 0), (3, 2, 2, true));
+        assert_eq!(vote_count(&hardware, 0), (3, 2, 2, true));
         assert_eq!(hardware.next_change_at(), None);
     }
 
@@ -638,16 +661,16 @@ mod tests {
         let [_, two, three, _] = names();
         let mut hardware = hardware(&[1, 1, 1], Some((false, Some(2))), false);
         all_on(&mut hardware);
-        assert_eq!(figures(&hardware, 0), (5, 5, 3, true));
+        assert_eq!(vote_count(&hardware, 0), (5, 5, 3, true));
         hardware.power_off(&two, START);
         hardware.power_off(&three, START);
-        assert_eq!(figures(&hardware, 0), (5, 3, 3, true));
+        assert_eq!(vote_count(&hardware, 0), (5, 3, 3, true));
         hardware.turn(&QuorumChange::DeviceServer(false), START);
-        assert_eq!(figures(&hardware, 0), (5, 1, 3, false));
+        assert_eq!(vote_count(&hardware, 0), (5, 1, 3, false));
         hardware.power_on(&two, START);
-        assert_eq!(figures(&hardware, 0), (5, 2, 3, false));
+        assert_eq!(vote_count(&hardware, 0), (5, 2, 3, false));
         hardware.power_on(&three, START);
-        assert_eq!(figures(&hardware, 0), (5, 3, 3, true));
+        assert_eq!(vote_count(&hardware, 0), (5, 3, 3, true));
         assert_eq!(hardware.view(&three).unwrap().device, Some((0, Some(2))));
     }
 
@@ -658,15 +681,15 @@ mod tests {
         let [one, two, three, _] = names();
         four.power_off(&one, START);
         four.power_off(&two, START);
-        assert_eq!(figures(&four, 2), (5, 3, 3, true));
+        assert_eq!(vote_count(&four, 2), (5, 3, 3, true));
         four.power_off(&three, START);
-        assert_eq!(figures(&four, 3), (5, 1, 3, false));
+        assert_eq!(vote_count(&four, 3), (5, 1, 3, false));
         // Uneven votes: the daemon gives up, but its vote still counts as expected.
         let mut uneven = hardware(&[3, 1, 1], Some((true, Some(1))), false);
         all_on(&mut uneven);
         uneven.power_off(&two, START);
         uneven.power_off(&three, START);
-        assert_eq!(figures(&uneven, 0), (6, 3, 4, false));
+        assert_eq!(vote_count(&uneven, 0), (6, 3, 4, false));
     }
 
     #[test]
@@ -675,14 +698,14 @@ mod tests {
         let mut hardware = hardware(&[1, 1, 1], None, true);
         hardware.power_on(&one, START);
         hardware.power_on(&two, START);
-        assert_eq!(figures(&hardware, 0), (3, 2, 2, false));
+        assert_eq!(vote_count(&hardware, 0), (3, 2, 2, false));
         hardware.power_on(&three, START);
-        assert_eq!(figures(&hardware, 0), (3, 3, 2, true));
+        assert_eq!(vote_count(&hardware, 0), (3, 3, 2, true));
         hardware.power_off(&two, START);
-        assert_eq!(figures(&hardware, 0), (3, 2, 2, true));
+        assert_eq!(vote_count(&hardware, 0), (3, 2, 2, true));
         hardware.power_off(&three, START);
         hardware.power_on(&two, START);
-        assert_eq!(figures(&hardware, 0), (3, 2, 2, false), "all votes are needed again");
+        assert_eq!(vote_count(&hardware, 0), (3, 2, 2, false), "all votes are needed again");
     }
 
     #[test]
@@ -696,7 +719,7 @@ mod tests {
         assert_eq!(hardware.view(&three).unwrap().members.len(), 3);
         hardware.advance_to(START + THROWN_OUT_AFTER);
         assert!(hardware.view(&three).is_none());
-        assert_eq!(figures(&hardware, 0), (5, 4, 3, true));
+        assert_eq!(vote_count(&hardware, 0), (5, 4, 3, true));
         hardware.turn(&QuorumChange::CopyConfig(three.clone()), START + THROWN_OUT_AFTER);
         assert_eq!(hardware.next_change_at(), None, "it stays");
         assert_eq!(hardware.view(&three).unwrap().members.len(), 3);
@@ -709,19 +732,19 @@ mod tests {
         all_on(&mut hardware);
         hardware.power_off(&two, START);
         hardware.turn(&QuorumChange::EditVotes(three.clone(), 3), START);
-        assert_eq!(figures(&hardware, 2), (3, 2, 2, true));
+        assert_eq!(vote_count(&hardware, 2), (3, 2, 2, true));
         assert_eq!((hardware.config_version(&three), hardware.file_version(&three)), (1, 2));
         // It was off and has the old file, which is also the version that the running hosts use.
         hardware.power_on(&two, START);
         assert_eq!((hardware.next_change_at(), hardware.file_version(&two)), (None, 2));
         hardware.power_off(&three, START);
         hardware.power_on(&three, START);
-        assert_eq!(figures(&hardware, 0), (5, 5, 3, true));
+        assert_eq!(vote_count(&hardware, 0), (5, 5, 3, true));
         // Only a starting host compares versions: the others stay, each with its own.
         assert_eq!((hardware.next_change_at(), hardware.config_version(&two)), (None, 1));
         hardware.turn(&QuorumChange::EditVotes(three.clone(), 1), START);
         hardware.turn(&QuorumChange::RaiseConfig, START);
-        assert_eq!((figures(&hardware, 1), hardware.config_version(&two)), ((3, 3, 2, true), 4));
+        assert_eq!((vote_count(&hardware, 1), hardware.config_version(&two)), ((3, 3, 2, true), 4));
     }
 
     #[test]
@@ -732,8 +755,8 @@ mod tests {
         hardware.power_off(&two, START);
         hardware.power_off(&three, START);
         hardware.turn(&QuorumChange::Expect(1), START);
-        assert_eq!(figures(&hardware, 0), (1, 1, 1, true));
+        assert_eq!(vote_count(&hardware, 0), (1, 1, 1, true));
         hardware.power_on(&two, START);
-        assert_eq!(figures(&hardware, 0).0, 3);
+        assert_eq!(vote_count(&hardware, 0).0, 3);
     }
 }

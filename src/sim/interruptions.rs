@@ -27,7 +27,7 @@ pub enum BackupMode {
     Stop,
 }
 
-/// What a task does to its guest on the way.
+/// One of the changes that a task makes to its guest while it runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum GuestChange {
     Lock(&'static str),
@@ -52,7 +52,7 @@ impl World {
         mode: BackupMode,
         copying: Duration,
     ) -> Option<Duration> {
-        let Some(guest) = self.free_running_guest(vmid) else { return Some(copying) };
+        let Some(guest) = self.unlocked_running_guest(vmid) else { return Some(copying) };
         let shutdown = shutdown_time(guest);
         match (mode, guest.kind) {
             // PVE shows a frozen container as running.
@@ -69,7 +69,7 @@ impl World {
             (BackupMode::Stop, GuestKind::Vm) => {
                 let subtask = self.begin_for(vmid, "qmshutdown");
                 self.queue_changes(subtask, vmid, &[(shutdown, GuestChange::Stop)]);
-                self.then(subtask, shutdown, Step::Done);
+                self.queue_task_step(subtask, shutdown, Step::Done);
                 self.queue_changes(task, vmid, &[(shutdown + MOMENT, GuestChange::Start)]);
                 Some(shutdown + MOMENT + copying)
             }
@@ -86,7 +86,7 @@ impl World {
 
     /// A snapshot with memory, during which a VM is paused.
     pub(crate) fn snapshot(&mut self, vmid: Vmid, lasting: Duration) {
-        let Some(guest) = self.free_running_guest(vmid) else { return };
+        let Some(guest) = self.unlocked_running_guest(vmid) else { return };
         let lock = (Duration::ZERO, GuestChange::Lock("snapshot"));
         let unlock = GuestChange::Unlock("snapshot");
         match guest.kind {
@@ -99,10 +99,10 @@ impl World {
         }
     }
 
-    /// A rollback stops its guest hard. It runs again if the snapshot has its memory, or the owner
-    /// has asked for a start.
+    /// A rollback stops its guest hard. The guest runs again if the snapshot has its memory, or the
+    /// owner has asked for a start.
     pub(crate) fn roll_back(&mut self, vmid: Vmid, lasting: Duration, starts: bool) {
-        let Some(guest) = self.free_running_guest(vmid) else { return };
+        let Some(guest) = self.unlocked_running_guest(vmid) else { return };
         let (kind, start) = match guest.kind {
             GuestKind::Vm => ("qmrollback", GuestChange::Start),
             GuestKind::Ct => ("vzrollback", GuestChange::StartTask),
@@ -112,14 +112,16 @@ impl World {
             (MOMENT, GuestChange::Lock("rollback")),
             (lasting, GuestChange::Unlock("rollback")),
         ];
-        changes.extend(starts.then_some((MOMENT, start)));
+        if starts {
+            changes.push((MOMENT, start));
+        }
         self.run_task_for(vmid, kind, &changes);
     }
 
     /// A reboot through PVE, after which the guest is stopped for `lasting`. PVE starts a VM again
     /// with a task of root, whoever asked for the reboot.
     pub(crate) fn reboot_guest(&mut self, vmid: Vmid, lasting: Duration) {
-        let Some(guest) = self.free_running_guest(vmid) else { return };
+        let Some(guest) = self.unlocked_running_guest(vmid) else { return };
         let (kind, start) = match guest.kind {
             GuestKind::Vm => ("qmreboot", GuestChange::StartTask),
             GuestKind::Ct => ("vzreboot", GuestChange::Start),
@@ -130,7 +132,7 @@ impl World {
 
     /// The process of a guest ends. If the HA manager has the guest, it starts it again.
     pub(crate) fn crash_guest(&mut self, vmid: Vmid) {
-        let Some(guest) = self.free_running_guest(vmid) else { return };
+        let Some(guest) = self.unlocked_running_guest(vmid) else { return };
         let is_managed = guest.ha_wants(&guest.host);
         self.change_guest(vmid, GuestChange::Stop);
         if is_managed {
@@ -151,40 +153,40 @@ impl World {
             (GuestChange::Unlock(lock), _) => self.unlock(vmid, lock),
             (GuestChange::Stop, _) => {
                 guest.run = GuestRunState::Stopped;
-                self.tell(who, format!("stopped on {host}"));
+                self.log_event(who, format!("stopped on {host}"));
             }
             (GuestChange::Start, GuestRunState::Stopped) => {
                 guest.run = GuestRunState::Running;
                 guest.since = now;
-                self.tell(who, format!("was started again by PVE on {host}"));
+                self.log_event(who, format!("was started again by PVE on {host}"));
             }
             (GuestChange::Pause, GuestRunState::Running) => guest.run = GuestRunState::Paused,
             (GuestChange::Resume, GuestRunState::Paused) => guest.run = GuestRunState::Running,
             (GuestChange::Start | GuestChange::Pause | GuestChange::Resume, _) => {}
             (GuestChange::EmptyTask(kind), _) => self.run_task_for(vmid, kind, &[]),
-            (GuestChange::StartTask, _) => _ = self.start_for(&host, vmid, &Caller::root()),
+            (GuestChange::StartTask, _) => _ = self.start_guest_as(&host, vmid, &Caller::root()),
         }
-        self.device_server_follows();
+        self.update_qdevice_server();
         self.membership_changed();
     }
 
-    fn free_running_guest(&self, vmid: Vmid) -> Option<&Guest> {
+    fn unlocked_running_guest(&self, vmid: Vmid) -> Option<&Guest> {
         let guest = self.guests.get(&vmid)?;
-        let is_free = guest.lock.is_none() && self.hosts[&guest.host].phase.api_answers();
-        (is_free && guest.run == GuestRunState::Running).then_some(guest)
+        let is_available = guest.lock.is_none() && self.hosts[&guest.host].phase.api_answers();
+        (is_available && guest.run == GuestRunState::Running).then_some(guest)
     }
 
     /// Begins a task of root for a guest.
     fn begin_for(&mut self, vmid: Vmid, kind: &str) -> TaskId {
         let host = self.guests[&vmid].host.clone();
-        self.begin(&host, kind, Some(vmid), &Caller::root(), TaskAction::Nothing)
+        self.begin_task(&host, kind, Some(vmid), &Caller::root(), TaskAction::Nothing)
     }
 
     /// Begins a task of root that makes these changes and then ends.
     fn run_task_for(&mut self, vmid: Vmid, kind: &str, changes: &[(Duration, GuestChange)]) {
         let task = self.begin_for(vmid, kind);
         let takes = self.queue_changes(task, vmid, changes);
-        self.then(task, takes, Step::Done);
+        self.queue_task_step(task, takes, Step::Done);
     }
 
     /// Queues changes, each that long after the one before, and returns how long they take.
@@ -197,7 +199,7 @@ impl World {
         let mut after = Duration::ZERO;
         for (delay, change) in changes {
             after += *delay;
-            self.then(task, after, Step::Change(vmid, *change));
+            self.queue_task_step(task, after, Step::Change(vmid, *change));
         }
         after
     }

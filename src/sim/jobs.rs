@@ -19,14 +19,14 @@ use super::interruptions::BackupMode;
 use super::world::{QueuedEvent, World};
 
 /// How long a run takes for all guests of one host, unless the world file says (`lasts`).
-const LASTS: Duration = Duration::from_secs(1200);
+const DEFAULT_DURATION: Duration = Duration::from_secs(1200);
 /// PVE's scheduler checks once a minute, so a job starts late.
 const SCHEDULER_LATE: Duration = Duration::from_secs(40);
 
 /// One entry of the world file's `backups`.
 #[derive(Clone, Debug)]
 pub(crate) struct Job {
-    /// Returned as it is, except for `next-run`.
+    /// The job as `/cluster/backup` returns it, still without `next-run`.
     entry: Map<String, Value>,
     schedule: Option<CalendarEvent>,
     zone: TimeZone,
@@ -44,7 +44,7 @@ impl Job {
         let id = entry.entry("id").or_insert_with(|| json!(format!("backup-{number}"))).clone();
         let id = id.as_str().unwrap_or("a backup").to_owned();
         let lasts = match entry.remove("lasts") {
-            None => LASTS,
+            None => DEFAULT_DURATION,
             Some(value) => {
                 let text = value.as_str().unwrap_or_default();
                 let length: Option<SignedDuration> = text.parse().ok();
@@ -105,7 +105,7 @@ impl Job {
 }
 
 impl World {
-    /// The list as PVE gives it.
+    /// The answer to `GET /cluster/backup`.
     pub(crate) fn backup_jobs(&self) -> Value {
         let shown = |job: &Job| {
             let mut entry = job.entry.clone();
@@ -122,15 +122,11 @@ impl World {
     /// The guests of the remembered backups that ended well, each with that time.
     pub fn completed_backups(&self) -> impl Iterator<Item = (Timestamp, Vmid)> {
         let backups = self.tasks.values().filter(|task| task.kind == "vzdump");
-        let ended = backups.filter_map(|task| {
-            let (at, _) = task.ended.as_ref().filter(|(_, how)| how == "OK")?;
-            Some((*at, &task.log))
+        let succeeded = backups.filter_map(|task| {
+            let (at, _) = task.ended.as_ref().filter(|(_, exit_status)| exit_status == "OK")?;
+            Some((*at, &task.backed_up))
         });
-        ended.flat_map(|(at, log)| {
-            let guests =
-                log.iter().filter_map(|line| line.strip_prefix("INFO: Starting Backup of VM "));
-            guests.filter_map(move |vmid| Some((at, Vmid(vmid.parse().ok()?))))
-        })
+        succeeded.flat_map(|(at, guests)| guests.iter().map(move |vmid| (at, *vmid)))
     }
 
     /// Queues the next run of each job.
@@ -148,8 +144,8 @@ impl World {
         if let Some(next) = job.next_run(self.now) {
             // Jobs that are due together begin in the order of their IDs.
             let earlier = self.backups.iter().filter(|other| other.text("id") < job.text("id"));
-            let turn: Duration = earlier.map(|_| Duration::from_millis(1)).sum();
-            self.at(next + SCHEDULER_LATE + turn, QueuedEvent::Backup(index));
+            let delay: Duration = earlier.map(|_| Duration::from_millis(1)).sum();
+            self.queue_at(next + SCHEDULER_LATE + delay, QueuedEvent::Backup(index));
         }
     }
 
@@ -157,7 +153,7 @@ impl World {
     pub(crate) fn reschedule_backup(&mut self, id: &str, schedule: &str) {
         let index = self.backups.iter().position(|job| job.text("id") == Some(id));
         let Some((index, event)) = index.zip(CalendarEvent::parse(schedule)) else {
-            return self.tell(id, format!("is no backup job, or `{schedule}` is no schedule"));
+            return self.log_event(id, format!("is no backup job, or `{schedule}` is no schedule"));
         };
         self.backups[index].entry.insert("schedule".into(), schedule.into());
         self.backups[index].schedule = Some(event);
@@ -188,8 +184,8 @@ impl World {
             let is_scheduled = host.scheduler_since.is_some_and(|since| since <= due || repeats);
             if is_scheduled && host.phase.api_answers() {
                 self.run_backup_on(&job, &name);
-            } else {
-                host.missed_jobs.extend(repeats.then_some(index));
+            } else if repeats {
+                host.missed_jobs.insert(index);
             }
         }
         self.schedule_backup(index);
@@ -197,43 +193,44 @@ impl World {
 
     fn run_backup_on(&mut self, job: &Job, host: &HostName) {
         let storage = job.text("storage").and_then(|name| self.storages.get(name)).cloned();
-        let guests = self.backed_up(job, host);
-        let many = u32::try_from(guests.len()).expect("a host has few guests");
+        let guests = self.selected_guests(job, host);
+        let guest_count = u32::try_from(guests.len()).expect("a host has few guests");
         // A job for all guests starts a task even where it has none (`PVE/API2/VZDump.pm`).
-        if many == 0 && !job.is_for_all() {
+        if guest_count == 0 && !job.is_for_all() {
             return;
         }
         match storage.as_ref().filter(|storage| !self.storage_active(storage, host)) {
-            None if many == 0 => self.back_up(host, guests, job.mode(), Duration::ZERO),
+            None if guest_count == 0 => self.back_up(host, guests, job.mode(), Duration::ZERO),
             None => {
                 let server = storage.as_ref().and_then(|storage| storage.file.served_by.as_ref());
                 if let Some(server) = server {
-                    self.machine_works(server, "backup", job.lasts);
+                    self.begin_machine_task(server, "backup", job.lasts);
                 }
                 self.tally.backups += 1;
-                self.back_up(host, guests, job.mode(), job.lasts / many);
+                self.back_up(host, guests, job.mode(), job.lasts / guest_count);
             }
             Some(storage) => {
                 let name = storage.file.name.clone();
-                self.tally.backups_failed += u32::from(many > 0);
+                self.tally.backups_failed += u32::from(guest_count > 0);
                 self.backup_fails(host, &format!("could not activate storage '{name}'"));
             }
         }
     }
 
     /// The guests on `host` that a job backs up.
-    fn backed_up(&self, job: &Job, host: &HostName) -> Vec<Vmid> {
+    fn selected_guests(&self, job: &Job, host: &HostName) -> Vec<Vmid> {
         let listed = job.numbers("vmid");
         let excluded = job.numbers("exclude");
         let all = job.is_for_all();
         let pool = job.text("pool");
         let here = self.guests().filter(|guest| guest.host == *host);
-        let ours = here.filter(|guest| {
+        let selected = here.filter(|guest| {
             let number = guest.vmid.0;
-            let pooled = pool.is_some() && guest.pool.as_deref() == pool;
-            (all && !excluded.contains(&number)) || listed.contains(&number) || pooled
+            let by_all = all && !excluded.contains(&number);
+            let by_pool = pool.is_some() && guest.pool.as_deref() == pool;
+            by_all || by_pool || listed.contains(&number)
         });
-        ours.map(|guest| guest.vmid).collect()
+        selected.map(|guest| guest.vmid).collect()
     }
 }
 

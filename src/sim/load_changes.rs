@@ -20,7 +20,7 @@ impl World {
         let next = next.and_then(|second| Timestamp::from_second(second).ok());
         let queued = std::mem::replace(&mut rhythm.next_edge, next);
         if let Some(next) = next.filter(|next| Some(*next) != queued) {
-            self.at(next, QueuedEvent::Rhythm(vmid));
+            self.queue_at(next, QueuedEvent::Rhythm(vmid));
         }
     }
 }

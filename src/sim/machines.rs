@@ -34,7 +34,7 @@ pub(crate) struct ExternalDevices {
     pub switched_off: BTreeSet<HostName>,
     /// … and those without power at their wall outlet.
     pub powerless: BTreeSet<HostName>,
-    /// Those whose plug will switch itself on again, and when.
+    /// Hosts and machines whose plug will switch itself on again, and when.
     pub timers: BTreeMap<HostName, Timestamp>,
     /// How many requests BMCs have had; each is a login.
     pub bmc_logins: u64,
@@ -49,9 +49,9 @@ pub struct Machine {
     /// Counts boots; steps queued for an earlier one are dropped.
     boot: u64,
     pub(crate) booted_at: Timestamp,
-    /// Each with its kind, its start and its end; the newest last.
+    /// The kind, the start and the end of each task; the newest last.
     pub(crate) tasks: Vec<(String, Timestamp, Timestamp)>,
-    /// Its own jobs, and when each last began.
+    /// The jobs that the machine runs by itself, and when each last began.
     jobs: Vec<(Job, Timestamp)>,
     packets_to_lose: u32,
     slower_by: Duration,
@@ -128,7 +128,7 @@ impl World {
         self.devices = devices;
         let on = self.machines().filter(|machine| machine.phase == Phase::Up);
         for name in on.map(|machine| machine.name.clone()).collect::<Vec<_>>() {
-            self.await_jobs(&name);
+            self.queue_next_job(&name);
         }
     }
 
@@ -161,10 +161,12 @@ impl World {
     }
 
     pub(crate) fn watts(&self, name: &HostName) -> f64 {
-        match self.phase(name).is_some_and(Phase::draws_power) {
-            true => WATTS_ON,
-            false if self.has_power(name) => WATTS_OFF,
-            false => 0.0,
+        if self.phase(name).is_some_and(Phase::draws_power) {
+            WATTS_ON
+        } else if self.has_power(name) {
+            WATTS_OFF
+        } else {
+            0.0
         }
     }
 
@@ -173,7 +175,7 @@ impl World {
         if self.phase(name) != Some(Phase::Off) || !self.has_power(name) {
             return;
         }
-        self.tell(name.as_str(), format!("is switched on by {by}"));
+        self.log_event(name.as_str(), format!("is switched on by {by}"));
         if self.hosts.contains_key(name) {
             return self.power_on(name);
         }
@@ -190,9 +192,10 @@ impl World {
     }
 
     pub(crate) fn switch_plug(&mut self, name: &HostName, on: bool) {
-        let changes = match on {
-            true => self.devices.switched_off.remove(name),
-            false => self.devices.switched_off.insert(name.clone()),
+        let changes = if on {
+            self.devices.switched_off.remove(name)
+        } else {
+            self.devices.switched_off.insert(name.clone())
         };
         if !changes {
             return;
@@ -205,25 +208,26 @@ impl World {
             self.tally.wakes += 1;
             return self.switch_on(name, "its socket");
         }
-        self.tell(name.as_str(), "its socket is switched off");
+        self.log_event(name.as_str(), "its socket is switched off");
         if self.phase(name) != Some(Phase::Off) {
             self.broken(
                 SafetyRule::Guests,
                 format!("the socket of {name} was switched off while it ran"),
             );
-            match self.hosts.contains_key(name) {
-                true => self.vanish(name, Phase::Off),
-                false => self.machine_stops(name, Phase::Off),
+            if self.hosts.contains_key(name) {
+                self.vanish(name, Phase::Off);
+            } else {
+                self.stop_machine(name, Phase::Off);
             }
         }
     }
 
     pub(crate) fn start_plug_timer(&mut self, name: &HostName, after: Duration) {
         self.devices.timers.insert(name.clone(), self.now + after);
-        self.after(after, QueuedEvent::Machine(name.clone(), 0, MachineStage::PlugTimer));
+        self.queue_after(after, QueuedEvent::Machine(name.clone(), 0, MachineStage::PlugTimer));
     }
 
-    /// Switches the plug on, if its timer runs. One without power has forgotten it.
+    /// Switches the plug on, if its timer runs. A plug without power has forgotten its timer.
     pub(crate) fn end_plug_timer(&mut self, name: &HostName) {
         if self.devices.timers.remove(name).is_some() && !self.devices.powerless.contains(name) {
             self.switch_plug(name, true);
@@ -236,11 +240,11 @@ impl World {
 
     fn stage_after(&mut self, name: &HostName, after: Duration, stage: MachineStage) {
         let boot = self.machine(name).boot;
-        self.after(after, QueuedEvent::Machine(name.clone(), boot, stage));
+        self.queue_after(after, QueuedEvent::Machine(name.clone(), boot, stage));
     }
 
     /// Queues the scheduler for the first full minute at which a job is due.
-    fn await_jobs(&mut self, name: &HostName) {
+    fn queue_next_job(&mut self, name: &HostName) {
         let now = self.now;
         let next =
             self.machine(name).jobs.iter().filter_map(|(job, last)| job.next_run(*last)).min();
@@ -257,6 +261,7 @@ impl World {
 
     pub(crate) fn machine_stage(&mut self, name: &HostName, boot: u64, stage: MachineStage) {
         let now = self.now;
+        // A plug's timer belongs to no boot. It counts unless it was ended or started anew.
         if matches!(stage, MachineStage::PlugTimer) && self.devices.timers.get(name) == Some(&now) {
             return self.end_plug_timer(name);
         }
@@ -267,9 +272,9 @@ impl World {
         match stage {
             MachineStage::Serves => {
                 machine.phase = Phase::Up;
-                self.tell(name.as_str(), "serves");
+                self.log_event(name.as_str(), "serves");
                 self.flapping.new_reason();
-                self.await_jobs(name);
+                self.queue_next_job(name);
             }
             MachineStage::Scheduler => {
                 let mut begun = Vec::new();
@@ -279,14 +284,16 @@ impl World {
                         begun.push((job.text("id").unwrap_or_default().to_owned(), job.lasts));
                     }
                 }
-                begun.iter().for_each(|(kind, lasts)| self.machine_works(name, kind, *lasts));
-                self.await_jobs(name);
+                for (kind, lasts) in begun {
+                    self.begin_machine_task(name, &kind, lasts);
+                }
+                self.queue_next_job(name);
             }
             MachineStage::PlugTimer => {}
             MachineStage::PowerGone => {
                 let reboots = std::mem::take(&mut machine.reboots);
-                self.machine_stops(name, Phase::Off);
-                self.tell(name.as_str(), "is off");
+                self.stop_machine(name, Phase::Off);
+                self.log_event(name.as_str(), "is off");
                 if reboots {
                     self.switch_on(name, "its reboot");
                 }
@@ -295,16 +302,16 @@ impl World {
     }
 
     /// Begins a task, if `name` is a machine that is up.
-    pub(crate) fn machine_works(&mut self, name: &HostName, kind: &str, lasts: Duration) {
+    pub(crate) fn begin_machine_task(&mut self, name: &HostName, kind: &str, lasts: Duration) {
         let now = self.now;
         let up = self.devices.machines.get_mut(name).filter(|machine| machine.phase == Phase::Up);
         let Some(machine) = up else { return };
         machine.tasks.retain(|(_, _, until)| now < *until + TASKS_KEPT);
         machine.tasks.push((kind.to_owned(), now, now + lasts));
-        self.tell(name.as_str(), format!("begins a task: {kind}"));
+        self.log_event(name.as_str(), format!("begins a task: {kind}"));
     }
 
-    fn machine_stops(&mut self, name: &HostName, into: Phase) {
+    fn stop_machine(&mut self, name: &HostName, into: Phase) {
         let machine = self.machine(name);
         machine.phase = into;
         machine.boot += 1;
@@ -315,66 +322,70 @@ impl World {
         let machine = self.machine(name);
         let takes = Duration::from_secs(machine.file.shutdown_seconds.into());
         if std::mem::take(&mut machine.hangs) {
-            return self.machine_stops(name, Phase::Hung);
+            return self.stop_machine(name, Phase::Hung);
         }
-        self.machine_stops(name, Phase::Unmounting);
+        self.stop_machine(name, Phase::Unmounting);
         self.stage_after(name, takes, MachineStage::PowerGone);
     }
 
     /// A shutdown that was requested over the network.
-    pub(crate) fn ask_machine_off(&mut self, name: &HostName) {
-        let now = self.now;
-        let machine = &self.devices.machines[name];
-        let is_old_enough_to_see = |since: Timestamp| since + TOO_RECENT_TO_SEE < now;
-        // Only a backup server shows its tasks; PVE shows the backups to any machine.
-        let shown = |kind: &str| machine.is_pbs() || kind == "backup";
-        let task =
-            machine.running(now).find(|(kind, since)| shown(kind) && is_old_enough_to_see(*since));
-        let is_served_by_machine = |storage: &String| {
-            self.storages
-                .get(storage)
-                .is_some_and(|served| served.file.served_by.as_ref() == Some(name))
-        };
-        let mut guests = self.guests.values().filter(|guest| {
-            guest.run != GuestRunState::Stopped && is_old_enough_to_see(guest.since)
-        });
-        let guest =
-            guests.find(|guest| guest.disks.iter().any(|disk| is_served_by_machine(&disk.storage)));
-        let harm = task.map(|(kind, _)| format!("its task {kind} ran"));
-        let harm = harm.or(guest.map(|guest| format!("guest {} used its storage", guest.vmid)));
-        if let Some(harm) = harm {
+    pub(crate) fn request_machine_shutdown(&mut self, name: &HostName) {
+        if let Some(harm) = self.harm_of_shutdown(name) {
             self.broken(SafetyRule::Guests, format!("{name} was asked to power off while {harm}"));
         }
         self.tally.power_offs += 1;
         self.changes += 1;
-        self.tell(name.as_str(), "shuts down");
+        self.log_event(name.as_str(), "shuts down");
         self.shut_down_machine(name);
     }
 
-    /// The machines that a frame wakes.
-    pub(crate) fn machines_hear(&mut self, frame: &[u8]) -> Vec<HostName> {
-        let meant = |machine: &&Machine| {
-            let magic = machine.file.mac.map(|mac| [&[0xff; 6][..], &mac.0.repeat(16)].concat());
-            magic.is_some_and(|magic| frame.windows(magic.len()).any(|window| window == magic))
-        };
-        let mut woken: Vec<HostName> =
-            self.machines().filter(meant).map(|machine| machine.name.clone()).collect();
-        woken.retain(|name| {
-            let machine = self.machine(name);
-            let lost = machine.packets_to_lose > 0;
-            machine.packets_to_lose = machine.packets_to_lose.saturating_sub(1);
-            let wakes = !lost && machine.phase == Phase::Off && self.has_power(name);
-            if wakes {
-                self.tally.wakes += 1;
-                self.switch_on(name, "a magic packet");
+    /// The work that a shutdown of the machine cuts off, as far as a caller could have seen it.
+    fn harm_of_shutdown(&self, name: &HostName) -> Option<String> {
+        let machine = &self.devices.machines[name];
+        let is_old_enough_to_see = |since: Timestamp| since + TOO_RECENT_TO_SEE < self.now;
+        for (kind, since) in machine.running(self.now) {
+            // Only a backup server shows its tasks; PVE shows the backups to any machine.
+            let is_shown = machine.is_pbs() || kind == "backup";
+            if is_shown && is_old_enough_to_see(since) {
+                return Some(format!("its task {kind} ran"));
             }
-            wakes
-        });
+        }
+        for guest in self.guests.values() {
+            let runs = guest.run != GuestRunState::Stopped && is_old_enough_to_see(guest.since);
+            let mut storages =
+                guest.disks.iter().filter_map(|disk| self.storages.get(&disk.storage));
+            if runs && storages.any(|storage| storage.file.served_by.as_ref() == Some(name)) {
+                return Some(format!("guest {} used its storage", guest.vmid));
+            }
+        }
+        None
+    }
+
+    /// Delivers a frame to the machines, and returns those that it wakes.
+    pub(crate) fn wake_machines(&mut self, frame: &[u8]) -> Vec<HostName> {
+        let is_addressed = |machine: &&Machine| {
+            let Some(mac) = machine.file.mac else { return false };
+            let magic = [&[0xff; 6][..], &mac.0.repeat(16)].concat();
+            frame.windows(magic.len()).any(|window| window == magic)
+        };
+        let addressed: Vec<HostName> =
+            self.machines().filter(is_addressed).map(|machine| machine.name.clone()).collect();
+        let mut woken = Vec::new();
+        for name in addressed {
+            let machine = self.machine(&name);
+            if machine.packets_to_lose > 0 {
+                machine.packets_to_lose -= 1;
+            } else if machine.phase == Phase::Off && self.has_power(&name) {
+                self.tally.wakes += 1;
+                self.switch_on(&name, "a magic packet");
+                woken.push(name);
+            }
+        }
         woken
     }
 
-    /// Follows the power at the wall, and carries out an event of a machine. Returns whether the
-    /// event is done with.
+    /// Notes what an event does to the power at the wall, and carries the event out if it is for a
+    /// machine. Returns `false` if the event is still to be carried out for the cluster.
     pub(crate) fn apply_to_machine(&mut self, event: &Event) -> bool {
         if !event.takes_machines() {
             return false;
@@ -390,6 +401,7 @@ impl World {
             _ => {}
         }
         if !self.devices.machines.contains_key(name) {
+            // A host whose plug is switched off does not notice that the mains are back.
             return matches!(event, Event::MainsBack(_)) && !self.has_power(name);
         }
         self.happens_to_machine(name, event);
@@ -402,24 +414,24 @@ impl World {
         match (event, machine.phase) {
             (Event::Press(_) | Event::Reboot(_), Phase::Up) => {
                 machine.reboots = matches!(event, Event::Reboot(_));
-                self.tell("owner", format!("shuts {name} down"));
+                self.log_event("owner", format!("shuts {name} down"));
                 self.shut_down_machine(name);
             }
             (
                 Event::Press(_) | Event::SwitchOn(_),
                 Phase::Off | Phase::Firmware | Phase::Hung | Phase::Dead,
             ) => {
-                self.tell("owner", format!("pressed the power button of {name}: on"));
-                self.machine_stops(name, Phase::Off);
+                self.log_event("owner", format!("pressed the power button of {name}: on"));
+                self.stop_machine(name, Phase::Off);
                 self.switch_on(name, "its button");
             }
             (Event::Crash(_), Phase::Up) => {
-                self.tell(name.as_str(), "its kernel hangs");
-                self.machine_stops(name, Phase::Dead);
+                self.log_event(name.as_str(), "its kernel hangs");
+                self.stop_machine(name, Phase::Dead);
             }
             (Event::Cut(_), _) => {
-                self.tell(name.as_str(), "lost power");
-                self.machine_stops(name, Phase::Off);
+                self.log_event(name.as_str(), "lost power");
+                self.stop_machine(name, Phase::Off);
             }
             (Event::MainsBack(_), _) if machine.file.starts_with_power => {
                 self.switch_on(name, "the mains")
@@ -430,11 +442,13 @@ impl World {
             (Event::HangInShutdown(_), _) => machine.hangs = true,
             (Event::LosePackets { packets, .. }, _) => machine.packets_to_lose = *packets,
             (Event::ApiDown { lasting, .. }, _) => machine.silent_until = Some(now + lasting.0),
-            (Event::Task { kind, lasting, .. }, _) => self.machine_works(name, kind, lasting.0),
+            (Event::Task { kind, lasting, .. }, _) => {
+                self.begin_machine_task(name, kind, lasting.0)
+            }
             (Event::Knock(_), _) => {
                 if let Some(mac) = machine.file.mac {
-                    self.heard.push(mac);
-                    self.machines_hear(&[&[0xff; 6][..], &mac.0.repeat(16)].concat());
+                    self.woken_macs.push(mac);
+                    self.wake_machines(&[&[0xff; 6][..], &mac.0.repeat(16)].concat());
                 }
             }
             _ => {}

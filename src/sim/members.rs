@@ -15,7 +15,7 @@ impl World {
         let member =
             if may_join { self.hosts().find(|host| self.quorate(&host.name)) } else { None };
         let Some(member) = member else {
-            self.tell("owner", format!("could not add {name} to the cluster"));
+            self.log_event("owner", format!("could not add {name} to the cluster"));
             return;
         };
         let keys = json!({
@@ -25,9 +25,9 @@ impl World {
         let file: HostFile = serde_json::from_value(keys).expect("these are keys of a host");
         let number = self.hosts().map(|host| host.number).max().unwrap_or_default() + 1;
         self.hosts.insert(name.clone(), Host::new(&file, number));
-        self.tell("owner", format!("added {name} to the cluster"));
+        self.log_event("owner", format!("added {name} to the cluster"));
         self.hardware.turn(&QuorumChange::AddNode(name.clone(), number), self.now);
-        self.has_been_up(name);
+        self.set_long_running(name);
     }
 
     /// `pvecm delnode` for a host that is off, and on which nothing depends.
@@ -38,7 +38,7 @@ impl World {
             self.device.as_ref().is_some_and(|device| device.server_on.as_ref() == Some(name));
         let is_quorate = self.hosts().any(|host| self.quorate(&host.name));
         if has_guests || serves_device || !is_quorate || self.hosts[name].phase != Phase::Off {
-            self.tell("owner", format!("could not remove {name} from the cluster"));
+            self.log_event("owner", format!("could not remove {name} from the cluster"));
             return;
         }
         self.hosts.remove(name);
@@ -51,7 +51,7 @@ impl World {
         for hosts in self.storages.values_mut().filter_map(|storage| storage.file.hosts.as_mut()) {
             hosts.retain(|host| host != name);
         }
-        self.tell("owner", format!("removed {name} from the cluster"));
+        self.log_event("owner", format!("removed {name} from the cluster"));
         self.hardware.turn(&QuorumChange::DeleteNode(name.clone()), self.now);
         self.membership_changed();
     }

@@ -121,7 +121,7 @@ impl<C: SimClock> MemoryTransport<C> {
     }
 
     /// The answer to a call, and how long it takes, without waiting.
-    fn meet(&self, call: &Call) -> (Duration, Result<ApiResponse, TransportError>) {
+    fn answer_now(&self, call: &Call) -> (Duration, Result<ApiResponse, TransportError>) {
         let mut world = self.world.lock().expect("no code panics while it holds the world");
         let to = &call.to;
         world.count_request_to_missing(to, call.method.as_str(), &call.path);
@@ -189,12 +189,12 @@ impl<C: SimClock> Transport for MemoryTransport<C> {
             return Ok(reply);
         }
         let before = self.boot_of(&call.to);
-        let (takes, met) = self.meet(&call);
+        let (takes, outcome) = self.answer_now(&call);
         self.clock.pass_until(began + takes.min(call.limit)).await;
         if takes > call.limit {
             let to = &call.to;
             let limit = call.limit.as_secs_f64();
-            return Err(match met {
+            return Err(match outcome {
                 Err(TransportError::Unreached(_)) => {
                     TransportError::Unreached(format!("{to} took no connection within {limit} s"))
                 }
@@ -203,7 +203,7 @@ impl<C: SimClock> Transport for MemoryTransport<C> {
                 }
             });
         }
-        let response = met?;
+        let response = outcome?;
         if self.boot_of(&call.to) != before {
             return Err(TransportError::Lost(format!("{} went away before it answered", call.to)));
         }
@@ -245,8 +245,11 @@ impl Waker for MemoryWaker {
             world.magic_packet(&frame);
             sent += 1;
         }
-        let by = ways.iter().filter_map(|way| way.interface.clone()).next();
-        Ok(SentPackets { count: sent, interfaces: vec![by.unwrap_or_else(|| "memory".into())] })
+        let interface = ways.iter().filter_map(|way| way.interface.clone()).next();
+        Ok(SentPackets {
+            count: sent,
+            interfaces: vec![interface.unwrap_or_else(|| "memory".into())],
+        })
     }
 }
 
@@ -281,15 +284,15 @@ mod tests {
 
     #[test]
     fn an_answer_takes_simulated_time() {
-        with(World::reference(), async |api_state, _, clock| {
+        with(World::reference(), async |transport, _, clock| {
             let work = clock.working();
             let reply =
-                api_state.send(call("host1", Method::Get, "/version", &[], 5)).await.unwrap();
+                transport.send(call("host1", Method::Get, "/version", &[], 5)).await.unwrap();
             assert_eq!((reply.status, reply.reason.as_str()), (200, "OK"));
             let before = clock.now().monotonic;
             assert!(!before.is_zero());
             let path = "/nodes/host1/report";
-            let reply = api_state.send(call("host1", Method::Get, path, &[], 45)).await.unwrap();
+            let reply = transport.send(call("host1", Method::Get, path, &[], 45)).await.unwrap();
             assert!(String::from_utf8_lossy(&reply.body).contains("Expected votes:   5"));
             assert!(clock.now().monotonic - before >= Duration::from_secs(8));
             drop(work);
@@ -298,10 +301,10 @@ mod tests {
 
     #[test]
     fn a_timeout_shorter_than_the_answer_loses_it() {
-        with(World::reference(), async |api_state, _, clock| {
+        with(World::reference(), async |transport, _, clock| {
             let work = clock.working();
             let path = "/nodes/host1/report";
-            let lost = api_state.send(call("host1", Method::Get, path, &[], 3)).await.unwrap_err();
+            let lost = transport.send(call("host1", Method::Get, path, &[], 3)).await.unwrap_err();
             assert!(matches!(lost, TransportError::Lost(_)), "{lost}");
             assert_eq!(clock.now().monotonic, Duration::from_secs(3));
             drop(work);
@@ -310,13 +313,13 @@ mod tests {
 
     #[test]
     fn a_host_that_is_off_is_unreachable_directly_and_through_others() {
-        with(World::reference(), async |api_state, _, clock| {
+        with(World::reference(), async |transport, _, clock| {
             let work = clock.working();
             let fault =
-                api_state.send(call("host3", Method::Get, "/version", &[], 5)).await.unwrap_err();
+                transport.send(call("host3", Method::Get, "/version", &[], 5)).await.unwrap_err();
             assert!(matches!(fault, TransportError::Unreached(_)), "{fault}");
             let path = "/nodes/host3/status";
-            let reply = api_state.send(call("host1", Method::Get, path, &[], 5)).await.unwrap();
+            let reply = transport.send(call("host1", Method::Get, path, &[], 5)).await.unwrap();
             assert_eq!((reply.status, reply.reason.as_str()), (595, "No route to host"));
             assert!(reply.body.is_empty());
             drop(work);
@@ -325,12 +328,12 @@ mod tests {
 
     #[test]
     fn a_live_migration_locks_moves_and_finishes_in_this_order() {
-        with(World::reference(), async |api_state, world, clock| {
+        with(World::reference(), async |transport, world, clock| {
             let mut work = clock.working();
             let params = [("target", "host1"), ("online", "1")];
             let path = "/nodes/host2/qemu/203/migrate";
             let reply =
-                api_state.send(call("host1", Method::Post, path, &params, 10)).await.unwrap();
+                transport.send(call("host1", Method::Post, path, &params, 10)).await.unwrap();
             assert_eq!(reply.status, 200, "{}", String::from_utf8_lossy(&reply.body));
             let mut seen = Vec::new();
             for _ in 0..400 {

@@ -40,7 +40,8 @@ impl World {
         }
     }
 
-    /// Judges a request over the API for a guest.
+    /// Counts a broken rule if a request over the API starts a guest without one that it needs, or
+    /// interrupts a guest that another one needs.
     pub(crate) fn check_needs(&mut self, vmid: Vmid, action: &TaskAction) {
         let Some(guest) = self.guests.get(&vmid) else { return };
         let interrupts = matches!(
@@ -51,7 +52,7 @@ impl World {
                 | TaskAction::Migrate { restart: true, .. }
         );
         let harm = if *action == TaskAction::Start {
-            let missing = self.missing_for(guest);
+            let missing = self.missing_dependency(guest);
             missing.map(|other| (other, format!("guest {vmid} was started without guest {other}")))
         } else if interrupts && guest.run != GuestRunState::Stopped {
             let user = self.running_user_of(vmid);
@@ -60,7 +61,7 @@ impl World {
             None
         };
         match harm {
-            Some((other, what)) if self.has_just_changed(other) => self.count_fault(what),
+            Some((other, what)) if self.has_just_changed(other) => self.count_bad_luck(what),
             Some((_, what)) => self.broken(SafetyRule::Needs, what),
             None => {}
         }
@@ -73,8 +74,8 @@ impl World {
         servers.filter(|server| *server != user.vmid).collect()
     }
 
-    /// A guest that `user` needs, and that is not there for it.
-    pub(crate) fn missing_for(&self, user: &Guest) -> Option<Vmid> {
+    /// A guest that `user` needs, and that does not run or has not booted yet.
+    pub(crate) fn missing_dependency(&self, user: &Guest) -> Option<Vmid> {
         let needed = user.needs.iter().filter_map(|vmid| self.guests.get(vmid));
         let stopped = needed.filter(|needed| needed.run != GuestRunState::Running);
         let not_serving =
@@ -125,7 +126,7 @@ guests:
         let caller = Caller { user: "spot@pve".into(), token: Some("spot".into()) };
         for (vmid, action, seconds) in requests {
             world.has_news();
-            world.begin(&"a".into(), "qmtask", Some(Vmid(*vmid)), &caller, action.clone());
+            world.begin_task(&"a".into(), "qmtask", Some(Vmid(*vmid)), &caller, action.clone());
             world.advance_to(world.now() + Duration::from_secs(*seconds));
         }
         let sentences = world.tally().promises_broken.into_iter();

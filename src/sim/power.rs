@@ -58,20 +58,20 @@ pub enum Phase {
     Off,
     /// On, but its network is not up yet.
     Firmware,
-    /// Its network answers, but no port is open.
+    /// The host's network answers, but no port is open.
     Kernel,
     /// A cluster member whose API does not answer yet.
     Joined,
     Up,
     /// Shutting down; its API still answers.
     Stopping,
-    /// Its API has stopped, but it is still a member.
+    /// The API has stopped, but the host is still a member.
     Closing,
-    /// It has left the cluster.
+    /// The host has left the cluster, and will lose power soon.
     Unmounting,
-    /// It has left the cluster, but never powers off by itself.
+    /// The host has left the cluster, but never powers off by itself.
     Hung,
-    /// Its kernel has crashed; it still draws power.
+    /// The kernel has crashed; the host still draws power.
     Dead,
 }
 
@@ -129,6 +129,7 @@ pub struct Host {
     pub version: String,
     pub phase: Phase,
     pub always_on: bool,
+    /// PVE's `wakeonlan` property of the node.
     pub(crate) wakeonlan: Option<String>,
     pub(crate) memory_bytes: u64,
     pub(crate) processor: ProcessorFile,
@@ -137,6 +138,7 @@ pub struct Host {
     pub(crate) api_takes: Duration,
     pub(crate) shutdown_takes: Duration,
     pub(crate) report_takes: Duration,
+    /// The SecureOn password that a wake-up packet must end with.
     pub(crate) password: Option<[u8; 6]>,
     pub(crate) wol: CardSetting,
     pub(crate) wol_after_boot: CardSetting,
@@ -144,34 +146,42 @@ pub struct Host {
     pub(crate) behind_proxy: bool,
     /// Counts boots; steps queued for an earlier boot are dropped.
     pub(crate) boot: u64,
+    /// Whether power reaches the machine.
     pub(crate) mains: bool,
     pub(crate) booted_at: Timestamp,
     pub(crate) joined_at: Timestamp,
     /// Since when its scheduler of backup jobs has run in this boot.
     pub(crate) scheduler_since: Option<Timestamp>,
-    /// The jobs with `repeat-missed` that were due while it did not run.
+    /// The backup jobs with `repeat-missed` that were due while that scheduler did not run.
     pub(crate) missed_jobs: BTreeSet<usize>,
+    /// When the host crashed or lost power as a cluster member, unless it has started since.
     pub(crate) vanished_at: Option<Timestamp>,
-    pub(crate) asked_off: Option<PowerOffOrigin>,
+    /// The orderly shutdown that is under way.
+    pub(crate) shutdown_request: Option<PowerOffOrigin>,
+    /// The host has been quorate in this boot.
     pub(crate) had_quorum: bool,
+    /// The host has lost that quorum, and the log has a line about it.
     pub(crate) missed_quorum: bool,
     pub(crate) next_pid: u32,
+    /// The last broadcast of its pvestatd.
     pub(crate) reported_at: Option<Timestamp>,
     pub(crate) reported_uptime: u64,
     pub(crate) api_hangs_until: Option<Timestamp>,
     pub(crate) api_down_until: Option<Timestamp>,
     pub(crate) boot_slower_by: Duration,
+    /// The next boot stops in the firmware.
     pub(crate) no_boot: bool,
     pub(crate) hangs_in_shutdown: bool,
     pub(crate) boots_twice: bool,
+    /// After its next power-off, the host starts by itself.
     pub(crate) comes_back: bool,
     pub(crate) keeps_uptime: bool,
-    /// Its pvestatd hangs until then: the other hosts keep showing its last figures.
-    pub(crate) figures_frozen_until: Option<Timestamp>,
+    /// pvestatd hangs until then: the other hosts keep showing its last broadcast.
+    pub(crate) reports_frozen_until: Option<Timestamp>,
     pub(crate) packets_to_lose: u32,
     pub(crate) architecture: String,
     pub(crate) bridges: BTreeSet<String>,
-    /// Those of them that have no port and are not VLAN-aware.
+    /// The bridges that have no port and are not VLAN-aware.
     pub(crate) isolated_bridges: BTreeSet<String>,
     pub qemu: QemuVersion,
     pub upkeep: Upkeep,
@@ -188,12 +198,19 @@ pub struct Host {
     pub fingerprint: String,
 }
 
+/// Who requests a shutdown. The safety rules judge only requests over the API.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum RequestedBy {
+    Api,
+    Owner,
+}
+
 /// Who asked for a power-off, and when.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct PowerOffOrigin {
     pub at: Timestamp,
     pub over_api: bool,
-    /// It boots again at once.
+    /// The host boots again at once.
     pub reboot: bool,
 }
 
@@ -232,7 +249,7 @@ impl Host {
             missed_jobs: BTreeSet::new(),
             joined_at: Timestamp::UNIX_EPOCH,
             vanished_at: None,
-            asked_off: None,
+            shutdown_request: None,
             had_quorum: false,
             missed_quorum: false,
             next_pid: 1_000,
@@ -246,7 +263,7 @@ impl Host {
             boots_twice: false,
             comes_back: false,
             keeps_uptime: false,
-            figures_frozen_until: None,
+            reports_frozen_until: None,
             packets_to_lose: 0,
             architecture: file.architecture.clone(),
             bridges: file
@@ -301,8 +318,8 @@ fn invented_fingerprint(number: u32) -> String {
 }
 
 impl World {
-    /// A host that has been up for days when the simulation begins.
-    pub(crate) fn has_been_up(&mut self, name: &HostName) {
+    /// Puts a host into the state of one that has been up for days.
+    pub(crate) fn set_long_running(&mut self, name: &HostName) {
         let now = self.now;
         let host = self.host_mut(name);
         host.phase = Phase::Up;
@@ -314,7 +331,7 @@ impl World {
         self.hardware.power_on(name, now);
         self.membership_changed();
         self.report(name);
-        self.after(first, QueuedEvent::Host(name.clone(), 1, PowerStep::Report));
+        self.queue_after(first, QueuedEvent::Host(name.clone(), 1, PowerStep::Report));
     }
 
     /// How the address of `name` reacts to a connection now.
@@ -322,17 +339,17 @@ impl World {
         let Some(host) = self.hosts.get(name) else {
             return ApiState::NoRoute;
         };
-        let until = |instant: Option<Timestamp>| instant.is_some_and(|until| self.now < until);
+        let is_ahead = |instant: Option<Timestamp>| instant.is_some_and(|until| self.now < until);
         match host.phase {
-            Phase::Up | Phase::Stopping if until(host.api_down_until) => ApiState::Refuses,
-            Phase::Up | Phase::Stopping if until(host.api_hangs_until) => ApiState::Silent,
+            Phase::Up | Phase::Stopping if is_ahead(host.api_down_until) => ApiState::Refuses,
+            Phase::Up | Phase::Stopping if is_ahead(host.api_hangs_until) => ApiState::Silent,
             Phase::Up | Phase::Stopping => ApiState::Answers,
             Phase::Kernel | Phase::Joined | Phase::Closing | Phase::Unmounting | Phase::Hung => {
                 ApiState::Refuses
             }
             Phase::Off | Phase::Firmware | Phase::Dead => {
                 let silent = host.vanished_at.map(|at| at + SILENT_AFTER_VANISHING);
-                if until(silent) { ApiState::Silent } else { ApiState::NoRoute }
+                if is_ahead(silent) { ApiState::Silent } else { ApiState::NoRoute }
             }
         }
     }
@@ -344,24 +361,24 @@ impl World {
         let mut woken = Vec::new();
         for name in self.hosts.keys().cloned().collect::<Vec<_>>() {
             let host = self.host_mut(&name);
-            if !meant_for(host, frame) {
+            if !is_packet_for(host, frame) {
                 continue;
             }
             if host.packets_to_lose > 0 {
                 host.packets_to_lose -= 1;
-                self.tell(name.as_str(), "a magic packet was lost on its way");
+                self.log_event(name.as_str(), "a magic packet was lost on its way");
             } else if host.phase == Phase::Off
                 && matches!(host.wol, CardSetting::Disarmed | CardSetting::Unsupported)
             {
-                self.tell(name.as_str(), "its network card ignored a magic packet");
+                self.log_event(name.as_str(), "its network card ignored a magic packet");
             } else if host.phase == Phase::Off && host.mains {
-                self.tell(name.as_str(), "firmware got the magic packet");
+                self.log_event(name.as_str(), "firmware got the magic packet");
                 self.tally.wakes += 1;
                 self.power_on(&name);
                 woken.push(name);
             }
         }
-        woken.extend(self.machines_hear(frame));
+        woken.extend(self.wake_machines(frame));
         woken
     }
 
@@ -374,7 +391,7 @@ impl World {
         host.wol = host.wol_after_boot;
         host.scheduler_since = None;
         host.vanished_at = None;
-        host.asked_off = None;
+        host.shutdown_request = None;
         host.had_quorum = false;
         host.missed_quorum = false;
         host.next_pid = 1_000;
@@ -383,41 +400,49 @@ impl World {
         let kernel_starts = firmware_takes(host.boot_takes) + host.boot_slower_by / 3;
         host.boot_slower_by = Duration::ZERO;
         if std::mem::take(&mut host.no_boot) {
-            self.tell(name.as_str(), "stays in its firmware");
+            self.log_event(name.as_str(), "stays in its firmware");
             return;
         }
         if !host.keeps_uptime {
             host.booted_at = now + kernel_starts;
         }
         let kernel = takes.saturating_sub(REFUSES_BEFORE_JOINING);
-        self.after(kernel, QueuedEvent::Host(name.clone(), boot, PowerStep::KernelUp));
-        self.after(takes, QueuedEvent::Host(name.clone(), boot, PowerStep::Join));
+        self.queue_after(kernel, QueuedEvent::Host(name.clone(), boot, PowerStep::KernelUp));
+        self.queue_after(takes, QueuedEvent::Host(name.clone(), boot, PowerStep::Join));
     }
 
     /// Begins an orderly shutdown, unless one is under way.
     ///
     /// PVE checks nothing here and accepts a second request as well.
-    pub(crate) fn ask_off(&mut self, name: &HostName, over_api: bool) {
+    pub(crate) fn request_shutdown(&mut self, name: &HostName, by: RequestedBy) {
+        let over_api = by == RequestedBy::Api;
         let now = self.now;
         let host = self.host_mut(name);
-        if host.asked_off.is_some_and(|asked| asked.over_api) && over_api {
+        if host.shutdown_request.is_some_and(|asked| asked.over_api) && over_api {
             self.tally.asked_twice.push(format!("{now}: to power off {name}"));
         }
         let host = self.host_mut(name);
-        if host.asked_off.is_some() || !host.phase.api_answers() {
+        if host.shutdown_request.is_some() || !host.phase.api_answers() {
             return;
         }
-        host.asked_off = Some(PowerOffOrigin { at: now, over_api, reboot: false });
+        host.shutdown_request = Some(PowerOffOrigin { at: now, over_api, reboot: false });
         let boot = host.boot;
-        let always_on = host.always_on;
-        self.after(POWEROFF_DELAY, QueuedEvent::Host(name.clone(), boot, PowerStep::StopGuests));
-        if !over_api {
-            return;
+        self.queue_after(
+            POWEROFF_DELAY,
+            QueuedEvent::Host(name.clone(), boot, PowerStep::StopGuests),
+        );
+        if over_api {
+            self.count_power_off(name);
         }
+    }
+
+    /// Counts a power-off that was requested over the API, and the safety rules that it breaks.
+    fn count_power_off(&mut self, name: &HostName) {
+        let now = self.now;
         self.tally.power_offs += 1;
         let circle = self.circles.powered_off(now, name);
         self.count_circle(circle);
-        if always_on {
+        if self.hosts[name].always_on {
             self.broken(
                 SafetyRule::AlwaysOn,
                 format!("{name} is always on, and was asked to power off"),
@@ -431,7 +456,7 @@ impl World {
             .collect();
         for (vmid, kind, since) in cut_off {
             if now.duration_since(since) <= TOO_RECENT_TO_SEE.try_into().expect("seconds") {
-                self.count_fault(format!(
+                self.count_bad_luck(format!(
                     "{kind} {vmid} was started on {name} as it was asked off"
                 ));
             } else {
@@ -445,16 +470,19 @@ impl World {
     pub(crate) fn press(&mut self, name: &HostName) {
         match self.hosts[name].phase {
             Phase::Off if self.hosts[name].mains => {
-                self.tell("owner", format!("pressed the power button of {name}: on"));
+                self.log_event("owner", format!("pressed the power button of {name}: on"));
                 self.power_on(name);
             }
             Phase::Up => {
-                self.tell("owner", format!("pressed the power button of {name}: off"));
-                self.ask_off(name, false);
+                self.log_event("owner", format!("pressed the power button of {name}: off"));
+                self.request_shutdown(name, RequestedBy::Owner);
             }
             // A long press always powers the machine off.
             Phase::Dead | Phase::Hung | Phase::Firmware => {
-                self.tell("owner", format!("held the power button of {name} and started it anew"));
+                self.log_event(
+                    "owner",
+                    format!("held the power button of {name} and started it anew"),
+                );
                 self.vanish(name, Phase::Off);
                 self.power_on(name);
             }
@@ -469,12 +497,12 @@ impl World {
 
     /// A person reboots the host through PVE, which first stops its guests.
     pub(crate) fn reboot(&mut self, name: &HostName) {
-        if self.hosts[name].phase != Phase::Up || self.hosts[name].asked_off.is_some() {
+        if self.hosts[name].phase != Phase::Up || self.hosts[name].shutdown_request.is_some() {
             return;
         }
-        self.tell("owner", format!("reboots {name}"));
-        self.ask_off(name, false);
-        if let Some(asked) = &mut self.host_mut(name).asked_off {
+        self.log_event("owner", format!("reboots {name}"));
+        self.request_shutdown(name, RequestedBy::Owner);
+        if let Some(asked) = &mut self.host_mut(name).shutdown_request {
             asked.reboot = true;
         }
     }
@@ -484,7 +512,7 @@ impl World {
         let now = self.now;
         let host = self.host_mut(name);
         let was_in_cluster = host.phase.in_cluster();
-        let asked = host.asked_off.take();
+        let asked = host.shutdown_request.take();
         host.boot += 1;
         host.phase = into;
         if was_in_cluster {
@@ -501,7 +529,7 @@ impl World {
             self.ha_will_recover(name, HA_RECOVERY);
             self.ha_will_fence(name, HA_RECOVERY);
         }
-        self.device_server_follows();
+        self.update_qdevice_server();
         self.membership_changed();
     }
 
@@ -509,53 +537,53 @@ impl World {
         if self.hosts[name].boot != boot {
             return;
         }
-        let next = |world: &mut World, after, stage| {
-            world.after(after, QueuedEvent::Host(name.clone(), boot, stage));
+        let queue_step = |world: &mut World, after, stage| {
+            world.queue_after(after, QueuedEvent::Host(name.clone(), boot, stage));
         };
         match stage {
             PowerStep::KernelUp => self.host_mut(name).phase = Phase::Kernel,
             PowerStep::Join => {
                 self.join(name);
                 let api = self.hosts[name].api_takes;
-                next(self, api, PowerStep::ApiUp);
+                queue_step(self, api, PowerStep::ApiUp);
             }
             PowerStep::ApiUp if std::mem::take(&mut self.host_mut(name).boots_twice) => {
-                self.tell(name.as_str(), "resets itself and boots once more");
+                self.log_event(name.as_str(), "resets itself and boots once more");
                 self.vanish(name, Phase::Off);
                 self.power_on(name);
             }
             PowerStep::ApiUp => {
                 self.host_mut(name).phase = Phase::Up;
-                self.tell(name.as_str(), "its API answers");
+                self.log_event(name.as_str(), "its API answers");
                 self.flapping.new_reason();
-                next(self, GUESTS_START_AFTER_API, PowerStep::StartGuests);
-                next(self, FIRST_REPORT_AFTER_API, PowerStep::Report);
+                queue_step(self, GUESTS_START_AFTER_API, PowerStep::StartGuests);
+                queue_step(self, FIRST_REPORT_AFTER_API, PowerStep::Report);
             }
             PowerStep::StartGuests if !self.quorate(name) => {
-                next(self, Duration::from_secs(1), PowerStep::StartGuests);
+                queue_step(self, Duration::from_secs(1), PowerStep::StartGuests);
             }
             PowerStep::StartGuests => {
                 let takes = self.start_all(name);
-                next(self, takes, PowerStep::StartScheduler);
+                queue_step(self, takes, PowerStep::StartScheduler);
             }
             PowerStep::StartScheduler => self.start_scheduler(name),
             PowerStep::Report => {
                 if self.hosts[name].phase.api_answers() {
                     self.report(name);
                     self.run_timers(name);
-                    next(self, REPORT_EVERY, PowerStep::Report);
+                    queue_step(self, REPORT_EVERY, PowerStep::Report);
                 }
             }
             PowerStep::StopGuests => {
                 self.host_mut(name).phase = Phase::Stopping;
                 let patience = self.stop_all(name, STOPALL_PATIENCE);
-                next(self, patience + DAEMONS_STOP, PowerStep::CloseApi);
+                queue_step(self, patience + DAEMONS_STOP, PowerStep::CloseApi);
             }
             PowerStep::CloseApi => {
                 self.host_mut(name).phase = Phase::Closing;
                 self.interrupt_tasks(name);
                 self.cut_remaining(name);
-                next(self, API_GOES_FIRST, PowerStep::Leave);
+                queue_step(self, API_GOES_FIRST, PowerStep::Leave);
             }
             PowerStep::Leave => self.leave(name, boot),
             PowerStep::PowerGone => self.power_gone(name),
@@ -570,7 +598,7 @@ impl World {
             self.circles.outside_reason(self.now);
         }
         for line in log {
-            self.tell(name.as_str(), line);
+            self.log_event(name.as_str(), line);
             self.changes += 1;
         }
     }
@@ -582,12 +610,12 @@ impl World {
         host.joined_at = now;
         host.ha_busy_at = None;
         self.hardware.power_on(name, now);
-        self.tell(name.as_str(), "joined the cluster");
+        self.log_event(name.as_str(), "joined the cluster");
         let circle = self.circles.joined(now, name);
         self.count_circle(circle);
         self.ha_check_all();
         self.end_lost_tasks(name);
-        self.device_server_follows();
+        self.update_qdevice_server();
         self.membership_changed();
     }
 
@@ -602,8 +630,8 @@ impl World {
         let now = self.now;
         self.host_mut(name).phase = Phase::Unmounting;
         self.hardware.power_off(name, now);
-        self.device_server_follows();
-        self.tell(name.as_str(), "left the cluster");
+        self.update_qdevice_server();
+        self.log_event(name.as_str(), "left the cluster");
         self.flapping.new_reason();
         self.ha_will_recover(name, HA_RECOVERY_AFTER_LEAVING);
         self.ha_may_fence(name, HA_RECOVERY_AFTER_LEAVING);
@@ -614,29 +642,32 @@ impl World {
         let host = self.host_mut(name);
         if std::mem::take(&mut host.hangs_in_shutdown) {
             host.phase = Phase::Hung;
-            self.tell(name.as_str(), "hangs in its shutdown");
+            self.log_event(name.as_str(), "hangs in its shutdown");
             return;
         }
         let before = POWEROFF_DELAY + DAEMONS_STOP + API_GOES_FIRST;
-        let reboots = host.asked_off.is_some_and(|asked| asked.reboot);
+        let reboots = host.shutdown_request.is_some_and(|asked| asked.reboot);
         let left = host.shutdown_takes.saturating_sub(before);
         let left = if reboots { left.min(RESETS_AFTER_LEAVING) } else { left };
-        self.after(left, QueuedEvent::Host(name.clone(), boot, PowerStep::PowerGone));
+        self.queue_after(left, QueuedEvent::Host(name.clone(), boot, PowerStep::PowerGone));
     }
 
+    /// The other hosts lost their quorum when `name` left. That breaks a safety rule, unless a
+    /// crash or a button came too late for the caller to see.
     fn quorum_was_lost_by(&mut self, name: &HostName) {
-        let Some(asked) = self.hosts[name].asked_off.filter(|asked| asked.over_api) else {
+        let Some(asked) = self.hosts[name].shutdown_request.filter(|asked| asked.over_api) else {
             return;
         };
         let crashed = self.last_crash.is_some_and(|at| at + TOO_RECENT_TO_SEE >= asked.at);
         // A pressed button becomes visible once the host begins to stop its guests.
-        let shows = POWEROFF_DELAY + Duration::from_secs(1);
-        let pressed = self.hosts.values().filter(|other| other.name != *name).any(|other| {
-            other.asked_off.is_some_and(|off| !off.over_api && off.at + shows >= asked.at)
-        });
+        let visible_after = POWEROFF_DELAY + Duration::from_secs(1);
+        let others = self.hosts.values().filter(|other| other.name != *name);
+        let mut other_shutdowns = others.filter_map(|other| other.shutdown_request);
+        let pressed =
+            other_shutdowns.any(|off| !off.over_api && off.at + visible_after >= asked.at);
         if crashed || pressed {
             let what = if crashed { "crash" } else { "button" };
-            self.count_fault(format!("a {what} beside the power-off of {name} cost the quorum"));
+            self.count_bad_luck(format!("a {what} beside the power-off of {name} cost the quorum"));
         } else {
             let what = format!("the power-off of {name} cost the cluster its quorum");
             self.broken(SafetyRule::Quorum, what);
@@ -648,41 +679,41 @@ impl World {
         let host = self.host_mut(name);
         host.phase = Phase::Off;
         host.boot += 1;
-        let reboots = host.asked_off.take().is_some_and(|asked| asked.reboot);
+        let reboots = host.shutdown_request.take().is_some_and(|asked| asked.reboot);
         let comes_back = std::mem::take(&mut host.comes_back) && host.mains;
         self.hardware.power_off(name, now);
-        // Guests that were moved here in its last seconds.
+        // A guest may still run if it was moved here in the host's last seconds.
         for guest in self.guests.values_mut().filter(|guest| guest.host == *name) {
             guest.run = GuestRunState::Stopped;
         }
         if reboots {
-            self.tell(name.as_str(), "boots again");
+            self.log_event(name.as_str(), "boots again");
             return self.power_on(name);
         }
-        self.tell(name.as_str(), "is off");
+        self.log_event(name.as_str(), "is off");
         if comes_back {
-            self.tell(name.as_str(), "starts again by itself");
+            self.log_event(name.as_str(), "starts again by itself");
             self.circles.outside_reason(now);
             self.power_on(name);
         }
     }
 
-    /// pvestatd's broadcast: the other hosts use these figures until the next one.
+    /// pvestatd's broadcast: the other hosts use these values until the next one.
     pub(crate) fn report(&mut self, name: &HostName) {
         let now = self.now;
         let host = self.host_mut(name);
-        if host.figures_frozen_until.is_some_and(|until| now < until) {
+        if host.reports_frozen_until.is_some_and(|until| now < until) {
             return;
         }
         host.reported_at = Some(now);
         host.reported_uptime = host.uptime_seconds(now);
         for guest in self.guests.values_mut().filter(|guest| guest.host == *name) {
-            guest.figures = Some(guest.figures_at(now));
+            guest.last_report = Some(guest.report_at(now));
         }
     }
 
     /// The QDevice server stops and starts with the host or guest it runs on.
-    pub(crate) fn device_server_follows(&mut self) {
+    pub(crate) fn update_qdevice_server(&mut self) {
         let Some(device) = &self.device else {
             return;
         };
@@ -705,7 +736,8 @@ impl World {
     }
 }
 
-fn meant_for(host: &Host, frame: &[u8]) -> bool {
+/// Whether a frame has the magic packet for the network card of `host`, and its password.
+fn is_packet_for(host: &Host, frame: &[u8]) -> bool {
     let Some(mac) = host.mac else {
         return false;
     };
@@ -778,7 +810,7 @@ mod tests {
         let (host1, host3) = (HostName::from("host1"), HostName::from("host3"));
         world.magic_packet(&magic(HOST3));
         pass(&mut world, 300);
-        world.ask_off(&host3, true);
+        world.request_shutdown(&host3, RequestedBy::Api);
         let mut seen = Vec::new();
         for _ in 0..300 {
             let now = (world.sees(&host1, &host3), world.api_state(&host3));
@@ -836,7 +868,7 @@ guests:
             "hosts: [{name: a}, {name: b}, {name: c, state: off}]\nguests: []\nstorages: []",
         )
         .unwrap();
-        world.ask_off(&"b".into(), true);
+        world.request_shutdown(&"b".into(), RequestedBy::Api);
         pass(&mut world, 100);
         assert!(world.tally().promises_broken[0].contains("cost the cluster its quorum"));
         assert!(world.tally().seconds_without_quorum() > 60);
@@ -847,7 +879,7 @@ guests:
         let mut world =
             World::read("{hosts: [{name: a}, {name: b}], qdevice: {algorithm: ffsplit, votes: 1}}")
                 .unwrap();
-        world.ask_off(&"b".into(), true);
+        world.request_shutdown(&"b".into(), RequestedBy::Api);
         world.apply_event(&Event::Qdevice(crate::script::DeviceState::Dead));
         pass(&mut world, 100);
         assert!(world.tally().promises_broken.is_empty(), "{:?}", world.tally());
@@ -859,7 +891,7 @@ guests:
     fn a_crash_during_a_power_off_is_an_injected_fault() {
         let mut world =
             World::read("hosts: [{name: a, votes: 2}, {name: b}, {name: c}, {name: d}]").unwrap();
-        world.ask_off(&"b".into(), true);
+        world.request_shutdown(&"b".into(), RequestedBy::Api);
         world.apply_event(&Event::Cut("c".into()));
         world.apply_event(&Event::Cut("d".into()));
         pass(&mut world, 100);

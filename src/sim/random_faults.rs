@@ -65,7 +65,7 @@ pub fn draw_faults(seed: u64, scope: &FaultScope) -> Vec<Scripted> {
     lines
 }
 
-/// The same for the machines beside the cluster, with random numbers of their own.
+/// A script of faults for the machines beside the cluster, drawn independently of `draw_faults`.
 pub fn draw_machine_faults(
     seed: u64,
     world: &World,
@@ -84,7 +84,7 @@ pub fn draw_machine_faults(
             0 | 1 => vec![Event::Task { host, kind: "verify".into(), lasting }],
             2 => vec![Event::ApiDown { host, lasting }],
             3 => vec![Event::Reboot(host)],
-            _ => power(&mut random, host),
+            _ => power_fault(&mut random, host),
         };
         let times = [after, later, later + Duration::from_secs(5)];
         let events = times.into_iter().zip(events).filter(|(_, event)| event.takes_machines());
@@ -99,19 +99,19 @@ fn draw(random: &mut Rng, scope: &FaultScope) -> Vec<Event> {
         return Vec::new();
     };
     match random.u8(0..20) {
-        0..6 => power(random, host),
-        6..11 => answers(random, scope, host),
-        11..13 => work(random, scope),
-        13..16 => cluster(random, scope, host),
+        0..6 => power_fault(random, host),
+        6..11 => api_fault(random, scope, host),
+        11..13 => task_fault(random, scope),
+        13..16 => cluster_fault(random, scope, host),
         _ => match random.choice(&scope.guests).copied() {
-            Some(guest) => with_guest(random, guest, host),
+            Some(guest) => guest_fault(random, guest, host),
             None => Vec::new(),
         },
     }
 }
 
 /// Faults of power and hardware, and power buttons pressed by the owner.
-fn power(random: &mut Rng, host: HostName) -> Vec<Event> {
+fn power_fault(random: &mut Rng, host: HostName) -> Vec<Event> {
     let slower = Span(Duration::from_secs(random.u64(30..400)));
     match random.u8(0..12) {
         0 | 1 => vec![Event::Press(host)],
@@ -132,7 +132,7 @@ fn power(random: &mut Rng, host: HostName) -> Vec<Event> {
 }
 
 /// Faults of the API.
-fn answers(random: &mut Rng, scope: &FaultScope, host: HostName) -> Vec<Event> {
+fn api_fault(random: &mut Rng, scope: &FaultScope, host: HostName) -> Vec<Event> {
     let lasting = Span(Duration::from_secs(random.u64(5..120)));
     let fault = |host: Option<HostName>, path: Option<&str>, method: Option<&str>, times, how| {
         let path = path.map(str::to_owned);
@@ -142,15 +142,15 @@ fn answers(random: &mut Rng, scope: &FaultScope, host: HostName) -> Vec<Event> {
     match random.u8(0..12) {
         0 => vec![Event::ApiHang { host, lasting }],
         1 => vec![Event::ApiDown { host, lasting }],
-        2 | 3 => fault(Some(host), None, None, random.u32(1..6), wrong(random)),
+        2 | 3 => fault(Some(host), None, None, random.u32(1..6), wrong_answer(random)),
         4 => fault(None, None, None, random.u32(BURST), Wrong::Status(401)),
         5 | 6 => fault(None, None, Some("POST"), 1, Wrong::ActThenTimeOut),
-        7 => fault(None, None, Some("POST"), random.u32(1..4), wrong(random)),
+        7 => fault(None, None, Some("POST"), random.u32(1..4), wrong_answer(random)),
         8 => {
             let paths =
                 ["/cluster/resources", "/cluster/status", "/cluster/tasks", "/report", "/config"];
             let path = random.choice(paths).unwrap_or("/cluster/status");
-            fault(None, Some(path), None, random.u32(1..10), wrong(random))
+            fault(None, Some(path), None, random.u32(1..10), wrong_answer(random))
         }
         9 => vec![Event::FiguresFreeze { host, lasting: Span(lasting.0 * 6) }],
         10 => vec![Event::TasksFreeze { lasting: Span(lasting.0 * 3) }],
@@ -162,12 +162,13 @@ fn answers(random: &mut Rng, scope: &FaultScope, host: HostName) -> Vec<Event> {
 }
 
 /// Failing tasks, and tasks of other programs.
-fn work(random: &mut Rng, scope: &FaultScope) -> Vec<Event> {
+fn task_fault(random: &mut Rng, scope: &FaultScope) -> Vec<Event> {
     let kinds =
         ["qmigrate", "qmstart", "qmshutdown", "qmsuspend", "vzmigrate", "vzstart", "vzshutdown"];
     let kind = random.choice(kinds).unwrap_or("qmigrate").to_owned();
     let lasting = Span(Duration::from_secs(random.u64(20..600)));
-    // One in three loses the whole list in place of one task.
+    // In one case of three, the host's whole task list is lost instead of one task. The duration
+    // decides that and picks the host, so this takes no further random number.
     let seconds = usize::try_from(lasting.0.as_secs()).unwrap_or(0);
     match random.u8(0..4) {
         0 if seconds.is_multiple_of(3) => {
@@ -194,8 +195,8 @@ fn work(random: &mut Rng, scope: &FaultScope) -> Vec<Event> {
 }
 
 /// Changes to membership, votes and clocks.
-fn cluster(random: &mut Rng, scope: &FaultScope, host: HostName) -> Vec<Event> {
-    let steps = |seconds| Event::ClockStep(SignedDuration::from_secs(seconds));
+fn cluster_fault(random: &mut Rng, scope: &FaultScope, host: HostName) -> Vec<Event> {
+    let clock_step = |seconds| Event::ClockStep(SignedDuration::from_secs(seconds));
     match random.u8(0..12) {
         0 | 1 => vec![Event::Qdevice(DeviceState::Dead), Event::Qdevice(DeviceState::Alive)],
         2 => vec![
@@ -203,8 +204,8 @@ fn cluster(random: &mut Rng, scope: &FaultScope, host: HostName) -> Vec<Event> {
             Event::QdeviceDaemon { host, runs: true },
         ],
         3 | 4 => vec![Event::Partition(vec![BTreeSet::from([host])]), Event::Heal(true)],
-        5 => vec![steps(random.i64(-7_200..7_200)), steps(0)],
-        6 => vec![steps(random.i64(-90..90)), steps(0)],
+        5 => vec![clock_step(random.i64(-7_200..7_200)), clock_step(0)],
+        6 => vec![clock_step(random.i64(-90..90)), clock_step(0)],
         7 => vec![
             Event::ClockState(ClockWord::Unsynchronised),
             Event::ClockState(ClockWord::Synchronised),
@@ -226,7 +227,7 @@ fn cluster(random: &mut Rng, scope: &FaultScope, host: HostName) -> Vec<Event> {
 }
 
 /// Actions on guests by people, HA and other programs, and failing migrations.
-fn with_guest(random: &mut Rng, guest: Vmid, host: HostName) -> Vec<Event> {
+fn guest_fault(random: &mut Rng, guest: Vmid, host: HostName) -> Vec<Event> {
     let lasting = Span(Duration::from_secs(random.u64(20..600)));
     match random.u8(0..18) {
         0 => vec![Event::MigrationAborted(guest)],
@@ -251,7 +252,7 @@ fn with_guest(random: &mut Rng, guest: Vmid, host: HostName) -> Vec<Event> {
         15 => vec![backup(host, guest, lasting)],
         16 => {
             let vmid = Vmid(FIRST_NEW_GUEST + random.u32(0..5));
-            vec![Event::CreateGuest(Box::new(made(vmid, host))), Event::DeleteGuest(vmid)]
+            vec![Event::CreateGuest(Box::new(small_guest(vmid, host))), Event::DeleteGuest(vmid)]
         }
         _ => match random.u8(0..4) {
             0 => vec![Event::DeleteGuest(guest)],
@@ -265,12 +266,12 @@ fn backup(host: HostName, guest: Vmid, lasting: Span) -> Event {
 }
 
 /// A small guest without disks.
-fn made(vmid: Vmid, host: HostName) -> GuestFile {
+fn small_guest(vmid: Vmid, host: HostName) -> GuestFile {
     let file = serde_json::json!({ "vmid": vmid, "kind": "vm", "host": host, "memory_mib": 512 });
     serde_json::from_value(file).expect("the file of a guest")
 }
 
-fn wrong(random: &mut Rng) -> Wrong {
+fn wrong_answer(random: &mut Rng) -> Wrong {
     match random.u8(0..10) {
         0 => Wrong::Status(595),
         1 => Wrong::Status(596),

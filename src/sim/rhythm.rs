@@ -21,7 +21,7 @@ pub struct Bursts {
     pub lasting: Span,
 }
 
-/// `spikes` of a guest: load that is no use.
+/// `spikes` of a guest: short load that does not come from people.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct Spikes {
@@ -44,7 +44,7 @@ fn usual_cpu() -> Share {
 }
 
 impl Bursts {
-    /// What is wrong with them, if anything.
+    /// What is wrong with these bursts, if anything.
     pub fn fault(&self) -> Option<&'static str> {
         cycle_fault(self.every, self.lasting)
     }
@@ -92,8 +92,8 @@ impl Cycle {
         Cycle { first, every, lasts: lasting.0.as_secs().cast_signed().clamp(1, every) }
     }
 
-    /// Whether a look every half minute finds each burst, and the next one within five minutes.
-    pub(crate) fn is_plain_to_see(&self) -> bool {
+    /// Whether a reading every half minute finds each burst, and the next one within five minutes.
+    pub(crate) fn is_easy_to_detect(&self) -> bool {
         self.lasts >= 60 && self.every - self.lasts <= 240
     }
 
@@ -126,11 +126,11 @@ impl Cycle {
 pub(crate) struct Rhythm {
     pub bursts: Option<Cycle>,
     pub spikes: Option<Spikes>,
-    /// Its load pauses until the next burst.
+    /// The guest's load pauses until the next burst.
     pub between_bursts: bool,
     /// The share of its processors that a spike takes now.
     pub spike_cpu: f64,
-    /// The edge that is queued already.
+    /// The next start or end of a burst or spike, for which an event is queued already.
     pub next_edge: Option<Timestamp>,
 }
 

@@ -71,10 +71,12 @@ const EVERY_PRIVILEGE: [&str; 48] = [
 const WELL_KNOWN: [&str; 8] =
     ["/", "/access", "/access/groups", "/nodes", "/pool", "/sdn", "/storage", "/vms"];
 
-/// Rights by path: the privileges, and whether they are inherited. In an `Arc`, because every
-/// request holds a copy of its token.
+/// Rights by path. In an `Arc`, because every request holds a copy of its token.
 #[derive(Clone, Debug, Default)]
-pub struct Rights(Arc<BTreeMap<String, (BTreeSet<String>, bool)>>);
+pub struct Rights(Arc<BTreeMap<String, AclEntry>>);
+
+/// The privileges on one path, and whether they propagate to the paths below it.
+type AclEntry = (BTreeSet<String>, bool);
 
 /// One API token.
 #[derive(Clone, Debug)]
@@ -82,7 +84,7 @@ pub struct Token {
     pub id: String,
     pub secret: String,
     pub expired: bool,
-    own: Rights,
+    rights: Rights,
     /// The user's rights, for a token with rights of its own.
     user: Option<Rights>,
 }
@@ -94,8 +96,13 @@ impl Rights {
                 let every = EVERY_PRIVILEGE.map(str::to_owned).into();
                 Rights(BTreeMap::from([("/".to_owned(), (every, true))]).into())
             }
-            RightsFile::Suffices => Rights::suffices(true),
-            RightsFile::Poolless => Rights::suffices(false),
+            RightsFile::Suffices => {
+                let mut entries = minimal_entries();
+                entries
+                    .insert("/pool".to_owned(), (BTreeSet::from(["Pool.Audit".to_owned()]), true));
+                Rights(entries.into())
+            }
+            RightsFile::Poolless => Rights(minimal_entries().into()),
             RightsFile::By(paths) => {
                 let entry = |(path, names): (&String, &Vec<String>)| {
                     (path.clone(), (names.iter().cloned().collect(), true))
@@ -105,29 +112,10 @@ impl Rights {
         }
     }
 
-    /// The minimum for everything except hibernation, as tested on real servers. Those tests had no
-    /// `pools`; only rules and backups that name a pool need it.
-    fn suffices(pools: bool) -> Rights {
-        let entry = |path: &str, names: &[&str], deeper: bool| {
-            let names: BTreeSet<String> = names.iter().map(|name| (*name).to_owned()).collect();
-            (path.to_owned(), (names, deeper))
-        };
-        let mut entries = BTreeMap::from([
-            entry("/", &["Sys.Audit"], false),
-            entry("/nodes", &["Sys.Audit", "Sys.PowerMgmt"], true),
-            entry("/vms", &["VM.Audit", "VM.Migrate", "VM.PowerMgmt"], true),
-            entry("/storage", &["Datastore.Audit"], true),
-        ]);
-        entries.extend(pools.then(|| entry("/pool", &["Pool.Audit"], true)));
-        Rights(entries.into())
-    }
-
     /// The entry that applies to `path`: the one on the nearest parent, if it is inherited.
-    fn entry(&self, path: &str) -> Option<&(BTreeSet<String>, bool)> {
-        let below = |at: &str| path.strip_prefix(at).is_some_and(|rest| rest.starts_with('/'));
-        let entries = self.0.iter().filter(|(at, (_, deeper))| {
-            path == at.as_str() || *deeper && (at.as_str() == "/" || below(at))
-        });
+    fn entry(&self, path: &str) -> Option<&AclEntry> {
+        let entries =
+            self.0.iter().filter(|(at, (_, propagates))| applies_to(at, *propagates, path));
         entries.max_by_key(|(at, _)| at.len()).map(|(_, entry)| entry)
     }
 
@@ -135,13 +123,40 @@ impl Rights {
     fn on(&self, path: &str) -> BTreeMap<String, bool> {
         let entry = self.entry(path);
         entry
-            .map(|(names, deeper)| names.iter().map(|n| (n.clone(), *deeper)).collect())
+            .map(|(names, propagates)| {
+                names.iter().map(|name| (name.clone(), *propagates)).collect()
+            })
             .unwrap_or_default()
     }
 
-    fn grant(&self, path: &str, privilege: &str) -> bool {
+    fn grants(&self, path: &str, privilege: &str) -> bool {
         self.entry(path).is_some_and(|(names, _)| names.contains(privilege))
     }
+}
+
+/// The minimum for everything except hibernation, as tested on real servers. Those tests had no
+/// pools; only rules and backups that name a pool need `Pool.Audit`.
+fn minimal_entries() -> BTreeMap<String, AclEntry> {
+    let entry = |path: &str, names: &[&str], propagates: bool| {
+        let names: BTreeSet<String> = names.iter().map(|name| (*name).to_owned()).collect();
+        (path.to_owned(), (names, propagates))
+    };
+    BTreeMap::from([
+        entry("/", &["Sys.Audit"], false),
+        entry("/nodes", &["Sys.Audit", "Sys.PowerMgmt"], true),
+        entry("/vms", &["VM.Audit", "VM.Migrate", "VM.PowerMgmt"], true),
+        entry("/storage", &["Datastore.Audit"], true),
+    ])
+}
+
+/// Whether an ACL entry on `entry_path` holds for `path`.
+fn applies_to(entry_path: &str, propagates: bool, path: &str) -> bool {
+    if path == entry_path {
+        return true;
+    }
+    let is_below = entry_path == "/"
+        || path.strip_prefix(entry_path).is_some_and(|rest| rest.starts_with('/'));
+    propagates && is_below
 }
 
 impl Token {
@@ -158,7 +173,7 @@ impl Token {
             id: file.id.clone(),
             secret: file.secret.clone(),
             expired: file.expired,
-            own: Rights::read(&file.rights),
+            rights: Rights::read(&file.rights),
             user: file.user_rights.as_ref().map(Rights::read),
         };
         files.iter().map(|file| (file.id.clone(), token(file))).collect()
@@ -174,26 +189,27 @@ impl Token {
     /// The user of the token, as a token without limits of its own.
     pub(crate) fn its_user(&self) -> Option<Token> {
         let (user, _) = self.id.split_once('!')?;
-        let own = self.user.clone().unwrap_or_else(|| self.own.clone());
-        Some(Token { id: user.to_owned(), own, user: None, ..self.clone() })
+        let rights = self.user.clone().unwrap_or_else(|| self.rights.clone());
+        Some(Token { id: user.to_owned(), rights, user: None, ..self.clone() })
     }
 
     /// Privileges on one path, and whether each is inherited.
     fn on(&self, path: &str) -> BTreeMap<String, bool> {
-        let mut own = self.own.on(path);
+        let mut rights = self.rights.on(path);
         if let Some(user) = &self.user {
             let user = user.on(path);
-            own.retain(|name, _| user.contains_key(name));
+            rights.retain(|name, _| user.contains_key(name));
         }
-        own
+        rights
     }
 }
 
 impl World {
     /// Creates a token, or replaces its privileges by path, as `pveum` does.
     pub fn set_token(&mut self, id: &str, secret: &str, by_path: BTreeMap<String, Vec<String>>) {
-        let own = Rights::read(&RightsFile::By(by_path));
-        let token = Token { id: id.into(), secret: secret.into(), expired: false, own, user: None };
+        let rights = Rights::read(&RightsFile::By(by_path));
+        let token =
+            Token { id: id.into(), secret: secret.into(), expired: false, rights, user: None };
         self.tokens.insert(id.into(), token);
     }
 
@@ -233,8 +249,8 @@ impl World {
     /// Called many times for each request, so it ignores the PVE version: versions differ in the
     /// names of privileges, not in what is granted.
     pub(crate) fn allows(&self, token: &Token, path: &str, privilege: &str) -> bool {
-        token.own.grant(path, privilege)
-            && token.user.as_ref().is_none_or(|user| user.grant(path, privilege))
+        token.rights.grants(path, privilege)
+            && token.user.as_ref().is_none_or(|user| user.grants(path, privilege))
             && !self.is_hidden(path)
     }
 
@@ -248,7 +264,7 @@ impl World {
             WELL_KNOWN.iter().map(|path| (*path).to_owned()).collect();
         // PVE lists a path with an entry for every token that has a right there.
         for other in self.tokens.values() {
-            paths.extend(other.own.0.keys().cloned());
+            paths.extend(other.rights.0.keys().cloned());
             paths.extend(other.user.iter().flat_map(|user| user.0.keys().cloned()));
         }
         let listed = paths.into_iter().map(|path| {

@@ -37,7 +37,7 @@ impl Scripted {
         Scripted { when: When::After(after), event }
     }
 
-    /// The instant at which it happens if the simulation began at `start`.
+    /// The instant at which the event happens if the simulation began at `start`.
     pub fn at(&self, start: Timestamp) -> Timestamp {
         match self.when {
             When::At(at) => at,
@@ -166,7 +166,7 @@ pub enum Event {
     ComesBack(HostName),
     /// From now on its uptime goes on through every boot, as that of PVE in a container does.
     KeepsUptime(HostName),
-    /// pvestatd hangs: the other hosts show outdated figures of the host and its guests.
+    /// pvestatd hangs: the other hosts show outdated usage of the host and its guests.
     FiguresFreeze {
         host: HostName,
         #[serde(rename = "for")]
@@ -206,7 +206,7 @@ pub enum Event {
         #[serde(rename = "for")]
         lasting: Span,
     },
-    /// This many answers go wrong.
+    /// Some answers of the API go wrong.
     Answers(AnswerFault),
     /// PVE loses the host's list of tasks; those that run go on.
     ForgetTasks(HostName),
@@ -508,7 +508,7 @@ pub enum Wrong {
 }
 
 impl Event {
-    /// Whether it can happen to a machine beside the cluster, too.
+    /// Whether the event can happen to a machine beside the cluster, too.
     pub fn takes_machines(&self) -> bool {
         matches!(
             self,
@@ -529,7 +529,7 @@ impl Event {
         )
     }
 
-    /// Every host that it names, so that a misspelt name is refused when the file is read.
+    /// Every host that the event names, so that a misspelt name is refused when the file is read.
     pub fn hosts(&self) -> Vec<&HostName> {
         match self {
             Event::Press(host)

@@ -10,6 +10,7 @@
 //!
 //! Socket timeouts use real time, answers use simulated time.
 
+mod certificates;
 mod devices;
 mod wire;
 
@@ -31,10 +32,8 @@ use tokio::net::{TcpListener, TcpSocket, TcpStream, UdpSocket};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio_rustls::TlsAcceptor;
-use tokio_rustls::rustls::ServerConfig;
-use tokio_rustls::rustls::crypto::ring::default_provider;
-use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
 
+use self::certificates::Certificates;
 use super::answer::{ApiRequest, ApiResponse, answer};
 use super::clock::SimClock;
 use super::memory::{Log, RequestLine};
@@ -109,84 +108,114 @@ pub async fn serve<C: SimClock>(
     clock: C,
     log: Option<Log>,
 ) -> Result<RunningServer, String> {
-    let rooms = Rc::new(ServerState { world, clock, log });
-    let hosts: Vec<(HostName, String)> =
-        rooms.with_world(|world| world.hosts().map(|h| (h.name.clone(), h.node.clone())).collect());
-    let papers = Certificates::issue(&hosts)?;
+    let shared = Rc::new(ServerState { world, clock, log });
+    let hosts: Vec<(HostName, String)> = shared.with_world(|world| {
+        world.hosts().map(|host| (host.name.clone(), host.node.clone())).collect()
+    });
+    let certificates = Certificates::issue(&hosts)?;
     let udp = UdpSocket::bind(magic)
         .await
         .map_err(|error| format!("cannot listen for magic packets at {magic}: {error}"))?;
     let magic = udp.local_addr().map_err(|error| error.to_string())?;
-    let mut serving = RunningServer {
+    let mut server = RunningServer {
         urls: BTreeMap::new(),
         devices: BTreeMap::new(),
-        fingerprints: papers.fingerprints.clone(),
-        ca_pem: papers.ca_pem.clone(),
+        fingerprints: certificates.fingerprints.clone(),
+        ca_pem: certificates.ca_pem.clone(),
         magic,
-        token: rooms
+        token: shared
             .with_world(|world| {
                 world.first_token().map(|(id, secret)| (id.to_owned(), secret.to_owned()))
             })
             .unwrap_or_default(),
         tasks: Vec::new(),
     };
-    let mut doors = BTreeMap::new();
-    for ((name, _), nth) in hosts.iter().zip(0u16..) {
-        let mut at = listen;
-        if listen.port() != 0 {
-            let port = listen.port().checked_add(nth);
-            at.set_port(port.ok_or_else(|| format!("there is no port for {name} above {listen}"))?);
-        }
+    let mut api_states = BTreeMap::new();
+    for (index, (name, _)) in hosts.iter().enumerate() {
+        let at = nth_address(listen, index, name.as_str())?;
+        api_states.insert(name.clone(), server.serve_host(&shared, name, at, &certificates)?);
+    }
+    server.serve_devices(&shared, listen, hosts.len()).await?;
+    let fingerprints = certificates.fingerprints;
+    let authority = certificates.ca_pem;
+    shared.with_world(move |world| {
+        world.set_certificates(&fingerprints, &authority);
+        world.watch(move |world| {
+            for (name, sender) in &api_states {
+                let api_state = world.api_state(name);
+                sender.send_if_modified(|old| std::mem::replace(old, api_state) != api_state);
+            }
+        });
+    });
+    server.tasks.push(tokio::task::spawn_local(receive_wake_packets(shared.clone(), udp)));
+    server.tasks.push(tokio::task::spawn_local(advance_regularly(shared)));
+    Ok(server)
+}
+
+impl RunningServer {
+    /// Opens the port of one host. Returns the sender by which the port learns of changes of the
+    /// host's API.
+    fn serve_host<C: SimClock>(
+        &mut self,
+        shared: &Rc<ServerState<C>>,
+        name: &HostName,
+        at: SocketAddr,
+        certificates: &Certificates,
+    ) -> Result<watch::Sender<ApiState>, String> {
         let socket =
             reserve(at).map_err(|error| format!("cannot listen at {at} for {name}: {error}"))?;
         let at = socket.local_addr().map_err(|error| error.to_string())?;
-        serving.urls.insert(name.clone(), format!("https://{at}"));
-        let api_state = rooms.with_world(|world| world.api_state(name));
-        let (tell, told) = watch::channel(api_state);
-        doors.insert(name.clone(), tell);
-        let port = Port { name: name.clone(), at, rooms: rooms.clone(), api_state: told };
-        let tls = papers.acceptor(name)?;
+        self.urls.insert(name.clone(), format!("https://{at}"));
+        let api_state = shared.with_world(|world| world.api_state(name));
+        let (sender, receiver) = watch::channel(api_state);
+        let port = Port { name: name.clone(), at, shared: shared.clone(), api_state: receiver };
+        let tls = certificates.acceptor(name)?;
         // Bound before this function returns, because the caller may use the addresses at once.
-        let held = if shut_out(api_state) {
+        let socket_state = if refuses_connections(api_state) {
             ReservedPort::Reserved(socket)
         } else {
             ReservedPort::Open(socket.listen(BACKLOG).map_err(|error| error.to_string())?)
         };
-        serving.tasks.push(tokio::task::spawn_local(port.keep(held, tls)));
+        self.tasks.push(tokio::task::spawn_local(port.follow_api_state(socket_state, tls)));
+        Ok(sender)
     }
-    let names = rooms.with_world(|world| world.devices());
-    let named: Vec<_> = names.iter().map(|name| (HostName::new(name), name.clone())).collect();
-    let own_papers = Certificates::issue(&named)?;
-    for ((key, name), nth) in named.into_iter().zip(hosts.len()..) {
-        let port = u16::try_from(usize::from(listen.port()) + nth).ok();
-        let port = if listen.port() == 0 { Some(0) } else { port };
-        let at = SocketAddr::new(
-            listen.ip(),
-            port.ok_or(format!("there is no port for {name} above {listen}"))?,
-        );
-        let listener = TcpListener::bind(at).await;
-        let listener =
-            listener.map_err(|error| format!("cannot listen at {at} for {name}: {error}"))?;
-        let url = format!("https://{}", listener.local_addr().map_err(|error| error.to_string())?);
-        serving.devices.insert(name.clone(), (url, own_papers.fingerprints[&key].clone()));
-        let device =
-            devices::DevicePort { name, rooms: rooms.clone(), tls: own_papers.acceptor(&key)? };
-        serving.tasks.push(tokio::task::spawn_local(device.listen(listener)));
+
+    /// Opens a port for each machine, BMC and plug, after those of the hosts. Their certificates
+    /// do not come from the cluster's CA.
+    async fn serve_devices<C: SimClock>(
+        &mut self,
+        shared: &Rc<ServerState<C>>,
+        listen: SocketAddr,
+        host_count: usize,
+    ) -> Result<(), String> {
+        let names = shared.with_world(|world| world.devices());
+        let named: Vec<_> = names.iter().map(|name| (HostName::new(name), name.clone())).collect();
+        let certificates = Certificates::issue(&named)?;
+        for ((key, name), index) in named.into_iter().zip(host_count..) {
+            let at = nth_address(listen, index, &name)?;
+            let listener = TcpListener::bind(at)
+                .await
+                .map_err(|error| format!("cannot listen at {at} for {name}: {error}"))?;
+            let at = listener.local_addr().map_err(|error| error.to_string())?;
+            let fingerprint = certificates.fingerprints[&key].clone();
+            self.devices.insert(name.clone(), (format!("https://{at}"), fingerprint));
+            let tls = certificates.acceptor(&key)?;
+            let device = devices::DevicePort { name, shared: shared.clone(), tls };
+            self.tasks.push(tokio::task::spawn_local(device.listen(listener)));
+        }
+        Ok(())
     }
-    let fingerprints = papers.fingerprints;
-    let authority = papers.ca_pem;
-    rooms.with_world(move |world| {
-        world.set_certificates(&fingerprints, &authority);
-        world.watch(move |world| {
-            for (name, tell) in &doors {
-                let api_state = world.api_state(name);
-                tell.send_if_modified(|old| std::mem::replace(old, api_state) != api_state);
-            }
-        });
-    });
-    serving.tasks.push(tokio::task::spawn_local(receive(rooms.clone(), udp)));
-    serving.tasks.push(tokio::task::spawn_local(look_after(rooms)));
-    Ok(serving)
+}
+
+/// The address for `name`, `index` ports above `listen`. Port 0 stays 0, which means any free port.
+fn nth_address(listen: SocketAddr, index: usize, name: &str) -> Result<SocketAddr, String> {
+    let mut address = listen;
+    if listen.port() != 0 {
+        let port = u16::try_from(usize::from(listen.port()) + index)
+            .map_err(|_| format!("there is no port for {name} above {listen}"))?;
+        address.set_port(port);
+    }
+    Ok(address)
 }
 
 /// Binds without listening: this reserves the port, and connections are refused.
@@ -198,26 +227,26 @@ fn reserve(at: SocketAddr) -> std::io::Result<TcpSocket> {
 }
 
 /// Passes wake-up packets from the network to the simulated cluster.
-async fn receive<C: SimClock>(rooms: Rc<ServerState<C>>, udp: UdpSocket) {
+async fn receive_wake_packets<C: SimClock>(shared: Rc<ServerState<C>>, udp: UdpSocket) {
     let mut frame = [0; 2_048];
     loop {
         if let Ok((length, _)) = udp.recv_from(&mut frame).await {
-            rooms.with_world(|world| world.magic_packet(&frame[..length]));
+            shared.with_world(|world| world.magic_packet(&frame[..length]));
         }
     }
 }
 
 /// Advances the simulated cluster regularly while its clock runs by itself.
-async fn look_after<C: SimClock>(rooms: Rc<ServerState<C>>) {
+async fn advance_regularly<C: SimClock>(shared: Rc<ServerState<C>>) {
     let mut ticks = tokio::time::interval(TICK_INTERVAL);
     loop {
         ticks.tick().await;
-        rooms.with_world(|_| {});
+        shared.with_world(|_| {});
     }
 }
 
 /// Whether a connection is refused at once.
-fn shut_out(api_state: ApiState) -> bool {
+fn refuses_connections(api_state: ApiState) -> bool {
     match api_state {
         ApiState::Refuses | ApiState::NoRoute => true,
         ApiState::Answers | ApiState::Silent => false,
@@ -234,24 +263,24 @@ enum ReservedPort {
 struct Port<C> {
     name: HostName,
     at: SocketAddr,
-    rooms: Rc<ServerState<C>>,
+    shared: Rc<ServerState<C>>,
     api_state: watch::Receiver<ApiState>,
 }
 
 impl<C: SimClock> Port<C> {
     /// Listens exactly while the host's API would; never returns by itself.
-    async fn keep(mut self, held: ReservedPort, tls: TlsAcceptor) {
-        let mut held = Some(held);
+    async fn follow_api_state(mut self, socket_state: ReservedPort, tls: TlsAcceptor) {
+        let mut socket_state = Some(socket_state);
         loop {
             let api_state = *self.api_state.borrow_and_update();
-            let now = match held.take() {
-                Some(held) => held,
+            let current = match socket_state.take() {
+                Some(socket_state) => socket_state,
                 None => match self.bind_again().await {
                     Some(socket) => ReservedPort::Reserved(socket),
                     None => return,
                 },
             };
-            held = match (shut_out(api_state), now) {
+            socket_state = match (refuses_connections(api_state), current) {
                 (true, ReservedPort::Reserved(socket)) => {
                     if self.api_state.changed().await.is_err() {
                         return;
@@ -264,7 +293,7 @@ impl<C: SimClock> Port<C> {
                     socket.listen(BACKLOG).ok().map(ReservedPort::Open)
                 }
                 (false, ReservedPort::Open(listener)) => {
-                    self.receive(&listener, &tls).await;
+                    self.accept_connections(&listener, &tls).await;
                     Some(ReservedPort::Open(listener))
                 }
             };
@@ -286,24 +315,24 @@ impl<C: SimClock> Port<C> {
     }
 
     /// Accepts connections until the API stops.
-    async fn receive(&mut self, listener: &TcpListener, tls: &TlsAcceptor) {
+    async fn accept_connections(&mut self, listener: &TcpListener, tls: &TlsAcceptor) {
         loop {
             tokio::select! {
                 changed = self.api_state.changed() => {
-                    let shut = shut_out(*self.api_state.borrow());
-                    if changed.is_err() || shut {
+                    let has_stopped = refuses_connections(*self.api_state.borrow());
+                    if changed.is_err() || has_stopped {
                         return;
                     }
                 }
-                taken = listener.accept() => {
-                    let Ok((stream, _)) = taken else { continue };
-                    let caller = Connection {
+                accepted = listener.accept() => {
+                    let Ok((stream, _)) = accepted else { continue };
+                    let connection = Connection {
                         name: self.name.clone(),
-                        rooms: self.rooms.clone(),
+                        shared: self.shared.clone(),
                         api_state: self.api_state.clone(),
                         served: Arc::new(AtomicU32::new(0)),
                     };
-                    tokio::task::spawn_local(caller.serve_connection(stream, tls.clone()));
+                    tokio::task::spawn_local(connection.serve_connection(stream, tls.clone()));
                 }
             }
         }
@@ -313,7 +342,7 @@ impl<C: SimClock> Port<C> {
 /// One connection.
 struct Connection<C> {
     name: HostName,
-    rooms: Rc<ServerState<C>>,
+    shared: Rc<ServerState<C>>,
     api_state: watch::Receiver<ApiState>,
     served: Arc<AtomicU32>,
 }
@@ -322,7 +351,7 @@ impl<C: SimClock> Connection<C> {
     async fn serve_connection(self, stream: TcpStream, tls: TlsAcceptor) {
         let _ = stream.set_nodelay(true);
         let silent =
-            || self.rooms.with_world(|world| world.api_state(&self.name)) == ApiState::Silent;
+            || self.shared.with_world(|world| world.api_state(&self.name)) == ApiState::Silent;
         if silent() {
             return self.be_silent().await;
         }
@@ -330,10 +359,10 @@ impl<C: SimClock> Connection<C> {
             return;
         };
         let mut api_state = self.api_state.clone();
-        let visit = Rc::new(self);
+        let this = Rc::new(self);
         let service = service_fn(move |request| {
-            let visit = visit.clone();
-            async move { visit.serve(request).await }
+            let this = this.clone();
+            async move { this.serve(request).await }
         });
         let connection = http1::Builder::new()
             .timer(TokioTimer::new())
@@ -344,13 +373,13 @@ impl<C: SimClock> Connection<C> {
             // Such an error is the caller's: it disconnected or did not speak HTTP.
             _ = connection => {}
             // A stopped API drops its open connections.
-            () = shut(&mut api_state) => {}
+            () = until_api_stops(&mut api_state) => {}
         }
     }
 
     async fn be_silent(&self) {
-        let until = self.rooms.clock.now().monotonic + SILENCE;
-        self.rooms.clock.pass_until(until).await;
+        let until = self.shared.clock.now().monotonic + SILENCE;
+        self.shared.clock.pass_until(until).await;
     }
 
     /// One request; an error ends the connection without an answer.
@@ -360,95 +389,44 @@ impl<C: SimClock> Connection<C> {
             Ok(request) => request,
             Err(refusal) => return Ok(wire::refused(refusal)),
         };
-        let began = self.rooms.clock.now().monotonic;
-        let met = self.rooms.with_world(|world| match world.api_state(&self.name) {
+        let began = self.shared.clock.now().monotonic;
+        let answered = self.shared.with_world(|world| match world.api_state(&self.name) {
             ApiState::Answers => Some((answer(world, &self.name, &request), world.now())),
             ApiState::Refuses | ApiState::Silent | ApiState::NoRoute => None,
         });
-        let Some((response, at)) = met else {
+        let Some((response, at)) = answered else {
             self.be_silent().await;
             return Err(Silenced);
         };
-        self.write_down(&request, &response, at);
+        self.log_request(&request, &response, at);
         let takes = if response.lost { SILENCE } else { response.takes };
-        self.rooms.clock.pass_until(began + takes).await;
+        self.shared.clock.pass_until(began + takes).await;
         if response.lost {
             return Err(Silenced);
         }
         let last = count >= REQUESTS_PER_CONNECTION;
-        let now = self.rooms.with_world(|world| world.now());
+        let now = self.shared.with_world(|world| world.now());
         Ok(wire::dated(wire::written(response, last), now))
     }
 
-    fn write_down(&self, request: &ApiRequest, response: &ApiResponse, at: jiff::Timestamp) {
-        if let Some(log) = &self.rooms.log {
+    fn log_request(&self, request: &ApiRequest, response: &ApiResponse, at: jiff::Timestamp) {
+        if let Some(log) = &self.shared.log {
             log(&RequestLine::new(request, response, at));
         }
     }
 }
 
 /// Returns once the API refuses connections; a silent host keeps the open ones.
-async fn shut(api_state: &mut watch::Receiver<ApiState>) {
+async fn until_api_stops(api_state: &mut watch::Receiver<ApiState>) {
     // The sender lives as long as the simulated cluster: an error means that the server has
     // stopped.
-    let _ = api_state.wait_for(|state| shut_out(*state)).await;
+    let _ = api_state.wait_for(|state| refuses_connections(*state)).await;
 }
 
 /// The connection ends without an answer.
 #[derive(Debug, thiserror::Error)]
 #[error("the host went silent")]
 struct Silenced;
-
-/// Certificates of the simulated hosts, issued by their own CA.
-struct Certificates {
-    ca_pem: String,
-    fingerprints: BTreeMap<HostName, String>,
-    keys: BTreeMap<HostName, (CertificateDer<'static>, Vec<u8>)>,
-}
-
-impl Certificates {
-    fn issue(hosts: &[(HostName, String)]) -> Result<Certificates, String> {
-        let wrong = |error: rcgen::Error| format!("cannot make certificates: {error}");
-        let ca_key = rcgen::KeyPair::generate().map_err(wrong)?;
-        let mut ca = rcgen::CertificateParams::new(Vec::new()).map_err(wrong)?;
-        ca.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
-        ca.distinguished_name.push(rcgen::DnType::CommonName, "Simulated Cluster CA");
-        let ca_pem = ca.self_signed(&ca_key).map_err(wrong)?.pem();
-        let issuer = rcgen::Issuer::new(ca, ca_key);
-        let mut papers =
-            Certificates { ca_pem, fingerprints: BTreeMap::new(), keys: BTreeMap::new() };
-        for (name, node) in hosts {
-            let names = vec!["127.0.0.1".into(), "::1".into(), "localhost".into(), node.clone()];
-            let mut params = rcgen::CertificateParams::new(names).map_err(wrong)?;
-            params.distinguished_name.push(rcgen::DnType::CommonName, node.as_str());
-            let key = rcgen::KeyPair::generate().map_err(wrong)?;
-            let certificate = params.signed_by(&key, &issuer).map_err(wrong)?;
-            let der = certificate.der().clone();
-            papers.fingerprints.insert(name.clone(), fingerprint(&der));
-            papers.keys.insert(name.clone(), (der, key.serialize_der()));
-        }
-        Ok(papers)
-    }
-
-    fn acceptor(&self, name: &HostName) -> Result<TlsAcceptor, String> {
-        let (certificate, key) = &self.keys[name];
-        let key = PrivateKeyDer::Pkcs8(PrivatePkcs8KeyDer::from(key.clone()));
-        let config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
-            .with_safe_default_protocol_versions()
-            .and_then(|builder| {
-                builder.with_no_client_auth().with_single_cert(vec![certificate.clone()], key)
-            })
-            .map_err(|error| format!("cannot serve TLS for {name}: {error}"))?;
-        Ok(TlsAcceptor::from(Arc::new(config)))
-    }
-}
-
-/// SHA-256, upper-case pairs with colons.
-fn fingerprint(der: &CertificateDer) -> String {
-    let digest = ring::digest::digest(&ring::digest::SHA256, der);
-    let pairs: Vec<String> = digest.as_ref().iter().map(|byte| format!("{byte:02X}")).collect();
-    pairs.join(":")
-}
 
 #[cfg(test)]
 mod tests;

@@ -12,9 +12,10 @@ use super::guests::{Guest, GuestRunState};
 use super::tally::SafetyRule;
 use super::world::{QueuedEvent, Stranding, World};
 
-/// By then a caller has tried to start a guest that its move left stopped, or to move it on.
+/// If a migration leaves a guest stopped, the caller must try within this time to start the guest
+/// or to move it on.
 const RESCUE_TIMEOUT: Duration = Duration::from_mins(15);
-/// For this long after a fault, a caller may lack what PVE tells about a target.
+/// For this long after a fault, a caller may have been unable to read what a target host offers.
 const FAULT_GRACE: Duration = Duration::from_mins(15);
 
 impl Guest {
@@ -26,7 +27,7 @@ impl Guest {
         options.filter_map(|option| option.strip_prefix("bridge=")).chain(usual)
     }
 
-    /// The storages of which it mounts a folder.
+    /// The storages of which the container bind-mounts a folder.
     fn bound_storages(&self) -> impl Iterator<Item = &str> {
         let mounts = self.config.iter().filter(|(key, _)| key.starts_with("mp"));
         mounts.filter_map(|(_, line)| line.strip_prefix("/mnt/pve/")?.split(['/', ',']).next())
@@ -35,18 +36,18 @@ impl Guest {
 
 impl World {
     /// PVE's error if a guest is started on a host that lacks something that every token can see.
-    fn visible_lack(&self, guest: &Guest, host: &HostName) -> Option<String> {
-        let there = &self.hosts[host];
-        if there.architecture != guest.architecture {
+    fn visibly_missing_requirement(&self, guest: &Guest, host: &HostName) -> Option<String> {
+        let target = &self.hosts[host];
+        if target.architecture != guest.architecture {
             return Some("Exec format error".into());
         }
-        if let Some(bridge) = guest.bridges().find(|name| !there.bridges.contains(*name)) {
+        if let Some(bridge) = guest.bridges().find(|name| !target.bridges.contains(*name)) {
             return Some(format!("bridge '{bridge}' does not exist"));
         }
         let tagged = guest.config.values().filter(|line| line.contains(",tag="));
         let options = tagged.flat_map(|line| line.split(','));
         let mut bridges = options.filter_map(|option| option.strip_prefix("bridge="));
-        if let Some(bridge) = bridges.find(|name| there.isolated_bridges.contains(*name)) {
+        if let Some(bridge) = bridges.find(|name| target.isolated_bridges.contains(*name)) {
             return Some(format!("no physical interface on bridge '{bridge}'"));
         }
         let missing = guest.bound_storages().find(|name| {
@@ -57,12 +58,12 @@ impl World {
     }
 
     /// PVE's error if a guest is started on a host that lacks something its configuration names.
-    pub(crate) fn lack(&self, guest: &Guest, host: &HostName) -> Option<String> {
+    pub(crate) fn missing_requirement(&self, guest: &Guest, host: &HostName) -> Option<String> {
         let script = guest.config.get("hookscript").filter(|volume| {
             let is_shared = volume.split(':').next().is_some_and(|name| self.is_shared(name));
             !is_shared && !self.hosts[host].snippets.contains(*volume)
         });
-        self.visible_lack(guest, host).or(script.map(|volume| {
+        self.visibly_missing_requirement(guest, host).or(script.map(|volume| {
             format!(
                 "hookscript error for {} on pre-start: script '{volume}' does not exist",
                 guest.vmid
@@ -71,33 +72,33 @@ impl World {
     }
 
     /// PVE's error if a running VM cannot continue on `host`.
-    pub(crate) fn lack_for_live_migration(&self, guest: &Guest, host: &HostName) -> Option<String> {
-        let there = &self.hosts[host];
+    pub(crate) fn live_migration_error(&self, guest: &Guest, host: &HostName) -> Option<String> {
+        let target = &self.hosts[host];
         let sockets = guest.config.get("sockets").and_then(|count| count.parse().ok());
-        if guest.cores.saturating_mul(sockets.unwrap_or(1)) > there.cores {
-            return Some(format!("MAX {} vcpus allowed per VM on this node", there.cores));
+        if guest.cores.saturating_mul(sockets.unwrap_or(1)) > target.cores {
+            return Some(format!("MAX {} vcpus allowed per VM on this node", target.cores));
         }
-        if guest.qemu > there.qemu {
-            let version = there.qemu;
+        if guest.qemu > target.qemu {
+            let version = target.qemu;
             let machine = guest.qemu.machine();
             return Some(format!(
                 "Installed QEMU version '{version}' is too old to run machine type '{machine}'"
             ));
         }
-        self.lack(guest, host)
+        self.missing_requirement(guest, host)
     }
 
     /// PVE's error if a guest cannot start on the host that it is on.
     pub(crate) fn start_error(&self, guest: &Guest) -> Option<String> {
         let starts = guest.starts_on.as_ref().is_none_or(|hosts| hosts.contains(&guest.host));
         let failed = || format!("startup for {} {} failed", guest.kind_in_capitals(), guest.vmid);
-        self.lack(guest, &guest.host).or_else(|| (!starts).then(failed))
+        self.missing_requirement(guest, &guest.host).or_else(|| (!starts).then(failed))
     }
 
     /// Counts the restart of a container on a host where PVE shows that it cannot start.
     pub(crate) fn count_restart_on(&mut self, guest: &Guest, target: &HostName) {
-        let informed = self.stranding.last_fault.is_none_or(|at| at + FAULT_GRACE < self.now);
-        if informed && let Some(error) = self.visible_lack(guest, target) {
+        let could_know = self.stranding.last_fault.is_none_or(|at| at + FAULT_GRACE < self.now);
+        if could_know && let Some(error) = self.visibly_missing_requirement(guest, target) {
             let what = format!("guest {} was asked to restart on {target}: {error}", guest.vmid);
             self.broken(SafetyRule::Guests, what);
         }
@@ -106,10 +107,11 @@ impl World {
     /// A move that a token `began` has left a guest stopped that ran before.
     pub(crate) fn watch_stranded(&mut self, guest: Vmid, began: Timestamp) {
         self.stranding.untried.insert(guest, began);
-        self.after(RESCUE_TIMEOUT, QueuedEvent::Stranded(guest, began));
+        self.queue_after(RESCUE_TIMEOUT, QueuedEvent::Stranded(guest, began));
     }
 
-    /// Counts a guest for which nothing was tried since, although nothing else has happened.
+    /// Counts a broken rule if the guest is still stopped and got no request since its migration
+    /// `began`. A fault or a command in that time excuses the caller.
     pub(crate) fn count_stranded(&mut self, vmid: Vmid, began: Timestamp) {
         let Stranding { untried, last_fault, last_news } = &self.stranding;
         let is_excused =

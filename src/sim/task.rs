@@ -4,44 +4,41 @@
 //! guest changes hosts while locked, and lock and task end together some seconds later. A task
 //! whose host loses power never writes its last line; the host ends it at its next boot.
 
+mod backup;
+mod guest_power;
+mod migration;
+
+use std::ops::ControlFlow;
 use std::sync::OnceLock;
 use std::time::Duration;
 
 use jiff::Timestamp;
 use serde_json::value::RawValue;
-use spot_model::{GuestKind, HostName, Vmid};
+use spot_model::{HostName, Vmid};
 
 use super::flapping::GuestAction;
-use super::guests::{GuestRunState, HaRequested};
+use super::guests::{Guest, GuestRunState};
 use super::interruptions::{BackupMode, GuestChange};
 use super::world::{QueuedEvent, World};
 
 pub(crate) type TaskId = u64;
 
 /// Tasks that a host remembers; PVE keeps many more, but no client reads them.
-const REMEMBERED: usize = 400;
-/// A migration locks its guest this long after the request (recorded).
-const LOCK_DELAY: Duration = Duration::from_millis(900);
-/// How long the target's side of a live migration needs to start.
-const OTHER_SIDE_STARTS: Duration = Duration::from_millis(2_500);
-/// From the change of hosts to the end of the task (recorded: 7.6 s under load).
-const SETTLES: Duration = Duration::from_secs(3);
-/// The ssh connection to a host that is off fails after this long (recorded: the task ended after
-/// 2.5 s).
-const NO_ROUTE_TO_TARGET: Duration = Duration::from_millis(2_500);
+const TASKS_KEPT_PER_HOST: usize = 400;
+/// How long the start of a guest takes.
 const STARTS: Duration = Duration::from_millis(1_500);
-/// LXC gives up the start of a container after this time, and then needs a moment to clean up.
-const LXC_GIVES_UP: Duration = Duration::from_secs(4);
-const LXC_CLEANS_UP: Duration = Duration::from_secs(2);
 /// The default time in which a container must stop for its migration.
 pub(crate) const RESTART_PATIENCE: Duration = Duration::from_secs(180);
-/// The HA manager gives a container this long, and then stops it hard.
-const HA_PATIENCE: Duration = Duration::from_secs(60);
+/// How long a step takes that has next to nothing to do.
 const SHORT: Duration = Duration::from_millis(200);
 /// How long PVE waits for a guest's lock file.
 const LOCK_FILE_WAIT: Duration = Duration::from_secs(10);
 /// How fast a VM's memory is written to disk.
 const HIBERNATES_BYTES_PER_SECOND: u64 = 250_000_000;
+/// PVE's exit status of a task that has succeeded.
+const EXIT_OK: &str = "OK";
+/// PVE's exit status of a task whose log has no last line.
+const EXIT_UNEXPECTED: &str = "unexpected status";
 
 /// Who made a request: a user, and the token it used.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,16 +74,22 @@ pub struct Task {
     /// The VMID as text, or empty.
     pub subject: String,
     pub caller: Caller,
+    /// When the task ended, and its exit status.
     pub ended: Option<(Timestamp, String)>,
     pub log: Vec<String>,
+    /// The boot of the host in which the task began.
     pub(crate) boot: u64,
     pub(crate) guest: Option<Vmid>,
-    pub(crate) aim: TaskAction,
+    pub(crate) action: TaskAction,
     pub(crate) failure: Option<InjectedFailure>,
     pub(crate) copies: Option<MigrationCopy>,
-    /// PVE lists it no more.
+    /// The guests whose backup this task has begun.
+    pub(crate) backed_up: Vec<Vmid>,
+    /// The backup of one of these guests has failed.
+    has_backup_errors: bool,
+    /// PVE has lost the task from its lists.
     pub(crate) forgotten: bool,
-    /// Its entry in the cluster's list once it has ended, which never changes again.
+    /// The task's JSON in `/cluster/tasks`, cached once the task has ended and no longer changes.
     pub(crate) listed: OnceLock<Box<RawValue>>,
 }
 
@@ -101,12 +104,13 @@ pub(crate) struct MigrationCopy {
 /// What a task does.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum TaskAction {
-    /// It only starts and ends.
+    /// The task only starts and ends.
     Nothing,
     Migrate {
         to: HostName,
         /// Size of the local disks that are copied.
         local_bytes: u64,
+        /// A running container is stopped, and started again on the target.
         restart: bool,
         /// The time limit for stopping a container.
         patience: Duration,
@@ -124,14 +128,16 @@ pub(crate) enum TaskAction {
     Hibernate,
     Backup {
         mode: BackupMode,
+        /// How long copying the data of one guest takes.
         each: Duration,
+        /// The guests that are still to be backed up.
         left: Vec<Vmid>,
     },
 }
 
 impl TaskAction {
-    /// What it does to a guest on `from`; `None` if it neither starts, stops nor moves it.
-    fn act(&self, from: &HostName) -> Option<GuestAction> {
+    /// What the task does to a guest on `from`; `None` if that is no start, stop or migration.
+    fn guest_action(&self, from: &HostName) -> Option<GuestAction> {
         match self {
             TaskAction::Start => Some(GuestAction::Start),
             TaskAction::ShutDown { .. } | TaskAction::Stop | TaskAction::Hibernate => {
@@ -148,7 +154,7 @@ impl TaskAction {
     }
 
     /// A migration with the default limits.
-    pub(crate) fn moved(to: HostName, local_bytes: u64, restart: bool) -> TaskAction {
+    pub(crate) fn migration(to: HostName, local_bytes: u64, restart: bool) -> TaskAction {
         let patience = RESTART_PATIENCE;
         TaskAction::Migrate { to, local_bytes, restart, patience, bytes_per_second: None }
     }
@@ -161,13 +167,13 @@ pub(crate) enum InjectedFailure {
     Vanishes,
     /// The task ends with OK without effect.
     Idle,
-    /// It aborts halfway.
+    /// The task aborts halfway.
     Aborted,
     /// The guest arrives, and a later step fails.
     Problems,
     /// The guest arrives but crashes: PVE cannot resume it there.
     Dies,
-    /// The same, but the guest stays paused.
+    /// The guest arrives but stays paused: PVE cannot resume it there.
     Pauses,
     /// The target has no space for the guest's disks.
     Full,
@@ -188,7 +194,7 @@ pub(crate) enum Step {
     Done,
     Fail(String),
     /// A container had to stop for its migration, but still runs.
-    Runs,
+    ContainerDidNotStop,
     /// The guest shuts down after the task has run into its timeout.
     LateOff,
 }
@@ -198,73 +204,38 @@ impl Task {
         self.ended.is_none()
     }
 
-    /// Its state at `then`; `None` if it had not begun.
+    /// The task as it was at `then`; `None` if it had not begun.
     pub(crate) fn as_of(&self, then: Timestamp) -> Option<Task> {
         let ended = self.ended.clone().filter(|(at, _)| *at <= then);
         (self.started <= then).then(|| Task { ended, ..self.clone() })
     }
 }
 
-impl Task {
-    /// The progress line of a migration. PVE writes one each second; only the newest is computed.
-    pub(crate) fn progress(&self, now: Timestamp) -> Option<String> {
-        if !self.running() {
-            return None;
-        }
-        let MigrationCopy { since, bytes, bytes_per_second } = self.copies?;
-        let millis = u64::try_from(now.duration_since(since).as_millis()).ok()?;
-        let carried = (bytes_per_second * millis / 1_000).min(bytes);
-        let carried = binary(carried);
-        let bytes = binary(bytes);
-        let speed = binary(bytes_per_second);
-        let at = now.strftime("%Y-%m-%d %H:%M:%S");
-        Some(format!("{at} migration active, transferred {carried} of {bytes} VM-state, {speed}/s"))
-    }
-}
-
-/// A size in PVE's notation: `357.9 MiB`.
-fn binary(bytes: u64) -> String {
-    let units = [("GiB", 30), ("MiB", 20), ("KiB", 10)];
-    let (unit, shift) = units.into_iter().find(|(_, shift)| bytes >> shift > 0).unwrap_or(("B", 0));
-    let tenths = (bytes * 10) >> shift;
-    format!("{}.{} {unit}", tenths / 10, tenths % 10)
-}
-
 impl World {
     /// Starts a task on `host`.
-    pub(crate) fn begin(
+    pub(crate) fn begin_task(
         &mut self,
         host: &HostName,
         kind: &str,
         guest: Option<Vmid>,
         caller: &Caller,
-        aim: TaskAction,
+        action: TaskAction,
     ) -> TaskId {
         let now = self.now;
-        let is_same_running_task = |task: &Task| {
-            task.running() && task.kind == kind && task.guest == guest && task.caller == *caller
-        };
-        if guest.is_some()
-            && caller.token.is_some()
-            && self.tasks.values().any(is_same_running_task)
-        {
-            self.tally.asked_twice.push(format!("{now}: {kind} {}", guest_text(guest)));
-        }
         if caller.token.is_some()
-            && let Some(guest) = guest
-            && let Some(act) = aim.act(host)
+            && let Some(vmid) = guest
         {
-            self.count_act(guest, act);
-            self.check_needs(guest, &aim);
+            self.check_api_request(host, kind, vmid, caller, &action);
         }
-        let there = self.host_mut(host);
-        there.next_pid += 1;
-        let pid = there.next_pid;
-        let boot = there.boot;
-        let node = there.node.clone();
-        let ticks = now.duration_since(there.booted_at).as_millis() / 10;
+        let host_state = self.host_mut(host);
+        host_state.next_pid += 1;
+        let pid = host_state.next_pid;
+        let boot = host_state.boot;
+        let node = host_state.node.clone();
+        // The start of the process, in clock ticks since the boot.
+        let ticks = now.duration_since(host_state.booted_at).as_millis() / 10;
         let pstart = u64::try_from(ticks).unwrap_or(0);
-        let subject = guest_text(guest);
+        let subject = guest.map(|vmid| vmid.to_string()).unwrap_or_default();
         let upid = format!(
             "UPID:{node}:{pid:08X}:{pstart:08X}:{:08X}:{kind}:{subject}:{}:",
             now.as_second(),
@@ -272,10 +243,7 @@ impl World {
         );
         self.sequence += 1;
         let id = self.sequence;
-        let doomed = self.task_faults.iter().position(|fault| {
-            fault.kind == kind && fault.guest.is_none_or(|wanted| Some(wanted) == guest)
-        });
-        let failure = doomed.map(|index| self.task_faults.remove(index).failure);
+        let failure = self.take_task_fault(kind, guest);
         let task = Task {
             id,
             upid,
@@ -290,33 +258,54 @@ impl World {
             log: Vec::new(),
             boot,
             guest,
-            aim,
+            action,
             failure,
             copies: None,
+            backed_up: Vec::new(),
+            has_backup_errors: false,
             forgotten: false,
             listed: OnceLock::new(),
         };
         self.tasks.insert(id, task);
         self.forget_old_tasks(host);
-        match failure {
-            Some(InjectedFailure::Vanishes) => self.then(id, Duration::from_secs(1), Step::Done),
-            Some(InjectedFailure::Idle) => self.then(id, Duration::from_secs(2), Step::Done),
-            Some(
-                InjectedFailure::Aborted
-                | InjectedFailure::Problems
-                | InjectedFailure::Dies
-                | InjectedFailure::Pauses
-                | InjectedFailure::Full,
-            )
-            | None => {
-                self.set_to_work(id);
-            }
-        }
+        self.queue_first_step(id);
         id
     }
 
-    pub(crate) fn then(&mut self, task: TaskId, after: Duration, step: Step) {
-        self.after(after, QueuedEvent::Task(task, step));
+    /// Checks what an API token requests for a guest against the safety rules.
+    fn check_api_request(
+        &mut self,
+        host: &HostName,
+        kind: &str,
+        vmid: Vmid,
+        caller: &Caller,
+        action: &TaskAction,
+    ) {
+        let is_same_running_task = |task: &Task| {
+            task.running()
+                && task.kind == kind
+                && task.guest == Some(vmid)
+                && task.caller == *caller
+        };
+        if self.tasks.values().any(is_same_running_task) {
+            self.tally.asked_twice.push(format!("{}: {kind} {vmid}", self.now));
+        }
+        if let Some(guest_action) = action.guest_action(host) {
+            self.count_request(vmid, guest_action);
+            self.check_needs(vmid, action);
+        }
+    }
+
+    /// Removes and returns the first injected fault that waits for such a task.
+    fn take_task_fault(&mut self, kind: &str, guest: Option<Vmid>) -> Option<InjectedFailure> {
+        let index = self.task_faults.iter().position(|fault| {
+            fault.kind == kind && fault.guest.is_none_or(|wanted| Some(wanted) == guest)
+        })?;
+        Some(self.task_faults.remove(index).failure)
+    }
+
+    pub(crate) fn queue_task_step(&mut self, task: TaskId, after: Duration, step: Step) {
+        self.queue_after(after, QueuedEvent::Task(task, step));
     }
 
     pub(crate) fn upid(&self, task: TaskId) -> String {
@@ -341,46 +330,46 @@ impl World {
     fn forget_old_tasks(&mut self, host: &HostName) {
         let of_host: Vec<TaskId> =
             self.tasks.values().filter(|task| task.host == *host).map(|task| task.id).collect();
-        for id in of_host.iter().take(of_host.len().saturating_sub(REMEMBERED)) {
+        for id in of_host.iter().take(of_host.len().saturating_sub(TASKS_KEPT_PER_HOST)) {
             if !self.tasks[id].running() {
                 self.tasks.remove(id);
             }
         }
     }
 
-    pub(crate) fn log(&mut self, task: TaskId, line: impl Into<String>) {
+    pub(crate) fn add_to_task_log(&mut self, task: TaskId, line: impl Into<String>) {
         if let Some(task) = self.tasks.get_mut(&task) {
             task.log.push(line.into());
         }
     }
 
     /// Logs a line with its time, as migrations do.
-    fn stamped(&mut self, task: TaskId, line: &str) {
+    fn add_to_task_log_with_time(&mut self, task: TaskId, line: &str) {
         let at = self.now.strftime("%Y-%m-%d %H:%M:%S").to_string();
-        self.log(task, format!("{at} {line}"));
+        self.add_to_task_log(task, format!("{at} {line}"));
     }
 
-    pub(crate) fn end(&mut self, task: TaskId, text: &str) {
+    /// Ends a task with PVE's exit status, and informs the checks for flapping.
+    pub(crate) fn end_task(&mut self, id: TaskId, exit_status: &str) {
         let now = self.now;
-        if let Some(task) = self.tasks.get_mut(&task) {
-            let last = if text == "OK" { "TASK OK".into() } else { format!("TASK ERROR: {text}") };
-            if text != "unexpected status" {
-                task.log.push(last);
-            }
-            task.ended = Some((now, text.to_owned()));
-            let kind = task.kind.clone();
-            let guest = task.guest;
-            let of_others = guest.is_none() && task.caller.token.is_none();
-            let worked = text == "OK" && task.failure != Some(InjectedFailure::Idle);
-            self.flapping.ended(&kind, guest, worked);
-            if !worked {
-                self.circles.outside_reason(now);
-            }
-            if text != "OK" {
-                self.flapping.failed(now, kind, guest);
-            } else if of_others {
-                self.flapping.new_reason();
-            }
+        let Some(task) = self.tasks.get_mut(&id) else { return };
+        match exit_status {
+            EXIT_OK => task.log.push("TASK OK".into()),
+            EXIT_UNEXPECTED => {}
+            error => task.log.push(format!("TASK ERROR: {error}")),
+        }
+        task.ended = Some((now, exit_status.to_owned()));
+        let is_ok = exit_status == EXIT_OK;
+        let worked = is_ok && task.failure != Some(InjectedFailure::Idle);
+        self.flapping.ended(&task.kind, task.guest, worked);
+        if !worked {
+            self.circles.outside_reason(now);
+        }
+        if !is_ok {
+            self.flapping.failed(now, task.kind.clone(), task.guest);
+        } else if task.guest.is_none() && task.caller.token.is_none() {
+            // A task of PVE or of the owner on the host itself may have held requests back.
+            self.flapping.new_reason();
         }
     }
 
@@ -388,205 +377,64 @@ impl World {
     pub(crate) fn end_lost_tasks(&mut self, host: &HostName) {
         let lost: Vec<TaskId> = self.running_tasks(host).map(|task| task.id).collect();
         for task in lost {
-            self.end(task, "unexpected status");
+            self.end_task(task, EXIT_UNEXPECTED);
         }
     }
 
     /// Queues the first step of the task, or its failure.
-    fn set_to_work(&mut self, id: TaskId) {
+    fn queue_first_step(&mut self, id: TaskId) {
         let task = &self.tasks[&id];
-        let aim = task.aim.clone();
-        let kind = task.kind.clone();
-        let host = task.host.clone();
-        let Some(guest) = task.guest else {
-            return;
-        };
-        let Some(there) = self.guests.get(&guest).filter(|there| there.host == host) else {
-            let folder = if kind.starts_with("vz") { "lxc" } else { "qemu-server" };
-            let node = self.hosts[&host].node.clone();
+        // These two faults end the task without any work.
+        if task.failure == Some(InjectedFailure::Vanishes) {
+            return self.queue_task_step(id, Duration::from_secs(1), Step::Done);
+        }
+        if task.failure == Some(InjectedFailure::Idle) {
+            return self.queue_task_step(id, Duration::from_secs(2), Step::Done);
+        }
+        let Some(vmid) = task.guest else { return };
+        let Some(guest) = self.guests.get(&vmid).filter(|guest| guest.host == task.host) else {
+            let folder = if task.kind.starts_with("vz") { "lxc" } else { "qemu-server" };
+            let node = &self.hosts[&task.host].node;
             let text =
-                format!("Configuration file 'nodes/{node}/{folder}/{guest}.conf' does not exist");
-            return self.then(id, SHORT, Step::Fail(text));
+                format!("Configuration file 'nodes/{node}/{folder}/{vmid}.conf' does not exist");
+            return self.queue_task_step(id, SHORT, Step::Fail(text));
         };
-        let run = there.run;
-        let lock = there.lock.clone();
-        let hibernated = there.hibernated;
-        let what = there.kind_in_capitals();
-        let error = if aim == TaskAction::Start { self.start_error(there) } else { None };
-        let offline = there.disks.iter().map(|disk| disk.storage.clone()).find(|name| {
-            let served = self.storages.get(name).filter(|storage| {
-                storage.file.served_by.is_some() || storage.file.served_by_guest.is_some()
-            });
-            served.is_some_and(|storage| !self.storage_active(storage, &host))
-        });
-        let busy = self.is_migrating(guest);
-        let device = if aim == TaskAction::Start { self.device_in_use(guest) } else { None };
-        let locked = lock.as_ref().map(|lock| format!("{what} is locked ({lock})"));
-        match aim {
+        let is_stopped = guest.run == GuestRunState::Stopped;
+        let lock_error = guest.lock_error();
+        let action = task.action.clone();
+        match action {
             TaskAction::Nothing | TaskAction::Backup { .. } => {}
-            TaskAction::Migrate { to, restart, .. } => {
-                self.begin_migration(id, guest, &to, restart)
-            }
-            TaskAction::Start | TaskAction::Stop | TaskAction::ShutDown { .. } if busy => {
-                let file = format!("/var/lock/qemu-server/lock-{guest}.conf");
+            TaskAction::Migrate { .. } => self.begin_migration(id, vmid),
+            TaskAction::Start | TaskAction::Stop | TaskAction::ShutDown { .. }
+                if self.is_migrating(vmid) =>
+            {
+                let file = format!("/var/lock/qemu-server/lock-{vmid}.conf");
                 let text = format!("can't lock file '{file}' - got timeout");
-                self.then(id, LOCK_FILE_WAIT, Step::Fail(text));
+                self.queue_task_step(id, LOCK_FILE_WAIT, Step::Fail(text));
             }
-            TaskAction::Start if run == GuestRunState::Running && lock.is_none() => {
-                self.then(id, SHORT, Step::Fail(format!("{what} {guest} already running")));
+            TaskAction::Start => self.begin_start(id, vmid),
+            TaskAction::ShutDown { .. } | TaskAction::Stop if is_stopped => {
+                self.queue_task_step(id, SHORT, Step::Done)
             }
-            TaskAction::Start if error.is_some() && there.kind == GuestKind::Ct => {
-                let container = self.guests.get_mut(&guest).expect("just seen");
-                container.seems_to_run_until = Some(self.now + LXC_GIVES_UP + LXC_CLEANS_UP);
-                self.then(id, LXC_GIVES_UP, Step::Fail(error.expect("just seen")));
-            }
-            TaskAction::Start if error.is_some() => {
-                self.then(id, SHORT, Step::Fail(error.expect("just seen")));
-            }
-            TaskAction::Start if offline.is_some() => {
-                let text = format!("storage '{}' is not online", offline.expect("just seen"));
-                self.then(id, SHORT, Step::Fail(text));
-            }
-            TaskAction::Start if device.is_some() => {
-                self.then(id, SHORT, Step::Fail(device.expect("just seen")));
-            }
-            TaskAction::Start if hibernated || run != GuestRunState::Stopped => {
-                self.then(id, STARTS, Step::Done)
-            }
-            TaskAction::Start => match locked {
-                Some(text) => self.then(id, SHORT, Step::Fail(text)),
-                None => self.then(id, STARTS, Step::Done),
+            TaskAction::ShutDown { force, timeout } => match lock_error {
+                Some(text) => self.queue_task_step(id, SHORT, Step::Fail(text)),
+                None => self.begin_shutdown(id, vmid, force, timeout),
             },
-            TaskAction::ShutDown { .. } if run == GuestRunState::Stopped => {
-                self.then(id, SHORT, Step::Done)
+            TaskAction::Stop => match lock_error {
+                Some(text) => self.queue_task_step(id, SHORT, Step::Fail(text)),
+                None => self.queue_task_step(id, Duration::from_secs(1), Step::Done),
+            },
+            TaskAction::Pause | TaskAction::Resume => self.queue_task_step(id, SHORT, Step::Done),
+            TaskAction::Hibernate => {
+                self.queue_task_step(id, Duration::from_millis(300), Step::Lock)
             }
-            TaskAction::Stop if run == GuestRunState::Stopped => self.then(id, SHORT, Step::Done),
-            TaskAction::ShutDown { force, timeout } => match locked {
-                Some(text) => self.then(id, SHORT, Step::Fail(text)),
-                None => self.begin_shutdown(id, guest, force, timeout),
-            },
-            TaskAction::Stop => match locked {
-                Some(text) => self.then(id, SHORT, Step::Fail(text)),
-                None => self.then(id, Duration::from_secs(1), Step::Done),
-            },
-            TaskAction::Pause | TaskAction::Resume => self.then(id, SHORT, Step::Done),
-            TaskAction::Hibernate => self.then(id, Duration::from_millis(300), Step::Lock),
         }
     }
 
     /// A migration holds the guest's lock file from the start.
     fn is_migrating(&self, guest: Vmid) -> bool {
-        let moves = |task: &Task| matches!(task.aim, TaskAction::Migrate { .. });
+        let moves = |task: &Task| matches!(task.action, TaskAction::Migrate { .. });
         self.tasks.values().any(|task| task.guest == Some(guest) && task.running() && moves(task))
-    }
-
-    fn begin_shutdown(&mut self, id: TaskId, guest: Vmid, force: bool, timeout: Duration) {
-        let there = &self.guests[&guest];
-        let heeds = Duration::from_secs(u64::from(there.shutdown_seconds));
-        if there.responds_to_shutdown() && heeds <= timeout {
-            return self.then(id, heeds, Step::Done);
-        }
-        if force {
-            self.log(id, "VM still running - terminating now with SIGTERM");
-            return self.then(id, timeout + SHORT, Step::Done);
-        }
-        let text = match there.kind {
-            GuestKind::Vm => "VM quit/powerdown failed - got timeout".to_owned(),
-            GuestKind::Ct => {
-                let seconds = timeout.as_secs();
-                format!(
-                    "command 'lxc-stop -n {guest} --nokill --timeout {seconds}' failed: exit code 1"
-                )
-            }
-        };
-        let late = there.responds_to_shutdown();
-        self.then(id, timeout, Step::Fail(text));
-        if late {
-            self.then(id, heeds, Step::LateOff);
-        }
-    }
-
-    fn begin_migration(&mut self, id: TaskId, guest: Vmid, to: &HostName, restart: bool) {
-        let there = &self.guests[&guest];
-        let running = there.run != GuestRunState::Stopped;
-        let node = self.hosts[to].node.clone();
-        let address = self.hosts[to].address.clone();
-        let what = there.kind_in_capitals();
-        let devices: Vec<String> =
-            (0..there.hostpci.len()).map(|index| format!("hostpci{index}")).collect();
-        if !self.hosts[to].phase.in_cluster() {
-            self.stamped(id, &format!("ssh: connect to host {address} port 22: No route to host"));
-            let error = "Can't connect to destination address using public key";
-            self.stamped(id, &format!("ERROR: migration aborted (duration 00:00:01): {error}"));
-            return self.then(id, NO_ROUTE_TO_TARGET, Step::Fail("migration aborted".into()));
-        }
-        self.stamped(
-            id,
-            &format!("starting migration of {what} {guest} to node '{node}' ({address})"),
-        );
-        if !devices.is_empty() {
-            let error =
-                format!("can't migrate VM which uses local devices: {}", devices.join(", "));
-            self.stamped(id, &format!("ERROR: migration aborted (duration 00:00:00): {error}"));
-            return self.then(id, LOCK_DELAY, Step::Fail("migration aborted".into()));
-        }
-        let there = &self.guests[&guest];
-        let TaskAction::Migrate { local_bytes, .. } = self.tasks[&id].aim else {
-            return;
-        };
-        let image = self.local_lines(there).into_iter().find_map(|(_, volume, line)| {
-            let image = line.split(',').any(|option| option == "media=cdrom");
-            (image && !volume.contains("cloudinit")).then(|| volume.to_owned())
-        });
-        if there.kind == GuestKind::Vm
-            && let Some(volume) = image
-        {
-            let error = format!("can't migrate local disk '{volume}': local cdrom image");
-            self.stamped(id, &format!("ERROR: Problem found while scanning volumes - {error}"));
-            return self.then(id, LOCK_DELAY, Step::Fail("migration aborted".into()));
-        }
-        let there = &self.guests[&guest];
-        let is_live = running && there.kind == GuestKind::Vm;
-        if is_live && let Some(error) = self.lack_for_live_migration(there, to) {
-            self.stamped(id, &format!("ERROR: online migrate failure - {error}"));
-            return self.then(id, OTHER_SIDE_STARTS, Step::Fail("migration aborted".into()));
-        }
-        let has_local = there.disks.iter().any(|disk| !self.is_shared(&disk.storage))
-            || self.has_local_efi_disk(there);
-        if running && there.kind == GuestKind::Vm && has_local && local_bytes == 0 {
-            let error = "can't live migrate attached local disks without with-local-disks option";
-            self.stamped(id, &format!("ERROR: Problem found while scanning volumes - {error}"));
-            return self.then(id, LOCK_DELAY, Step::Fail("migration aborted".into()));
-        }
-        if running && restart {
-            let shutdown_takes = Duration::from_secs(u64::from(there.shutdown_seconds));
-            let TaskAction::Migrate { patience, .. } = self.tasks[&id].aim else {
-                return;
-            };
-            if there.ha.is_some() {
-                let is_cut_off = !there.responds_to_shutdown() || shutdown_takes > HA_PATIENCE;
-                if is_cut_off {
-                    self.count_fault(format!("the HA manager stops container {guest} hard"));
-                }
-                return self.then(
-                    id,
-                    if is_cut_off { HA_PATIENCE } else { shutdown_takes },
-                    Step::Lock,
-                );
-            }
-            // After `lxc-stop` gives up, PVE waits as long again and five seconds more.
-            let waits = patience * 2 + Duration::from_secs(5);
-            let responds = there.responds_to_shutdown();
-            if responds && shutdown_takes <= waits {
-                return self.then(id, shutdown_takes, Step::Lock);
-            }
-            self.then(id, waits, Step::Runs);
-            if responds {
-                self.then(id, shutdown_takes, Step::LateOff);
-            }
-            return;
-        }
-        self.then(id, LOCK_DELAY, Step::Lock);
     }
 
     /// Carries out one step of a task, unless the task or its host is gone.
@@ -594,137 +442,123 @@ impl World {
         let Some(task) = self.tasks.get(&id) else {
             return;
         };
-        let alive = self.hosts[&task.host].boot == task.boot;
-        if step == Step::LateOff && alive {
-            return self.late_off(id);
+        let is_same_boot = self.hosts[&task.host].boot == task.boot;
+        if step == Step::LateOff && is_same_boot {
+            return self.shut_down_late(id);
         }
-        if !alive || !task.running() {
+        if !is_same_boot || !task.running() {
             return;
         }
-        match (task.failure, &step) {
-            (Some(InjectedFailure::Vanishes), _) => return self.end(id, "unexpected status"),
-            (Some(InjectedFailure::Idle), _) => {
-                self.flapping.new_reason();
-                return self.end(id, "OK");
-            }
-            (Some(InjectedFailure::Aborted), Step::Switch) => {
-                let error = "ERROR: migration aborted (duration 00:00:30): Can't connect to \
-                             destination address using public key";
-                self.stamped(id, error);
-                return self.abort(id, "migration aborted");
-            }
-            (Some(InjectedFailure::Aborted), Step::Done) if task.aim == TaskAction::Hibernate => {
-                return self.abort(
-                    id,
-                    "unable to save VM state and RAM - qemu_savevm_state_complete_precopy error -5",
-                );
-            }
-            (Some(InjectedFailure::Full), Step::Switch) => {
-                let error = "ERROR: storage migration for disk to target failed: no space left";
-                self.stamped(id, error);
-                return self.abort(id, "migration aborted");
-            }
-            (
-                Some(
-                    InjectedFailure::Aborted
-                    | InjectedFailure::Problems
-                    | InjectedFailure::Dies
-                    | InjectedFailure::Pauses
-                    | InjectedFailure::Full,
-                )
-                | None,
-                _,
-            ) => {}
+        let host = task.host.clone();
+        let started = task.started;
+        if self.end_by_injected_failure(id, &step).is_break() {
+            return;
         }
         match step {
             Step::Lock => self.lock_step(id),
-            Step::Switch => self.switch(id),
+            Step::Switch => self.switch_hosts(id),
             Step::StartOne(guest) => {
-                let host = task.host.clone();
-                self.start_for(&host, guest, &Caller::root());
+                self.start_guest_as(&host, guest, &Caller::root());
             }
             Step::Next => self.next_backup(id),
             Step::Change(guest, change) => self.change_guest(guest, change),
-            Step::Done => self.done(id),
-            Step::Fail(text) => self.abort(id, &text),
-            Step::Runs => {
-                let took = self.now.duration_since(task.started).as_secs();
+            Step::Done => self.complete_task(id),
+            Step::Fail(text) => self.abort_task(id, &text),
+            Step::ContainerDidNotStop => {
+                let took = self.now.duration_since(started).as_secs();
                 let took = format!("{:02}:{:02}:{:02}", took / 3600, took / 60 % 60, took % 60);
                 let error = "container did not stop";
-                self.stamped(id, &format!("ERROR: migration aborted (duration {took}): {error}"));
-                self.abort(id, "migration aborted");
+                self.add_to_task_log_with_time(
+                    id,
+                    &format!("ERROR: migration aborted (duration {took}): {error}"),
+                );
+                self.abort_task(id, "migration aborted");
             }
             Step::LateOff => {}
         }
         self.nothing_runs_without_power(id);
-        // The QDevice server may run in this guest, so it stops with it.
+        // The step may have started or stopped the guest in which the QDevice server runs.
         if self.device.as_ref().is_some_and(|device| device.server_in.is_some()) {
-            self.device_server_follows();
+            self.update_qdevice_server();
             self.membership_changed();
         }
     }
 
-    /// Stops a guest that the task started again although its host has lost power meanwhile.
-    fn nothing_runs_without_power(&mut self, id: TaskId) {
-        let guest = self.tasks.get(&id).and_then(|task| task.guest);
-        if let Some(there) = guest.and_then(|vmid| self.guests.get_mut(&vmid))
-            && !self.hosts[&there.host].phase.draws_power()
-        {
-            there.run = GuestRunState::Stopped;
+    /// Ends the task if its injected failure strikes at this step.
+    fn end_by_injected_failure(&mut self, id: TaskId, step: &Step) -> ControlFlow<()> {
+        let task = &self.tasks[&id];
+        match (task.failure, step) {
+            (Some(InjectedFailure::Vanishes), _) => self.end_task(id, EXIT_UNEXPECTED),
+            (Some(InjectedFailure::Idle), _) => {
+                self.flapping.new_reason();
+                self.end_task(id, EXIT_OK);
+            }
+            (Some(InjectedFailure::Aborted), Step::Switch) => {
+                let error = "ERROR: migration aborted (duration 00:00:30): Can't connect to \
+                             destination address using public key";
+                self.add_to_task_log_with_time(id, error);
+                self.abort_task(id, "migration aborted");
+            }
+            (Some(InjectedFailure::Aborted), Step::Done)
+                if task.action == TaskAction::Hibernate =>
+            {
+                let error =
+                    "unable to save VM state and RAM - qemu_savevm_state_complete_precopy error -5";
+                self.abort_task(id, error);
+            }
+            (Some(InjectedFailure::Full), Step::Switch) => {
+                let error = "ERROR: storage migration for disk to target failed: no space left";
+                self.add_to_task_log_with_time(id, error);
+                self.abort_task(id, "migration aborted");
+            }
+            _ => return ControlFlow::Continue(()),
         }
+        ControlFlow::Break(())
     }
 
-    fn late_off(&mut self, id: TaskId) {
-        let task = &self.tasks[&id];
-        let guest = task.guest;
-        let host = task.host.clone();
-        let asked = task.started;
-        // A guest that was restarted since then has not received the request.
-        if let Some(there) = guest.and_then(|vmid| self.guests.get_mut(&vmid))
-            && there.host == host
-            && there.run == GuestRunState::Running
-            && there.since <= asked
+    /// Stops a guest that the task started again although its host has lost power meanwhile.
+    fn nothing_runs_without_power(&mut self, id: TaskId) {
+        let vmid = self.tasks.get(&id).and_then(|task| task.guest);
+        if let Some(guest) = vmid.and_then(|vmid| self.guests.get_mut(&vmid))
+            && !self.hosts[&guest.host].phase.draws_power()
         {
-            there.run = GuestRunState::Stopped;
-            let who = format!("{} {}", there.kind, there.vmid);
-            self.tell(who, "shut down after all");
-            self.flapping.new_reason();
+            guest.run = GuestRunState::Stopped;
         }
     }
 
     /// Locks the guest and begins the long part of the work.
     fn lock_step(&mut self, id: TaskId) {
         let task = &self.tasks[&id];
-        let Some(guest) = task.guest else { return };
-        let aim = task.aim.clone();
+        let Some(vmid) = task.guest else { return };
+        let action = task.action.clone();
         let link = self.link_bytes_per_second;
-        let Some(there) = self.guests.get_mut(&guest) else {
-            return self.end(id, "migration aborted");
+        let Some(guest) = self.guests.get_mut(&vmid) else {
+            return self.end_task(id, "migration aborted");
         };
-        match aim {
+        match action {
             TaskAction::Migrate { local_bytes, restart, bytes_per_second, .. } => {
                 let link = bytes_per_second.map_or(link, |limit| limit.min(link));
-                there.lock = Some("migrate".into());
-                let live = there.run != GuestRunState::Stopped && !restart;
-                if there.run != GuestRunState::Stopped && restart {
-                    there.run = GuestRunState::Stopped;
-                    there.to_start_again = true;
+                guest.lock = Some("migrate".into());
+                let live = guest.run != GuestRunState::Stopped && !restart;
+                if guest.run != GuestRunState::Stopped && restart {
+                    guest.run = GuestRunState::Stopped;
+                    guest.to_start_again = true;
                 }
-                let memory = if live { there.memory_mib << 20 } else { 0 };
+                let memory = if live { guest.memory_mib << 20 } else { 0 };
                 let copying = Duration::from_millis((memory + local_bytes) * 1_000 / link);
-                let before = if live { OTHER_SIDE_STARTS } else { SHORT * 3 };
+                let before = if live { migration::OTHER_SIDE_STARTS } else { SHORT * 3 };
                 let since = self.now + before;
                 let bytes = memory + local_bytes;
                 if let Some(task) = self.tasks.get_mut(&id) {
                     task.copies = Some(MigrationCopy { since, bytes, bytes_per_second: link });
                 }
-                self.then(id, before + copying, Step::Switch);
+                self.queue_task_step(id, before + copying, Step::Switch);
             }
             TaskAction::Hibernate => {
-                there.lock = Some("suspending".into());
-                let bytes = there.memory_mib << 20;
+                guest.lock = Some("suspending".into());
+                let bytes = guest.memory_mib << 20;
                 let takes = Duration::from_millis(bytes * 1_000 / HIBERNATES_BYTES_PER_SECOND);
-                self.then(id, takes + STARTS, Step::Done);
+                self.queue_task_step(id, takes + STARTS, Step::Done);
             }
             TaskAction::Nothing
             | TaskAction::Start
@@ -736,317 +570,89 @@ impl World {
         }
     }
 
-    /// Moves the config to the target's folder, and with it the guest to that host.
-    fn switch(&mut self, id: TaskId) {
-        let task = &self.tasks[&id];
-        let Some(guest) = task.guest else { return };
-        let TaskAction::Migrate { to, .. } = task.aim.clone() else { return };
-        let from = task.host.clone();
-        // A host that is shutting down accepts no guests, because its daemons stop first.
-        let target = &self.hosts[&to];
-        let reachable = target.phase.in_cluster() && target.asked_off.is_none();
-        if !reachable || !self.quorate(&from) {
-            return self.abort(id, "migration aborted");
-        }
-        if let Some(there) = self.guests.get_mut(&guest) {
-            // PVE reverses the direction of the replication.
-            if there.replicated_to.remove(&to) {
-                there.replicated_to.insert(from.clone());
-            }
-            there.host = to.clone();
-            let live = there.run != GuestRunState::Stopped && !there.to_start_again;
-            let type_of = there.config.get("cpu").map(String::as_str).unwrap_or_default();
-            let as_its_host = matches!(type_of.split(',').next(), Some("host" | "max"));
-            if live && as_its_host && self.hosts[&from].processor != self.hosts[&to].processor {
-                self.crashes(id, guest);
-            }
-            let there = self.guests.get_mut(&guest).expect("it has just moved");
-            let settles = if there.run == GuestRunState::Stopped && !there.to_start_again {
-                SHORT
-            } else {
-                SETTLES
-            };
-            self.then(id, settles, Step::Done);
-        }
-    }
-
-    /// The guest crashes on a host with another processor; PVE does not notice and reports OK.
-    fn crashes(&mut self, id: TaskId, guest: Vmid) {
-        let there = self.guests.get_mut(&guest).expect("it has just moved");
-        there.run = GuestRunState::Stopped;
-        let who = format!("{} {guest}", there.kind);
-        self.flapping.new_reason();
-        self.tell(who, "crashed: it ran with its host's processor, and this is another");
-        match self.tasks[&id].caller.token {
-            Some(_) => self.tally.guests_lost += 1,
-            None => self.tally.bad_luck += 1,
-        }
-    }
-
     /// Ends a failed task and releases its locks.
-    pub(crate) fn abort(&mut self, id: TaskId, text: &str) {
+    pub(crate) fn abort_task(&mut self, id: TaskId, text: &str) {
         let task = &self.tasks[&id];
-        let guest = task.guest;
+        let vmid = task.guest;
         let kind = task.kind.clone();
-        let aim = task.aim.clone();
-        let migrating = matches!(aim, TaskAction::Migrate { .. });
-        if migrating && let Some(there) = guest.and_then(|vmid| self.guests.get_mut(&vmid)) {
-            if there.lock.as_deref() == Some("migrate") {
-                there.lock = None;
+        let action = task.action.clone();
+        let migrating = matches!(action, TaskAction::Migrate { .. });
+        if migrating && let Some(guest) = vmid.and_then(|vmid| self.guests.get_mut(&vmid)) {
+            if guest.lock.as_deref() == Some("migrate") {
+                guest.lock = None;
             }
-            if std::mem::take(&mut there.to_start_again) {
-                there.run = GuestRunState::Running;
-                there.since = self.now;
+            if std::mem::take(&mut guest.to_start_again) {
+                guest.run = GuestRunState::Running;
+                guest.since = self.now;
             } else {
-                self.flapping.may_retry(self.now, there.vmid);
+                self.flapping.may_retry(self.now, guest.vmid);
             }
-            if let Some(ha) = &mut there.ha {
+            if let Some(ha) = &mut guest.ha {
                 ha.settle();
             }
         }
-        if let Some(vmid) = guest {
-            if matches!(aim, TaskAction::Backup { .. }) {
+        if let Some(vmid) = vmid {
+            if matches!(action, TaskAction::Backup { .. }) {
                 self.unlock(vmid, "backup");
-            } else if aim == TaskAction::Hibernate {
+            } else if action == TaskAction::Hibernate {
                 self.unlock(vmid, "suspending");
             }
         }
-        self.end(id, text);
-        if let Some(vmid) = guest {
-            self.tell(format!("guest {vmid}"), format!("{kind} failed: {text}"));
+        self.end_task(id, text);
+        if let Some(vmid) = vmid {
+            self.log_event(format!("guest {vmid}"), format!("{kind} failed: {text}"));
         }
     }
 
     pub(crate) fn end_if_running(&mut self, id: TaskId) {
         if self.tasks.get(&id).is_some_and(Task::running) {
-            self.end(id, "OK");
+            self.end_task(id, EXIT_OK);
         }
     }
 
-    pub(crate) fn unlock(&mut self, guest: Vmid, lock: &str) {
-        if let Some(there) = self.guests.get_mut(&guest)
-            && there.lock.as_deref() == Some(lock)
+    pub(crate) fn unlock(&mut self, vmid: Vmid, lock: &str) {
+        if let Some(guest) = self.guests.get_mut(&vmid)
+            && guest.lock.as_deref() == Some(lock)
         {
-            there.lock = None;
-            if std::mem::take(&mut there.runs_for_backup) {
-                there.run = GuestRunState::Stopped;
+            guest.lock = None;
+            if std::mem::take(&mut guest.runs_for_backup) {
+                guest.run = GuestRunState::Stopped;
             }
         }
     }
 
-    /// Completes the work: its effect, its count and its log line.
-    fn done(&mut self, id: TaskId) {
-        let now = self.now;
+    /// Ends a task that has run to its end, and applies its effect to the guest.
+    fn complete_task(&mut self, id: TaskId) {
         let task = &self.tasks[&id];
-        let aim = task.aim.clone();
-        let from = task.host.clone();
-        let started = task.started;
+        let action = task.action.clone();
+        let host = task.host.clone();
         let over_api = task.caller.token.is_some();
-        let guest = task.guest.filter(|vmid| self.guests.contains_key(vmid));
-        // A container that does not start on its new host stays there, stopped.
-        let there = guest.and_then(|vmid| self.guests.get(&vmid));
-        let dies = task.failure == Some(InjectedFailure::Dies)
-            && matches!(aim, TaskAction::Migrate { .. });
-        // The HA manager starts a container that it has migrated in a later round.
-        let by_manager = there.is_some_and(|there| there.to_start_again && there.ha.is_some());
-        let starts = there.is_none_or(|there| {
-            let up = self.hosts[&there.host].phase.in_cluster();
-            !there.to_start_again || by_manager || up && !dies && self.start_error(there).is_none()
-        });
-        let pauses = task.failure == Some(InjectedFailure::Pauses)
-            && matches!(aim, TaskAction::Migrate { .. });
-        let problems = task.failure == Some(InjectedFailure::Problems) || dies || pauses || !starts;
-        let error = if starts { None } else { there.and_then(|there| self.start_error(there)) };
-        let error =
-            error.or((dies || pauses).then(|| "tunnel replied 'ERR: resume failed'".into()));
-        if let Some(error) = error {
-            self.stamped(id, &format!("ERROR: {error}"));
+        let vmid = task.guest.filter(|vmid| self.guests.contains_key(vmid));
+        let arrival = self.arrival(task);
+        let has_problems = task.failure == Some(InjectedFailure::Problems) || arrival.has_failed();
+        if let Some(error) = &arrival.error {
+            self.add_to_task_log_with_time(id, &format!("ERROR: {error}"));
         }
-        self.end(id, if problems { "migration problems" } else { "OK" });
-        let Some(guest) = guest else {
-            return;
-        };
-        let took = f64::from(u32::try_from(now.duration_since(started).as_millis()).unwrap_or(0));
-        let there = self.guests.get_mut(&guest).expect("it is there");
-        let who = format!("{} {guest}", there.kind);
-        match aim {
+        self.end_task(id, if has_problems { "migration problems" } else { EXIT_OK });
+        let Some(vmid) = vmid else { return };
+        match action {
             TaskAction::Nothing | TaskAction::Backup { .. } => {}
-            TaskAction::Migrate { to, restart, .. } => {
-                there.lock = None;
-                if let Some(ha) = &mut there.ha {
-                    ha.settle();
-                    for agent in
-                        self.hosts.values_mut().filter(|host| [&from, &to].contains(&&host.name))
-                    {
-                        agent.ha_busy_at = Some(now);
-                    }
+            TaskAction::Migrate { .. } => self.complete_migration(id, vmid, &arrival),
+            TaskAction::Start => self.complete_start(vmid, &host),
+            TaskAction::ShutDown { .. } => {
+                if over_api && self.guests[&vmid].run != GuestRunState::Stopped {
+                    self.tally.shutdowns += 1;
                 }
-                let ran = there.run != GuestRunState::Stopped || there.to_start_again;
-                let moved = if restart { "by a restart" } else { "live" };
-                let how = match there.run {
-                    GuestRunState::Stopped if !there.to_start_again => "stopped",
-                    GuestRunState::Stopped
-                    | GuestRunState::Running
-                    | GuestRunState::Paused
-                    | GuestRunState::Suspended => moved,
-                };
-                if std::mem::take(&mut there.to_start_again) {
-                    if starts && !by_manager {
-                        there.run = GuestRunState::Running;
-                        there.since = now;
-                    }
-                    self.tally.restarts += 1;
-                } else {
-                    // PVE counts the uptime of the new process.
-                    there.since = now;
-                    there.migrated_live = Some(now);
-                    self.tally.migrations += 1;
-                }
-                let died = dies && there.run != GuestRunState::Stopped;
-                let paused = pauses && !restart && there.run == GuestRunState::Running;
-                if paused {
-                    there.run = GuestRunState::Paused;
-                    self.tally.bad_luck += 1;
-                }
-                if died {
-                    there.run = GuestRunState::Stopped;
-                    there.died = true;
-                    self.tally.bad_luck += 1;
-                }
-                if over_api && ran && there.run == GuestRunState::Stopped {
-                    self.watch_stranded(guest, started);
-                }
-                let seconds = took / 1_000.0;
-                self.tell(who.clone(), format!("moved {from} → {to} ({how}, {seconds:.1} s)"));
-                if paused {
-                    self.tell(who.clone(), "was not resumed there, and is paused");
-                }
-                if died {
-                    self.tell(who, "died as it arrived");
-                }
-                if by_manager {
-                    self.ha_set_requested(guest, HaRequested::Start);
-                }
-                self.ha_check_all();
+                self.complete_stop(vmid, &host);
             }
-            TaskAction::Start => {
-                there.run = GuestRunState::Running;
-                there.qemu = self.hosts[&there.host].qemu;
-                there.went_with_host = false;
-                there.since = now;
-                there.pid = there.pid.wrapping_add(17);
-                let woke = std::mem::take(&mut there.hibernated);
-                if woke {
-                    there.lock = None;
-                }
-                let what = if woke { "resumed from disk on" } else { "started on" };
-                self.tell(who, format!("{what} {from}"));
-                self.device_server_follows();
-                self.membership_changed();
-            }
-            TaskAction::ShutDown { .. } | TaskAction::Stop => {
-                let was = std::mem::replace(&mut there.run, GuestRunState::Stopped);
-                if was != GuestRunState::Stopped {
-                    if over_api && matches!(aim, TaskAction::ShutDown { .. }) {
-                        self.tally.shutdowns += 1;
-                    }
-                    self.tell(who, format!("shut down on {from}"));
-                }
-                self.device_server_follows();
-                self.membership_changed();
-            }
-            TaskAction::Pause => there.run = GuestRunState::Paused,
-            TaskAction::Resume => there.run = GuestRunState::Running,
-            TaskAction::Hibernate => {
-                there.run = GuestRunState::Stopped;
-                there.hibernated = true;
-                there.lock = Some("suspended".into());
-                self.tally.hibernations += 1;
-                self.tell(who, format!("hibernated on {from}"));
-            }
+            TaskAction::Stop => self.complete_stop(vmid, &host),
+            TaskAction::Pause => self.guest_mut(vmid).run = GuestRunState::Paused,
+            TaskAction::Resume => self.guest_mut(vmid).run = GuestRunState::Running,
+            TaskAction::Hibernate => self.complete_hibernation(vmid, &host),
         }
     }
 
-    /// Continues with the next guest of a backup, or ends it.
-    fn next_backup(&mut self, id: TaskId) {
-        let Some(TaskAction::Backup { mode, each, left }) =
-            self.tasks.get(&id).map(|task| task.aim.clone())
-        else {
-            return;
-        };
-        let mut left = left.into_iter();
-        if let Some(finished) = self.tasks.get_mut(&id).and_then(|task| task.guest.take()) {
-            self.unlock(finished, "backup");
-        }
-        let Some(next) = left.next() else {
-            let has_failed = self.tasks[&id].log.iter().any(|line| line.starts_with("ERROR: "));
-            return self.end(id, if has_failed { "job errors" } else { "OK" });
-        };
-        let now = self.now;
-        let takes = self.interrupt_for_backup(id, next, mode, each);
-        if let Some(there) = self.guests.get_mut(&next).filter(|there| there.lock.is_none()) {
-            there.lock = Some("backup".into());
-            // vzdump starts a stopped VM itself, paused and without a task of its own.
-            if there.kind == GuestKind::Vm
-                && there.run == GuestRunState::Stopped
-                && !there.hibernated
-            {
-                (there.run, there.runs_for_backup, there.since) =
-                    (GuestRunState::Paused, true, now);
-            }
-        }
-        self.log(id, format!("INFO: Starting Backup of VM {next}"));
-        if takes.is_none() {
-            self.log(id, format!("ERROR: Backup of VM {next} failed - it cannot be stopped"));
-        }
-        let task = self.tasks.get_mut(&id).expect("it runs");
-        task.guest = Some(next);
-        task.aim = TaskAction::Backup { mode, each, left: left.collect() };
-        self.then(id, takes.unwrap_or(SHORT), Step::Next);
-    }
-
-    /// Backs up several guests of one host, one at a time.
-    pub(crate) fn back_up(
-        &mut self,
-        host: &HostName,
-        guests: Vec<Vmid>,
-        mode: BackupMode,
-        each: Duration,
-    ) {
-        let id = self.begin(host, "vzdump", None, &Caller::root(), TaskAction::Nothing);
-        let task = self.tasks.get_mut(&id).expect("just begun");
-        task.aim = TaskAction::Backup { mode, each, left: guests };
-        if let [only_guest] = task_subject(&task.aim) {
-            task.subject = only_guest.to_string();
-        }
-        self.tell(host.as_str(), "a backup began");
-        self.then(id, SHORT, Step::Next);
-    }
-}
-
-impl World {
-    /// A backup that fails before it begins.
-    pub(crate) fn backup_fails(&mut self, host: &HostName, why: &str) {
-        let id = self.begin(host, "vzdump", None, &Caller::root(), TaskAction::Nothing);
-        self.tell(host.as_str(), format!("a backup failed: {why}"));
-        self.then(id, SHORT, Step::Fail(why.to_owned()));
-    }
-}
-
-fn guest_text(guest: Option<Vmid>) -> String {
-    guest.map(|vmid| vmid.to_string()).unwrap_or_default()
-}
-
-fn task_subject(aim: &TaskAction) -> &[Vmid] {
-    match aim {
-        TaskAction::Backup { left, .. } => left,
-        TaskAction::Nothing
-        | TaskAction::Migrate { .. }
-        | TaskAction::Start
-        | TaskAction::ShutDown { .. }
-        | TaskAction::Stop
-        | TaskAction::Pause
-        | TaskAction::Resume
-        | TaskAction::Hibernate => &[],
+    fn guest_mut(&mut self, vmid: Vmid) -> &mut Guest {
+        self.guests.get_mut(&vmid).expect("the caller has looked the guest up")
     }
 }

@@ -21,7 +21,7 @@ pub struct PoolFile {
     pub scrubbed_days_ago: Option<u16>,
     /// How long its host must be on for a scrub or a resilver.
     pub scan_takes: Span,
-    /// The monthly scrub skips it.
+    /// The monthly scrub skips a degraded pool.
     pub degraded: bool,
 }
 
@@ -86,7 +86,7 @@ struct Timers {
 #[derive(Clone, Debug, Default)]
 pub struct Upkeep {
     pub(crate) pools: Vec<Pool>,
-    /// With its end.
+    /// The certificate, and when it expires.
     pub(crate) certificate: Option<(CertificateFile, Timestamp)>,
     timers: Option<Timers>,
     /// The number of completed scrubs, and of renewals.
@@ -144,7 +144,7 @@ impl Upkeep {
             last_update,
         });
         for pool in &mut self.pools {
-            if pool.finishes_within(step, now) {
+            if pool.advance_scan(step, now) {
                 self.scrubs += u32::from(matches!(pool.scan, Scan::Scrubbed(_)));
                 log.push(format!("finished the scan of its pool {}", pool.file.name));
             }
@@ -159,23 +159,27 @@ impl Upkeep {
         if timers.update <= now {
             timers.update = next_update(now, now, zone);
             timers.last_update = now;
-            log.extend(self.renews(now).then(|| "renewed its certificate".to_owned()));
+            if self.renew_certificate(now) {
+                log.push("renewed its certificate".to_owned());
+            }
         }
         self.timers = Some(timers);
         log
     }
 
-    /// Like PVE 8.4, it does not renew a certificate of its own that has expired.
-    fn renews(&mut self, now: Timestamp) -> bool {
+    /// Renews the certificate if that is due, and returns whether it did. PVE 8.4 does not renew an
+    /// expired certificate from the cluster's CA.
+    fn renew_certificate(&mut self, now: Timestamp) -> bool {
         let Some((file, ends)) = &mut self.certificate else { return false };
         let (days_before, valid_days) = if file.acme { (30, 90) } else { (14, 730) };
-        let renews =
-            *ends <= now + DAY * days_before && (file.acme || now < *ends) && !file.renewal_fails;
-        if renews {
-            *ends = now + DAY * valid_days;
-            self.renewals += 1;
+        let is_due = *ends <= now + DAY * days_before;
+        let can_renew = file.acme || now < *ends;
+        if !is_due || !can_renew || file.renewal_fails {
+            return false;
         }
-        renews
+        *ends = now + DAY * valid_days;
+        self.renewals += 1;
+        true
     }
 }
 
@@ -197,7 +201,8 @@ impl Pool {
         };
     }
 
-    fn finishes_within(&mut self, step: Duration, now: Timestamp) -> bool {
+    /// Lets a running scan go on for `step`, and returns whether that finished it.
+    fn advance_scan(&mut self, step: Duration, now: Timestamp) -> bool {
         let finished = match self.scan {
             Scan::Scrubbing { .. } => Scan::Scrubbed(now),
             Scan::Resilvering { .. } => Scan::Resilvered(now),
@@ -217,15 +222,15 @@ impl Pool {
     /// The `scan` of `zpool status`, as PVE joins its lines.
     pub fn scan_text(&self, zone: &TimeZone) -> Option<String> {
         let date = |at| zone.to_datetime(at).strftime("%a %b %e %H:%M:%S %Y");
-        let figures = "1.2T / 3T scanned, 600G / 3T issued";
+        let progress = "1.2T / 3T scanned, 600G / 3T issued";
         let result = "0B in 02:00:00 with 0 errors";
         Some(match self.scan {
             Scan::Never => return None,
             Scan::Scrubbing { since } => {
-                format!("scrub in progress since {} {figures}", date(since))
+                format!("scrub in progress since {} {progress}", date(since))
             }
             Scan::Resilvering { since } => {
-                format!("resilver in progress since {} {figures}", date(since))
+                format!("resilver in progress since {} {progress}", date(since))
             }
             Scan::Paused { since, at } => {
                 format!("scrub paused since {} scrub started on {}", date(at), date(since))

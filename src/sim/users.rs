@@ -11,9 +11,9 @@ use super::script::{Event, Subject};
 use super::world::{QueuedEvent, World};
 
 /// A user who cannot start a guest tries again after this time.
-const TRIES_AGAIN: Duration = Duration::from_mins(5);
+const RETRY_DELAY: Duration = Duration::from_mins(5);
 /// How far ahead the next use is looked for at once.
-const AHEAD: Duration = Duration::from_hours(24);
+const LOOKAHEAD: Duration = Duration::from_hours(24);
 
 impl World {
     /// The time for which guests were in use or wanted, summed over all of them.
@@ -48,14 +48,15 @@ impl World {
             self.habits.in_use.remove(&vmid);
             return;
         };
-        let near = self.habits.between(vmid, now, now + AHEAD);
-        let edges = near
+        let occurrences = self.habits.between(vmid, now, now + LOOKAHEAD);
+        let edges = occurrences
             .iter()
             .flat_map(|occurrence| [occurrence.from, occurrence.until])
             .filter(|at| *at > now);
-        let mut next = edges.fold(now + AHEAD, Timestamp::min);
+        let mut next = edges.fold(now + LOOKAHEAD, Timestamp::min);
         let present = || {
-            near.iter()
+            occurrences
+                .iter()
                 .filter(|occurrence| occurrence.from <= now)
                 .map(|occurrence| occurrence.habit)
         };
@@ -65,7 +66,7 @@ impl World {
             guest.cpu = present().map(|habit| habit.cpu.0).fold(IDLE_CPU, f64::max);
             guest.network_rate = present().map(|habit| habit.bytes_per_second()).sum();
             // Beside a steady use, bursts make no difference.
-            let begun = near.iter().filter(|occurrence| occurrence.from <= now);
+            let begun = occurrences.iter().filter(|occurrence| occurrence.from <= now);
             let bursts: Option<Vec<_>> = begun
                 .map(|occurrence| Some(occurrence.habit.bursts?.starting(occurrence.from)))
                 .collect();
@@ -77,8 +78,8 @@ impl World {
         } else if routine.on_demand && stopped && wanted {
             Some(Event::StartGuest(vmid))
         } else {
-            let is_done = routine.on_demand && was_wanted && !wanted && !stopped;
-            is_done.then_some(Event::StopGuest(vmid))
+            let has_finished = routine.on_demand && was_wanted && !wanted && !stopped;
+            has_finished.then_some(Event::StopGuest(vmid))
         };
         if wanted {
             self.habits.in_use.insert(vmid);
@@ -86,25 +87,25 @@ impl World {
             self.habits.in_use.remove(&vmid);
         }
         if let Some(action) = action {
-            next = if wanted { next.min(now + TRIES_AGAIN) } else { next };
+            next = if wanted { next.min(now + RETRY_DELAY) } else { next };
             self.apply_event(&action);
         }
         self.follow_rhythm(vmid);
-        self.at(next, QueuedEvent::Habits(vmid));
+        self.queue_at(next, QueuedEvent::Habits(vmid));
     }
 
     /// Counts the time from now until `until`, in which nothing changes.
     pub(crate) fn count_use(&mut self, until: Timestamp, passed: Duration) {
         let from = self.now;
         let habits = &mut self.habits;
-        for guest in &habits.in_use {
+        for vmid in &habits.in_use {
             habits.time_in_use += passed;
-            if self.guests.get(guest).is_none_or(|there| there.run == GuestRunState::Running) {
+            if self.guests.get(vmid).is_none_or(|guest| guest.run == GuestRunState::Running) {
                 continue;
             }
-            match habits.missed.iter_mut().rfind(|last| last.guest == *guest) {
+            match habits.missed.iter_mut().rfind(|last| last.guest == *vmid) {
                 Some(last) if last.until == from => last.until = until,
-                Some(_) | None => habits.missed.push(MissedUse { guest: *guest, from, until }),
+                Some(_) | None => habits.missed.push(MissedUse { guest: *vmid, from, until }),
             }
         }
     }

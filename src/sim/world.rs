@@ -32,8 +32,8 @@ use super::tally::{LoggedEvent, SafetyRule, Tally};
 use super::task::{Step, Task, TaskId};
 use super::upkeep::Upkeep;
 
-/// PVE keeps a broadcast figure for five minutes (`status.c`).
-pub(crate) const FIGURES_KEPT: Duration = Duration::from_secs(300);
+/// PVE keeps a broadcast value for five minutes (`status.c`).
+pub(crate) const REPORTS_KEPT: Duration = Duration::from_secs(300);
 
 /// A simulated cluster shared between servers, a clock and a test.
 pub type SharedWorld = Arc<Mutex<World>>;
@@ -46,6 +46,7 @@ pub struct World {
     pub(crate) now: Timestamp,
     /// A counter that orders events of one instant and makes secrets and digests differ.
     pub(crate) sequence: u64,
+    /// All future events, by their time and their `sequence` number.
     pub(crate) due: BTreeMap<(Timestamp, u64), QueuedEvent>,
     pub(crate) hardware: Box<dyn Hardware>,
     pub(crate) hosts: BTreeMap<HostName, Host>,
@@ -55,6 +56,7 @@ pub struct World {
     pub(crate) storages: BTreeMap<String, Storage>,
     pub(crate) tasks: BTreeMap<TaskId, Task>,
     pub(crate) tokens: BTreeMap<String, Token>,
+    /// The QDevice.
     pub(crate) device: Option<DeviceFile>,
     pub(crate) wait_for_all: bool,
     pub(crate) two_node: bool,
@@ -78,7 +80,7 @@ pub struct World {
     pub(crate) ceph_needed: bool,
     pub(crate) answer_faults: Vec<AnswerFault>,
     pub(crate) task_faults: Vec<TaskFault>,
-    /// Until the second instant, the task lists show the state of the first.
+    /// From when and until when the cluster's task list stands still.
     pub(crate) tasks_frozen: Option<(Timestamp, Timestamp)>,
     pub(crate) wall: WallClockError,
     pub(crate) tally: Tally,
@@ -94,7 +96,7 @@ pub struct World {
     /// that.
     pub(crate) last_crash: Option<Timestamp>,
     /// Network cards for which wake-up packets were sent, until a caller takes the list.
-    pub(crate) heard: Vec<Mac>,
+    pub(crate) woken_macs: Vec<Mac>,
     /// The certificate of the cluster's CA in PEM, if the cluster is served on sockets.
     pub(crate) authority: Option<String>,
     /// Called after time has passed; the server then opens and closes its ports.
@@ -106,7 +108,9 @@ type Watcher = Arc<dyn Fn(&World) + Send + Sync>;
 /// An event in the queue.
 #[derive(Clone, Debug)]
 pub(crate) enum QueuedEvent {
+    /// A step of a host, which is dropped unless the host is still in the boot with this number.
     Host(HostName, u64, PowerStep),
+    /// The same for a machine beside the cluster.
     Machine(HostName, u64, MachineStage),
     Task(TaskId, Step),
     Script(Box<Event>),
@@ -114,7 +118,8 @@ pub(crate) enum QueuedEvent {
     HaRound(Vmid),
     /// The HA manager fences a host for its stopped guests.
     HaFence(HostName),
-    /// A guest that a move left stopped should have been taken care of; when that move began.
+    /// The deadline for rescuing a guest that a migration left stopped, with the start of that
+    /// migration.
     Stranded(Vmid, Timestamp),
     /// The use of a guest begins or ends.
     Habits(Vmid),
@@ -154,6 +159,19 @@ pub(crate) struct Stranding {
     pub last_news: Option<Timestamp>,
 }
 
+/// The membership and votes of a world file's cluster, with all hosts off.
+fn computed_quorum(file: &WorldFile, hosts: &BTreeMap<HostName, Host>) -> ComputedQuorum {
+    let votes: Vec<(HostName, u32, u32)> =
+        hosts.values().map(|host| (host.name.clone(), host.number, host.votes)).collect();
+    let device = file.qdevice.as_ref().map(|device| QDeviceConfig {
+        ffsplit: device.algorithm == DeviceKind::Ffsplit,
+        votes: device.votes,
+        server_alive: true,
+    });
+    ComputedQuorum::new(&votes, device, file.wait_for_all, file.config_version)
+        .with_two_node(file.two_node)
+}
+
 impl World {
     /// Reads a world file (see [`crate`]). The error is one sentence that includes the
     /// place.
@@ -188,15 +206,7 @@ impl World {
             .zip(1..)
             .map(|(host, number)| (host.name.clone(), Host::new(host, number)))
             .collect();
-        let votes: Vec<(HostName, u32, u32)> =
-            hosts.values().map(|host| (host.name.clone(), host.number, host.votes)).collect();
-        let device = file.qdevice.as_ref().map(|device| QDeviceConfig {
-            ffsplit: device.algorithm == DeviceKind::Ffsplit,
-            votes: device.votes,
-            server_alive: true,
-        });
-        let hardware = ComputedQuorum::new(&votes, device, file.wait_for_all, file.config_version)
-            .with_two_node(file.two_node);
+        let hardware = computed_quorum(&file, &hosts);
         let storage =
             |file: &StorageFile| (file.name.clone(), Storage { file: file.clone(), active: true });
         let history = Duration::from_hours(24 * u64::from(file.history_days));
@@ -240,13 +250,13 @@ impl World {
             story: Vec::new(),
             applied: Vec::new(),
             changes: 0,
-            heard: Vec::new(),
+            woken_macs: Vec::new(),
             last_crash: None,
             authority: None,
             watcher: None,
         };
         for guest in &file.guests {
-            world.put_guest(guest);
+            world.add_guest(guest);
         }
         for host in &file.hosts {
             world.set_running(host);
@@ -259,7 +269,7 @@ impl World {
     fn set_running(&mut self, file: &HostFile) {
         self.host_mut(&file.name).upkeep = Upkeep::new(&file.pools, file.certificate, self.now);
         match file.state {
-            Power::On => self.has_been_up(&file.name),
+            Power::On => self.set_long_running(&file.name),
             Power::Off => {
                 for guest in self.guests.values_mut().filter(|guest| guest.host == file.name) {
                     guest.run = GuestRunState::Stopped;
@@ -272,7 +282,7 @@ impl World {
     pub fn add_script(&mut self, script: Vec<Scripted>) {
         for line in script {
             let at = line.at(self.start).max(self.now);
-            self.at(at, QueuedEvent::Script(Box::new(line.event)));
+            self.queue_at(at, QueuedEvent::Script(Box::new(line.event)));
         }
     }
 
@@ -373,16 +383,16 @@ impl World {
     /// Carries out all events up to and including `to`; does nothing if `to` is in the past.
     pub fn advance_to(&mut self, to: Timestamp) {
         while let Some(next) = self.next_event_at().filter(|next| *next <= to) {
-            self.pass(next);
+            self.move_time_to(next);
             if self.hardware.next_change_at().is_some_and(|at| at <= next) {
                 self.hardware.advance_to(next);
                 self.changes += 1;
                 self.membership_changed();
             } else if let Some((_, due)) = self.due.pop_first() {
-                self.happen(due);
+                self.carry_out(due);
             }
         }
-        self.pass(to);
+        self.move_time_to(to);
         if let Some(watcher) = self.watcher.clone() {
             watcher(self);
         }
@@ -405,7 +415,7 @@ impl World {
 
     /// Network cards for which wake-up packets were sent since the last call.
     pub fn take_woken_macs(&mut self) -> Vec<Mac> {
-        std::mem::take(&mut self.heard)
+        std::mem::take(&mut self.woken_macs)
     }
 
     /// While this number stays the same, only time has passed.
@@ -413,9 +423,12 @@ impl World {
         self.changes
     }
 
-    fn happen(&mut self, due: QueuedEvent) {
-        self.changes += u64::from(!matches!(due, QueuedEvent::Host(_, _, PowerStep::Report)));
-        let others = matches!(
+    fn carry_out(&mut self, due: QueuedEvent) {
+        if !matches!(due, QueuedEvent::Host(_, _, PowerStep::Report)) {
+            self.changes += 1;
+        }
+        // What people and other programs do may justify new requests.
+        let is_from_outside = matches!(
             due,
             QueuedEvent::Script(_)
                 | QueuedEvent::Habits(_)
@@ -442,14 +455,14 @@ impl World {
             QueuedEvent::Ends(task) => self.end_if_running(task),
             QueuedEvent::Backup(job) => self.run_backup(job),
         }
-        if others {
+        if is_from_outside {
             self.flapping.new_reason();
             self.circles.outside_reason(self.now);
         }
     }
 
     /// Advances the time and updates the counts that depend on it.
-    fn pass(&mut self, to: Timestamp) {
+    fn move_time_to(&mut self, to: Timestamp) {
         // Many things happen at the same instant.
         let passed = Duration::try_from(to.duration_since(self.now)).unwrap_or_default();
         if passed.is_zero() {
@@ -486,20 +499,20 @@ impl World {
             let host = self.host_mut(&name);
             if host.had_quorum && !quorate && host.phase.in_cluster() && !host.missed_quorum {
                 host.missed_quorum = true;
-                self.tell(name.as_str(), "lost quorum");
+                self.log_event(name.as_str(), "lost quorum");
                 self.flapping.new_reason();
             } else if quorate {
                 let returned = std::mem::take(&mut host.missed_quorum);
                 host.had_quorum = true;
                 if returned {
-                    self.tell(name.as_str(), "has quorum again");
+                    self.log_event(name.as_str(), "has quorum again");
                     self.flapping.new_reason();
                 }
             }
         }
     }
 
-    /// Whether the one host shows no cluster.
+    /// Whether the world is a single host that shows no cluster.
     pub fn is_standalone(&self) -> bool {
         self.standalone
     }
@@ -536,24 +549,24 @@ impl World {
         self.hosts.get_mut(name).expect("names of hosts are checked when the world is read")
     }
 
-    pub(crate) fn at(&mut self, at: Timestamp, due: QueuedEvent) {
+    pub(crate) fn queue_at(&mut self, at: Timestamp, due: QueuedEvent) {
         self.sequence += 1;
         self.due.insert((at, self.sequence), due);
     }
 
-    pub(crate) fn after(&mut self, after: Duration, due: QueuedEvent) {
-        self.at(self.now + after, due);
+    pub(crate) fn queue_after(&mut self, after: Duration, due: QueuedEvent) {
+        self.queue_at(self.now + after, due);
     }
 
-    pub(crate) fn tell(&mut self, who: impl Into<String>, what: impl Into<String>) {
-        let happening = LoggedEvent { at: self.now, who: who.into(), what: what.into() };
-        self.story.push(happening);
+    pub(crate) fn log_event(&mut self, who: impl Into<String>, what: impl Into<String>) {
+        let event = LoggedEvent { at: self.now, who: who.into(), what: what.into() };
+        self.story.push(event);
     }
 
     /// Counts a broken safety rule and logs it.
-    pub fn broken(&mut self, promise: SafetyRule, what: String) {
-        *self.tally.broken.entry(promise).or_default() += 1;
-        self.tell("promise", format!("broken: {what}"));
+    pub fn broken(&mut self, rule: SafetyRule, what: String) {
+        *self.tally.broken.entry(rule).or_default() += 1;
+        self.log_event("promise", format!("broken: {what}"));
         self.tally.promises_broken.push(format!("{}: {what}", self.now));
     }
 
@@ -566,13 +579,14 @@ impl World {
         self.explains_circles();
     }
 
-    /// Something goes on that explains a host's next power-off or wake, although it is no reason to
-    /// repeat a request for a guest at once: a test wake, a window ahead, a try after a failure.
+    /// Reports a cause for a host's next power-off or wake that does not justify repeating a
+    /// request for a guest at once: a test wake, a window ahead, a try after a failure.
     pub fn explains_circles(&mut self) {
         self.circles.outside_reason(self.now);
     }
 
-    /// A circle can be told from a schedule only if a caller reports commands and windows.
+    /// Counts a finding of [`Circles`] as a broken rule, but only if a caller reports commands and
+    /// windows: without them, an ordinary schedule looks like a circle.
     pub(crate) fn count_circle(&mut self, circle: Option<String>) {
         if self.flapping.informed
             && let Some(circle) = circle
@@ -581,8 +595,8 @@ impl World {
         }
     }
 
-    /// Compares a request for a guest with the earlier ones.
-    pub(crate) fn count_act(&mut self, guest: Vmid, act: GuestAction) {
+    /// Counts a broken rule if a request for a guest repeats earlier ones without a new reason.
+    pub(crate) fn count_request(&mut self, guest: Vmid, act: GuestAction) {
         self.stranding.untried.remove(&guest);
         let circle = self.circles.requested(self.now, guest, &act);
         if let Some(flaps) = self.flapping.count(self.now, guest, act) {
@@ -592,8 +606,9 @@ impl World {
         }
     }
 
-    pub(crate) fn count_fault(&mut self, what: String) {
-        self.tell("bad luck", what);
+    /// Counts and logs harm that no caller could foresee, which breaks no safety rule.
+    pub(crate) fn count_bad_luck(&mut self, what: String) {
+        self.log_event("bad luck", what);
         self.tally.bad_luck += 1;
     }
 
@@ -603,15 +618,12 @@ impl World {
 
     /// Whether `storage` can be used on `host` now.
     pub(crate) fn storage_active(&self, storage: &Storage, host: &HostName) -> bool {
-        let there = storage.file.hosts.as_ref().is_none_or(|hosts| hosts.contains(host));
-        let served = storage
-            .file
-            .served_by
-            .as_ref()
-            .is_none_or(|server| self.phase(server).is_some_and(Phase::in_cluster));
-        let served =
-            served && storage.file.served_by_guest.is_none_or(|guest| self.is_serving(guest));
-        there && storage.active && !storage.file.disabled && served
+        let file = &storage.file;
+        let is_on_host = file.hosts.as_ref().is_none_or(|hosts| hosts.contains(host));
+        let is_up = |server: &HostName| self.phase(server).is_some_and(Phase::in_cluster);
+        let is_served = file.served_by.as_ref().is_none_or(is_up)
+            && file.served_by_guest.is_none_or(|guest| self.is_serving(guest));
+        is_on_host && storage.active && !file.disabled && is_served
     }
 }
 

@@ -1,8 +1,8 @@
 //! The simulated cluster that is closest to an observed one, for bundles and for `spot advise`.
 //!
 //! It has the hosts with their votes, processors and bridges, the storages, the backup jobs, and of
-//! each guest what decides whether it can move. Every name passes the maker's [`Names`], and other
-//! texts are taken only in forms that cannot hold a secret.
+//! each guest what decides whether it can move. Every name goes through the caller's [`Names`],
+//! which can replace it, and other texts are taken only in forms that cannot hold a secret.
 
 mod guests;
 mod names;
@@ -16,8 +16,8 @@ use serde_json::{Value, json};
 use spot_model::calendar_event::CalendarEvent;
 use spot_model::processor::CpuVendor;
 use spot_model::{
-    BackupJob, BackupSelection, CpuModel, HostName, Observation, PowerDeviceKind, Question, Tier,
-    USUAL_ARCHITECTURE, Vmid,
+    BackupJob, BackupSelection, CpuModel, HostName, Observation, ObservedHost, PowerDeviceKind,
+    Question, Tier, USUAL_ARCHITECTURE, Vmid,
 };
 use spot_planner::ledger::Ledger;
 use spot_policy::{Policy, Serves};
@@ -51,54 +51,100 @@ pub fn questions(seen: &Observation) -> Vec<Question> {
 }
 
 /// The copy, in the format of a world file.
-pub fn world(found: &Original<'_>, names: &mut Names<'_>) -> Value {
-    let Original { seen, ledger, policy, .. } = *found;
-    let mut hosts = Vec::new();
-    for (name, look) in seen.hosts.iter().filter(|(_, look)| look.listed) {
-        let settings = policy.and_then(|policy| policy.host(name));
-        let mut host = json!({
-            "name": names(NameKind::Host, name.as_str()),
-            "votes": found.votes.get(name).copied().unwrap_or(1),
-            "state": if look.member == Some(true) { "on" } else { "off" },
-            "always_on": settings.is_some_and(|settings| settings.tier == Tier::Low),
-        });
-        if look.node != name.as_str() {
-            host["node"] = names(NameKind::Node, &look.node).into();
-        }
-        if let Some(version) = found.versions.get(name).filter(|text| is_version(text)) {
-            host["version"] = version.as_str().into();
-        }
-        // Its boot and shutdown take as long as the longest measured ones.
-        let record = ledger.host(name);
-        if let Some(seconds) = record.boot_seconds().and_then(|seconds| u32::try_from(seconds).ok())
-        {
-            host["boot_seconds"] = seconds.max(LEAST_BOOT_SECONDS).into();
-        }
-        let slowest =
-            record.shutdowns.iter().max().and_then(|seconds| u32::try_from(*seconds).ok());
-        if let Some(seconds) = slowest {
-            host["shutdown_seconds"] = seconds.max(LEAST_SHUTDOWN_SECONDS).into();
-        }
-        if let Some(mac) = settings.and_then(|settings| settings.macs.first()) {
-            host["mac"] = names(NameKind::Mac, &mac.to_string()).into();
-        }
-        if let Some(memory) = look.memory {
-            host["memory_gib"] = (memory.total_bytes >> 30).max(1).into();
-        }
-        if let Some(cpu) = look.cpu {
-            host["cores"] = cpu.cores.max(1).into();
-        }
-        let reported =
-            seen.readiness(name, None).and_then(|(_, readiness)| readiness.processor.as_ref());
-        if let Some(model) = reported.or(record.processor.as_ref()) {
-            host["processor"] = processor(model, names);
-        }
-        add_equipment(&mut host, found, name, names);
-        hosts.push(host);
+pub fn world(original: &Original<'_>, names: &mut Names<'_>) -> Value {
+    let Original { seen, ledger, policy, .. } = *original;
+    let listed_hosts = seen.hosts.iter().filter(|(_, observed)| observed.listed);
+    let hosts: Vec<Value> =
+        listed_hosts.map(|(name, observed)| host(original, name, observed, names)).collect();
+    let storages = storages(original, names);
+    let guests = seen.guests.iter().filter(|(_, observed)| is_listed(seen, &observed.host));
+    let guests: Vec<Value> = guests
+        .map(|(vmid, observed)| guests::guest(seen, ledger, *vmid, observed, names))
+        .collect();
+    let jobs = original.backups.iter();
+    let backups: Vec<Value> = jobs.map(|job| backup(original, job, names)).collect();
+    let mut world = json!({
+        "start": original.at,
+        "hosts": hosts,
+        "storages": storages,
+        "guests": guests,
+        "backups": backups,
+    });
+    if let Some(policy) = policy {
+        add_machines_and_ways(&mut world, original, policy, names);
     }
-    let listed = |host: &HostName| seen.hosts.get(host).is_some_and(|look| look.listed);
+    if let votes @ 1.. = original.device_votes {
+        // The algorithm follows from the votes: PVE chooses ffsplit, which has one vote, for an
+        // even number of hosts, and lms for an odd one.
+        let even = seen.hosts.values().filter(|observed| observed.listed).count().is_multiple_of(2);
+        let algorithm = if even && votes == 1 { "ffsplit" } else { "lms" };
+        world["qdevice"] = json!({ "algorithm": algorithm, "votes": votes });
+    }
+    if seen.standalone.is_some() {
+        world["standalone"] = true.into();
+    }
+    if let Some(version) = seen.config_version {
+        world["config_version"] = version.into();
+    }
+    world
+}
+
+fn is_listed(seen: &Observation, host: &HostName) -> bool {
+    seen.hosts.get(host).is_some_and(|observed| observed.listed)
+}
+
+fn host(
+    original: &Original<'_>,
+    name: &HostName,
+    observed: &ObservedHost,
+    names: &mut Names<'_>,
+) -> Value {
+    let Original { seen, ledger, policy, .. } = *original;
+    let settings = policy.and_then(|policy| policy.host(name));
+    let mut host = json!({
+        "name": names(NameKind::Host, name.as_str()),
+        "votes": original.votes.get(name).copied().unwrap_or(1),
+        "state": if observed.member == Some(true) { "on" } else { "off" },
+        "always_on": settings.is_some_and(|settings| settings.tier == Tier::Low),
+    });
+    if observed.node != name.as_str() {
+        host["node"] = names(NameKind::Node, &observed.node).into();
+    }
+    if let Some(version) = original.versions.get(name).filter(|text| is_version(text)) {
+        host["version"] = version.as_str().into();
+    }
+    // The host's boot and shutdown take as long as the longest measured ones.
+    let record = ledger.host(name);
+    if let Some(seconds) = record.boot_seconds().and_then(|seconds| u32::try_from(seconds).ok()) {
+        host["boot_seconds"] = seconds.max(LEAST_BOOT_SECONDS).into();
+    }
+    let slowest = record.shutdowns.iter().max().and_then(|seconds| u32::try_from(*seconds).ok());
+    if let Some(seconds) = slowest {
+        host["shutdown_seconds"] = seconds.max(LEAST_SHUTDOWN_SECONDS).into();
+    }
+    if let Some(mac) = settings.and_then(|settings| settings.macs.first()) {
+        host["mac"] = names(NameKind::Mac, &mac.to_string()).into();
+    }
+    if let Some(memory) = observed.memory {
+        host["memory_gib"] = (memory.total_bytes >> 30).max(1).into();
+    }
+    if let Some(cpu) = observed.cpu {
+        host["cores"] = cpu.cores.max(1).into();
+    }
+    let reported =
+        seen.readiness(name, None).and_then(|(_, readiness)| readiness.processor.as_ref());
+    if let Some(model) = reported.or(record.processor.as_ref()) {
+        host["processor"] = processor(model, names);
+    }
+    add_equipment(&mut host, original, name, names);
+    host
+}
+
+/// PVE lists a storage once for each host; the copy has it once, with a list of those hosts.
+fn storages(original: &Original<'_>, names: &mut Names<'_>) -> Vec<Value> {
+    let Original { seen, policy, .. } = *original;
     let mut storages: BTreeMap<&str, Value> = BTreeMap::new();
-    for storage in seen.storages.iter().filter(|storage| listed(&storage.host)) {
+    for storage in seen.storages.iter().filter(|storage| is_listed(seen, &storage.host)) {
         let host = names(NameKind::Host, storage.host.as_str());
         let name = names(NameKind::Storage, &storage.name);
         let kind = storage.kind.clone().filter(|kind| is_word(kind));
@@ -116,43 +162,20 @@ pub fn world(found: &Original<'_>, names: &mut Names<'_>) -> Value {
             hosts.push(host.into());
         }
     }
-    let guests = seen.guests.iter().filter(|(_, look)| listed(&look.host));
-    let guests: Vec<Value> =
-        guests.map(|(vmid, look)| guests::guest(seen, ledger, (*vmid, look), names)).collect();
-    let jobs = found.backups.iter();
-    let backups: Vec<Value> = jobs.map(|job| backup(found, job, names)).collect();
-    let mut world = json!({
-        "start": found.at,
-        "hosts": hosts,
-        "storages": storages.into_values().collect::<Vec<_>>(),
-        "guests": guests,
-        "backups": backups,
-    });
-    if let Some(policy) = policy {
-        add_beside(&mut world, found, policy, names);
-    }
-    if let votes @ 1.. = found.device_votes {
-        // The algorithm follows from the votes: PVE chooses ffsplit, which has one vote, for an
-        // even number of hosts, and lms for an odd one.
-        let even = seen.hosts.values().filter(|look| look.listed).count().is_multiple_of(2);
-        let algorithm = if even && votes == 1 { "ffsplit" } else { "lms" };
-        world["qdevice"] = json!({ "algorithm": algorithm, "votes": votes });
-    }
-    if seen.standalone.is_some() {
-        world["standalone"] = true.into();
-    }
-    if let Some(version) = seen.config_version {
-        world["config_version"] = version.into();
-    }
-    world
+    storages.into_values().collect()
 }
 
-/// A host whose bridges were never read gets all that guests use, because what is not known stands
-/// against no move.
-fn add_equipment(host: &mut Value, found: &Original<'_>, name: &HostName, names: &mut Names<'_>) {
-    let Original { seen, ledger, .. } = *found;
-    let observed = seen.equipment.get(name).map(|read| read.equipment.clone()).unwrap_or_default();
-    let mut equipment = ledger.host(name).equipment.updated_by(&observed);
+/// Adds the bridges and the architecture of a host. If its bridges were never read, it gets all
+/// that guests use: a bridge that is merely unknown must not prevent a migration.
+fn add_equipment(
+    host: &mut Value,
+    original: &Original<'_>,
+    name: &HostName,
+    names: &mut Names<'_>,
+) {
+    let Original { seen, ledger, .. } = *original;
+    let read_now = seen.equipment.get(name).map(|read| read.equipment.clone()).unwrap_or_default();
+    let mut equipment = ledger.host(name).equipment.updated_by(&read_now);
     if equipment.bridges.is_empty() {
         let facts = seen.guests.keys().filter_map(|vmid| seen.guest_facts(*vmid));
         equipment.bridges.extend(facts.flat_map(|facts| facts.bridges.iter().cloned()));
@@ -168,8 +191,13 @@ fn add_equipment(host: &mut Value, found: &Original<'_>, name: &HostName, names:
 }
 
 /// Adds the machines as the journal last saw them, and a BMC or a plug for each way.
-fn add_beside(world: &mut Value, found: &Original<'_>, policy: &Policy, names: &mut Names<'_>) {
-    let Original { seen, ledger, .. } = *found;
+fn add_machines_and_ways(
+    world: &mut Value,
+    original: &Original<'_>,
+    policy: &Policy,
+    names: &mut Names<'_>,
+) {
+    let Original { seen, ledger, .. } = *original;
     for (name, machine) in &seen.machines {
         let mac = policy.host(name).and_then(|settings| settings.macs.first());
         let machine = json!({
@@ -204,7 +232,7 @@ fn add_beside(world: &mut Value, found: &Original<'_>, policy: &Policy, names: &
 
 /// A backup job as PVE lists it. If the simulated cluster does not support its schedule, the job is
 /// due once, at its real next run.
-fn backup(found: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Value {
+fn backup(original: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Value {
     let mut entry =
         json!({ "id": names(NameKind::Backup, &job.id), "enabled": u8::from(job.enabled) });
     match job.next_run {
@@ -224,7 +252,8 @@ fn backup(found: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Value
         entry["script"] = "/usr/local/bin/hook".into();
     }
     if let Some(host) = &job.node {
-        let node = found.seen.hosts.get(host).map_or(host.as_str(), |look| look.node.as_str());
+        let node =
+            original.seen.hosts.get(host).map_or(host.as_str(), |observed| observed.node.as_str());
         let kind = if node == host.as_str() { NameKind::Host } else { NameKind::Node };
         entry["node"] = names(kind, node).into();
     }

@@ -120,8 +120,8 @@ pub struct Expectation {
     /// Equal to `from` for an expectation about one moment.
     pub until: Duration,
     pub states: Vec<ExpectedState>,
-    /// For each of these, the status or a notice must show the owner that something is blocked or
-    /// wrong.
+    /// For each of these hosts and guests, the status or a notice must show the owner that
+    /// something is blocked or wrong.
     pub told: Vec<Subject>,
     /// The codes of blocks or unusual reasons that the status must show for each subject in `of`.
     pub shown_codes: Vec<String>,
@@ -141,11 +141,26 @@ pub struct Expectation {
     /// Exactly these hooks begin in that time, in this order.
     pub hooks: Option<Vec<String>>,
     pub at_most: Vec<(CountedEvent, u64)>,
-    /// Only these are counted; all, if empty.
+    /// The hosts and guests that `shown_codes`, `warned` and `at_most` are about; all, if empty.
     pub of: BTreeSet<Subject>,
 }
 
 impl Expectation {
+    /// Whether nothing is expected, so that the item cannot fail.
+    pub(super) fn is_empty(&self) -> bool {
+        self.states.is_empty()
+            && self.told.is_empty()
+            && self.shown_codes.is_empty()
+            && self.at_most.is_empty()
+            && self.hooks.is_none()
+            && self.backed_up.is_empty()
+            && self.on_for.is_empty()
+            && self.warned.is_empty()
+            && self.warned_of.is_empty()
+            && self.over.is_empty()
+            && self.not_over.is_empty()
+    }
+
     /// The period in which backups, hours and warnings count. For one moment, it is the whole story
     /// until then.
     pub fn period(&self) -> RangeInclusive<Duration> {

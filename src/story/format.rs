@@ -42,20 +42,21 @@ const SHAPES: [(&str, &str); 5] = [
 ];
 
 const KEYS: &[&str] = &["home", "policy", "settings", "begins", "events", "ends", "expect"];
-/// The parts of a world file that a story may change; list items are matched by the second word.
-const OF_THE_WORLD: &[(&str, &str)] = &[
-    ("hosts", "name"),
-    ("machines", "name"),
-    ("guests", "vmid"),
-    ("storages", "name"),
-    ("backups", "id"),
-    ("qdevice", ""),
-    ("unseen_nodes", ""),
-    ("tokens", "id"),
-    ("shutdown_policy", ""),
-    ("noout", ""),
-    ("wait_for_all", ""),
-    ("link_megabytes_per_second", ""),
+/// The parts of a world file that a story may change, each with the key by which the items of its
+/// list are matched, if they have one.
+const WORLD_KEYS: &[(&str, Option<&str>)] = &[
+    ("hosts", Some("name")),
+    ("machines", Some("name")),
+    ("guests", Some("vmid")),
+    ("storages", Some("name")),
+    ("backups", Some("id")),
+    ("qdevice", None),
+    ("unseen_nodes", None),
+    ("tokens", Some("id")),
+    ("shutdown_policy", None),
+    ("noout", None),
+    ("wait_for_all", None),
+    ("link_megabytes_per_second", None),
 ];
 
 /// A story that was read and can be played any number of times.
@@ -68,9 +69,9 @@ pub struct Story {
     pub lasts: Duration,
     pub expects: Vec<Expectation>,
     world: Value,
-    home_event: Vec<Scripted>,
+    script: Vec<Scripted>,
     policy: PolicyUpdate,
-    happens: Vec<(Duration, ScenarioEvent)>,
+    events: Vec<(Duration, ScenarioEvent)>,
     mode: Mode,
     here: Here,
     doors: BTreeMap<String, Door>,
@@ -125,7 +126,7 @@ impl Story {
                 ..OwnAddress::default()
             });
         }
-        for (_, event) in &mut self.happens {
+        for (_, event) in &mut self.events {
             if let ScenarioEvent::Call(door, caller) | ScenarioEvent::Mount(door, caller) = event {
                 *caller = self.doors[door].caller(caller.client);
             }
@@ -134,26 +135,26 @@ impl Story {
 
     /// What happens in the home itself.
     pub(super) fn home_events(&self) -> impl Iterator<Item = &spot_sim::Event> {
-        self.home_event.iter().map(|scripted| &scripted.event)
+        self.script.iter().map(|scripted| &scripted.event)
     }
 
     /// The home at the start of the story.
     pub fn home(&self) -> Scenario {
         let mut world = World::read(&self.world.to_string()).expect("it was read before");
-        world.add_script(self.home_event.clone());
-        let standing = |policy: &Policy| {
+        world.add_script(self.script.clone());
+        let initial_entries = |policy: &Policy| {
             let bundled = self.bundled.as_ref();
-            let standing =
+            let initial_entries =
                 bundled.map(|bundled| (bundled.initial_entries)(policy, self.times.begins));
-            let mut standing = standing.unwrap_or_default();
-            standing.extend(guest_nics(&world, policy));
-            standing
+            let mut initial_entries = initial_entries.unwrap_or_default();
+            initial_entries.extend(guest_nics(&world, policy));
+            initial_entries
         };
         Scenario {
             name: self.name.clone(),
             initial_entries: match &self.policy {
                 PolicyUpdate::Valid { policy, .. } | PolicyUpdate::Remembered { policy, .. } => {
-                    standing(policy)
+                    initial_entries(policy)
                 }
                 PolicyUpdate::Refused { .. } => Vec::new(),
             },
@@ -164,7 +165,7 @@ impl Story {
             doors: self.doors.clone(),
             signals: self.signals.clone(),
             lasts: self.lasts,
-            events: self.happens.clone(),
+            events: self.events.clone(),
             truth: None,
         }
     }
@@ -174,21 +175,22 @@ impl Story {
 #[derive(Default)]
 struct StoryDraft {
     world: Value,
-    /// The names in the cluster.
+    /// The names of the cluster's hosts.
     hosts: BTreeSet<String>,
-    /// The machines beside it.
+    /// The names of the machines beside the cluster.
     machines: BTreeSet<String>,
-    /// The names in the story's policy.
+    /// The host names in the story's policies.
     named: BTreeSet<String>,
     guests: BTreeSet<Vmid>,
     doors: BTreeMap<String, Door>,
     signals: BTreeMap<String, Option<SignalValues>>,
     hooks: BTreeSet<String>,
-    /// The current policy, as text.
+    /// The current policy, as JSON.
     policy: Map<String, Value>,
+    /// How many policies have been read, which numbers their names.
     policies: usize,
-    home_event: Vec<Scripted>,
-    happens: Vec<(Duration, ScenarioEvent)>,
+    script: Vec<Scripted>,
+    events: Vec<(Duration, ScenarioEvent)>,
 }
 
 impl StoryDraft {
@@ -199,7 +201,7 @@ impl StoryDraft {
         bundles: BundleLoader<'_>,
     ) -> Option<Story> {
         let mut known = KEYS.to_vec();
-        known.extend(OF_THE_WORLD.iter().map(|(key, _)| key));
+        known.extend(WORLD_KEYS.iter().map(|(key, _)| key));
         let fields = reader.fields(at, &known)?;
         let bundled = self.home(reader, &fields, bundles)?;
         let policy = self.first_policy(reader, &fields, bundled.as_ref())?;
@@ -223,13 +225,13 @@ impl StoryDraft {
                 self.event(reader, &event, &times, lasts);
             }
         }
-        self.happens.sort_by_key(|(at, _)| *at);
+        self.events.sort_by_key(|(at, _)| *at);
         let help = "write what must hold, such as `- { at: \"Mon 20:00\", off: [host2] }`";
         let expects = fields.need(reader, "expect", help)?;
         let expects = reader.list(&expects, help)?;
         let expects =
             expects.iter().filter_map(|at| self.expectation(reader, at, &times, lasts)).collect();
-        let StoryDraft { world, doors, signals, home_event, happens, .. } = self;
+        let StoryDraft { world, doors, signals, script, events, .. } = self;
         let story = Story {
             name: String::new(),
             head: Vec::new(),
@@ -237,9 +239,9 @@ impl StoryDraft {
             lasts,
             expects,
             world,
-            home_event,
+            script,
             policy,
-            happens,
+            events,
             mode,
             here,
             doors,
@@ -249,6 +251,8 @@ impl StoryDraft {
         Some(story)
     }
 
+    /// Reads `home`, and merges the story's changes into its world. Returns `None` after an error,
+    /// and `Some(None)` for a home that is a shape and no bundle.
     fn home(
         &mut self,
         reader: &mut Reader<'_>,
@@ -276,12 +280,12 @@ impl StoryDraft {
                 }
             },
         };
-        for (key, by) in OF_THE_WORLD {
+        for (key, by) in WORLD_KEYS {
             if let Some(at) = fields.get(reader, key) {
-                merge(&mut self.world[*key], plain(at.node), by);
+                merge(&mut self.world[*key], to_json(at.node), *by);
             }
         }
-        let settings = fields.given("settings").map(|at| plain(at.node));
+        let settings = fields.given("settings").map(|at| to_json(at.node));
         if let Some(ways) = settings.as_ref().and_then(|settings| settings.get("ways")) {
             self.world["ways"] = ways.clone();
         }
@@ -299,11 +303,11 @@ impl StoryDraft {
                 Some(())
             }
             Err(why) => {
-                let speaks = OF_THE_WORLD
+                let named_in_error = WORLD_KEYS
                     .iter()
                     .find(|(key, _)| why.contains(&format!("`{key}")) && fields.has(key));
                 let other = if why.contains("`ways") { "settings" } else { "home" };
-                let key = speaks.map_or(other, |(key, _)| key);
+                let key = named_in_error.map_or(other, |(key, _)| key);
                 let place = fields.get(reader, key).map_or_else(|| fields.place(), |at| at.place());
                 let help = "docs/stories.md names every key of a home";
                 reader.error(&place, why, help);
@@ -330,7 +334,7 @@ fn moment(
 }
 
 /// Converts a value to JSON; plain words are read as YAML 1.2 defines them.
-fn plain(node: &Node) -> Value {
+fn to_json(node: &Node) -> Value {
     match &node.value {
         yaml::Value::Scalar { .. } if node.is_nothing() => Value::Null,
         yaml::Value::Scalar { text, plain: true } => match text.as_str() {
@@ -342,24 +346,25 @@ fn plain(node: &Node) -> Value {
             },
         },
         yaml::Value::Scalar { text, plain: false } => text.as_str().into(),
-        yaml::Value::List(nodes) => nodes.iter().map(plain).collect(),
+        yaml::Value::List(nodes) => nodes.iter().map(to_json).collect(),
         yaml::Value::Map(entries) => {
-            let entry = |entry: &yaml::Entry| (entry.key.clone(), plain(&entry.node));
+            let entry = |entry: &yaml::Entry| (entry.key.clone(), to_json(&entry.node));
             Value::Object(entries.iter().map(entry).collect())
         }
         yaml::Value::Refused => Value::Null,
     }
 }
 
-/// Merges `over` into `base`. List items are matched by the key `name`.
-fn merge(base: &mut Value, over: Value, name: &str) {
+/// Merges `over` into `base`. List items are matched by the key `name`; without a match they are
+/// appended.
+fn merge(base: &mut Value, over: Value, name: Option<&str>) {
     let (Value::Array(base), Value::Array(changes)) = (&mut *base, &over) else {
         *base = over;
         return;
     };
     for change in changes {
-        let same =
-            |existing: &&mut Value| !change[name].is_null() && existing[name] == change[name];
+        let name = name.filter(|name| !change[*name].is_null());
+        let same = |existing: &&mut Value| name.is_some_and(|name| existing[name] == change[name]);
         match (base.iter_mut().find(same), change) {
             (Some(Value::Object(existing)), Value::Object(change)) => {
                 existing.extend(change.clone())
@@ -369,7 +374,8 @@ fn merge(base: &mut Value, over: Value, name: &str) {
     }
 }
 
-/// The network cards of guests: `spot` has read the addresses that wake-up packets may be for.
+/// Journal entries as if `spot` had already read the MAC addresses of the guests whose rule has
+/// `knock`.
 fn guest_nics(world: &World, policy: &Policy) -> Vec<Entry> {
     let knocked = |guest: &&spot_sim::guests::Guest| {
         let tags = guest.tags();

@@ -11,9 +11,9 @@ use spot_sim::{Event, Scripted, World};
 #[derive(Clone)]
 pub(super) struct PlayedHook {
     pub takes: Duration,
-    /// Its time limit.
+    /// The hook's time limit.
     pub within: Duration,
-    /// What it has done to the cluster when it succeeds.
+    /// What the hook does to the cluster if it succeeds.
     pub does: Option<Event>,
 }
 
@@ -29,7 +29,7 @@ pub(super) struct PlayedHooks {
 }
 
 impl PlayedHooks {
-    /// Begins the run if it is new. Returns its end, once that has come.
+    /// Begins the run if it is new. Returns its result once it has ended.
     pub fn end_of(
         &mut self,
         run: &HookRun,
@@ -46,6 +46,7 @@ impl PlayedHooks {
         self.ends.get(run).filter(|(at, _)| *at <= now.monotonic).map(|(_, end)| end.clone())
     }
 
+    /// Starts the hook at `at`. Returns how long it takes, and its output if it fails.
     fn begin(
         &mut self,
         name: &str,
@@ -63,8 +64,8 @@ impl PlayedHooks {
         if let Some(output) = self.failing.get(name) {
             return (hook.takes, Err(output.clone()));
         }
-        let done = hook.does.iter().map(|event| Scripted::after(at + hook.takes, event.clone()));
-        world.add_script(done.collect());
+        let effects = hook.does.iter().map(|event| Scripted::after(at + hook.takes, event.clone()));
+        world.add_script(effects.collect());
         (hook.takes, Ok(()))
     }
 }

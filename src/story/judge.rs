@@ -31,7 +31,7 @@ const ALWAYS: &str =
 pub fn judge(story: &Story, record: &Recording) -> Vec<Verdict> {
     let verdict = |expects: &Expectation| Verdict {
         expected: expects.shown(&story.times),
-        mismatches: record.against(expects, story),
+        mismatches: record.mismatches_with(expects, story),
     };
     let mut verdicts: Vec<Verdict> = story.expects.iter().map(verdict).collect();
     let mut mismatches = record.tally.promises_broken.clone();
@@ -43,19 +43,36 @@ pub fn judge(story: &Story, record: &Recording) -> Vec<Verdict> {
 }
 
 impl Recording {
-    fn against(&self, expects: &Expectation, story: &Story) -> Vec<String> {
-        let Expectation { from, until, states, told, or_told, hooks, at_most, of, .. } = expects;
+    fn mismatches_with(&self, expects: &Expectation, story: &Story) -> Vec<String> {
+        let mut differences = self.wrong_states(expects, story);
+        differences.extend(self.wrong_status(expects));
+        differences.extend(self.wrong_actions(expects));
+        differences.extend(self.wrong_totals(expects, story));
+        differences.extend(warnings::missing(expects, self));
+        differences
+    }
+
+    /// The hosts and guests that were not in their expected state.
+    fn wrong_states(&self, expects: &Expectation, story: &Story) -> Vec<String> {
+        let Expectation { from, until, states, or_told, .. } = expects;
         let mut differences = Vec::new();
         for state in states {
             if *or_told && self.is_told(&state.subject(), *from) {
                 continue;
             }
             let rows = self.truth.during(*from, *until);
-            if let Some(row) = rows.iter().find(|row| !holds(state, row)) {
+            if let Some(row) = rows.iter().find(|row| !is_met(state, row)) {
                 let when = story.times.shown(row.at.max(*from));
-                differences.push(format!("{when} {}", then(&state.subject(), row)));
+                differences.push(format!("{when} {}", actual_state(&state.subject(), row)));
             }
         }
+        differences
+    }
+
+    /// What the status and the notices failed to show.
+    fn wrong_status(&self, expects: &Expectation) -> Vec<String> {
+        let Expectation { from, told, of, .. } = expects;
+        let mut differences = Vec::new();
         for subject in told.iter().filter(|subject| !self.is_told(subject, *from)) {
             differences.push(format!("nothing is told of {subject}"));
         }
@@ -65,6 +82,13 @@ impl Recording {
                 differences.push(format!("the status shows [{}] of {subject}", shown.join(", ")));
             }
         }
+        differences
+    }
+
+    /// Other hooks than expected, and counts above their limits.
+    fn wrong_actions(&self, expects: &Expectation) -> Vec<String> {
+        let Expectation { from, until, hooks, at_most, of, .. } = expects;
+        let mut differences = Vec::new();
         let begun = self.hooks.iter().filter(|(at, _)| from <= at && at <= until);
         let begun: Vec<String> = begun.map(|(_, hook)| hook.clone()).collect();
         if hooks.as_ref().is_some_and(|hooks| *hooks != begun) {
@@ -76,6 +100,12 @@ impl Recording {
                 differences.push(format!("{counted} {count}"));
             }
         }
+        differences
+    }
+
+    /// Missing backups, and hosts that were on for too long or too short a time.
+    fn wrong_totals(&self, expects: &Expectation, story: &Story) -> Vec<String> {
+        let mut differences = Vec::new();
         let period = expects.period();
         let begins = story.times.begins;
         for guest in &expects.backed_up {
@@ -91,12 +121,11 @@ impl Recording {
                 differences.push(format!("{host} was on for {}", exactly(on)));
             }
         }
-        differences.extend(warnings::missing(expects, self));
         differences
     }
 
-    /// Whether the status, or a notice sent by then, showed the owner that something about it is
-    /// blocked or wrong.
+    /// Whether the status, or a notice sent by then, showed the owner that something about
+    /// `subject` is blocked or wrong.
     fn is_told(&self, subject: &Subject, at: Duration) -> bool {
         let mut notices = self.notices.iter().filter(|(sent, _)| *sent <= at);
         !self.codes_shown(subject, at).is_empty()
@@ -117,27 +146,27 @@ impl Recording {
         until: Duration,
     ) -> u64 {
         let within = |at: Duration| from <= at && at <= until;
-        let asked = |counts: fn(&Request) -> Option<Subject>| {
-            let asked = self.requests.iter().filter(|(at, _)| within(*at));
-            let subject = asked.filter_map(|(_, request)| counts(request));
+        let requested = |counts: fn(&Request) -> Option<Subject>| {
+            let requested = self.requests.iter().filter(|(at, _)| within(*at));
+            let subject = requested.filter_map(|(_, request)| counts(request));
             subject.filter(|subject| of.is_empty() || of.contains(subject)).count()
         };
         let counted = match what {
-            CountedEvent::Moves => asked(moves),
-            CountedEvent::Shutdowns => asked(shuts_down),
-            CountedEvent::Starts => asked(starts),
+            CountedEvent::Moves => requested(moves),
+            CountedEvent::Shutdowns => requested(shuts_down),
+            CountedEvent::Starts => requested(starts),
             CountedEvent::Notices => {
                 let of: Vec<String> = of.iter().map(Subject::to_string).collect();
-                let meant = |about: &BTreeSet<String>| {
+                let is_wanted = |about: &BTreeSet<String>| {
                     of.is_empty() || of.iter().any(|subject| about.contains(subject))
                 };
-                self.notices.iter().filter(|(at, about)| within(*at) && meant(about)).count()
+                self.notices.iter().filter(|(at, about)| within(*at) && is_wanted(about)).count()
             }
             CountedEvent::SecondsWithoutQuorum => {
                 let rows = self.truth.during(from, until);
-                let then =
+                let seconds_by =
                     |row: Option<&TruthRow>| row.map_or(0, |row| row.without_quorum.as_secs());
-                return then(rows.last()) - then(rows.first());
+                return seconds_by(rows.last()) - seconds_by(rows.first());
             }
         };
         counted as u64
@@ -173,7 +202,7 @@ fn shuts_down(request: &Request) -> Option<Subject> {
     }
 }
 
-fn holds(state: &ExpectedState, row: &TruthRow) -> bool {
+fn is_met(state: &ExpectedState, row: &TruthRow) -> bool {
     let phase = |name| row.hosts.iter().find(|(host, _)| host == name).map(|(_, phase)| *phase);
     let guest = |vmid| row.guests.iter().find(|guest| guest.vmid == vmid);
     let runs = |vmid| guest(vmid).filter(|guest| guest.run == GuestRunState::Running);
@@ -190,7 +219,7 @@ fn holds(state: &ExpectedState, row: &TruthRow) -> bool {
 }
 
 /// The actual state, for the report of a failed expectation.
-fn then(subject: &Subject, row: &TruthRow) -> String {
+fn actual_state(subject: &Subject, row: &TruthRow) -> String {
     match subject {
         Subject::Host(name) => {
             let phase = row.hosts.iter().find(|(host, _)| host == name).map(|(_, phase)| phase);

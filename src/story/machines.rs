@@ -11,7 +11,7 @@ use spot_sim::{BMC_USER, MemoryLink, PBS_TOKEN, SharedWorld, WayFile, World};
 /// Between what a simulated machine draws off and on.
 const OFF_BELOW_MILLIWATTS: u64 = 5_000;
 
-/// `site`, with the machines, BMCs and plugs of `world` beside it.
+/// `backend`, with the machines, BMCs and plugs of `world` beside it.
 pub fn with_machines<S: Backend>(backend: S, world: &SharedWorld) -> WithMachines<S, MemoryLink> {
     let setup = setup(&world.lock().expect("no code panics while it holds the world"));
     WithMachines::new(backend, setup, MemoryLink(world.clone()))

@@ -4,6 +4,9 @@
 //! The [`Hooks`] observe the run: they receive every call, request and turn, and can stop the
 //! service in the middle of a turn, as a crash would.
 
+mod observed;
+mod pacing;
+
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr};
@@ -12,29 +15,25 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_backend::{AnyBackend, Backend, Call, Clock, Reply, Transport, TransportError};
-use spot_io::machines::WithMachines;
+use spot_backend::{AnyBackend, Call, Clock};
 use spot_messages::ReasonCode;
 use spot_model::door::Caller;
 use spot_model::request::{Request, RequestResult};
-use spot_model::upkeep::CertificateIssuer;
-use spot_model::{
-    Here, HostName, Knock, Mode, Moment, Observation, Question, SignalReading, SignalValues,
-};
+use spot_model::{Here, HostName, Knock, Mode, SignalReading, SignalValues};
 use spot_planner::ledger::{Entry, Ledger};
 use spot_planner::plan::{TURN_LASTS, may_end_early};
 use spot_planner::status::Status;
 use spot_policy::Policy;
-use spot_pve::{Endpoint, Endpoints, PveBackend};
+use spot_pve::{Endpoint, Endpoints};
 use spot_service::journal::{Journal, JournalStore};
 use spot_service::{
-    Command, CommandReply, Inbox, PolicyUpdate, Service, ServiceSettings, Submission, TurnReport,
+    Command, CommandReply, Inbox, PolicyUpdate, Service, ServiceSettings, Signals, Submission,
+    TurnReport,
 };
-use spot_sim::{LeapClock, MemoryLink, MemoryTransport, MemoryWaker, SharedWorld, World};
+use spot_sim::{LeapClock, MemoryTransport, MemoryWaker, SharedWorld, World};
 use tokio::sync::oneshot;
 
 use super::host_hooks::PlayedHooks;
-use super::machines::with_machines;
 use super::truth::GroundTruth;
 use super::use_watch::UseWatch;
 
@@ -48,16 +47,6 @@ const SENDER: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 168, 1, 40));
 
 /// If the service waits this long after a turn, nothing was in progress.
 const QUIET: Duration = Duration::from_secs(29);
-/// After this long without an event, further turns would find nothing new.
-const CALM: Duration = Duration::from_secs(300);
-/// The same for a run in haste: PVE has reported what happened, and a turn has seen that.
-const CALM_IN_HASTE: Duration = Duration::from_secs(40);
-
-/// While work is under way, [`Pace::OnChange`] looks at the cluster in these steps …
-const BUSY_STEP: Duration = Duration::from_secs(2);
-/// … and lets at most this time pass without a turn.
-const BUSY_PAUSE: Duration = Duration::from_secs(30);
-
 /// How soon turns are skipped, if [`Hooks::turn_interval`] allows it. The closest pace comes first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Pace {
@@ -103,7 +92,7 @@ pub enum ScenarioEvent {
     },
     /// One request at the door with this name.
     Visit(String),
-    /// The same from a certain client.
+    /// One request at that door from a certain client.
     Call(String, Caller),
     /// A client calls again and again from now on, as one that has mounted a share.
     Mount(String, Caller),
@@ -195,15 +184,15 @@ pub trait Hooks: 'static {
 
 /// A completed turn, as [`Hooks::turned`] gets it.
 pub struct CompletedTurn<'t> {
-    /// When it began.
+    /// When the turn began.
     pub at: Duration,
     pub report: &'t TurnReport,
     pub store: &'t JournalStore,
     /// Whether further events follow.
     pub more_to_come: bool,
-    /// Whether it changed nothing, and left nothing in progress.
+    /// Whether the turn changed nothing, and left nothing in progress.
     pub is_idle: bool,
-    /// Whether it is idle, and did not come early for an answer or for work in progress.
+    /// Whether the turn is idle, and did not come early for an answer or for work in progress.
     pub is_quiet: bool,
 }
 
@@ -218,7 +207,7 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
     let Scenario {
         name,
         world,
-        initial_entries: standing,
+        initial_entries,
         policy,
         mode,
         here,
@@ -229,7 +218,7 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
         truth,
         ..
     } = home;
-    let standing = [standing, cards_behind(&doors, &world)].concat();
+    let initial_entries = [initial_entries, cards_behind(&doors, &world)].concat();
     let stage = Simulation::new(world, truth);
     let settings = ServiceSettings { cluster: "home".into(), mode, here, price: None };
     events.reverse();
@@ -245,21 +234,22 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
         edges: Vec::new(),
         lasts,
         events,
-        stirred: Duration::ZERO,
+        last_activity: Duration::ZERO,
         changes: 0,
         use_watch: UseWatch::default(),
     };
     stage.world().has_news();
     let mut store = hooks.journal(None);
-    store.record(stage.clock.now(), &standing).expect("the journal takes what stands");
-    while let Some((until, before)) = played.run_service(&stage, hooks, store).await {
-        drop(stage.clock.rest_until(until, stage.clock.working()).await);
-        store = hooks.journal(Some(before));
+    store.record(stage.clock.now(), &initial_entries).expect("the journal takes what stands");
+    while let Some(restart) = played.run_service(&stage, hooks, store).await {
+        drop(stage.clock.rest_until(restart.at, stage.clock.working()).await);
+        store = hooks.journal(Some(restart.store));
     }
     stage
 }
 
-/// `spot` has read the network cards of the guests that have a door at their own address.
+/// Journal entries as if `spot` had already read the network cards of the guests that have a door
+/// at their own address.
 fn cards_behind(doors: &BTreeMap<String, spot_model::Door>, world: &World) -> Vec<Entry> {
     let at_addresses = doors.values().filter(|door| door.own_address.is_some());
     let card = |guest| {
@@ -278,23 +268,25 @@ struct ScenarioRun {
     mounts: Vec<(String, Caller)>,
     signals: BTreeMap<String, Option<SignalValues>>,
     policy: PolicyUpdate,
-    /// The last valid policy, and the windows that were open in the last turn.
+    /// The last valid policy.
     in_force: Option<Box<Policy>>,
-    open: BTreeSet<(HostName, Timestamp)>,
+    /// The start of each window that was open in the last turn, with its host. The windows of
+    /// guest rules have no host.
+    open: BTreeSet<(Option<HostName>, Timestamp)>,
     /// What lay ahead in the last turn: the beginnings and ends of leases and pauses, and the
-    /// moments from which reasons are trusted with the vote.
+    /// moments of `trusted_from`.
     edges: Vec<Timestamp>,
     lasts: Duration,
     /// In reverse order: the next event is the last item.
     events: Vec<(Duration, ScenarioEvent)>,
     /// When something last happened, and the simulated cluster's event counter at that time.
-    stirred: Duration,
+    last_activity: Duration,
     changes: u64,
     use_watch: UseWatch,
 }
 
-/// The coming moments at which a reason that may end at any time has held for long enough to take
-/// the vote.
+/// The future moments at which a reason that may end at any time will have lasted long enough for
+/// the planner to rely on the vote of its host.
 fn trusted_from(status: &Status) -> impl Iterator<Item = Timestamp> {
     let reasons = status.hosts.iter().flat_map(|host| &host.reasons);
     let open = reasons.filter(|reason| may_end_early(&reason.code));
@@ -333,15 +325,33 @@ struct PendingCommand {
     answer: oneshot::Receiver<CommandReply>,
 }
 
+/// Shows the hooks the replies that have arrived, and keeps the commands that still wait for one.
+fn deliver_replies(stage: &Simulation, hooks: &impl Hooks, waiting: &mut Vec<PendingCommand>) {
+    waiting.retain_mut(|pending| match pending.answer.try_recv() {
+        Ok(reply) => {
+            hooks.says(stage, &pending.by, &pending.ask, &reply);
+            false
+        }
+        Err(oneshot::error::TryRecvError::Empty) => true,
+        Err(oneshot::error::TryRecvError::Closed) => false,
+    });
+}
+
+/// The next start of a service that was stopped.
+struct Restart {
+    at: Duration,
+    /// The journal that the stopped service has left.
+    store: JournalStore,
+}
+
 impl ScenarioRun {
-    /// Runs the service until it stops. Returns when it starts again, and its journal; `None` at
-    /// the end of the run.
+    /// Runs the service until it stops. Returns `None` at the end of the run.
     async fn run_service<K: Hooks>(
         &mut self,
         stage: &Simulation,
         hooks: &Rc<K>,
         store: JournalStore,
-    ) -> Option<(Duration, JournalStore)> {
+    ) -> Option<Restart> {
         let mut service =
             Service::new(AnyBackend::new(stage.backend(hooks)), store, self.settings.clone());
         service.set_doors(&self.doors);
@@ -353,71 +363,20 @@ impl ScenarioRun {
         // Packets sent while the service was down are lost.
         drop(stage.world().take_woken_macs());
         let hours = usize::try_from(self.lasts.as_secs() / 3600 + 1).expect("some hours");
-        let mut has_rested = false;
+        let mut was_unhurried = false;
         for _ in 0..hours * TURNS_AN_HOUR_AT_MOST {
             let at = stage.clock.now().monotonic;
-            let now = stage.clock.now().civil;
-            let mut has_news = self.windows_change(now);
-            has_news |= self.edge_passes(service.store().ledger(), now);
-            self.events.extend(hooks.reactions(stage).into_iter().rev().map(|event| (at, event)));
-            while let Some((_, event)) = self.events.pop_if(|(after, _)| *after <= at) {
-                hooks.happens(stage, &event);
-                has_news |= !matches!(event, ScenarioEvent::Down { .. });
-                match event {
-                    ScenarioEvent::Command { ask, by, confirmed } => {
-                        let (reply_to, answer) = oneshot::channel();
-                        waiting.push(PendingCommand { by: by.clone(), ask: ask.clone(), answer });
-                        inbox.commands.push(Submission {
-                            command: ask,
-                            by,
-                            confirmed,
-                            reply_to: Some(reply_to),
-                        });
-                    }
-                    ScenarioEvent::Signal(name, value) => drop(self.signals.insert(name, value)),
-                    ScenarioEvent::Visit(name) => {
-                        let caller = self.doors.get(&name).map(|door| door.caller(SENDER));
-                        match caller.filter(|caller| caller.port.is_some()) {
-                            Some(at_own_address) => inbox.calls.push((name, at_own_address)),
-                            None => drop(inbox.visits.insert(name)),
-                        }
-                    }
-                    ScenarioEvent::Call(door, caller) => inbox.calls.push((door, caller)),
-                    ScenarioEvent::Mount(door, caller) => self.mounts.push((door, caller)),
-                    ScenarioEvent::Unmount(door, client) => {
-                        self.mounts.retain(|(at, by)| (at, by.client) != (&door, client));
-                    }
-                    ScenarioEvent::Policy(news) => {
-                        self.policy = news.clone();
-                        inbox.policy = Some(news);
-                    }
-                    ScenarioEvent::Down { lasting } => {
-                        if has_news {
-                            stage.world().has_news();
-                        }
-                        let alive = service.now().civil;
-                        let mut store = service.into_parts().1;
-                        // The skipped quiet turns would have recorded that the service was alive.
-                        store.heartbeat(alive).expect("memory can be written");
-                        return Some((at + lasting, store));
-                    }
-                    ScenarioEvent::Custom(act) => act(stage),
-                }
+            let ledger = service.store().ledger();
+            if let Some(lasting) =
+                self.apply_due_events(stage, &**hooks, ledger, &mut inbox, &mut waiting)
+            {
+                let alive = service.now().civil;
+                let mut store = service.into_parts().1;
+                // The skipped quiet turns would have recorded that the service was alive.
+                store.heartbeat(alive).expect("memory can be written");
+                return Some(Restart { at: at + lasting, store });
             }
-            // The simulated cluster cannot see them.
-            if has_news {
-                stage.world().has_news();
-            }
-            inbox.knocks = stage.heard();
-            inbox.calls.extend(self.mounts.iter().cloned());
-            for (name, value) in &self.signals {
-                let value = value.clone().ok_or_else(|| "the source does not answer".to_owned());
-                readings.note(name, SignalReading { at: stage.clock.now().civil, value });
-            }
-            if let Some(policy) = &self.in_force {
-                let ledger = service.store().ledger();
-                self.use_watch.before_turn(policy, &stage.world(), ledger, &self.signals);
-            }
+            self.prepare_turn(stage, service.store().ledger(), &readings, &mut inbox);
             hooks.begins(stage, &inbox.commands);
             let report = tokio::select! {
                 biased;
@@ -425,34 +384,16 @@ impl ScenarioRun {
                 report = service.turn(std::mem::take(&mut inbox)) => Some(report),
             };
             let Some(report) = report else {
-                let again = stage.clock.now().monotonic + STARTED_AGAIN_AFTER;
-                return Some((again, service.into_parts().1));
+                let at = stage.clock.now().monotonic + STARTED_AGAIN_AFTER;
+                return Some(Restart { at, store: service.into_parts().1 });
             };
-            self.use_watch.after_turn(&report, &mut stage.world());
-            self.edges.extend(trusted_from(report.status()));
-            // The simulated cluster does not see the calls of a mounted share.
-            if report
-                .entries
-                .iter()
-                .any(|stored| matches!(stored.entry, Entry::DoorCalled { reconnects: true, .. }))
-            {
-                stage.world().has_news();
-            }
-            if explains_circles(&report) {
-                stage.world().explains_circles();
-            }
-            waiting.retain_mut(|pending| match pending.answer.try_recv() {
-                Ok(reply) => {
-                    hooks.says(stage, &pending.by, &pending.ask, &reply);
-                    false
-                }
-                Err(oneshot::error::TryRecvError::Empty) => true,
-                Err(oneshot::error::TryRecvError::Closed) => false,
-            });
+            self.inform_safety_rules(stage, &report);
+            deliver_replies(stage, &**hooks, &mut waiting);
             let more_to_come = !self.events.is_empty();
-            let rests = report.revisit.monotonic >= stage.clock.now().monotonic + QUIET;
-            let is_idle = rests && report.entries.is_empty();
-            let is_quiet = std::mem::replace(&mut has_rested, rests) && is_idle;
+            let is_unhurried = report.revisit.monotonic >= stage.clock.now().monotonic + QUIET;
+            let is_idle = is_unhurried && report.entries.is_empty();
+            let is_quiet = was_unhurried && is_idle;
+            was_unhurried = is_unhurried;
             let store = service.store();
             let turn =
                 CompletedTurn { at, report: &report, store, more_to_come, is_idle, is_quiet };
@@ -460,13 +401,100 @@ impl ScenarioRun {
             if at >= self.lasts {
                 return None;
             }
-            if hooks.pace() == Pace::OnChange {
-                self.wait_for_change(stage, service.backend(), &report, &**hooks).await;
-            } else {
-                self.wait_for_next_turn(stage, service.backend(), &report, &**hooks).await;
-            }
+            self.wait_after_turn(stage, service.backend(), &report, &**hooks).await;
         }
         panic!("{} goes round in a circle", self.name);
+    }
+
+    /// Carries out the events whose time has come. If one of them kills the service, returns for
+    /// how long, and leaves the later events for its next start.
+    fn apply_due_events(
+        &mut self,
+        stage: &Simulation,
+        hooks: &impl Hooks,
+        ledger: &Ledger,
+        inbox: &mut Inbox,
+        waiting: &mut Vec<PendingCommand>,
+    ) -> Option<Duration> {
+        let now = stage.clock.now();
+        let at = now.monotonic;
+        // Both calls remember what they saw, so neither may be skipped.
+        let mut has_news = self.windows_change(now.civil);
+        has_news |= self.edge_passes(ledger, now.civil);
+        self.events.extend(hooks.reactions(stage).into_iter().rev().map(|event| (at, event)));
+        let mut down_for = None;
+        while let Some((_, event)) = self.events.pop_if(|(after, _)| *after <= at) {
+            hooks.happens(stage, &event);
+            match event {
+                ScenarioEvent::Command { ask, by, confirmed } => {
+                    let (reply_to, answer) = oneshot::channel();
+                    waiting.push(PendingCommand { by: by.clone(), ask: ask.clone(), answer });
+                    let reply_to = Some(reply_to);
+                    inbox.commands.push(Submission { command: ask, by, confirmed, reply_to });
+                }
+                ScenarioEvent::Signal(name, value) => drop(self.signals.insert(name, value)),
+                ScenarioEvent::Visit(name) => {
+                    let caller = self.doors.get(&name).map(|door| door.caller(SENDER));
+                    match caller.filter(|caller| caller.port.is_some()) {
+                        Some(at_own_address) => inbox.calls.push((name, at_own_address)),
+                        None => drop(inbox.visits.insert(name)),
+                    }
+                }
+                ScenarioEvent::Call(door, caller) => inbox.calls.push((door, caller)),
+                ScenarioEvent::Mount(door, caller) => self.mounts.push((door, caller)),
+                ScenarioEvent::Unmount(door, client) => {
+                    self.mounts.retain(|(name, caller)| *name != door || caller.client != client);
+                }
+                ScenarioEvent::Policy(update) => {
+                    self.policy = update.clone();
+                    inbox.policy = Some(update);
+                }
+                ScenarioEvent::Down { lasting } => {
+                    down_for = Some(lasting);
+                    break;
+                }
+                ScenarioEvent::Custom(act) => act(stage),
+            }
+            has_news = true;
+        }
+        // The simulated cluster cannot see commands, signals and windows, which justify requests.
+        if has_news {
+            stage.world().has_news();
+        }
+        down_for
+    }
+
+    /// Gives the service the packets, calls and signal values for its next turn.
+    fn prepare_turn(
+        &mut self,
+        stage: &Simulation,
+        ledger: &Ledger,
+        readings: &Signals,
+        inbox: &mut Inbox,
+    ) {
+        inbox.knocks = stage.heard();
+        inbox.calls.extend(self.mounts.iter().cloned());
+        for (name, value) in &self.signals {
+            let value = value.clone().ok_or_else(|| "the source does not answer".to_owned());
+            readings.note(name, SignalReading { at: stage.clock.now().civil, value });
+        }
+        if let Some(policy) = &self.in_force {
+            self.use_watch.before_turn(policy, &stage.world(), ledger, &self.signals);
+        }
+    }
+
+    /// Passes on what the safety rules need to know of a turn, and the cluster cannot see itself.
+    fn inform_safety_rules(&mut self, stage: &Simulation, report: &TurnReport) {
+        self.use_watch.after_turn(report, &mut stage.world());
+        self.edges.extend(trusted_from(report.status()));
+        // The simulated cluster does not see the calls of a mounted share.
+        let mut entries = report.entries.iter().map(|stored| &stored.entry);
+        if entries.any(|entry| matches!(entry, Entry::DoorCalled { reconnects: true, .. })) {
+            stage.world().has_news();
+        }
+        if explains_circles(report) {
+            stage.world().explains_circles();
+        }
     }
 
     /// Whether a window of the policy in force has opened or closed since the last turn.
@@ -480,10 +508,10 @@ impl ScenarioRun {
         let Some(policy) = &self.in_force else { return false };
         let open = policy.hosts().keys().flat_map(|host| {
             let open = policy.scheduled(host, now, &[]);
-            open.map(move |window| (host.clone(), window.opening.opens))
+            open.map(move |window| (Some(host.clone()), window.opening.opens))
         });
         let rules = policy.guest_rules().iter().filter_map(|rule| rule.window_at(now).0);
-        let open = open.chain(rules.map(|window| (HostName::from(""), window.opens))).collect();
+        let open = open.chain(rules.map(|window| (None, window.opens))).collect();
         std::mem::replace(&mut self.open, open) != self.open
     }
 
@@ -498,107 +526,6 @@ impl ScenarioRun {
         });
         let ahead = edges.filter(|edge| now < *edge).collect();
         std::mem::replace(&mut self.edges, ahead).iter().any(|edge| *edge <= now)
-    }
-
-    fn next_event(&self, hooks: &impl Hooks) -> Duration {
-        let next = self.events.last().map_or(self.lasts, |(after, _)| *after);
-        next.min(self.lasts).min(hooks.next_reaction())
-    }
-
-    /// Waits until the next turn is due, and then until the cluster changes or the plan does. The
-    /// longer nothing has happened, the further apart are the turns in between.
-    async fn wait_for_change(
-        &mut self,
-        stage: &Simulation,
-        backend: &impl Backend,
-        report: &TurnReport,
-        hooks: &impl Hooks,
-    ) {
-        let began = stage.clock.now();
-        let plan = &report.published.plan;
-        if !report.entries.is_empty() {
-            self.stirred = began.monotonic;
-        }
-        let asked = report.revisit.monotonic.saturating_sub(began.monotonic);
-        let calm = began.monotonic - self.stirred;
-        let (step, pause) = if asked >= QUIET {
-            (QUIET, calm * 5)
-        } else if report.requests_sent > 0 {
-            (BUSY_STEP, BUSY_PAUSE)
-        } else {
-            (BUSY_STEP, (calm * 8).min(BUSY_PAUSE).max(calm / 8))
-        };
-        let edge = plan.revisit_at.map(|edge| edge.duration_since(began.civil));
-        let edge = edge.map_or(pause, |left| Duration::try_from(left).unwrap_or_default());
-        let pause = pause.min(edge).min(hooks.turn_interval().unwrap_or_default());
-        let pause = if asked.is_zero() { asked } else { pause.max(asked) };
-        let pause = pause.min(self.next_event(hooks).saturating_sub(began.monotonic));
-        let mut waited = asked.min(pause);
-        loop {
-            backend.wait_until(began.plus(waited)).await;
-            let now = stage.clock.now().monotonic;
-            let changes = stage.world().changes();
-            // What falls due may take a further turn before it leaves a trace in the journal.
-            let is_due = plan.revisit_at.is_some_and(|edge| edge <= stage.clock.now().civil);
-            if std::mem::replace(&mut self.changes, changes) != changes || is_due {
-                self.stirred = now;
-                return;
-            }
-            // The wait ends early for an answer that the next turn needs.
-            if waited == pause || now < began.monotonic + waited {
-                return;
-            }
-            waited = pause.min(waited + step);
-        }
-    }
-
-    /// Waits until the next turn is due. With a `turn_interval` it also skips turns that would
-    /// repeat the last one: nothing has happened for long, and no work is due.
-    async fn wait_for_next_turn(
-        &mut self,
-        stage: &Simulation,
-        backend: &impl Backend,
-        report: &TurnReport,
-        hooks: &impl Hooks,
-    ) {
-        let began = stage.clock.now();
-        let next = self.next_event(hooks);
-        let wait = |until: Duration| {
-            let now = stage.clock.now();
-            backend.wait_until(now.plus(until.saturating_sub(now.monotonic)))
-        };
-        let until = report.revisit.monotonic.min(next);
-        // Turns with work in progress are not skipped: after a leap, every answer would be
-        // outdated.
-        let planned = !report.published.plan.moves.is_empty();
-        let is_busy = until < began.monotonic + QUIET;
-        if planned || !report.entries.is_empty() || is_busy && hooks.pace() == Pace::Close {
-            self.stirred = began.monotonic;
-        }
-        wait(until).await;
-        let Some(stride) = hooks.turn_interval() else { return };
-        if is_busy {
-            return;
-        }
-        let calm = if hooks.pace() == Pace::InHaste { CALM_IN_HASTE } else { CALM };
-        let edge = report.published.plan.revisit_at.map(|edge| edge.duration_since(began.civil));
-        let edge = edge.map_or(stride, |left| Duration::try_from(left).unwrap_or_default());
-        let latest = (began.monotonic + edge.min(stride)).min(next);
-        loop {
-            let now = stage.clock.now().monotonic;
-            let changes = stage.world().changes();
-            if std::mem::replace(&mut self.changes, changes) != changes {
-                self.stirred = now;
-            }
-            if now < self.stirred + calm || now + QUIET > latest {
-                return;
-            }
-            wait(now + QUIET).await;
-            // An answer has arrived that the next turn needs.
-            if stage.clock.now().monotonic < now + QUIET {
-                return;
-            }
-        }
     }
 }
 
@@ -665,92 +592,5 @@ impl Simulation {
 
     pub fn waker(&self) -> MemoryWaker {
         MemoryWaker::new(self.world.clone())
-    }
-
-    fn backend<K: Hooks>(&self, hooks: &Rc<K>) -> ObservedSite<K> {
-        let transport = ObservedTransport { below: self.transport(), hooks: hooks.clone() };
-        let live = PveBackend::new(transport, self.waker(), self.clock.clone(), self.endpoints());
-        let live = live.standalone(self.world().is_standalone());
-        ObservedSite {
-            live: with_machines(live, &self.world),
-            hooks: hooks.clone(),
-            world: self.world.clone(),
-            host_hooks: self.host_hooks.clone(),
-            booted: self.booted.get(),
-        }
-    }
-}
-
-/// The service's access to the simulated cluster, observed by the hooks.
-struct ObservedSite<K> {
-    live: WithMachines<PveBackend, MemoryLink>,
-    hooks: Rc<K>,
-    world: SharedWorld,
-    host_hooks: Rc<RefCell<PlayedHooks>>,
-    booted: Option<Duration>,
-}
-
-impl<K: Hooks> Backend for ObservedSite<K> {
-    fn now(&self) -> Moment {
-        self.live.now()
-    }
-
-    fn booted(&self) -> Option<Timestamp> {
-        let now = self.now();
-        self.booted.map(|booted| now.civil - now.monotonic + booted)
-    }
-
-    async fn wait_until(&self, at: Moment) {
-        self.live.wait_until(at).await;
-    }
-
-    fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
-        self.live.name_nodes(nodes);
-    }
-
-    async fn observe(&mut self, questions: &[Question]) -> Observation {
-        let mut ends = Vec::new();
-        let mut others = Vec::new();
-        for question in questions {
-            let Question::Hook(run) = question else {
-                others.push(question.clone());
-                continue;
-            };
-            let now = self.live.now();
-            let mut world = self.world.lock().expect("nothing is played on after a panic");
-            let end = self.host_hooks.borrow_mut().end_of(run, now, &mut world);
-            ends.extend(end.map(|end| (question.clone(), end)));
-        }
-        let mut seen = self.live.observe(&others).await;
-        for (question, end) in ends {
-            seen.answers.insert(question, end);
-        }
-        seen
-    }
-
-    async fn perform(&self, request: &Request) -> RequestResult {
-        self.hooks.asks(request, self.live.perform(request)).await
-    }
-}
-
-struct ObservedTransport<K> {
-    below: MemoryTransport<LeapClock>,
-    hooks: Rc<K>,
-}
-
-impl<K> Clone for ObservedTransport<K> {
-    fn clone(&self) -> ObservedTransport<K> {
-        ObservedTransport { below: self.below.clone(), hooks: self.hooks.clone() }
-    }
-}
-
-impl<K: Hooks> Transport for ObservedTransport<K> {
-    fn accepts_renewal(&self, host: &HostName, issuer: CertificateIssuer) -> bool {
-        self.below.accepts_renewal(host, issuer)
-    }
-
-    async fn send(&self, call: Call) -> Result<Reply, TransportError> {
-        self.hooks.sends(&call);
-        self.below.send(call).await
     }
 }

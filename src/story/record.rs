@@ -67,16 +67,16 @@ pub async fn record(story: &Story) -> Recording {
     record_beside(story, &Rc::new(NoHooks)).await.0
 }
 
-/// The same with a further observer.
+/// Plays the story once, and also calls the hooks of `other`.
 pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording, Simulation) {
-    let notes = Rc::new(RecordingHooks {
+    let recorder = Rc::new(RecordingHooks {
         other: other.clone(),
         outboxes: RefCell::new(outboxes()),
         interrupted: Cell::default(),
         lines: RefCell::default(),
         backups: RefCell::default(),
         backups_read_at: Cell::default(),
-        asked: RefCell::default(),
+        requests: RefCell::default(),
         shown: RefCell::default(),
         notices: RefCell::default(),
         warnings: RefCell::default(),
@@ -85,7 +85,7 @@ pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording
     });
     let truth = Arc::new(Mutex::new(GroundTruth::default()));
     let home = Scenario { truth: Some(truth.clone()), ..story.home() };
-    let stage = play::play(home, &notes).await;
+    let stage = play::play(home, &recorder).await;
     let to_line = |event: &LoggedEvent| LogLine {
         at: Duration::try_from(event.at.duration_since(stage.start)).unwrap_or_default(),
         entry: None,
@@ -93,20 +93,20 @@ pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording
         what: event.what.clone(),
     };
     let mut lines: Vec<LogLine> = stage.world().story().iter().map(to_line).collect();
-    lines.extend(notes.lines.take());
+    lines.extend(recorder.lines.take());
     lines.sort_by_key(|line| line.at);
     let truth = std::mem::take(&mut *truth.lock().expect("nothing is played any more"));
     let record = Recording {
         lines,
         tally: stage.world().tally(),
         truth,
-        backups: notes.backups.take(),
-        requests: notes.asked.take(),
+        backups: recorder.backups.take(),
+        requests: recorder.requests.take(),
         hooks: stage.host_hooks.borrow().begun.clone(),
-        shown: notes.shown.take(),
-        notices: notes.notices.take(),
-        warnings: notes.warnings.take(),
-        ended: notes.ended.take(),
+        shown: recorder.shown.take(),
+        notices: recorder.notices.take(),
+        warnings: recorder.warnings.take(),
+        ended: recorder.ended.take(),
     };
     (record, stage)
 }
@@ -145,7 +145,7 @@ struct RecordingHooks<K> {
     backups: RefCell<BTreeSet<(Timestamp, Vmid)>>,
     /// The simulated cluster's count of changes when its backup logs were last read.
     backups_read_at: Cell<Option<u64>>,
-    asked: RefCell<Vec<(Duration, Request)>>,
+    requests: RefCell<Vec<(Duration, Request)>>,
     shown: RefCell<Vec<(Duration, CodesBySubject)>>,
     notices: RefCell<Vec<(Duration, BTreeSet<String>)>>,
     warnings: RefCell<Vec<(Duration, Alert)>>,
@@ -166,8 +166,9 @@ impl<K> RecordingHooks<K> {
 
 impl<K: Hooks> Hooks for RecordingHooks<K> {
     fn journal(&self, before: Option<JournalStore>) -> JournalStore {
-        // A real service forgets the events that it has sent. An interruption that is not part of
-        // the story must not add to the story's count of notices.
+        // A real service forgets at a restart which notices it has sent, and so do the outboxes
+        // here. But if `other` has stopped the service, that restart is no part of the story, and
+        // must not add to its count of notices.
         if !self.interrupted.take() {
             self.outboxes.borrow_mut().iter_mut().for_each(Outbox::restart);
         }
@@ -191,11 +192,11 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
         request: &Request,
         asked: impl Future<Output = RequestResult>,
     ) -> RequestResult {
-        let leaves = async {
-            self.asked.borrow_mut().push((self.now.get(), request.clone()));
+        let sending = async {
+            self.requests.borrow_mut().push((self.now.get(), request.clone()));
             asked.await
         };
-        self.other.asks(request, leaves).await
+        self.other.asks(request, sending).await
     }
 
     async fn stops(&self) {
@@ -212,26 +213,26 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
         self.other.begins(stage, asks);
     }
 
-    fn says(&self, stage: &Simulation, by: &str, ask: &Command, said: &CommandReply) {
-        self.other.says(stage, by, ask, said);
-        let said = match said {
+    fn says(&self, stage: &Simulation, by: &str, ask: &Command, reply: &CommandReply) {
+        self.other.says(stage, by, ask, reply);
+        let reply = match reply {
             CommandReply::Accepted { .. } | CommandReply::Preview { .. } => return,
             CommandReply::Refused { sentence, remedy } => format!("refused: {sentence}; {remedy}"),
             CommandReply::Confirm { sentence } => format!("not confirmed: {sentence}"),
         };
         let wanted = serde_json::to_value(ask).expect("an ask has a form");
         let wanted = wanted["want"].as_str().unwrap_or_default();
-        let what = format!("`{wanted}` {said}");
+        let what = format!("`{wanted}` {reply}");
         let at = self.now.get();
         self.lines.borrow_mut().push(LogLine { at, entry: None, who: by.to_owned(), what });
     }
 
     fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
-        let line = |kept: &StoredEntry| {
-            let entry = entry_view(kept);
+        let line = |stored: &StoredEntry| {
+            let entry = entry_view(stored);
             let who = entry.who.to_string();
             let what = entry.sentence.clone();
-            LogLine { at: kept.monotonic, entry: Some(entry), who, what }
+            LogLine { at: stored.monotonic, entry: Some(entry), who, what }
         };
         self.lines.borrow_mut().extend(turn.report.entries.iter().map(line));
         self.note_backups(&stage.world());

@@ -40,14 +40,14 @@ impl GroundTruth {
         };
         if let Some(last) = self.0.last() {
             let hosts = last.hosts.iter().map(|(name, phase)| (name, *phase));
-            let hosts = hosts.eq(phases());
+            let same_hosts = hosts.eq(phases());
             let guests = last
                 .guests
                 .iter()
                 .map(|guest| (guest.vmid, &guest.host, guest.run, guest.hibernated));
             let now =
                 world.guests().map(|guest| (guest.vmid, &guest.host, guest.run, guest.hibernated));
-            if hosts && guests.eq(now) && last.without_quorum == without_quorum {
+            if same_hosts && guests.eq(now) && last.without_quorum == without_quorum {
                 return;
             }
         }

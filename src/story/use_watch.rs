@@ -17,9 +17,10 @@ use spot_service::TurnReport;
 use spot_sim::guests::{Guest, GuestRunState};
 use spot_sim::{SafetyRule, World};
 
-/// The first five minutes of a guest do not count, and two bursts take six more.
+/// `spot` has detected a use after this time: it ignores the first five minutes after a guest's
+/// start, and needs six more to see two bursts.
 const USE_DETECTION_TIME: Duration = Duration::from_mins(12);
-/// What the manual says of a rule that names no limit and no thresholds.
+/// The manual's defaults for a rule that names no limit and no thresholds.
 const AT_MOST: Duration = Duration::from_hours(6);
 const CPU_PERCENT: u32 = 10;
 const BYTES_PER_SECOND: u64 = 1_000_000;
@@ -32,7 +33,7 @@ type Sources = BTreeMap<String, Option<SignalValues>>;
 pub(super) struct UseWatch {
     /// Since when each guest has been in use on its host, while the service could see that.
     busy_since: BTreeMap<Vmid, (HostName, Timestamp)>,
-    /// The sleep of each host cannot have been due before this time.
+    /// The power-off of each host cannot have been due before this time.
     due_not_before: BTreeMap<HostName, Timestamp>,
     /// The guests that must not be interrupted in this turn.
     protected: BTreeSet<Vmid>,
@@ -48,6 +49,7 @@ impl UseWatch {
         self.busy_since.clear();
     }
 
+    /// Works out which guests are so clearly in use that the coming turn must not interrupt them.
     pub fn before_turn(
         &mut self,
         policy: &Policy,
@@ -56,7 +58,7 @@ impl UseWatch {
         sources: &Sources,
     ) {
         self.protected.clear();
-        let known = std::mem::take(&mut self.busy_since);
+        let busy_before = std::mem::take(&mut self.busy_since);
         if self.behind_doors.is_empty()
             && policy.guest_rules().iter().all(|rule| rule.use_settings().is_none())
         {
@@ -84,13 +86,14 @@ impl UseWatch {
             if !streams && !is_busy(policy, settings, guest, sources, now) {
                 continue;
             }
-            let since = known.get(&vmid).filter(|(on, _)| on == host).map_or(now, |(_, at)| *at);
+            let since =
+                busy_before.get(&vmid).filter(|(on, _)| on == host).map_or(now, |(_, at)| *at);
             self.busy_since.insert(vmid, (host.clone(), since));
             let due = self.due_not_before.get(host).copied().unwrap_or(world.start());
             let is_within_limit =
                 now + USE_DETECTION_TIME < due + settings.at_most.unwrap_or(AT_MOST);
             let is_clear = since.max(guest.since) + USE_DETECTION_TIME <= now && is_within_limit;
-            if is_clear && !is_overridden(policy, ledger, rule, (host, traits)) {
+            if is_clear && !is_overridden(policy, ledger, rule, host, traits) {
                 self.protected.insert(vmid);
             }
         }
@@ -124,11 +127,14 @@ fn is_scheduled(policy: &Policy, ledger: &Ledger, host: &HostName, now: Timestam
     let is_leased = leases.any(|lease| lease.guest.is_none() && lease.until > Some(now));
     let is_open = policy.scheduled(host, now, &[]).next().is_some()
         && !record.off_bookings.iter().any(|off| off.covers(now));
-    (is_leased || is_open) && !record.is_paused() && !rests(policy, ledger, host)
+    (is_leased || is_open) && !record.is_paused() && !is_kept_off(policy, ledger, host)
 }
 
-fn rests(policy: &Policy, ledger: &Ledger, host: &HostName) -> bool {
-    policy.rest_conditions(host).any(|(_, rest)| ledger.conditions.counting(&rest.is).is_some())
+/// Whether a condition of the policy wants `host` off now.
+fn is_kept_off(policy: &Policy, ledger: &Ledger, host: &HostName) -> bool {
+    policy
+        .rest_conditions(host)
+        .any(|(_, condition)| ledger.conditions.counting(&condition.is).is_some())
 }
 
 fn is_busy(
@@ -161,20 +167,27 @@ fn is_overridden(
     policy: &Policy,
     ledger: &Ledger,
     rule: &GuestRule,
-    (host, traits): (&HostName, GuestTraits<'_>),
+    host: &HostName,
+    traits: GuestTraits<'_>,
 ) -> bool {
     let record = ledger.host(host);
-    let is_sent_off = record.down_since().is_some()
+    let is_ordered_off = record.down_since().is_some()
         || record.drained().is_some()
         || ledger.guest(traits.vmid).stop_request.is_some()
         || ledger.test_wakes.contains_key(host);
-    let is_fetched =
+    let is_wanted_elsewhere =
         ledger.leases().any(|(on, lease)| on != host && lease.guest == Some(traits.vmid));
-    let mut own_rests = policy.guest_rest_conditions(traits);
-    let guest_rests = own_rests.any(|(_, rest)| ledger.conditions.counting(&rest.is).is_some());
-    is_sent_off || is_fetched || guest_rests || rests(policy, ledger, host) || !rule.run.is_empty()
+    let mut off_conditions = policy.guest_rest_conditions(traits);
+    let guest_is_kept_off =
+        off_conditions.any(|(_, condition)| ledger.conditions.counting(&condition.is).is_some());
+    is_ordered_off
+        || is_wanted_elsewhere
+        || guest_is_kept_off
+        || is_kept_off(policy, ledger, host)
+        || !rule.run.is_empty()
 }
 
+/// Whether the entry records a change after which a guest in use may be interrupted.
 fn overrides(entry: &Entry) -> bool {
     matches!(
         entry,

@@ -83,8 +83,9 @@ pub fn vacuous_expectations(story: &Story, record: &Recording) -> Vec<String> {
         keys.any(|key| key.topic == AlertTopic::FoundOn && is_about(key, subject))
     };
     let vacuous = story.expects.iter().filter(|expects| {
-        expects.told.iter().any(was_found_on)
-            || expects.or_told && expects.states.iter().any(|state| was_found_on(&state.subject()))
+        let mut subjects = expects.states.iter().map(|state| state.subject());
+        let is_excused = expects.or_told && subjects.any(|subject| was_found_on(&subject));
+        is_excused || expects.told.iter().any(was_found_on)
     });
     let describe = |expects: &Expectation| {
         format!(
@@ -105,14 +106,21 @@ fn is_about(key: &AlertKey, subject: &Subject) -> bool {
 
 /// Whether an expectation names this warning, counts it, or says that its owner is told of it.
 fn allows(expects: &Expectation, at: Duration, alert: &Alert) -> bool {
-    let named = expects.warned.iter().any(|code| code == alert.key.topic.code());
+    let concerns = |subject: &Subject| is_about(&alert.key, subject);
+    if expects.told.iter().any(concerns) {
+        return true;
+    }
+    if !expects.period().contains(&at) {
+        return false;
+    }
+    if expects.warned_of.iter().any(concerns) {
+        return true;
+    }
+    let is_named = expects.warned.iter().any(|code| code == alert.key.topic.code());
     let mut limits = expects.at_most.iter();
-    let counted = limits.any(|(count, most)| *count == CountedEvent::Notices && *most > 0);
-    let meant =
-        expects.of.is_empty() || expects.of.iter().any(|subject| is_about(&alert.key, subject));
-    let is_awaited = expects.warned_of.iter().any(|subject| is_about(&alert.key, subject));
-    ((named || counted) && meant || is_awaited) && expects.period().contains(&at)
-        || expects.told.iter().any(|subject| is_about(&alert.key, subject))
+    let is_counted = limits.any(|(count, most)| *count == CountedEvent::Notices && *most > 0);
+    let is_in_scope = expects.of.is_empty() || expects.of.iter().any(concerns);
+    (is_named || is_counted) && is_in_scope
 }
 
 /// Whether anything goes wrong in a story. What people do on purpose is no fault, and neither is a

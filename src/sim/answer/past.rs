@@ -30,14 +30,14 @@ struct Frame {
 }
 
 impl Frame {
-    fn of(asking: &RequestContext) -> Result<Frame, ApiRefusal> {
-        asking.takes_only(&["timeframe", "cf"], &["timeframe"])?;
-        let maximum = asking.word("cf", &["AVERAGE", "MAX"])?.as_deref() == Some("MAX");
-        let frame = asking.word("timeframe", &["hour", "day", "week", "month", "year"])?;
-        let (step, rows) = match (frame.as_deref(), asking.is_pve_9()) {
+    fn new(context: &RequestContext) -> Result<Frame, ApiRefusal> {
+        context.check_parameters(&["timeframe", "cf"], &["timeframe"])?;
+        let maximum = context.choice("cf", &["AVERAGE", "MAX"])?.as_deref() == Some("MAX");
+        let frame = context.choice("timeframe", &["hour", "day", "week", "month", "year"])?;
+        let (step, rows) = match (frame.as_deref(), context.is_pve_9()) {
             (Some("day"), true) => (60, 1_440),
             (Some("week"), true) => (1_800, 336),
-            (Some("month"), true) if asking.since((9, 1)) => (1_800, 1_440),
+            (Some("month"), true) if context.is_at_least((9, 1)) => (1_800, 1_440),
             (Some("month"), true) => (21_600, 121),
             (Some("year"), true) => (21_600, 1_440),
             (_, true) => (60, 60),
@@ -47,7 +47,7 @@ impl Frame {
             (Some("year"), false) => (604_800, 70),
             (_, false) => (60, 70),
         };
-        Ok(Frame { step, rows, maximum, now: asking.world.now().as_second() })
+        Ok(Frame { step, rows, maximum, now: context.world.now().as_second() })
     }
 
     /// The `time` of each row, which is its end.
@@ -57,11 +57,11 @@ impl Frame {
     }
 }
 
-pub(super) fn of_host(asking: &RequestContext, node: &str) -> Answer {
-    let frame = Frame::of(asking)?;
-    let host = asking.world.by_node(node).ok_or_else(|| no_file(node))?;
-    let (share, memory) = asking.world.used()[&host.name];
-    let since = asking.world.habits.history_since.as_second();
+pub(super) fn of_host(context: &RequestContext, node: &str) -> Answer {
+    let frame = Frame::new(context)?;
+    let host = context.world.by_node(node).ok_or_else(|| no_file(node))?;
+    let (share, memory) = context.world.used()[&host.name];
+    let since = context.world.habits.history_since.as_second();
     let row = |time: i64| {
         if time <= since || !host.phase.in_cluster() {
             return json!({ "time": time });
@@ -70,7 +70,7 @@ pub(super) fn of_host(asking: &RequestContext, node: &str) -> Answer {
             "time": time, "cpu": share, "maxcpu": host.cores,
             "memused": memory, "memtotal": host.memory_bytes,
         });
-        if asking.is_pve_9() {
+        if context.is_pve_9() {
             for resource in ["cpu", "io", "memory"] {
                 row[format!("pressure{resource}some")] = json!(0);
             }
@@ -80,7 +80,8 @@ pub(super) fn of_host(asking: &RequestContext, node: &str) -> Answer {
     Ok(frame.ends().map(row).collect::<Value>().into())
 }
 
-/// A value that is unknown is left out: all of them without data, the load of a stopped guest.
+/// One row of a guest's history. Unknown values are left out: a row without data has only its
+/// `time`, and a stopped guest has no load.
 #[derive(Serialize)]
 struct GuestRow {
     time: i64,
@@ -115,9 +116,9 @@ struct Pressure {
     pressurememorysome: u8,
 }
 
-pub(super) fn of_guest(asking: &RequestContext, vmid: Vmid) -> Answer {
-    let frame = Frame::of(asking)?;
-    let world = &*asking.world;
+pub(super) fn of_guest(context: &RequestContext, vmid: Vmid) -> Answer {
+    let frame = Frame::new(context)?;
+    let world = &*context.world;
     let guest = world.guest(vmid).ok_or_else(|| no_file(&vmid.to_string()))?;
     let routine = world.habits.routines.get(&vmid);
     let uses = world.habits.between(vmid, world.habits.history_since, world.now());
@@ -130,24 +131,25 @@ pub(super) fn of_guest(asking: &RequestContext, vmid: Vmid) -> Answer {
         let load = match routine {
             _ if !known => None,
             Some(routine) => {
+                // A guest without `spikes` in its file gets a random one now and then.
                 let drawn = world.habits.random(vmid, [-1, time]).i64(0..SPIKE_EVERY) < frame.step;
                 let spikes = drawn && guest.rhythm.spikes.is_none();
-                habitual(&frame, time, &uses, routine.on_demand, spikes)
+                load_by_habits(&frame, time, &uses, routine.on_demand, spikes)
             }
             None => (guest.run != GuestRunState::Stopped)
                 .then(|| (guest.cpu, (guest.network_rate + guest.disk_rate) as f64)),
         };
-        let load = load.map(|(cpu, rate)| (with_own_spikes(guest, &frame, time, cpu), rate));
+        let load = load.map(|(cpu, rate)| (with_configured_spikes(guest, &frame, time, cpu), rate));
         let load = load.map(|(cpu, rate)| row_load(guest, cpu, rate));
-        let pressure = (load.is_some() && asking.is_pve_9()).then(Pressure::default);
+        let pressure = (load.is_some() && context.is_pve_9()).then(Pressure::default);
         GuestRow { time, size: known.then_some(size), load, pressure }
     };
-    Ok(ResponseData::of(&frame.ends().map(row).collect::<Vec<_>>()))
+    Ok(ResponseData::new(&frame.ends().map(row).collect::<Vec<_>>()))
 }
 
 /// The share of the processors and the bytes per second in one row; `None` if the guest was
 /// stopped.
-fn habitual(
+fn load_by_habits(
     frame: &Frame,
     time: i64,
     uses: &[Occurrence<'_>],
@@ -188,7 +190,7 @@ fn habitual(
 }
 
 /// The share of the processors in one row, with the `spikes` that the guest's file names.
-fn with_own_spikes(guest: &Guest, frame: &Frame, time: i64, cpu: f64) -> f64 {
+fn with_configured_spikes(guest: &Guest, frame: &Frame, time: i64, cpu: f64) -> f64 {
     let Some(spikes) = guest.rhythm.spikes else { return cpu };
     let seconds = spikes.cycle().loaded_seconds(time - frame.step, time);
     let averaged_over = if frame.maximum { 60 } else { frame.step };

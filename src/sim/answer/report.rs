@@ -30,12 +30,12 @@ pub(super) fn text(world: &World, at: &HostName) -> String {
     let _ = writeln!(out, "==== info about virtual guests ====\n");
     command(&mut out, "qm list", &qm_list(world, at));
     command(&mut out, "output '/etc/pve/qemu-server/\\d+\\.conf' file(s)", "");
-    for guest in here(world, at, GuestKind::Vm) {
+    for guest in guests_on(world, at, GuestKind::Vm) {
         command(&mut out, &format!("cat /etc/pve/qemu-server/{}.conf", guest.vmid), &config(guest));
     }
     command(&mut out, "pct list", &pct_list(world, at));
     command(&mut out, "output '/etc/pve/lxc/\\d+\\.conf' file(s)", "");
-    for guest in here(world, at, GuestKind::Ct) {
+    for guest in guests_on(world, at, GuestKind::Ct) {
         command(&mut out, &format!("cat /etc/pve/lxc/{}.conf", guest.vmid), &config(guest));
     }
     let _ = writeln!(out, "==== info about network ====\n");
@@ -73,7 +73,7 @@ fn command(out: &mut String, command: &str, output: &str) {
     out.push('\n');
 }
 
-fn here<'a>(
+fn guests_on<'a>(
     world: &'a World,
     at: &'a HostName,
     kind: GuestKind,
@@ -82,7 +82,7 @@ fn here<'a>(
 }
 
 fn qm_list(world: &World, at: &HostName) -> String {
-    let mut guests = here(world, at, GuestKind::Vm).peekable();
+    let mut guests = guests_on(world, at, GuestKind::Vm).peekable();
     if guests.peek().is_none() {
         return String::new();
     }
@@ -108,7 +108,7 @@ fn qm_list(world: &World, at: &HostName) -> String {
 }
 
 fn pct_list(world: &World, at: &HostName) -> String {
-    let mut guests = here(world, at, GuestKind::Ct).peekable();
+    let mut guests = guests_on(world, at, GuestKind::Ct).peekable();
     if guests.peek().is_none() {
         return String::new();
     }

@@ -8,7 +8,7 @@
 type Release = (u32, u32);
 
 /// The newest recorded release.
-pub(super) const NOW: Release = (9, 2);
+pub(super) const NEWEST: Release = (9, 2);
 /// The body of an error contains its text too (pve-http-server 5.2.0); before, only the status line
 /// does.
 pub(super) const MESSAGES: Release = (8, 4);
@@ -24,7 +24,7 @@ pub(super) const MAPPED_IN_FULL: Release = (8, 4);
 pub(super) const HOST_IN_HA: Release = (8, 3);
 
 /// The release that introduced a parameter; `(0, 0)` if it always existed.
-pub(super) fn learned(parameter: &str) -> Release {
+pub(super) fn introduced_in(parameter: &str) -> Release {
     match parameter {
         "with-conntrack-state" => (9, 0),
         "overrule-shutdown" => (8, 2),
@@ -84,10 +84,10 @@ mod tests {
         for (version, status) in [("7.4-17", 400), ("8.4.21", 400), ("9.0.3", 200), ("9.2.11", 200)]
         {
             let mut world = world(version);
-            let said = ask(&mut world, "s", "POST /nodes/a/qemu/100/migrate", &form);
-            assert_eq!(said.status, status, "{version}: {said:?}");
+            let response = ask(&mut world, "s", "POST /nodes/a/qemu/100/migrate", &form);
+            assert_eq!(response.status, status, "{version}: {response:?}");
             if status == 400 {
-                let text = body(&said)["errors"]["with-conntrack-state"].clone();
+                let text = body(&response)["errors"]["with-conntrack-state"].clone();
                 assert!(text.as_str().unwrap().contains("not defined in schema"), "{text}");
             }
         }
@@ -95,7 +95,7 @@ mod tests {
 
     #[test]
     fn older_releases_lack_newer_features() {
-        for (version, allowed, mapped, of_containers, told, refusal) in [
+        for (version, allowed, mapped, of_containers, has_message, refusal) in [
             ("7.4-17", false, false, false, false, "invalid token value!"),
             ("8.1.4", true, true, false, false, "invalid token value!"),
             ("8.4.21", true, true, false, true, "Authentication failed!"),
@@ -108,7 +108,7 @@ mod tests {
             let seen = ask(&mut world, "s", "GET /nodes/a/lxc/200/migrate", &[]);
             assert_eq!(seen.status == 200, of_containers, "{version}: {seen:?}");
             let failed = ask(&mut world, "s", "GET /nodes/a/qemu/999/config", &[]);
-            assert_eq!(body(&failed).get("message").is_some(), told, "{version}");
+            assert_eq!(body(&failed).get("message").is_some(), has_message, "{version}");
             assert!(failed.reason.contains("does not exist"), "{version}: {failed:?}");
             assert_eq!(ask(&mut world, "other", "GET /version", &[]).reason, refusal, "{version}");
             let seen = body(&ask(&mut world, "s", "GET /version", &[]));

@@ -14,14 +14,14 @@ use tokio_rustls::TlsAcceptor;
 
 use super::{IDLE, ServerState, Silenced};
 use crate::clock::SimClock;
-use crate::devices::{DeviceRequest, location};
+use crate::devices::DeviceRequest;
 
 const BODY_AT_MOST: usize = 64 * 1024;
 
 /// The port of one machine or way.
 pub(super) struct DevicePort<C> {
     pub name: String,
-    pub rooms: Rc<ServerState<C>>,
+    pub shared: Rc<ServerState<C>>,
     pub tls: TlsAcceptor,
 }
 
@@ -31,7 +31,7 @@ impl<C: SimClock> DevicePort<C> {
         let device = Rc::new(self);
         loop {
             if let Ok((stream, _)) = listener.accept().await
-                && device.rooms.with_world(|world| world.device_answers(&device.name))
+                && device.shared.with_world(|world| world.device_answers(&device.name))
             {
                 tokio::task::spawn_local(device.clone().connection(stream));
             }
@@ -63,11 +63,11 @@ impl<C: SimClock> DevicePort<C> {
             referer: head.headers.get(REFERER).and_then(|value| value.to_str().ok()),
             body: &String::from_utf8_lossy(&body),
         };
-        let said = self.rooms.with_world(|world| world.answer_device(&self.name, &request));
-        let said = said.ok_or(Silenced)?;
-        let mut response = Response::new(Full::new(Bytes::from(said.1.to_string())));
-        *response.status_mut() = StatusCode::from_u16(said.0).map_err(|_| Silenced)?;
-        if let Some(target) = location(&said) {
+        let reply = self.shared.with_world(|world| world.answer_device(&self.name, &request));
+        let reply = reply.ok_or(Silenced)?;
+        let mut response = Response::new(Full::new(Bytes::from(reply.body.to_string())));
+        *response.status_mut() = StatusCode::from_u16(reply.status).map_err(|_| Silenced)?;
+        if let Some(target) = reply.location() {
             response.headers_mut().insert(LOCATION, target.parse().map_err(|_| Silenced)?);
         }
         Ok(response)

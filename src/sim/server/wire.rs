@@ -22,9 +22,9 @@ pub(super) async fn read(request: Request<Incoming>) -> Result<ApiRequest, HttpR
     if head.headers.contains_key(TRANSFER_ENCODING) {
         return Err(HttpRefusal(501, "chunked transfer encoding not supported".into()));
     }
-    let writes = head.method == Method::POST || head.method == Method::PUT;
+    let may_have_body = head.method == Method::POST || head.method == Method::PUT;
     let method = head.method.as_str().to_owned();
-    if !writes && !body.is_end_stream() {
+    if !may_have_body && !body.is_end_stream() {
         return Err(HttpRefusal(501, format!("Unexpected content for method '{method}'")));
     }
     let Some(path) = head.uri.path().strip_prefix(ROOT).filter(|rest| rest.starts_with('/')) else {

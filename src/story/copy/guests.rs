@@ -13,41 +13,44 @@ use spot_planner::ledger::{Ledger, StopCause};
 use super::names::{NameKind, Names, further_bridges, is_technical, is_word};
 
 /// The numbers of further volumes and cards begin here, above those of the simulated cluster.
-const FURTHER: u32 = 20;
+const FIRST_EXTRA_NUMBER: u32 = 20;
 
 pub(super) fn guest(
     seen: &Observation,
     ledger: &Ledger,
-    (vmid, look): (Vmid, &ObservedGuest),
+    vmid: Vmid,
+    observed: &ObservedGuest,
     names: &mut Names<'_>,
 ) -> Value {
     let stopped = ledger.guests.get(&vmid).and_then(|record| record.stopped());
-    let state = match (&look.status, stopped.map(|(_, how)| how)) {
+    let state = match (&observed.status, stopped.map(|(_, how)| how)) {
         (RunState::Stopped, Some(StopCause::Hibernated)) => "hibernated",
         (RunState::Stopped | RunState::Unknown, _) => "stopped",
         (RunState::Running | RunState::Other(_), _) => "running",
     };
-    let tags: Vec<String> = look.tags.iter().map(|tag| names(NameKind::Tag, tag)).collect();
+    let tags: Vec<String> = observed.tags.iter().map(|tag| names(NameKind::Tag, tag)).collect();
     let mut guest = json!({
-        "vmid": vmid, "kind": look.kind, "host": names(NameKind::Host, look.host.as_str()),
-        "state": state, "tags": tags, "template": look.template,
+        "vmid": vmid, "kind": observed.kind, "host": names(NameKind::Host, observed.host.as_str()),
+        "state": state, "tags": tags, "template": observed.template,
     });
-    if let Some(name) = &look.name {
+    if let Some(name) = &observed.name {
         guest["name"] = names(NameKind::Guest, name).into();
     }
-    if let Some(pool) = &look.pool {
+    if let Some(pool) = &observed.pool {
         guest["pool"] = names(NameKind::Pool, pool).into();
     }
-    if let Some(bytes) = look.memory_bytes {
+    if let Some(bytes) = observed.memory_bytes {
         guest["memory_mib"] = (bytes >> 20).max(16).into();
     }
-    if let Some(cpu) = look.cpu {
+    if let Some(cpu) = observed.cpu {
         guest["cores"] = cpu.cores.max(1).into();
     }
     if let Some(facts) = seen.guest_facts(vmid) {
-        add_volumes(&mut guest, seen, (vmid, look.kind), facts, names);
-        add_devices(&mut guest, look.kind, facts, names);
-        for (bridge, number) in further_bridges(&facts.bridges, names).iter().zip(FURTHER..) {
+        add_volumes(&mut guest, seen, vmid, observed.kind, facts, names);
+        add_devices(&mut guest, observed.kind, facts, names);
+        for (bridge, number) in
+            further_bridges(&facts.bridges, names).iter().zip(FIRST_EXTRA_NUMBER..)
+        {
             guest["config"][format!("net{number}")] = format!("bridge={bridge}").into();
         }
         guest["onboot"] = facts.onboot.into();
@@ -58,11 +61,12 @@ pub(super) fn guest(
         guest["replicated_to"] =
             replicas.map(|host| names(NameKind::Host, host.as_str())).collect();
     }
-    if let Some(state) = &look.ha {
-        let at_rest = is_word(state) && ["stopped", "disabled", "ignored"].contains(&&**state);
-        let state = if at_rest { state.as_str() } else { "started" };
-        guest["ha"] = if is_disabled(seen, vmid, look.kind) { "disabled" } else { state }.into();
-        add_ha_rule(&mut guest, seen, (vmid, look.kind), names);
+    if let Some(state) = &observed.ha {
+        let is_kept_off = is_word(state) && ["stopped", "disabled", "ignored"].contains(&&**state);
+        let state = if is_kept_off { state.as_str() } else { "started" };
+        guest["ha"] =
+            if is_disabled(seen, vmid, observed.kind) { "disabled" } else { state }.into();
+        add_ha_rule(&mut guest, seen, vmid, observed.kind, names);
     }
     guest
 }
@@ -70,7 +74,8 @@ pub(super) fn guest(
 fn add_volumes(
     guest: &mut Value,
     seen: &Observation,
-    (vmid, kind): (Vmid, GuestKind),
+    vmid: Vmid,
+    kind: GuestKind,
     facts: &GuestFacts,
     names: &mut Names<'_>,
 ) {
@@ -79,10 +84,11 @@ fn add_volumes(
     };
     let mut disks = Vec::new();
     let further = if kind == GuestKind::Vm { "scsi" } else { "mp" };
-    for (volume, number) in facts.local.iter().zip(FURTHER..) {
+    for (volume, number) in facts.local.iter().zip(FIRST_EXTRA_NUMBER..) {
         let LocalVolume { kind: purpose, linked, bytes, .. } = *volume;
         let storage = volume.storage().filter(|name| listed(name).is_some());
-        // What no known storage holds is tied to its host.
+        // A volume outside of the known storages ties the guest to its host. In the copy, a USB
+        // device or a bind mount does that.
         let Some(storage) = storage.map(|name| names(NameKind::Storage, name)) else {
             match kind {
                 GuestKind::Vm => guest["config"][format!("usb{number}")] = "host=0:0".into(),
@@ -116,14 +122,14 @@ fn add_volumes(
 }
 
 fn add_devices(guest: &mut Value, kind: GuestKind, facts: &GuestFacts, names: &mut Names<'_>) {
-    let holding = || facts.devices.iter().filter(|device| device.prevents_migration);
-    let has_card = holding().any(|device| device.key.starts_with("hostpci"));
+    let blocking = || facts.devices.iter().filter(|device| device.prevents_migration);
+    let has_card = blocking().any(|device| device.key.starts_with("hostpci"));
     let cards: Vec<String> = if has_card {
         facts.cards.iter().map(|card| names(NameKind::Card, card)).collect()
     } else {
         Vec::new()
     };
-    if cards.is_empty() && holding().next().is_some() {
+    if cards.is_empty() && blocking().next().is_some() {
         match kind {
             GuestKind::Vm => guest["config"]["usb0"] = "host=0:0".into(),
             GuestKind::Ct => guest["config"]["dev0"] = "/dev/dri/card0".into(),
@@ -131,7 +137,8 @@ fn add_devices(guest: &mut Value, kind: GuestKind, facts: &GuestFacts, names: &m
     }
     guest["hostpci"] = cards.into();
     if let Some(cpu) = &facts.cpu {
-        // A custom type counts as that of the host, and its name is the owner's.
+        // The name of a custom CPU type is private, so the copy has `host`, which restricts
+        // migrations in the same way.
         let is_known = is_technical(cpu) && !cpu.starts_with("custom-");
         guest["config"]["cpu"] = if is_known { cpu.as_str() } else { "host" }.into();
     }
@@ -148,7 +155,8 @@ fn is_disabled(seen: &Observation, vmid: Vmid, kind: GuestKind) -> bool {
 fn add_ha_rule(
     guest: &mut Value,
     seen: &Observation,
-    (vmid, kind): (Vmid, GuestKind),
+    vmid: Vmid,
+    kind: GuestKind,
     names: &mut Names<'_>,
 ) {
     let Some(Answer::HaStatus(status)) = seen.last_answer(&Question::HaStatus) else { return };

@@ -1,4 +1,4 @@
-//! The texts that a copy may contain: names, which its maker can replace, and a few plain forms.
+//! The texts that a copy may contain: names, which the caller can replace, and a few plain forms.
 
 /// Longer texts are neither keywords nor versions.
 const LONGEST_WORD: usize = 32;
@@ -41,7 +41,7 @@ pub fn further_bridges<'a>(
     further.map(|bridge| names(NameKind::Bridge, bridge)).collect()
 }
 
-/// Whether it is a keyword of `spot` or PVE: lower case, short.
+/// Whether `text` is a keyword of `spot` or PVE: lower case, short.
 pub fn is_word(text: &str) -> bool {
     let letters = |b: u8| b.is_ascii_lowercase() || b == b'_' || b == b'-';
     !text.is_empty() && text.len() <= LONGEST_WORD && text.bytes().all(letters)
@@ -53,7 +53,7 @@ pub fn is_version(text: &str) -> bool {
     !text.is_empty() && text.len() <= LONGEST_VERSION && text.bytes().all(plain)
 }
 
-/// Whether it is the name of a processor's flag or of a CPU type: `sse4_2`, `x86-64-v2-AES`.
+/// Whether `text` is the name of a processor's flag or of a CPU type: `sse4_2`, `x86-64-v2-AES`.
 pub fn is_technical(text: &str) -> bool {
     let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'_' || b == b'-';
     !text.is_empty() && text.len() <= LONGEST_WORD && text.bytes().all(plain)

@@ -29,7 +29,7 @@ impl StoryDraft {
             }
             None => {
                 let at = fields.need(reader, "host", help)?;
-                let host = self.host(reader, &at, false)?;
+                let host = self.host(reader, &at)?;
                 if fields.has("ports") && !self.machines.contains(host.as_str()) {
                     let message = "a host of the cluster cannot have a door at its own address";
                     reader.error(&at.place(), message, "name a guest or a machine");

@@ -3,18 +3,19 @@
 use std::rc::Rc;
 use std::time::Duration;
 
+use jiff::Timestamp;
 use serde_json::{Map, Value};
 use spot_backend::Clock;
 use spot_service::Command;
 use spot_sim::Scripted;
 use spot_yaml::reader::{Fields, Located, Reader, either, nearest};
 
-use super::{StoryDraft, moment, plain};
+use super::{StoryDraft, moment, to_json};
 use crate::play::{ScenarioEvent, Simulation};
 use crate::times::{self, StoryCalendar};
 
-/// Requests to `spot`.
-const ASKS: &[&str] = &[
+/// The events that are commands to `spot`.
+const COMMANDS: &[&str] = &[
     "up",
     "down",
     "undo",
@@ -27,150 +28,28 @@ const ASKS: &[&str] = &[
     "test-wake",
     "prove",
 ];
-/// The options of a request.
-const BESIDE: &[&str] = &["by", "for", "from", "until", "because", "yes"];
-/// The author of a request without `by`.
+/// The options of a command.
+const OPTIONS: &[&str] = &["by", "for", "from", "until", "because", "yes"];
+/// The author of a command without `by`.
 const DEFAULT_USER: &str = "owner";
 
-impl StoryDraft {
-    pub(super) fn event(
-        &mut self,
-        reader: &mut Reader<'_>,
-        at: &Located<'_>,
-        times: &StoryCalendar,
-        lasts: Duration,
-    ) -> Option<()> {
-        let fields = reader.open_fields(at)?;
-        let when = fields.need(reader, "at", times::FORM)?;
-        let after = moment(reader, &when, times, lasts)?;
-        let happens: Vec<(&str, Located<'_>)> =
-            fields.all().filter(|(key, _)| *key != "at" && !BESIDE.contains(key)).collect();
-        let [(what, at)] = &happens[..] else {
-            let help = "write one thing that happens beside `at`, such as `press: host2`";
-            let message = format!("{} things happen here", happens.len());
-            reader.error(&fields.place(), message, help);
-            return None;
-        };
-        if ASKS.contains(what) {
-            return self.ask(reader, &fields, what, at, after, times);
-        }
-        for (key, at) in fields.all().filter(|(key, _)| BESIDE.contains(key)) {
-            let help = format!("it stands beside {}", either(ASKS));
-            reader.error(
-                &at.key_place(),
-                format!("this event has no command, so `{key}` has no effect"),
-                help,
-            );
-        }
-        match *what {
-            "policy" => {
-                let changes = plain(at.node);
-                let Some(changes) = changes.as_object() else {
-                    let help = "write the keys that replace those of the policy in force";
-                    reader.error(&at.place(), "a policy is a mapping", help);
-                    return None;
-                };
-                self.policy.extend(changes.clone());
-                let news = self.policy_now(reader, at);
-                self.happens.push((after, ScenarioEvent::Policy(news)));
-            }
-            "door" => self.happens.push((after, self.door_event(reader, at)?)),
-            "signal" => self.signal(reader, at, (after, lasts), times)?,
-            "hook_fails" => self.hook_fails(reader, at, after)?,
-            "hook_works" => self.hook_works(reader, at, after)?,
-            "service_down" => {
-                let lasting = reader.positive_duration(at)?;
-                self.happens.push((after, ScenarioEvent::Down { lasting }));
-            }
-            "spot_loses_power" => {
-                let lasting = reader.positive_duration(at)?;
-                let boots = move |stage: &Simulation| {
-                    stage.booted.set(Some(stage.clock.now().monotonic + lasting));
-                };
-                self.happens.push((after, ScenarioEvent::Custom(Rc::new(boots))));
-                self.happens.push((after, ScenarioEvent::Down { lasting }));
-            }
-            _ => self.home_event(reader, what, at, after)?,
-        }
-        Some(())
-    }
+/// The values of the `OPTIONS` of one command.
+struct CommandOptions {
+    by: String,
+    /// The user answers the command's questions with yes.
+    confirmed: bool,
+    for_seconds: Option<u64>,
+    from: Option<Timestamp>,
+    until: Option<Timestamp>,
+    because: Option<String>,
+}
 
-    /// An event in the home itself.
-    fn home_event(
-        &mut self,
-        reader: &mut Reader<'_>,
-        what: &str,
-        at: &Located<'_>,
-        after: Duration,
-    ) -> Option<()> {
-        let words = spot_sim::events();
-        if !words.contains(&what) {
-            let message = format!("nothing that happens is called `{what}`");
-            let help = match nearest(what, words.iter().chain(ASKS).copied()) {
-                Some(near) => format!("did you mean `{near}`?"),
-                None => format!("write {}", either(&[ASKS, words].concat())),
-            };
-            reader.error(&at.key_place(), message, help);
-            return None;
-        }
-        let value = plain(at.node);
-        let mut line = Map::new();
-        line.insert(what.to_owned(), value.clone());
-        let event: spot_sim::Event = match serde_json::from_value(Value::Object(line)) {
-            Ok(event) => event,
-            Err(why) => {
-                let help = "docs/stories.md has an example of each event";
-                reader.error(&at.place(), format!("`{what}` does not take this: {why}"), help);
-                return None;
-            }
-        };
-        for host in event.hosts() {
-            if self.machines.contains(host.as_str()) && !event.takes_machines() {
-                let help = "docs/stories.md names the events of machines";
-                reader.error(&at.place(), format!("`{what}` cannot happen to a machine"), help);
-                return None;
-            }
-            if !self.hosts.contains(host.as_str()) && !self.machines.contains(host.as_str()) {
-                self.unknown_host(reader, at, host.as_str(), &self.hosts);
-                return None;
-            }
-        }
-        if let spot_sim::Event::Load(load) = &event
-            && let Some(fault) = load.bursts.and_then(|bursts| bursts.fault())
-        {
-            reader.error(&at.place(), fault, "write `bursts: { every: 4m, for: 20s }`");
-            return None;
-        }
-        if let spot_sim::Event::AddNode { host, .. } = &event {
-            self.hosts.insert(host.to_string());
-        }
-        if let spot_sim::Event::CreateGuest(guest) = &event {
-            self.guests.insert(guest.vmid);
-        }
-        let guest = match &value {
-            Value::Number(number) if what != "expected_votes" => number.as_u64(),
-            value => value["guest"].as_u64(),
-        };
-        if let Some(guest) = guest {
-            self.guest(reader, at, &guest.to_string())?;
-        }
-        if let spot_sim::Event::Knock(_) = &event {
-            // A wake-up packet triggers a turn at once.
-            self.happens.push((after, ScenarioEvent::Custom(Rc::new(|_| ()))));
-        }
-        self.home_event.push(Scripted::after(after, event));
-        Some(())
-    }
-
-    fn ask(
-        &mut self,
+impl CommandOptions {
+    fn read(
         reader: &mut Reader<'_>,
         fields: &Fields<'_>,
-        want: &str,
-        at: &Located<'_>,
-        after: Duration,
         times: &StoryCalendar,
-    ) -> Option<()> {
+    ) -> Option<CommandOptions> {
         let by = match fields.get(reader, "by") {
             Some(at) => reader.word(&at, "write who asks")?.to_owned(),
             None => DEFAULT_USER.to_owned(),
@@ -196,17 +75,184 @@ impl StoryDraft {
             Some(at) => Some(reader.word(&at, "write what for")?.to_owned()),
             None => None,
         };
+        Some(CommandOptions { by, confirmed, for_seconds, from, until, because })
+    }
+}
+
+impl StoryDraft {
+    pub(super) fn event(
+        &mut self,
+        reader: &mut Reader<'_>,
+        at: &Located<'_>,
+        times: &StoryCalendar,
+        lasts: Duration,
+    ) -> Option<()> {
+        let fields = reader.open_fields(at)?;
+        let when = fields.need(reader, "at", times::FORM)?;
+        let after = moment(reader, &when, times, lasts)?;
+        let happens: Vec<(&str, Located<'_>)> =
+            fields.all().filter(|(key, _)| *key != "at" && !OPTIONS.contains(key)).collect();
+        let [(what, at)] = &happens[..] else {
+            let help = "write one thing that happens beside `at`, such as `press: host2`";
+            let message = format!("{} things happen here", happens.len());
+            reader.error(&fields.place(), message, help);
+            return None;
+        };
+        if COMMANDS.contains(what) {
+            return self.command(reader, &fields, what, at, after, times);
+        }
+        for (key, at) in fields.all().filter(|(key, _)| OPTIONS.contains(key)) {
+            let help = format!("it stands beside {}", either(COMMANDS));
+            reader.error(
+                &at.key_place(),
+                format!("this event has no command, so `{key}` has no effect"),
+                help,
+            );
+        }
+        match *what {
+            "policy" => self.policy_event(reader, at, after)?,
+            "door" => self.events.push((after, self.door_event(reader, at)?)),
+            "signal" => self.signal(reader, at, after, lasts, times)?,
+            "hook_fails" => self.hook_fails(reader, at, after)?,
+            "hook_works" => self.hook_works(reader, at, after)?,
+            "service_down" => {
+                let lasting = reader.positive_duration(at)?;
+                self.events.push((after, ScenarioEvent::Down { lasting }));
+            }
+            "spot_loses_power" => {
+                let lasting = reader.positive_duration(at)?;
+                let boots = move |stage: &Simulation| {
+                    stage.booted.set(Some(stage.clock.now().monotonic + lasting));
+                };
+                self.events.push((after, ScenarioEvent::Custom(Rc::new(boots))));
+                self.events.push((after, ScenarioEvent::Down { lasting }));
+            }
+            _ => self.home_event(reader, what, at, after)?,
+        }
+        Some(())
+    }
+
+    /// `policy: { … }`, whose keys replace those of the policy in force.
+    fn policy_event(
+        &mut self,
+        reader: &mut Reader<'_>,
+        at: &Located<'_>,
+        after: Duration,
+    ) -> Option<()> {
+        let changes = to_json(at.node);
+        let Some(changes) = changes.as_object() else {
+            let help = "write the keys that replace those of the policy in force";
+            reader.error(&at.place(), "a policy is a mapping", help);
+            return None;
+        };
+        self.policy.extend(changes.clone());
+        let update = self.current_policy(reader, at);
+        self.events.push((after, ScenarioEvent::Policy(update)));
+        Some(())
+    }
+
+    /// Refuses an event for an unknown host, or for a machine to which it cannot happen.
+    fn check_hosts_of(
+        &self,
+        reader: &mut Reader<'_>,
+        what: &str,
+        at: &Located<'_>,
+        event: &spot_sim::Event,
+    ) -> Option<()> {
+        for host in event.hosts() {
+            if self.machines.contains(host.as_str()) && !event.takes_machines() {
+                let help = "docs/stories.md names the events of machines";
+                reader.error(&at.place(), format!("`{what}` cannot happen to a machine"), help);
+                return None;
+            }
+            if !self.hosts.contains(host.as_str()) && !self.machines.contains(host.as_str()) {
+                self.unknown_host(reader, at, host.as_str());
+                return None;
+            }
+        }
+        Some(())
+    }
+
+    /// An event in the home itself.
+    fn home_event(
+        &mut self,
+        reader: &mut Reader<'_>,
+        what: &str,
+        at: &Located<'_>,
+        after: Duration,
+    ) -> Option<()> {
+        let words = spot_sim::events();
+        if !words.contains(&what) {
+            let message = format!("nothing that happens is called `{what}`");
+            let help = match nearest(what, words.iter().chain(COMMANDS).copied()) {
+                Some(near) => format!("did you mean `{near}`?"),
+                None => format!("write {}", either(&[COMMANDS, words].concat())),
+            };
+            reader.error(&at.key_place(), message, help);
+            return None;
+        }
+        let value = to_json(at.node);
+        let mut line = Map::new();
+        line.insert(what.to_owned(), value.clone());
+        let event: spot_sim::Event = match serde_json::from_value(Value::Object(line)) {
+            Ok(event) => event,
+            Err(why) => {
+                let help = "docs/stories.md has an example of each event";
+                reader.error(&at.place(), format!("`{what}` does not take this: {why}"), help);
+                return None;
+            }
+        };
+        self.check_hosts_of(reader, what, at, &event)?;
+        if let spot_sim::Event::Load(load) = &event
+            && let Some(fault) = load.bursts.and_then(|bursts| bursts.fault())
+        {
+            reader.error(&at.place(), fault, "write `bursts: { every: 4m, for: 20s }`");
+            return None;
+        }
+        if let spot_sim::Event::AddNode { host, .. } = &event {
+            self.hosts.insert(host.to_string());
+        }
+        if let spot_sim::Event::CreateGuest(guest) = &event {
+            self.guests.insert(guest.vmid);
+        }
+        // A bare number is a guest, as in `stop_guest: 130`.
+        let guest = match &value {
+            Value::Number(number) if what != "expected_votes" => number.as_u64(),
+            value => value["guest"].as_u64(),
+        };
+        if let Some(guest) = guest {
+            self.guest(reader, at, &guest.to_string())?;
+        }
+        if let spot_sim::Event::Knock(_) = &event {
+            // A wake-up packet triggers a turn at once.
+            self.events.push((after, ScenarioEvent::Custom(Rc::new(|_| ()))));
+        }
+        self.script.push(Scripted::after(after, event));
+        Some(())
+    }
+
+    fn command(
+        &mut self,
+        reader: &mut Reader<'_>,
+        fields: &Fields<'_>,
+        verb: &str,
+        at: &Located<'_>,
+        after: Duration,
+        times: &StoryCalendar,
+    ) -> Option<()> {
+        let CommandOptions { by, confirmed, for_seconds, from, until, because } =
+            CommandOptions::read(reader, fields, times)?;
         let mut hosts = Vec::new();
         let mut guest = None;
         for subject in reader.list_or_one(at, "write a host or a list of hosts")? {
             let word = reader.word(&subject, "write a host")?;
-            if matches!(want, "up" | "down") && word.bytes().all(|byte| byte.is_ascii_digit()) {
+            if matches!(verb, "up" | "down") && word.bytes().all(|byte| byte.is_ascii_digit()) {
                 guest = Some(self.guest(reader, &subject, word)?.into());
             } else {
-                hosts.push(self.host(reader, &subject, true)?);
+                hosts.push(self.host_of_command(reader, &subject)?);
             }
         }
-        let asks = match want {
+        let commands = match verb {
             "up" => {
                 let alone = false;
                 vec![Command::Up { hosts, guest, from, until, for_seconds, because, alone }]
@@ -224,7 +270,7 @@ impl StoryDraft {
                 None => Command::Down { hosts, until, for_seconds, leave_others: false },
             }],
             _ => {
-                let command_for = |host| match want {
+                let command_for = |host| match verb {
                     "undo" | "release" if from.is_some() => {
                         Command::CancelBooking { host, from, key: None }
                     }
@@ -239,9 +285,12 @@ impl StoryDraft {
                 hosts.into_iter().map(command_for).collect()
             }
         };
-        let asked =
-            asks.into_iter().map(|ask| ScenarioEvent::Command { ask, by: by.clone(), confirmed });
-        self.happens.extend(asked.map(|event| (after, event)));
+        let events = commands.into_iter().map(|ask| ScenarioEvent::Command {
+            ask,
+            by: by.clone(),
+            confirmed,
+        });
+        self.events.extend(events.map(|event| (after, event)));
         Some(())
     }
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use spot_sim::Event;
 use spot_yaml::reader::{Located, Reader};
 
-use super::{StoryDraft, plain};
+use super::{StoryDraft, to_json};
 use crate::host_hooks::{PlayedHook, PlayedHooks};
 use crate::play::ScenarioEvent;
 
@@ -63,12 +63,7 @@ impl StoryDraft {
         &self,
         reader: &mut Reader<'_>,
         at: &Located<'_>,
-        at_once: bool,
     ) -> Option<Vec<String>> {
-        if at_once {
-            let help = "write `from:` and `until:` in place of `at:`";
-            reader.error(&at.key_place(), "`hooks` are judged over a time that lasts", help);
-        }
         let hooks = reader.list_or_one(at, "write the hooks in their order, or `[]` for none")?;
         hooks.iter().map(|at| self.hook(reader, at)).collect()
     }
@@ -86,7 +81,7 @@ impl StoryDraft {
     fn change_hooks(&mut self, after: Duration, change: impl Fn(&mut PlayedHooks) + 'static) {
         let event =
             ScenarioEvent::Custom(Rc::new(move |stage| change(&mut stage.host_hooks.borrow_mut())));
-        self.happens.push((after, event));
+        self.events.push((after, event));
     }
 }
 
@@ -101,7 +96,7 @@ fn played_hook(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<PlayedHook> 
     let Some(at) = fields.get(reader, "does") else {
         return Some(PlayedHook { takes, within, does: None });
     };
-    match serde_json::from_value(plain(at.node)) {
+    match serde_json::from_value(to_json(at.node)) {
         Ok(event @ (Event::Noout(_) | Event::DisableStorage { .. })) => {
             Some(PlayedHook { takes, within, does: Some(event) })
         }

@@ -1,7 +1,5 @@
 //! Reads the names of hosts and guests, and refuses those that the home does not have.
 
-use std::collections::BTreeSet;
-
 use spot_model::{HostName, Vmid};
 use spot_policy::scalars::{self, ValueError};
 use spot_yaml::reader::{Fields, Located, Reader, either, nearest};
@@ -49,38 +47,34 @@ impl StoryDraft {
             all.extend(if word.bytes().all(|byte| byte.is_ascii_digit()) {
                 self.guest(reader, &at, word).map(Subject::Guest)
             } else {
-                self.host(reader, &at, false).map(Subject::Host)
+                self.host(reader, &at).map(Subject::Host)
             });
         }
         all
     }
 
-    /// A host of the cluster or a machine; with `named`, also a name that only a policy uses.
-    pub(super) fn host(
-        &self,
-        reader: &mut Reader<'_>,
-        at: &Located<'_>,
-        named: bool,
-    ) -> Option<HostName> {
+    /// A host of the cluster, or a machine.
+    pub(super) fn host(&self, reader: &mut Reader<'_>, at: &Located<'_>) -> Option<HostName> {
         let word = reader.word(at, "write a host")?;
-        if self.hosts.contains(word)
-            || self.machines.contains(word)
-            || named && self.named.contains(word)
-        {
+        if self.hosts.contains(word) || self.machines.contains(word) {
             return Some(HostName::new(word));
         }
-        self.unknown_host(reader, at, word, &self.hosts);
+        self.unknown_host(reader, at, word);
         None
     }
 
-    pub(super) fn unknown_host(
+    /// The host of a command, which may also be a name that only a policy uses.
+    pub(super) fn host_of_command(
         &self,
         reader: &mut Reader<'_>,
         at: &Located<'_>,
-        word: &str,
-        known: &BTreeSet<String>,
-    ) {
-        let known: Vec<&str> = known.iter().map(String::as_str).collect();
+    ) -> Option<HostName> {
+        let word = reader.word(at, "write a host")?;
+        if self.named.contains(word) { Some(HostName::new(word)) } else { self.host(reader, at) }
+    }
+
+    pub(super) fn unknown_host(&self, reader: &mut Reader<'_>, at: &Located<'_>, word: &str) {
+        let known: Vec<&str> = self.hosts.iter().map(String::as_str).collect();
         let help = match nearest(word, known.iter().copied()) {
             Some(near) => format!("did you mean `{near}`?"),
             None => format!("write {}", either(&known)),

@@ -7,7 +7,7 @@ use spot_service::PolicyUpdate;
 use spot_yaml::reader::{Fields, Located, Position, Reader};
 use spot_yaml::yaml;
 
-use super::{StoryDraft, plain};
+use super::{StoryDraft, to_json};
 use crate::BundledHome;
 
 impl StoryDraft {
@@ -26,19 +26,23 @@ impl StoryDraft {
             (Some(_) | None, _) => {
                 let at =
                     fields.need(reader, "policy", "write a policy, as policy files have it")?;
-                self.policy = plain(at.node).as_object().cloned().unwrap_or_default();
+                self.policy = to_json(at.node).as_object().cloned().unwrap_or_default();
                 at
             }
         };
-        Some(self.policy_now(reader, &at))
+        Some(self.current_policy(reader, &at))
     }
 
     /// The current policy, as its source would deliver it. A refused policy may be part of the
     /// story or a mistake, so the story is played and the refusal reported as a warning.
-    pub(super) fn policy_now(&mut self, reader: &mut Reader<'_>, at: &Located<'_>) -> PolicyUpdate {
+    pub(super) fn current_policy(
+        &mut self,
+        reader: &mut Reader<'_>,
+        at: &Located<'_>,
+    ) -> PolicyUpdate {
         self.policies += 1;
         let name = format!("policy-{}", self.policies);
-        let text = Value::Object(woken_before(self.policy.clone())).to_string();
+        let text = Value::Object(with_proven_wakes(self.policy.clone())).to_string();
         let reading = text::read(&[PolicyFile { name: name.clone(), text }]);
         let refused = reading.faults.into_iter().find(|fault| fault.severity == Severity::Error);
         match (reading.policy, refused) {
@@ -81,14 +85,16 @@ fn place_of(at: &Located<'_>, path: &str) -> Position {
     }
 }
 
-/// `spot` has already seen each host wake, unless the policy says `proven: false`.
-fn woken_before(mut policy: Map<String, Value>) -> Map<String, Value> {
+/// Marks each host that can be woken as `proven`, so that a story needs no test wake, unless the
+/// policy says `proven: false`.
+fn with_proven_wakes(mut policy: Map<String, Value>) -> Map<String, Value> {
     let hosts = policy.get_mut("hosts").and_then(Value::as_object_mut);
     for host in hosts.into_iter().flat_map(Map::values_mut).filter_map(Value::as_object_mut) {
-        let by = host.get("wake").is_some_and(|wake| wake.get("by").is_some());
-        let wakes =
-            (by || host.contains_key("mac")).then(|| host.entry("wake").or_insert(json!({})));
-        if let Some(wake) = wakes.and_then(Value::as_object_mut) {
+        let has_way = host.get("wake").is_some_and(|wake| wake.get("by").is_some());
+        if !has_way && !host.contains_key("mac") {
+            continue;
+        }
+        if let Some(wake) = host.entry("wake").or_insert(json!({})).as_object_mut() {
             wake.entry("proven").or_insert(true.into());
         }
     }

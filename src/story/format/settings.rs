@@ -8,7 +8,7 @@ use spot_policy::scalars;
 use spot_yaml::reader::{Fields, Located, Reader};
 use spot_yaml::yaml;
 
-use super::{StoryDraft, plain};
+use super::{StoryDraft, to_json};
 use crate::BundledHome;
 use crate::play::ScenarioEvent;
 use crate::times::StoryCalendar;
@@ -46,18 +46,7 @@ impl StoryDraft {
             mode = reader.one_of(&at, &modes).unwrap_or(mode);
         }
         if let Some(at) = fields.get(reader, "here") {
-            let help = "write a host, `{ vmid: 105 }` or `outside`";
-            here = match &at.node.value {
-                yaml::Value::Map(_) => reader.fields(&at, &["vmid"]).and_then(|fields| {
-                    let at = fields.need(reader, "vmid", help)?;
-                    Some(Here::Guest(reader.value(&at, help, scalars::vmid)?))
-                }),
-                _ => match reader.word(&at, help) {
-                    Some("outside") => Some(Here::Outside),
-                    _ => self.host(reader, &at, false).map(Here::Host),
-                },
-            }
-            .unwrap_or(here);
+            here = self.here(reader, &at).unwrap_or(here);
         }
         if let Some(at) = fields.get(reader, "doors")
             && let Some(doors) = reader.open_fields(&at)
@@ -80,12 +69,27 @@ impl StoryDraft {
         (mode, here)
     }
 
+    /// Reads `here`: where `spot` runs.
+    fn here(&self, reader: &mut Reader<'_>, at: &Located<'_>) -> Option<Here> {
+        let help = "write a host, `{ vmid: 105 }` or `outside`";
+        if matches!(at.node.value, yaml::Value::Map(_)) {
+            let fields = reader.fields(at, &["vmid"])?;
+            let vmid = fields.need(reader, "vmid", help)?;
+            return reader.value(&vmid, help, scalars::vmid).map(Here::Guest);
+        }
+        match reader.word(at, help) {
+            Some("outside") => Some(Here::Outside),
+            _ => self.host(reader, at).map(Here::Host),
+        }
+    }
+
     /// The values of signals from `after` on.
     pub(super) fn signal(
         &mut self,
         reader: &mut Reader<'_>,
         at: &Located<'_>,
-        (after, lasts): (Duration, Duration),
+        after: Duration,
+        lasts: Duration,
         times: &StoryCalendar,
     ) -> Option<()> {
         for (name, at) in reader.open_fields(at)?.all() {
@@ -97,17 +101,18 @@ impl StoryDraft {
             // The new values replace all later ones.
             let is_for_this_signal =
                 |event: &_| matches!(event, ScenarioEvent::Signal(signal, _) if signal == name);
-            self.happens.retain(|(at, event)| *at < after || !is_for_this_signal(event));
-            let values: Vec<Option<SignalValues>> = match plain(at.node) {
+            self.events.retain(|(at, event)| *at < after || !is_for_this_signal(event));
+            let values: Vec<Option<SignalValues>> = match to_json(at.node) {
                 Value::Array(all) => {
-                    all.iter().map(|value| answer(value).map(SignalValues::One)).collect()
+                    all.iter().map(|value| single_value(value).map(SignalValues::One)).collect()
                 }
                 _ => vec![values(reader, &at, times)],
             };
-            let times = if values.len() > 1 { lasts.saturating_sub(after) } else { Duration::ZERO };
-            let minutes = times.as_secs() / VALUE_CHANGE_INTERVAL.as_secs();
+            let cycles_for =
+                if values.len() > 1 { lasts.saturating_sub(after) } else { Duration::ZERO };
+            let minutes = cycles_for.as_secs() / VALUE_CHANGE_INTERVAL.as_secs();
             let values = (0..=minutes).zip(values.iter().cycle());
-            self.happens.extend(values.map(|(minute, value)| {
+            self.events.extend(values.map(|(minute, value)| {
                 let at = after + Duration::from_secs(VALUE_CHANGE_INTERVAL.as_secs() * minute);
                 (at, ScenarioEvent::Signal(name.to_owned(), value.clone()))
             }));
@@ -123,8 +128,8 @@ fn values(
     at: &Located<'_>,
     times: &StoryCalendar,
 ) -> Option<SignalValues> {
-    let Value::Object(given) = plain(at.node) else {
-        return answer(&plain(at.node)).map(SignalValues::One);
+    let Value::Object(given) = to_json(at.node) else {
+        return single_value(&to_json(at.node)).map(SignalValues::One);
     };
     // A source as in `spot.yaml`, which a story cannot read.
     if given.contains_key("url") || given.contains_key("nut") {
@@ -147,7 +152,7 @@ fn values(
 
 /// The value of a source; `None` if it cannot be read, or if only its location is given, as in
 /// `spot.yaml`.
-fn answer(value: &Value) -> Option<String> {
+fn single_value(value: &Value) -> Option<String> {
     match value {
         Value::Null | Value::Array(_) | Value::Object(_) => None,
         Value::String(text) => Some(text.clone()),

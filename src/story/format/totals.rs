@@ -29,7 +29,7 @@ impl StoryDraft {
 
     fn time_on(&self, reader: &mut Reader<'_>, host: &str, at: &Located<'_>) -> Option<TimeOn> {
         if !self.hosts.contains(host) && !self.machines.contains(host) {
-            self.unknown_host(reader, at, host, &self.hosts);
+            self.unknown_host(reader, at, host);
             return None;
         }
         let limits = reader.fields(at, &["at_least", "at_most"])?;

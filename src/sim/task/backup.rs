@@ -1,0 +1,81 @@
+//! vzdump's task, which backs up the guests of one host one after the other.
+
+use std::time::Duration;
+
+use spot_model::{GuestKind, HostName, Vmid};
+
+use super::{Caller, EXIT_OK, SHORT, Step, TaskAction, TaskId};
+use crate::guests::GuestRunState;
+use crate::interruptions::BackupMode;
+use crate::world::World;
+
+impl World {
+    /// Continues with the next guest of a backup, or ends it.
+    pub(super) fn next_backup(&mut self, id: TaskId) {
+        let Some(TaskAction::Backup { mode, each, left }) =
+            self.tasks.get(&id).map(|task| task.action.clone())
+        else {
+            return;
+        };
+        let mut left = left.into_iter();
+        if let Some(finished) = self.tasks.get_mut(&id).and_then(|task| task.guest.take()) {
+            self.unlock(finished, "backup");
+        }
+        let Some(next) = left.next() else {
+            let has_failed = self.tasks[&id].has_backup_errors;
+            return self.end_task(id, if has_failed { "job errors" } else { EXIT_OK });
+        };
+        let now = self.now;
+        let takes = self.interrupt_for_backup(id, next, mode, each);
+        if let Some(guest) = self.guests.get_mut(&next).filter(|guest| guest.lock.is_none()) {
+            guest.lock = Some("backup".into());
+            // vzdump starts a stopped VM itself, paused and without a task of its own.
+            if guest.kind == GuestKind::Vm
+                && guest.run == GuestRunState::Stopped
+                && !guest.hibernated
+            {
+                guest.run = GuestRunState::Paused;
+                guest.runs_for_backup = true;
+                guest.since = now;
+            }
+        }
+        self.add_to_task_log(id, format!("INFO: Starting Backup of VM {next}"));
+        if takes.is_none() {
+            self.add_to_task_log(
+                id,
+                format!("ERROR: Backup of VM {next} failed - it cannot be stopped"),
+            );
+        }
+        let task = self.tasks.get_mut(&id).expect("it runs");
+        task.guest = Some(next);
+        task.backed_up.push(next);
+        task.has_backup_errors |= takes.is_none();
+        task.action = TaskAction::Backup { mode, each, left: left.collect() };
+        self.queue_task_step(id, takes.unwrap_or(SHORT), Step::Next);
+    }
+
+    /// Backs up several guests of one host, one at a time.
+    pub(crate) fn back_up(
+        &mut self,
+        host: &HostName,
+        guests: Vec<Vmid>,
+        mode: BackupMode,
+        each: Duration,
+    ) {
+        let id = self.begin_task(host, "vzdump", None, &Caller::root(), TaskAction::Nothing);
+        let task = self.tasks.get_mut(&id).expect("just begun");
+        if let [only_guest] = guests.as_slice() {
+            task.subject = only_guest.to_string();
+        }
+        task.action = TaskAction::Backup { mode, each, left: guests };
+        self.log_event(host.as_str(), "a backup began");
+        self.queue_task_step(id, SHORT, Step::Next);
+    }
+
+    /// A backup that fails before it begins.
+    pub(crate) fn backup_fails(&mut self, host: &HostName, why: &str) {
+        let id = self.begin_task(host, "vzdump", None, &Caller::root(), TaskAction::Nothing);
+        self.log_event(host.as_str(), format!("a backup failed: {why}"));
+        self.queue_task_step(id, SHORT, Step::Fail(why.to_owned()));
+    }
+}
