@@ -143,12 +143,12 @@ impl Story {
         let mut world = World::read(&self.world.to_string()).expect("it was read before");
         world.add_script(self.script.clone());
         let initial_entries = |policy: &Policy| {
-            let bundled = self.bundled.as_ref();
-            let initial_entries =
-                bundled.map(|bundled| (bundled.initial_entries)(policy, self.times.begins));
-            let mut initial_entries = initial_entries.unwrap_or_default();
-            initial_entries.extend(guest_nics(&world, policy));
-            initial_entries
+            let mut entries = match &self.bundled {
+                Some(bundled) => (bundled.initial_entries)(policy, self.times.begins),
+                None => Vec::new(),
+            };
+            entries.extend(guest_nics(&world, policy));
+            entries
         };
         Scenario {
             name: self.name.clone(),

@@ -6,6 +6,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde_json::{Map, Value};
 use spot_backend::Clock;
+use spot_model::HostName;
 use spot_service::Command;
 use spot_sim::Scripted;
 use spot_yaml::reader::{Fields, Located, Reader, either, nearest};
@@ -269,21 +270,7 @@ impl StoryDraft {
                 Some(from) => Command::BookOff { hosts, from, until, for_seconds },
                 None => Command::Down { hosts, until, for_seconds, leave_others: false },
             }],
-            _ => {
-                let command_for = |host| match verb {
-                    "undo" | "release" if from.is_some() => {
-                        Command::CancelBooking { host, from, key: None }
-                    }
-                    "undo" => Command::Undo { host },
-                    "release" => Command::Release { host },
-                    "drain" => Command::Drain { host, leave_others: false },
-                    "undrain" => Command::Undrain { host },
-                    "freeze" => Command::Freeze { host },
-                    "unfreeze" | "thaw" => Command::Unfreeze { host },
-                    _ => Command::TestWake { host },
-                };
-                hosts.into_iter().map(command_for).collect()
-            }
+            _ => hosts.into_iter().map(|host| host_command(verb, host, from)).collect(),
         };
         let events = commands.into_iter().map(|ask| ScenarioEvent::Command {
             ask,
@@ -292,5 +279,19 @@ impl StoryDraft {
         });
         self.events.extend(events.map(|event| (after, event)));
         Some(())
+    }
+}
+
+/// The command for one host, for any verb except `up` and `down`.
+fn host_command(verb: &str, host: HostName, from: Option<Timestamp>) -> Command {
+    match verb {
+        "undo" | "release" if from.is_some() => Command::CancelBooking { host, from, key: None },
+        "undo" => Command::Undo { host },
+        "release" => Command::Release { host },
+        "drain" => Command::Drain { host, leave_others: false },
+        "undrain" => Command::Undrain { host },
+        "freeze" => Command::Freeze { host },
+        "unfreeze" | "thaw" => Command::Unfreeze { host },
+        _ => Command::TestWake { host },
     }
 }
