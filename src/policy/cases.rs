@@ -135,7 +135,7 @@ pub(crate) const WRONG: &[(&str, &str, &str, &str)] = &[
     ("tier: high", "tier:\u{a0}high", "type a normal one", "\u{a0}"),
     ("\"0 8 * * Mon-Fri\"", "“0 8 * * Mon-Fri”", "type `\"`", "“"),
     ("Mon-Fri", "Mon–Fri", "type `-`", "–"),
-    ("\"0 8 * * Mon-Fri\"", "weekdays 08:00", "write `0 8 * * Mon-Fri`", "weekdays 08:00"),
+    ("\"0 8 * * Mon-Fri\"", "weekdays 08:00", "write `Mon-Fri 08:00`", "weekdays 08:00"),
     ("Europe/Berlin", "PST", "did you mean `America/Los_Angeles`?", "PST"),
     ("Europe/Berlin", "Ireland", "did you mean `Europe/Dublin`?", "Ireland"),
     ("Europe/Berlin", "Europe/Hamburg", "write an IANA name", "Europe/Hamburg"),

@@ -47,8 +47,8 @@ fn fault<T>(message: impl Into<String>, help: impl Into<String>) -> Result<T, Cr
     Err(CronError { message: message.into(), help: help.into() })
 }
 
-const FORMS: &str = "write five fields, `minute hour day-of-month month day-of-week`, such as \
-                     `0 8 * * Mon-Fri`, or six with the seconds first";
+const FORMS: &str = "write days and a time, such as `Mon-Fri 08:00`, or the five fields of a \
+                     crontab, `minute hour day-of-month month day-of-week`";
 
 impl FromStr for Crontab {
     type Err = CronError;
@@ -68,7 +68,7 @@ impl FromStr for Crontab {
                 dialects::readings(text).into_iter().find(|suggestion| valid(&suggestion.cron));
             meant.map_or(fault, |dialects::Suggestion { message, cron }| CronError {
                 message,
-                help: format!("write `{cron}`"),
+                help: format!("write `{}`", dialects::in_style_of(text, cron)),
             })
         })
     }
@@ -162,11 +162,10 @@ fn split(text: &str) -> Result<[&str; 6], CronError> {
         [_, _, _, _, _, _, _] => {
             fault("a cron expression with seven fields: years are not accepted", FORMS)
         }
-        _ => {
-            let count = fields.len();
-            let word = if count == 1 { "field" } else { "fields" };
-            fault(format!("a cron expression with {count} {word} instead of five or six"), FORMS)
-        }
+        _ => fault(
+            "this is neither days with a time, nor a cron expression with five or six fields",
+            FORMS,
+        ),
     }
 }
 
@@ -618,7 +617,7 @@ mod tests {
     fn unsupported_syntax_is_refused_with_a_remedy() {
         for (text, says) in [
             ("", "five fields"),
-            ("0 0 0***", "instead of five or six"),
+            ("0 0 0***", "with five or six fields"),
             ("0 1 - 5 2 * *", "write `0 1-5 2 * *`"),
             ("60 8 * * *", "`60` does not fit the field for the minute"),
             ("0 24 * * *", "`24` does not fit the field for the hour"),
@@ -653,21 +652,22 @@ mod tests {
             ("CRON_TZ=Asia/Tokyo 0 8 * * *", "under `timezone`; write `0 8 * * *`"),
             ("cron(0 8 ? * MON-FRI *)", "write `0 8 ? * MON-FRI`"),
             ("0 0 8 ? * MON-FRI 2027", "years are not accepted; write `0 0 8 ? * MON-FRI`"),
-            ("mon..fri", "write `0 0 * * Mon-Fri`"),
-            ("Mo-Fr 08:00", "write `0 8 * * Mon-Fri`"),
-            ("Mon Wed 08:00", "instead of five or six"),
-            ("Sat 2026-12-26 08:00", "instead of five or six"),
+            ("mon..fri", "write `Mon-Fri 00:00`"),
+            ("Mo-Fr 08:00", "write `Mon-Fri 08:00`"),
+            ("Mon-Fry 17:00", "such as `Mon-Fri 08:00`"),
+            ("Mon Wed 08:00", "with five or six fields"),
+            ("Sat 2026-12-26 08:00", "with five or six fields"),
             ("Sat *-*-1..7 02:30", "and `Sat#1`"),
             ("Fri-Mon 08:00", "`Fri-Sat,Sun-Mon`"),
             ("Mon 25:00", "`25` does not fit the field for the hour"),
             ("24:00", "`24` does not fit the field for the hour"),
-            ("first saturday", "write `0 9 * * Sat#1`"),
-            ("last Friday of the month at 6 pm", "write `0 18 * * Fri#L`"),
-            ("every Sunday at 7:30", "write `30 7 * * Sun`"),
-            ("weekdays 8:00", "write `0 8 * * Mon-Fri`"),
+            ("first saturday", "write `Sat#1 09:00`"),
+            ("last Friday of the month at 6 pm", "write `Fri#L 18:00`"),
+            ("every Sunday at 7:30", "write `Sun 07:30`"),
+            ("weekdays 8:00", "write `Mon-Fri 08:00`"),
             ("31 Dec 2026 20:00", "write `2026-12-31 20:00`"),
             ("December 31st, 2026 8 pm", "write `2026-12-31 20:00`"),
-            ("weekly", "write `0 0 * * Mon`"),
+            ("weekly", "write `Mon 00:00`"),
             ("58 11", "five fields"),
             ("0 8 * * Mo-Fr", "write `Mon`"),
             ("+5 8 * * *", "`+5` does not fit the field for the minute"),

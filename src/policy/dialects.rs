@@ -37,12 +37,12 @@ pub(super) fn readings(text: &str) -> Vec<Suggestion> {
         ),
         meant(format!("`{shown}` is not accepted"), shorthand(quoted)),
         meant(
-            format!("`{shown}` is a time of day, not a cron expression"),
+            format!("`{shown}` is a time of day in a form that is not accepted"),
             super::scalars::time_of_day(quoted)
                 .map(|time| format!("{} {} * * *", time.minute(), time.hour())),
         ),
         meant(
-            format!("`{shown}` is a calendar event of systemd or PVE, not a cron expression"),
+            format!("`{shown}` is not an accepted way to write days and a time"),
             calendar_event(&words),
         ),
         meant(format!("`{shown}` is a schedule in words"), in_words::schedule(quoted, weekday)),
@@ -51,6 +51,23 @@ pub(super) fn readings(text: &str) -> Vec<Suggestion> {
     .into_iter()
     .flatten()
     .collect()
+}
+
+/// The suggestion `cron` as days and a time, such as `Mon-Fri 08:00`, unless the person who wrote
+/// `text` was using a crontab's syntax.
+pub(super) fn in_style_of(text: &str, cron: String) -> String {
+    if text.contains(['*', '?', '@']) {
+        return cron;
+    }
+    as_days_and_time(&cron).filter(|event| pve_event(event).is_some()).unwrap_or(cron)
+}
+
+fn as_days_and_time(cron: &str) -> Option<String> {
+    let [minute, hour, "*", "*", days] = cron.split(' ').collect::<Vec<_>>()[..] else {
+        return None;
+    };
+    let time = format!("{:02}:{:02}", hour.parse::<u8>().ok()?, minute.parse::<u8>().ok()?);
+    Some(if days == "*" { time } else { format!("{days} {time}") })
 }
 
 /// The cron expression of a calendar event that can mean only one thing: days of the week in

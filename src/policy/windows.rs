@@ -18,7 +18,7 @@ use super::patterns::{defined, with};
 const MOST_WINDOWS: usize = 1_000;
 
 const HELP: &str =
-    "write `{ from: \"0 8 * * Mon-Fri\", for: 10h }`, or `to:` with a second cron expression";
+    "write `{ from: \"Mon-Fri 08:00\", for: 10h }`, or `to: \"18:00\"` in place of `for`";
 
 /// A cron expression or a date, parsed together with the other end of its window.
 const CRON: Notation<String> = Notation {

@@ -101,7 +101,7 @@ const REFUSED: &[(&str, &str, &str, &str)] = &[
     ),
     ("0 8 * * Mon-Fri", "0 8 * * 1-5 root shutdown -h now", FROM, "write `0 8 * * 1-5`"),
     ("0 8 * * Mon-Fri", "10 12 * * * /sbin/poweroff", FROM, "write `10 12 * * *`"),
-    ("0 8 * * Mon-Fri", "first saturday", FROM, "write `0 9 * * Sat#1`"),
+    ("0 8 * * Mon-Fri", "first saturday", FROM, "write `Sat#1 09:00`"),
     ("0 8 * * Mon-Fri", "31 Dec 2026 20:00", FROM, "write `2026-12-31 20:00`"),
     ("office,", "office, when: 'sun > 1,500',", WHEN, "write `sun > 1500` or `sun > 1.500`"),
     ("office,", "office, when: charge < 60%,", WHEN, "write `charge < 60`"),
