@@ -310,7 +310,9 @@ fn some_condition_wakes(files: &mut [ParsedFile<'_>]) {
             let Some((when, place)) = rule.when.as_ref().zip(place.as_ref()) else { continue };
             let shared_host =
                 |other: &Rule| rule.hosts.iter().find(|host| other.hosts.contains(host));
-            let mut implied = pauses.iter().filter(|(pause, _)| when.implies(pause));
+            // A pause with a longer `for` begins only after the host was woken.
+            let mut implied =
+                pauses.iter().filter(|(pause, _)| when.implies(pause) && pause.lasts <= when.lasts);
             let paused =
                 implied.find_map(|(pause, other)| Some((pause, other, shared_host(other)?)));
             if let Some((pause, other, host)) = paused {

@@ -205,6 +205,14 @@ fn unusual_notations_are_accepted_or_refused_but_never_misread() {
 }
 
 #[test]
+fn a_condition_wakes_its_host_if_the_same_condition_pauses_it_only_later() {
+    let limited = "policies:\n  - { name: builds, hosts: [host3], when: builds > 0, \
+                   rest_when: { is: builds > 0, for: 2h } }\n";
+    let text = SOUND.replacen("policies:\n", limited, 1);
+    assert_eq!(describe(&[file("a.yaml", &text)]), "");
+}
+
+#[test]
 fn any_number_of_warnings_leaves_a_policy_valid() {
     let rule = |n| format!("  - {{ match: {{ tag: t{n} }}, prefer: [host3, host3, host1] }}\n");
     let guests: String = (0..300).map(rule).collect();
