@@ -8,6 +8,7 @@ use jiff::Timestamp;
 use spot_model::{HostName, Mode};
 use spot_planner::ledger::{Entry, Ledger, OnCause, OnKind};
 use spot_planner::plan::Plan;
+use spot_planner::reasons::ReasonSource;
 use spot_planner::reasons::watts::while_on;
 use spot_planner::status::week::{CAUSE_JOURNAL_INTERVAL, on_cause};
 use spot_policy::Policy;
@@ -20,7 +21,7 @@ const ANSWER_GRACE: Duration = Duration::from_secs(30);
 pub(super) struct OnCauses {
     /// The cause of each host that is on, and when it was journaled.
     known: BTreeMap<HostName, (Timestamp, OnCause)>,
-    /// Since when the plan lacks that cause while it waits for answers.
+    /// Since when the cause of a host is in doubt, because the plan waits for answers.
     undecided: BTreeMap<HostName, Timestamp>,
 }
 
@@ -44,7 +45,7 @@ impl OnCauses {
         });
         let mut entries = Vec::new();
         let undecided = std::mem::take(&mut self.undecided);
-        for host in plan.desired.keys().filter(|host| ledger.host(host).member) {
+        for (host, desired) in plan.desired.iter().filter(|(host, _)| ledger.host(host).member) {
             let cause = on_cause(plan, host, mode);
             let known = self.known.get(host).map(|(_, known)| known);
             // Kinds are ordered by precedence, so a greater kind means that the known cause has
@@ -52,9 +53,12 @@ impl OnCauses {
             let has_lapsed = known.is_some_and(|known| {
                 matches!(known.kind, OnKind::InUse | OnKind::Blocked) && known.kind < cause.kind
             });
+            // A host that has just come up gets its lease once the cause of its boot is known.
+            let may_get_lease = ledger.host(host).is_boot_undecided()
+                && desired.reasons.iter().all(|reason| reason.source == ReasonSource::Notice);
             let since = undecided.get(host).copied().unwrap_or(now);
-            let may_return = (since..since + ANSWER_GRACE).contains(&now);
-            if has_lapsed && may_return && !plan.questions.is_empty() {
+            let may_change = (since..since + ANSWER_GRACE).contains(&now);
+            if (has_lapsed || may_get_lease) && may_change && !plan.questions.is_empty() {
                 self.undecided.insert(host.clone(), since);
             } else if known.is_none_or(|known| !known.is_same_as(&cause)) {
                 let watts =

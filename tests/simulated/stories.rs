@@ -10,6 +10,8 @@ mod order;
 mod planted;
 #[path = "../remedies/carry_out.rs"]
 mod remedies;
+#[path = "stories/sentences.rs"]
+mod sentences;
 
 use std::rc::Rc;
 
@@ -43,6 +45,7 @@ fn main() {
     trials.extend(remedies::trials());
     trials.extend(order::trials());
     trials.extend(planted::trials());
+    trials.extend(sentences::trials());
     let changed = changed_stories();
     let trials = sample::of(&arguments, trials, |at, name| {
         at % SAMPLE_EVERY == 0

@@ -1,0 +1,38 @@
+//! What the log of a story must say, and must not say. A story itself expects only outcomes.
+
+use libtest_mimic::{Failed, Trial};
+use spot_story::{block_on_local, record};
+use spot_testkit::files;
+
+struct Case {
+    story: &'static str,
+    says: &'static [&'static str],
+    never_says: &'static [&'static str],
+}
+
+const CASES: &[Case] = &[Case {
+    story: "a-host-that-is-found-on-stays-on-for-four-hours",
+    says: &["host3 is on: spot found it running"],
+    never_says: &["no longer needed"],
+}];
+
+pub fn trials() -> Vec<Trial> {
+    let trial = |case: &'static Case| {
+        Trial::test(format!("sentences/{}", case.story), move || check(case))
+    };
+    CASES.iter().map(trial).collect()
+}
+
+fn check(case: &Case) -> Result<(), Failed> {
+    let file = files::all().into_iter().find(|file| file.name == case.story);
+    let story = file.ok_or("there is no such story")?.read()?;
+    let recording = block_on_local(record(&story));
+    let log = Vec::from_iter(recording.lines.iter().map(|line| line.what.as_str())).join("\n");
+    if let Some(missing) = case.says.iter().find(|words| !log.contains(**words)) {
+        return Err(format!("the log lacks `{missing}`:\n{log}").into());
+    }
+    if let Some(untrue) = case.never_says.iter().find(|words| log.contains(**words)) {
+        return Err(format!("the log says `{untrue}`:\n{log}").into());
+    }
+    Ok(())
+}
