@@ -17,9 +17,8 @@ const CASES: &[Case] = &[Case {
 }];
 
 pub fn trials() -> Vec<Trial> {
-    let trial = |case: &'static Case| {
-        Trial::test(format!("sentences/{}", case.story), move || check(case))
-    };
+    let trial =
+        |case: &'static Case| Trial::test(format!("sentences/{}", case.story), move || check(case));
     CASES.iter().map(trial).collect()
 }
 
