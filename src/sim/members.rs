@@ -51,6 +51,9 @@ impl World {
         for hosts in self.storages.values_mut().filter_map(|storage| storage.file.hosts.as_mut()) {
             hosts.retain(|host| host != name);
         }
+        for guest in self.guests.values_mut() {
+            guest.ha_likes.remove(name);
+        }
         self.log_event("owner", format!("removed {name} from the cluster"));
         self.hardware.turn(&QuorumChange::DeleteNode(name.clone()), self.now);
         self.membership_changed();

@@ -108,6 +108,9 @@ impl WorldFile {
         for guest in &self.guests {
             let what = format!("guest {}", guest.vmid);
             self.require_host(&guest.host, &what)?;
+            for host in guest.replicated_to.iter().chain(guest.ha_likes.keys()) {
+                self.require_host(host, &what)?;
+            }
             if !vmids.insert(guest.vmid) {
                 return Err(format!("two guests have the number {}", guest.vmid));
             }
@@ -189,5 +192,23 @@ impl WorldFile {
 
     fn has_guest(&self, vmid: Vmid) -> bool {
         self.guests.iter().any(|guest| guest.vmid == vmid)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_replica_or_an_affinity_needs_a_host_of_the_world() {
+        for key in ["replicated_to: [typo]", "ha_likes: { typo: 1 }"] {
+            let text = format!(
+                "cluster: home\nhosts: [{{ name: host1, mac: 'a8:a1:59:00:00:01' }}]\n\
+                 guests: [{{ vmid: 100, kind: vm, host: host1, {key} }}]"
+            );
+            let world: WorldFile = serde_yaml::from_str(&text).unwrap();
+            let expected = "guest 100 names `typo`, which is not under `hosts:`";
+            assert_eq!(world.check(), Err(expected.to_owned()));
+        }
     }
 }
