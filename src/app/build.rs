@@ -28,7 +28,8 @@ fn commit() -> Option<String> {
 }
 
 fn git(arguments: &[&str]) -> Option<String> {
-    // In a container, root builds another user's checkout. It is trusted: this script is part of it.
+    // In a container, root builds another user's checkout. It is trusted: this script is part of
+    // it.
     let trusted = format!("safe.directory={}", std::env::current_dir().ok()?.display());
     let output = Command::new("git").args(["-c", &trusted]).args(arguments).output().ok()?;
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())

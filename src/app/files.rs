@@ -34,7 +34,8 @@ fn create_folders(path: &Path, mode: u32) -> std::io::Result<()> {
     let missing: Vec<&Path> = path.ancestors().take_while(is_missing).collect();
     std::fs::DirBuilder::new().recursive(true).mode(mode).create(path)?;
     for created in missing {
-        // `a/..` counts as missing until `a` is created, but it is an old folder that keeps its mode.
+        // `a/..` counts as missing until `a` is created, but it is an old folder that keeps its
+        // mode.
         if created.file_name().is_some() {
             std::fs::set_permissions(created, Permissions::from_mode(mode))?;
         }

@@ -2,8 +2,8 @@
 //!
 //! This crate puts the program together. `cli` has the grammar and the small commands, and no other
 //! module imports it. `daemon` starts the service, `doctor` checks an installation, and `setup`
-//! makes one. The control loop is in `spot_service`. `docs/contributing/architecture.md` is the map of all
-//! crates.
+//! makes one. The control loop is in `spot_service`. `docs/contributing/architecture.md` is the map
+//! of all crates.
 
 mod advise;
 mod check;

@@ -68,8 +68,9 @@ const BASH_HOSTS: &str = r#"_spot_hosts() {
 
 "#;
 
-/// Adds the names of hosts to clap's script. That script has a `case` arm for each command, with the
-/// command's words in `opts="…"`, and within it an arm for each option, which completes file names.
+/// Adds the names of hosts to clap's script. That script has a `case` arm for each command, with
+/// the command's words in `opts="…"`, and within it an arm for each option, which completes file
+/// names.
 fn bash(text: &str, host_commands: &[HostCommand]) -> String {
     let mut out = BASH_HOSTS.to_owned();
     let mut current_command: Option<&HostCommand> = None;

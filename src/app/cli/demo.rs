@@ -2,8 +2,8 @@
 //!
 //! Only the cluster and the commands of one user are simulated. The service and its client of PVE
 //! are those of `spot run`. The simulated cluster counts the outcomes independently. Time jumps, so
-//! that a day takes seconds. The demo cannot reach the owner's network, because requests and wake-up
-//! packets stay in memory.
+//! that a day takes seconds. The demo cannot reach the owner's network, because requests and
+//! wake-up packets stay in memory.
 
 mod advice;
 mod hours;

@@ -131,8 +131,8 @@ fn draw(status: &Status) -> anyhow::Result<()> {
     Ok(output::raw(frame(&show::status(&console, status), height).as_bytes())?)
 }
 
-/// `text` with the escape codes that overwrite the screen from its top and clear the remainder. Lines
-/// beyond `height` are replaced by their count.
+/// `text` with the escape codes that overwrite the screen from its top and clear the remainder.
+/// Lines beyond `height` are replaced by their count.
 fn frame(text: &str, height: usize) -> String {
     let lines: Vec<&str> = text.trim_end().lines().collect();
     let room = height.max(2);

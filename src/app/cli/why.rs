@@ -214,7 +214,8 @@ fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
     lines
 }
 
-/// The guest's rule, then the states of the hosts that it prefers to its present one, and of that one.
+/// The guest's rule, then the states of the hosts that it prefers to its present one, and of that
+/// one.
 fn placement(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> {
     let mut lines = Vec::new();
     let mut prefer: &[HostName] = &[];

@@ -9,8 +9,8 @@ use spot_messages::{Span, Text, UnitCommand};
 
 use crate::config::DEFAULT_FILE;
 
-/// The options to insert after `spot`; set once, before the first output. `None` if commands need no
-/// change, because the service is systemd's unit `spot`.
+/// The options to insert after `spot`; set once, before the first output. `None` if commands need
+/// no change, because the service is systemd's unit `spot`.
 static OPTIONS: OnceLock<Option<String>> = OnceLock::new();
 /// The unit that takes the place of `spot` in commands for systemd, if it is an instance.
 static INSTANCE: OnceLock<String> = OnceLock::new();

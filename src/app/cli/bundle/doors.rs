@@ -49,7 +49,8 @@ impl BundleDoor {
         }
     }
 
-    /// The door of a replay. Its address is `198.51.100.number`, in a range reserved for documentation.
+    /// The door of a replay. Its address is `198.51.100.number`, in a range reserved for
+    /// documentation.
     fn replayed(&self, number: u8) -> Door {
         let behind = match &self.behind {
             BundleTarget::Guest(guest) => DoorTarget::Guest(*guest),

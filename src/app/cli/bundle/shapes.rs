@@ -247,8 +247,9 @@ impl Anonymiser {
                 Some((key.clone(), self.filter_by_schema(schema, definitions, given.get(key)?)?))
             });
             let kept: Map<String, Value> = kept.collect();
-            // An object that has lost a required field would be invalid, so it is left out entirely.
-            // That happens to a password, because the name of its credential is never kept.
+            // An object that has lost a required field would be invalid, so it is left out
+            // entirely. That happens to a password, because the name of its credential is never
+            // kept.
             let mut required = schema["required"].as_array().into_iter().flatten();
             let is_complete =
                 required.all(|key| key.as_str().is_some_and(|key| kept.contains_key(key)));
@@ -367,7 +368,8 @@ fn invented_name(kind: NameKind, number: usize) -> String {
     format!("{word}-{number}")
 }
 
-/// The shape for those definitions of the policy schema that need a check or a replacement of their own.
+/// The shape for those definitions of the policy schema that need a check or a replacement of their
+/// own.
 fn shape_of_definition(name: &str) -> Option<Shape> {
     Some(match name {
         "host" => Named(NameKind::Host),

@@ -213,7 +213,8 @@ impl Narrator {
         }
     }
 
-    /// Shows that the demo still runs: a quiet night has no lines, and takes a while on a slow machine.
+    /// Shows that the demo still runs: a quiet night has no lines, and takes a while on a slow
+    /// machine.
     fn print_simulated_time(&self) {
         let now = self.world.lock().expect("no code panics while it holds the world").now();
         let now = self.printer.console.local(now).strftime("%A, %H:%M").to_string();

@@ -46,7 +46,8 @@ impl<B: Backend> SkippingBackend<B> {
         }
     }
 
-    /// How long after `began` the next turn must come at the latest; `None` while work is under way.
+    /// How long after `began` the next turn must come at the latest; `None` while work is under
+    /// way.
     fn longest_wait(&self, began: Moment) -> Option<Duration> {
         let published = self.publications.get()?.borrow();
         if !published.plan.moves.is_empty() || !published.status.operations.is_empty() {

@@ -177,8 +177,8 @@ impl RollingDrain<'_> {
 
     /// Waits until the guests of a host that has just been undrained are back in service.
     async fn wait_for_guests(&self, host: &HostName, next: &HostName) -> anyhow::Result<()> {
-        // The host was empty for the last `MIN_READY_TIME` at least, so every guest that has started
-        // there since then is one that came back.
+        // The host was empty for the last `MIN_READY_TIME` at least, so every guest that has
+        // started there since then is one that came back.
         let began = self.status().await?.at;
         let check = JobStep::CheckGuests { host: host.clone(), since: began - MIN_READY_TIME };
         let mut reported = BTreeSet::new();
@@ -237,8 +237,8 @@ impl RollingDrain<'_> {
         }
     }
 
-    /// Waits until `host` has been ready for `MIN_READY_TIME` without a break. That time is measured
-    /// by the service's observations, of which only those after the program's end count.
+    /// Waits until `host` has been ready for `MIN_READY_TIME` without a break. That time is
+    /// measured by the service's observations, of which only those after the program's end count.
     async fn wait_until_back(&self, host: &HostName) -> anyhow::Result<()> {
         remark(&format!(
             "Waiting until {host} has been ready for two minutes, in case it reboots."
@@ -309,8 +309,8 @@ struct ReadyStretch {
 }
 
 impl ReadyStretch {
-    /// Notes the observation made `at` that time. If `ready_since` has changed, the host has rebooted
-    /// since the last observation, and the stretch begins anew.
+    /// Notes the observation made `at` that time. If `ready_since` has changed, the host has
+    /// rebooted since the last observation, and the stretch begins anew.
     fn is_long_enough(&mut self, at: Timestamp, ready_since: Option<Timestamp>) -> bool {
         if ready_since != self.ready_since {
             *self = ReadyStretch { began: at, ready_since };

@@ -194,9 +194,10 @@ fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp
 
 /// The beginning of the booking that `spot undo --from` names; `None` stands for the word `now`.
 ///
-/// `beginnings` are those of the host's bookings. A day without a time means the booking of that day
-/// if there is exactly one, and otherwise its midnight. If no booking begins at the next occurrence
-/// of a time such as `Sat 09:00`, it means the latest booking that has begun at such a time.
+/// `beginnings` are those of the host's bookings. A day without a time means the booking of that
+/// day if there is exactly one, and otherwise its midnight. If no booking begins at the next
+/// occurrence of a time such as `Sat 09:00`, it means the latest booking that has begun at such a
+/// time.
 pub fn booking(
     text: &str,
     now: &Zoned,
