@@ -435,12 +435,16 @@ impl Bundle {
             (leases.len(), "lease"),
             (self.state.bookings.len(), "booking"),
             (frozen.len(), "frozen host"),
-            (draining.len(), "host being emptied"),
+            (draining.len(), "drained host"),
             (missing.len(), "missing host"),
-            (stopped_guests.len(), "guest put away"),
+            (stopped_guests.len(), "stopped guest"),
         ];
         let parts = counted.iter().filter(|(count, _)| *count > 0);
-        let parts: Vec<String> = parts.map(|(count, what)| format!("{count} {what}")).collect();
+        let with_count = |(count, what): &(usize, &str)| match count {
+            1 => format!("1 {what}"),
+            _ => format!("{count} {what}s"),
+        };
+        let parts: Vec<String> = parts.map(with_count).collect();
         let with =
             if parts.is_empty() { String::new() } else { format!(" ({})", parts.join(", ")) };
         format!(

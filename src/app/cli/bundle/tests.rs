@@ -272,7 +272,7 @@ fn a_bundle_can_be_replayed() {
     let (last, how) = ledger.guests[&Vmid(201)].stopped().expect("spot is to start it again");
     assert_eq!((&last.host, how), (&host, StopCause::Hibernated));
     assert_eq!(ledger.host(&host).failure(AttemptKind::Wake).unwrap().times, 5);
-    assert!(bundle.describe().contains("1 guest put away"), "{}", bundle.describe());
+    assert!(bundle.describe().contains("1 stopped guest"), "{}", bundle.describe());
 }
 
 #[test]
