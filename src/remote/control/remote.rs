@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderValue, LOCATION};
-use spot_backend::Secret;
+use spot_backend::{Secret, connection_error};
 use spot_io::http::{Proxy, USER_AGENT, cause, client};
 use spot_planner::status::ServiceTrouble;
 use url::{Host, Url};
@@ -33,22 +33,22 @@ impl RemoteService {
     /// `url` is the page's address; `/api/v1` at its end does no harm.
     pub fn new(url: &str, token: &Secret) -> Result<RemoteService, ControlError> {
         let page = page_address(url).ok_or_else(|| {
-            refused((
-                "SPOT_URL is not a valid address for spot's web UI".to_owned(),
-                "write it without a login or a query, such as https://spot.example.org".to_owned(),
-            ))
+            refused(
+                "SPOT_URL is not a valid address for spot's web UI",
+                "write it without a login or a query, such as https://spot.example.org",
+            )
         })?;
         let mut authorization = HeaderValue::from_str(&format!("Bearer {}", token.reveal()))
             .map_err(|_| {
-                refused((
-                    "SPOT_API_TOKEN contains a character that is not allowed in a token".to_owned(),
-                    "set it to the token alone".to_owned(),
-                ))
+                refused(
+                    "SPOT_API_TOKEN contains a character that is not allowed in a token",
+                    "set it to the token alone",
+                )
             })?;
         authorization.set_sensitive(true);
         // A proxy could read the token of a request without TLS.
-        let tunnelled = page.scheme() == "https" && !is_loopback(&page);
-        let builder = client(if tunnelled { Proxy::FromEnvironment } else { Proxy::Never });
+        let may_use_proxy = page.scheme() == "https" && !is_loopback(&page);
+        let builder = client(if may_use_proxy { Proxy::FromEnvironment } else { Proxy::Never });
         let builder = builder.user_agent(USER_AGENT).connect_timeout(CONNECT_TIMEOUT);
         let client = builder.build().map_err(|fault| unreached(&page, fault))?;
         Ok(RemoteService { page, authorization, client })
@@ -80,20 +80,19 @@ impl RemoteService {
         if status.is_redirection()
             && let Some(target) = header(LOCATION)
         {
-            return Err(refused((
+            return Err(refused(
                 format!("{url} redirects to {target}, and the API token is not sent there"),
-                "if that is spot's page, write its address in SPOT_URL".to_owned(),
-            )));
+                "if that is spot's page, write its address in SPOT_URL",
+            ));
         }
         let not_from_spot = || {
-            refused((
+            refused(
                 format!(
                     "{url} answers with {status}, but the answer does not come from spot's API"
                 ),
                 "check SPOT_URL, a proxy in front of the page, and that the service is not an \
-                 older version"
-                    .to_owned(),
-            ))
+                 older version",
+            )
         };
         if !header(CONTENT_TYPE).is_some_and(|kind| kind.contains("json")) {
             return Err(not_from_spot());
@@ -119,7 +118,7 @@ pub(super) struct RemoteAnswer {
 }
 
 impl RemoteAnswer {
-    /// `None` at its end. Nothing is lost if the wait is cancelled.
+    /// The next line; `None` at the end of the body. Cancelling the future loses no bytes.
     pub(super) async fn next_line(&mut self) -> Result<Option<String>, ControlError> {
         let broken = |why: String| ControlError::Broken(std::io::Error::other(why));
         let mut searched = 0;
@@ -142,11 +141,12 @@ impl RemoteAnswer {
     }
 }
 
+/// The address of the web UI, ending in `/`; `None` unless `text` is a plain HTTP or HTTPS URL.
 fn page_address(text: &str) -> Option<Url> {
     let mut url = Url::parse(text).ok()?;
-    let login = !url.username().is_empty() || url.password().is_some();
-    let more = url.query().is_some() || url.fragment().is_some();
-    if !matches!(url.scheme(), "http" | "https") || login || more {
+    let has_login = !url.username().is_empty() || url.password().is_some();
+    let is_http = matches!(url.scheme(), "http" | "https");
+    if !is_http || has_login || url.query().is_some() || url.fragment().is_some() {
         return None;
     }
     let path = url.path().trim_end_matches('/');
@@ -164,25 +164,30 @@ fn is_loopback(url: &Url) -> bool {
     }
 }
 
+/// The error for a request that got no answer, with the remedy that fits its cause.
 fn unreached(url: &Url, fault: reqwest::Error) -> ControlError {
-    let why = cause(fault);
-    refused(if why.contains("certificate") {
-        (
-            format!("the certificate of {url} is not accepted: {why}"),
+    if is_certificate_error(&fault) {
+        return refused(
+            format!("the certificate of {url} is not accepted: {}", cause(fault)),
             "add the CA that signed it to this machine's trusted CAs, or name its file in \
-             SSL_CERT_FILE"
-                .to_owned(),
-        )
-    } else {
-        (
-            format!("spot at {url} cannot be reached: {why}"),
-            "check SPOT_URL, and that the service runs and has `page:` in its spot.yaml".to_owned(),
-        )
-    })
+             SSL_CERT_FILE",
+        );
+    }
+    refused(
+        format!("spot at {url} cannot be reached: {}", cause(fault)),
+        "check SPOT_URL, and that the service runs and has `page:` in its spot.yaml",
+    )
 }
 
-fn refused((sentence, remedy): (String, String)) -> ControlError {
-    ControlError::Refused(ServiceTrouble { sentence, remedy })
+fn is_certificate_error(fault: &reqwest::Error) -> bool {
+    matches!(
+        connection_error::find::<rustls::Error>(fault),
+        Some(rustls::Error::InvalidCertificate(_) | rustls::Error::NoCertificatesPresented)
+    )
+}
+
+fn refused(sentence: impl Into<String>, remedy: &str) -> ControlError {
+    ControlError::Refused(ServiceTrouble { sentence: sentence.into(), remedy: remedy.to_owned() })
 }
 
 #[cfg(test)]
