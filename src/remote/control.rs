@@ -45,7 +45,8 @@ use spot_service::{Command, CommandReply};
 pub const VERSION: u32 = 1;
 /// The longest request.
 const LINE_BYTES: usize = 64 * 1024;
-/// The most connections, including followers. Silent ones give way to new ones.
+/// The most connections, including followers. At the limit, a new one replaces the one that has
+/// been idle longest.
 const PEERS: usize = 32;
 
 /// A message from a peer.
@@ -109,7 +110,7 @@ pub enum Query {
 }
 
 impl Query {
-    /// Whether its answer is read from the disk.
+    /// Whether answering this query reads the journal from the disk.
     pub fn reads_journal(&self) -> bool {
         matches!(self, Query::History { .. } | Query::Week { .. } | Query::Agenda { .. })
     }

@@ -27,8 +27,8 @@ use spot_service::{Command, CommandReply, Submission};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 
-/// The pause after each failed attempt; the last one repeats.
-const AGAIN_AFTER: [u64; 6] = [1, 2, 5, 15, 30, 60];
+/// The seconds to wait after each failed attempt to connect; the last value repeats.
+const RETRY_PAUSES: [u64; 6] = [1, 2, 5, 15, 30, 60];
 /// The most unsent messages: enough to publish everything for the largest cluster.
 const QUEUE: usize = HOSTS * 4 + 32;
 /// Longer than the interval of turns, so it only serves to detect a dead connection.
@@ -36,7 +36,7 @@ const KEEP_ALIVE: Duration = Duration::from_secs(45);
 /// The largest message; incoming ones are commands or our own announcements.
 const LARGEST_BYTES: usize = 1024 * 1024;
 /// After a connection that lasted this long, the pauses start again with the shortest.
-const STEADY: Duration = Duration::from_secs(60);
+const STABLE_AFTER: Duration = Duration::from_secs(60);
 /// The author of leases requested by a switch.
 const BY: &str = "home assistant";
 
@@ -85,40 +85,41 @@ async fn run(
     mailbox: mpsc::Sender<Submission>,
     mut publications: watch::Receiver<Arc<Published>>,
 ) {
-    let names = Topics::of(&cluster, &settings.discovery);
-    let mut options = MqttOptions::new(names.client(), &settings.broker, settings.port);
+    let topics = Topics::of(&cluster, &settings.discovery);
+    let mut options = MqttOptions::new(topics.client(), &settings.broker, settings.port);
     options.set_keep_alive(KEEP_ALIVE);
     options.set_max_packet_size(LARGEST_BYTES, LARGEST_BYTES);
-    options.set_last_will(LastWill::new(names.online(), "offline", QoS::AtLeastOnce, true));
+    options.set_last_will(LastWill::new(topics.online(), "offline", QoS::AtLeastOnce, true));
     if let Some((user, password)) = &settings.login {
         options.set_credentials(user, password.reveal());
     }
     let (client, connection) = AsyncClient::new(options, QUEUE);
-    let (reports, mut news) = mpsc::channel(QUEUE);
-    // Dropped with this future; otherwise the broker would not send the last will.
-    let mut beside = JoinSet::new();
-    beside.spawn_local(poll_connection(connection, reports));
+    let (event_sender, mut events) = mpsc::channel(QUEUE);
+    // The set aborts the task when this future is dropped. That closes the connection, upon which
+    // the broker publishes the last will.
+    let mut tasks = JoinSet::new();
+    tasks.spawn_local(poll_connection(connection, event_sender));
     let mut publisher = Publisher {
         settings,
-        names,
+        topics,
         client,
         mailbox,
         published: BTreeMap::new(),
         connected: false,
     };
-    let mut seen = false;
+    let mut has_observation = false;
     loop {
         tokio::select! {
-            report = news.recv() => match report {
+            event = events.recv() => match event {
                 Some(MqttEvent::Connected) => {
-                    publisher.publish_all();
-                    if seen {
-                        publisher.show(&publications.borrow());
+                    publisher.on_connected();
+                    if has_observation {
+                        publisher.publish_status(&publications.borrow());
                     }
                 }
                 Some(MqttEvent::Received(message)) => {
                     let published = publications.borrow().clone();
-                    publisher.receive(&message, seen.then_some(&*published)).await;
+                    publisher.receive(&message, has_observation.then_some(&*published)).await;
                 }
                 Some(MqttEvent::Lost) => publisher.connected = false,
                 None => return,
@@ -127,8 +128,8 @@ async fn run(
                 if changed.is_err() {
                     return;
                 }
-                seen = true;
-                publisher.show(&publications.borrow_and_update());
+                has_observation = true;
+                publisher.publish_status(&publications.borrow_and_update());
             }
         }
     }
@@ -136,12 +137,13 @@ async fn run(
 
 /// Keeps the connection open. It runs in its own task, because it must never be cancelled in the
 /// middle of a packet.
-async fn poll_connection(mut connection: EventLoop, reports: mpsc::Sender<MqttEvent>) {
-    let mut pauses = AGAIN_AFTER.iter();
+async fn poll_connection(mut connection: EventLoop, event_sender: mpsc::Sender<MqttEvent>) {
+    let mut pauses = RETRY_PAUSES.iter();
+    // `None` until the first attempt has ended. Only a change is logged.
     let mut was_connected = None;
     let mut connected_since = None;
     loop {
-        let report = match connection.poll().await {
+        let event = match connection.poll().await {
             Ok(Event::Incoming(Packet::ConnAck(_))) => {
                 if was_connected != Some(true) {
                     tracing::info!("connected to Home Assistant's MQTT broker");
@@ -160,21 +162,22 @@ async fn poll_connection(mut connection: EventLoop, reports: mpsc::Sender<MqttEv
                 was_connected = Some(false);
                 // After a short connection the pauses continue, so that it is not reopened at once.
                 let lasted = connected_since.take().map(|start| now().duration_since(start));
-                if lasted.is_some_and(|lasted| lasted >= STEADY) {
-                    pauses = AGAIN_AFTER.iter();
+                if lasted.is_some_and(|lasted| lasted >= STABLE_AFTER) {
+                    pauses = RETRY_PAUSES.iter();
                 }
                 Some(MqttEvent::Lost)
             }
         };
-        let lost = matches!(report, Some(MqttEvent::Lost));
-        if let Some(report) = report
-            && reports.send(report).await.is_err()
+        let lost = matches!(event, Some(MqttEvent::Lost));
+        if let Some(event) = event
+            && event_sender.send(event).await.is_err()
         {
             return;
         }
         if lost {
-            let seconds = pauses.next().unwrap_or(&AGAIN_AFTER[AGAIN_AFTER.len() - 1]);
+            let seconds = pauses.next().unwrap_or(&RETRY_PAUSES[RETRY_PAUSES.len() - 1]);
             let length = Duration::from_secs(*seconds);
+            // A sleep in real time, whatever the clock of the cluster says.
             let _ = tokio::time::timeout(length, std::future::pending::<()>()).await;
         }
     }
@@ -190,7 +193,7 @@ fn now() -> Instant {
 
 struct Publisher {
     settings: MqttSettings,
-    names: Topics,
+    topics: Topics,
     client: AsyncClient,
     mailbox: mpsc::Sender<Submission>,
     /// The last known content of each topic.
@@ -199,32 +202,33 @@ struct Publisher {
 }
 
 impl Publisher {
-    /// Handles a new connection: everything is published again.
-    fn publish_all(&mut self) {
+    /// Subscribes, and forgets what was published, so that the next status is published in full.
+    fn on_connected(&mut self) {
         self.connected = true;
         self.published.clear();
         // The broker first returns our retained announcements, including those of removed hosts.
-        for topic in [self.names.announcements(), self.names.commands()] {
+        for topic in [self.topics.announcements(), self.topics.commands()] {
             if self.client.try_subscribe(topic, QoS::AtLeastOnce).is_err() {
                 tracing::warn!("Home Assistant's switches cannot be heard now");
             }
         }
-        self.publish_if_changed(self.names.online(), "online".into());
+        self.publish_if_changed(self.topics.online(), "online".into());
     }
 
-    fn show(&mut self, published: &Published) {
+    fn publish_status(&mut self, published: &Published) {
         if !self.connected {
             return;
         }
         let messages =
-            self.names.messages(&published.status, &clock(published), self.settings.switches);
+            self.topics.messages(&published.status, &clock(published), self.settings.switches);
         let gone: Vec<String> = self
             .published
             .keys()
-            .filter(|topic| self.names.is_announcement(topic) && !messages.contains_key(*topic))
+            .filter(|topic| self.topics.is_announcement(topic) && !messages.contains_key(*topic))
             .cloned()
             .collect();
         for topic in gone {
+            // An empty retained message makes Home Assistant remove the entity.
             self.publish_if_changed(topic.clone(), String::new());
             self.published.remove(&topic);
         }
@@ -244,24 +248,30 @@ impl Publisher {
         }
     }
 
-    async fn receive(&mut self, message: &Publish, published: Option<&Published>) {
-        if self.names.is_announcement(&message.topic) {
-            // Retained by an earlier run: whatever is outdated is removed later.
-            if message.retain && !message.payload.is_empty() && self.published.len() < QUEUE {
-                let payload = String::from_utf8_lossy(&message.payload).into_owned();
-                self.published.entry(message.topic.clone()).or_insert(payload);
-                if let Some(published) = published {
-                    self.show(published);
-                }
-            }
+    /// Remembers an announcement that the broker has retained from an earlier run, so that
+    /// [`Self::publish_status`] removes it if its entity no longer exists.
+    fn note_announcement(&mut self, message: &Publish, published: Option<&Published>) {
+        if !message.retain || message.payload.is_empty() || self.published.len() >= QUEUE {
             return;
+        }
+        let payload = String::from_utf8_lossy(&message.payload).into_owned();
+        self.published.entry(message.topic.clone()).or_insert(payload);
+        if let Some(published) = published {
+            self.publish_status(published);
+        }
+    }
+
+    /// Handles a message from the broker. `published` is `None` before the first turn.
+    async fn receive(&mut self, message: &Publish, published: Option<&Published>) {
+        if self.topics.is_announcement(&message.topic) {
+            return self.note_announcement(message, published);
         }
         if message.retain || !self.settings.switches {
             return;
         }
         let Some(published) = published else { return };
         let is_addressed = |host: &&spot_planner::status::HostView| {
-            self.names.command(&host.name) == message.topic && host.may_sleep()
+            self.topics.command(&host.name) == message.topic && host.may_sleep()
         };
         let Some(host) = published.status.hosts.iter().find(is_addressed) else { return };
         let hosts = vec![host.name.clone()];
@@ -283,24 +293,24 @@ impl Publisher {
                 let name = &host.name;
                 let answer = format!("refused: {name} is drained until spot undrain {name}");
                 tracing::info!("{BY}: {}", plain(&answer));
-                return self.publish_if_changed(self.names.answer(name), answer);
+                return self.publish_if_changed(self.topics.answer(name), answer);
             }
             // A message cannot confirm that the leases of other people end.
             b"OFF" => Command::Down { hosts, until: None, for_seconds: None, leave_others: true },
             _ => return,
         };
-        let topic = self.names.answer(&host.name);
+        let topic = self.topics.answer(&host.name);
         let answer = self.submit(command).await;
         tracing::info!("{BY}: {}", plain(&answer));
         self.publish_if_changed(topic, clock(published).localised(&answer));
     }
 
     /// Sends a request to the shared inbox and returns the answer as one sentence.
-    async fn submit(&self, ask: Command) -> String {
+    async fn submit(&self, command: Command) -> String {
         let (answer, answered) = oneshot::channel();
-        let asking =
-            Submission { command: ask, by: BY.into(), confirmed: false, reply_to: Some(answer) };
-        if self.mailbox.try_send(asking).is_err() {
+        let submission =
+            Submission { command, by: BY.into(), confirmed: false, reply_to: Some(answer) };
+        if self.mailbox.try_send(submission).is_err() {
             return "too many requests at once; try again".into();
         }
         // The answer comes within a turn.

@@ -6,7 +6,7 @@
 //! outlast a restart, and a channel that fails is a problem of its own ([`Backlog`]).
 //!
 //! No channel delays another: each has a queue of [`QUEUE`] notices and its own task. A notice that
-//! cannot be sent is retried for about four hours ([`AGAIN_AFTER`]) and then dropped. Notices that
+//! cannot be sent is retried for about four hours ([`RETRY_PAUSES`]) and then dropped. Notices that
 //! no longer fit into a queue are lost, and the next one says how many. Urgent notices go first,
 //! and end the pause between retries.
 //!
@@ -38,16 +38,16 @@ use spot_service::outbox::SentProblems;
 pub use spot_service::outbox::{NoticeContent, Outbox, QuietHours};
 use tokio::sync::{mpsc, watch};
 
-/// The queue of each channel; as many again can arrive while a notice is retried.
+/// The length of a channel's queue. As many notices again may wait while one is retried.
 const QUEUE: usize = 64;
 /// A channel that has not answered within this time is retried later.
 const LIMIT: Duration = Duration::from_secs(20);
-/// The pause after each failed attempt; after the last one the notice is dropped.
-const AGAIN_AFTER: [u64; 8] = [5, 30, 120, 600, 1_800, 3_600, 3_600, 3_600];
+/// The seconds to wait after each failed attempt; after the last one the notice is dropped.
+const RETRY_PAUSES: [u64; 8] = [5, 30, 120, 600, 1_800, 3_600, 3_600, 3_600];
 
-/// Some refusals may come from a proxy whose server is still starting. They count only after this
-/// many further attempts.
-const DOUBTED: usize = 3;
+/// How often a notice is retried after a refusal that may come from a proxy whose server is still
+/// starting. After as many retries for any error, the channel is listed as a problem.
+const GRACE_RETRIES: usize = 3;
 
 /// A channel that has failed, and has nothing to send, is tried again this often.
 const PROBE_INTERVAL: Duration = Duration::from_mins(10);
@@ -81,7 +81,7 @@ pub struct Notice {
     pub title: String,
     /// One sentence per alert, each followed by its remedy.
     pub text: String,
-    /// Their links are secrets, and are not saved.
+    /// The offers of another hour. They are not saved, because their links are secrets.
     #[serde(skip)]
     pub offers: Vec<ExtraHourOffer>,
 }
@@ -92,7 +92,8 @@ impl Notice {
         self.offers.iter().filter_map(|offer| Some((offer.label(), offer.link.as_ref()?.reveal())))
     }
 
-    /// The text, followed by the links but for the first `buttons`.
+    /// The text, followed by the links. The first `buttons` links are left out, because the channel
+    /// shows them as buttons.
     fn text_with_links(&self, buttons: usize) -> String {
         let lines = self.links().skip(buttons).map(|(label, link)| format!("\n\n{label}: {link}"));
         lines.fold(self.text.clone(), |text, line| text + &line)
@@ -108,9 +109,9 @@ impl NoticeCounts {
         self.0.lock().expect("nothing panics while it holds this").clone()
     }
 
-    fn count(&self, way: &'static str, outcome: &'static str) {
+    fn count(&self, channel: &'static str, outcome: &'static str) {
         let mut counts = self.0.lock().expect("nothing panics while it holds this");
-        *counts.entry((way, outcome)).or_default() += 1;
+        *counts.entry((channel, outcome)).or_default() += 1;
     }
 }
 
@@ -118,7 +119,7 @@ impl NoticeCounts {
 /// precedes the first turn and contains no observation.
 pub fn send_notices(
     channel: Channel,
-    here: TimeZone,
+    default_zone: TimeZone,
     mut publications: watch::Receiver<Arc<Published>>,
     counters: NoticeCounts,
     links: LinkMaker,
@@ -127,7 +128,7 @@ pub fn send_notices(
 ) -> impl Future<Output = ()> + use<> {
     publications.mark_unchanged();
     let name = channel.provider.name();
-    let mut outbox = channel.outbox(here.clone());
+    let mut outbox = channel.outbox(default_zone.clone());
     let mut receipts = Receipts::resume(state_folder, &channel, &mut outbox);
     let backlog = Rc::new(Backlog::open(receipts.backlog_file(), name, faults));
     async move {
@@ -139,13 +140,13 @@ pub fn send_notices(
             arriving,
             counters.clone(),
             backlog.clone(),
-            &AGAIN_AFTER,
+            &RETRY_PAUSES,
         );
         tokio::task::spawn_local(delivery);
         while publications.changed().await.is_ok() {
             let published = publications.borrow_and_update().clone();
             let zone = published.policy.as_ref().and_then(|policy| policy.zone());
-            outbox.set_zone(zone.unwrap_or(&here));
+            outbox.set_zone(zone.unwrap_or(&default_zone));
             for mut notice in
                 due_notices(&mut outbox, &backlog.without_own_fault(&published.status))
             {
@@ -161,7 +162,8 @@ pub fn send_notices(
                     );
                 }
             }
-            // After a loss, a restart sends the open problems again.
+            // If a notice was lost, no problem is saved as sent, so that a restart sends them
+            // again.
             receipts.save(if backlog.has_lost_any() {
                 SentProblems::default()
             } else {
@@ -207,9 +209,9 @@ struct Failure {
 impl Failure {
     fn of(error: SendError) -> Failure {
         let (why, retries, outcome) = match error {
-            SendError::Never(why) => (why, 0, "refused"),
-            SendError::Perhaps(why) => (why, DOUBTED, "refused"),
-            SendError::Later(why) => (why, usize::MAX, "given_up"),
+            SendError::Permanent(why) => (why, 0, "refused"),
+            SendError::Doubtful(why) => (why, GRACE_RETRIES, "refused"),
+            SendError::Temporary(why) => (why, usize::MAX, "given_up"),
         };
         Failure { why: plain(&why), retries, outcome }
     }
@@ -222,14 +224,14 @@ async fn deliver(
     mut arriving: mpsc::Receiver<Notice>,
     counters: NoticeCounts,
     backlog: Rc<Backlog>,
-    again_after: &[u64],
+    retry_pauses: &[u64],
 ) {
     let name = provider.name();
     let mut is_failing = false;
     let mut waiting = VecDeque::from_iter(waiting.into_iter().map(QueuedNotice::new));
     loop {
-        let place = waiting.iter().position(QueuedNotice::is_urgent).unwrap_or(0);
-        let Some(queued) = waiting.get_mut(place) else {
+        let index = waiting.iter().position(QueuedNotice::is_urgent).unwrap_or(0);
+        let Some(queued) = waiting.get_mut(index) else {
             let next = match tokio::time::timeout(PROBE_INTERVAL, arriving.recv()).await {
                 Ok(None) => return,
                 Ok(arrived) => arrived,
@@ -246,14 +248,15 @@ async fn deliver(
             }
             is_failing = false;
             counters.count(name, "told");
-            waiting.remove(place);
+            waiting.remove(index);
             backlog.delivered(&notice);
             continue;
         };
         let Failure { why, retries, outcome } = Failure::of(error);
-        let pause = again_after.iter().take(retries).nth(queued.failures);
-        if pause.is_none() || queued.failures >= DOUBTED {
-            backlog.fails(why.clone());
+        // `None` if the notice has used up its retries.
+        let pause = retry_pauses.iter().take(retries).nth(queued.failures);
+        if pause.is_none() || queued.failures >= GRACE_RETRIES {
+            backlog.mark_failing(why.clone());
         }
         queued.failures += 1;
         if let Some(seconds) = pause {
@@ -267,7 +270,7 @@ async fn deliver(
             tracing::error!("a notification via {name} could not be sent: {why}");
             counters.count(name, outcome);
             backlog.give_up(&notice);
-            waiting.remove(place);
+            waiting.remove(index);
         }
     }
 }
@@ -275,7 +278,7 @@ async fn deliver(
 async fn send_in_time(provider: &Provider, notice: &Notice) -> Result<(), SendError> {
     match tokio::time::timeout(LIMIT, provider.send(notice)).await {
         Ok(sent) => sent,
-        Err(_elapsed) => Err(SendError::Later("it does not answer".into())),
+        Err(_elapsed) => Err(SendError::Temporary("it does not answer".into())),
     }
 }
 
@@ -309,17 +312,12 @@ fn due_notices(outbox: &mut Outbox, status: &Status) -> Vec<Notice> {
     let cluster = status.cluster.as_deref().unwrap_or("cluster");
     let local = LocalClock { now: status.at, zone: outbox.zone().clone() };
     let contents = outbox.contents(status);
-    contents
-        .iter()
-        .map(|content| Notice {
-            offers: content
-                .alerts
-                .iter()
-                .filter_map(|alert| ExtraHourOffer::of(alert, status))
-                .collect(),
-            ..notice(cluster, &local, content)
-        })
-        .collect()
+    let mut notices = Vec::new();
+    for content in &contents {
+        let offers = content.alerts.iter().filter_map(|alert| ExtraHourOffer::of(alert, status));
+        notices.push(Notice { offers: offers.collect(), ..notice(cluster, &local, content) });
+    }
+    notices
 }
 
 /// Formats a notice.

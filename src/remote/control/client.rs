@@ -21,53 +21,61 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(45);
 
 /// One connection to the service, for any number of requests, one at a time.
 pub struct ControlClient {
-    pub(super) line: Line,
+    pub(super) connection: Connection,
 }
 
-pub(super) enum Line {
+pub(super) enum Connection {
     Socket(BufReader<UnixStream>),
-    /// With the answer to the last request.
-    Remote(Box<(RemoteService, Option<RemoteAnswer>)>),
+    Remote(Box<RemoteConnection>),
+}
+
+pub(super) struct RemoteConnection {
+    service: RemoteService,
+    /// The body of the answer to the last request, from which the next lines are read.
+    answer: Option<RemoteAnswer>,
 }
 
 impl ControlClient {
     pub async fn connect(path: &Path) -> Result<ControlClient, ControlError> {
-        let shown = || path.display().to_string();
+        let path_text = || path.display().to_string();
         match UnixStream::connect(path).await {
-            Ok(stream) => Ok(ControlClient { line: Line::Socket(BufReader::new(stream)) }),
-            Err(source) if source.kind() == ErrorKind::PermissionDenied => {
-                Err(ControlError::Forbidden { path: shown(), source })
+            Ok(stream) => {
+                Ok(ControlClient { connection: Connection::Socket(BufReader::new(stream)) })
             }
-            Err(source) => Err(ControlError::NotRunning { path: shown(), source }),
+            Err(source) if source.kind() == ErrorKind::PermissionDenied => {
+                Err(ControlError::Forbidden { path: path_text(), source })
+            }
+            Err(source) => Err(ControlError::NotRunning { path: path_text(), source }),
         }
     }
 
     /// A client of the service on another machine; it connects with its first request.
     pub fn remote(service: RemoteService) -> ControlClient {
-        ControlClient { line: Line::Remote(Box::new((service, None))) }
+        let remote = RemoteConnection { service, answer: None };
+        ControlClient { connection: Connection::Remote(Box::new(remote)) }
     }
 
     /// Sends a request; the answer comes with the service's next turn.
     pub async fn submit(
         &mut self,
-        ask: Command,
+        command: Command,
         confirmed: bool,
     ) -> Result<CommandReply, ControlError> {
-        match self.exchange(ClientMessage::Command(ask), confirmed).await? {
+        match self.exchange(ClientMessage::Command(command), confirmed).await? {
             ServerMessage::CommandReply(reply) => Ok(reply),
             other => Err(unexpected(&other)),
         }
     }
 
     /// Reads one of the published documents.
-    pub async fn query(&mut self, look: Query) -> Result<serde_json::Value, ControlError> {
-        match self.exchange(ClientMessage::Query(look), false).await? {
+    pub async fn query(&mut self, query: Query) -> Result<serde_json::Value, ControlError> {
+        match self.exchange(ClientMessage::Query(query), false).await? {
             ServerMessage::QueryResult(document) => Ok(document),
             other => Err(unexpected(&other)),
         }
     }
 
-    /// Has the service's own process do something.
+    /// Sends a request that concerns the service's process, such as a reload.
     pub async fn admin<T: DeserializeOwned>(&mut self, what: Admin) -> Result<T, ControlError> {
         match self.exchange(ClientMessage::Admin(what), false).await? {
             ServerMessage::QueryResult(document) => serde_json::from_value(document)
@@ -84,24 +92,24 @@ impl ControlClient {
 
     async fn exchange(
         &mut self,
-        operation: ClientMessage,
+        message: ClientMessage,
         confirmed: bool,
     ) -> Result<ServerMessage, ControlError> {
-        self.send(operation, confirmed).await?;
+        self.send(message, confirmed).await?;
         match tokio::time::timeout(ANSWER_WITHIN, self.receive()).await {
-            Ok(heard) => heard?.ok_or(ControlError::Closed),
+            Ok(received) => received?.ok_or(ControlError::Closed),
             Err(_late) => Err(ControlError::TimedOut),
         }
     }
 
     async fn send(&mut self, what: ClientMessage, confirmed: bool) -> Result<(), ControlError> {
-        let sent = ClientEnvelope { v: VERSION, what, confirmed };
-        let mut line = serde_json::to_string(&sent).expect("our own words are always JSON");
+        let envelope = ClientEnvelope { v: VERSION, what, confirmed };
+        let mut line = serde_json::to_string(&envelope).expect("our own words are always JSON");
         line.push('\n');
-        let stream = match &mut self.line {
-            Line::Socket(stream) => stream,
-            Line::Remote(remote) => {
-                remote.1 = Some(remote.0.send(line).await?);
+        let stream = match &mut self.connection {
+            Connection::Socket(stream) => stream,
+            Connection::Remote(remote) => {
+                remote.answer = Some(remote.service.send(line).await?);
                 return Ok(());
             }
         };
@@ -118,13 +126,13 @@ impl ControlClient {
 
     /// The next line; `None` when the service closed the connection.
     async fn receive(&mut self) -> Result<Option<ServerMessage>, ControlError> {
-        let line = match &mut self.line {
-            Line::Socket(stream) => {
+        let line = match &mut self.connection {
+            Connection::Socket(stream) => {
                 let mut line = String::new();
                 let read = stream.read_line(&mut line).await.map_err(ControlError::Broken)?;
                 (read > 0).then_some(line)
             }
-            Line::Remote(remote) => match &mut remote.1 {
+            Connection::Remote(remote) => match &mut remote.answer {
                 Some(answer) => answer.next_line().await?,
                 None => None,
             },

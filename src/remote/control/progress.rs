@@ -13,15 +13,17 @@ use spot_planner::status::{CommandState, CommandView, EntryView, Status};
 /// Follows commands until each has ended or been refused.
 #[derive(Debug)]
 pub struct CommandTracker {
+    /// The IDs of the followed commands.
     follow: Vec<String>,
-    /// As last told by the service.
+    /// The followed commands by their IDs, as the service last reported them.
     known: BTreeMap<String, CommandView>,
-    /// The line of the last entry; a command often ends with its first words.
+    /// The line that was printed for the last journal entry. The sentence of a command often
+    /// repeats the beginning of that line, and is then not printed again.
     last_entry: Option<String>,
 }
 
 impl CommandTracker {
-    /// `follow`: the commands as the service named them in its reply.
+    /// `follow` has the IDs of the commands, from the reply of the service.
     pub fn new(follow: Vec<String>) -> CommandTracker {
         CommandTracker { follow, known: BTreeMap::new(), last_entry: None }
     }
@@ -29,7 +31,7 @@ impl CommandTracker {
     /// Reads the next status, and returns a line for each followed command that has news.
     pub fn update(&mut self, status: &Status) -> Vec<String> {
         let mut lines = Vec::new();
-        // A service that has just started does not know yet how far they are.
+        // A service that has just started does not list the commands yet.
         let Some(listed) = &status.commands else { return lines };
         for id in std::mem::take(&mut self.follow) {
             let before = self.known.get(&id);
@@ -91,7 +93,7 @@ impl CommandTracker {
         Some(unfulfilled)
     }
 
-    /// The followed commands, as last told by the service.
+    /// The followed commands, as the service last reported them.
     pub fn commands(&self) -> impl Iterator<Item = &CommandView> {
         self.known.values()
     }
@@ -114,7 +116,7 @@ fn with_remedy(command: &CommandView) -> String {
     }
 }
 
-/// A command that the service no longer knows: it ended while nobody listened.
+/// Marks a command that the service no longer lists as cancelled, unless it was seen to end.
 fn as_ended(command: CommandView, at: Timestamp) -> CommandView {
     if command.has_ended() {
         return command;

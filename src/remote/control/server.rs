@@ -25,7 +25,7 @@ use super::{
 };
 
 /// A peer that sends nothing for this long is disconnected.
-const IDLE: Duration = Duration::from_secs(60);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 /// A peer that does not read for this long is disconnected.
 const WRITE_WITHIN: Duration = Duration::from_secs(10);
 /// Longer than a request may wait for its turn.
@@ -68,8 +68,8 @@ pub struct ControlServer {
 /// Opens the socket with mode 0660. Replaces a stale socket of a crashed service, but never an
 /// active one or another kind of file.
 pub fn bind(path: &Path) -> Result<UnixListener, ServiceTrouble> {
-    if let Ok(there) = std::fs::symlink_metadata(path) {
-        if !there.file_type().is_socket() {
+    if let Ok(existing) = std::fs::symlink_metadata(path) {
+        if !existing.file_type().is_socket() {
             return Err(trouble((
                 format!("{} is in the way: it is not a socket", path.display()),
                 "give another path as `socket:` in spot.yaml, or move that file away".to_owned(),
@@ -105,7 +105,7 @@ fn trouble((sentence, remedy): (String, String)) -> ServiceTrouble {
 struct SocketFile {
     listener: UnixListener,
     path: Option<PathBuf>,
-    file: Option<(u64, u64)>,
+    file: Option<FileId>,
     /// Why the socket cannot be created again, logged once.
     trouble: Option<String>,
 }
@@ -114,14 +114,14 @@ impl SocketFile {
     fn new(listener: UnixListener) -> SocketFile {
         let address = listener.local_addr().ok();
         let path = address.and_then(|address| address.as_pathname().map(Path::to_path_buf));
-        let file = path.as_deref().and_then(file_of);
+        let file = path.as_deref().and_then(file_id);
         SocketFile { listener, path, file, trouble: None }
     }
 
     /// Creates the socket again if it is missing or replaced.
-    fn keep_open(&mut self) {
+    fn recreate_if_gone(&mut self) {
         let Some(path) = &self.path else { return };
-        if self.file.is_some() && file_of(path) == self.file {
+        if self.file.is_some() && file_id(path) == self.file {
             return;
         }
         match bind(path) {
@@ -138,13 +138,20 @@ impl SocketFile {
     }
 }
 
-/// Device and inode: a path may lead to another file later.
-fn file_of(path: &Path) -> Option<(u64, u64)> {
-    std::fs::symlink_metadata(path).ok().map(|file| (file.dev(), file.ino()))
+/// Identifies a file even if its path is later given to another one.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct FileId {
+    device: u64,
+    inode: u64,
 }
 
-/// Connections that wait for their peer's next request, the longest waiting first. When all places
-/// are taken, the first one gives way, so that silent peers hold up nobody.
+fn file_id(path: &Path) -> Option<FileId> {
+    let file = std::fs::symlink_metadata(path).ok()?;
+    Some(FileId { device: file.dev(), inode: file.ino() })
+}
+
+/// Connections that wait for their peer's next request, the longest waiting first. When all slots
+/// are taken, the first one is closed, so that idle peers cannot keep others out.
 #[derive(Clone, Default)]
 struct IdleConnections(Arc<Mutex<IdleQueue>>);
 
@@ -161,27 +168,27 @@ impl IdleConnections {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The next line of a peer; `None` if it hung up, was silent for too long, or gave way.
+    /// The next line of a peer; `None` if it hung up, was idle for too long, or lost its slot.
     async fn next_line(&self, read: &mut BufReader<OwnedReadHalf>) -> Option<ReadLine> {
-        let (leave, left) = oneshot::channel();
+        let (close, closed) = oneshot::channel();
         let number = {
             let mut queue = self.queue();
             queue.last += 1;
             let number = queue.last;
-            queue.waiting.insert(number, leave);
+            queue.waiting.insert(number, close);
             number
         };
         let line = tokio::select! {
             biased;
-            line = tokio::time::timeout(IDLE, next_line(read)) => line.ok().and_then(Result::ok),
-            _ = left => None,
+            line = tokio::time::timeout(IDLE_TIMEOUT, next_line(read)) => line.ok().and_then(Result::ok),
+            _ = closed => None,
         };
         self.queue().waiting.remove(&number);
         line
     }
 
     /// Closes the connection that has been idle longest, and returns whether there was one.
-    fn give_way(&self) -> bool {
+    fn close_longest_idle(&self) -> bool {
         // Dropping the sender wakes the connection.
         self.queue().waiting.pop_first().is_some()
     }
@@ -193,15 +200,15 @@ impl ControlServer {
     /// After each turn it checks that its socket still exists: a cleanup of `/run` would otherwise
     /// leave the service unreachable.
     pub async fn serve(self, listener: UnixListener) {
-        let places = Arc::new(Semaphore::new(PEERS));
-        let silent = IdleConnections::default();
+        let slots = Arc::new(Semaphore::new(PEERS));
+        let idle = IdleConnections::default();
         let mut socket = SocketFile::new(listener);
         let mut turns = self.published.clone();
         loop {
             let accepted = tokio::select! {
                 accepted = socket.listener.accept() => accepted,
                 Ok(()) = turns.changed() => {
-                    socket.keep_open();
+                    socket.recreate_if_gone();
                     continue;
                 }
             };
@@ -213,32 +220,33 @@ impl ControlServer {
                     continue;
                 }
             };
-            let place = places.clone().try_acquire_owned().ok();
-            if place.is_none() && !silent.give_way() {
-                tokio::spawn(turn_away(stream));
+            let slot = slots.clone().try_acquire_owned().ok();
+            if slot.is_none() && !idle.close_longest_idle() {
+                tokio::spawn(refuse_connection(stream));
                 continue;
             }
             let control = self.clone();
-            let silent = silent.clone();
-            let places = places.clone();
+            let idle = idle.clone();
+            let slots = slots.clone();
             tokio::spawn(async move {
-                let place = match place {
-                    Some(place) => Ok(place),
-                    None => places.acquire_owned().await,
+                let slot = match slot {
+                    Some(slot) => Ok(slot),
+                    // The idle connection that was just told to close frees its slot.
+                    None => slots.acquire_owned().await,
                 };
-                control.serve_connection(stream, &silent).await;
-                drop(place);
+                control.serve_connection(stream, &idle).await;
+                drop(slot);
             });
         }
     }
 
     /// Serves one peer until it disconnects, sends an invalid line or stays silent.
-    async fn serve_connection(&self, stream: UnixStream, silent: &IdleConnections) {
-        let by = peer(&stream);
+    async fn serve_connection(&self, stream: UnixStream, idle: &IdleConnections) {
+        let by = peer_user(&stream);
         let (read, mut write) = stream.into_split();
         let mut read = BufReader::new(read);
         loop {
-            let line = match silent.next_line(&mut read).await {
+            let line = match idle.next_line(&mut read).await {
                 Some(ReadLine::Whole(line)) => line,
                 Some(ReadLine::TooLong) => {
                     let reply = error((
@@ -277,13 +285,13 @@ impl ControlServer {
                 "`follow` can only be true".to_owned(),
                 "close the connection to stop following".to_owned(),
             )),
-            ClientMessage::Command(ask) => self.submit(ask, by, confirmed).await,
-            ClientMessage::Query(look) => self.query(look),
-            ClientMessage::Admin(what) => self.pass_on(what).await,
+            ClientMessage::Command(command) => self.submit(command, by, confirmed).await,
+            ClientMessage::Query(query) => self.query(query),
+            ClientMessage::Admin(what) => self.forward_to_admin(what).await,
         }
     }
 
-    async fn pass_on(&self, what: Admin) -> ServerMessage {
+    async fn forward_to_admin(&self, what: Admin) -> ServerMessage {
         let (reply_to, reply) = oneshot::channel();
         let answered = async {
             self.admin.send(AdminRequest { what, reply_to }).await.ok()?;
@@ -297,12 +305,17 @@ impl ControlServer {
         }
     }
 
-    async fn submit(&self, ask: spot_service::Command, by: &str, confirmed: bool) -> ServerMessage {
-        let (answer, answered) = oneshot::channel();
+    async fn submit(
+        &self,
+        command: spot_service::Command,
+        by: &str,
+        confirmed: bool,
+    ) -> ServerMessage {
+        let (reply_to, answered) = oneshot::channel();
         let submission =
-            Submission { command: ask, by: by.to_owned(), confirmed, reply_to: Some(answer) };
-        if let Err(full) = self.mailbox.try_send(submission) {
-            return match full {
+            Submission { command, by: by.to_owned(), confirmed, reply_to: Some(reply_to) };
+        if let Err(unsent) = self.mailbox.try_send(submission) {
+            return match unsent {
                 mpsc::error::TrySendError::Full(_) => error((
                     "too many requests at once".to_owned(),
                     "wait a few seconds and ask again".to_owned(),
@@ -317,10 +330,10 @@ impl ControlServer {
         }
     }
 
-    pub fn query(&self, look: Query) -> ServerMessage {
+    pub fn query(&self, query: Query) -> ServerMessage {
         let published = self.published.borrow().clone();
         let status = &published.status;
-        let document = match look {
+        let document = match query {
             Query::Status => serde_json::to_value(with_config_change(status, &self.restart_check)),
             Query::Plan => serde_json::to_value(&published.plan),
             Query::Settings => serde_json::to_value((self.restart_check)()),
@@ -451,7 +464,8 @@ impl EventFeed {
     }
 }
 
-/// The file is compared now, because its owner may have saved it since the last turn.
+/// Adds whether spot.yaml has changed. That is checked for each request, because the file may have
+/// been saved since the last turn.
 fn with_config_change(status: &Status, restart_check: &RestartCheck) -> Status {
     Status { config_change: restart_check(), ..status.clone() }
 }
@@ -493,8 +507,8 @@ pub fn parse_request(line: &[u8]) -> Result<ClientEnvelope, ServiceTrouble> {
     struct Versioned {
         v: u32,
     }
-    let strange = |why: serde_json::Error| trouble(advice!(SERVICE, "not_understood", why));
-    let versioned: Versioned = serde_json::from_slice(line).map_err(strange)?;
+    let not_understood = |why: serde_json::Error| trouble(advice!(SERVICE, "not_understood", why));
+    let versioned: Versioned = serde_json::from_slice(line).map_err(not_understood)?;
     if versioned.v != VERSION {
         return Err(trouble((
             format!("this service speaks version {VERSION}, not {}", versioned.v),
@@ -502,7 +516,7 @@ pub fn parse_request(line: &[u8]) -> Result<ClientEnvelope, ServiceTrouble> {
                 .to_owned(),
         )));
     }
-    let request: ClientEnvelope = serde_json::from_slice(line).map_err(strange)?;
+    let request: ClientEnvelope = serde_json::from_slice(line).map_err(not_understood)?;
     // A command has limits of its own, which the service judges with the command.
     if let ClientMessage::Query(Query::Agenda { from: Some(time), .. }) = &request.what
         && !outside_time::is_plausible(time)
@@ -524,7 +538,7 @@ async fn send_message(write: &mut OwnedWriteHalf, what: ServerMessage) -> io::Re
     }
 }
 
-async fn turn_away(stream: UnixStream) {
+async fn refuse_connection(stream: UnixStream) {
     let (_read, mut write) = stream.into_split();
     let _ = send_message(
         &mut write,
@@ -536,7 +550,7 @@ async fn turn_away(stream: UnixStream) {
     .await;
 }
 
-/// The shortest pause before the next attempt to accept a peer.
+/// Waits briefly after `accept` has failed, so that the loop does not spin.
 #[expect(
     clippy::disallowed_methods,
     reason = "real sockets ran out; no clock of a site is waited for"
@@ -550,7 +564,7 @@ fn error((sentence, remedy): (String, String)) -> ServerMessage {
 }
 
 /// The peer's user as reported by the kernel: the name, or the number if it has none.
-fn peer(stream: &UnixStream) -> String {
+fn peer_user(stream: &UnixStream) -> String {
     let Ok(credentials) = stream.peer_cred() else {
         return "unknown user".into();
     };

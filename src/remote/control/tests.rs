@@ -266,7 +266,9 @@ async fn silent_connections_hold_up_nobody() {
         let mut client = ControlClient::connect(&fixture.path).await.unwrap();
         client.query(Query::Plan).await.unwrap();
         // It stays open, and is silent from now on.
-        let client::Line::Socket(stream) = client.line else { unreachable!("it is the socket") };
+        let client::Connection::Socket(stream) = client.connection else {
+            unreachable!("it is the socket")
+        };
         silent.push(stream);
     }
     let mut line = String::new();

@@ -13,14 +13,14 @@ use spot_planner::status::{BlockView, HostView, LocalClock, StateCode, Status, p
 /// The most hosts; a PVE cluster has 32 at most.
 pub const HOSTS: usize = 64;
 /// The most blocked actions or problems listed in an attribute.
-const HOLDS: usize = 8;
+const LISTED_AT_MOST: usize = 8;
 
 /// Every topic of one cluster.
 #[derive(Clone, Debug)]
 pub struct Topics {
-    /// `spot_home`
+    /// The node ID of MQTT discovery and the prefix of the cluster's own topics: `spot_home`.
     node: String,
-    /// `homeassistant`
+    /// The prefix under which Home Assistant looks for announcements: `homeassistant`.
     discovery: String,
     cluster: String,
 }
@@ -113,11 +113,11 @@ impl Topics {
         if is_switch {
             announced["command_topic"] = json!(self.command(&host.name));
             announced["icon"] = json!("mdi:server");
-            // A switch that is refused only jumps back, so this sensor shows why.
+            // If a command is refused, the switch only flips back. This sensor shows the reason.
             let sensor_id = format!("{slug}_answer");
             let mut sensor =
                 self.entity(&sensor_id, &format!("{name} answer"), &self.answer(&host.name));
-            // Home Assistant drops a longer state.
+            // Home Assistant drops a state of more than 255 characters.
             sensor["value_template"] = json!("{{ value | truncate(250) }}");
             sensor["icon"] = json!("mdi:message-text-outline");
             messages.insert(self.announcement("sensor", &sensor_id), sensor.to_string());
@@ -176,16 +176,16 @@ impl Topics {
     }
 
     fn cluster_payload(&self, status: &Status, clock: &LocalClock) -> Value {
-        let problems = status.warnings().take(HOLDS);
+        let problems = status.warnings().take(LISTED_AT_MOST);
         let problems = problems.map(|problem| clock.localised(&plain(&problem.sentence)));
         json!({
             "problems": status.warnings().count(),
             "about_problems": { "sentences": Vec::from_iter(problems) },
-            "quorate": on(status.quorate),
-            "trouble": on(Some(status.trouble.is_some())),
-            "spare": known(status.votes.spare.map(|spare| json!(spare))),
+            "quorate": on_or_off(status.quorate),
+            "trouble": on_or_off(Some(status.trouble.is_some())),
+            "spare": or_unknown(status.votes.spare.map(|spare| json!(spare))),
             "holds": status.blocked_actions(),
-            "saved": known(status.savings.total.kwh.map(|kwh| json!(kwh.number()))),
+            "saved": or_unknown(status.savings.total.kwh.map(|kwh| json!(kwh.number()))),
             "about_quorate": {
                 "present": status.votes.present,
                 "needed": status.votes.needed,
@@ -212,7 +212,7 @@ fn host_state(status: &Status, host: &HostView, clock: &LocalClock) -> Value {
         known => Some(!known.is_down()),
     };
     json!({
-        "on": on(is_on),
+        "on": on_or_off(is_on),
         "state": state,
         // Home Assistant drops an attribute that is called `state`.
         "host_state": state,
@@ -220,7 +220,7 @@ fn host_state(status: &Status, host: &HostView, clock: &LocalClock) -> Value {
         "reason": host.why().map(|reason| clock.localised(&plain(&reason.sentence))),
         "until": host.why().and_then(|reason| reason.until),
         "holds": sentences(&host.holds, clock),
-        // The newest command for it, whoever gave it.
+        // The newest command for this host, whoever gave it.
         "command": newest.map(|command| clock.localised(&plain(&command.sentence))),
         "command_state": newest.map(|command| command.state),
         "command_by": newest.and_then(|command| command.by.as_deref()).map(plain),
@@ -231,10 +231,11 @@ fn host_state(status: &Status, host: &HostView, clock: &LocalClock) -> Value {
 }
 
 fn sentences(holds: &[BlockView], clock: &LocalClock) -> Vec<String> {
-    holds.iter().take(HOLDS).map(|hold| clock.localised(&plain(&hold.sentence))).collect()
+    holds.iter().take(LISTED_AT_MOST).map(|hold| clock.localised(&plain(&hold.sentence))).collect()
 }
 
-fn on(value: Option<bool>) -> &'static str {
+/// A binary state as Home Assistant reads it; `None` is its word for unknown.
+fn on_or_off(value: Option<bool>) -> &'static str {
     match value {
         Some(true) => "ON",
         Some(false) => "OFF",
@@ -242,8 +243,8 @@ fn on(value: Option<bool>) -> &'static str {
     }
 }
 
-/// Home Assistant's value for unknown.
-fn known(value: Option<Value>) -> Value {
+/// The value, or Home Assistant's word for unknown.
+fn or_unknown(value: Option<Value>) -> Value {
     value.unwrap_or_else(|| json!("None"))
 }
 
@@ -324,7 +325,7 @@ mod tests {
 
     #[test]
     fn an_unknown_state_is_neither_on_nor_off() {
-        assert_eq!(on(None), "None");
-        assert_eq!(known(None), "None");
+        assert_eq!(on_or_off(None), "None");
+        assert_eq!(or_unknown(None), "None");
     }
 }

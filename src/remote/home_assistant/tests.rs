@@ -74,7 +74,8 @@ impl Watcher {
         let (client, mut connection) = AsyncClient::new(options, 100);
         let held: Rc<RefCell<BTreeMap<String, String>>> = Rc::default();
         let (notify, news) = mpsc::channel(1_000);
-        let (own, knows) = (client.clone(), held.clone());
+        let own = client.clone();
+        let knows = held.clone();
         tokio::task::spawn_local(async move {
             loop {
                 match connection.poll().await {
@@ -180,8 +181,8 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
         let mut fixture = Fixture::open(broker.port, true);
         let mut watcher = Watcher::connect(broker.port);
         fixture.publications.send_replace(published(all()));
-        watcher.until("a state", |one| one.json(STATE)["on"] == "OFF").await;
-        watcher.until("a cluster", |one| one.json("spot_home/cluster")["spare"] == 1).await;
+        watcher.until("a state", |broker| broker.json(STATE)["on"] == "OFF").await;
+        watcher.until("a cluster", |broker| broker.json("spot_home/cluster")["spare"] == 1).await;
         assert_eq!(watcher.text("spot_home/online"), "online");
         assert_eq!(watcher.json(STATE)["reason"], "policy office is open");
         let announced = watcher.json(SWITCH);
@@ -204,7 +205,7 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
         let follow = Vec::new();
         asking.reply_to.unwrap().send(CommandReply::Accepted { sentences, follow }).unwrap();
         let answer = "spot_home/host/host3/answer";
-        watcher.until("an answer", |one| one.text(answer) == "host3 is wanted awake").await;
+        watcher.until("an answer", |broker| broker.text(answer) == "host3 is wanted awake").await;
 
         watcher
             .client
@@ -215,11 +216,11 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
         let (sentence, remedy) = ("its votes are needed".to_owned(), "wake host2".into());
         asking.reply_to.unwrap().send(CommandReply::Refused { sentence, remedy }).unwrap();
         let refused = "refused: its votes are needed; wake host2";
-        watcher.until("a refusal", |one| one.text(answer) == refused).await;
+        watcher.until("a refusal", |broker| broker.text(answer) == refused).await;
 
         // After that, only the last will can report it as gone.
         fixture.work.abort();
-        watcher.until("the last will", |one| one.text("spot_home/online") == "offline").await;
+        watcher.until("the last will", |broker| broker.text("spot_home/online") == "offline").await;
     });
 }
 
@@ -231,16 +232,18 @@ fn commands_are_ignored_unless_switching_is_allowed() {
         let mut fixture = Fixture::open(broker.port, false);
         let mut watcher = Watcher::connect(broker.port);
         fixture.publications.send_replace(published(all()));
-        watcher.until("a state", |one| one.json(STATE)["on"] == "OFF").await;
+        watcher.until("a state", |broker| broker.json(STATE)["on"] == "OFF").await;
         assert_eq!(watcher.text(SWITCH), "");
         watcher
             .client
             .try_publish("spot_home/host/host3/set", QoS::AtLeastOnce, false, "ON")
             .unwrap();
-        watcher.until("the command", |one| one.text("spot_home/host/host3/set") == "ON").await;
+        watcher
+            .until("the command", |broker| broker.text("spot_home/host/host3/set") == "ON")
+            .await;
         // If the earlier command were accepted, it would arrive before this later state.
         fixture.publications.send_replace(published(vec![host("host3", "high", "waking")]));
-        watcher.until("a later state", |one| one.json(STATE)["on"] == "ON").await;
+        watcher.until("a later state", |broker| broker.json(STATE)["on"] == "ON").await;
         assert!(fixture.asks.try_recv().is_err());
     });
 }
@@ -255,12 +258,14 @@ fn a_retained_command_is_ignored() {
             .client
             .try_publish("spot_home/host/host3/set", QoS::AtLeastOnce, true, "ON")
             .unwrap();
-        watcher.until("the command", |one| one.text("spot_home/host/host3/set") == "ON").await;
+        watcher
+            .until("the command", |broker| broker.text("spot_home/host/host3/set") == "ON")
+            .await;
         let mut fixture = Fixture::open(broker.port, true);
         fixture.publications.send_replace(published(all()));
-        watcher.until("a state", |one| one.json(STATE)["on"] == "OFF").await;
+        watcher.until("a state", |broker| broker.json(STATE)["on"] == "OFF").await;
         fixture.publications.send_replace(published(vec![host("host3", "high", "waking")]));
-        watcher.until("a later state", |one| one.json(STATE)["on"] == "ON").await;
+        watcher.until("a later state", |broker| broker.json(STATE)["on"] == "ON").await;
         assert!(fixture.asks.try_recv().is_err());
     });
 }
@@ -277,13 +282,15 @@ fn a_removed_host_is_deleted_from_home_assistant_after_a_reconnect() {
         for topic in [old, other] {
             watcher.client.try_publish(topic, QoS::AtLeastOnce, true, "{}").unwrap();
         }
-        watcher.until("what was", |one| one.text(old) == "{}" && one.text(other) == "{}").await;
+        watcher
+            .until("what was", |broker| broker.text(old) == "{}" && broker.text(other) == "{}")
+            .await;
         let fixture = Fixture::open(broker.port, true);
         fixture.publications.send_replace(published(all()));
-        watcher.until("a switch", |one| !one.text(SWITCH).is_empty()).await;
-        watcher.until("the old one", |one| one.text(old).is_empty()).await;
+        watcher.until("a switch", |broker| !broker.text(SWITCH).is_empty()).await;
+        watcher.until("the old one", |broker| broker.text(old).is_empty()).await;
         fixture.publications.send_replace(published(vec![host("host1", "low", "awake")]));
-        watcher.until("the new one", |one| one.text(SWITCH).is_empty()).await;
+        watcher.until("the new one", |broker| broker.text(SWITCH).is_empty()).await;
         assert_eq!(watcher.text(other), "{}");
     });
 }
@@ -296,13 +303,13 @@ fn everything_is_published_again_after_a_broker_restart() {
         let fixture = Fixture::open(broker.port, true);
         fixture.publications.send_replace(published(all()));
         let mut before = Watcher::connect(broker.port);
-        before.until("a state", |one| one.json(STATE)["on"] == "OFF").await;
+        before.until("a state", |broker| broker.json(STATE)["on"] == "OFF").await;
         // The broker keeps nothing over a restart, so these messages were published again.
         broker.restart().await;
         let mut after = Watcher::connect(broker.port);
-        after.until("a switch", |one| !one.text(SWITCH).is_empty()).await;
-        after.until("a state", |one| one.json(STATE)["on"] == "OFF").await;
-        after.until("online", |one| one.text("spot_home/online") == "online").await;
+        after.until("a switch", |broker| !broker.text(SWITCH).is_empty()).await;
+        after.until("a state", |broker| broker.json(STATE)["on"] == "OFF").await;
+        after.until("online", |broker| broker.text("spot_home/online") == "online").await;
     });
 }
 

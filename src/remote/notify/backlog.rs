@@ -22,7 +22,7 @@ pub(super) struct Backlog {
     channel: &'static str,
     saved: RefCell<SavedBacklog>,
     faults: TaskFaults,
-    /// Keeps the failure on the list of problems.
+    /// The channel's failure stays on the list of problems for as long as this handle is kept.
     fault: RefCell<Option<Arc<Blocked>>>,
     has_lost_any: Cell<bool>,
 }
@@ -31,7 +31,7 @@ pub(super) struct Backlog {
 #[serde(default)]
 struct SavedBacklog {
     waiting: Vec<Notice>,
-    /// It is sent again to find out whether the channel works.
+    /// The last notice that was given up. It is sent again to find out whether the channel works.
     last_dropped: Option<Notice>,
     /// How many notices were dropped since the last delivery.
     losses: usize,
@@ -39,7 +39,7 @@ struct SavedBacklog {
 }
 
 impl SavedBacklog {
-    fn take(&mut self, notice: &Notice) -> Option<Notice> {
+    fn remove_waiting(&mut self, notice: &Notice) -> Option<Notice> {
         let is_same = |other: &Notice| (other.at, &other.title) == (notice.at, &notice.title);
         let index = self.waiting.iter().position(is_same)?;
         Some(self.waiting.remove(index))
@@ -50,8 +50,9 @@ impl Backlog {
     pub fn open(file: PathBuf, channel: &'static str, faults: TaskFaults) -> Backlog {
         let json = fs::read(&file).unwrap_or_default();
         let mut saved: SavedBacklog = serde_json::from_slice(&json).unwrap_or_default();
-        saved.losses +=
-            saved.waiting.drain(..saved.waiting.len().saturating_sub(2 * QUEUE)).count();
+        let excess = saved.waiting.len().saturating_sub(2 * QUEUE);
+        saved.waiting.drain(..excess);
+        saved.losses += excess;
         let saved = RefCell::new(saved);
         let backlog = Backlog { file: Some(file), channel, saved, faults, ..Backlog::default() };
         backlog.report_failure();
@@ -73,7 +74,8 @@ impl Backlog {
         self.has_lost_any.get()
     }
 
-    /// The saved copy names its time, because it may be sent much later.
+    /// Saves a notice until it is delivered. The saved copy names its time, because it may be sent
+    /// much later.
     pub fn add(&self, notice: &Notice, zone: &TimeZone) {
         let time = zone.to_datetime(notice.at).strftime("%Y-%m-%d %H:%M");
         let text = format!("{}\n\nThis notification was delayed. It is from {time}.", notice.text);
@@ -83,7 +85,7 @@ impl Backlog {
 
     pub fn delivered(&self, notice: &Notice) {
         self.update(|saved| {
-            saved.take(notice);
+            saved.remove_waiting(notice);
             saved.last_dropped = None;
             saved.losses = 0;
             saved.failure = None;
@@ -93,11 +95,12 @@ impl Backlog {
     pub fn give_up(&self, notice: &Notice) {
         self.has_lost_any.set(true);
         self.update(|saved| {
-            saved.last_dropped = saved.take(notice);
+            saved.last_dropped = saved.remove_waiting(notice);
             saved.losses += 1;
         });
     }
 
+    /// Puts the last dropped notice back at the front of the waiting ones, and returns it.
     pub fn retry_last_dropped(&self) -> Option<Notice> {
         let notice = self.saved.borrow_mut().last_dropped.take()?;
         self.update(|saved| {
@@ -108,11 +111,12 @@ impl Backlog {
     }
 
     /// Lists the channel as a problem until it delivers a notice.
-    pub fn fails(&self, why: String) {
+    pub fn mark_failing(&self, why: String) {
         self.update(|saved| saved.failure = Some(why));
     }
 
-    /// A channel could report its own failure only when that is no longer true.
+    /// The status without the problem that this channel fails. A notice about that could arrive
+    /// only once the channel works again.
     pub fn without_own_fault<'a>(&self, status: &'a Status) -> Cow<'a, Status> {
         let mut status = Cow::Borrowed(status);
         if let Some(own_fault) = &*self.fault.borrow() {
@@ -142,7 +146,7 @@ impl Backlog {
         self.fault.replace(fault.map(|fault| self.faults.add(fault)));
     }
 
-    /// A power cut leaves either the old file or the new one.
+    /// Replaces the file atomically, so that a power cut leaves either the old or the new one.
     fn write(&self) -> std::io::Result<()> {
         let Some(path) = &self.file else { return Ok(()) };
         let temporary = path.with_extension("new");

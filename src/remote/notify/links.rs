@@ -23,12 +23,13 @@ pub struct ExtraHourOffer {
     pub host: HostName,
     /// `None` for a host that is lost.
     pub goes_off: Option<Timestamp>,
-    /// `None` until it is made.
+    /// `None` until [`LinkMaker`] has made the link, and if that fails.
     pub link: Option<Secret>,
 }
 
 impl ExtraHourOffer {
-    /// For a host that is about to sleep, and for a standalone host that is lost.
+    /// The offer for an alert. Only a host that is about to sleep, or a standalone host that is
+    /// lost, gets one.
     pub(super) fn of(alert: &Alert, status: &Status) -> Option<ExtraHourOffer> {
         let name = alert.key.host.as_deref()?;
         if status.mode != ModeCode::Act {

@@ -19,7 +19,7 @@ use spot_io::http::{Proxy, USER_AGENT, cause, client};
 
 use super::{Notice, Severity};
 
-/// The time limit of a request, which no channel needs in full.
+/// The time limit of one HTTP request or SMTP command.
 const LIMIT: Duration = Duration::from_secs(15);
 
 /// ntfy turns a longer message into an attachment, or refuses it (`message-size-limit` is 4096).
@@ -76,15 +76,15 @@ pub enum MailTls {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SendError {
     /// A later attempt may succeed.
-    Later(String),
+    Temporary(String),
     /// Refused, perhaps by a proxy whose server is still starting.
-    Perhaps(String),
+    Doubtful(String),
     /// Refused permanently.
-    Never(String),
+    Permanent(String),
 }
 
 impl Provider {
-    /// Its name in logs and metrics.
+    /// The channel's name in logs and metrics.
     pub fn name(&self) -> &'static str {
         match self {
             Provider::Ntfy { .. } => "ntfy",
@@ -222,40 +222,40 @@ async fn post(
     secret: Option<(&'static str, String)>,
     body: String,
 ) -> Result<(), SendError> {
-    let later = |why| SendError::Later(cause(why));
+    let temporary = |why| SendError::Temporary(cause(why));
     // A new client each time: notices are rare, so open connections would be useless.
     let client = client(Proxy::FromEnvironment).timeout(LIMIT).user_agent(USER_AGENT);
-    let client = client.build().map_err(later)?;
+    let client = client.build().map_err(temporary)?;
     let mut request = client.post(url).header("content-type", "application/json").body(body);
     if let Some((name, value)) = secret {
         let mut value = http::HeaderValue::from_str(&value)
-            .map_err(|_| SendError::Never("its token contains invalid characters".into()))?;
+            .map_err(|_| SendError::Permanent("its token contains invalid characters".into()))?;
         value.set_sensitive(true);
         request = request.header(name, value);
     }
-    let answer = request.send().await.map_err(later)?;
+    let answer = request.send().await.map_err(temporary)?;
     let status = answer.status();
     // Temporary refusals: too early, too many requests, timeout.
-    let passes = matches!(status.as_u16(), 408 | 425 | 429);
+    let is_temporary = matches!(status.as_u16(), 408 | 425 | 429);
     match status {
         status if status.is_success() => Ok(()),
         StatusCode::FORBIDDEN | StatusCode::NOT_FOUND => {
-            Err(SendError::Perhaps(format!("it answers {status}")))
+            Err(SendError::Doubtful(format!("it answers {status}")))
         }
-        status if status.is_client_error() && !passes => {
-            Err(SendError::Never(format!("it answers {status}")))
+        status if status.is_client_error() && !is_temporary => {
+            Err(SendError::Permanent(format!("it answers {status}")))
         }
-        status => Err(SendError::Later(format!("it answers {status}"))),
+        status => Err(SendError::Temporary(format!("it answers {status}"))),
     }
 }
 
 impl Mail {
-    /// The same for each attempt, so that no mail is delivered twice.
+    /// The `Message-ID`. It is the same for each attempt, so that a duplicate can be discarded.
     fn message_id(&self, notice: &Notice) -> String {
         let letter = format!("{}\n{}\n{}\n{}", self.to, notice.at, notice.title, notice.text);
         let digest = digest::digest(&digest::SHA256, letter.as_bytes());
-        let print: String = digest.as_ref()[..16].iter().map(|b| format!("{b:02x}")).collect();
-        format!("<{print}@{}>", self.from.email.domain())
+        let hex: String = digest.as_ref()[..16].iter().map(|b| format!("{b:02x}")).collect();
+        format!("<{hex}@{}>", self.from.email.domain())
     }
 
     /// This machine's full name, for the SMTP greeting.
@@ -269,7 +269,8 @@ impl Mail {
     }
 
     async fn send(&self, notice: &Notice) -> Result<(), SendError> {
-        let never = |why: &(dyn std::error::Error + 'static)| SendError::Never(describe(why));
+        let permanent =
+            |why: &(dyn std::error::Error + 'static)| SendError::Permanent(describe(why));
         let text = format!("{}\n\n{:.0}, by spot\n", notice.text_with_links(0), notice.at);
         let message = Message::builder()
             .from(self.from.clone())
@@ -277,14 +278,14 @@ impl Mail {
             .subject(notice.title.as_str())
             .message_id(Some(self.message_id(notice)))
             .singlepart(SinglePart::plain(text))
-            .map_err(|why| never(&why))?;
+            .map_err(|why| permanent(&why))?;
         let server = self.server.as_str();
         let mut transport = match self.tls {
             MailTls::Wrapped => AsyncSmtpTransport::<Tokio1Executor>::relay(server),
             MailTls::StartTls => AsyncSmtpTransport::<Tokio1Executor>::starttls_relay(server),
             MailTls::None => Ok(AsyncSmtpTransport::<Tokio1Executor>::builder_dangerous(server)),
         }
-        .map_err(|why| SendError::Later(describe(&why)))?
+        .map_err(|why| SendError::Temporary(describe(&why)))?
         .hello_name(self.greeting())
         .port(self.port)
         .timeout(Some(LIMIT));
@@ -294,14 +295,18 @@ impl Mail {
         }
         match transport.build().send(message).await {
             Ok(_) => Ok(()),
-            Err(why) if why.is_permanent() => Err(never(&why)),
-            Err(why) => Err(SendError::Later(describe(&why))),
+            Err(why) if why.is_permanent() => Err(permanent(&why)),
+            Err(why) => Err(SendError::Temporary(describe(&why))),
         }
     }
 }
 
 /// Sends a test notice; the error says why it failed.
-pub async fn send_test(how: &Provider, cluster: &str, at: jiff::Timestamp) -> Result<(), String> {
+pub async fn send_test(
+    provider: &Provider,
+    cluster: &str,
+    at: jiff::Timestamp,
+) -> Result<(), String> {
     let notice = Notice {
         cluster: cluster.to_owned(),
         at,
@@ -311,11 +316,11 @@ pub async fn send_test(how: &Provider, cluster: &str, at: jiff::Timestamp) -> Re
         text: "This is a test notification from spot.".into(),
         offers: Vec::new(),
     };
-    match tokio::time::timeout(super::LIMIT, how.send(&notice)).await {
+    match tokio::time::timeout(super::LIMIT, provider.send(&notice)).await {
         Ok(Ok(())) => Ok(()),
-        Ok(Err(SendError::Later(why) | SendError::Perhaps(why) | SendError::Never(why))) => {
-            Err(why)
-        }
+        Ok(Err(
+            SendError::Temporary(why) | SendError::Doubtful(why) | SendError::Permanent(why),
+        )) => Err(why),
         Err(_elapsed) => Err("it does not answer".into()),
     }
 }

@@ -14,7 +14,8 @@ pub(super) struct Receipts {
 }
 
 impl Receipts {
-    /// Tells `outbox` what its channel has delivered. Without a readable file, that is sent again.
+    /// Loads the problems that the channel has already sent into `outbox`. If the file cannot be
+    /// read, all open problems are sent again.
     pub fn resume(folder: &Path, channel: &Channel, outbox: &mut Outbox) -> Receipts {
         let file = folder.join(file_name(channel));
         let sent = fs::read(&file).ok().and_then(|json| serde_json::from_slice(&json).ok());
