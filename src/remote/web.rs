@@ -29,6 +29,7 @@ mod headline;
 mod history;
 mod hooks;
 mod host;
+mod host_controls;
 mod login;
 mod metrics;
 mod monitors;
@@ -78,8 +79,9 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(60);
 const FORM_BYTES: usize = 16 * 1024;
 /// How many open pages get live updates.
 const FOLLOWERS: usize = 32;
-/// How many requests at doors wait at once; further ones get their answer at once. One client alone
-/// cannot wait so often that the page is closed to everybody behind the same proxy.
+/// How many requests may wait at doors at the same time; further ones are answered at once. This is
+/// below the limit of connections per client, so that waiting requests cannot close the page to
+/// everybody behind the same proxy.
 const WAITERS: usize = 32;
 /// How many journal reads run at once; further ones wait without using a thread.
 const READS: usize = 2;
@@ -87,7 +89,7 @@ const READS: usize = 2;
 /// Searches past entries. It may take long, so it never runs on the service's own thread.
 pub type SearchFn =
     Arc<dyn Fn(&HistorySearch) -> Result<SearchResults, ServiceTrouble> + Send + Sync>;
-/// Reads what happened since an instant; likewise.
+/// Reads what happened since an instant. It never runs on the service's own thread either.
 pub type PastFn = Arc<dyn Fn(Timestamp) -> Result<ClusterHistory, ServiceTrouble> + Send + Sync>;
 
 /// The data that the page gets from the service.
@@ -123,18 +125,19 @@ pub struct Web(Arc<WebState>);
 struct WebState {
     feed: ServiceFeed,
     settings: WebSettings,
-    guard: Mutex<Authenticator>,
+    /// The sessions and failed logins of browsers.
+    logins: Mutex<Authenticator>,
     /// Failed attempts of scripts are counted separately. A metrics client with an old password
     /// must not lock the owner out, and one with the right password must not reset the count of
     /// failed logins.
-    bearers: Mutex<Authenticator>,
+    bearer_attempts: Mutex<Authenticator>,
     /// The history as it was read for the last status.
     past: Mutex<Option<(Timestamp, Arc<ClusterHistory>)>>,
     /// Slots for pages with live updates.
     followers: Arc<Semaphore>,
     /// Slots for requests that wait at a door.
     waiters: Arc<Semaphore>,
-    /// The same for the API, so that doors and scripts cannot keep each other out.
+    /// Slots for API requests that wait, so that doors and scripts cannot keep each other out.
     api_waiters: Arc<Semaphore>,
     clients: socket::ClientLimits,
     /// Slots for journal reads.
@@ -142,8 +145,8 @@ struct WebState {
     pushes: OnceLock<PushHook>,
     doors: OnceLock<Doors>,
     api: OnceLock<Api>,
-    watch: monitors::HealthTracker,
-    /// Set by a reload: the page that answers instead, if there still is one.
+    health: monitors::HealthTracker,
+    /// Set by a reload to the page that answers instead; to `None` if spot.yaml no longer has one.
     successor: OnceLock<Option<Web>>,
 }
 
@@ -161,12 +164,12 @@ impl FromRequestParts<Web> for ReadAccess {
     async fn from_request_parts(parts: &mut Parts, web: &Web) -> Result<ReadAccess, Response> {
         let from = parts.extensions.get::<PeerAddress>();
         let checked = match from {
-            _ if web.may_read(&parts.headers) => BearerCheck::Right,
+            _ if web.may_read(&parts.headers) => BearerCheck::Accepted,
             Some(PeerAddress(from)) => web.check_bearer(&parts.headers, *from),
             None => BearerCheck::Missing,
         };
         Err(match checked {
-            BearerCheck::Right => return Ok(ReadAccess(parts.headers.clone())),
+            BearerCheck::Accepted => return Ok(ReadAccess(parts.headers.clone())),
             BearerCheck::Missing => auth::unauthorised(
                 "the page is private: give its password or an API token as the bearer token\n",
             ),
@@ -174,18 +177,18 @@ impl FromRequestParts<Web> for ReadAccess {
                 "the page is private, and this bearer token is neither its password nor an API \
                  token\n",
             ),
-            BearerCheck::Waits(from, wait) => locked_out(from, wait),
+            BearerCheck::LockedOut(from, wait) => locked_out(from, wait),
         })
     }
 }
 
-/// What the bearer of a monitor's request is worth.
+/// The result of checking the bearer token in a monitor's request.
 enum BearerCheck {
-    Right,
+    Accepted,
     Missing,
     Wrong,
-    /// This address has given too many wrong ones, so none is checked for this long.
-    Waits(IpAddr, Duration),
+    /// This address has given too many wrong passwords, so none is checked for this long.
+    LockedOut(IpAddr, Duration),
 }
 
 fn locked_out(from: IpAddr, wait: Duration) -> Response {
@@ -195,8 +198,9 @@ fn locked_out(from: IpAddr, wait: Duration) -> Response {
     );
     let remedy = "correct the password in that client, or use an API token, which is never locked \
                   out";
-    let later = [(header::RETRY_AFTER, seconds.to_string())];
-    (StatusCode::TOO_MANY_REQUESTS, later, format!("{sentence}; {remedy}\n")).into_response()
+    let retry_headers = [(header::RETRY_AFTER, seconds.to_string())];
+    (StatusCode::TOO_MANY_REQUESTS, retry_headers, format!("{sentence}; {remedy}\n"))
+        .into_response()
 }
 
 impl Web {
@@ -205,8 +209,8 @@ impl Web {
         Web(Arc::new(WebState {
             feed,
             settings,
-            guard: Mutex::default(),
-            bearers: Mutex::default(),
+            logins: Mutex::default(),
+            bearer_attempts: Mutex::default(),
             past: Mutex::default(),
             followers,
             waiters: Arc::new(Semaphore::new(WAITERS)),
@@ -216,7 +220,7 @@ impl Web {
             pushes: OnceLock::new(),
             doors: OnceLock::new(),
             api: OnceLock::new(),
-            watch: monitors::HealthTracker::default(),
+            health: monitors::HealthTracker::default(),
             successor: OnceLock::new(),
         }))
     }
@@ -251,21 +255,21 @@ impl Web {
     /// Serves browsers until dropped. Each connection has its own task and cannot delay a turn.
     pub async fn serve(self, listener: tokio::net::TcpListener) {
         let mut publications = self.0.feed.published.clone();
-        let watch = async {
+        let note_turns = async {
             while publications.changed().await.is_ok() {
-                self.0.watch.note_turn();
+                self.0.health.note_turn();
             }
         };
-        tokio::join!(watch, socket::serve(listener, &self));
+        tokio::join!(note_turns, socket::serve(listener, &self));
     }
 
     /// Serves one browser over an existing connection.
     pub async fn serve_connection(
         self,
-        line: impl AsyncRead + AsyncWrite + Unpin + 'static,
+        stream: impl AsyncRead + AsyncWrite + Unpin + 'static,
         from: IpAddr,
     ) {
-        socket::serve_connection(line, self.router(), from).await;
+        socket::serve_connection(stream, self.router(), from).await;
     }
 
     /// The status of the last turn.
@@ -282,8 +286,8 @@ impl Web {
 
     /// The history of the week before `at`, read once for each status.
     async fn past(&self, at: Timestamp) -> Result<Arc<ClusterHistory>, ServiceTrouble> {
-        let kept = || self.0.past.lock().expect("no code panics while it holds the past");
-        if let Some((known, past)) = &*kept()
+        let cache = || self.0.past.lock().expect("no code panics while it holds the past");
+        if let Some((known, past)) = &*cache()
             && *known == at
         {
             return Ok(past.clone());
@@ -291,7 +295,7 @@ impl Web {
         let read = self.0.feed.past.clone();
         let from = Week::journal_since(at);
         let past = Arc::new(self.on_thread(move || read(from)).await?);
-        *kept() = Some((at, past.clone()));
+        *cache() = Some((at, past.clone()));
         Ok(past)
     }
 
@@ -306,23 +310,23 @@ impl Web {
         &self,
         read: impl FnOnce() -> Result<T, ServiceTrouble> + Send + 'static,
     ) -> Result<T, ServiceTrouble> {
-        let place = self.0.reads.clone().acquire_owned().await.expect("it is never closed");
+        let slot = self.0.reads.clone().acquire_owned().await.expect("it is never closed");
         let reading = tokio::task::spawn_blocking(move || {
             // Held until the read ends, even if the request was cancelled.
-            let _place = place;
+            let _slot = slot;
             read()
         });
         reading.await.expect("reading the journal does not panic")
     }
 
-    fn guard(&self) -> MutexGuard<'_, Authenticator> {
-        self.0.guard.lock().expect("no code panics while it holds the guard")
+    fn logins(&self) -> MutexGuard<'_, Authenticator> {
+        self.0.logins.lock().expect("no code panics while it holds the guard")
     }
 
     /// The session of a logged-in user.
     fn session(&self, headers: &HeaderMap) -> Option<Session> {
         self.0.settings.password.as_ref()?;
-        self.guard().session(headers, auth::now())
+        self.logins().session(headers, auth::now())
     }
 
     fn may_read(&self, headers: &HeaderMap) -> bool {
@@ -332,13 +336,14 @@ impl Web {
     fn check_bearer(&self, headers: &HeaderMap, from: IpAddr) -> BearerCheck {
         let Some(given) = auth::bearer(headers) else { return BearerCheck::Missing };
         if self.0.api.get().is_some_and(|api| api.tokens.find(given).is_some()) {
-            return BearerCheck::Right;
+            return BearerCheck::Accepted;
         }
         let Some(password) = &self.0.settings.password else { return BearerCheck::Wrong };
-        let mut bearers = self.0.bearers.lock().expect("no code panics while it holds the guard");
-        match bearers.check_login(password, given, from, auth::now()) {
-            Ok(()) => BearerCheck::Right,
-            Err(LoginRefusal::Waits(wait)) => BearerCheck::Waits(from, wait),
+        let mut bearer_attempts =
+            self.0.bearer_attempts.lock().expect("no code panics while it holds the guard");
+        match bearer_attempts.check_login(password, given, from, auth::now()) {
+            Ok(()) => BearerCheck::Accepted,
+            Err(LoginRefusal::LockedOut(wait)) => BearerCheck::LockedOut(from, wait),
             Err(LoginRefusal::Wrong) => {
                 tracing::warn!(
                     "{from} gave a wrong password as bearer; after five, it has to wait"
@@ -348,15 +353,16 @@ impl Web {
         }
     }
 
+    /// A layer applies only to the routes that were added before it.
     fn router(&self) -> Router {
         // Policy pushes and metrics have their own authentication, so they also work if the page is
         // read-only.
-        let pushed = DefaultBodyLimit::max(hooks::PUSH_BYTES);
+        let push_limit = DefaultBodyLimit::max(hooks::PUSH_BYTES);
         Router::new()
             .route("/", get(overview::page))
             .route("/events", get(events::follow))
             .route("/metrics", get(metrics::metrics))
-            .route("/hooks/policies", post(hooks::policies).layer(pushed))
+            .route("/hooks/policies", post(hooks::policies).layer(push_limit))
             .route("/host/{name}", get(host::page))
             .route("/undertaking/{id}", get(history::operation))
             .route("/week", get(week::page))
@@ -368,21 +374,21 @@ impl Web {
             .merge(assets::routes())
             .fallback(page::unknown)
             .layer(DefaultBodyLimit::max(FORM_BYTES))
-            .layer(middleware::from_fn_with_state(self.clone(), only_by_our_name))
-            .layer(middleware::from_fn(in_time))
+            .layer(middleware::from_fn_with_state(self.clone(), refuse_foreign_host_names))
+            .layer(middleware::from_fn(limit_answer_time))
             // The API has its own tokens, so any host name will do, and it may wait long.
             .merge(api::routes())
-            .layer(middleware::from_fn(strictly))
+            .layer(middleware::from_fn(add_security_headers))
             // Doors have their own tokens, are called under foreign host names, and may wait long.
             .route("/door/{name}", get(door_route::handle).post(door_route::handle))
             .layer(middleware::from_fn_with_state(self.clone(), resolve_client))
-            .layer(middleware::from_fn_with_state(self.clone(), successor::hand_on))
+            .layer(middleware::from_fn_with_state(self.clone(), successor::forward_to_successor))
             .with_state(self.clone())
     }
 }
 
 /// Security headers for every answer: the browser may only display it.
-async fn strictly(request: Request, next: Next) -> Response {
+async fn add_security_headers(request: Request, next: Next) -> Response {
     const HEADERS: [(HeaderName, &str); 6] = [
         (
             header::CONTENT_SECURITY_POLICY,
@@ -408,7 +414,7 @@ async fn strictly(request: Request, next: Next) -> Response {
 
 /// Cancels slow answers. The endless event stream is not affected, because its answer starts at
 /// once.
-async fn in_time(request: Request, next: Next) -> Response {
+async fn limit_answer_time(request: Request, next: Next) -> Response {
     match tokio::time::timeout(ANSWER_WITHIN, next.run(request)).await {
         Ok(response) => response,
         Err(_late) => (StatusCode::SERVICE_UNAVAILABLE, "too slow; try again\n").into_response(),
@@ -425,9 +431,9 @@ async fn resolve_client(State(web): State<Web>, mut request: Request, next: Next
     };
     let client = auth::forwarded_client(request.headers(), proxy, proxies).unwrap_or(proxy);
     let Some(_slot) = web.0.clients.admit(client) else {
-        let later = [(header::RETRY_AFTER, "5"), (header::CONNECTION, "close")];
+        let retry_headers = [(header::RETRY_AFTER, "5"), (header::CONNECTION, "close")];
         let sentence = "too many requests of yours are under way; try again\n";
-        return (StatusCode::SERVICE_UNAVAILABLE, later, sentence).into_response();
+        return (StatusCode::SERVICE_UNAVAILABLE, retry_headers, sentence).into_response();
     };
     request.extensions_mut().insert(PeerAddress(client));
     next.run(request).await
@@ -437,7 +443,11 @@ async fn resolve_client(State(web): State<Web>, mut request: Request, next: Next
 /// its visitors' browsers (DNS rebinding). Signed pushes, and monitors with the password, are
 /// exempt. No other property distinguishes a script from a browser: over plain HTTP a browser need
 /// not send its origin, and it may run on this machine.
-async fn only_by_our_name(State(web): State<Web>, request: Request, next: Next) -> Response {
+async fn refuse_foreign_host_names(
+    State(web): State<Web>,
+    request: Request,
+    next: Next,
+) -> Response {
     let host = request.headers().get(header::HOST).and_then(|value| value.to_str().ok());
     let path = request.uri().path();
     if host.is_some_and(|host| auth::is_own_host(host, &web.0.settings.names))
@@ -451,8 +461,8 @@ async fn only_by_our_name(State(web): State<Web>, request: Request, next: Next) 
         Some(_) | None => BearerCheck::Missing,
     };
     match checked {
-        BearerCheck::Right => next.run(request).await,
-        BearerCheck::Waits(from, wait) => locked_out(from, wait),
+        BearerCheck::Accepted => next.run(request).await,
+        BearerCheck::LockedOut(from, wait) => locked_out(from, wait),
         BearerCheck::Missing | BearerCheck::Wrong => page::unknown_host_name(host),
     }
 }

@@ -1,6 +1,6 @@
 //! Another hour for a host: `/hour/KEY` of a notification, and the button on the host's card.
 //!
-//! The key in the link is all that it needs. A GET only shows the button, because mail programs and
+//! The link needs no login, only its key. A GET only shows the button, because mail programs and
 //! chats fetch the links in a message. No answer and no line of the log contains the key.
 
 use std::time::Duration;
@@ -36,7 +36,7 @@ pub(super) fn routes() -> Router<Web> {
 async fn show_link(State(web): State<Web>, Path(key): Path<String>) -> Response {
     let published = web.published();
     let link = published.links.valid(&LinkKey::given(key).digest(), published.status.at);
-    let Some(link) = link else { return spent() };
+    let Some(link) = link else { return link_expired() };
     let question = format!("Another hour for {}?", link.host);
     let effect = "It stays on for one more hour, or is woken for it.";
     let body = html! {
@@ -56,7 +56,7 @@ async fn use_link(State(web): State<Web>, Path(key): Path<String>) -> Response {
     let digest = LinkKey::given(key).digest();
     let answer = if ctx.published.links.valid(&digest, ctx.status().at).is_some() {
         let by = "the notification link";
-        match accepted(&ctx, actions::put(&web, Command::UseLink { digest }, by).await) {
+        match accepted(&ctx, actions::submit(&web, Command::UseLink { digest }, by).await) {
             // The further sentences name commands, which the visitor may not be able to give.
             Ok(sentences) => {
                 let heading =
@@ -66,19 +66,19 @@ async fn use_link(State(web): State<Web>, Path(key): Path<String>) -> Response {
             Err(refused) => *refused,
         }
     } else {
-        spent()
+        link_expired()
     };
     // The web app of ntfy sends this from its own site, and reports a failure without this header.
     ([(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*")], answer).into_response()
 }
 
-fn spent() -> Response {
+fn link_expired() -> Response {
     let sentence = "This link has been used, or is older than two hours.";
     let remedy = "Use the web UI, or the link in a newer notification.";
     refusal(StatusCode::GONE, sentence, remedy)
 }
 
-/// The sentences of a command that was taken, or the page that says why it was not.
+/// The sentences of a command that was accepted, or the page that says why it was not.
 fn accepted(
     ctx: &PageContext<'_>,
     reply: Result<CommandReply, ServiceTrouble>,
@@ -149,7 +149,8 @@ struct HourForm {
     /// The CSRF token of the session.
     #[serde(default)]
     form: String,
-    /// The end that the card has shown. A second click thus asks for the same hour as the first.
+    /// When the host goes off, as the card has shown it. The hour is counted from then, so a double
+    /// click does not add two.
     goes_off: Option<Timestamp>,
 }
 
@@ -160,19 +161,19 @@ async fn press_button(
     Form(given): Form<HourForm>,
 ) -> Response {
     let ctx = PageContext::new(&web, &headers);
-    let Some(session) = &ctx.session else { return actions::unknown_asker(&web) };
+    let Some(session) = &ctx.session else { return actions::not_logged_in(&web) };
     if !is_same_origin(&headers) || !session.has_token(&given.form) {
         return login::invalid_form();
     }
     let Some(host) = ctx.status().hosts.iter().find(|host| host.name.as_str() == name) else {
-        return actions::nothing_there();
+        return actions::not_found();
     };
     let goes_off = match given.goes_off {
         Some(shown) => Some(shown.min(ctx.status().at + OFFERED_BEFORE_SLEEP)),
         None => goes_off_soon(ctx.status(), host),
     };
     let command = Command::AnotherHour { host: host.name.clone(), goes_off };
-    match accepted(&ctx, actions::put(&web, command, &session.by).await) {
+    match accepted(&ctx, actions::submit(&web, command, &session.by).await) {
         Ok(_) => Redirect::to(&format!("{}?{PRESSED}", host_path(&host.name))).into_response(),
         Err(refused) => *refused,
     }

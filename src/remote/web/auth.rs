@@ -23,22 +23,22 @@ const COOKIE: &str = "spot_session";
 /// The most sessions; a new one replaces the one unused for longest.
 const SESSIONS: usize = 32;
 /// A session ends after this long without use …
-const UNUSED: Duration = Duration::from_secs(7 * 24 * 3600);
+const SESSION_IDLE_LIMIT: Duration = Duration::from_secs(7 * 24 * 3600);
 /// … and always after this long.
-const LONGEST: Duration = Duration::from_secs(30 * 24 * 3600);
+const SESSION_LIFETIME: Duration = Duration::from_secs(30 * 24 * 3600);
 
 /// How many addresses with failed attempts are remembered; the oldest is dropped first.
 const GUESSERS: usize = 64;
-/// This many typing errors have no consequences.
+/// After this many wrong passwords, an address has to wait before each further attempt.
 const FREE_GUESSES: u32 = 5;
-/// After that the wait starts here and doubles …
+/// The wait starts at this length and doubles with each further wrong password …
 const FIRST_WAIT: Duration = Duration::from_secs(5);
 /// … up to this limit.
 const LONGEST_WAIT: Duration = Duration::from_secs(900);
-/// Failed attempts of all addresses within [`TOGETHER_WITHIN`]: this limits attackers with many
-/// addresses.
-const TOGETHER: usize = 60;
-const TOGETHER_WITHIN: Duration = Duration::from_secs(600);
+/// The most failed attempts of all addresses within [`TOTAL_FAILURES_WITHIN`]. This limits
+/// attackers who have many addresses.
+const TOTAL_FAILURES: usize = 60;
+const TOTAL_FAILURES_WITHIN: Duration = Duration::from_secs(600);
 
 /// The longest name that can be given at the login.
 const NAME_CHARACTERS: usize = 40;
@@ -57,8 +57,8 @@ pub(super) fn is_own_host(host: &str, names: &[String]) -> bool {
 /// Whether a form came from our own page. Every browser sends the origin of a form.
 ///
 /// nginx omits the port from its `$host`. Then `Sec-Fetch-Site` tells another port of the same
-/// machine from ours; browsers send it only over TLS and to this machine itself. Without it, the
-/// token of the form still does, which every session has.
+/// machine from ours; browsers send it only over TLS and to this machine itself. Without that
+/// header, the CSRF token of the form still keeps other sites out.
 pub(super) fn is_same_origin(headers: &HeaderMap) -> bool {
     let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
     // Browsers omit the usual port, and a proxy may add it.
@@ -139,7 +139,7 @@ pub(super) enum LoginRefusal {
     /// The password is wrong.
     Wrong,
     /// Too many failed attempts; the remaining wait.
-    Waits(Duration),
+    LockedOut(Duration),
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -153,7 +153,8 @@ struct LoginAttempts {
 pub(super) struct Authenticator {
     sessions: Vec<Session>,
     guesses: BTreeMap<IpAddr, LoginAttempts>,
-    together: VecDeque<Instant>,
+    /// The times of the latest failed attempts of all addresses, the oldest first.
+    latest_failures: VecDeque<Instant>,
 }
 
 impl Authenticator {
@@ -168,37 +169,32 @@ impl Authenticator {
         let from = network(from);
         let wait = self.wait(from, now);
         if !wait.is_zero() {
-            return Err(LoginRefusal::Waits(wait));
+            return Err(LoginRefusal::LockedOut(wait));
         }
         if password.is(given) {
             self.guesses.remove(&from);
             return Ok(());
         }
-        self.remember(from, now);
+        self.record_failure(from, now);
         Err(LoginRefusal::Wrong)
     }
 
     fn wait(&self, from: IpAddr, now: Instant) -> Duration {
         let wait_of_address = self.guesses.get(&from).map_or(Duration::ZERO, |guesses| {
-            let beyond = guesses.wrong.saturating_sub(FREE_GUESSES - 1);
-            let wait = match beyond {
-                0 => Duration::ZERO,
-                n => (FIRST_WAIT * 2_u32.saturating_pow((n - 1).min(16))).min(LONGEST_WAIT),
-            };
-            (guesses.last + wait).saturating_duration_since(now)
+            (guesses.last + wait_after(guesses.wrong)).saturating_duration_since(now)
         });
-        let is_recent = |at: &&Instant| now.saturating_duration_since(**at) < TOGETHER_WITHIN;
-        let recent_failures = self.together.iter().filter(is_recent).count();
-        let wait_of_all = match self.together.front() {
-            Some(oldest) if recent_failures >= TOGETHER => {
-                (*oldest + TOGETHER_WITHIN).saturating_duration_since(now)
+        let is_recent = |at: &&Instant| now.saturating_duration_since(**at) < TOTAL_FAILURES_WITHIN;
+        let recent_failures = self.latest_failures.iter().filter(is_recent).count();
+        let wait_of_all = match self.latest_failures.front() {
+            Some(oldest) if recent_failures >= TOTAL_FAILURES => {
+                (*oldest + TOTAL_FAILURES_WITHIN).saturating_duration_since(now)
             }
             Some(_) | None => Duration::ZERO,
         };
         wait_of_address.max(wait_of_all)
     }
 
-    fn remember(&mut self, from: IpAddr, now: Instant) {
+    fn record_failure(&mut self, from: IpAddr, now: Instant) {
         if !self.guesses.contains_key(&from) && self.guesses.len() >= GUESSERS {
             let oldest = self.guesses.iter().min_by_key(|(_, guesses)| guesses.last);
             if let Some(oldest) = oldest.map(|(address, _)| *address) {
@@ -208,9 +204,9 @@ impl Authenticator {
         let guesses = self.guesses.entry(from).or_insert(LoginAttempts { wrong: 0, last: now });
         guesses.wrong = guesses.wrong.saturating_add(1);
         guesses.last = now;
-        self.together.push_back(now);
-        while self.together.len() > TOGETHER {
-            self.together.pop_front();
+        self.latest_failures.push_back(now);
+        while self.latest_failures.len() > TOTAL_FAILURES {
+            self.latest_failures.pop_front();
         }
     }
 
@@ -227,7 +223,7 @@ impl Authenticator {
         let session = Session {
             fingerprint: fingerprint(&cookie),
             form,
-            by: called(name),
+            by: journal_name(name),
             began: now,
             used: now,
         };
@@ -240,7 +236,7 @@ impl Authenticator {
         self.sessions.retain(|session| {
             let age = now.saturating_duration_since(session.began);
             let unused = now.saturating_duration_since(session.used);
-            age < LONGEST && unused < UNUSED
+            age < SESSION_LIFETIME && unused < SESSION_IDLE_LIMIT
         });
         let fingerprint = fingerprint(cookie(headers)?);
         let session =
@@ -252,6 +248,12 @@ impl Authenticator {
     pub(super) fn end(&mut self, session: &Session) {
         self.sessions.retain(|other| other.fingerprint != session.fingerprint);
     }
+}
+
+/// How long an address must wait after so many wrong passwords.
+fn wait_after(wrong_passwords: u32) -> Duration {
+    let Some(doublings) = wrong_passwords.checked_sub(FREE_GUESSES) else { return Duration::ZERO };
+    (FIRST_WAIT * 2_u32.saturating_pow(doublings.min(16))).min(LONGEST_WAIT)
 }
 
 impl Session {
@@ -266,7 +268,7 @@ impl Session {
 pub(super) fn set_cookie(value: &str, headers: &HeaderMap) -> String {
     let tls = headers.get("x-forwarded-proto").is_some_and(|value| value == "https");
     let secure = if tls { "; Secure" } else { "" };
-    let age = if value.is_empty() { 0 } else { LONGEST.as_secs() };
+    let age = if value.is_empty() { 0 } else { SESSION_LIFETIME.as_secs() };
     format!("{COOKIE}={value}; Path=/; HttpOnly; SameSite=Strict; Max-Age={age}{secure}")
 }
 
@@ -287,14 +289,16 @@ fn random() -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// All users share one password, so a name given at the login is marked as such.
-fn called(name: &str) -> String {
+/// The name for the journal. It is marked as typed at the login, because all users share one
+/// password and can give any name.
+fn journal_name(name: &str) -> String {
     let clean = name.chars().filter(|c| !spot_planner::status::needs_escape(*c));
     let clean: String = clean.take(NAME_CHARACTERS).collect();
     spot_messages::web_user::recorded(clean.trim())
 }
 
-/// The owner of one IPv6 address controls its whole /64.
+/// The address under which attempts are counted. For IPv6 that is the /64, because the owner of one
+/// address controls all of it.
 fn network(address: IpAddr) -> IpAddr {
     match address {
         IpAddr::V4(_) => address,
@@ -345,7 +349,7 @@ mod tests {
                 Err(LoginRefusal::Wrong)
             );
         }
-        let waits = |seconds| Err(LoginRefusal::Waits(Duration::from_secs(seconds)));
+        let waits = |seconds| Err(LoginRefusal::LockedOut(Duration::from_secs(seconds)));
         // During the wait even the right password is refused, so that the answer reveals nothing.
         assert_eq!(guard.check_login(&password, "correct horse", HOME, at(1)), waits(5));
         assert_eq!(guard.check_login(&password, "wrong", HOME, at(6)), Err(LoginRefusal::Wrong));
@@ -371,11 +375,11 @@ mod tests {
                     == Err(LoginRefusal::Wrong)
             })
             .count();
-        assert_eq!(guessed, TOGETHER);
+        assert_eq!(guessed, TOTAL_FAILURES);
         for n in 0..1_000 {
-            guard.remember(network(address(n)), at(u64::from(n)));
+            guard.record_failure(network(address(n)), at(u64::from(n)));
         }
-        assert!(guard.guesses.len() <= GUESSERS && guard.together.len() <= TOGETHER);
+        assert!(guard.guesses.len() <= GUESSERS && guard.latest_failures.len() <= TOTAL_FAILURES);
         let neighbour = "2001:db8:0:999::beef".parse().unwrap();
         assert_eq!(network(neighbour), network("2001:db8:0:999::1".parse().unwrap()));
     }
@@ -431,8 +435,8 @@ mod tests {
 
     #[test]
     fn only_the_last_address_added_by_a_trusted_proxy_counts() {
-        let (proxy, other): (IpAddr, IpAddr) =
-            ("127.0.0.1".parse().unwrap(), "192.168.1.9".parse().unwrap());
+        let proxy: IpAddr = "127.0.0.1".parse().unwrap();
+        let other: IpAddr = "192.168.1.9".parse().unwrap();
         let asks = |from, said: &str| {
             let told =
                 forwarded_client(&headers(&[("x-forwarded-for", said)]), from, &[proxy, other]);

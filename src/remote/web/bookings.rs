@@ -70,7 +70,8 @@ pub(super) fn fields(ctx: &PageContext<'_>, from: &str, until: &str) -> Markup {
     }
 }
 
-/// The bookings of one host, or of all. Without any, it is an empty place for the live updates.
+/// The bookings of one host, or of all. The element is there even without any, so that live
+/// updates can fill it.
 pub(super) fn list(ctx: &PageContext<'_>, only: Option<&HostName>) -> Markup {
     let all = ctx.status().bookings.iter();
     let shown = Vec::from_iter(all.filter(|booking| only.is_none_or(|host| booking.host == *host)));

@@ -116,7 +116,7 @@ impl HostAction {
             HostAction::Undrain => format!("undrain {name}"),
             HostAction::Release if host.draining => format!("undrain {name}"),
             HostAction::Release if host.testing_wake => format!("cancel the test wake of {name}"),
-            HostAction::Release if is_paused(host) || !is_on(host) && host.lease.is_none() => {
+            HostAction::Release if is_paused(host) || is_off_without_lease(host) => {
                 format!("resume the schedule of {name}")
             }
             HostAction::Release if host.leases.iter().any(|lease| lease.wants == Wants::Off) => {
@@ -168,13 +168,17 @@ fn is_paused(host: &HostView) -> bool {
     host.lease.as_ref().is_some_and(|lease| lease.wants == Wants::Off)
 }
 
+fn is_off_without_lease(host: &HostView) -> bool {
+    !is_on(host) && host.lease.is_none()
+}
+
 /// Whether the host appears to be on.
 fn is_on(host: &HostView) -> bool {
     !host.state.is_down() && host.state != StateCode::Starting
 }
 
-pub(super) fn address(want: HostAction, host: &HostView) -> String {
-    format!("/ask/{}/{}", want.url_name(), encoded(host.name.as_str()))
+pub(super) fn address(action: HostAction, host: &HostView) -> String {
+    format!("/ask/{}/{}", action.url_name(), encoded(host.name.as_str()))
 }
 
 /// The address that starts a guest, given by its number or its name.
@@ -211,7 +215,7 @@ fn pending_down<'s>(status: &'s Status, host: &HostView) -> Option<&'s CommandVi
     })
 }
 
-/// The same, unless something keeps the host on.
+/// The [`pending_down`] of a host, unless something keeps the host on.
 pub(super) fn turning_off<'s>(status: &'s Status, host: &HostView) -> Option<&'s CommandView> {
     pending_down(status, host).filter(|down| down.hold.is_none())
 }
@@ -226,7 +230,7 @@ pub(super) fn offered(offer: &SuggestedCommand, hosts: &[HostView]) -> Option<(S
         // Messages offer `up` for when the host is off, so the label ignores the host's present
         // state.
         HostAction::Up => format!("turn on {}", host.name),
-        want => want.phrase(host),
+        action => action.phrase(host),
     };
     Some((label, address(offer.verb.into(), host)))
 }

@@ -1,5 +1,6 @@
 //! A host as a card: its state, what is wrong with it, one line of why, and one button.
 
+use jiff::Timestamp;
 use maud::{Markup, html};
 use spot_messages::{BlockCode, ReasonCode};
 use spot_planner::ledger::Wants;
@@ -8,7 +9,7 @@ use spot_planner::status::{
 };
 
 use super::page::{PageContext, host_path};
-use super::{actions, another_hour, buttons};
+use super::{another_hour, buttons, host_controls};
 
 /// The card of the overview; the host's page has the rest.
 pub(super) fn card(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
@@ -39,7 +40,7 @@ pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> M
                 }
             }
             div.lines { (body) (another_hour::button(ctx, host)) }
-            (actions::switch(ctx, host))
+            (host_controls::main_button(ctx, host))
         }
     }
 }
@@ -52,34 +53,55 @@ pub(super) fn is_hint(hold: &BlockView) -> bool {
 /// The main reason of a host that is on. For one that is off: what keeps it from waking, or its
 /// pause, or its next window.
 fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
-    // What is wrong stands above this line already.
+    // The card shows the host's fault above this line, so it is not repeated here.
     let fault = ctx.fault(host);
-    let obstacle = host.kept_on_by().filter(|main| fault.as_ref() != Some(&main.sentence));
-    let should_wake = host.state.is_down() && host.desired == Some(Wants::On);
-    let hold = host.holds.iter().find(|hold| should_wake && !ctx.is_fault(hold) && !is_hint(hold));
-    let obstacle = obstacle.map(|main| (&main.sentence, "until", main.until));
-    let hold = hold.map(|hold| (&hold.sentence, hold.until_label(), hold.until));
-    if let Some((sentence, label, until)) = obstacle.or(hold) {
-        return html! {
-            (ctx.sentence(sentence))
-            @if let Some(until) = until { (ctx.time_note(label, until)) }
-        };
+    if let Some(main) = host.kept_on_by()
+        && fault.as_ref() != Some(&main.sentence)
+    {
+        return with_end(ctx, &main.sentence, "until", main.until);
+    }
+    if let Some(hold) = block_against_wake(ctx, host) {
+        return with_end(ctx, &hold.sentence, hold.until_label(), hold.until);
     }
     if let Some(down) = buttons::turning_off(ctx.status(), host) {
         return ctx.sentence(&down.sentence);
     }
     let first = host.reasons.first();
-    let by_schedule = host.state == StateCode::Off && !host.frozen && !host.draining;
-    let by_schedule = by_schedule && first.is_none_or(|reason| reason.until.is_none());
     let wakes_at = host.ahead.as_ref().map(|ahead| ahead.wakes_at);
-    match (next(ctx, host, windows), first) {
-        (Some(next), _) if by_schedule => next,
+    match (next_window(ctx, host, windows), first) {
+        (Some(next), _) if is_off_by_schedule(host) => next,
+        // The pause ends with the next wake, so its own end would only repeat that time.
         (Some(next), Some(pause)) if wakes_at.is_some() && pause.until == wakes_at => {
             html! { (ctx.sentence(&pause.sentence)) " " span.dim { (next) } }
         }
         (_, Some(first)) => reason(ctx, host, first),
         (next, None) => next.unwrap_or_default(),
     }
+}
+
+/// A sentence, followed by the time at which it ends if that is known.
+fn with_end(ctx: &PageContext<'_>, sentence: &str, label: &str, end: Option<Timestamp>) -> Markup {
+    html! {
+        (ctx.sentence(sentence))
+        @if let Some(end) = end { (ctx.time_note(label, end)) }
+    }
+}
+
+/// The first block of a host that is down but should be on, apart from faults and hints.
+fn block_against_wake<'h>(ctx: &PageContext<'_>, host: &'h HostView) -> Option<&'h BlockView> {
+    let should_wake = host.state.is_down() && host.desired == Some(Wants::On);
+    if !should_wake {
+        return None;
+    }
+    host.holds.iter().find(|hold| !ctx.is_fault(hold) && !is_hint(hold))
+}
+
+/// Whether the host is off without a freeze, a drain or a first reason that has an end.
+fn is_off_by_schedule(host: &HostView) -> bool {
+    if host.state != StateCode::Off || host.frozen || host.draining {
+        return false;
+    }
+    host.reasons.first().is_none_or(|reason| reason.until.is_none())
 }
 
 pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView) -> Markup {
@@ -96,7 +118,7 @@ pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView
     }
 }
 
-/// Of the reasons to be on that have an end, the first of those that last longest.
+/// The reason to be on that has the latest end; of several with the same end, the first one.
 fn last_to_end(host: &HostView) -> Option<&ReasonView> {
     let to_be_on = host.reasons.iter().rev().filter(|reason| !reason.keeps_off());
     to_be_on.max_by_key(|reason| reason.until)
@@ -104,7 +126,7 @@ fn last_to_end(host: &HostView) -> Option<&ReasonView> {
 
 /// The next window, if the host is not already meant to be on. A wake is promised only if one is
 /// planned, because quiet hours, a signal or a dry run may keep the host off.
-fn next(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Option<Markup> {
+fn next_window(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Option<Markup> {
     let now = ctx.status().at;
     if host.desired == Some(Wants::On) {
         return None;
@@ -112,12 +134,12 @@ fn next(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Optio
     let next = windows
         .iter()
         .find(|window| window.host == host.name && window.opens > now && !window.paused)?;
-    let (wakes, kind) = if ctx.published.upkeep.contains(next) {
+    let (wakes, name_prefix) = if ctx.published.upkeep.contains(next) {
         (Some(next.opens), "")
     } else {
         let ahead = host.ahead.as_ref().filter(|ahead| ahead.serves_at == next.opens);
-        let kind = if host.booked == Some(next.opens) { "the " } else { "policy " };
-        (ahead.map(|ahead| ahead.wakes_at.max(now)), kind)
+        let name_prefix = if host.booked == Some(next.opens) { "the " } else { "policy " };
+        (ahead.map(|ahead| ahead.wakes_at.max(now)), name_prefix)
     };
     Some(html! {
         @if ctx.status().mode == ModeCode::Act && let Some(wakes) = wakes {
@@ -126,6 +148,6 @@ fn next(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Optio
         } @else {
             "Next window at " (ctx.when(next.opens))
         }
-        " for " (kind) (ctx.localise(&next.named())) "."
+        " for " (name_prefix) (ctx.localise(&next.named())) "."
     })
 }

@@ -33,13 +33,13 @@ impl Chart<'_> {
         }
     }
 
-    /// The row of one host. `label` says the same for those who cannot see it.
+    /// The row of one host. `label` describes it for screen readers.
     pub fn bars(&self, label: &str, periods: &[&WeekPeriod], off: &[&BookingView]) -> Markup {
-        let now = percent(self.place(self.ctx.status().at));
+        let now = percent(self.position(self.ctx.status().at));
         html! {
             svg.bars role="img" aria-label=(label) width="100%" height="28" {
                 @if self.begins_unknown() {
-                    @let end = percent(self.place(self.known_since));
+                    @let end = percent(self.position(self.known_since));
                     g.unknown {
                         rect width=(end) height="100%" { title { "Not known" } }
                         line x1="0" x2=(end) y1="50%" y2="50%" {}
@@ -55,7 +55,7 @@ impl Chart<'_> {
                     }
                 }
                 @for (day, _) in self.days.iter().skip(1) {
-                    @let x = percent(self.place(day.timestamp()));
+                    @let x = percent(self.position(day.timestamp()));
                     line.day x1=(x) x2=(x) y1="0" y2="100%" {}
                 }
                 line.now x1=(now) x2=(now) y1="0" y2="100%" {}
@@ -64,12 +64,12 @@ impl Chart<'_> {
     }
 
     pub fn begins_unknown(&self) -> bool {
-        self.place(self.known_since) > 0.0
+        self.position(self.known_since) > 0.0
     }
 
     fn bar(&self, from: Timestamp, until: Timestamp, title: &str) -> Markup {
-        let left = self.place(from);
-        let right = self.place(until);
+        let left = self.position(from);
+        let right = self.position(until);
         html! {
             @if right > left {
                 rect x=(percent(left)) width=(percent(right - left)) height="100%" { title { (title) } }
@@ -79,7 +79,7 @@ impl Chart<'_> {
 
     /// Whether a part of the period lies within the days of the chart.
     pub fn shows(&self, period: &WeekPeriod) -> bool {
-        self.place(period.from) < self.place(period.until)
+        self.position(period.from) < self.position(period.until)
     }
 
     /// The times of a period and its reason, as a sentence.
@@ -95,7 +95,7 @@ impl Chart<'_> {
     }
 
     /// Where an instant lies, in percent. A day of 23 or 25 hours is as wide as the others.
-    fn place(&self, at: Timestamp) -> f64 {
+    fn position(&self, at: Timestamp) -> f64 {
         let passed = self.days.iter().map(|(day, end)| {
             let begin = day.timestamp();
             at.clamp(begin, *end).duration_since(begin).div_duration_f64(end.duration_since(begin))

@@ -25,26 +25,32 @@ pub(super) struct DoorPage<'a> {
     ctx: &'a PageContext<'a>,
     /// What the visitor waits for.
     name: String,
-    standing: &'a DoorOutcome,
+    outcome: &'a DoorOutcome,
+}
+
+/// A heading, and what is known about the door.
+struct Wording {
+    title: String,
+    detail: String,
 }
 
 impl<'a> DoorPage<'a> {
-    pub fn new(ctx: &'a PageContext<'a>, standing: &'a DoorOutcome) -> DoorPage<'a> {
-        let name = standing.view.as_ref().map(|door| name_of(ctx, door)).unwrap_or_default();
-        DoorPage { ctx, name, standing }
+    pub fn new(ctx: &'a PageContext<'a>, outcome: &'a DoorOutcome) -> DoorPage<'a> {
+        let name = outcome.view.as_ref().map(|door| name_of(ctx, door)).unwrap_or_default();
+        DoorPage { ctx, name, outcome }
     }
 
     /// One line, for scripts.
     pub fn text(&self) -> String {
-        let (title, detail) = self.wording();
+        let Wording { title, detail } = self.wording();
         format!("{title}: {}\n", self.ctx.localise(&detail))
     }
 
     /// `start_anyway` is the address of the button for a refused door.
     pub fn html(&self, reloads_after: Option<u64>, start_anyway: Option<String>) -> Markup {
-        let (title, detail) = self.wording();
+        let Wording { title, detail } = self.wording();
         let title = self.ctx.title(&title);
-        let door = self.standing.view.as_ref();
+        let door = self.outcome.view.as_ref();
         let is_ready = reloads_after.is_none() && door.is_some_and(is_open);
         html! {
             (DOCTYPE)
@@ -73,33 +79,32 @@ impl<'a> DoorPage<'a> {
         }
     }
 
-    /// A heading, and what is known about the door.
-    fn wording(&self) -> (String, String) {
+    fn wording(&self) -> Wording {
         let name = &self.name;
-        let Some(door) = &self.standing.view else {
-            return ("waiting for spot".into(), "it has not looked at the cluster yet".into());
+        let Some(door) = &self.outcome.view else {
+            let detail = "it has not looked at the cluster yet".into();
+            return Wording { title: "waiting for spot".into(), detail };
         };
-        if let Some(why) = &self.standing.probe_failure {
-            let detail = format!("it runs, but its service does not answer yet: {why}");
-            return (format!("waiting for {name}"), detail);
+        let waiting = |detail: String| Wording { title: format!("waiting for {name}"), detail };
+        if let Some(why) = &self.outcome.probe_failure {
+            return waiting(format!("it runs, but its service does not answer yet: {why}"));
         }
         match door.state {
             DoorState::Open => {
                 let host = door.host.as_ref().map(|host| format!(" on {host}")).unwrap_or_default();
-                (
-                    format!("{name} is on"),
-                    format!("it runs{host}; its service may still be starting"),
-                )
+                let detail = format!("it runs{host}; its service may still be starting");
+                Wording { title: format!("{name} is on"), detail }
             }
-            DoorState::Refused => (format!("{name} is off"), door.why.clone().unwrap_or_default()),
+            DoorState::Refused => {
+                let detail = door.why.clone().unwrap_or_default();
+                Wording { title: format!("{name} is off"), detail }
+            }
             DoorState::Opening | DoorState::Closed if self.is_dry_run() => {
-                let detail = "it is off, and spot does not start it in a dry run";
-                (format!("waiting for {name}"), detail.into())
+                waiting("it is off, and spot does not start it in a dry run".into())
             }
             // The service has yet to judge this request, and may refuse it.
             DoorState::Closed => {
-                let detail = "it is off, and spot checks whether it may be started";
-                (format!("waiting for {name}"), detail.into())
+                waiting("it is off, and spot checks whether it may be started".into())
             }
             DoorState::Opening => {
                 let left = about(Duration::from_secs(door.ready_in_seconds));
@@ -107,7 +112,8 @@ impl<'a> DoorPage<'a> {
                     0 => "it should be ready in a moment".to_owned(),
                     _ => format!("it should be ready in about {left}"),
                 };
-                (format!("{name} is starting"), door.why.clone().unwrap_or_else(usual))
+                let detail = door.why.clone().unwrap_or_else(usual);
+                Wording { title: format!("{name} is starting"), detail }
             }
         }
     }
@@ -118,7 +124,8 @@ impl<'a> DoorPage<'a> {
 
     /// A bar and the stages of the start; nothing if no start is to be expected.
     fn progress(&self, door: &DoorView, is_ready: bool) -> Markup {
-        if door.state == DoorState::Refused || self.is_dry_run() && !is_open(door) {
+        let stays_off_in_dry_run = self.is_dry_run() && !is_open(door);
+        if door.state == DoorState::Refused || stays_off_in_dry_run {
             return Markup::default();
         }
         let mut hosts = self.ctx.status().hosts.iter();
@@ -155,7 +162,8 @@ impl<'a> DoorPage<'a> {
 /// The name of the door's guest, or else of the door.
 ///
 /// PVE tells the name of a guest only while its host is on, so `spot` may learn it during the first
-/// visit. Until then the guest has no name here, because that of the door would change mid-way.
+/// visit. Until then it is called "the guest": with the name of the door in its place, the page
+/// would seem to switch to something else half-way.
 pub(super) fn name_of(ctx: &PageContext<'_>, door: &DoorView) -> String {
     let Some(vmid) = door.guest else { return plain(&door.name) };
     let mut guests = ctx.status().guests.iter().chain(&ctx.published.stopped);

@@ -14,7 +14,6 @@ use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse, Response};
 use serde::Deserialize;
-use spot_backend::Secret;
 use spot_model::door::Ignored;
 use spot_planner::status::DoorState;
 
@@ -24,7 +23,7 @@ use super::page::PageContext;
 use super::{PeerAddress, Web, auth, buttons};
 
 /// How often the waiting page reloads. That does not trigger a turn.
-const COMES_BACK_SECONDS: u64 = 3;
+const RELOAD_SECONDS: u64 = 3;
 
 #[derive(Debug, Deserialize)]
 pub(super) struct DoorQuery {
@@ -40,45 +39,47 @@ pub(super) struct DoorQuery {
 pub(super) async fn handle(
     State(web): State<Web>,
     Path(name): Path<String>,
-    Query(asked): Query<DoorQuery>,
+    Query(query): Query<DoorQuery>,
     Extension(PeerAddress(peer)): Extension<PeerAddress>,
     headers: HeaderMap,
 ) -> Response {
-    let doors = web.doors();
-    // A proxy may pass on an `Authorization` header that its visitor sent to another service.
-    let given = [asked.token.as_deref(), auth::bearer(&headers)];
-    let known = doors.and_then(|doors| Some((doors, doors.tokens.get(&name)?)));
-    let right = |token: &Secret| given.iter().flatten().any(|given| token.is(given));
-    let Some((doors, _)) = known.filter(|(_, token)| right(token)) else {
+    // Either token will do: a proxy may pass on an `Authorization` header that its visitor sent to
+    // another service.
+    let given = [query.token.as_deref(), auth::bearer(&headers)];
+    let Some(doors) = web.doors().filter(|doors| accepts_token(doors, &name, given)) else {
         let sentence = "there is no such door, or the token is wrong\n";
         return (StatusCode::FORBIDDEN, sentence).into_response();
     };
-    let wait = match asked.wait.as_deref().map(length).transpose() {
+    let wait = match query.wait.as_deref().map(parse_wait).transpose() {
         Ok(wait) => wait.unwrap_or_default(),
         Err(sentence) => return (StatusCode::BAD_REQUEST, sentence).into_response(),
     };
     let client = visitor(&web, peer, &headers);
     let ignored = doors.ignored.get(&name);
     let is_ignored = ignored.is_some_and(|ignored| is_ignored(ignored, client, &headers));
-    // A proxy asks for the waiting page after the request itself, and may not say for whom.
-    if is_ignored || (ignored.is_some() && asked.page.is_some()) {
-        let standing = doors.look_at(&name).await;
-        if is_ignored && standing.view.as_ref().is_none_or(|door| door.state != DoorState::Open) {
+    let is_waiting_page = query.page.is_some();
+    // A proxy fetches the waiting page after the request itself, perhaps without naming the client.
+    // That fetch must not wake the host for a client that the door ignores.
+    let may_be_ignored = ignored.is_some() && is_waiting_page;
+    if is_ignored || may_be_ignored {
+        let outcome = doors.current_state(&name).await;
+        if is_ignored && outcome.view.as_ref().is_none_or(|door| door.state != DoorState::Open) {
             let sentence = format!("{name} is off, and its door ignores this request\n");
             let uncached = [(header::CACHE_CONTROL, "no-store")];
             return (StatusCode::SERVICE_UNAVAILABLE, uncached, sentence).into_response();
         }
-        return answer(&web, doors, &standing, &headers, asked.page.is_some());
+        return answer(&web, doors, &outcome, &headers, is_waiting_page);
     }
     doors.note_client(&name, client);
     let until = auth::now() + wait.min(WAITS_AT_MOST);
+    // A slot is taken only once the request really has to wait, and is then kept.
     let mut slot = None;
     let has_slot = || {
         slot = slot.take().or_else(|| web.0.waiters.try_acquire().ok());
         slot.is_some()
     };
-    let standing = doors.wait_for(&name, until, has_slot).await;
-    let mut answer = answer(&web, doors, &standing, &headers, asked.page.is_some());
+    let outcome = doors.wait_for(&name, until, has_slot).await;
+    let mut answer = answer(&web, doors, &outcome, &headers, is_waiting_page);
     if !wait.is_zero() && answer.status() != StatusCode::OK {
         // The client will retry later. Its connection is closed so that it does not occupy a slot
         // until then.
@@ -87,7 +88,13 @@ pub(super) async fn handle(
     answer
 }
 
-/// The client for which a proxy asks. A sender that has the door's token is believed.
+/// Whether the door exists, and one of the `given` tokens is its own.
+fn accepts_token(doors: &Doors, name: &str, given: [Option<&str>; 2]) -> bool {
+    let Some(token) = doors.tokens.get(name) else { return false };
+    given.into_iter().flatten().any(|given| token.is(given))
+}
+
+/// The client for which a proxy asks. A sender that has the door's token counts as a trusted proxy.
 fn visitor(web: &Web, peer: IpAddr, headers: &HeaderMap) -> IpAddr {
     let proxies = [&web.0.settings.proxies[..], &[peer.to_canonical()]].concat();
     auth::forwarded_client(headers, peer, &proxies).unwrap_or(peer)
@@ -106,7 +113,7 @@ fn accepts_pages(headers: &HeaderMap) -> bool {
     accept.is_some_and(|accept| accept.contains("text/html"))
 }
 
-fn length(text: &str) -> Result<Duration, String> {
+fn parse_wait(text: &str) -> Result<Duration, String> {
     let parsed = text.parse::<jiff::SignedDuration>().ok();
     let parsed = parsed.and_then(|length| Duration::try_from(length).ok());
     parsed.ok_or_else(|| "`wait` must be a time such as 60s or 5m\n".to_owned())
@@ -117,12 +124,13 @@ fn length(text: &str) -> Result<Duration, String> {
 fn start_anyway(
     web: &Web,
     doors: &Doors,
-    standing: &DoorOutcome,
+    outcome: &DoorOutcome,
     headers: &HeaderMap,
 ) -> Option<String> {
     web.0.settings.password.as_ref()?;
-    let path = buttons::start_anyway(standing.view.as_ref()?)?;
-    // Through a proxy the visitor sees this page under the name of another service.
+    let path = buttons::start_anyway(outcome.view.as_ref()?)?;
+    // A path alone works only without a proxy, which shows this page under the name of another
+    // service.
     let direct = (!headers.contains_key("x-forwarded-for")).then_some("");
     Some(format!("{}{path}", doors.page_url.as_deref().or(direct)?))
 }
@@ -130,29 +138,29 @@ fn start_anyway(
 fn answer(
     web: &Web,
     doors: &Doors,
-    standing: &DoorOutcome,
+    outcome: &DoorOutcome,
     headers: &HeaderMap,
-    waits: bool,
+    is_waiting_page: bool,
 ) -> Response {
-    let door = standing.view.as_ref();
+    let door = outcome.view.as_ref();
     let on = door.is_some_and(|door| door.state == DoorState::Open);
-    let open = on && !waits && standing.probe_failure.is_none();
+    let open = on && !is_waiting_page && outcome.probe_failure.is_none();
     let refused = door.filter(|door| door.state == DoorState::Refused);
     let status = if open { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     let seconds = match (refused, door) {
         // The client is told to retry only after the idle time, because an earlier request would
         // keep the refused door closed for longer.
         (Some(door), _) => door.idle_seconds,
-        (None, door) => door.map_or(0, |door| door.ready_in_seconds).max(COMES_BACK_SECONDS),
+        (None, door) => door.map_or(0, |door| door.ready_in_seconds).max(RELOAD_SECONDS),
     };
     let ctx = PageContext::new(web, &HeaderMap::new());
-    let page = DoorPage::new(&ctx, standing);
+    let page = DoorPage::new(&ctx, outcome);
     let retry = (header::RETRY_AFTER, seconds.to_string());
     // Every request counts, so a forgotten tab that went on reloading would keep the host on.
-    let comes_back = (refused.is_none() && !open).then_some(COMES_BACK_SECONDS);
+    let reloads_after = (refused.is_none() && !open).then_some(RELOAD_SECONDS);
     let body = if accepts_pages(headers) {
-        let button = start_anyway(web, doors, standing, headers);
-        Html(page.html(comes_back, button).into_string()).into_response()
+        let button = start_anyway(web, doors, outcome, headers);
+        Html(page.html(reloads_after, button).into_string()).into_response()
     } else {
         page.text().into_response()
     };

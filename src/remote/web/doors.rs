@@ -30,7 +30,7 @@ pub struct Doors {
     pub(super) page_url: Option<String>,
     pub(super) visits: DoorVisits,
     pub(super) faults: TaskFaults,
-    /// Of the doors that ignore any requests.
+    /// The requests to ignore, by the door's name. Doors that ignore none are missing here.
     pub(super) ignored: BTreeMap<String, Ignored>,
     probes: BTreeMap<String, Arc<DoorProbe>>,
     published: watch::Receiver<Arc<Published>>,
@@ -80,12 +80,16 @@ impl Doors {
         }
     }
 
-    /// Notices doors that close while no client waits; ends with the service.
+    /// Resets the probe of each door that is not open, so that its service is checked again after
+    /// the next start. Runs until the service ends.
     pub async fn follow(mut self) {
         while self.published.changed().await.is_ok() {
             let published = self.published.borrow_and_update().clone();
-            let shut = published.status.doors.iter().filter(|door| door.state != DoorState::Open);
-            shut.filter_map(|door| self.probes.get(&door.name)).for_each(|probe| probe.forget());
+            let not_open =
+                published.status.doors.iter().filter(|door| door.state != DoorState::Open);
+            for probe in not_open.filter_map(|door| self.probes.get(&door.name)) {
+                probe.forget();
+            }
         }
     }
 
@@ -94,8 +98,8 @@ impl Doors {
         self.visits.record_call(name, Caller { client: client.to_canonical(), port: None });
     }
 
-    /// The door as it is, for a request that does not count.
-    pub(super) async fn look_at(&self, name: &str) -> DoorOutcome {
+    /// The state of a door, for a request that does not count as use and wakes nothing.
+    pub(super) async fn current_state(&self, name: &str) -> DoorOutcome {
         let published = self.published.borrow().clone();
         let view = published.status.doors.iter().find(|door| door.name == name).cloned();
         let probe_failure = self.probe_failure(name, view.as_ref()).await;
@@ -119,27 +123,31 @@ impl Doors {
         mut may_wait: impl FnMut() -> bool,
     ) -> DoorOutcome {
         let mut publications = self.published.clone();
-        let mut rings = auth::now();
+        let mut next_turn_request = auth::now();
         loop {
             let published = publications.borrow_and_update().clone();
-            let shown = published.status.doors.iter().find(|door| door.name == name).cloned();
-            let state = shown.as_ref().map(|door| door.state);
-            let ring = matches!(state, None | Some(DoorState::Closed)) && auth::now() >= rings;
-            if ring {
-                rings = auth::now() + MIN_TURN_INTERVAL;
+            let view = published.status.doors.iter().find(|door| door.name == name).cloned();
+            let state = view.as_ref().map(|door| door.state);
+            let needs_turn =
+                matches!(state, None | Some(DoorState::Closed)) && auth::now() >= next_turn_request;
+            if needs_turn {
+                next_turn_request = auth::now() + MIN_TURN_INTERVAL;
             }
-            self.visits.record_request(name, ring);
-            let silence = self.probe_failure(name, shown.as_ref()).await;
-            let over =
-                silence.is_none() && matches!(state, Some(DoorState::Open | DoorState::Refused));
-            let again = if silence.is_some() { auth::now() + probe::AGAIN_AFTER } else { until };
-            let standing = DoorOutcome { view: shown, probe_failure: silence };
-            if over || auth::now() >= until || !may_wait() {
-                return standing;
+            self.visits.record_request(name, needs_turn);
+            let probe_failure = self.probe_failure(name, view.as_ref()).await;
+            let is_decided = matches!(state, Some(DoorState::Open | DoorState::Refused));
+            let is_over = is_decided && probe_failure.is_none();
+            // A failed probe is repeated soon. Anything else changes only with a new status.
+            let check_again_at =
+                if probe_failure.is_some() { auth::now() + probe::AGAIN_AFTER } else { until };
+            let outcome = DoorOutcome { view, probe_failure };
+            if is_over || auth::now() >= until || !may_wait() {
+                return outcome;
             }
-            if let Ok(Err(_)) = timeout_at(again.min(until), publications.changed()).await {
+            if let Ok(Err(_)) = timeout_at(check_again_at.min(until), publications.changed()).await
+            {
                 // The service has stopped.
-                return standing;
+                return outcome;
             }
         }
     }

@@ -25,17 +25,17 @@ pub(super) async fn follow(State(web): State<Web>, headers: HeaderMap) -> Respon
     if !web.may_read(&headers) {
         return auth::unauthorised("log in first\n");
     }
-    let Ok(place) = web.0.followers.clone().try_acquire_owned() else {
+    let Ok(slot) = web.0.followers.clone().try_acquire_owned() else {
         return (StatusCode::SERVICE_UNAVAILABLE, "too many pages are open\n").into_response();
     };
     let mut publications = web.0.feed.published.clone();
     // The first event is sent at once, because a reconnecting page may have missed some.
     publications.mark_changed();
     let alive = KeepAlive::new().interval(KEEPALIVE_INTERVAL);
-    let following = EventSubscriber { web, headers, published: publications, _place: place };
+    let subscriber = EventSubscriber { web, headers, published: publications, _slot: slot };
     // nginx would otherwise buffer the stream.
-    let unheld = [("x-accel-buffering", "no")];
-    (unheld, Sse::new(stream::unfold(following, turn)).keep_alive(alive)).into_response()
+    let unbuffered = [("x-accel-buffering", "no")];
+    (unbuffered, Sse::new(stream::unfold(subscriber, next_event)).keep_alive(alive)).into_response()
 }
 
 /// One page with live updates.
@@ -44,11 +44,11 @@ struct EventSubscriber {
     /// Checked again at every turn, because the session may have ended.
     headers: HeaderMap,
     published: watch::Receiver<Arc<Published>>,
-    _place: OwnedSemaphorePermit,
+    _slot: OwnedSemaphorePermit,
 }
 
 /// Waits for the next turn; `None` when the service stops or the session has ended.
-async fn turn(
+async fn next_event(
     mut subscriber: EventSubscriber,
 ) -> Option<(Result<Event, Infallible>, EventSubscriber)> {
     subscriber.published.changed().await.ok()?;

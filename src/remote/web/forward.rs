@@ -21,23 +21,22 @@ use tokio::time::timeout;
 use super::doors::{DoorOutcome, Doors, WAITS_AT_MOST};
 use super::{auth, probe, socket};
 
-/// The places for connections that all doors share, and as many again that are divided among them,
-/// so that no door can take those of another. Each connection takes two of the 1024 files that
-/// systemd allows.
+/// The number of connection slots that all doors share. As many again are divided among the doors
+/// and reserved, so that a busy door cannot lock out another. Each connection takes two of the 1024
+/// files that systemd allows.
 const SHARED_PLACES: usize = 128;
-/// How long a new connection waits for the place of a client that has closed; then it is refused.
-const PLACE_WITHIN: Duration = Duration::from_millis(100);
+/// How long a new connection waits for the slot of a client that has closed; then it is refused.
+const SLOT_WITHIN: Duration = Duration::from_millis(100);
 /// A held client that has sent something and closed its side may wait for the answer, or may have
-/// gone; TCP does not tell which. It keeps its place for this long.
-const CLOSED_WAITS: Duration = Duration::from_secs(30);
+/// gone; TCP does not tell which. It keeps its slot for this long.
+const HALF_CLOSED_PATIENCE: Duration = Duration::from_secs(30);
 /// What a client may send while it is held; the rest waits in the kernel.
 const EARLY_BYTES: usize = 16 * 1024;
-/// A peer that has vanished, like a laptop that was closed, must not keep a host on. It is asked
-/// after this silence …
+/// TCP keepalive, so that a peer that has vanished, like a laptop that was closed, does not keep a
+/// host on: the silence before the first probe, the time between probes, and their number.
 const KEEPALIVE_IDLE_TIME: Duration = Duration::from_secs(60);
 const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(10);
-/// … and this is how often.
-const ASKED_TIMES: u32 = 12;
+const KEEPALIVE_PROBES: u32 = 12;
 
 /// Serves each door at its address, in tasks of the current `LocalSet`. Ending the returned tasks
 /// closes the addresses, but no connection.
@@ -48,67 +47,68 @@ pub fn listen(doors: &Doors, all: impl Iterator<Item = (String, DoorForward)>) -
     let shared = Arc::new(Semaphore::new(SHARED_PLACES));
     let crowded = Arc::new(Notify::new());
     for (name, forward) in all {
-        let places = Places {
+        let slots = Slots {
             reserved: Arc::new(Semaphore::new(reserved_count)),
             reserved_count,
             shared: shared.clone(),
             crowded: crowded.clone(),
         };
-        listeners.spawn_local(serve(doors.clone(), name, forward, places));
+        listeners.spawn_local(serve(doors.clone(), name, forward, slots));
     }
     listeners
 }
 
-/// The places for the connections of one door.
-struct Places {
-    /// The places that no other door may take.
+/// The slots for the connections of one door.
+struct Slots {
+    /// The slots that no other door may take.
     reserved: Arc<Semaphore>,
     reserved_count: usize,
     shared: Arc<Semaphore>,
-    /// Tells held clients that have closed their side to give their places up.
+    /// Tells held clients that have closed their side to give their slots up.
     crowded: Arc<Notify>,
 }
 
-impl Places {
-    async fn take(&self) -> Option<OwnedSemaphorePermit> {
-        let free = |places: &Arc<Semaphore>| places.clone().try_acquire_owned().ok();
-        if let Some(place) = free(&self.reserved).or_else(|| free(&self.shared)) {
-            return Some(place);
+impl Slots {
+    async fn acquire(&self) -> Option<OwnedSemaphorePermit> {
+        let free = |slots: &Arc<Semaphore>| slots.clone().try_acquire_owned().ok();
+        if let Some(slot) = free(&self.reserved).or_else(|| free(&self.shared)) {
+            return Some(slot);
         }
         self.crowded.notify_waiters();
         let freed = async {
             tokio::select! {
-                place = self.reserved.clone().acquire_owned() => place,
-                place = self.shared.clone().acquire_owned() => place,
+                slot = self.reserved.clone().acquire_owned() => slot,
+                slot = self.shared.clone().acquire_owned() => slot,
             }
         };
-        timeout(PLACE_WITHIN, freed).await.ok()?.ok()
+        timeout(SLOT_WITHIN, freed).await.ok()?.ok()
     }
 }
 
-async fn serve(doors: Doors, door: String, forward: DoorForward, places: Places) {
-    let listener = bound(&doors, &door, &forward).await;
-    let mut full = false;
+async fn serve(doors: Doors, door: String, forward: DoorForward, slots: Slots) {
+    let listener = bind_door(&doors, &door, &forward).await;
+    // Only the first of several refusals in a row is logged.
+    let mut was_full = false;
     loop {
         let Ok((client, from)) = listener.accept().await else {
             socket::pause().await;
             continue;
         };
-        let Some(place) = places.take().await else {
-            if !std::mem::replace(&mut full, true) {
+        let Some(slot) = slots.acquire().await else {
+            if !std::mem::replace(&mut was_full, true) {
                 tracing::warn!(
                     "door {door} refuses connections: its own {} and the {SHARED_PLACES} shared \
                      ones are all in use",
-                    places.reserved_count
+                    slots.reserved_count
                 );
             }
             continue;
         };
-        full = false;
+        was_full = false;
         let doors = doors.clone();
         let door = door.clone();
         let to = forward.to.clone();
-        let crowded = places.crowded.clone();
+        let crowded = slots.crowded.clone();
         tokio::task::spawn_local(async move {
             let from = from.ip();
             if doors.ignored.get(&door).is_some_and(|ignored| ignored.has_client(from)) {
@@ -119,12 +119,17 @@ async fn serve(doors: Doors, door: String, forward: DoorForward, places: Places)
                     plain(&format!("door {door} closed a connection of {from}: {why}"))
                 );
             }
-            drop(place);
+            drop(slot);
         });
     }
 }
 
-async fn bound(doors: &Doors, door: &str, DoorForward { listen, to }: &DoorForward) -> TcpListener {
+/// Binds the address of a door, and retries until that works.
+async fn bind_door(
+    doors: &Doors,
+    door: &str,
+    DoorForward { listen, to }: &DoorForward,
+) -> TcpListener {
     let refused = |fault: std::io::Error| {
         let sentence = format!("door {door} cannot listen at {listen}: {fault}");
         let remedy = "give it another `listen` in spot.yaml, or stop what listens there".to_owned();
@@ -146,18 +151,18 @@ async fn pass(
 ) -> Result<(), String> {
     doors.note_client(door, from);
     let _in_use = doors.visits.open_connection(door);
-    tune(&client);
+    set_socket_options(&client);
     let mut early = Vec::new();
     let mut service = tokio::select! {
         // The door is asked first, so that even a client that disconnects at once wakes the host.
         biased;
-        service = reach(doors, door, to) => service?,
-        () = leaves(&mut client, &mut early, CLOSED_WAITS, crowded) => {
+        service = connect_when_open(doors, door, to) => service?,
+        () = buffer_until_gone(&mut client, &mut early, HALF_CLOSED_PATIENCE, crowded) => {
             return if early.is_empty() { Ok(()) } else { Err("the client had closed its side, and \
                 the service behind the door did not answer in time".to_owned()) };
         }
     };
-    tune(&service);
+    set_socket_options(&service);
     // An error from here on means that one of the two has gone.
     if service.write_all(&early).await.is_ok() {
         let _ = copy(&mut client, &mut service).await;
@@ -167,10 +172,11 @@ async fn pass(
 
 /// The connection of an ignored client is not held, and does not count as use.
 async fn pass_if_open(doors: &Doors, door: &str, mut client: TcpStream, to: &str) {
-    let is_open = doors.look_at(door).await.view.is_some_and(|view| view.state == DoorState::Open);
+    let is_open =
+        doors.current_state(door).await.view.is_some_and(|view| view.state == DoorState::Open);
     if is_open && let Ok(mut service) = probe::connect(to).await {
-        tune(&client);
-        tune(&service);
+        set_socket_options(&client);
+        set_socket_options(&service);
         let _ = copy(&mut client, &mut service).await;
     }
 }
@@ -206,7 +212,7 @@ async fn copy(client: &mut TcpStream, service: &mut TcpStream) -> std::io::Resul
 }
 
 /// Waits until the door is open and its service takes a connection.
-async fn reach(doors: &Doors, door: &str, to: &str) -> Result<TcpStream, String> {
+async fn connect_when_open(doors: &Doors, door: &str, to: &str) -> Result<TcpStream, String> {
     let until = auth::now() + WAITS_AT_MOST;
     loop {
         let DoorOutcome { view, probe_failure } = doors.wait_for(door, until, || true).await;
@@ -232,9 +238,14 @@ async fn reach(doors: &Doors, door: &str, to: &str) -> Result<TcpStream, String>
     }
 }
 
-/// Keeps what a held client sends, and ends when it has gone. One that has sent something and then
-/// closes its side counts as gone after `patience`, or as soon as its place is needed.
-async fn leaves(client: &mut TcpStream, early: &mut Vec<u8>, patience: Duration, crowded: &Notify) {
+/// Buffers what a waiting client sends, and returns when it has gone. One that has sent something
+/// and then closes its side counts as gone after `patience`, or as soon as its slot is needed.
+async fn buffer_until_gone(
+    client: &mut TcpStream,
+    early: &mut Vec<u8>,
+    patience: Duration,
+    crowded: &Notify,
+) {
     loop {
         if early.len() < EARLY_BYTES {
             match client.read_buf(early).await {
@@ -254,11 +265,11 @@ async fn leaves(client: &mut TcpStream, early: &mut Vec<u8>, patience: Duration,
     let _ = timeout(patience, crowded.notified()).await;
 }
 
-fn tune(stream: &TcpStream) {
+fn set_socket_options(stream: &TcpStream) {
     let alive = TcpKeepalive::new()
         .with_time(KEEPALIVE_IDLE_TIME)
         .with_interval(KEEPALIVE_INTERVAL)
-        .with_retries(ASKED_TIMES);
+        .with_retries(KEEPALIVE_PROBES);
     // These fail only on a connection that has ended.
     let _ = (SockRef::from(stream).set_tcp_keepalive(&alive), stream.set_nodelay(true));
 }
@@ -276,7 +287,7 @@ mod tests {
             client.write_all(&vec![b'x'; bytes]).await.unwrap();
             drop(client);
             let (mut early, never) = (Vec::new(), Notify::new());
-            let left = leaves(&mut held, &mut early, Duration::from_millis(1), &never);
+            let left = buffer_until_gone(&mut held, &mut early, Duration::from_millis(1), &never);
             timeout(Duration::from_secs(20), left).await.expect("it has gone");
         }
     }

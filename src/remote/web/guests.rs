@@ -28,10 +28,14 @@ pub(super) fn shortcut(ctx: &PageContext<'_>) -> Markup {
 /// Guests with a button come first: the user's own, those that ran before, and then the others.
 pub(super) fn section(ctx: &PageContext<'_>) -> Markup {
     let (mut first, mut running): (Vec<_>, Vec<_>) = all(ctx).partition(|guest| {
-        can_start(ctx, guest) || guest.started_on_request || own_request(ctx, guest).is_some()
+        can_start(ctx, guest) || guest.started_on_request || request_of_user(ctx, guest).is_some()
     });
     first.sort_by_key(|guest| {
-        (own_request(ctx, guest).is_none(), !guest.started_on_request, !has_run(guest))
+        (
+            request_of_user(ctx, guest).is_none(),
+            !guest.started_on_request,
+            !was_seen_stopping(guest),
+        )
     });
     running.sort_by_key(|guest| (ctx.place_of(&guest.host), &guest.host));
     let folded = first.split_off(STOPPED_SHOWN.min(first.len()));
@@ -75,16 +79,19 @@ fn all<'c>(ctx: &'c PageContext<'_>) -> impl Iterator<Item = &'c GuestView> {
     ctx.status().guests.iter().chain(&ctx.published.stopped)
 }
 
-/// Whether `spot` has seen it stop.
-fn has_run(guest: &GuestView) -> bool {
+/// Whether `spot` has seen the guest stop.
+fn was_seen_stopping(guest: &GuestView) -> bool {
     guest.stop_record.is_some() || guest.left_off.is_some()
 }
 
-/// PVE reports no state for the guests of a host that is off.
+/// A guest on a host that is off counts as stopped, because PVE reports no state for it.
 fn is_stopped(ctx: &PageContext<'_>, guest: &GuestView) -> bool {
+    if guest.status == RunCode::Running {
+        return false;
+    }
     let mut hosts = ctx.status().hosts.iter();
     let sleeps = hosts.any(|host| host.name == guest.host && host.state == StateCode::Off);
-    (has_run(guest) || guest.is_stopped() || sleeps) && guest.status != RunCode::Running
+    was_seen_stopping(guest) || guest.is_stopped() || sleeps
 }
 
 fn can_start(ctx: &PageContext<'_>, guest: &GuestView) -> bool {
@@ -92,7 +99,7 @@ fn can_start(ctx: &PageContext<'_>, guest: &GuestView) -> bool {
 }
 
 /// The longest lease that the user who is logged in has for this guest.
-fn own_request<'c>(ctx: &'c PageContext<'_>, guest: &GuestView) -> Option<&'c LeaseView> {
+fn request_of_user<'c>(ctx: &'c PageContext<'_>, guest: &GuestView) -> Option<&'c LeaseView> {
     let user = &ctx.session.as_ref()?.by;
     let leases = ctx.status().hosts.iter().flat_map(|host| &host.leases);
     let requests = leases.filter(|lease| lease.guest == Some(guest.vmid) && lease.by == *user);
@@ -126,7 +133,7 @@ fn buttons(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     if guest.started_on_request && !is_stopping {
         let meaning = "The guest is shut down, so that its host can sleep.";
         offered.push((stop_guest(guest.vmid), ("Stop".to_owned(), meaning.to_owned())));
-    } else if own_request(ctx, guest).is_some() {
+    } else if request_of_user(ctx, guest).is_some() {
         let meaning = "The guest no longer keeps its host on for you.";
         offered.push((release_guest(guest.vmid), ("End request".to_owned(), meaning.to_owned())));
     }
@@ -163,7 +170,7 @@ fn state(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
         span.badge data-run=(plain(word)) { (plain(word)) } " on " (plain(guest.host.as_str()))
         @if guest.in_use.is_some() { ", in use" }
         @if let Some(asked) = &guest.asked { ", will run on " (plain(asked.host.as_str())) }
-        @if let Some(until) = own_request(ctx, guest).and_then(|lease| lease.until) {
+        @if let Some(until) = request_of_user(ctx, guest).and_then(|lease| lease.until) {
             ", requested by you until " (ctx.when(until))
         }
         @if let Some(failed) = stop.filter(|stop| stop.state == CommandState::Cancelled) {
@@ -178,7 +185,7 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     html! { dl {
         @if guest.name.is_none() { dt { "Name" } dd { "PVE tells it only while the host is on." } }
         dt { "Host" } dd { a href=(host_path(&guest.host)) { (plain(guest.host.as_str())) } }
-        @if guest.started_on_request && own_request(ctx, guest).is_some() {
+        @if guest.started_on_request && request_of_user(ctx, guest).is_some() {
             dt { "Your request" }
             dd { a href=(release_guest(guest.vmid)) { "End it without stopping the guest" } }
         }

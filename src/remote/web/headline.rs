@@ -1,5 +1,5 @@
-//! What is wrong, or else the state of the whole home in one sentence; the next change; and
-//! below these the other open problems.
+//! The top of the overview. Its title is the most urgent fault, or else the state of all hosts in
+//! one sentence. Below it stand the next change and the other open problems.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -14,8 +14,8 @@ use super::buttons::turning_off;
 use super::page::PageContext;
 use super::{guests, problem_titles, problems};
 
-/// More hosts than this are counted in place of being named.
-const NAMED: usize = 3;
+/// More hosts than this are counted instead of named. It also limits the faults below the title.
+const NAMED_AT_MOST: usize = 3;
 /// The next change is looked for within so many days.
 const DAYS_AHEAD: u32 = 7;
 
@@ -27,11 +27,13 @@ enum Lead<'s> {
     Problem(&'s Problem),
     /// The loss of quorum or a fault of the service, before it is on the list of problems.
     Standstill,
+    /// A fault that is not on the list of problems, such as a stale status.
     UnlistedFault(String),
     AllIsWell,
 }
 
-/// Chooses the most urgent fault. If that is one of `unlisted`, it is taken from there.
+/// Chooses the most urgent fault. If that is one of `unlisted`, it is removed from there, so that
+/// it is not shown twice.
 fn lead<'s>(status: &'s Status, unlisted: &mut Vec<String>) -> Lead<'s> {
     let mut faults = status.problems.iter().filter(|problem| problem.fault);
     if status.trouble.is_some() || status.quorate == Some(false) {
@@ -64,9 +66,9 @@ pub(super) fn headline(ctx: &PageContext<'_>) -> Markup {
                         (ctx.acceptance(problem))
                     },
                     Lead::UnlistedFault(fault) => h1 { (ctx.title(fault)) },
-                    Lead::Standstill | Lead::AllIsWell => h1 { (whole(status)) },
+                    Lead::Standstill | Lead::AllIsWell => h1 { (state_sentence(status)) },
                 }
-                @for fault in unlisted.iter().take(NAMED) { p.fault { (ctx.sentence(fault)) } }
+                @for fault in unlisted.iter().take(NAMED_AT_MOST) { p.fault { (ctx.sentence(fault)) } }
             }
             (guests::shortcut(ctx))
             p.next {
@@ -78,8 +80,8 @@ pub(super) fn headline(ctx: &PageContext<'_>) -> Markup {
                     1 => "1 action is blocked. ",
                     many => { (many) " actions are blocked. " }
                 }
-                @if let Some((at, what)) = next(&ctx.published) {
-                    "Next: " (what) " at " (ctx.when(at)) "."
+                @if let Some(change) = next_change(&ctx.published) {
+                    "Next: " (change.description) " at " (ctx.when(change.at)) "."
                 }
             }
         }
@@ -88,7 +90,7 @@ pub(super) fn headline(ctx: &PageContext<'_>) -> Markup {
 }
 
 /// The most urgent state; if there is none, which hosts are on.
-pub(super) fn whole(status: &Status) -> String {
+pub(super) fn state_sentence(status: &Status) -> String {
     if status.trouble.is_some() {
         return "spot is not switching any hosts at the moment".to_owned();
     }
@@ -102,26 +104,28 @@ pub(super) fn whole(status: &Status) -> String {
     };
     let are = |hosts: &[&HostView], state: &str| {
         let verb = if hosts.len() == 1 { "is" } else { "are" };
-        format!("{} {verb} {state}", named(hosts))
+        format!("{} {verb} {state}", names_or_count(hosts))
     };
     let pressing = PRESSING.map(|state| (hosts_in(&state), state));
     if let Some((hosts, state)) = pressing.into_iter().find(|(hosts, _)| !hosts.is_empty()) {
         return are(&hosts, state.word());
     }
-    let going = status.hosts.iter().filter(|host| turning_off(status, host).is_some());
-    let going: Vec<&HostView> = going.collect();
-    if !going.is_empty() {
-        return are(&going, "turning off");
+    let turning_off_hosts = status.hosts.iter().filter(|host| turning_off(status, host).is_some());
+    let turning_off_hosts: Vec<&HostView> = turning_off_hosts.collect();
+    if !turning_off_hosts.is_empty() {
+        return are(&turning_off_hosts, "turning off");
     }
     let on = hosts_in(&StateCode::On);
     let off = hosts_in(&StateCode::Off);
     let all = status.hosts.len();
+    let can_name_all =
+        on.len() + off.len() == all && on.len() <= NAMED_AT_MOST && off.len() <= NAMED_AT_MOST;
     match (on.len(), off.len()) {
         (1, 0) if all == 1 => are(&on, StateCode::On.word()),
         (0, 1) if all == 1 => are(&off, StateCode::Off.word()),
         (2, 0) if all == 2 => "Both hosts are on".to_owned(),
         (many, 0) if many == all && many > 1 => format!("All {all} hosts are on"),
-        (1.., 1..) if on.len() + off.len() == all && on.len() <= NAMED && off.len() <= NAMED => {
+        (1.., 1..) if can_name_all => {
             format!("{}, {}", are(&on, StateCode::On.word()), are(&off, StateCode::Off.word()))
         }
         (1, _) => format!("1 of {all} hosts is on"),
@@ -130,16 +134,24 @@ pub(super) fn whole(status: &Status) -> String {
 }
 
 /// `host1, host2 and host3`, or their number.
-fn named(hosts: &[&HostView]) -> String {
+fn names_or_count(hosts: &[&HostView]) -> String {
     let names: Vec<String> = hosts.iter().map(|host| plain(host.name.as_str())).collect();
-    if names.len() <= NAMED { list(names) } else { format!("{} hosts", names.len()) }
+    if names.len() <= NAMED_AT_MOST { list(names) } else { format!("{} hosts", names.len()) }
 }
 
-/// The next change that depends only on the time, by the same hours as Week shows.
-pub(super) fn next(published: &Published) -> Option<(Timestamp, String)> {
+/// The next time at which hosts are ready or go off.
+pub(super) struct NextChange {
+    pub at: Timestamp,
+    /// `host2 and host3 ready`
+    pub description: String,
+}
+
+/// The next change that depends only on the time. It is read from the same hours as `/week` shows.
+pub(super) fn next_change(published: &Published) -> Option<NextChange> {
     let status = &published.status;
     let outlook = Outlook::of(published, DAYS_AHEAD)?;
     let horizon = status.at + Duration::from_hours(24) * DAYS_AHEAD;
+    // The hosts that change at each time, by whether they are on afterwards.
     let mut ahead: BTreeMap<(Timestamp, bool), Vec<&HostView>> = BTreeMap::new();
     for host in
         status.hosts.iter().filter(|host| host.switchable() && host.state != StateCode::Lost)
@@ -151,5 +163,6 @@ pub(super) fn next(published: &Published) -> Option<(Timestamp, String)> {
     }
     let ((at, on), hosts) = ahead.pop_first()?;
     let would = if status.mode == ModeCode::Act { "" } else { " would be" };
-    Some((at, format!("{}{would} {}", named(&hosts), if on { "ready" } else { "off" })))
+    let state = if on { "ready" } else { "off" };
+    Some(NextChange { at, description: format!("{}{would} {state}", names_or_count(&hosts)) })
 }

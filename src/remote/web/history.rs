@@ -18,11 +18,11 @@ use super::prose::user_name;
 use super::{Web, login, under_way};
 
 /// Entries on one page.
-const A_PAGE: usize = 100;
+const ENTRIES_PER_PAGE: usize = 100;
 /// The most search words; further ones are ignored.
 const WORDS: usize = 8;
 /// The most entries of one operation; a failed wake has about a hundred.
-const OF_ONE: usize = 500;
+const ENTRIES_PER_OPERATION: usize = 500;
 
 #[derive(Debug, Default, Deserialize)]
 pub(super) struct HistoryQuery {
@@ -35,6 +35,25 @@ pub(super) struct HistoryQuery {
     steps: String,
     #[serde(default)]
     before: String,
+}
+
+impl HistoryQuery {
+    /// A search shows every entry that matches, also if that is only a step.
+    fn detail(&self) -> Detail {
+        if self.words.trim().is_empty() && self.steps.is_empty() {
+            Detail::EventsOnly
+        } else {
+            Detail::EveryStep
+        }
+    }
+}
+
+/// Which entries a list shows.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Detail {
+    /// The steps between the events are left out, unless they have failed.
+    EventsOnly,
+    EveryStep,
 }
 
 pub(super) async fn page(
@@ -54,7 +73,7 @@ pub(super) async fn page(
         words: words.take(WORDS).map(str::to_owned).collect(),
         guest_names: ctx.guest_names().clone(),
         before,
-        limit: A_PAGE,
+        limit: ENTRIES_PER_PAGE,
     };
     let found = newest_first(&web, search).await;
     let older = found.as_ref().ok().and_then(|found| found.before);
@@ -86,8 +105,8 @@ pub(super) async fn page(
             button.primary type="submit" { "Search" }
         }
         section.card id="entries" data-live[before.is_none()] aria-label="Entries, the newest first" {
-            (list(&ctx, &found, wanted.words.trim().is_empty() && wanted.steps.is_empty()))
-            (looked_to(&ctx, &found))
+            (list(&ctx, &found, wanted.detail()))
+            (search_reach(&ctx, &found))
         }
         nav.pages aria-label="Pages of the history" {
             @if before.is_some() { a.button href=(address(None)) { "Newest" } }
@@ -107,8 +126,9 @@ pub(super) async fn newest_first(
     Ok(found)
 }
 
-/// What a poll has seen is written when the poll ends, and so after things that happened later.
-/// Beyond one second the order of the journal stays, because the clock may have been set.
+/// Sorts the entries within each second by time, the newest first. What a poll has seen is
+/// journalled when the poll ends, and so after things that happened later. Across seconds the order
+/// of the journal stays, because the clock may have been set.
 fn sort_each_second(entries: &mut [EntryView]) {
     for second in entries.chunk_by_mut(|entry, next| entry.at.as_second() == next.at.as_second()) {
         second.sort_by_key(|entry| std::cmp::Reverse((entry.at, entry.seq)));
@@ -121,8 +141,8 @@ fn operation_of(word: &str) -> Option<u64> {
 }
 
 /// How far back an incomplete search has reached.
-fn looked_to(ctx: &PageContext<'_>, found: &Result<SearchResults, ServiceTrouble>) -> Markup {
-    let to = found.as_ref().ok().filter(|found| found.entries.len() < A_PAGE);
+fn search_reach(ctx: &PageContext<'_>, found: &Result<SearchResults, ServiceTrouble>) -> Markup {
+    let to = found.as_ref().ok().filter(|found| found.entries.len() < ENTRIES_PER_PAGE);
     html! {
         @if let Some(to) = to.and_then(|found| found.looked_to) {
             p.note { "Searched back to " (ctx.when(to)) ". “Older” searches on from there." }
@@ -130,7 +150,7 @@ fn looked_to(ctx: &PageContext<'_>, found: &Result<SearchResults, ServiceTrouble
     }
 }
 
-/// The end of the page in the journal.
+/// `before` is the number of the journal entry before which the page begins.
 #[derive(Debug, Default, Deserialize)]
 pub(super) struct PagingQuery {
     #[serde(default)]
@@ -142,16 +162,20 @@ pub(super) async fn operation(
     State(web): State<Web>,
     headers: HeaderMap,
     Path(id): Path<u64>,
-    Query(back): Query<PagingQuery>,
+    Query(paging): Query<PagingQuery>,
 ) -> Response {
     if !web.may_read(&headers) {
         return login::login_required(None);
     }
     let ctx = PageContext::new(&web, &headers);
     let past = web.past(ctx.status().at).await.unwrap_or_default();
-    let before: Option<u64> = back.before.parse().ok();
-    let search =
-        HistorySearch { operation: Some(id), before, limit: OF_ONE, ..HistorySearch::default() };
+    let before: Option<u64> = paging.before.parse().ok();
+    let search = HistorySearch {
+        operation: Some(id),
+        before,
+        limit: ENTRIES_PER_OPERATION,
+        ..HistorySearch::default()
+    };
     let mut found = newest_first(&web, search).await;
     let older = found.as_ref().ok().and_then(|found| found.before);
     if let Ok(found) = &mut found {
@@ -175,8 +199,8 @@ pub(super) async fn operation(
         }
         section.card id="entries" data-live[before.is_none()]
             aria-label="What happened, from the beginning" {
-            (list(&ctx, &found, false))
-            (looked_to(&ctx, &found))
+            (list(&ctx, &found, Detail::EveryStep))
+            (search_reach(&ctx, &found))
         }
         nav.pages aria-label="Pages of what happened" {
             @if before.is_some() { a.button href={ "/undertaking/" (id) } { "Newest" } }
@@ -189,12 +213,11 @@ pub(super) async fn operation(
     ctx.draw(&format!("Action #{id}"), "/undertaking", &body)
 }
 
-/// Entries as rows, with a heading for each day. With `only_events`, the steps between them are
-/// left out.
+/// Entries as rows, with a heading for each day.
 pub(super) fn list(
     ctx: &PageContext<'_>,
     found: &Result<SearchResults, ServiceTrouble>,
-    only_events: bool,
+    detail: Detail,
 ) -> Markup {
     let found = match found {
         Ok(found) => found,
@@ -205,6 +228,7 @@ pub(super) fn list(
         }
     };
     let date = |entry: &EntryView| ctx.local.at(entry.at).strftime("%A %-d %B %Y").to_string();
+    let only_events = detail == Detail::EventsOnly;
     let mut rows = without_repeats(&found.entries);
     if only_events {
         let events = folding::events(&found.entries);
@@ -257,7 +281,7 @@ fn row(
     }
 }
 
-/// The host, the user and the signal of an entry, which may be gone by now.
+/// The names of the host, the user and the signal in an entry. The status may no longer have them.
 fn names_in(entry: &EntryView) -> Vec<String> {
     let mut names = Vec::from_iter(entry.host.iter().map(HostName::to_string));
     let fields = serde_json::json!(entry.source);

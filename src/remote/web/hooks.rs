@@ -21,7 +21,8 @@ use tokio::time::Instant;
 
 use super::{Web, auth};
 
-/// A push of some hundred commits; larger ones are refused, and fetched at the regular interval.
+/// The size limit, enough for some hundred commits. A larger push is refused, and fetched at the
+/// regular interval.
 pub(super) const PUSH_BYTES: usize = 1 << 20;
 /// The most calls within [`WITHIN`].
 const CALLS: usize = 30;
@@ -72,7 +73,7 @@ pub(super) async fn policies(State(web): State<Web>, headers: HeaderMap, body: B
         let sentence = "too many calls; the policies are fetched at the next regular interval\n";
         return (StatusCode::TOO_MANY_REQUESTS, sentence).into_response();
     }
-    if !genuine(pushes.secret.reveal(), &headers, &body) {
+    if !is_authentic(pushes.secret.reveal(), &headers, &body) {
         tracing::warn!("a request to /hooks/policies lacks the secret of `policies.hook`");
         let sentence = "this is not signed with the secret of `policies.hook`\n";
         return (StatusCode::FORBIDDEN, sentence).into_response();
@@ -82,14 +83,14 @@ pub(super) async fn policies(State(web): State<Web>, headers: HeaderMap, body: B
 }
 
 /// Whether a push is signed with the secret; checked in constant time.
-fn genuine(secret: &str, headers: &HeaderMap, body: &[u8]) -> bool {
+fn is_authentic(secret: &str, headers: &HeaderMap, body: &[u8]) -> bool {
     let key = hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes());
     let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
     if let Some(signature) = SIGNATURES.iter().find_map(|name| text(name)) {
         let digits = signature.strip_prefix("sha256=").unwrap_or(signature);
-        return bytes(digits).is_some_and(|given| hmac::verify(&key, body, &given).is_ok());
+        return from_hex(digits).is_some_and(|given| hmac::verify(&key, body, &given).is_ok());
     }
-    if signed(secret, headers, body) {
+    if has_standard_signature(secret, headers, body) {
         return true;
     }
     // Comparing the signatures of both texts takes constant time.
@@ -99,7 +100,7 @@ fn genuine(secret: &str, headers: &HeaderMap, body: &[u8]) -> bool {
 
 /// Whether a push has a valid Standard Webhooks signature. Its age is not checked, because a
 /// replayed push only triggers another fetch.
-fn signed(secret: &str, headers: &HeaderMap, body: &[u8]) -> bool {
+fn has_standard_signature(secret: &str, headers: &HeaderMap, body: &[u8]) -> bool {
     let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
     let [Some(id), Some(at), Some(signatures)] = SIGNED.map(text) else { return false };
     let Some(key) = secret.strip_prefix(KEY).and_then(|key| BASE64.decode(key).ok()) else {
@@ -113,7 +114,7 @@ fn signed(secret: &str, headers: &HeaderMap, body: &[u8]) -> bool {
 }
 
 /// Decodes hexadecimal digits.
-fn bytes(digits: &str) -> Option<Vec<u8>> {
+fn from_hex(digits: &str) -> Option<Vec<u8>> {
     if !digits.len().is_multiple_of(2) || !digits.bytes().all(|b| b.is_ascii_hexdigit()) {
         return None;
     }
@@ -136,7 +137,7 @@ mod tests {
         let mut headers = HeaderMap::new();
         let name = axum::http::HeaderName::from_bytes(header.as_bytes()).unwrap();
         headers.insert(name, value.parse().unwrap());
-        genuine(SECRET, &headers, body)
+        is_authentic(SECRET, &headers, body)
     }
 
     #[test]
@@ -160,7 +161,7 @@ mod tests {
         ] {
             assert!(!judged(header, value, body), "{header}: {value}");
         }
-        assert!(!genuine(SECRET, &HeaderMap::new(), BODY));
+        assert!(!is_authentic(SECRET, &HeaderMap::new(), BODY));
     }
 
     /// The example in the Standard Webhooks specification.
@@ -173,12 +174,12 @@ mod tests {
         headers.insert("webhook-timestamp", "1614265330".parse().unwrap());
         let signature = "v1,AAAA v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=";
         headers.insert("webhook-signature", signature.parse().unwrap());
-        assert!(genuine(secret, &headers, body));
-        assert!(!genuine(secret, &headers, b"{}"));
-        assert!(!genuine("whsec_AAAA", &headers, body));
-        assert!(!genuine("g0hM9SsE", &headers, body));
+        assert!(is_authentic(secret, &headers, body));
+        assert!(!is_authentic(secret, &headers, b"{}"));
+        assert!(!is_authentic("whsec_AAAA", &headers, body));
+        assert!(!is_authentic("g0hM9SsE", &headers, body));
         headers.insert("webhook-timestamp", "1614265331".parse().unwrap());
-        assert!(!genuine(secret, &headers, body));
+        assert!(!is_authentic(secret, &headers, body));
     }
 
     #[test]
@@ -186,7 +187,7 @@ mod tests {
         let mut headers = HeaderMap::new();
         headers.insert("x-hub-signature-256", "sha256=00".parse().unwrap());
         headers.insert(TOKEN, SECRET.parse().unwrap());
-        assert!(!genuine(SECRET, &headers, BODY));
+        assert!(!is_authentic(SECRET, &headers, BODY));
     }
 
     #[test]

@@ -17,12 +17,14 @@ use super::buttons::HostAction;
 use super::card::{self, framed, is_hint};
 use super::page::{PageContext, encoded, refusal};
 use super::prose::with_capital;
-use super::{Web, actions, another_hour, bookings, history, login, problems, under_way, week};
+use super::{
+    Web, another_hour, bookings, history, host_controls, login, problems, under_way, week,
+};
 
 /// How many journal entries the page shows.
 const ENTRIES: usize = 50;
-/// How many operations it shows.
-const OPEN: usize = 12;
+/// How many operations the page shows.
+const OPERATIONS: usize = 12;
 
 pub(super) async fn page(
     State(web): State<Web>,
@@ -48,8 +50,8 @@ pub(super) async fn page(
     let found = history::newest_first(&web, search).await;
     let host = &why.host;
     let name = plain(name.as_str());
-    // The card shows the blocks of its host.
-    let own_problems = ctx.status().problems.iter().filter(|problem| {
+    // A problem that is also a block of this host is left out, because the card shows it.
+    let host_problems = ctx.status().problems.iter().filter(|problem| {
         problem.host.as_ref() == Some(&host.name)
             && host.holds.iter().all(|hold| hold.code != problem.code)
     });
@@ -57,11 +59,11 @@ pub(super) async fn page(
         nav.crumbs aria-label="Breadcrumb" { a href="/" { "Overview" } " / " (name) }
         h1.unseen { (name) }
         (another_hour::confirmation(&ctx, host, query.as_deref()))
-        (problems::list(&ctx, own_problems))
+        (problems::list(&ctx, host_problems))
         h2.unseen { "State" }
         div.pair {
             section.whole id="hosts" data-live { (framed(&ctx, host, &details(&ctx, host, &past))) }
-            (actions::actions(&ctx, host))
+            (host_controls::more_actions(&ctx, host))
         }
         (bookings::list(&ctx, Some(&host.name)))
         (cluster_blocks_and_facts(&ctx, &why))
@@ -69,7 +71,7 @@ pub(super) async fn page(
         (week::of_host(&ctx, &past, host))
         section.card id="events" data-live aria-labelledby="events-title" {
             h2 id="events-title" { "History" }
-            (history::list(&ctx, &found, true))
+            (history::list(&ctx, &found, history::Detail::EventsOnly))
             p { a href={ "/history?host=" (encoded(why.host.name.as_str())) } { "Full history of " (name) } }
         }
     };
@@ -96,7 +98,7 @@ fn cluster_blocks_and_facts(ctx: &PageContext<'_>, why: &WhyView) -> Markup {
 
 /// What is wrong, what is under way, the reasons, the blocks, the load, and last the hints.
 fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Markup {
-    let (wrong, others): (Vec<&BlockView>, Vec<&BlockView>) =
+    let (faults, others): (Vec<&BlockView>, Vec<&BlockView>) =
         host.holds.iter().partition(|hold| ctx.is_fault(hold));
     let (hints, holds): (Vec<&BlockView>, Vec<&BlockView>) =
         others.into_iter().partition(|hold| is_hint(hold));
@@ -106,27 +108,19 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         }
     };
     let open = ctx.status().operations.iter().filter(|operation| operation.host == host.name);
-    let open: Vec<_> = open.take(OPEN).collect();
-    // A remedy that is only the main button again is left out. For a frozen host no other has an
-    // effect.
-    let main = HostAction::primary(ctx.status(), host);
-    let is_useful = |remedy: &Text| {
-        let mut offers = remedy.pieces().into_iter().filter_map(|(_, offer)| offer);
-        let repeats = offers.next().is_some_and(|offer| Some(HostAction::from(offer.verb)) == main);
-        !remedy.is_empty() && !host.frozen && (!repeats || offers.next().is_some())
-    };
+    let open: Vec<_> = open.take(OPERATIONS).collect();
     html! {
-        @if wrong.is_empty() && let Some(fault) = ctx.fault(host) {
+        @if faults.is_empty() && let Some(fault) = ctx.fault(host) {
             p.fault { (ctx.sentence(&fault)) }
         }
-        (listed(&wrong))
+        (listed(&faults))
         div.why {
             @for reason in &host.reasons {
                 p { (card::reason(ctx, host, reason)) }
-                @if is_useful(&reason.remedy) { div.small { (ctx.remedy(&reason.remedy)) } }
+                @if is_worth_showing(ctx, host, &reason.remedy) { div.small { (ctx.remedy(&reason.remedy)) } }
             }
         }
-        (actions::commands(ctx, host))
+        (host_controls::commands(ctx, host))
         @if !open.is_empty() {
             ul.plain { @for operation in &open { (under_way::row(ctx, operation, past)) } }
         }
@@ -134,6 +128,21 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         (usage(&host.usage))
         (guests(ctx, host))
         (listed(&hints))
+    }
+}
+
+/// Whether the remedy of a reason offers more than the main button of the host does.
+fn is_worth_showing(ctx: &PageContext<'_>, host: &HostView, remedy: &Text) -> bool {
+    // For a frozen host only the main button, which unfreezes it, has an effect.
+    if remedy.is_empty() || host.frozen {
+        return false;
+    }
+    let mut offers = remedy.pieces().into_iter().filter_map(|(_, offer)| offer);
+    match (offers.next(), offers.next()) {
+        (Some(only), None) => {
+            Some(HostAction::from(only.verb)) != HostAction::primary(ctx.status(), host)
+        }
+        _ => true,
     }
 }
 
@@ -167,7 +176,7 @@ fn usage(usage: &Usage) -> Markup {
     }
 }
 
-/// The guests that run on it.
+/// The guests that run on the host.
 fn guests(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let known = |vmid| ctx.status().guests.iter().find(|guest| guest.vmid == vmid);
     let name = |vmid| known(vmid).and_then(|guest| guest.name.as_deref()).unwrap_or_default();

@@ -44,20 +44,20 @@ async fn log_in(
     if !auth::is_same_origin(&headers) {
         return invalid_form();
     }
-    let judged = web.guard().check_login(password, &given.password, from, auth::now());
-    let to = own_path(&given.to).unwrap_or_else(|| left(&headers));
-    match judged {
+    let checked = web.logins().check_login(password, &given.password, from, auth::now());
+    let to = local_path(&given.to).unwrap_or_else(|| referring_path(&headers));
+    match checked {
         Ok(()) => {
-            let cookie = web.guard().begin(&given.name, auth::now());
+            let cookie = web.logins().begin(&given.name, auth::now());
             with_cookie(Redirect::to(to).into_response(), &cookie, &headers)
         }
-        Err(kept) => {
-            let (status, why) = match kept {
+        Err(refusal) => {
+            let (status, why) = match refusal {
                 LoginRefusal::Wrong => {
                     tracing::warn!("{from} gave a wrong password to the page");
                     (StatusCode::FORBIDDEN, "The password is wrong.".to_owned())
                 }
-                LoginRefusal::Waits(wait) => {
+                LoginRefusal::LockedOut(wait) => {
                     let seconds = wait.as_secs() + 1;
                     tracing::warn!(
                         "{from} may not log in to the page for {seconds} s, after wrong passwords"
@@ -67,7 +67,7 @@ async fn log_in(
                 }
             };
             let mut answer = (status, form(Some(&why), to, &given.name)).into_response();
-            if let LoginRefusal::Waits(wait) = kept {
+            if let LoginRefusal::LockedOut(wait) = refusal {
                 answer.headers_mut().insert(header::RETRY_AFTER, (wait.as_secs() + 1).into());
             }
             answer
@@ -76,15 +76,15 @@ async fn log_in(
 }
 
 /// The page that the user came from; the login returns there.
-fn left(headers: &HeaderMap) -> &str {
+fn referring_path(headers: &HeaderMap) -> &str {
     let from = headers.get(header::REFERER).and_then(|value| value.to_str().ok());
     let rest = from.and_then(|from| from.split_once("://")).map(|(_, rest)| rest);
     let path = rest.and_then(|rest| Some(&rest[rest.find('/')?..]));
-    path.and_then(own_path).filter(|path| !path.starts_with("/login")).unwrap_or("/")
+    path.and_then(local_path).filter(|path| !path.starts_with("/login")).unwrap_or("/")
 }
 
-/// `//example.org` leads to another site, and browsers treat `\` as `/`.
-fn own_path(text: &str) -> Option<&str> {
+/// `text`, if it is a path on this site. `//example.org` is not, and browsers treat `\` as `/`.
+fn local_path(text: &str) -> Option<&str> {
     let is_local = text.starts_with('/') && !text.starts_with("//") && !text.contains('\\');
     is_local.then_some(text)
 }
@@ -98,11 +98,12 @@ struct LogoutForm {
 async fn log_out(
     State(web): State<Web>,
     headers: HeaderMap,
-    Form(leaving): Form<LogoutForm>,
+    Form(given): Form<LogoutForm>,
 ) -> Response {
     match web.session(&headers) {
-        Some(session) if auth::is_same_origin(&headers) && session.has_token(&leaving.form) => {
-            web.guard().end(&session);
+        Some(session) if auth::is_same_origin(&headers) && session.has_token(&given.form) => {
+            web.logins().end(&session);
+            // An empty value makes the browser delete the cookie.
             with_cookie(Redirect::to("/").into_response(), "", &headers)
         }
         Some(_) => invalid_form(),

@@ -33,7 +33,7 @@ use super::{ReadAccess, Web};
 
 /// A PVE cluster has 32 hosts at most; hosts beyond this limit have no metrics of their own.
 const HOSTS: usize = 128;
-/// In the order of their names.
+/// The purposes of operations that get a sample, in the order of their labels.
 const PURPOSES: [PurposeCode; 4] =
     [PurposeCode::Empty, PurposeCode::Place, PurposeCode::Rest, PurposeCode::Wake];
 const OPEN_METRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
@@ -115,9 +115,9 @@ impl Collector for Scrape {
         hosts(&mut writer, &status.hosts)?;
         savings(&mut writer, status)?;
         energy(&mut writer, status)?;
-        happened(&mut writer, tally)?;
-        powered(&mut writer, tally)?;
-        let dropped = [([("", ""); 0], self.counts.dropped_lines)];
+        event_counters(&mut writer, tally)?;
+        power_counters(&mut writer, tally)?;
+        let dropped = [(NO_LABELS, self.counts.dropped_lines)];
         let help = "Lines of the log that were dropped because nobody read it";
         writer.counters("log_lines_dropped", help, dropped.into_iter())?;
         writer.counters(
@@ -130,8 +130,8 @@ impl Collector for Scrape {
         writer.counters(
             "notices",
             "Notifications by channel and result",
-            self.counts.notices.iter().map(|((way, outcome), count)| {
-                ([("way", (*way).to_owned()), ("outcome", (*outcome).to_owned())], *count)
+            self.counts.notices.iter().map(|((channel, outcome), count)| {
+                ([("way", (*channel).to_owned()), ("outcome", (*outcome).to_owned())], *count)
             }),
         )
     }
@@ -290,7 +290,7 @@ fn savings(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
 }
 
 /// What hosts draw now, and have used in the present month. The label `estimated` is `true` for a
-/// figure that was not measured.
+/// value that was not measured.
 fn energy(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     let labels = |host: &HostName, estimated: bool| {
         [("host", plain(host.as_str())), ("estimated", estimated.to_string())]
@@ -323,7 +323,7 @@ fn energy(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
 }
 
 /// Counters since the service started.
-fn happened(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
+fn event_counters(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
     writer.histogram(
         "turn_duration_seconds",
         "Duration of the control loop's iterations",
@@ -341,7 +341,7 @@ fn happened(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
         ("policies_taken", "Policies that came into force", tally.policies_taken),
         ("policies_refused", "Policies that were refused", tally.policies_refused),
     ] {
-        writer.counters(name, help, [([("", ""); 0], count)].into_iter())?;
+        writer.counters(name, help, [(NO_LABELS, count)].into_iter())?;
     }
     let moves = "Duration of migrations, according to their logs";
     writer.histogram("guest_move_duration_seconds", moves, &tally.moved)?;
@@ -364,7 +364,7 @@ fn happened(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
 }
 
 /// Wakes and shutdowns of each host since the service started.
-fn powered(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
+fn power_counters(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
     let hosts = || tally.hosts.iter().take(HOSTS);
     let label = |name: &HostName| [("host", plain(name.as_str()))];
     let wakes = hosts().map(|(name, counters)| (label(name), counters.wakes));
@@ -378,11 +378,11 @@ fn powered(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
     });
     writer.counters("host_leavings", "Times a host went off, by cause", left)?;
     let woke = "From the first packet until a host could take guests";
-    let spreads = hosts().map(|(name, counters)| (label(name), &counters.woke));
-    writer.histograms("wake_duration_seconds", woke, spreads)?;
+    let histograms = hosts().map(|(name, counters)| (label(name), &counters.woke));
+    writer.histograms("wake_duration_seconds", woke, histograms)?;
     let stopped = "From the power-off until a host was gone";
-    let spreads = hosts().map(|(name, counters)| (label(name), &counters.stopped));
-    writer.histograms("stop_duration_seconds", stopped, spreads)
+    let histograms = hosts().map(|(name, counters)| (label(name), &counters.stopped));
+    writer.histograms("stop_duration_seconds", stopped, histograms)
 }
 
 fn name(host: &HostView) -> String {
@@ -394,6 +394,8 @@ fn seconds(at: Timestamp) -> i64 {
 }
 
 type Labels<V, const N: usize> = [(&'static str, V); N];
+
+const NO_LABELS: Labels<&str, 0> = [];
 
 /// Writes metric families.
 struct MetricsWriter<'a>(DescriptorEncoder<'a>);
@@ -441,9 +443,8 @@ impl MetricsWriter<'_> {
         Ok(())
     }
 
-    fn histogram(&mut self, name: &str, help: &str, spread: &DurationHistogram) -> fmt::Result {
-        let bare: Labels<&str, 0> = [];
-        self.histograms(name, help, [(bare, spread)].into_iter())
+    fn histogram(&mut self, name: &str, help: &str, histogram: &DurationHistogram) -> fmt::Result {
+        self.histograms(name, help, [(NO_LABELS, histogram)].into_iter())
     }
 
     fn histograms<'s, L: AsRef<str>, const N: usize>(

@@ -13,16 +13,15 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use serde_json::{Map, Value, json};
 use spot_messages::{list, phrase};
-use spot_planner::status::{
-    BlockView, HostView, ModeCode, Problem, StateCode, Status, VERSION, about,
-};
+use spot_planner::status::{HostView, ModeCode, Problem, StateCode, Status, VERSION, about};
 use spot_service::problems::{MonitorAnswer, host_fault, listed_fault, monitor_answer};
 use tokio::time::Instant;
 
+use super::headline::NextChange;
 use super::page::PageContext;
 use super::{ReadAccess, Web, auth, headline};
 
-/// Ten quiet turns. An older status says nothing about the present.
+/// A status of this age says nothing about the present: an idle service has ten turns in that time.
 const STALE_AFTER: Duration = Duration::from_secs(300);
 
 pub(super) fn routes() -> Router<Web> {
@@ -50,10 +49,10 @@ impl HealthTracker {
         self.0.lock().expect("no code panics while it watches")
     }
 
-    /// Why nothing can be said about any host.
-    fn blind(&self, status: &Status) -> Option<String> {
-        let turned = *self.last_turn();
-        let age = turned.map(|turned| auth::now().saturating_duration_since(turned));
+    /// Why the state of all hosts is unknown: the status is stale, or the cluster was not seen.
+    fn why_state_is_unknown(&self, status: &Status) -> Option<String> {
+        let last_turn = *self.last_turn();
+        let age = last_turn.map(|last_turn| auth::now().saturating_duration_since(last_turn));
         if let Some(age) = age
             && age > STALE_AFTER
         {
@@ -62,25 +61,16 @@ impl HealthTracker {
         status.quorate.is_none().then(|| phrase!(PAGE, "quorum/unseen"))
     }
 
-    /// What is wrong with this host itself. The page shows the same as the monitors.
-    pub(super) fn own_fault(&self, status: &Status, host: &HostView) -> Option<String> {
-        host_fault(host, status)
-    }
-
-    pub(super) fn is_fault(&self, status: &Status, hold: &BlockView) -> bool {
-        faults(status).any(|fault| (&fault.code, &fault.host) == (&hold.code, &hold.host))
-    }
-
     /// Everything that is not as it should be, the most urgent first.
-    pub(super) fn of_all(&self, status: &Status) -> Vec<String> {
+    pub(super) fn all_faults(&self, status: &Status) -> Vec<String> {
         let listed = faults(status).map(|fault| fault.sentence.clone());
-        listed.chain(self.unlisted(status)).collect()
+        listed.chain(self.unlisted_faults(status)).collect()
     }
 
     /// The faults that are not on the service's list of problems, such as a stale status.
-    pub(super) fn unlisted(&self, status: &Status) -> Vec<String> {
-        if let Some(blind) = self.blind(status) {
-            return vec![blind];
+    pub(super) fn unlisted_faults(&self, status: &Status) -> Vec<String> {
+        if let Some(why) = self.why_state_is_unknown(status) {
+            return vec![why];
         }
         let unlisted = status.hosts.iter().filter(|host| listed_fault(host, status).is_none());
         unlisted.filter_map(|host| host_fault(host, status)).collect()
@@ -102,7 +92,7 @@ fn verdict(ctx: &PageContext<'_>, faults: &[String], fine: &str) -> Response {
 
 async fn all(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Response {
     let ctx = PageContext::new(&web, &headers);
-    verdict(&ctx, &web.0.watch.of_all(ctx.status()), &headline::whole(ctx.status()))
+    verdict(&ctx, &web.0.health.all_faults(ctx.status()), &headline::state_sentence(ctx.status()))
 }
 
 async fn host_or_guest(
@@ -112,21 +102,24 @@ async fn host_or_guest(
 ) -> Response {
     let ctx = PageContext::new(&web, &headers);
     let status = ctx.status();
-    let fine = match monitor_answer(&name, &ctx.published, web.0.watch.blind(status)) {
-        MonitorAnswer::Faults(faults) => return verdict(&ctx, &faults, ""),
-        MonitorAnswer::NoSuchName => return no_such_name(&ctx, &name),
-        MonitorAnswer::HostIsFine(host) => {
-            let why = host.why().map(|reason| format!(": {}", reason.sentence));
-            format!("{name} is {}{}", host.state.word(), why.unwrap_or_default())
-        }
-        MonitorAnswer::GuestRuns(guest) => format!("guest {} runs on {}", guest.vmid, guest.host),
-        MonitorAnswer::GuestIsOffOnPurpose(guest) => {
-            format!("guest {} is off on purpose", guest.vmid)
-        }
-        MonitorAnswer::GuestHasNoKnownFault(guest) => {
-            format!("guest {} is {}", guest.vmid, guest.status.as_str())
-        }
-    };
+    let fine =
+        match monitor_answer(&name, &ctx.published, web.0.health.why_state_is_unknown(status)) {
+            MonitorAnswer::Faults(faults) => return verdict(&ctx, &faults, ""),
+            MonitorAnswer::NoSuchName => return no_such_name(&ctx, &name),
+            MonitorAnswer::HostIsFine(host) => {
+                let why = host.why().map(|reason| format!(": {}", reason.sentence));
+                format!("{name} is {}{}", host.state.word(), why.unwrap_or_default())
+            }
+            MonitorAnswer::GuestRuns(guest) => {
+                format!("guest {} runs on {}", guest.vmid, guest.host)
+            }
+            MonitorAnswer::GuestIsOffOnPurpose(guest) => {
+                format!("guest {} is off on purpose", guest.vmid)
+            }
+            MonitorAnswer::GuestHasNoKnownFault(guest) => {
+                format!("guest {} is {}", guest.vmid, guest.status.as_str())
+            }
+        };
     verdict(&ctx, &[], &fine)
 }
 
@@ -141,10 +134,13 @@ fn no_such_name(ctx: &PageContext<'_>, name: &str) -> Response {
 async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Response {
     let ctx = PageContext::new(&web, &headers);
     let status = ctx.status();
-    let faults = web.0.watch.of_all(status);
-    let sentence = faults.first().cloned().unwrap_or_else(|| headline::whole(status));
+    let faults = web.0.health.all_faults(status);
+    let sentence = faults.first().cloned().unwrap_or_else(|| headline::state_sentence(status));
     let count = |state| status.hosts.iter().filter(|host| host.state == state).count();
-    let next = headline::next(&ctx.published);
+    let next = headline::next_change(&ctx.published);
+    let next_text = next
+        .as_ref()
+        .map(|NextChange { at, description }| ctx.localise(&format!("{description} at {at:.0}")));
     let watts = status.hosts.iter().filter_map(|host| host.usage.watts).reduce(|a, b| a + b);
     let saved = &status.savings;
     let fields = [
@@ -163,11 +159,8 @@ async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Res
         ("problems", json!(status.warnings().count())),
         ("problem", json!(status.warnings().next().map(|first| ctx.localise(&first.sentence)))),
         ("blocked", json!(status.blocked_actions())),
-        (
-            "next",
-            json!(next.as_ref().map(|(at, what)| ctx.localise(&format!("{what} at {at:.0}")))),
-        ),
-        ("next_at", json!(next.as_ref().map(|(at, _)| at))),
+        ("next", json!(next_text)),
+        ("next_at", json!(next.as_ref().map(|change| change.at))),
         ("watts", json!(watts)),
         ("saved_kwh_week", json!(saved.week.kwh)),
         ("saved_kwh", json!(saved.total.kwh)),

@@ -13,16 +13,17 @@ use super::page::{CARDS, PageContext};
 use super::under_way;
 
 /// How many items of a kind are visible before the group is opened.
-const OF_A_KIND: usize = 1;
+const SHOWN_PER_KIND: usize = 1;
 /// How many operations and moves are shown.
 const SHOWN: usize = 12;
 
 pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
     let status = ctx.status();
-    let carded = status.hosts.len() <= CARDS;
+    // Only in a small cluster does each card have room for the blocks of its host.
+    let has_large_cards = status.hosts.len() <= CARDS;
     let is_shown_elsewhere = |hold: &&BlockView| {
         let is_of_host = status.hosts.iter().any(|host| hold.host.as_ref() == Some(&host.name));
-        hold.code.has(Flag::Event) || (carded && is_of_host)
+        hold.code.has(Flag::Event) || (has_large_cards && is_of_host)
     };
     let holds: Vec<&BlockView> =
         status.current_blocks().filter(|hold| !is_shown_elsewhere(hold)).collect();
@@ -38,7 +39,7 @@ pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
             @if !holds.is_empty() {
                 section.card aria-labelledby="blocked-title" {
                     h2 id="blocked-title" {
-                        @if carded { "Blocked for the whole cluster " } @else { "Blocked " }
+                        @if has_large_cards { "Blocked for the whole cluster " } @else { "Blocked " }
                         span.count { (holds.len()) }
                     }
                     (blocked(ctx, &holds))
@@ -88,7 +89,7 @@ fn blocked(ctx: &PageContext<'_>, holds: &[&BlockView]) -> Markup {
     }
     html! {
         @for ((_, code), holds) in &kinds {
-            @let (first, more) = holds.split_at(OF_A_KIND.min(holds.len()));
+            @let (first, more) = holds.split_at(SHOWN_PER_KIND.min(holds.len()));
             ul.plain { @for hold in first { (ctx.blocked(hold)) } }
             @if !more.is_empty() {
                 details.more id={ "held-" (plain(code.as_str())) } {

@@ -1,5 +1,5 @@
 //! `GET /`: the whole home at a glance. The most important parts come first: open problems, hosts
-//! and their buttons, what is in progress, then figures and the guests.
+//! and their buttons, what is in progress, then the summary and the guests.
 
 use std::time::Duration;
 
@@ -19,7 +19,7 @@ use super::headline::headline;
 use super::page::{CARDS, PageContext, percent};
 use super::{Web, card, guests, login, now};
 
-/// Shorter times are not shown as savings.
+/// Savings are shown only once hosts have been off for this long in total.
 const SHORTEST_SAVING: Duration = Duration::from_secs(3600);
 
 pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response {
@@ -53,9 +53,9 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
         (now::now(&ctx, &past))
         (gaps(&ctx))
         (ctx.visitor())
-        (figures(&ctx))
+        (summary_tiles(&ctx))
         (guests::section(&ctx))
-        (foot(&ctx))
+        (footer(&ctx))
     };
     ctx.draw("Overview", "/", &body)
 }
@@ -72,7 +72,8 @@ pub(super) fn windows(ctx: &PageContext<'_>) -> Vec<WindowView> {
         .windows
 }
 
-/// Faults that stop everything, shown above the hosts.
+/// Faults that stop everything, shown above the hosts. `unread` is why the journal could not be
+/// read.
 fn alarms(ctx: &PageContext<'_>, unread: Option<&ServiceTrouble>) -> Markup {
     let status = ctx.status();
     let unlisted =
@@ -146,7 +147,7 @@ fn gaps(ctx: &PageContext<'_>) -> Markup {
 }
 
 /// Tiles for quorum, power and savings.
-fn figures(ctx: &PageContext<'_>) -> Markup {
+fn summary_tiles(ctx: &PageContext<'_>) -> Markup {
     let status = ctx.status();
     let watts: Vec<u64> = status.hosts.iter().filter_map(|host| host.usage.watts).collect();
     let unknown = status.hosts.iter().filter(|host| host.usage.watts.is_none());
@@ -175,10 +176,10 @@ fn figures(ctx: &PageContext<'_>) -> Markup {
 /// The savings of hosts that were off; the longest known period comes first.
 fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
     let currency = savings.currency.as_deref().unwrap_or_default();
-    let energy = |spared: &PeriodSavings| {
-        let kwh = spared.kwh.map(|kwh| format!("{:.1}\u{a0}kWh", kwh.number()));
+    let energy = |period: &PeriodSavings| {
+        let kwh = period.kwh.map(|kwh| format!("{:.1}\u{a0}kWh", kwh.number()));
         let money =
-            spared.money.map(|money| format!("{:.2}\u{a0}{}", money.number(), plain(currency)));
+            period.money.map(|money| format!("{:.2}\u{a0}{}", money.number(), plain(currency)));
         [kwh, money].into_iter().flatten().collect::<Vec<_>>().join(" · ")
     };
     let total = energy(&savings.total);
@@ -287,7 +288,7 @@ fn spare(status: &Status) -> Option<String> {
     })
 }
 
-fn foot(ctx: &PageContext<'_>) -> Markup {
+fn footer(ctx: &PageContext<'_>) -> Markup {
     let status = ctx.status();
     let age = status.policy.age.map(Duration::from_secs).map(about);
     html! {

@@ -13,6 +13,7 @@ use spot_planner::status::{
     BlockView, GuestNames, HostView, LocalClock, Problem, Published, Purpose, Status, guest_names,
     plain,
 };
+use spot_service::problems::host_fault;
 
 use super::auth::Session;
 pub(super) use super::buttons::encoded;
@@ -54,17 +55,20 @@ impl<'a> PageContext<'a> {
 
     /// What is wrong beside the listed problems; `/ok` says the same.
     pub(super) fn unlisted_faults(&self) -> Vec<String> {
-        self.web.0.watch.unlisted(self.status())
+        self.web.0.health.unlisted_faults(self.status())
     }
 
-    /// What is wrong with this host.
+    /// What is wrong with this host; `/ok/HOST` says the same.
     pub(super) fn fault(&self, host: &HostView) -> Option<String> {
-        self.web.0.watch.own_fault(self.status(), host)
+        host_fault(host, self.status())
     }
 
     /// Whether the block is shown in red. The loss of a host is a fault by its state.
     pub(super) fn is_fault(&self, hold: &BlockView) -> bool {
-        hold.code == BlockCode::HostMissing || self.web.0.watch.is_fault(self.status(), hold)
+        let is_its_fault = |problem: &Problem| {
+            problem.fault && problem.code == hold.code && problem.host == hold.host
+        };
+        hold.code == BlockCode::HostMissing || self.status().problems.iter().any(is_its_fault)
     }
 
     /// Whether the page offers actions, possibly after a login.
@@ -96,7 +100,7 @@ impl<'a> PageContext<'a> {
         capitalised(&self.localise(words), |word| self.is_name(word))
     }
 
-    /// Whether it is the name of a host, a guest, a door, a policy, a signal or a user.
+    /// Whether `word` is the name of a host, a guest, a door, a policy, a signal or a user.
     fn is_name(&self, word: &str) -> bool {
         let status = self.status();
         self.is_host(word)
@@ -163,7 +167,8 @@ impl<'a> PageContext<'a> {
         self.sentence_naming(words, &[])
     }
 
-    /// The same for a sentence that may begin with a name that the status no longer has.
+    /// Like [`Self::sentence`], but a first word that is one of `names` gets no capital either. Old
+    /// entries may begin with a name that the status no longer has.
     pub(super) fn sentence_naming(&self, words: &str, names: &[String]) -> Markup {
         let is_name = |word: &str| self.is_name(word) || names.iter().any(|name| name == word);
         html! { (self.with_code(&capitalised(&self.localise(words), is_name))) (full_stop(words)) }
@@ -267,7 +272,7 @@ impl<'a> PageContext<'a> {
         }
     }
 
-    /// A complete page.
+    /// A complete page. `here` is its path, by which the navigation marks it.
     pub(super) fn draw(&self, title: &str, here: &str, body: &Markup) -> Response {
         let status = self.status();
         let cluster = status.cluster.as_deref().unwrap_or("cluster");
@@ -275,7 +280,7 @@ impl<'a> PageContext<'a> {
             let current = (path == here).then_some("page");
             html! { a href=(path) aria-current=[current] { (name) } }
         };
-        let head = html! {
+        let content = html! {
             a.skip href="#main" { "Skip to the content" }
             header.top {
                 a.brand href="/" { img src="/icon.svg" alt="" width="24" height="24"; "spot" }
@@ -297,7 +302,7 @@ impl<'a> PageContext<'a> {
             p.unseen id="said" aria-live="polite" {}
         };
         let title = format!("{title} · {}", plain(cluster));
-        whole(&title, &head)
+        document(&title, &content)
     }
 }
 
@@ -306,8 +311,8 @@ pub(super) fn host_path(host: &HostName) -> String {
     format!("/host/{}", encoded(host.as_str()))
 }
 
-fn whole(title: &str, body: &Markup) -> Response {
-    let whole = html! {
+fn document(title: &str, body: &Markup) -> Response {
+    let markup = html! {
         (DOCTYPE)
         html lang="en" {
             head {
@@ -327,12 +332,12 @@ fn whole(title: &str, body: &Markup) -> Response {
             body { (body) }
         }
     };
-    Html(whole.into_string()).into_response()
+    Html(markup.into_string()).into_response()
 }
 
 /// A page without the cluster's header, for users who are not logged in.
 pub(super) fn bare_page(title: &str, body: &Markup) -> Response {
-    whole(title, &html! { main.alone id="main" { (body) } })
+    document(title, &html! { main.alone id="main" { (body) } })
 }
 
 pub(super) async fn unknown() -> Response {

@@ -1,7 +1,7 @@
 //! `answers:` of a door: whether the service behind it responds yet.
 //!
-//! It is asked only while a client waits, and only until its first answer after each start: a
-//! service that is busy later must not close its door.
+//! The service is probed only while a client waits, and only until its first answer after each
+//! start: a service that is busy later must not close its door.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -14,22 +14,22 @@ use tokio::time::{Instant, timeout};
 
 use super::auth;
 
-/// The service is in the same network, so a later answer is none.
+/// The time limit of a probe. It can be short, because the service is in the same network.
 const WITHIN: Duration = Duration::from_secs(3);
-/// A failure counts for all clients for this long.
+/// After a failure the service is not probed for this long; all clients get that failure.
 pub(super) const AGAIN_AFTER: Duration = Duration::from_millis(500);
 
 #[derive(Debug)]
 pub(super) struct DoorProbe {
-    what: DoorCheck,
+    check: DoorCheck,
     answered: AtomicBool,
     /// The last failure. Its lock lets only one client ask at a time.
     failed: Mutex<Option<(Instant, String)>>,
 }
 
 impl DoorProbe {
-    pub(super) fn new(what: DoorCheck) -> DoorProbe {
-        DoorProbe { what, answered: AtomicBool::new(false), failed: Mutex::default() }
+    pub(super) fn new(check: DoorCheck) -> DoorProbe {
+        DoorProbe { check, answered: AtomicBool::new(false), failed: Mutex::default() }
     }
 
     /// Forgets that the service has answered. Called when its host or guest is not on.
@@ -37,19 +37,19 @@ impl DoorProbe {
         self.answered.store(false, Ordering::Relaxed);
     }
 
-    /// Why it does not answer; `None` if it does.
+    /// Why the service does not answer; `None` if it does.
     pub(super) async fn failure(&self) -> Option<String> {
         let mut failed = self.failed.lock().await;
         if self.answered.load(Ordering::Relaxed) {
             return None;
         }
         if failed.as_ref().is_none_or(|(at, _)| auth::now() >= *at + AGAIN_AFTER) {
-            let asked = match &self.what {
+            let result = match &self.check {
                 DoorCheck::Port(address) => connect(address).await.map(drop),
                 DoorCheck::Url(url) => get(url).await,
             };
-            self.answered.store(asked.is_ok(), Ordering::Relaxed);
-            *failed = asked.err().map(|why| (auth::now(), why));
+            self.answered.store(result.is_ok(), Ordering::Relaxed);
+            *failed = result.err().map(|why| (auth::now(), why));
         }
         failed.as_ref().map(|(_, why)| why.clone())
     }

@@ -8,7 +8,7 @@ use super::page::PageContext;
 pub(super) fn title(ctx: &PageContext<'_>, problem: &Problem) -> String {
     let host = problem.host.as_ref().map_or("A host".to_owned(), |host| plain(host.as_str()));
     let guest = problem.guest.map_or("A guest".to_owned(), |guest| ctx.title(&ctx.guest(guest)));
-    match about(&problem.code) {
+    match title_of(&problem.code) {
         Title::OfHost(predicate) => format!("{host} {predicate}"),
         Title::OfGuest(predicate) => format!("{guest} {predicate}"),
         Title::Whole(title) => title.to_owned(),
@@ -23,7 +23,7 @@ enum Title {
     Whole(&'static str),
 }
 
-fn about(code: &BlockCode) -> Title {
+fn title_of(code: &BlockCode) -> Title {
     use BlockCode::*;
     use Title::*;
     match code {

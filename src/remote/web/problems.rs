@@ -32,6 +32,13 @@ fn is_pressing(problem: &Problem) -> bool {
     problem.fault || problem.needs_attention()
 }
 
+fn is_shown_in_red(problem: &Problem) -> bool {
+    if problem.fault {
+        return true;
+    }
+    problem.severity == Severity::Urgent && !problem.accepted
+}
+
 fn folded(ctx: &PageContext<'_>, id: &str, label: &str, problems: &[&Problem]) -> Markup {
     html! {
         @if !problems.is_empty() {
@@ -43,8 +50,7 @@ fn folded(ctx: &PageContext<'_>, id: &str, label: &str, problems: &[&Problem]) -
 fn rows(ctx: &PageContext<'_>, problems: &[&Problem]) -> Markup {
     html! {
         ul.plain { @for problem in problems {
-            @let is_red =
-                problem.fault || problem.severity == Severity::Urgent && !problem.accepted;
+            @let is_red = is_shown_in_red(problem);
             li.hold.bad[is_red].warn[is_pressing(problem) && !is_red] {
                 p {
                     strong { (title(ctx, problem)) }

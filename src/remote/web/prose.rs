@@ -29,16 +29,17 @@ pub(super) fn user_name(by: &str) -> &str {
 pub(super) fn with_code(sentence: &str, is_host: impl Fn(&str) -> bool) -> Markup {
     let mut parts: Vec<&str> = sentence.split('`').collect();
     // An unpaired backtick at the end is shown as it is.
-    let odd = if parts.len().is_multiple_of(2) { parts.pop() } else { None };
+    let unpaired = if parts.len().is_multiple_of(2) { parts.pop() } else { None };
     html! {
         @for (place, part) in parts.iter().enumerate() {
             @if place % 2 == 1 { code { (part) } } @else { (with_commands(part, &is_host)) }
         }
-        @if let Some(odd) = odd { "`" (odd) }
+        @if let Some(unpaired) = unpaired { "`" (unpaired) }
     }
 }
 
-/// `words` has no backticks.
+/// Shows the commands in `words` as code. They are first wrapped in backticks, so `words` must have
+/// none of its own.
 fn with_commands(words: &str, is_host: &dyn Fn(&str) -> bool) -> Markup {
     let mut previous = Span::Words;
     let marked = Text::from(words).reworded(|part, span| {
@@ -63,15 +64,15 @@ fn with_commands(words: &str, is_host: &dyn Fn(&str) -> bool) -> Markup {
 fn length_of_arguments(text: &str, is_host: &dyn Fn(&str) -> bool) -> usize {
     let mut length = 0;
     let mut previous = "";
-    for with_sign in text.split(' ').skip(1) {
-        let word = with_sign.trim_end_matches([',', ';', ':', '.', ')']);
+    for with_punctuation in text.split(' ').skip(1) {
+        let word = with_punctuation.trim_end_matches([',', ';', ':', '.', ')']);
         let is_verb = length == 0;
         let is_value = previous.starts_with("--") && word.starts_with(char::is_numeric);
         if !(is_verb || is_value || word.starts_with("--") || is_host(word)) {
             break;
         }
         length += " ".len() + word.len();
-        if word != with_sign {
+        if word != with_punctuation {
             break;
         }
         previous = word;
@@ -79,7 +80,7 @@ fn length_of_arguments(text: &str, is_host: &dyn Fn(&str) -> bool) -> usize {
     length
 }
 
-/// For a text that is known to begin with an ordinary word.
+/// `text` with a capital, for a text that is known not to begin with a name.
 pub(super) fn with_capital(text: &str) -> String {
     let mut letters = text.chars();
     letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()

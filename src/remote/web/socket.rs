@@ -38,10 +38,10 @@ const BIND_RETRY_DELAY: Duration = Duration::from_secs(30);
 
 /// Opens the page's socket.
 pub async fn bind(listen: SocketAddr) -> Result<TcpListener, ServiceTrouble> {
-    TcpListener::bind(listen).await.map_err(|fault| unbound(listen, &fault))
+    TcpListener::bind(listen).await.map_err(|fault| bind_trouble(listen, &fault))
 }
 
-fn unbound(listen: SocketAddr, fault: &std::io::Error) -> ServiceTrouble {
+fn bind_trouble(listen: SocketAddr, fault: &std::io::Error) -> ServiceTrouble {
     ServiceTrouble {
         sentence: format!("the page cannot listen at {listen}: {fault}"),
         remedy: "give another address as `page: { listen: … }` in spot.yaml, or stop what listens \
@@ -53,7 +53,7 @@ fn unbound(listen: SocketAddr, fault: &std::io::Error) -> ServiceTrouble {
 /// Binds the page's socket once the address is available; the service works without it until then.
 pub async fn bind_when_available(listen: SocketAddr, faults: &TaskFaults) -> TcpListener {
     let listener =
-        once_available(listen, |fault| faults.report(None, unbound(listen, &fault))).await;
+        once_available(listen, |fault| faults.report(None, bind_trouble(listen, &fault))).await;
     tracing::info!("the page is at {}", super::url_of(listener.local_addr().unwrap_or(listen)));
     listener
 }
@@ -83,27 +83,28 @@ pub(super) async fn once_available(
 
 /// Answers connections until dropped. Must be called inside a `LocalSet`.
 pub(super) async fn serve(listener: TcpListener, web: &Web) {
-    let places = Arc::new(Semaphore::new(CONNECTIONS));
+    let slots = Arc::new(Semaphore::new(CONNECTIONS));
     let router = web.router();
     loop {
         // If all slots are taken, new connections wait in the listener's queue.
-        let place = places.clone().acquire_owned().await.expect("it is never closed");
+        let slot = slots.clone().acquire_owned().await.expect("it is never closed");
         match listener.accept().await {
             Ok((stream, from)) => {
                 let from = from.ip();
-                // A trusted proxy has many clients, so their requests are counted instead.
-                let proxy = auth::trusted(&web.0.settings.proxies, from);
-                let client = (!proxy).then(|| web.0.clients.admit(from));
-                if matches!(client, Some(None)) {
-                    continue;
-                }
+                let client = if auth::trusted(&web.0.settings.proxies, from) {
+                    // A trusted proxy has many clients, so their requests are counted instead.
+                    None
+                } else {
+                    let Some(client) = web.0.clients.admit(from) else { continue };
+                    Some(client)
+                };
                 let router = router.clone();
                 // Sends small answers at once.
                 let _ = stream.set_nodelay(true);
-                let _ = let_go_after(&stream, WRITE_TIMEOUT);
+                let _ = set_write_timeout(&stream, WRITE_TIMEOUT);
                 tokio::task::spawn_local(async move {
                     serve_connection(stream, router, from).await;
-                    drop((place, client));
+                    drop((slot, client));
                 });
             }
             // No file descriptors are left, for example; closed connections free some.
@@ -123,7 +124,7 @@ struct ClientUsage {
     is_logged: bool,
 }
 
-/// Counts for a client until it is dropped.
+/// One connection or request of a client. It counts towards the client's limit until it is dropped.
 #[derive(Debug)]
 pub(super) struct ClientSlot {
     client: IpAddr,
@@ -169,7 +170,7 @@ impl Drop for ClientSlot {
 
 /// Serves one connection until it ends.
 pub(super) async fn serve_connection(
-    line: impl AsyncRead + AsyncWrite + Unpin + 'static,
+    stream: impl AsyncRead + AsyncWrite + Unpin + 'static,
     router: Router,
     from: IpAddr,
 ) {
@@ -179,18 +180,18 @@ pub(super) async fn serve_connection(
         .header_read_timeout(HEAD_WITHIN)
         .max_buf_size(HEAD_BYTES)
         .max_headers(HEADERS)
-        .serve_connection(TokioIo::new(line), TowerToHyperService::new(router));
+        .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router));
     // An error here means that the client has disconnected.
     let _ = serving.await;
 }
 
 /// The kernel closes the connection if the client accepts no data for `patience`.
-fn let_go_after(stream: &TcpStream, patience: Duration) -> nix::Result<()> {
+fn set_write_timeout(stream: &TcpStream, patience: Duration) -> nix::Result<()> {
     let milliseconds = u32::try_from(patience.as_millis()).expect("a minute or so");
     setsockopt(stream, TcpUserTimeout, &milliseconds)
 }
 
-/// The shortest pause before the next attempt to accept or to make a connection.
+/// Waits briefly before the next attempt to accept or to make a connection.
 #[expect(clippy::disallowed_methods, reason = "sockets are real; no clock of a site is waited for")]
 pub(super) async fn pause() {
     tokio::time::sleep(Duration::from_millis(200)).await;
@@ -207,7 +208,7 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let peer = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
         let (mut stream, _) = listener.accept().await.unwrap();
-        let_go_after(&stream, Duration::from_millis(300)).unwrap();
+        set_write_timeout(&stream, Duration::from_millis(300)).unwrap();
         let endless = async { while stream.write_all(&[0; 65_536]).await.is_ok() {} };
         tokio::time::timeout(Duration::from_secs(30), endless).await.expect("it is over");
         drop(peer);
@@ -216,13 +217,14 @@ mod tests {
     #[test]
     fn one_client_cannot_use_all_connections() {
         let all = ClientLimits::default();
-        let (one, other) = ("192.0.2.1".parse().unwrap(), "192.0.2.2".parse().unwrap());
-        let mut there: Vec<ClientSlot> = std::iter::from_fn(|| all.admit(one)).collect();
+        let greedy = "192.0.2.1".parse().unwrap();
+        let other = "192.0.2.2".parse().unwrap();
+        let mut there: Vec<ClientSlot> = std::iter::from_fn(|| all.admit(greedy)).collect();
         assert_eq!(there.len(), AT_ONCE);
         assert!(all.admit("::ffff:192.0.2.1".parse().unwrap()).is_none(), "it is the same one");
         assert!(all.admit(other).is_some(), "another one is still let in");
         there.pop();
-        assert!(all.admit(one).is_some(), "who leaves makes room");
+        assert!(all.admit(greedy).is_some(), "who leaves makes room");
         there.clear();
         assert!(all.all().is_empty(), "closed connections are forgotten");
     }

@@ -17,7 +17,11 @@ impl Web {
     }
 }
 
-pub(super) async fn hand_on(State(web): State<Web>, request: Request, next: Next) -> Response {
+pub(super) async fn forward_to_successor(
+    State(web): State<Web>,
+    request: Request,
+    next: Next,
+) -> Response {
     let mut response = match web.0.successor.get() {
         None => return next.run(request).await,
         Some(None) => StatusCode::SERVICE_UNAVAILABLE.into_response(),

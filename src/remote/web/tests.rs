@@ -182,7 +182,7 @@ async fn answered_naming(fixture: &mut Fixture, others: &[&str]) -> (Command, St
     let said = match &asking.command {
         Command::Preview { .. } => CommandReply::Preview {
             sentences: vec!["so it would".into()],
-            others: others.iter().map(|one| (*one).into()).collect(),
+            others: others.iter().map(|other| (*other).into()).collect(),
             effects: Vec::new(),
             ends: Default::default(),
             plan: Box::default(),

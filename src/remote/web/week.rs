@@ -19,7 +19,7 @@ use super::page::{PageContext, encoded, host_path};
 use super::prose::with_capital;
 use super::{Web, bookings, energy, login, overview, windows};
 
-const GAPS: &str =
+const GAPS_NOTE: &str =
     "The dotted time is not known. Without a bar, the host was off or spot was not running.";
 
 pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response {
@@ -32,20 +32,20 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
     let past = past.unwrap_or_default();
     let week = Week::of(&ctx.published, &past.on_times, None);
     let days = days(&week, &ctx.local.zone);
-    let (back, ahead) = charts(&ctx, &week, &days);
+    let (past_chart, coming_chart) = charts(&ctx, &week, &days);
     let body = html! {
         section.card id="ahead" data-live aria-labelledby="ahead-title" {
             h1 id="ahead-title" { "The coming week" }
             div.chart {
-                (ahead.axis())
+                (coming_chart.axis())
                 @for (hours, host) in week.hosts.iter().zip(&ctx.status().hosts) {
                     div.lane data-state=(host.state) {
                         p.name { (link(hours)) " " span.state { (host.state.word()) } }
-                        (coming_hours(&ahead, hours, &bookings::buttons(&ctx, host)))
+                        (coming_hours(&coming_chart, hours, &bookings::buttons(&ctx, host)))
                     }
                 }
             }
-            (legend(&ahead, &week))
+            (legend(&coming_chart, &week))
         }
         (bookings::list(&ctx, None))
         (windows::coming(&ctx, &overview::windows(&ctx), past.backup))
@@ -57,11 +57,11 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
                 (best_change(&ctx, &week))
             }
             div.chart {
-                (back.axis())
-                @for hours in &week.hosts { div.lane { p.name { (link(hours)) } (past_hours(&back, hours)) } }
+                (past_chart.axis())
+                @for hours in &week.hosts { div.lane { p.name { (link(hours)) } (past_hours(&past_chart, hours)) } }
             }
             p.small {
-                (GAPS) " "
+                (GAPS_NOTE) " "
                 "Energy is estimated from what each host usually draws while it is on."
             }
         }
@@ -74,16 +74,16 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
 pub(super) fn of_host(ctx: &PageContext<'_>, past: &ClusterHistory, host: &HostView) -> Markup {
     let week = Week::of(&ctx.published, &past.on_times, Some(&host.name));
     let days = days(&week, &ctx.local.zone);
-    let (back, ahead) = charts(ctx, &week, &days);
+    let (past_chart, coming_chart) = charts(ctx, &week, &days);
     html! {
         section.card id="timeline" data-live aria-label="Hours" {
             @for hours in &week.hosts {
                 h2 { "The coming week" }
-                div.chart.single { (ahead.axis()) (coming_hours(&ahead, hours, &Markup::default())) }
-                (legend(&ahead, &week))
+                div.chart.single { (coming_chart.axis()) (coming_hours(&coming_chart, hours, &Markup::default())) }
+                (legend(&coming_chart, &week))
                 h2 { "The past week" }
-                div.chart.single { (back.axis()) (past_hours(&back, hours)) }
-                p.small { (GAPS) }
+                div.chart.single { (past_chart.axis()) (past_hours(&past_chart, hours)) }
+                p.small { (GAPS_NOTE) }
             }
         }
     }
@@ -97,18 +97,18 @@ fn charts<'a>(
 ) -> (Chart<'a>, Chart<'a>) {
     let today = days.iter().position(|(_, end)| ctx.status().at < *end).unwrap_or(0);
     let known_since = known_since(ctx, week);
-    let back = Chart { ctx, known_since, days: &days[..days.len().min(today + 1)] };
-    let ahead =
+    let past_chart = Chart { ctx, known_since, days: &days[..days.len().min(today + 1)] };
+    let coming_chart =
         Chart { ctx, known_since, days: &days[today..days.len().min(today + DAYS as usize)] };
-    (back, ahead)
+    (past_chart, coming_chart)
 }
 
-/// When `spot` first looked at the hosts, or else the beginning of the week.
+/// When `spot` first observed the hosts, or else the beginning of the week.
 fn known_since(ctx: &PageContext<'_>, week: &Week) -> Timestamp {
     let first_periods = week.hosts.iter().filter_map(|hours| hours.past.first());
-    let first_look =
+    let first_observation =
         first_periods.map(|period| period.from).chain(ctx.status().savings.since).min();
-    first_look.unwrap_or(week.at).max(week.from)
+    first_observation.unwrap_or(week.at).max(week.from)
 }
 
 fn link(hours: &HostWeek) -> Markup {

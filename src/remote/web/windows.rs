@@ -1,4 +1,5 @@
-//! The coming windows by day with their Skip buttons, and the doors that can wake a host in between.
+//! The coming windows by day with their Skip buttons, and the doors that can wake a host in
+//! between.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -13,11 +14,12 @@ use super::bookings;
 use super::buttons::start_anyway;
 use super::page::PageContext;
 
-/// Whole days are visible until they have so many windows, and so many at most after unfolding.
+/// The list is folded after the day on which it reaches this many windows.
 const VISIBLE: usize = 14;
+/// The most windows, including the folded ones.
 const LISTED: usize = 200;
 
-/// `backup` is how long the backups took for which windows without an end open.
+/// A window for a backup has no end of its own, so `backup` says how long past backups took.
 pub(super) fn coming(
     ctx: &PageContext<'_>,
     windows: &[WindowView],

@@ -140,6 +140,7 @@ impl ApiCaller {
             }
             ClientMessage::Command(command) => {
                 self.may_act()?;
+                // Without a confirmation, a release ends only the leases of this token.
                 let command = match command {
                     Command::Release { host } if !confirmed => {
                         Command::ReleaseOwn { host, repeatable: false }
@@ -189,7 +190,7 @@ impl ApiError {
         ApiError::new(StatusCode::BAD_REQUEST, advice)
     }
 
-    /// For a request that would wait or stream while all places for that are taken.
+    /// For a request that would wait or stream while all slots for that are taken.
     pub(super) fn too_many_waiting() -> ApiError {
         let sentence = "too many requests are already waiting or streaming".to_owned();
         let remedy = "try again in a few seconds".to_owned();

@@ -10,7 +10,7 @@ use super::access::ApiError;
 
 /// The size limit, as at the socket.
 const BODY_BYTES: usize = 64 * 1024;
-/// A client that sends more slowly would hold its connection for as long as it likes.
+/// The time limit, without which a slow client could hold its connection for as long as it likes.
 const BODY_WITHIN: Duration = Duration::from_secs(30);
 
 pub(super) struct ApiBody(pub Bytes);
@@ -26,7 +26,8 @@ impl<S: Sync> FromRequest<S> for ApiBody {
 async fn read(request: Request, within: Duration) -> Result<Bytes, ApiError> {
     match tokio::time::timeout(within, to_bytes(request.into_body(), BODY_BYTES)).await {
         Ok(Ok(body)) => Ok(body),
-        // A client whose connection has broken reads no answer, so only the size is named.
+        // The body is too large, or the connection has broken. In the second case nobody reads
+        // this.
         Ok(Err(_)) => {
             let advice = (
                 format!("the body is larger than {} KiB", BODY_BYTES / 1024),

@@ -15,7 +15,7 @@ use spot_service::{Command, CommandReply, GuestRef};
 
 use super::access::{ApiCaller, ApiError, json};
 use super::body::ApiBody;
-use super::options::{Options, wrong};
+use super::options::{Options, invalid_value};
 use crate::control::{ClientMessage, CommandTracker, ServerMessage};
 
 /// The longest `wait`.
@@ -23,9 +23,9 @@ const WAITS_AT_MOST: Duration = Duration::from_secs(3600);
 /// How often a preview is made while the configuration of guests is still being read.
 const PREVIEWS: usize = 4;
 
-/// The options of all commands, …
+/// The options that all commands have.
 const COMMON: [&str; 3] = ["yes", "preview", "wait"];
-/// … and each command with its own.
+/// Each command for a host, with its further options.
 const COMMANDS: [(&str, &[&str]); 9] = [
     ("up", UP),
     ("down", &["for", "until", "from"]),
@@ -72,7 +72,7 @@ pub(super) async fn for_host(
         "undo" | "release" if let Some(text) = options.text("from") => {
             let beginnings = caller.api.control.published.borrow().status.booking_beginnings(&host);
             let from = (caller.api.parsers.booking)(text, &caller.web.local_now(), &beginnings);
-            let from = from.map_err(|why| wrong("from", why.trim_start_matches("--")))?;
+            let from = from.map_err(|why| invalid_value("from", why.trim_start_matches("--")))?;
             Command::CancelBooking { host, from, key: None }
         }
         "undo" => Command::Undo { host },
@@ -97,7 +97,7 @@ pub(super) async fn for_guest(
 ) -> Result<Response, ApiError> {
     caller.may_act()?;
     let options = Options::read(&uri, &body, &[UP, &COMMON[..]].concat())?;
-    let guest = (caller.api.parsers.guest)(&guest).map_err(|why| wrong("guest", &why))?;
+    let guest = (caller.api.parsers.guest)(&guest).map_err(|why| invalid_value("guest", &why))?;
     let command = up(&caller, Vec::new(), Some(guest), &options)?;
     execute(&caller, command, &options).await
 }
@@ -111,7 +111,7 @@ pub(super) async fn stop_guest(
 ) -> Result<Response, ApiError> {
     caller.may_act()?;
     let options = Options::read(&uri, &body, &COMMON)?;
-    let guest = (caller.api.parsers.guest)(&guest).map_err(|why| wrong("guest", &why))?;
+    let guest = (caller.api.parsers.guest)(&guest).map_err(|why| invalid_value("guest", &why))?;
     execute(&caller, Command::StopGuest { guest }, &options).await
 }
 
@@ -163,11 +163,17 @@ async fn execute(
     let is_preview = options.flag("preview")?;
     let wait = options.parsed("wait", caller.api.parsers.duration)?;
     if wait > Some(WAITS_AT_MOST) {
-        return Err(wrong("wait", &format!("a request waits {} at most", about(WAITS_AT_MOST))));
+        return Err(invalid_value(
+            "wait",
+            &format!("a request waits {} at most", about(WAITS_AT_MOST)),
+        ));
     }
-    // The place is taken first, so that a request that cannot wait changes nothing.
-    let full = |_| ApiError::too_many_waiting();
-    let _place = wait.map(|_| caller.web.0.api_waiters.try_acquire()).transpose().map_err(full)?;
+    // The slot is taken first, so that a request that cannot wait changes nothing.
+    let _slot = if wait.is_some() {
+        Some(caller.web.0.api_waiters.try_acquire().map_err(|_| ApiError::too_many_waiting())?)
+    } else {
+        None
+    };
     let reply = if is_preview {
         preview(caller, command).await?
     } else {
@@ -205,7 +211,8 @@ async fn preview(caller: &ApiCaller, of: Command) -> Result<CommandReply, ApiErr
     Ok(reply)
 }
 
-/// How far these commands are, after at most `wait`. Without it, being accepted is success.
+/// The HTTP status and the state of these commands, after waiting at most `wait` for their end.
+/// Without `wait`, the status is 200 because they were accepted.
 async fn progress(
     caller: &ApiCaller,
     follow: Vec<String>,
@@ -222,11 +229,11 @@ async fn progress(
             }
         }
     };
-    // The tracker knows how it ended, also if the time ran out.
+    // A timeout needs no handling: the tracker then still has a command under way.
     let _late = tokio::time::timeout(wait.unwrap_or(WAITS_AT_MOST), ended).await;
     let status = match tracker.unfulfilled() {
         _ if wait.is_none() => StatusCode::OK,
-        Some(undone) if undone.is_empty() => StatusCode::OK,
+        Some(unfulfilled) if unfulfilled.is_empty() => StatusCode::OK,
         Some(_) => StatusCode::CONFLICT,
         None => StatusCode::SERVICE_UNAVAILABLE,
     };

@@ -70,7 +70,7 @@ impl Options {
         name: &str,
         parse: impl FnOnce(&str) -> Result<T, String>,
     ) -> Result<Option<T>, ApiError> {
-        self.text(name).map(parse).transpose().map_err(|why| wrong(name, &why))
+        self.text(name).map(parse).transpose().map_err(|why| invalid_value(name, &why))
     }
 
     /// An option without a value is on, like a flag of the command line.
@@ -90,7 +90,8 @@ impl Options {
         })
     }
 
-    /// The first such time `after` that one, in its zone.
+    /// An option that is a time. A value such as `18:00` means its next occurrence after `after`,
+    /// in the zone of `after`.
     pub(super) fn time(
         &self,
         name: &str,
@@ -103,7 +104,7 @@ impl Options {
     }
 }
 
-pub(super) fn wrong(name: &str, why: &str) -> ApiError {
+pub(super) fn invalid_value(name: &str, why: &str) -> ApiError {
     ApiError::bad((
         format!("`{name}` has an invalid value: {why}"),
         "/api/v1/openapi.json describes each option".to_owned(),
@@ -125,7 +126,7 @@ fn object(body: &[u8]) -> Result<Vec<(String, String)>, ApiError> {
         Value::String(text) => Ok((name, text)),
         Value::Bool(_) | Value::Number(_) => Ok((name, value.to_string())),
         Value::Null | Value::Array(_) | Value::Object(_) => {
-            Err(wrong(&name, "write a text, a number, true or false"))
+            Err(invalid_value(&name, "write a text, a number, true or false"))
         }
     };
     fields.into_iter().map(option).collect()

@@ -24,10 +24,10 @@ pub(super) async fn control(
         let what = caller.ask(sent.what, sent.confirmed).await?;
         return Ok(json(StatusCode::OK, &ServerEnvelope { v: VERSION, what }));
     }
-    let Ok(place) = caller.web.0.api_waiters.clone().try_acquire_owned() else {
+    let Ok(slot) = caller.web.0.api_waiters.clone().try_acquire_owned() else {
         return Err(ApiError::too_many_waiting());
     };
-    let follower = Follower { feed: caller.api.control.feed(), caller, _place: place };
+    let follower = Follower { feed: caller.api.control.feed(), caller, _slot: slot };
     // nginx would otherwise buffer the stream.
     let headers = [("content-type", "application/x-ndjson"), ("x-accel-buffering", "no")];
     Ok((headers, Body::from_stream(stream::unfold(follower, next_line))).into_response())
@@ -36,7 +36,7 @@ pub(super) async fn control(
 struct Follower {
     feed: EventFeed,
     caller: ApiCaller,
-    _place: OwnedSemaphorePermit,
+    _slot: OwnedSemaphorePermit,
 }
 
 /// `None` when the service stops, or the token is no longer in force.

@@ -12,8 +12,8 @@ use spot_planner::status::{EntryKind, EntryView};
 /// What is done later than this after a command gets a row of its own.
 const CARRIED_OUT_WITHIN: Duration = Duration::from_mins(10);
 
-/// The numbers of the entries that are more than a step, or a part of a command. `entries` has the
-/// newest first.
+/// The numbers of the entries that get a row: all but the successful steps and the entries that are
+/// folded into the row of a command. `entries` has the newest first.
 pub(super) fn events(entries: &[EntryView]) -> BTreeSet<u64> {
     let mut events = BTreeSet::new();
     for entry in entries {
@@ -29,7 +29,7 @@ pub(super) fn events(entries: &[EntryView]) -> BTreeSet<u64> {
     events
 }
 
-/// Whether it is a step of an operation that went wrong.
+/// Whether the entry is a step of an operation that went wrong.
 pub(super) fn is_failure(entry: &EntryView) -> bool {
     let Some(Entry::Progress { event, .. }) = entry.source.as_deref() else { return false };
     match event {
@@ -42,7 +42,7 @@ pub(super) fn is_failure(entry: &EntryView) -> bool {
     }
 }
 
-/// The request for which a door has taken this lease. It is told in the row of the lease.
+/// The request for which a door has taken this lease. It is shown in the lease's row.
 pub(super) fn visit_of<'e>(lease: &EntryView, entries: &'e [EntryView]) -> Option<&'e EntryView> {
     if lease.kind != EntryKind::LeaseGranted {
         return None;
@@ -54,6 +54,8 @@ pub(super) fn visit_of<'e>(lease: &EntryView, entries: &'e [EntryView]) -> Optio
     })
 }
 
+/// The entries that are folded into the row of a command: the ends of what it replaces, the request
+/// at a door, and the wake and the guest's start or stop if these follow soon and succeed.
 fn parts_of<'e>(command: &EntryView, entries: &'e [EntryView]) -> Vec<&'e EntryView> {
     let mut parts = Vec::from_iter(entries.iter().filter(|entry| is_ended_by(entry, command)));
     parts.extend(visit_of(command, entries));
@@ -84,7 +86,7 @@ fn parts_of<'e>(command: &EntryView, entries: &'e [EntryView]) -> Vec<&'e EntryV
     parts
 }
 
-/// Whether it is the end of an earlier instruction, which the command replaces.
+/// Whether the entry is the end of an earlier instruction, which the command replaces.
 fn is_ended_by(entry: &EntryView, command: &EntryView) -> bool {
     let is_of_guest = entry.guest.is_some() && entry.guest == command.guest;
     EntryKind::ENDINGS.contains(&entry.kind)

@@ -134,7 +134,7 @@ fn shown(form: MetricsFormat) -> String {
 }
 
 fn has(text: &str, line: &str) {
-    assert!(text.lines().any(|one| one == line), "`{line}` is missing in:\n{text}");
+    assert!(text.lines().any(|written| written == line), "`{line}` is missing in:\n{text}");
 }
 
 #[test]

@@ -1,0 +1,273 @@
+//! The action that a URL names, the form that goes with it, and the command that both result in.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::Deserialize;
+use spot_model::{HostName, Vmid};
+use spot_planner::ledger::Wants;
+use spot_planner::status::{DoorView, HostView};
+use spot_service::{Command, CommandReply, GuestRef};
+
+use crate::web::buttons::HostAction;
+use crate::web::guests;
+use crate::web::page::{PageContext, host_path};
+use crate::web::prose::with_capital;
+
+impl HostAction {
+    fn command(self, ctx: &PageContext<'_>, host: &HostName, given: &ActionForm) -> Command {
+        let host = host.clone();
+        match self {
+            // Starting a refused door anyway starts only the door's guest or host, for as long as
+            // one request would have kept it on.
+            HostAction::Up if let Some(door) = given.door(ctx) => Command::Up {
+                hosts: if door.guest.is_none() { vec![host] } else { Vec::new() },
+                guest: door.guest.map(Into::into),
+                from: None,
+                until: None,
+                for_seconds: Some(door.idle_seconds),
+                because: given.because().or_else(|| Some(format!("door {}", door.name))),
+                alone: true,
+            },
+            HostAction::Up => given.lease(ctx, vec![host], None),
+            HostAction::Down => {
+                // A date replaces the duration that was chosen before.
+                let until = local_time(ctx, &given.until);
+                let for_seconds = if until.is_some() { None } else { given.seconds() };
+                Command::Down { hosts: vec![host], until, for_seconds, leave_others: false }
+            }
+            HostAction::Drain => Command::Drain { host, leave_others: false },
+            HostAction::Undrain => Command::Undrain { host },
+            HostAction::Release => Command::Release { host },
+            HostAction::TestWake => Command::TestWake { host },
+            HostAction::Freeze => Command::Freeze { host },
+            HostAction::Unfreeze => Command::Unfreeze { host },
+            HostAction::Undo => Command::UndoDown { host },
+        }
+    }
+}
+
+/// What a URL below `/ask` asks for.
+pub(super) enum Action {
+    Host(HostAction, Box<HostView>),
+    Start(GuestRef),
+    ReleaseGuest(Vmid),
+    StopGuest(Vmid),
+    Book(Wants, Box<HostView>),
+    /// Has only the name, because the host may have been renamed or removed since it was booked.
+    CancelBooking(HostName),
+}
+
+impl Action {
+    /// The action of `/ask/VERB/TARGET`; `None` for an unknown verb or host. The name of a guest is
+    /// checked later, by the service.
+    pub fn parse(ctx: &PageContext<'_>, verb: &str, target: &str) -> Option<Action> {
+        let status = ctx.status();
+        let host = status.hosts.iter().find(|host| host.name.as_str() == target);
+        let host = host.cloned().map(Box::new);
+        let vmid = target.parse().ok().map(Vmid);
+        Some(match verb {
+            "release-guest" => Action::ReleaseGuest(vmid?),
+            "stop-guest" => Action::StopGuest(vmid?),
+            "guest" => match vmid {
+                Some(vmid) => Action::Start(GuestRef::Number(vmid)),
+                None => Action::Start(GuestRef::Name(target.to_owned())),
+            },
+            "cancel" => {
+                let is_booked =
+                    status.bookings.iter().any(|booking| booking.host.as_str() == target);
+                if !is_booked && host.is_none() {
+                    return None;
+                }
+                Action::CancelBooking(HostName::new(target.to_owned()))
+            }
+            "book-on" => Action::Book(Wants::On, host?),
+            "book-off" => Action::Book(Wants::Off, host?),
+            _ => Action::Host(HostAction::all().find(|action| action.url_name() == verb)?, host?),
+        })
+    }
+
+    pub fn command(&self, ctx: &PageContext<'_>, given: &ActionForm) -> Command {
+        match self {
+            Action::Host(action, host) => action.command(ctx, &host.name, given),
+            Action::Start(guest) => given.lease(ctx, Vec::new(), Some(guest.clone())),
+            Action::ReleaseGuest(guest) => Command::ReleaseGuest { guest: *guest },
+            Action::StopGuest(guest) => Command::StopGuest { guest: (*guest).into() },
+            Action::Book(wants, host) => given.booking(ctx, *wants, &host.name),
+            Action::CancelBooking(host) => Command::CancelBooking {
+                host: host.clone(),
+                from: given.begins,
+                key: given.key.clone(),
+            },
+        }
+    }
+
+    pub fn host(&self) -> Option<&HostView> {
+        match self {
+            Action::Host(_, host) | Action::Book(_, host) => Some(host),
+            Action::Start(_)
+            | Action::ReleaseGuest(_)
+            | Action::StopGuest(_)
+            | Action::CancelBooking(_) => None,
+        }
+    }
+
+    /// Whether the action only ends an earlier instruction, such as a lease or a drain.
+    pub fn only_ends_instruction(&self) -> bool {
+        use HostAction::{Release, Undo, Undrain, Unfreeze};
+        matches!(
+            self,
+            Action::Host(Undo | Release | Undrain | Unfreeze, _)
+                | Action::ReleaseGuest(_)
+                | Action::CancelBooking(_)
+        )
+    }
+
+    /// The page that shows the result of the action.
+    pub fn result_page(&self) -> String {
+        match self {
+            Action::Host(_, host) => host_path(&host.name),
+            Action::Book(..) | Action::CancelBooking(_) => "/week".to_owned(),
+            Action::Start(_) | Action::ReleaseGuest(_) | Action::StopGuest(_) => {
+                guests::ADDRESS.to_owned()
+            }
+        }
+    }
+
+    /// The heading of the confirmation page.
+    pub fn title(&self, ctx: &PageContext<'_>) -> String {
+        match self {
+            Action::Start(GuestRef::Name(guest)) => format!("Start {guest}"),
+            Action::Start(GuestRef::Number(vmid)) => format!("Start {}", ctx.guest(*vmid)),
+            Action::StopGuest(vmid) => format!("Stop {}", ctx.guest(*vmid)),
+            Action::ReleaseGuest(vmid) => format!("End your request for {}", ctx.guest(*vmid)),
+            Action::Book(Wants::On, host) => format!("When should {} be on", host.name),
+            Action::Book(Wants::Off, host) => format!("When should {} be off", host.name),
+            Action::CancelBooking(_) => "Cancel this booking".to_owned(),
+            Action::Host(action, host) => with_capital(&action.phrase(host)),
+        }
+    }
+}
+
+#[derive(Debug, Default, Deserialize)]
+pub(super) struct ActionForm {
+    /// The CSRF token, which every form of the session repeats.
+    #[serde(default)]
+    pub form: String,
+    /// The chosen duration; empty for the default.
+    #[serde(default)]
+    pub hours: String,
+    /// When the lease begins, in the zone of the page; empty for now.
+    #[serde(default)]
+    pub from: String,
+    /// The beginning for which the effects were shown.
+    #[serde(default)]
+    pub shown_from: String,
+    /// The day on which a host that is turned off follows its schedule again.
+    #[serde(default)]
+    pub until: String,
+    /// The day for which the effects were shown.
+    #[serde(default)]
+    pub shown_until: String,
+    #[serde(default)]
+    pub because: String,
+    /// The reasons of other people who need the host, as the preview has shown them.
+    #[serde(default)]
+    pub others: String,
+    /// The refused door that is started anyway.
+    #[serde(default)]
+    pub door: String,
+    /// The beginning and the key of the booking that is cancelled.
+    pub begins: Option<Timestamp>,
+    pub key: Option<String>,
+    /// The names of the instructions that the preview has shown to end, separated by spaces.
+    pub ends: Option<String>,
+}
+
+impl ActionForm {
+    fn seconds(&self) -> Option<u64> {
+        self.hours.parse().ok().map(|hours: u64| hours.saturating_mul(3600))
+    }
+
+    fn because(&self) -> Option<String> {
+        (!self.because.trim().is_empty()).then(|| self.because.clone())
+    }
+
+    fn lease(
+        &self,
+        ctx: &PageContext<'_>,
+        hosts: Vec<HostName>,
+        guest: Option<GuestRef>,
+    ) -> Command {
+        Command::Up {
+            hosts,
+            guest,
+            from: local_time(ctx, &self.from),
+            until: None,
+            for_seconds: self.seconds(),
+            because: self.because(),
+            alone: false,
+        }
+    }
+
+    fn booking(&self, ctx: &PageContext<'_>, wants: Wants, host: &HostName) -> Command {
+        let from = local_time(ctx, &self.from);
+        let until = local_time(ctx, &self.until);
+        let hosts = vec![host.clone()];
+        match wants {
+            Wants::On => Command::Up {
+                hosts,
+                guest: None,
+                from,
+                until,
+                for_seconds: None,
+                because: None,
+                alone: false,
+            },
+            Wants::Off => Command::BookOff {
+                hosts,
+                from: from.unwrap_or(ctx.status().at),
+                until,
+                for_seconds: None,
+            },
+        }
+    }
+
+    /// The refusal for times that are invalid, past or in the wrong order. Without this check, an
+    /// invalid time would count as an empty field.
+    pub fn time_refusal(&self, ctx: &PageContext<'_>, action: &Action) -> Option<CommandReply> {
+        let from = local_time(ctx, &self.from);
+        let until = local_time(ctx, &self.until);
+        let needs_both = matches!(action, Action::Book(..));
+        let is_invalid = |field: &str, time: Option<Timestamp>| {
+            time.is_none() && (needs_both || !field.is_empty())
+        };
+        let now = ctx.status().at;
+        let (sentence, remedy) = if is_invalid(&self.from, from) || is_invalid(&self.until, until) {
+            ("A date is missing or incomplete", "Enter all of it.")
+        } else if from.is_some_and(|from| from <= now - Duration::from_mins(1)) {
+            ("The beginning is in the past", "Choose a later one.")
+        } else if until.is_some_and(|until| until <= now) {
+            ("The end is in the past", "Choose a later one.")
+        } else if until.is_some() && until <= from {
+            ("The end is not after the beginning", "Choose a later end.")
+        } else {
+            return None;
+        };
+        Some(CommandReply::Refused { sentence: sentence.to_owned(), remedy: remedy.into() })
+    }
+
+    /// Whether the times in the fields are still those for which the preview was made.
+    pub fn times_were_shown(&self) -> bool {
+        self.from == self.shown_from && self.until == self.shown_until
+    }
+
+    pub fn door<'s>(&self, ctx: &'s PageContext<'_>) -> Option<&'s DoorView> {
+        ctx.status().doors.iter().find(|door| door.name == self.door)
+    }
+}
+
+/// The time in a field, in the zone of the page. A date stands for its midnight.
+fn local_time(ctx: &PageContext<'_>, field: &str) -> Option<Timestamp> {
+    ctx.local.zone.to_timestamp(field.parse().ok()?).ok()
+}

@@ -1,0 +1,93 @@
+//! The controls of a host on its card and its page: its buttons, and the commands given for it.
+
+use maud::{Markup, html};
+use spot_messages::BlockCode;
+use spot_planner::status::{CommandState, CommandView, HostView, plain};
+
+use super::bookings;
+use super::buttons::{HostAction, address};
+use super::page::PageContext;
+
+/// The main button of a host, or why it has none. Without a login it leads to the login first.
+pub(super) fn main_button(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    html! {
+        @if ctx.offers_actions() && let Some(action) = HostAction::primary(ctx.status(), host) {
+            @let (title, meaning) = action.label_and_description(host);
+            a.button.switch href=(address(action, host)) data-want=(action.url_name()) title=(meaning) {
+                (title) span.unseen { " " (plain(host.name.as_str())) }
+            }
+        } @else if host.tier.is_none() {
+            // An always-on host needs no such label: the reason on its card says so already.
+            span.fixed { "Not managed" }
+        }
+    }
+}
+
+/// The commands for a host that are under way, late, refused or cancelled.
+pub(super) fn commands(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    let of_host =
+        || ctx.status().commands.iter().flatten().filter(|command| command.host == host.name);
+    let matters = |command: &&CommandView| match command.state {
+        CommandState::Done => false,
+        // The command that replaced it says what happens now.
+        CommandState::Cancelled => !of_host().any(|other| other.since > command.since),
+        CommandState::UnderWay | CommandState::Refused | CommandState::Late => true,
+    };
+    let is_on_card = |code: &BlockCode| host.holds.iter().any(|hold| hold.code == *code);
+    let listed: Vec<&CommandView> = of_host().filter(matters).collect();
+    html! {
+        @if !listed.is_empty() {
+            ul.plain aria-label={ "Commands for " (plain(host.name.as_str())) } {
+                @for command in listed {
+                    li.move {
+                        // The card shows a block by itself, with its remedy.
+                        @let is_blocked = command.hold.iter().any(is_on_card);
+                        p {
+                            @if is_blocked { "The command is waiting." }
+                            @else { (ctx.sentence(&command.sentence)) }
+                            span.dim {
+                                " Requested"
+                                @if let Some(by) = &command.by { " by " (ctx.localise(by)) }
+                                " at " (ctx.when(command.since)) "."
+                            }
+                        }
+                        @let is_cancelled = command.state == CommandState::Cancelled;
+                        @if !is_blocked && !is_cancelled { (ctx.remedy(&command.remedy)) }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// The actions on a host beside its main button, with descriptions.
+pub(super) fn more_actions(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    let main = HostAction::primary(ctx.status(), host);
+    let mut offered: Vec<HostAction> = Vec::new();
+    if ctx.offers_actions() {
+        offered.extend(
+            HostAction::all().filter(|action| action.applies_to(host) && Some(*action) != main),
+        );
+    }
+    let offers_bookings = ctx.offers_actions() && host.switchable();
+    html! {
+        section.card id="actions" data-live aria-labelledby="actions-title" {
+            h2 id="actions-title" { "More actions" }
+            (bookings::buttons(ctx, host))
+            @if offered.is_empty() && !offers_bookings {
+                p.empty { "No other action is available." }
+            }
+            ul.actions {
+                @for action in offered {
+                    @let (title, meaning) = action.label_and_description(host);
+                    li {
+                        a.button href=(address(action, host)) {
+                            (title) span.unseen { " " (plain(host.name.as_str())) }
+                        }
+                        span.dim { (meaning) }
+                    }
+                }
+            }
+        }
+    }
+}
