@@ -18,10 +18,12 @@ use super::weekdays::Weekdays;
 
 #[derive(Clone, Debug, Default)]
 pub struct Answers {
-    /// Whether what has no answer is decided as proposed. Otherwise it stays as it is.
+    /// Whether the proposal decides the questions that have no answer. Otherwise the present policy
+    /// stays in force for them.
     pub takes_proposal: bool,
     pub choices: BTreeMap<Vmid, ChoiceKind>,
-    /// For the other guests that keep a host on: the first of these that is possible and harmless.
+    /// Each guest that keeps a host on and is not in `choices` gets the first of these that is
+    /// possible and harmless for it.
     pub choices_for_all: Vec<ChoiceKind>,
     pub mover: Mover,
     pub hours: BTreeMap<HostName, HostHours>,
@@ -33,7 +35,7 @@ pub struct Answers {
     pub doors: BTreeMap<Vmid, Option<DoorAnswer>>,
     /// Whether hosts are woken for their scrubs and certificates.
     pub upkeep: Option<bool>,
-    /// The spare votes that the owner has chosen, which the home has been given already.
+    /// The spare votes that the owner has chosen. The caller applies them with `Home::set_spare`.
     pub spare: Option<u32>,
     pub tariff: Tariff,
 }
@@ -176,16 +178,16 @@ impl FromStr for DoorAnswer {
 
     /// `8096`, `192.168.1.60:8096,27015/udp`
     fn from_str(text: &str) -> Result<DoorAnswer, String> {
-        let odd =
+        let invalid =
             || format!("`{text}` is not a door; write it like 192.168.1.60:8096 or 8096,27015/udp");
         let (address, ports) = match text.split_once(':') {
-            Some((address, ports)) => (Some(address.trim().parse().map_err(|_| odd())?), ports),
+            Some((address, ports)) => (Some(address.trim().parse().map_err(|_| invalid())?), ports),
             None => (None, text),
         };
         let ports = ports.split(',').map(|port| {
             let port = port.trim().trim_end_matches("/tcp");
             let number = port.strip_suffix("/udp").unwrap_or(port).parse::<std::num::NonZeroU16>();
-            number.map(|_| port.to_owned()).map_err(|_| odd())
+            number.map(|_| port.to_owned()).map_err(|_| invalid())
         });
         Ok(DoorAnswer { address, ports: ports.collect::<Result<_, _>>()? })
     }
@@ -200,8 +202,8 @@ mod tests {
         for text in ["23:00-06:00", "23-6", "from 23:00 to 6:00", "11 pm – 6 am"] {
             assert_eq!(text.parse::<HostHours>().unwrap().to_string(), "23:00-06:00", "{text}");
         }
-        for odd in ["", "night", "7:00", "7-7", "25-3", "1-2-3", "Mon-Fry 1-7"] {
-            assert!(odd.parse::<HostHours>().is_err(), "{odd}");
+        for invalid in ["", "night", "7:00", "7-7", "25-3", "1-2-3", "Mon-Fry 1-7"] {
+            assert!(invalid.parse::<HostHours>().is_err(), "{invalid}");
         }
     }
 }

@@ -54,16 +54,18 @@ pub struct StuckGuest {
     pub possible: Vec<ChoiceKind>,
     /// What the present policy does with it.
     pub present: ChoiceKind,
-    /// Whether that is nobody's decision, so that the proposal may change it.
+    /// Whether `present` is only a default that nobody has decided, so that the proposal may change
+    /// it.
     pub is_open: bool,
     pub chosen: ChoiceKind,
-    /// The owner agrees to what happens to it without a rule. A rule must say so, or the service
-    /// would warn that it keeps its host on, and the next proposal would change it.
+    /// Whether the default has been accepted as the choice. It is then written as a rule. Otherwise
+    /// the service would warn that the guest keeps its host on, and the next proposal would change
+    /// it.
     pub is_confirmed: bool,
-    /// It is left as it is only because its host stays on anyway.
+    /// Whether the guest could leave or stop, but stays because its host stays on anyway.
     pub is_left_alone: bool,
-    /// It needs a guest on the same host for which `stop` is chosen. If it moved away, it would
-    /// keep that guest running, and so the host would stay on.
+    /// Whether this guest needs another one on its host for which `stop` is chosen. If this guest
+    /// moved away, it would keep the other one running, and so the host would stay on.
     pub needs_guest_that_stops: bool,
 }
 
@@ -75,8 +77,8 @@ impl StuckGuest {
     }
 
     pub fn is_moved_by_spot(&self, mover: Mover) -> bool {
-        let has_its_rule = self.present == ChoiceKind::MoveOnce;
-        self.chosen == ChoiceKind::MoveOnce && (has_its_rule || mover == Mover::Spot)
+        let has_rule_to_move = self.present == ChoiceKind::MoveOnce;
+        self.chosen == ChoiceKind::MoveOnce && (has_rule_to_move || mover == Mover::Spot)
     }
 }
 
@@ -85,30 +87,17 @@ impl StuckGuest {
 pub(super) fn stuck(home: &Home, hosts: &[HostName], servers: &BTreeSet<Vmid>) -> Vec<StuckGuest> {
     let guests =
         home.uses.keys().filter(|vmid| hosts.contains(&home.findings.seen.guests[vmid].host));
-    guests.map(|vmid| as_it_is(home, *vmid, Care::of(home, *vmid, servers))).collect()
+    guests.map(|vmid| under_present_policy(home, *vmid, Care::of(home, *vmid, servers))).collect()
 }
 
-fn as_it_is(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
-    let rule = home.rule(vmid);
+fn under_present_policy(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
     let present = present_choice(home, vmid);
     let obstacle = home.obstacles.get(&vmid).or(home.immobile.get(&vmid));
     let why = obstacle.map(|forecast| match home.findings.seen.guest_facts(vmid) {
         Some(_) => forecast.why.to_string(),
         None => "may be unable to move: PVE shows its disks only while its host is on".to_owned(),
     });
-    let is_open = match present {
-        _ if home.leaves_alone(&home.findings.seen.guests[&vmid].host) => false,
-        ChoiceKind::Keep => !rule.is_some_and(holds_in_place),
-        ChoiceKind::Stop if home.is_usually_stopped(vmid) => false,
-        // Before the first advice, a rule for all guests is the guess of `spot init`.
-        ChoiceKind::Stop => {
-            care.is_some() && !home.was_advised && rule.is_some_and(|rule| rule.matches.any)
-        }
-        // No room is planned for a stopped guest, so it might keep its host on once it runs.
-        ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart | ChoiceKind::MoveOnce => {
-            rule.is_none() && home.is_usually_stopped(vmid)
-        }
-    };
+    let is_open = is_undecided(home, vmid, present, care);
     StuckGuest {
         vmid,
         host: home.findings.seen.guests[&vmid].host.clone(),
@@ -124,7 +113,26 @@ fn as_it_is(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
     }
 }
 
-fn holds_in_place(rule: &GuestRule) -> bool {
+/// Whether what the present policy does with a guest is only a default, and not the owner's
+/// decision.
+fn is_undecided(home: &Home, vmid: Vmid, present: ChoiceKind, care: Option<Care>) -> bool {
+    let rule = home.rule(vmid);
+    match present {
+        _ if home.leaves_alone(&home.findings.seen.guests[&vmid].host) => false,
+        ChoiceKind::Keep => !rule.is_some_and(forbids_moving),
+        ChoiceKind::Stop if home.is_usually_stopped(vmid) => false,
+        // Before the first advice, a rule for all guests is the guess of `spot init`.
+        ChoiceKind::Stop => {
+            care.is_some() && !home.was_advised && rule.is_some_and(|rule| rule.matches.any)
+        }
+        // No room is planned for a stopped guest, so it might keep its host on once it runs.
+        ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart | ChoiceKind::MoveOnce => {
+            rule.is_none() && home.is_usually_stopped(vmid)
+        }
+    }
+}
+
+fn forbids_moving(rule: &GuestRule) -> bool {
     rule.otherwise == Otherwise::KeepAwake || rule.pinned || rule.local_disks == LocalDisks::Stay
 }
 
@@ -138,9 +146,10 @@ fn present_choice(home: &Home, vmid: Vmid) -> ChoiceKind {
     }
 }
 
-/// Whether a choice applies to a guest only if that is named: it would override what its rule says,
-/// or stop it for good or while it is needed.
-pub(super) fn is_delicate(
+/// Whether a choice is too risky to be made for all guests at once, so that the owner must name
+/// this guest. That is so if it would override the guest's rule, or stop it for good or while it is
+/// needed.
+pub(super) fn must_be_named(
     home: &Home,
     guest: &StuckGuest,
     kind: ChoiceKind,
@@ -154,15 +163,15 @@ pub(super) fn is_delicate(
             !runs_again || matches!(guest.care, Some(Care::Essential(_) | Care::AlwaysBusy))
         }
         ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart | ChoiceKind::MoveOnce => {
-            rule.is_some_and(holds_in_place)
+            rule.is_some_and(forbids_moving)
         }
     }
 }
 
-/// Whether a choice makes sense for a guest, before the planner is asked.
+/// Whether the guest's `chosen` makes sense for it. This is checked before the planner is asked.
 pub(super) fn applies(home: &Home, guest: &StuckGuest) -> bool {
     let seen = &home.findings.seen;
-    let look = &seen.guests[&guest.vmid];
+    let observed = &seen.guests[&guest.vmid];
     let facts = seen.guest_facts(guest.vmid);
     let on_target = |name: &str| {
         seen.storages
@@ -183,8 +192,8 @@ pub(super) fn applies(home: &Home, guest: &StuckGuest) -> bool {
         ChoiceKind::Keep => true,
         ChoiceKind::Stop => home.setting.here != Here::Guest(guest.vmid),
         _ if home.is_usually_stopped(guest.vmid) => false,
-        ChoiceKind::Move => look.kind == GuestKind::Vm && has_space,
-        ChoiceKind::Restart => look.kind == GuestKind::Ct && has_space,
+        ChoiceKind::Move => observed.kind == GuestKind::Vm && has_space,
+        ChoiceKind::Restart => observed.kind == GuestKind::Ct && has_space,
         ChoiceKind::Replicate => !volumes.is_empty() && volumes.keys().all(is_zfs) && has_space,
         ChoiceKind::MoveOnce => has_space && has_memory,
     }
@@ -209,7 +218,7 @@ pub(super) fn target(home: &Home) -> Option<&HostName> {
     home.always_on().first().copied()
 }
 
-/// Gives the guests that are to be replicated their replica.
+/// Changes `seen` as if the guests for which `replicate` is chosen had their replica already.
 pub(super) fn replicate(home: &Home, all: &[StuckGuest], seen: &mut Observation) {
     for guest in all.iter().filter(|guest| guest.chosen == ChoiceKind::Replicate) {
         let Some(mut facts) = seen.guest_facts(guest.vmid).cloned() else { continue };
@@ -219,12 +228,12 @@ pub(super) fn replicate(home: &Home, all: &[StuckGuest], seen: &mut Observation)
     }
 }
 
-/// The cluster after the owner has run the commands of these choices.
+/// Changes `seen` as if the owner had run the commands of these choices.
 pub(super) fn carry_out(home: &Home, all: &[StuckGuest], seen: &mut Observation) {
     replicate(home, all, seen);
     for vmid in moved(all) {
-        if let (Some(look), Some(host)) = (seen.guests.get_mut(&vmid), target(home)) {
-            look.host = host.clone();
+        if let (Some(observed), Some(host)) = (seen.guests.get_mut(&vmid), target(home)) {
+            observed.host = host.clone();
         }
     }
 }

@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use spot_model::{HostName, Vmid};
+use spot_planner::plan::Forecast;
 
 use super::answers::{Answers, ChoiceKind, Mover};
 use super::choices::{self, Care, StuckGuest};
@@ -20,7 +21,8 @@ use super::{doors, rules};
 /// The proposal fills the memory and the storages of the always-on host up to this share.
 const FILLS_AT_MOST: f64 = 0.9;
 
-/// Sets the `possible` choices of every guest.
+/// Sets the `possible` choices of every guest. Each kind of choice is tried for all guests at once:
+/// its rules are put in front of the present ones, and the planner forecasts the result.
 pub(super) fn find_possible(home: &Home, all: &mut [StuckGuest]) {
     let awake = home.awake();
     for (_, kind) in ChoiceKind::WORDS {
@@ -30,7 +32,8 @@ pub(super) fn find_possible(home: &Home, all: &mut [StuckGuest]) {
         let trial_rules = tried.iter().map(|guest| {
             let mut keys = home.rule_keys(guest.vmid);
             rules::apply_choice(home, guest, Mover::Spot, &mut keys);
-            // Such a rule could contradict itself, and no choice but the present one suits it.
+            // `preemptible` could contradict the choice and make the whole trial policy invalid.
+            // Such a guest keeps its present choice anyway.
             keys.shift_remove("preemptible");
             rules::matching(&[guest.vmid], keys)
         });
@@ -41,14 +44,23 @@ pub(super) fn find_possible(home: &Home, all: &mut [StuckGuest]) {
         for guest in all.iter_mut() {
             let is_batch_work = home.rule(guest.vmid).is_some_and(|rule| rule.preemptible);
             let was_tried = !is_batch_work && tried.iter().any(|other| other.vmid == guest.vmid);
-            let works = after.as_ref().is_some_and(|after| match (kind, after.get(&guest.vmid)) {
-                (ChoiceKind::Keep, _) => true,
-                (ChoiceKind::Stop, forecast) => forecast.is_some_and(|forecast| forecast.stops),
-                (_, forecast) => forecast.is_none(),
-            });
+            let works =
+                after.as_ref().is_some_and(|after| takes_effect(kind, after.get(&guest.vmid)));
             if kind == guest.present || (was_tried && works) {
                 guest.possible.push(kind);
             }
+        }
+    }
+}
+
+/// Whether the planner would do with a guest what a choice says. Only a guest that cannot migrate
+/// has a `forecast`.
+fn takes_effect(choice: ChoiceKind, forecast: Option<&Forecast>) -> bool {
+    match choice {
+        ChoiceKind::Keep => true,
+        ChoiceKind::Stop => forecast.is_some_and(|forecast| forecast.stops),
+        ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart | ChoiceKind::MoveOnce => {
+            forecast.is_none()
         }
     }
 }
@@ -85,7 +97,7 @@ impl Deciding<'_> {
         }
         let mut room = RoomOnTarget::of(self.home);
         for vmid in choices::moved(running) {
-            room.take(self.home, vmid);
+            room.reserve(self.home, vmid);
         }
         // A host that is on for its vote comes last, because it sleeps only in place of another.
         let voters = votes::usual_voters(self.home);
@@ -95,13 +107,14 @@ impl Deciding<'_> {
         for host in hosts {
             let mut guests = Vec::from_iter(running.iter_mut().filter(|guest| guest.host == *host));
             let may_move_for_good = freed < self.votes.off_together;
-            freed +=
-                usize::from(self.free_host(&mut guests, &answered, &mut room, may_move_for_good));
+            if self.free_host(&mut guests, &answered, &mut room, may_move_for_good) {
+                freed += 1;
+            }
         }
         Ok(())
     }
 
-    /// Returns the guests that have an answer.
+    /// Checks the owner's choices and applies them. Returns the guests that have one.
     fn apply_answers(&self, all: Vec<&mut StuckGuest>) -> Result<BTreeSet<Vmid>, String> {
         let mut answered = BTreeSet::new();
         for (vmid, choice) in &self.answers.choices {
@@ -138,7 +151,7 @@ impl Deciding<'_> {
         let runs_again = has_hours || self.home.is_usually_stopped(guest.vmid);
         self.answers.choices_for_all.iter().copied().find(|kind| {
             guest.possible.contains(kind)
-                && !choices::is_delicate(self.home, guest, *kind, runs_again)
+                && !choices::must_be_named(self.home, guest, *kind, runs_again)
         })
     }
 
@@ -162,8 +175,9 @@ impl Deciding<'_> {
         {
             open.insert(guest.vmid);
             guest.chosen = self.proposed(guest, may_move_for_good);
-            if guest.chosen == ChoiceKind::MoveOnce && !room_after.take(self.home, guest.vmid) {
-                guest.chosen = self.proposed(guest, false);
+            if guest.chosen == ChoiceKind::MoveOnce && !room_after.reserve(self.home, guest.vmid) {
+                let may_move_for_good = false;
+                guest.chosen = self.proposed(guest, may_move_for_good);
             }
         }
         if guests.iter().all(|guest| guest.chosen != ChoiceKind::Keep) {
@@ -185,7 +199,7 @@ impl Deciding<'_> {
         let has_hours = needs.is_some_and(HostNeeds::has_hours);
         let is_irregular = needs.is_some_and(|needs| needs.irregular.contains(&guest.vmid));
         let wakes_on_use = is_irregular && doors::wakes_on_use(self.home, self.answers, guest.vmid);
-        let in_order: &[ChoiceKind] = match guest.care {
+        let by_preference: &[ChoiceKind] = match guest.care {
             // Its cables, or its disks, are on this host.
             Some(Care::Essential(
                 EssentialRole::Router | EssentialRole::Nas | EssentialRole::BackupServer,
@@ -201,7 +215,8 @@ impl Deciding<'_> {
             None if has_hours => &[MoveOnce, Stop],
             None => &[MoveOnce],
         };
-        let mut allowed = in_order.iter().filter(|kind| may_move_for_good || **kind != MoveOnce);
+        let mut allowed =
+            by_preference.iter().filter(|kind| may_move_for_good || **kind != MoveOnce);
         allowed.find(|kind| guest.frees_host_by(**kind)).copied().unwrap_or(Keep)
     }
 }
@@ -232,8 +247,8 @@ impl RoomOnTarget {
         }
     }
 
-    /// Takes the room of a guest, if it fits.
-    fn take(&mut self, home: &Home, vmid: Vmid) -> bool {
+    /// Reserves the memory and the disk space of a guest, and returns whether it fits.
+    fn reserve(&mut self, home: &Home, vmid: Vmid) -> bool {
         let facts = home.findings.seen.guest_facts(vmid);
         let volumes =
             facts.map(|facts| facts.copied_volumes(choices::target(home))).unwrap_or_default();

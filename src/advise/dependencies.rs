@@ -23,15 +23,14 @@ pub struct DeclaredNeeds {
     pub(super) changed_needs: BTreeMap<Vmid, BTreeSet<Vmid>>,
 }
 
-/// The storages that a guest may serve: neither a host nor a machine of the policy does.
+/// The remote storages that a guest may serve, because no host of the policy serves them.
 pub fn storages(home: &Home) -> Vec<&RemoteStorage> {
     let served = Vec::from_iter(home.policy.hosts().values().flat_map(|host| &host.serves));
-    let all = home.findings.remote_storages.iter().filter(|storage| {
-        !served
-            .iter()
-            .any(|served| matches!(served, Serves::Storage { name, .. } if *name == storage.name))
-    });
-    all.collect()
+    let is_served_by_host = |storage: &RemoteStorage| {
+        let mut served = served.iter();
+        served.any(|served| matches!(served, Serves::Storage { name, .. } if *name == storage.name))
+    };
+    home.findings.remote_storages.iter().filter(|storage| !is_served_by_host(storage)).collect()
 }
 
 /// The guest whose configuration has the address of a storage's server.
@@ -46,7 +45,7 @@ pub fn certain_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
     })
 }
 
-/// That guest, or else the only one that looks like a server of this kind of storage.
+/// The [`certain_server`], or else the only guest that looks like a server of this kind of storage.
 fn likely_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
     let role = if storage.kind == "pbs" { EssentialRole::BackupServer } else { EssentialRole::Nas };
     let seen = &home.findings.seen;
@@ -70,7 +69,8 @@ impl DeclaredNeeds {
             let needed = rule.needs.iter().flat_map(|need| home.guests_called(&need.to_string()));
             found.needs.insert(vmid, needed.filter(|other| *other != vmid).collect());
         }
-        // After the first advice, a storage without a server in the policy has none.
+        // Only the first advice guesses. Later, a server that is missing in the policy was
+        // declined.
         let may_guess = answers.takes_proposal && !home.was_advised;
         for storage in storages(home) {
             let server = match (answers.servers.get(&storage.name), found.server_of(&storage.name))
@@ -89,8 +89,9 @@ impl DeclaredNeeds {
         found
     }
 
-    /// A NAS that is newly to stop starts before the guests that stop beside it, and stops after
-    /// them, unless the owner has said which of them use it.
+    /// Assumes that a NAS for which `stop` is newly chosen is needed by the ordinary guests that
+    /// stop on the same host, unless its users are known. It then starts before them and stops
+    /// after them.
     pub(super) fn add_likely_users(
         &mut self,
         home: &Home,
@@ -103,7 +104,8 @@ impl DeclaredNeeds {
         {
             let is_known =
                 answers.users.contains_key(&nas.vmid) || !self.named_users(nas.vmid).is_empty();
-            if !is_known && (nas.present != ChoiceKind::Stop || nas.is_open) {
+            let is_newly_stopped = nas.present != ChoiceKind::Stop || nas.is_open;
+            if is_newly_stopped && !is_known {
                 let beside = stopped().filter(|guest| {
                     guest.host == nas.host && guest.care.and_then(Care::role).is_none()
                 });

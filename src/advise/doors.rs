@@ -61,10 +61,10 @@ fn known_address(home: &Home, vmid: Vmid) -> Option<Ipv4Addr> {
 
 /// The door of a guest, if its address and its ports are known and the owner has not declined it.
 pub fn possible(home: &Home, answers: &Answers, vmid: Vmid) -> Option<ProposedDoor> {
-    let look = &home.findings.seen.guests[&vmid];
+    let observed = &home.findings.seen.guests[&vmid];
     let DoorAnswer { address, ports } = match answers.doors.get(&vmid) {
         Some(answer) => answer.clone()?,
-        None => DoorAnswer { address: None, ports: vec![usual_port(look)?.into()] },
+        None => DoorAnswer { address: None, ports: vec![usual_port(observed)?.into()] },
     };
     let address = address.or_else(|| known_address(home, vmid))?;
     let is_usable = |name: &String| {
@@ -72,7 +72,7 @@ pub fn possible(home: &Home, answers: &Answers, vmid: Vmid) -> Option<ProposedDo
             && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
         is_word && !home.setting.doors.contains_key(name) && home.guests_called(name).len() == 1
     };
-    let name = look.name.clone().filter(is_usable).unwrap_or_else(|| format!("guest-{vmid}"));
+    let name = observed.name.clone().filter(is_usable).unwrap_or_else(|| format!("guest-{vmid}"));
     Some(ProposedDoor { name, guest: vmid, address, ports })
 }
 

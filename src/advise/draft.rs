@@ -25,12 +25,12 @@ const WIDTH: usize = 100;
 #[derive(Clone, Debug, Default)]
 pub(super) struct DraftEntry {
     pub keys: Mapping,
-    /// The advice's own sentence above it.
+    /// The comment that the advice writes above the entry.
     pub comment: String,
     /// The keys whose values the advice has only assumed, as a comment beside each says.
     pub assumed_keys: BTreeSet<String>,
     /// The owner's comments on the entry, and on each of its keys.
-    own_comments: Comments,
+    entry_comments: Comments,
     key_comments: BTreeMap<String, Comments>,
 }
 
@@ -58,7 +58,7 @@ impl DraftEntry {
         comments: &mut BTreeMap<CommentedPart, Comments>,
     ) -> DraftEntry {
         let keys = value.as_mapping().cloned().unwrap_or_default();
-        let mut own_comments =
+        let mut entry_comments =
             comments.remove(&CommentedPart::Entry(section.into(), number)).unwrap_or_default();
         let key_comments = keys.keys().map(name).filter_map(|key| {
             let found =
@@ -71,8 +71,8 @@ impl DraftEntry {
         });
         let assumed_keys = assumed_keys.collect();
         key_comments.retain(|_, comments| comments.lines().next().is_some());
-        let comment = own_comments.take_generated().unwrap_or_default();
-        DraftEntry { keys, comment, assumed_keys, own_comments, key_comments }
+        let comment = entry_comments.take_generated().unwrap_or_default();
+        DraftEntry { keys, comment, assumed_keys, entry_comments, key_comments }
     }
 
     pub fn name(&self) -> String {
@@ -81,12 +81,12 @@ impl DraftEntry {
 
     /// Takes the owner's comments over from an entry that this one replaces.
     pub fn inherit_comments(&mut self, replaced: &DraftEntry) {
-        self.own_comments = replaced.own_comments.clone();
+        self.entry_comments = replaced.entry_comments.clone();
         self.key_comments = replaced.key_comments.clone();
     }
 
     fn comment_lines(&self) -> impl Iterator<Item = &String> {
-        self.own_comments.lines().chain(self.key_comments.values().flat_map(Comments::lines))
+        self.entry_comments.lines().chain(self.key_comments.values().flat_map(Comments::lines))
     }
 }
 
@@ -135,22 +135,23 @@ impl Draft {
             }
             draft.guests.extend(guests);
             for mut policy in policies {
-                if top
-                    .get("timezone")
-                    .is_some_and(|zone| Some(zone) != draft.settings.get("timezone"))
-                {
-                    policy.keys.entry("timezone".into()).or_insert(top["timezone"].clone());
-                }
-                if files.len() > 1 && policy.keys.contains_key("run") && !top["except"].is_null() {
-                    let excepted = policy.keys.get("except").map(items).unwrap_or_default();
-                    policy
-                        .keys
-                        .insert("except".into(), [excepted, items(&top["except"])].concat().into());
+                draft.inherit_time_zone(&mut policy, &top);
+                if files.len() > 1 {
+                    inherit_holidays(&mut policy, &top);
                 }
                 draft.policies.push(policy);
             }
         }
         draft
+    }
+
+    /// Gives a policy the time zone of its file, `top`, if the merged file has another one.
+    fn inherit_time_zone(&self, policy: &mut DraftEntry, top: &Value) {
+        if let Some(zone) = top.get("timezone")
+            && Some(zone) != self.settings.get("timezone")
+        {
+            policy.keys.entry("timezone".into()).or_insert(zone.clone());
+        }
     }
 
     /// Takes over the settings of a file. The first file that has one counts, but `accept` adds up.
@@ -222,16 +223,23 @@ impl Draft {
             write_entry(&mut out, &format!("{}:", flow(&host.as_str().into())), entry);
         }
         for (section, entries) in [("guests", &self.guests), ("policies", &self.policies)] {
-            out.extend((!entries.is_empty()).then_some('\n'));
-            self.write_section(&mut out, section, (!entries.is_empty()).then(String::new));
-            entries.iter().for_each(|entry| write_entry(&mut out, "-", entry));
+            if entries.is_empty() {
+                self.write_section(&mut out, section, None);
+                continue;
+            }
+            out.push('\n');
+            self.write_section(&mut out, section, Some(String::new()));
+            for entry in entries {
+                write_entry(&mut out, "-", entry);
+            }
         }
         let last = self.comments.get(&CommentedPart::EndOfFile).into_iter();
         out.extend(last.flat_map(Comments::lines).map(|line| format!("{line}\n")));
         out
     }
 
-    /// The first line of a section. Of one without a value, only the comments remain.
+    /// Writes the first line of a section, with `value` after the colon. For `None` the section is
+    /// left out, and only its comments are written.
     fn write_section(&self, out: &mut String, section: &str, value: Option<String>) {
         let comments = self.comments.get(&CommentedPart::Section(section.into()));
         let comments = comments.cloned().unwrap_or_default();
@@ -249,40 +257,49 @@ impl Draft {
     }
 }
 
+/// Adds the `except` dates of its file, `top`, to a policy that has windows.
+fn inherit_holidays(policy: &mut DraftEntry, top: &Value) {
+    if policy.keys.contains_key("run") && !top["except"].is_null() {
+        let excepted = policy.keys.get("except").map(items).unwrap_or_default();
+        policy.keys.insert("except".into(), [excepted, items(&top["except"])].concat().into());
+    }
+}
+
 fn write_line(out: &mut String, indent: &str, line: &str, comments: &Comments) {
     out.extend(comments.above.iter().map(|comment| format!("{indent}{comment}\n")));
     let beside = comments.beside.as_ref().map(|comment| format!("    {comment}"));
     let _ = writeln!(out, "{indent}{line}{}", beside.unwrap_or_default());
 }
 
+/// `lead` is `-` for an item of a list, and `NAME:` for a host.
 fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
-    let mut comments = entry.own_comments.clone();
+    let mut comments = entry.entry_comments.clone();
     comments.above.extend(wrapped_comment(&entry.comment));
     let whole = format!("{lead} {}", flow(&entry.keys.clone().into()));
     if whole.len() + 2 <= WIDTH && entry.key_comments.is_empty() && entry.assumed_keys.is_empty() {
         return write_line(out, "  ", &whole, &comments);
     }
     // The first key of a list's item stands on the line of its dash.
-    let mut dash = (lead == "-").then(|| comments.clone());
-    if dash.is_none() {
+    let mut dash_comments = (lead == "-").then(|| comments.clone());
+    if dash_comments.is_none() {
         write_line(out, "  ", lead, &comments);
     }
     for (key, value) in &entry.keys {
-        let mut own = entry.key_comments.get(&name(key)).cloned().unwrap_or_default();
+        let mut key_comments = entry.key_comments.get(&name(key)).cloned().unwrap_or_default();
         if entry.assumed_keys.contains(&name(key)) {
-            own.beside.get_or_insert_with(assumed_comment);
+            key_comments.beside.get_or_insert_with(assumed_comment);
         }
         let rows = value.as_sequence().filter(|all| all.len() > 1 && all[0].is_mapping());
         let line = match rows {
             Some(_) => format!("{}:", flow(key)),
             None => format!("{}: {}", flow(key), flow(value)),
         };
-        match dash.take() {
+        match dash_comments.take() {
             Some(mut comments) => {
-                comments.append(own);
+                comments.append(key_comments);
                 write_line(out, "  ", &format!("- {line}"), &comments);
             }
-            None => write_line(out, "    ", &line, &own),
+            None => write_line(out, "    ", &line, &key_comments),
         }
         out.extend(rows.into_iter().flatten().map(|row| format!("      - {}\n", flow(row))));
     }
@@ -312,8 +329,8 @@ mod tests {
             let revision = spot_io::policy_source::read_folder(&folder);
             let draft = Draft::of(&revision.files);
             assert_eq!(draft.policy(), Ok(revision.read().policy.unwrap()), "{}", folder.display());
-            let (text, lines) =
-                (draft.text(), revision.files.iter().flat_map(|it| it.text.lines()));
+            let text = draft.text();
+            let lines = revision.files.iter().flat_map(|file| file.text.lines());
             for (_, comment) in lines.filter_map(|line| line.split_once("# ")) {
                 assert!(text.contains(comment.trim()), "{}: {comment}", folder.display());
             }

@@ -25,7 +25,7 @@ use super::jobs;
 use super::reading::Findings;
 use super::usage::{GuestUse, RunPattern};
 
-/// A week, but for the step that PVE has not finished yet.
+/// A week, less six hours for the newest step of the history, which PVE has not finished yet.
 pub(super) const ENOUGH_HISTORY: Duration = Duration::from_hours(7 * 24 - 6);
 /// The tags by which a guest is decided in PVE's own web UI.
 pub const STOP_TAG: &str = "spot-stop";
@@ -51,13 +51,13 @@ pub struct Home {
     pub(super) uses: BTreeMap<Vmid, GuestUse>,
     /// The guests that cannot migrate under that policy while they run.
     pub(super) immobile: BTreeMap<Vmid, Forecast>,
-    /// Those that could not migrate without a rule.
+    /// The guests that could not migrate if the policy had no rules for guests.
     pub(super) obstacles: BTreeMap<Vmid, Forecast>,
     /// Whether the present policy comes from an earlier advice.
     pub was_advised: bool,
     /// The hosts whose hours and `proven` stay as the present policy has them.
     pub(super) settled_hosts: BTreeSet<HostName>,
-    /// Whether nothing is proposed for their guests and backups either.
+    /// Whether nothing is proposed for the guests and backups of `settled_hosts` either.
     only_new_hosts: bool,
     /// The number of files that the present policy has.
     pub(super) policy_files: usize,
@@ -104,11 +104,11 @@ impl Home {
             policy_files: files.len(),
             is_draft_faithful,
         };
-        home.forecast();
+        home.update_forecasts();
         Ok(home)
     }
 
-    fn forecast(&mut self) {
+    fn update_forecasts(&mut self) {
         let seen = self.awake();
         let without_rules = Policy { guests: Vec::new(), ..self.policy.clone() };
         self.immobile = forecasts(&self.policy, &seen);
@@ -151,11 +151,11 @@ impl Home {
             }
         }
         self.policy = self.draft.policy()?;
-        self.forecast();
+        self.update_forecasts();
         Ok(())
     }
 
-    /// Whether the policy says how many votes to spare, be it none.
+    /// Whether the policy sets `quorum.spare`, even if to zero.
     pub fn names_spare(&self) -> bool {
         self.draft.settings.get("quorum").is_some_and(|quorum| quorum.get("spare").is_some())
     }
@@ -202,13 +202,14 @@ impl Home {
 
     /// A proposal may be saved only if all that it carries over keeps its meaning.
     pub fn may_save(&self) -> Result<(), String> {
+        if self.is_draft_faithful {
+            return Ok(());
+        }
         let why = "the proposal cannot be saved: merging your policy files would change their \
-                   meaning"
-            .to_owned();
+                   meaning";
         let remedy = "give all its files the same `timezone` and `except`, or copy what you want \
-                      from the details"
-            .to_owned();
-        if self.is_draft_faithful { Ok(()) } else { Err(format!("{why}; {remedy}")) }
+                      from the details";
+        Err(format!("{why}; {remedy}"))
     }
 
     pub fn now(&self) -> Timestamp {
@@ -237,8 +238,9 @@ impl Home {
     }
 
     fn hosts_where(&self, fits: impl Fn(Tier) -> bool) -> Vec<&HostName> {
-        let listed =
-            |host: &HostName| self.findings.seen.hosts.get(host).is_some_and(|look| look.listed);
+        let listed = |host: &HostName| {
+            self.findings.seen.hosts.get(host).is_some_and(|observed| observed.listed)
+        };
         let hosts = self.policy.hosts().iter();
         hosts
             .filter(|(host, settings)| fits(settings.tier) && listed(host))
@@ -278,8 +280,8 @@ impl Home {
     }
 
     pub(super) fn memory_of(&self, vmid: Vmid) -> u64 {
-        let look = &self.findings.seen.guests[&vmid];
-        look.used_bytes.filter(|bytes| *bytes > 0).or(look.memory_bytes).unwrap_or_default()
+        let observed = &self.findings.seen.guests[&vmid];
+        observed.used_bytes.filter(|bytes| *bytes > 0).or(observed.memory_bytes).unwrap_or_default()
     }
 
     /// The size of a guest's local disks.
@@ -325,19 +327,19 @@ impl Home {
         let preferred = rule.and_then(|rule| rule.prefer.first());
         let meant =
             preferred.or(record.and_then(|record| record.home.as_ref()).map(|home| &home.host));
-        // It is still to be moved once, which the owner may take back.
-        let leaves = self.is_bound_for_always_on(vmid);
-        let stays =
-            leaves || rule.is_some_and(|rule| rule.pinned) || self.immobile.contains_key(&vmid);
-        if !stays && meant.is_some() {
+        // A move for good that is still to come does not count, because the owner may take it back.
+        let counts_where_it_is = self.is_bound_for_always_on(vmid)
+            || rule.is_some_and(|rule| rule.pinned)
+            || self.immobile.contains_key(&vmid);
+        if !counts_where_it_is && meant.is_some() {
             return meant;
         }
-        self.findings.seen.guests.get(&vmid).map(|look| &look.host)
+        self.findings.seen.guests.get(&vmid).map(|observed| &observed.host)
     }
 
     /// `desktop (101)`
     pub fn label(&self, vmid: Vmid) -> String {
-        match self.findings.seen.guests.get(&vmid).and_then(|look| look.name.as_ref()) {
+        match self.findings.seen.guests.get(&vmid).and_then(|observed| observed.name.as_ref()) {
             Some(name) => format!("{name} ({vmid})"),
             None => format!("guest {vmid}"),
         }
@@ -347,16 +349,16 @@ impl Home {
     /// A guest whose configuration could not be read counts as tied to its host.
     pub(super) fn awake(&self) -> Observation {
         let mut seen = self.findings.seen.clone();
-        seen.hosts
-            .values_mut()
-            .filter(|look| look.listed)
-            .for_each(|look| look.member = Some(true));
+        for host in seen.hosts.values_mut().filter(|host| host.listed) {
+            host.member = Some(true);
+        }
         for (vmid, usage) in &self.uses {
-            let Some(look) = seen.guests.get_mut(vmid) else { continue };
+            let Some(observed) = seen.guests.get_mut(vmid) else { continue };
             let runs = usage.runs == RunPattern::WithItsHost;
-            look.status = if runs { RunState::Running } else { RunState::Stopped };
-            look.lock = None;
-            look.memory_bytes = look.memory_bytes.filter(|bytes| *bytes > 0).or(usage.memory_bytes);
+            observed.status = if runs { RunState::Running } else { RunState::Stopped };
+            observed.lock = None;
+            observed.memory_bytes =
+                observed.memory_bytes.filter(|bytes| *bytes > 0).or(usage.memory_bytes);
             if seen.guest_facts(*vmid).is_none() {
                 let unknown = LocalVolume {
                     name: String::new(),
@@ -379,15 +381,16 @@ impl Home {
 /// The use of every guest that is no template.
 fn guest_uses(findings: &Findings, policy: &Policy, zone: &TimeZone) -> BTreeMap<Vmid, GuestUse> {
     let mut uses = BTreeMap::new();
-    for (vmid, look) in findings.seen.guests.iter().filter(|(_, look)| !look.template) {
+    for (vmid, observed) in findings.seen.guests.iter().filter(|(_, observed)| !observed.template) {
         let history = findings.histories.get(vmid).map_or(&[][..], Vec::as_slice);
         // "Start at boot" starts a stopped guest with the first wake of its host.
         let starts_at_boot = findings.seen.guest_facts(*vmid).is_some_and(|facts| facts.onboot)
-            && policy.host(&look.host).is_some_and(|host| host.tier != Tier::Low);
-        let runs = starts_at_boot || (findings.seen.is_member(&look.host) && look.status.may_run());
+            && policy.host(&observed.host).is_some_and(|host| host.tier != Tier::Low);
+        let runs_now = findings.seen.is_member(&observed.host) && observed.status.may_run();
+        let runs = starts_at_boot || runs_now;
         let known = history.first().zip(history.last()).map(|(first, last)| first.from..last.until);
         let jobs = known.map(|known| jobs::times_of_load(findings, *vmid, &known, zone));
-        let rule = policy.guest_rule(&GuestTraits::of(*vmid, look, || None));
+        let rule = policy.guest_rule(&GuestTraits::of(*vmid, observed, || None));
         let thresholds = rule.and_then(stated_thresholds);
         uses.insert(*vmid, GuestUse::of(history, runs, thresholds, &jobs.unwrap_or_default()));
     }
@@ -426,19 +429,21 @@ pub(super) fn set_facts(seen: &mut Observation, guest: Vmid, facts: GuestFacts) 
 /// The hosts as `spot init` would propose them.
 fn first_hosts(findings: &Findings, here: &Here) -> Vec<(String, DraftEntry)> {
     let seen = &findings.seen;
-    let lives_on = match here {
+    let spot_host = match here {
         Here::Host(host) => Some(host),
-        Here::Guest(vmid) => seen.guests.get(vmid).map(|look| &look.host),
+        Here::Guest(vmid) => seen.guests.get(vmid).map(|observed| &observed.host),
         Here::Outside | Here::Unknown => None,
     };
-    let lives_on = lives_on.and_then(|host| seen.hosts.get(host)).map(|look| look.node.as_str());
-    let is_standalone = seen.standalone.is_some() && lives_on.is_none();
+    let spot_host =
+        spot_host.and_then(|host| seen.hosts.get(host)).map(|observed| observed.node.as_str());
+    let is_standalone = seen.standalone.is_some() && spot_host.is_none();
     let mut hosts = Vec::new();
     for node in &findings.cluster.nodes {
-        let Some((host, _)) = seen.hosts.iter().find(|(_, look)| look.node == node.node) else {
+        let Some((host, _)) = seen.hosts.iter().find(|(_, observed)| observed.node == node.node)
+        else {
             continue;
         };
-        let (tier, _) = proposed_tier(&findings.cluster, node, lives_on, is_standalone);
+        let (tier, _) = proposed_tier(&findings.cluster, node, spot_host, is_standalone);
         let mut entry = DraftEntry::new(String::new(), [("tier", tier.to_string().into())]);
         if tier != Tier::Low {
             if let Some(macs) = macs_of(findings, host) {

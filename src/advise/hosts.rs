@@ -6,35 +6,35 @@ use std::collections::BTreeMap;
 use spot_model::{HostName, Mac, Tier};
 use spot_pve::{Nic, ReportFacts, Survey, SurveyedCluster, SurveyedNode, nics_behind};
 
-/// A host whose votes alone are a majority should always be on; otherwise the host that `spot`
-/// runs on, or else the smallest. `is_standalone`: the one host is in no cluster, and `spot` runs
-/// elsewhere.
+/// The tier for a host, and the reason for it. Always on are a host whose votes alone are a
+/// majority and the node that `spot` runs on (`spot_host`), or else the smallest host.
+/// `is_standalone` means that the one host is in no cluster, and `spot` runs elsewhere.
 pub fn proposed_tier(
     cluster: &SurveyedCluster,
     node: &SurveyedNode,
-    lives_on: Option<&str>,
+    spot_host: Option<&str>,
     is_standalone: bool,
 ) -> (Tier, String) {
     let total_votes: u64 = cluster.nodes.iter().filter_map(|node| node.votes).sum();
-    let alone = |node: &SurveyedNode| node.votes.is_some_and(|votes| votes * 2 > total_votes);
+    let is_quorate_alone =
+        |node: &SurveyedNode| node.votes.is_some_and(|votes| votes * 2 > total_votes);
     if is_standalone {
         return (Tier::Medium, "it is the only one, and spot runs elsewhere".into());
     }
     if cluster.nodes.len() == 1 {
         return (Tier::Low, "it is the only one".into());
     }
-    if alone(node) {
+    if is_quorate_alone(node) {
         return (Tier::Low, "it is quorate alone".into());
     }
-    if lives_on == Some(&node.node) {
+    if spot_host == Some(&node.node) {
         return (Tier::Low, "spot runs here".into());
     }
-    let by_votes = cluster.nodes.iter().any(alone);
-    let lived_in = lives_on.is_some();
+    let another_is_always_on = spot_host.is_some() || cluster.nodes.iter().any(is_quorate_alone);
     let size = |node: &SurveyedNode| (node.memory_bytes, node.cores, node.number);
     let online = cluster.nodes.iter().filter(|node| node.online);
     let smallest = online.min_by_key(|node| size(node));
-    if !by_votes && !lived_in && smallest.is_some_and(|small| small.node == node.node) {
+    if !another_is_always_on && smallest.is_some_and(|small| small.node == node.node) {
         return (Tier::Low, "it is the smallest that is on".into());
     }
     if node.online {
@@ -54,7 +54,7 @@ pub async fn wake_addresses(
     wake_addresses_with_report(survey, to, node, None, progress).await
 }
 
-/// The same for a caller that may have the `report` of that host already.
+/// [`wake_addresses`] for a caller that may have the `report` of that host already.
 pub(super) async fn wake_addresses_with_report(
     survey: &Survey,
     to: &HostName,
@@ -93,7 +93,7 @@ pub(super) async fn wake_addresses_with_report(
         [nic] => format!("of its card {nic}, which carries {address}"),
         many => format!("of its cards {}, which carry {address} together", many.join(", ")),
     };
-    (woken_at(&nics), how)
+    (macs_that_wake(&nics), how)
 }
 
 /// One entry of a host's `serves`.
@@ -112,9 +112,9 @@ pub async fn served(
 ) -> BTreeMap<String, Vec<ServedStorage>> {
     let mut served: BTreeMap<String, Vec<ServedStorage>> = BTreeMap::new();
     for (storage, kind, server) in survey.served_storages(to).await.unwrap_or_default() {
-        let its =
+        let is_server =
             |node: &&SurveyedNode| node.address.as_ref() == Some(&server) || node.node == server;
-        if let Some(node) = cluster.nodes.iter().find(its) {
+        if let Some(node) = cluster.nodes.iter().find(is_server) {
             let busy_when = if kind == "pbs" { "backups" } else { "guests" };
             served.entry(node.node.clone()).or_default().push(ServedStorage { storage, busy_when });
         }
@@ -125,7 +125,7 @@ pub async fn served(
 /// The addresses that wake these cards. A card of a bond has the bond's address while its host is
 /// on. When the host is off, most cards listen for their own address, and some still for the
 /// bond's.
-fn woken_at(nics: &[&Nic]) -> Vec<Mac> {
+fn macs_that_wake(nics: &[&Nic]) -> Vec<Mac> {
     let mut macs: Vec<Mac> = nics.iter().filter_map(|nic| nic.own_mac.or(nic.mac)).collect();
     for mac in nics.iter().filter_map(|nic| nic.mac) {
         if !macs.contains(&mac) {
@@ -147,7 +147,7 @@ mod tests {
             ..Nic::default()
         };
         let woken = |nics: &[&Nic]| -> Vec<String> {
-            woken_at(nics).iter().map(ToString::to_string).collect()
+            macs_that_wake(nics).iter().map(ToString::to_string).collect()
         };
         let (bond, first) = ("ea:00:00:00:00:8f", "a8:a1:59:00:00:45");
         let nics = [nic(bond, Some(first)), nic(bond, Some("a8:a1:59:00:00:46"))];

@@ -16,7 +16,8 @@ use super::week::{DAYS, day_names};
 
 const DAY: Duration = Duration::from_hours(24);
 const WEEK: Duration = Duration::from_hours(7 * 24);
-/// The week that is described, the one before it, and one for the ends of its periods.
+/// Three weeks: one in which today's voters still matter, the one that is described for a voter,
+/// and one in which its last periods end.
 const DAYS_AHEAD: u32 = 21;
 /// More kinds of windows than this are not listed.
 const LISTED_AT_MOST: usize = 8;
@@ -40,7 +41,8 @@ pub fn described(
 ) -> String {
     let hours = Outlook::new(policy, &[], voters, now, DAYS_AHEAD).by_policy(host);
     let spans = hours.spans();
-    // In the first week it still matters which host has the vote today.
+    // A voter's second week is described, because the first depends on which host has the vote
+    // today.
     let settled = now + WEEK;
     if is_on_for_vote(policy, voters, host, now) {
         let sleeps = spans.windows(2).map(|pair| (pair[0].1, pair[1].0));

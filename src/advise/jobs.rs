@@ -11,9 +11,10 @@ use spot_model::{Observation, ObservedTask, TaskKind, Vmid};
 use super::reading::Findings;
 
 const WEEK: Duration = Duration::from_hours(7 * 24);
-/// How long a job is taken to load its guests if PVE lists no backup, and at least.
+/// A replication is assumed to load its guest for this long, and a backup for at least this long.
 const USUAL_JOB: Duration = Duration::from_mins(30);
-/// A job that runs for more than this share of the time would hide every use.
+/// A job that runs for more than this share of the time is ignored, because it would hide every
+/// use.
 const HIDES_AT_MOST: f64 = 0.3;
 
 /// The runs of a job in the week after `from`, if they are the same in every week.
@@ -45,7 +46,7 @@ pub(super) fn times_of_load(
     history: &Range<Timestamp>,
     zone: &TimeZone,
 ) -> Vec<Range<Timestamp>> {
-    let pool = findings.seen.guests.get(&vmid).and_then(|look| look.pool.as_deref());
+    let pool = findings.seen.guests.get(&vmid).and_then(|observed| observed.pool.as_deref());
     let backup_lasts = longest_backup(&findings.seen).unwrap_or_default().max(USUAL_JOB);
     let mut times = Vec::new();
     for job in findings.backups().iter().filter(|job| job.whose.includes(vmid, pool)) {

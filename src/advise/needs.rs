@@ -20,8 +20,8 @@ pub use super::weekdays::WindowText;
 
 /// A job that runs more often in a week is not worth a window for each run.
 const RUNS_AT_MOST: usize = 14;
-/// A guest that was used so often outside the windows has a pattern that hours do not catch.
-const OFTEN: usize = 3;
+/// A guest that was used this often outside the windows counts as irregular: no hours fit it.
+const IRREGULAR_FROM: usize = 3;
 /// A shorter history cannot tell a habit from a single use.
 const HABITS_SHOW_AFTER: Duration = Duration::from_hours(14 * 24);
 
@@ -72,14 +72,14 @@ pub fn of(home: &Home, answers: &Answers, moved: &BTreeSet<Vmid>) -> Vec<HostNee
 }
 
 /// The name of the policy with the hours that the owner has given a host.
-pub(super) fn own_hours_name(host: &HostName) -> String {
+pub(super) fn fixed_hours_policy_name(host: &HostName) -> String {
     format!("{host}-hours")
 }
 
 /// Whether the hours of a host stay unless the owner gives it others.
 pub fn has_own_hours(home: &Home, host: &HostName) -> bool {
     home.settled_hosts.contains(host)
-        || home.policy.rules().iter().any(|rule| rule.name == own_hours_name(host))
+        || home.policy.rules().iter().any(|rule| rule.name == fixed_hours_policy_name(host))
 }
 
 /// Where the hours of a host come from. Those that the owner gave an earlier advice stay.
@@ -120,13 +120,20 @@ impl<'a> HostGuests<'a> {
         let all = Vec::from_iter(home.uses.iter().filter(|(vmid, _)| stays_here(**vmid)));
         let guests: Vec<_> =
             all.iter().copied().filter(|(_, usage)| usage.runs != RunPattern::Never).collect();
-        // A host without guests is known as well as the cluster.
-        let witnesses = if all.is_empty() { Vec::from_iter(&home.uses) } else { all.clone() };
-        let witnesses = if guests.is_empty() { &witnesses } else { &guests };
+        // The length of the history is judged by the guests that ever run, or else by all guests of
+        // the host, or else by all guests of the cluster.
+        let witnesses = if !guests.is_empty() {
+            guests.clone()
+        } else if !all.is_empty() {
+            all.clone()
+        } else {
+            Vec::from_iter(&home.uses)
+        };
         let known = witnesses.iter().map(|(_, usage)| usage.known_for()).max().unwrap_or_default();
         let has_unread_history =
             all.iter().any(|(vmid, _)| !home.findings.histories.contains_key(vmid));
         let enough_history = known >= ENOUGH_HISTORY && !has_unread_history;
+        // Six hours are added for the step that PVE has not finished yet.
         let history_days = (known + HALF_HOUR * 12).as_secs() / 86_400;
         let (always_busy, timed) =
             guests.into_iter().partition(|(_, usage)| usage.is_always_busy());
@@ -155,10 +162,11 @@ impl HostWeek {
             }
             host_week.ever.extend(weekly.ever());
         }
-        let (backups, mut jobs_by_hours) = backup_runs(home, host, &guests.all);
-        jobs_by_hours.extend(replication_runs(home, host));
-        host_week.jobs = &backups | &jobs_by_hours;
-        host_week.needed.extend(week::with_margins(&jobs_by_hours));
+        let BackupRuns { all: backups, need_window: mut jobs_that_need_window } =
+            backup_runs(home, host, &guests.all);
+        jobs_that_need_window.extend(replication_runs(home, host));
+        host_week.jobs = &backups | &jobs_that_need_window;
+        host_week.needed.extend(week::with_margins(&jobs_that_need_window));
         host_week
     }
 
@@ -191,7 +199,7 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
                 unconfirmed.insert(**vmid);
             }
             let times = uses_outside(home, **vmid, &open);
-            if times >= OFTEN {
+            if times >= IRREGULAR_FROM {
                 irregular.insert(**vmid);
                 notes.push(irregular_use_note(&home.label(**vmid), times));
             }
@@ -207,7 +215,11 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
     let follows_history = enough_history && hours == HostHours::History;
     let gains_windows = !windows.is_empty() && present_windows(home, host).is_empty();
     let harms_nobody = exposed.is_empty() || gains_windows;
-    let renewed = (follows_history && harms_nobody) || matches!(hours, HostHours::Off { .. });
+    let renewed = match hours {
+        HostHours::History => enough_history && harms_nobody,
+        HostHours::Off { .. } => true,
+        HostHours::Unchanged => false,
+    };
     if follows_history && !renewed {
         notes.push(format!(
             "Its present windows stay, because your rules stop {} whenever it sleeps.",
@@ -295,15 +307,17 @@ fn exposed_guests(
     let is_exposed = |forecast: &&Forecast| {
         let guest = forecast.guest;
         let stops = forecast.stops && forecast.host == *host && !moved.contains(&guest);
-        !home.is_usually_stopped(guest)
-            && stops
-            && (!has_windows || home.uses[&guest].is_always_busy())
+        if home.is_usually_stopped(guest) || !stops {
+            return false;
+        }
+        !has_windows || home.uses[&guest].is_always_busy()
     };
     home.immobile.values().filter(is_exposed).map(|forecast| home.label(forecast.guest)).collect()
 }
 
-/// Whether the end of a window cannot cut a use of this guest off: the proposal gives it `in_use`
-/// if it is interrupted at all. One that its owner starts may be in use without any load.
+/// Whether the service keeps the host on beyond its window while this guest is in use. The proposal
+/// sees to that with `in_use`. That does not work for a guest that its owner starts, because such a
+/// guest may be in use without any load.
 fn is_waited_for(home: &Home, vmid: Vmid) -> bool {
     let ignores_load =
         |rule: &GuestRule| rule.preemptible || matches!(rule.in_use, Some(InUse::Ignore));
@@ -312,10 +326,12 @@ fn is_waited_for(home: &Home, vmid: Vmid) -> bool {
 
 /// How often a guest would have been off for a use, if its host were on in these half hours.
 fn uses_outside(home: &Home, vmid: Vmid, open: &HalfHours) -> usize {
-    let must_be_open = if is_waited_for(home, vmid) { 1 } else { usize::MAX };
+    // A use that the service waits for only has to begin in a window; any other must lie within
+    // one.
+    let half_hours_to_cover = if is_waited_for(home, vmid) { 1 } else { usize::MAX };
     let is_outside = |(from, until): &(jiff::Timestamp, jiff::Timestamp)| {
         let all = std::iter::successors(Some(*from), |at| Some(*at + HALF_HOUR));
-        let mut all = all.take_while(|at| at < until).take(must_be_open);
+        let mut all = all.take_while(|at| at < until).take(half_hours_to_cover);
         all.any(|at| !open.contains(&half_hour(at, &home.zone)))
     };
     home.uses[&vmid].periods().filter(is_outside).count()
@@ -326,15 +342,16 @@ fn runs(home: &Home, schedule: &str) -> Option<HalfHours> {
     Some(runs.into_iter().map(|at| half_hour(at, &home.zone)).collect())
 }
 
-/// When backups include guests of `host`: all, and those that `for_backups` cannot wait for,
-/// because they write to no storage.
-fn backup_runs(
-    home: &Home,
-    host: &HostName,
-    guests: &[(&Vmid, &GuestUse)],
-) -> (HalfHours, HalfHours) {
+/// The half hours in which backups of a host's guests begin.
+struct BackupRuns {
+    all: HalfHours,
+    /// The runs of jobs that write to no storage. `for_backups` cannot wait for those.
+    need_window: HalfHours,
+}
+
+fn backup_runs(home: &Home, host: &HostName, guests: &[(&Vmid, &GuestUse)]) -> BackupRuns {
     let mut all = HalfHours::new();
-    let mut by_hours = HalfHours::new();
+    let mut need_window = HalfHours::new();
     let pool = |vmid: &Vmid| home.findings.seen.guests.get(vmid)?.pool.as_deref();
     for job in home.findings.backups() {
         let here = job.node.as_ref().is_none_or(|node| node == host);
@@ -344,10 +361,10 @@ fn backup_runs(
         let next = job.next_run.map(|at| half_hour(at, &home.zone));
         all.extend(runs(home, &job.schedule).unwrap_or_else(|| next.into_iter().collect()));
         if job.storage.is_none() && !job.repeats {
-            by_hours.extend(runs(home, &job.schedule).unwrap_or_default());
+            need_window.extend(runs(home, &job.schedule).unwrap_or_default());
         }
     }
-    (all, by_hours)
+    BackupRuns { all, need_window }
 }
 
 /// When rare replications need `host` as their source or target.
@@ -385,7 +402,7 @@ fn replication_notes(home: &Home, host: &HostName, has_windows: bool) -> Vec<Str
 }
 
 fn is_target(home: &Home, host: &HostName, job: &SurveyedJob) -> bool {
-    home.findings.seen.hosts.get(host).map(|look| &look.node) == job.node.as_ref()
+    home.findings.seen.hosts.get(host).map(|observed| &observed.node) == job.node.as_ref()
 }
 
 /// The runs of a job, if they are few enough to get a window each.

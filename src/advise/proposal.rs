@@ -15,7 +15,7 @@ use super::dependencies::DeclaredNeeds;
 use super::draft::{Draft, DraftEntry, single};
 use super::home::Home;
 use super::hours::clock;
-use super::needs::{HostNeeds, WindowText, own_hours_name};
+use super::needs::{HostNeeds, WindowText, fixed_hours_policy_name};
 use super::rules;
 use super::savings::Tariff;
 use super::weekdays::Weekdays;
@@ -38,7 +38,7 @@ pub(super) fn of(
     let mut notes = Vec::new();
     for (host, settings) in home.policy.hosts() {
         let Some(entry) = draft.host(host) else { continue };
-        if !home.settled_hosts.contains(host) && remove_proof(&mut entry.keys) {
+        if !home.settled_hosts.contains(host) && remove_proven(&mut entry.keys) {
             notes.push(format!(
                 "`proven: true` of {host} is not carried over, so it needs a test wake."
             ));
@@ -55,12 +55,33 @@ pub(super) fn of(
     let (guests, lost_values) = rules::proposed(home, stuck, dependencies, answers.mover);
     draft.guests = guests;
     notes.extend(lost_values);
+    // The backups are judged after the old windows are removed and before the new ones are added,
+    // so that no backup depends on a window that only happens to cover it.
     let renewed = needs.iter().filter(|host| host.renewed);
     let renewed = Vec::from_iter(renewed.map(|host| (host, draft.remove_windows(&host.name))));
     let backups = backups(home, &draft.policy()?, &after_choices(home, stuck));
     for (needs, replaced) in renewed {
         add_windows(&mut draft, needs, &replaced, &mut notes);
     }
+    add_backup_policies(&mut draft, home, backups);
+    if home.policy_files > 1 {
+        notes.push(format!("Your {} policy files are merged into one.", home.policy_files));
+    }
+    let date = home.now().to_zoned(home.zone.clone()).date();
+    let text = format!("# {}\n\n{}", phrase!(ADVISE, "policy/title", date), draft.text());
+    let lost = home.draft.comments_missing_in(&text).into_iter();
+    notes.extend(lost.map(|comment| {
+        format!("Your comment is removed together with the lines that are replaced: {comment}")
+    }));
+    Ok(Proposal { text, draft, notes })
+}
+
+/// Adds a `for_backups` policy for each storage of `backups`.
+fn add_backup_policies(
+    draft: &mut Draft,
+    home: &Home,
+    backups: BTreeMap<String, BTreeSet<HostName>>,
+) {
     for (storage, mut hosts) in backups {
         hosts.retain(|host| !home.leaves_alone(host));
         if hosts.is_empty() {
@@ -75,16 +96,6 @@ pub(super) fn of(
         ];
         draft.policies.push(DraftEntry::new(phrase!(ADVISE, "policy/backups"), keys));
     }
-    if home.policy_files > 1 {
-        notes.push(format!("Your {} policy files are merged into one.", home.policy_files));
-    }
-    let date = home.now().to_zoned(home.zone.clone()).date();
-    let text = format!("# {}\n\n{}", phrase!(ADVISE, "policy/title", date), draft.text());
-    let lost = home.draft.comments_missing_in(&text).into_iter();
-    notes.extend(lost.map(|comment| {
-        format!("Your comment is removed together with the lines that are replaced: {comment}")
-    }));
-    Ok(Proposal { text, draft, notes })
 }
 
 /// The cluster on an ordinary day, after the owner has run the commands of their choices.
@@ -96,16 +107,16 @@ pub(super) fn after_choices(home: &Home, stuck: &[StuckGuest]) -> Observation {
 
 /// Gives a host the watts of the forecast, so that the service counts its saving in kWh too.
 fn write_watts(entry: &mut DraftEntry, home: &Home, tariff: &Tariff, host: &HostName) {
-    // Several figures, or a meter, that the policy names stay.
+    // A mapping has several values or names a meter, and stays as the owner wrote it.
     if entry.keys.get("watts").is_some_and(Value::is_mapping) {
         return;
     }
     let is_assumed = tariff.assumes_watts(home, host);
     entry.assumed_keys.remove("watts");
-    match tariff.watts_to_save(home, host) {
+    match tariff.watts_to_write(home, host) {
         Some(watts) => {
-            let figure = if watts.fract() == 0.0 { (watts as u64).into() } else { watts.into() };
-            entry.keys.insert("watts".into(), figure);
+            let value = if watts.fract() == 0.0 { (watts as u64).into() } else { watts.into() };
+            entry.keys.insert("watts".into(), value);
             entry.assumed_keys.extend(is_assumed.then(|| "watts".to_owned()));
         }
         None if is_assumed => drop(entry.keys.shift_remove("watts")),
@@ -113,8 +124,9 @@ fn write_watts(entry: &mut DraftEntry, home: &Home, tariff: &Tariff, host: &Host
     }
 }
 
-/// Only a test wake, or the owner's own hand, may say that a host wakes.
-fn remove_proof(host: &mut Mapping) -> bool {
+/// Removes `wake.proven` from a host, and returns whether it was set. A proposal never claims that
+/// a host wakes: only a test wake or the owner may.
+fn remove_proven(host: &mut Mapping) -> bool {
     let Some(wake) = host.get_mut("wake").and_then(Value::as_mapping_mut) else { return false };
     let was_proven = wake.shift_remove("proven").is_some_and(|proven| proven != false);
     if wake.is_empty() {
@@ -174,13 +186,13 @@ fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
             let from = days.prefix() + &clock(from);
             let until = clock(until);
             let comment = phrase!(ADVISE, "policy/own_hours", host, from, until);
-            (own_hours_name(host), comment, run.collect())
+            (fixed_hours_policy_name(host), comment, run.collect())
         }
         HostHours::Off { from, until, .. } => {
             let from = clock(from);
             let until = clock(until);
             let comment = phrase!(ADVISE, "policy/own_hours", host, from, until);
-            (own_hours_name(host), comment, vec![window(&until, ("to", &from))])
+            (fixed_hours_policy_name(host), comment, vec![window(&until, ("to", &from))])
         }
         HostHours::History | HostHours::Unchanged => {
             let comment = phrase!(ADVISE, "policy/windows", host, hours = needs.hours_a_week);
@@ -215,8 +227,11 @@ fn backups(
             policy.hosts().iter().filter(|(_, settings)| settings.tier != Tier::Low)
         {
             let serves = settings.serves.contains(&served);
-            let waits = policy.backups(host).any(|(_, backups)| backups.storage == *storage);
-            if !waits && (serves || skipped.iter().any(|miss| miss.host.as_ref() == Some(host))) {
+            let has_policy_already =
+                policy.backups(host).any(|(_, backups)| backups.storage == *storage);
+            let is_missed = skipped.iter().any(|miss| miss.host.as_ref() == Some(host));
+            let is_needed = serves || is_missed;
+            if is_needed && !has_policy_already {
                 found.entry(storage.clone()).or_default().insert(host.clone());
             }
         }

@@ -17,9 +17,10 @@ use spot_story::play::Simulation;
 use super::hosts::{ServedStorage, served, wake_addresses_with_report};
 use super::time_zone;
 
-/// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
+/// The time to find a host that answers. Hosts that are off may be tried first, and each takes
+/// seconds to time out.
 const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(12);
-/// The configurations of hundreds of guests take this long.
+/// Long enough to read the configurations of hundreds of guests.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(50);
 
 /// What the cluster has answered.
@@ -80,10 +81,10 @@ pub async fn read(
     policy: Option<&Policy>,
     progress: &dyn Fn(ReadingStep<'_>),
 ) -> Result<Findings, Box<Observation>> {
-    let tell = |sentence: &str| progress(ReadingStep::Sentence(sentence));
-    tell("Reading the cluster. That takes some seconds, and changes nothing.");
+    let announce = |sentence: &str| progress(ReadingStep::Sentence(sentence));
+    announce("Reading the cluster. That takes some seconds, and changes nothing.");
     let first = backend.observe_once(&[], MEMBERSHIP_TIMEOUT).await;
-    let Some(asked) = longest_on(&first, policy) else { return Err(Box::new(first)) };
+    let Some(api_host) = longest_on(&first, policy) else { return Err(Box::new(first)) };
     let questions = required_questions(&first);
     let all = Vec::from_iter(questions.iter().cloned().chain(upkeep_questions(&first)));
     let mut seen = backend.observe_once(&all, ANSWER_TIMEOUT).await;
@@ -93,31 +94,32 @@ pub async fn read(
     let unanswered = questions.iter().filter_map(|question| seen.gap(question));
     let mut gaps: Vec<String> =
         seen.gaps.iter().chain(unanswered).map(ToString::to_string).collect();
-    let cluster = or_gap(survey.cluster(&asked).await, &mut gaps);
-    let zone = time_zone::of_hosts(survey, &asked, &cluster).await;
-    let served = served(survey, &asked, &cluster).await;
-    let remote_storages = remote_storages(survey, &asked, &cluster).await;
-    let replications = or_gap(survey.replications(&asked).await, &mut gaps);
+    let cluster = or_gap(survey.cluster(&api_host).await, &mut gaps);
+    let zone = time_zone::of_hosts(survey, &api_host, &cluster).await;
+    let served = served(survey, &api_host, &cluster).await;
+    let remote_storages = remote_storages(survey, &api_host, &cluster).await;
+    let replications = or_gap(survey.replications(&api_host).await, &mut gaps);
 
-    let mut reports = read_reports(survey, &seen, &asked).await;
+    let mut reports = read_reports(survey, &seen, &api_host).await;
     let evidence = evidence_from(&reports, &mut gaps);
     add_equipment(&mut seen, &reports);
 
     let mut versions = BTreeMap::new();
     let mut macs = BTreeMap::new();
-    for (host, look) in seen.hosts.iter().filter(|(host, _)| seen.is_member(host)) {
-        let to = if look.has_url { host } else { &asked };
+    for (host, observed) in seen.hosts.iter().filter(|(host, _)| seen.is_member(host)) {
+        let to = if observed.has_url { host } else { &api_host };
         versions.extend(survey.version(to).await.map(|version| (host.clone(), version)));
-        let node = cluster.nodes.iter().find(|node| node.node == look.node);
+        let node = cluster.nodes.iter().find(|node| node.node == observed.node);
         let known = policy.and_then(|policy| policy.host(host));
         let lacks_mac = known.is_none_or(|known| known.tier != Tier::Low && !known.can_wake());
         if lacks_mac && let Some(node) = node {
-            let found = wake_addresses_with_report(survey, to, node, reports.remove(host), &tell);
+            let found =
+                wake_addresses_with_report(survey, to, node, reports.remove(host), &announce);
             macs.insert(host.clone(), found.await.0);
         }
     }
 
-    let histories = read_histories(survey, &seen, &asked, progress).await;
+    let histories = read_histories(survey, &seen, &api_host, progress).await;
     let histories = readable_histories(histories, &mut gaps);
     Ok(Findings {
         seen,
@@ -141,7 +143,7 @@ fn required_questions(seen: &Observation) -> Vec<Question> {
     questions
 }
 
-/// These only decide whether `upkeep` is proposed, so a missing answer is no gap.
+/// The questions that only decide whether `upkeep` is proposed, so a missing answer is no gap.
 fn upkeep_questions(seen: &Observation) -> Vec<Question> {
     let members = seen.members().into_iter();
     members.flat_map(|host| [Question::Pools(host.clone()), Question::Certificates(host)]).collect()
@@ -195,17 +197,17 @@ fn readable_histories(
 async fn read_reports(
     survey: &Survey,
     seen: &Observation,
-    asked: &HostName,
+    api_host: &HostName,
 ) -> BTreeMap<HostName, Result<ReportFacts, String>> {
     let host_of = |node: &str| {
-        let known = seen.hosts.iter().find(|(_, look)| look.node == node);
+        let known = seen.hosts.iter().find(|(_, observed)| observed.node == node);
         known.map_or_else(|| node.into(), |(host, _)| host.clone())
     };
     let members =
         seen.hosts.iter().filter(|(host, _)| seen.standalone.is_none() && seen.is_member(host));
-    let reports = members.map(|(host, look)| async move {
-        let to = if look.has_url { host } else { asked };
-        (host.clone(), survey.report(to, &look.node, host_of).await)
+    let reports = members.map(|(host, observed)| async move {
+        let to = if observed.has_url { host } else { api_host };
+        (host.clone(), survey.report(to, &observed.node, host_of).await)
     });
     join_all(reports).await.into_iter().collect()
 }
@@ -214,15 +216,17 @@ async fn read_reports(
 async fn read_histories(
     survey: &Survey,
     seen: &Observation,
-    asked: &HostName,
+    api_host: &HostName,
     progress: &dyn Fn(ReadingStep<'_>),
 ) -> BTreeMap<Vmid, Result<Vec<LoadSample>, String>> {
-    let guests = Vec::from_iter(seen.guests.iter().filter(|(_, look)| !look.template));
-    let taken = Cell::new(0);
+    let guests = Vec::from_iter(seen.guests.iter().filter(|(_, observed)| !observed.template));
+    // Both readers take the next guest from the same list.
+    let next_index = Cell::new(0);
     let found = RefCell::new(BTreeMap::new());
     let reader = async || {
-        while let Some((vmid, look)) = guests.get(taken.replace(taken.get() + 1)) {
-            let history = survey.history(asked, &seen.hosts[asked].node, (look.kind, **vmid)).await;
+        while let Some((vmid, observed)) = guests.get(next_index.replace(next_index.get() + 1)) {
+            let history =
+                survey.history(api_host, &seen.hosts[api_host].node, (observed.kind, **vmid)).await;
             found.borrow_mut().insert(**vmid, history);
             progress(ReadingStep::Histories { done: found.borrow().len(), all: guests.len() });
         }
@@ -234,10 +238,10 @@ async fn read_histories(
 /// If PVE does not report its storages, there are none here.
 async fn remote_storages(
     survey: &Survey,
-    asked: &HostName,
+    api_host: &HostName,
     cluster: &SurveyedCluster,
 ) -> Vec<RemoteStorage> {
-    let mut servers = survey.servers(asked).await.unwrap_or_default();
+    let mut servers = survey.servers(api_host).await.unwrap_or_default();
     servers.retain(|server, _| {
         !cluster
             .nodes
@@ -261,11 +265,11 @@ pub async fn read_simulated(
     progress: &dyn Fn(ReadingStep<'_>),
 ) -> Result<Findings, Box<Observation>> {
     let standalone = world.is_standalone();
-    let stage = Simulation::new(world, None);
-    let endpoints = stage.endpoints();
-    let clock = stage.clock.clone();
-    let survey = Survey::new(stage.transport(), endpoints.token.clone());
-    let mut backend = PveBackend::new(stage.transport(), stage.waker(), clock, endpoints)
+    let simulation = Simulation::new(world, None);
+    let endpoints = simulation.endpoints();
+    let clock = simulation.clock.clone();
+    let survey = Survey::new(simulation.transport(), endpoints.token.clone());
+    let mut backend = PveBackend::new(simulation.transport(), simulation.waker(), clock, endpoints)
         .standalone(standalone)
         .only_reading();
     read(&mut backend, &survey, policy, progress).await
@@ -279,8 +283,9 @@ fn longest_on(seen: &Observation, policy: Option<&Policy>) -> Option<HostName> {
             .and_then(|policy| policy.host(host))
             .is_some_and(|settings| settings.tier == Tier::Low)
     };
-    let members = seen.hosts.iter().filter(|(host, look)| look.has_url && seen.is_member(host));
-    let best = members.max_by_key(|(host, look)| (always_on(host), look.uptime_seconds));
+    let members =
+        seen.hosts.iter().filter(|(host, observed)| observed.has_url && seen.is_member(host));
+    let best = members.max_by_key(|(host, observed)| (always_on(host), observed.uptime_seconds));
     best.map(|(host, _)| host.clone())
 }
 

@@ -11,14 +11,14 @@ use super::choices::{self, StuckGuest};
 use super::dependencies::DeclaredNeeds;
 use super::draft::{self, DraftEntry, single};
 use super::home::Home;
-use super::usage::OwnLimits;
+use super::usage::UseLimits;
 
 /// A guest whose rule gets other keys.
 struct ChangedRule {
     vmid: Vmid,
     /// Without `match`.
     keys: Mapping,
-    /// What its comment tells; `None` for a guest on a host that stays on.
+    /// The choice that the rule's comment describes; `None` for a guest on a host that stays on.
     choice: Option<ChoiceKind>,
     /// The tag by which the owner has decided this guest. Removing it must end the new rule too.
     tag: Option<String>,
@@ -43,9 +43,10 @@ pub(super) fn proposed(
             continue;
         }
         notes.extend(lost_values(home, vmid, &present, &keys));
-        let adds_only = guest.is_none_or(|guest| guest.chosen == guest.present);
-        // What a guest serves or needs is true without its tag too.
-        let is_by_tag = adds_only && !keys.contains_key("serves") && !keys.contains_key("needs");
+        let keeps_choice = guest.is_none_or(|guest| guest.chosen == guest.present);
+        // `serves` and `needs` must outlast the removal of the tag, so their rule is not tied to
+        // it.
+        let is_by_tag = keeps_choice && !keys.contains_key("serves") && !keys.contains_key("needs");
         let tag = if is_by_tag {
             home.rule(vmid).and_then(|rule| rule.matches.tag.clone())
         } else {
@@ -54,24 +55,25 @@ pub(super) fn proposed(
         let changed = ChangedRule { vmid, keys, choice: guest.map(|guest| guest.chosen), tag };
         match home.rule(vmid).map(|rule| (home.policy.rule_number(rule), &rule.matches)) {
             Some((number, matches))
-                if is_its_own(matches, adds_only) && matches.tag == changed.tag =>
+                if is_edited_in_place(matches, keeps_choice) && matches.tag == changed.tag =>
             {
                 rewrite(home, &mut rules[number], changed);
                 continue;
             }
             Some((number, matches)) if names_only_numbers(matches) => {
-                leave(home, &mut rules[number], vmid);
+                remove_guest_from_rule(home, &mut rules[number], vmid);
             }
             Some(_) | None => {}
         }
-        let like = added.iter_mut().find(|(_, other)| {
+        let same_rule = added.iter_mut().find(|(_, other)| {
             (&other.keys, other.choice, &other.tag) == (&changed.keys, changed.choice, &changed.tag)
         });
-        match like {
+        match same_rule {
             Some((guests, _)) => guests.push(vmid),
             None => added.push((vec![vmid], changed)),
         }
     }
+    // A rule without `match` has lost its last guest to `remove_guest_from_rule`.
     rules.retain(|rule| rule.keys.contains_key("match"));
     let added = added.into_iter().map(|(guests, ChangedRule { keys, choice, tag, .. })| {
         let mut entry = matching(&guests, keys);
@@ -84,6 +86,7 @@ pub(super) fn proposed(
     (added.chain(rules).collect(), notes)
 }
 
+/// A rule with these keys that matches the guests by their numbers.
 pub(super) fn matching(guests: &[Vmid], keys: Mapping) -> DraftEntry {
     let mut entry = DraftEntry::new(String::new(), [("match", single("vmid", numbers(guests)))]);
     entry.keys.extend(keys);
@@ -99,12 +102,12 @@ fn names_only_numbers(matches: &Match) -> bool {
         && *matches == Match { vmids: matches.vmids.clone(), ..Match::default() }
 }
 
-/// Whether a rule is for one guest alone, and so is changed in its place. One that names the guest
-/// stays as the owner wrote it if they now choose something else.
-fn is_its_own(matches: &Match, adds_only: bool) -> bool {
+/// Whether a rule is for one guest alone, so that it is edited instead of getting a new one in
+/// front of it. A rule that matches by name is edited only if the guest's choice stays the same.
+fn is_edited_in_place(matches: &Match, keeps_choice: bool) -> bool {
     let one_number = matches.vmids.as_ref().is_some_and(|vmids| vmids.len() == 1);
     let one_name = matches.name.as_ref().is_some_and(|name| !name.contains('*'));
-    one_number || (one_name && adds_only)
+    one_number || (one_name && keeps_choice)
 }
 
 fn rewrite(home: &Home, rule: &mut DraftEntry, changed: ChangedRule) {
@@ -116,7 +119,7 @@ fn rewrite(home: &Home, rule: &mut DraftEntry, changed: ChangedRule) {
 }
 
 /// Takes a guest out of a rule for several. A rule that is left without guests loses its `match`.
-fn leave(home: &Home, rule: &mut DraftEntry, vmid: Vmid) {
+fn remove_guest_from_rule(home: &Home, rule: &mut DraftEntry, vmid: Vmid) {
     let listed =
         rule.keys.get("match").map(|matches| draft::items(&matches["vmid"])).unwrap_or_default();
     let listed = listed.iter().filter_map(|value| draft::name(value).parse().ok().map(Vmid));
@@ -160,14 +163,16 @@ fn keys_for(home: &Home, guest: &StuckGuest, mover: Mover) -> Mapping {
     let is_batch_work = home.rule(guest.vmid).is_some_and(|rule| rule.preemptible);
     // A plain `wait` was written before the history of the guest was known.
     let lacks_limits = keys.get("in_use").is_none_or(|value| value == "wait");
-    let is_settled = guest.chosen == guest.present
-        && (home.settled_hosts.contains(&guest.host) || home.is_usually_stopped(guest.vmid));
+    let is_left_as_written =
+        home.settled_hosts.contains(&guest.host) || home.is_usually_stopped(guest.vmid);
+    let is_settled = guest.chosen == guest.present && is_left_as_written;
     if is_interrupted && !is_batch_work && lacks_limits && !is_settled {
         keys.extend(in_use(home, guest.vmid).map(|value| ("in_use".into(), value)));
     }
     keys
 }
 
+/// Changes the `keys` of a guest's rule so that the service does what is chosen for the guest.
 pub(super) fn apply_choice(home: &Home, guest: &StuckGuest, mover: Mover, keys: &mut Mapping) {
     const KEEP_IT_IN_PLACE: [&str; 3] = ["pinned", "otherwise", "local_disks"];
     const LET_IT_MOVE: [&str; 3] = ["prefer", "restart", "local_disks"];
@@ -198,7 +203,8 @@ pub(super) fn apply_choice(home: &Home, guest: &StuckGuest, mover: Mover, keys: 
             }
             keys.entry("prefer".into()).or_insert(Value::from(vec![guest.host.as_str()]));
             keys.extend(is_container.then(|| ("restart".into(), true.into())));
-            let copies_disks = ![ChoiceKind::Replicate, guest.present].contains(&guest.chosen);
+            let copies_disks =
+                guest.chosen != ChoiceKind::Replicate && guest.chosen != guest.present;
             if copies_disks && home.disk_bytes(guest.vmid) > 0 {
                 keys.insert("local_disks".into(), "move".into());
             }
@@ -213,7 +219,7 @@ fn remove(keys: &mut Mapping, names: &[&str]) {
 /// What the history says about `in_use` of a guest, if anything.
 fn in_use(home: &Home, vmid: Vmid) -> Option<Value> {
     let usage = &home.uses[&vmid];
-    let OwnLimits { percent, kilobytes_per_second } = usage.limits;
+    let UseLimits { percent, kilobytes_per_second } = usage.limits;
     if !home.has_history(vmid) || home.is_usually_stopped(vmid) {
         Some("wait".into())
     } else if usage.is_always_busy() {
@@ -245,6 +251,7 @@ fn add_dependencies(keys: &mut Mapping, vmid: Vmid, dependencies: &DeclaredNeeds
     }
 }
 
+/// A note that lists the values of a guest's rule that are removed or changed.
 fn lost_values(home: &Home, vmid: Vmid, before: &Mapping, after: &Mapping) -> Option<String> {
     let lost = before.iter().filter(|(key, value)| after.get(key) != Some(value));
     let lost = lost.map(|(key, value)| format!("`{}: {}`", draft::name(key), draft::flow(value)));

@@ -50,7 +50,7 @@ impl Tariff {
         self.known_watts(policy, host).unwrap_or(if is_high { HIGH_WATTS } else { MEDIUM_WATTS })
     }
 
-    /// Whether the watts of a host are a guess: of this advice, or of an earlier one whose figure
+    /// Whether the watts of a host are a guess: of this advice, or of an earlier one whose value
     /// the owner has left as it was.
     pub(super) fn assumes_watts(&self, home: &Home, host: &HostName) -> bool {
         let entry = home.draft.hosts.iter().find(|(name, _)| name == host.as_str());
@@ -59,9 +59,9 @@ impl Tariff {
         !self.watts.contains_key(host) && self.known_watts(&home.policy, host).is_none_or(is_guess)
     }
 
-    /// The watts of a host that may sleep, as its policy is to get them. Once all hosts have watts,
-    /// these say which is the cheaper one, so a guess that contradicts the tiers is left out.
-    pub(super) fn watts_to_save(&self, home: &Home, host: &HostName) -> Option<f64> {
+    /// The `watts` to write into the policy for a host. Once all hosts have watts, the service
+    /// ranks them by watts instead of by tier, so a guess that contradicts the tiers is left out.
+    pub(super) fn watts_to_write(&self, home: &Home, host: &HostName) -> Option<f64> {
         if !self.assumes_watts(home, host) {
             return self.watts.get(host).copied();
         }

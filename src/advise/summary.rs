@@ -78,8 +78,8 @@ struct SleeperHours {
     is_on_for_vote: bool,
 }
 
-/// What the lines are made from.
-struct Telling<'a> {
+/// Words the lines of the summary.
+struct Summariser<'a> {
     home: &'a Home,
     advice: &'a WholeAdvice,
     mover: Mover,
@@ -91,7 +91,7 @@ struct Telling<'a> {
 impl AdviceSummary {
     pub fn of(home: &Home, advice: &WholeAdvice, mover: Mover) -> AdviceSummary {
         let forecasts = forecasts(&advice.policy, &after_choices(home, &advice.guests));
-        let mut telling = Telling {
+        let mut summariser = Summariser {
             home,
             advice,
             mover,
@@ -102,26 +102,27 @@ impl AdviceSummary {
         let listed = home.uses.iter().filter(|(vmid, usage)| {
             usage.runs != RunPattern::Never || advice.guest(**vmid).is_some()
         });
-        // A host that a guest keeps on takes the vote, which changes the hours of the others.
-        let fates = Vec::from_iter(listed.clone().map(|(vmid, _)| telling.guest(*vmid)));
+        // The guests are judged twice. The first pass finds the hosts that a guest keeps on. Those
+        // then cast the votes, which changes the hours that the second pass words for the others.
+        let fates = Vec::from_iter(listed.clone().map(|(vmid, _)| summariser.guest(*vmid)));
         let holders = fates.iter().filter(|guest| guest.fate == GuestFate::KeepsHostOn);
-        telling.hours =
+        summariser.hours =
             hours_of_sleepers(home, advice, &Vec::from_iter(holders.map(|guest| &guest.host)));
-        let mut guests = Vec::from_iter(listed.map(|(vmid, _)| telling.guest(*vmid)));
+        let mut guests = Vec::from_iter(listed.map(|(vmid, _)| summariser.guest(*vmid)));
         guests.sort_by(|left, right| left.host.cmp(&right.host));
-        let hosts = home.findings.seen.hosts.iter().filter(|(_, look)| look.listed);
+        let hosts = home.findings.seen.hosts.iter().filter(|(_, observed)| observed.listed);
         let storages = dependencies::storages(home).into_iter().map(|storage| StorageSummary {
             name: storage.name.clone(),
             server: storage.server.clone(),
             guest: advice.dependencies.server_of(&storage.name),
         });
-        let voters = telling.hours.values().filter(|hours| hours.is_on_for_vote).count();
+        let voters = summariser.hours.values().filter(|hours| hours.is_on_for_vote).count();
         AdviceSummary {
             voters_rotate: voters + advice.votes.off_together > advice.votes.may_sleep.len(),
-            hosts: hosts.map(|(host, _)| telling.host(host, &guests)).collect(),
+            hosts: hosts.map(|(host, _)| summariser.host(host, &guests)).collect(),
             storages: storages.collect(),
             doors: advice.doors.clone(),
-            obstacles: telling.obstacles(&guests),
+            obstacles: summariser.obstacles(&guests),
             guests,
         }
     }
@@ -157,11 +158,13 @@ fn without_holidays(home: &Home, advice: &WholeAdvice) -> Policy {
     let mut draft =
         advice.proposal.as_ref().map_or(&home.draft, |proposal| &proposal.draft).clone();
     draft.settings.shift_remove("except");
-    draft.policies.iter_mut().for_each(|policy| drop(policy.keys.shift_remove("except")));
+    for policy in &mut draft.policies {
+        policy.keys.shift_remove("except");
+    }
     draft.policy().unwrap_or_else(|_| advice.policy.clone())
 }
 
-impl Telling<'_> {
+impl Summariser<'_> {
     fn host(&self, host: &HostName, guests: &[GuestSummary]) -> HostSummary {
         let holders = guests.iter().filter(|guest| guest.fate == GuestFate::KeepsHostOn);
         let kept_on = Vec::from_iter(holders.clone().map(|guest| &guest.host));
@@ -194,7 +197,7 @@ impl Telling<'_> {
         let host = &self.home.findings.seen.guests[&vmid].host;
         let (fate, sentence) = match self.advice.guest(vmid) {
             _ if self.home.is_usually_stopped(vmid) => {
-                (GuestFate::OnDemand, self.once_started(vmid, host))
+                (GuestFate::OnDemand, self.on_demand_sentence(vmid, host))
             }
             Some(guest) => self.fate(guest),
             None => (GuestFate::RunsOn, format!("It keeps running on {host}.")),
@@ -204,10 +207,10 @@ impl Telling<'_> {
             sentences.extend(self.home.devices_left_behind(vmid));
         }
         if matches!(fate, GuestFate::Off | GuestFate::Migrates) {
-            sentences.extend(self.use_of(vmid));
+            sentences.extend(self.in_use_sentence(vmid));
         }
         if fate == GuestFate::Off {
-            sentences.extend(self.door_of(vmid));
+            sentences.extend(self.door_sentence(vmid));
         }
         let users = list(self.needs.users_of(vmid).map(|user| self.home.label(user)));
         if !users.is_empty() {
@@ -219,7 +222,7 @@ impl Telling<'_> {
     }
 
     /// The line of a guest that is usually stopped.
-    fn once_started(&self, vmid: Vmid, host: &HostName) -> String {
+    fn on_demand_sentence(&self, vmid: Vmid, host: &HostName) -> String {
         let then = match self.forecasts.get(&vmid) {
             _ if self.advice.guest(vmid).is_none() => return "It runs when you start it.".into(),
             Some(forecast) if forecast.stops => format!("it is shut down when {host} sleeps"),
@@ -231,6 +234,8 @@ impl Telling<'_> {
         )
     }
 
+    /// What happens to a guest that usually runs. If it stops, stays or moves for good, the
+    /// sentence also says why the guest needs care.
     fn fate(&self, guest: &StuckGuest) -> (GuestFate, String) {
         let host = &guest.host;
         let is_container = self.home.findings.seen.guests[&guest.vmid].kind == GuestKind::Ct;
@@ -278,14 +283,14 @@ impl Telling<'_> {
         (fate, Vec::from_iter([sentence].into_iter().chain(care)).join(" "))
     }
 
-    fn use_of(&self, vmid: Vmid) -> Option<String> {
+    fn in_use_sentence(&self, vmid: Vmid) -> Option<String> {
         Some(match self.rule(vmid)?.in_use.as_ref()? {
             InUse::Wait(_) => "spot waits while it is in use.".to_owned(),
             InUse::Ignore => "spot does not wait for it to become idle.".to_owned(),
         })
     }
 
-    fn door_of(&self, vmid: Vmid) -> Option<String> {
+    fn door_sentence(&self, vmid: Vmid) -> Option<String> {
         let is_irregular = self.advice.needs.iter().any(|host| host.irregular.contains(&vmid));
         match self.advice.doors.iter().find(|door| door.guest == vmid) {
             Some(ProposedDoor { address, ports, .. }) => Some(format!(
@@ -312,7 +317,7 @@ impl Telling<'_> {
                 .filter(|guest| guest.host == *host && guest.fate == GuestFate::KeepsHostOn);
             let holders = Vec::from_iter(holders.filter_map(|guest| self.advice.guest(guest.vmid)));
             if !holders.is_empty() {
-                found.push(self.held_by(host, &holders));
+                found.push(self.remedy_for_blockers(host, &holders));
             }
         }
         for server in guests.iter().filter(|guest| guest.fate == GuestFate::Off) {
@@ -370,7 +375,7 @@ impl Telling<'_> {
     }
 
     /// What would let a host sleep that these guests keep on.
-    fn held_by(&self, host: &HostName, holders: &[&StuckGuest]) -> String {
+    fn remedy_for_blockers(&self, host: &HostName, holders: &[&StuckGuest]) -> String {
         const MILDEST_FIRST: [ChoiceKind; 4] =
             [ChoiceKind::MoveOnce, ChoiceKind::Stop, ChoiceKind::Move, ChoiceKind::Restart];
         let mut changes: BTreeMap<ChoiceKind, Vec<String>> = BTreeMap::new();

@@ -36,8 +36,9 @@ const WEEK: Duration = Duration::from_hours(7 * 24);
 const STRIDE: Duration = Duration::from_mins(15);
 /// A guest in use is asked for at its door this often.
 const DOOR_VISIT_INTERVAL: Duration = Duration::from_mins(10);
-/// A guest that its user starts is not there for some seconds, whatever the policy says.
-const A_START: Duration = Duration::from_secs(10);
+/// A use that is missed for no longer than this is not reported: a guest takes some seconds to
+/// start, whatever the policy says.
+const GUEST_START_TIME: Duration = Duration::from_secs(10);
 
 /// Why a host is on, with the first that applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
@@ -82,8 +83,20 @@ pub struct PlayedHost {
     pub blocking_guest: Option<Vmid>,
 }
 
-/// The sentence of a block, and the guest that it says cannot leave.
-type SeenBlock = (String, Option<Vmid>);
+/// A block that has kept a host on.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct SeenBlock {
+    sentence: String,
+    /// The guest that cannot leave, if the block is about one.
+    guest: Option<Vmid>,
+}
+
+/// Why a host is on after a turn.
+struct HostCause {
+    host: HostName,
+    cause: OnFor,
+    block: Option<SeenBlock>,
+}
 
 /// A week to be played.
 pub struct Trial {
@@ -103,7 +116,7 @@ impl Trial {
         let from = home.history_end() - WEEK;
         let mut assumed = Vec::new();
         let Votes { hosts: votes, device: device_votes } = votes::counted(home);
-        let policy = armed(policy, device_votes > 0, &mut assumed);
+        let policy = playable_policy(policy, device_votes > 0, &mut assumed);
         let seen = after_choices(home, stuck);
         let backups = home.findings.backups();
         let original = Original {
@@ -130,20 +143,7 @@ impl Trial {
         for guest in entries(&mut world, "guests") {
             add_habits(guest, home, &policy, from);
         }
-        let mounts_to_end = advice.mounts_to_end(home);
-        for storage in entries(&mut world, "storages") {
-            let server =
-                storage["name"].as_str().and_then(|name| advice.dependencies.server_of(name));
-            // The owner has run the command that leaves it to the host of its server.
-            if let Some((_, host, _)) =
-                mounts_to_end.iter().find(|(name, ..)| storage["name"] == **name)
-            {
-                storage["hosts"] = json!([host]);
-            }
-            if let Some(server) = server {
-                storage["served_by_guest"] = json!(server);
-            }
-        }
+        add_storage_servers(&mut world, home, advice);
         world["script"] = memory_in_use(home, &seen).into();
         let world = World::read(&world.to_string())?;
         let mut doors = home.setting.doors.clone();
@@ -185,17 +185,18 @@ impl Trial {
         };
         let hosts: Vec<HostName> =
             self.world.hosts().map(|host| host.name.clone()).filter(sleeps).collect();
+        // The totals at the end of the warm-up, which are subtracted from those of the whole run.
         let before = Rc::new(RefCell::new((Tally::default(), Duration::ZERO)));
         let noted = before.clone();
-        let note = move |stage: &Simulation| {
-            let world = stage.world();
+        let note = move |simulation: &Simulation| {
+            let world = simulation.world();
             noted.replace((world.tally(), world.time_in_use()));
         };
         self.events.push((WARM_UP, ScenarioEvent::Custom(Rc::new(note))));
         let scenario = self.scenario(WEEK);
-        let watch = Rc::new(CauseCounter::new(Box::new(progress)));
-        let stage = play(scenario, &watch).await;
-        let world = stage.world();
+        let counter = Rc::new(CauseCounter::new(Box::new(progress)));
+        let simulation = play(scenario, &counter).await;
+        let world = simulation.world();
         let (before, used_before) = before.take();
         let from = start + WARM_UP;
         let after = world.tally();
@@ -203,7 +204,7 @@ impl Trial {
             |count: fn(&Tally) -> u32| tenths(f64::from(count(&after) - count(&before)) / 7.0);
         let host = |name: HostName| {
             let on = Duration::from_secs(after.awake_seconds(&name) - before.awake_seconds(&name));
-            watch.host(name, WEEK.saturating_sub(on))
+            counter.host(name, WEEK.saturating_sub(on))
         };
         let missed = world
             .missed_use()
@@ -218,7 +219,7 @@ impl Trial {
                 tally.shutdowns + tally.hibernations + tally.restarts
             }),
             hours_in_use: hours(world.time_in_use() - used_before),
-            missed: missed.filter(|missed| missed.from + A_START < missed.until).collect(),
+            missed: missed.filter(|missed| missed.from + GUEST_START_TIME < missed.until).collect(),
             failed_backups: after.backups_failed - before.backups_failed,
         }
     }
@@ -226,7 +227,8 @@ impl Trial {
 
 impl PlayedWeek {
     /// The copy has stand-ins for devices, mounts and the names of disks, which the owner would
-    /// look for in vain. So a block that quotes one is told as it is in the real cluster.
+    /// look for in vain. So a block that quotes one is replaced by the obstacle in the real
+    /// cluster.
     pub fn name_real_obstacles(&mut self, home: &Home, advice: &WholeAdvice) {
         for host in &mut self.hosts {
             let guest = advice.guests.iter().find(|guest| Some(guest.vmid) == host.blocking_guest);
@@ -244,8 +246,8 @@ impl PlayedWeek {
     }
 }
 
-fn tenths(figure: f64) -> f64 {
-    (figure * 10.0).round() / 10.0
+fn tenths(value: f64) -> f64 {
+    (value * 10.0).round() / 10.0
 }
 
 fn hours(length: Duration) -> f64 {
@@ -256,12 +258,31 @@ fn entries<'a>(world: &'a mut Value, key: &str) -> impl Iterator<Item = &'a mut 
     world[key].as_array_mut().into_iter().flatten()
 }
 
-/// The policy after the test wakes, without what only the real home can answer.
-fn armed(policy: &Policy, has_qdevice: bool, assumed: &mut Vec<String>) -> Policy {
+/// Tells the copy which guests serve its storages, and which hosts still mount them.
+fn add_storage_servers(world: &mut Value, home: &Home, advice: &WholeAdvice) {
+    let mounts_to_end = advice.mounts_to_end(home);
+    for storage in entries(world, "storages") {
+        let server = storage["name"].as_str().and_then(|name| advice.dependencies.server_of(name));
+        // The owner is assumed to have restricted the storage to the host of its server.
+        if let Some((_, host, _)) =
+            mounts_to_end.iter().find(|(name, ..)| storage["name"] == **name)
+        {
+            storage["hosts"] = json!([host]);
+        }
+        if let Some(server) = server {
+            storage["served_by_guest"] = json!(server);
+        }
+    }
+}
+
+/// The policy as the simulation can play it: every host counts as having passed its test wake, and
+/// the checks and hooks that only the real home can answer are removed.
+fn playable_policy(policy: &Policy, has_qdevice: bool, assumed: &mut Vec<String>) -> Policy {
     let mut policy = policy.clone();
     let mut asks_outside = policy.conditions().next().is_some();
     for (host, number) in policy.hosts.values_mut().zip(1..=u8::MAX) {
-        (host.wake.proven, host.wake.password) = (true, None);
+        host.wake.proven = true;
+        host.wake.password = None;
         if host.tier != Tier::Low && !host.can_wake() {
             host.macs.push(Mac([2, 0, 0, 0, 0, number]));
         }
@@ -280,11 +301,10 @@ fn armed(policy: &Policy, has_qdevice: bool, assumed: &mut Vec<String>) -> Polic
         "Every wake succeeds. A boot takes a minute and a half, unless spot has measured it."
             .to_owned(),
     );
-    assumed.extend(
-        asks_outside.then(|| {
-            "No signal or check keeps a host on or off, and no hook takes time.".to_owned()
-        }),
-    );
+    if asks_outside {
+        assumed
+            .push("No signal or check keeps a host on or off, and no hook takes time.".to_owned());
+    }
     if has_qdevice && !policy.locates_qnetd() {
         policy.quorum.qnetd = Some(Qnetd::Outside);
         assumed.push("The QDevice's server runs outside the cluster.".to_owned());
@@ -303,9 +323,9 @@ fn uses(home: &Home, vmid: Vmid, from: Timestamp) -> impl Iterator<Item = (Times
 fn add_habits(guest: &mut Value, home: &Home, policy: &Policy, from: Timestamp) {
     let Ok(vmid) = serde_json::from_value::<Vmid>(guest["vmid"].clone()) else { return };
     let Some(usage) = home.uses.get(&vmid) else { return };
-    let Some(look) = home.findings.seen.guests.get(&vmid) else { return };
+    let Some(observed) = home.findings.seen.guests.get(&vmid) else { return };
     let knocks = policy
-        .guest_rule(&spot_policy::GuestTraits::of(vmid, look, || None))
+        .guest_rule(&spot_policy::GuestTraits::of(vmid, observed, || None))
         .is_some_and(|rule| rule.knock);
     let habit = |(begins, ends): (Timestamp, Timestamp)| {
         let local = begins.to_zoned(home.zone.clone());
@@ -326,20 +346,20 @@ fn memory_in_use(home: &Home, seen: &Observation) -> Vec<Value> {
     let share = |used: u64, total: u64| {
         format!("{:.1}%", (used as f64 * 100.0 / total.max(1) as f64).min(100.0))
     };
-    let guest = |(vmid, look): (&Vmid, &spot_model::ObservedGuest)| {
+    let guest = |(vmid, observed): (&Vmid, &spot_model::ObservedGuest)| {
         let used =
-            look.used_bytes.filter(|bytes| *bytes > 0).or(home.uses.get(vmid)?.memory_bytes)?;
-        let load = json!({ "guest": vmid, "memory": share(used, look.memory_bytes?) });
+            observed.used_bytes.filter(|bytes| *bytes > 0).or(home.uses.get(vmid)?.memory_bytes)?;
+        let load = json!({ "guest": vmid, "memory": share(used, observed.memory_bytes?) });
         Some(json!({ "after": "0s", "load": load }))
     };
     seen.guests.iter().filter_map(guest).collect()
 }
 
-/// The requests at a door: all the time in which what is behind it was in use.
+/// The requests at a door. They repeat for as long as a guest behind it was in use.
 fn visits(home: &Home, name: &str, door: &Door, from: Timestamp) -> Vec<(Duration, ScenarioEvent)> {
-    let is_behind = |(vmid, look): &(&Vmid, &spot_model::ObservedGuest)| match &door.behind {
+    let is_behind = |(vmid, observed): &(&Vmid, &spot_model::ObservedGuest)| match &door.behind {
         DoorTarget::Guest(guest) => guest == *vmid,
-        DoorTarget::GuestNamed(name) => look.name.as_ref() == Some(name),
+        DoorTarget::GuestNamed(name) => observed.name.as_ref() == Some(name),
         DoorTarget::Host(host) => home.host_of(**vmid) == Some(host),
     };
     let every = DOOR_VISIT_INTERVAL.min(door.idle / 2).max(Duration::from_mins(1));
@@ -374,17 +394,23 @@ fn woken_before(host: &HostName, start: Timestamp) -> [Entry; 2] {
 /// Counts what each host is on for.
 struct CauseCounter {
     progress: Box<dyn Fn(u64)>,
+    /// The time of the last turn.
     last: Cell<Duration>,
     /// What each host that is on has been on for since the last turn.
-    present: RefCell<Vec<(HostName, OnFor, Option<SeenBlock>)>>,
+    present: RefCell<Vec<HostCause>>,
     causes: RefCell<BTreeMap<(HostName, OnFor), Duration>>,
     blocks: RefCell<BTreeMap<(HostName, SeenBlock), Duration>>,
 }
 
 impl CauseCounter {
     fn new(progress: Box<dyn Fn(u64)>) -> CauseCounter {
-        let (present, causes, blocks) = Default::default();
-        CauseCounter { progress, last: Cell::new(WARM_UP), present, causes, blocks }
+        CauseCounter {
+            progress,
+            last: Cell::new(WARM_UP),
+            present: RefCell::default(),
+            causes: RefCell::default(),
+            blocks: RefCell::default(),
+        }
     }
 
     fn host(&self, name: HostName, off: Duration) -> PlayedHost {
@@ -395,18 +421,18 @@ impl CauseCounter {
         let longest =
             blocks.iter().filter(|((host, _), _)| *host == name).max_by_key(|(_, length)| **length);
         let longest = longest.filter(|(_, length)| **length >= Duration::from_hours(2));
-        let (blocked_by, guest) = longest.map(|((_, block), _)| block.clone()).unzip();
+        let block = longest.map(|((_, block), _)| block);
         PlayedHost {
             name,
             hours_off: hours(off),
             hours_on_for,
-            blocked_by,
-            blocking_guest: guest.flatten(),
+            blocked_by: block.map(|block| block.sentence.clone()),
+            blocking_guest: block.and_then(|block| block.guest),
         }
     }
 }
 
-fn cause(host: &HostView) -> (HostName, OnFor, Option<SeenBlock>) {
+fn cause(host: &HostView) -> HostCause {
     use ReasonCode::*;
     let causes = host.reasons.iter().filter_map(|reason| match reason.code {
         Window | Ahead | Signal => Some(OnFor::Windows),
@@ -419,11 +445,11 @@ fn cause(host: &HostView) -> (HostName, OnFor, Option<SeenBlock>) {
         (Some(cause), _) => (cause, None),
         (None, Some(block)) => {
             let guest = if block.code == BlockCode::GuestStays { block.guest } else { None };
-            (OnFor::Blocked, Some((block.sentence.clone(), guest)))
+            (OnFor::Blocked, Some(SeenBlock { sentence: block.sentence.clone(), guest }))
         }
         (None, None) => (OnFor::Changes, None),
     };
-    (host.name.clone(), cause, block)
+    HostCause { host: host.name.clone(), cause, block }
 }
 
 impl Hooks for CauseCounter {
@@ -435,14 +461,19 @@ impl Hooks for CauseCounter {
         Pace::InHaste
     }
 
-    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn turned(
+        &self,
+        simulation: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         let now = turn.at.max(WARM_UP);
         let last = self.last.replace(now);
-        let world = stage.world();
+        let world = simulation.world();
         let is_on =
             |view: &&HostView| world.host(&view.name).is_some_and(|host| host.phase.draws_power());
         let present = turn.report.status().hosts.iter().filter(is_on).map(cause).collect();
-        for (host, cause, block) in self.present.replace(present) {
+        for HostCause { host, cause, block } in self.present.replace(present) {
             *self.causes.borrow_mut().entry((host.clone(), cause)).or_default() += now - last;
             if let Some(block) = block {
                 *self.blocks.borrow_mut().entry((host, block)).or_default() += now - last;

@@ -1,7 +1,8 @@
 //! When a guest was in use, by its history.
 //!
-//! What counts as load is the service's judgement, by the thresholds of the guest's rule. Without
-//! any they lie well above its own idle level, and its rule gets them. A guest that its owner
+//! What counts as load is the service's judgement, by the thresholds of the guest's rule. If the
+//! rule has none, they are set well above the guest's idle level, and the proposal writes them into
+//! the rule. A guest that its owner
 //! starts for some hours is in use for as long as it runs.
 
 use std::ops::Range;
@@ -12,7 +13,8 @@ use spot_planner::reasons::load::{Thresholds, USUAL_BYTES_PER_SECOND, USUAL_PERC
 use spot_pve::{GuestLoad, LoadSample, SampleState};
 
 pub(super) const HALF_HOUR: Duration = Duration::from_mins(30);
-/// A shorter burst is a timer or an update. In a long step it must be a twelfth of the step.
+/// A shorter burst of load is a timer or an update, and no use. In a step of more than an hour, a
+/// use must last for a twelfth of the step.
 const SHORTEST_USE: Duration = Duration::from_mins(5);
 /// A guest that is started for less than this was started to be used.
 const SHORT_RUN: Duration = Duration::from_hours(24);
@@ -23,7 +25,7 @@ const ALWAYS: f64 = 0.9;
 
 /// Load is use from this multiple of the guest's idle level …
 const ABOVE_IDLE: f64 = 4.0;
-/// … or from this one, where the first would be more than the service's own limit.
+/// … but the limit is capped at the service's default or at this multiple, whichever is higher.
 const JUST_ABOVE_IDLE: f64 = 1.5;
 /// No limit is lower than these. Music at 320 kbit/s takes 40 kB/s.
 const LOWEST_PERCENT: f64 = 5.0;
@@ -33,7 +35,7 @@ const BACKUP_SLACK: f64 = 1.25;
 
 /// From which load a guest is in use.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct OwnLimits {
+pub(super) struct UseLimits {
     pub percent: u32,
     pub kilobytes_per_second: u64,
 }
@@ -56,7 +58,7 @@ pub(super) struct GuestUse {
     pub half_hours: Vec<(Timestamp, bool)>,
     /// The length of the newest step.
     pub step: Duration,
-    pub limits: OwnLimits,
+    pub limits: UseLimits,
     /// The average while it was in use.
     pub load: GuestLoad,
     /// The average while it ran.
@@ -74,16 +76,9 @@ impl GuestUse {
     ) -> GuestUse {
         let first = samples.iter().position(|sample| sample.state != SampleState::Unknown);
         let samples = &samples[first.unwrap_or(samples.len())..];
-        let (mut started_for_use, mut last_was_short) = short_runs(samples);
-        let known = samples.iter().filter(|sample| sample.state != SampleState::Unknown);
-        let stopped =
-            mean(known.map(|sample| f64::from(u8::from(sample.state == SampleState::Stopped))));
-        if stopped.is_some_and(|share| share < SELDOM_STOPPED) {
-            started_for_use.fill(false);
-            last_was_short = Some(false);
-        }
-        let idle = idle_load(samples);
-        let limits = OwnLimits::above(idle);
+        let ShortRuns { started_for_use, last_was_short } = ShortRuns::of(samples);
+        let idle = IdleLoad::of(samples);
+        let limits = UseLimits::above(idle);
         let loaded = used_steps(samples, idle, stated.unwrap_or(limits.thresholds()), jobs);
         let mut half_hours = Vec::new();
         let mut loads = Vec::new();
@@ -151,54 +146,131 @@ fn mean(values: impl Iterator<Item = f64>) -> Option<f64> {
     (count > 0.0).then(|| sum / count)
 }
 
-/// For each sample whether it belongs to a short run that a person began or ended, and whether the
-/// last run was one. A guest that comes and goes with its host is never seen as stopped.
-fn short_runs(samples: &[LoadSample]) -> (Vec<bool>, Option<bool>) {
-    let runs = |sample: &LoadSample| matches!(sample.state, SampleState::Running { .. });
-    let stopped =
-        |at: usize| samples.get(at).is_some_and(|sample| sample.state == SampleState::Stopped);
-    let mut marks = Vec::new();
-    let mut last = None;
-    for run in samples.chunk_by(|sample, next| runs(sample) == runs(next)) {
-        let at = marks.len();
-        let by_person = at.checked_sub(1).is_some_and(stopped) || stopped(at + run.len());
-        let short =
-            runs(&run[0]) && by_person && run.iter().map(length).sum::<Duration>() < SHORT_RUN;
-        marks.extend(run.iter().map(|_| short));
-        last = runs(&run[0]).then_some(short).or(last);
+/// The runs of less than [`SHORT_RUN`] that a person began or ended.
+struct ShortRuns {
+    /// For each sample, whether it belongs to such a run.
+    started_for_use: Vec<bool>,
+    /// Whether the guest's last run was one; `None` if the guest never ran.
+    last_was_short: Option<bool>,
+}
+
+impl ShortRuns {
+    /// A run counts as a person's if the guest was seen stopped before or after it. A guest that
+    /// comes and goes with its host is never seen stopped.
+    fn of(samples: &[LoadSample]) -> ShortRuns {
+        if is_seldom_stopped(samples) {
+            let started_for_use = vec![false; samples.len()];
+            return ShortRuns { started_for_use, last_was_short: Some(false) };
+        }
+        let runs = |sample: &LoadSample| matches!(sample.state, SampleState::Running { .. });
+        let stopped =
+            |at: usize| samples.get(at).is_some_and(|sample| sample.state == SampleState::Stopped);
+        let mut started_for_use = Vec::new();
+        let mut last_was_short = None;
+        for run in samples.chunk_by(|sample, next| runs(sample) == runs(next)) {
+            let at = started_for_use.len();
+            let is_running = runs(&run[0]);
+            let by_person = at.checked_sub(1).is_some_and(stopped) || stopped(at + run.len());
+            let is_short =
+                is_running && by_person && run.iter().map(length).sum::<Duration>() < SHORT_RUN;
+            started_for_use.extend(std::iter::repeat_n(is_short, run.len()));
+            if is_running {
+                last_was_short = Some(is_short);
+            }
+        }
+        ShortRuns { started_for_use, last_was_short }
     }
-    (marks, last)
 }
 
-/// The limits of the service: a percentage of the processors, and bytes a second.
-const USUAL_LIMITS: [f64; 2] = [USUAL_PERCENT as f64, USUAL_BYTES_PER_SECOND as f64];
-
-fn figures(load: GuestLoad) -> [f64; 2] {
-    [load.cpu * 100.0, load.bytes_per_second]
+fn is_seldom_stopped(samples: &[LoadSample]) -> bool {
+    let known = samples.iter().filter(|sample| sample.state != SampleState::Unknown);
+    let stopped = known.map(|sample| f64::from(u8::from(sample.state == SampleState::Stopped)));
+    mean(stopped).is_some_and(|share| share < SELDOM_STOPPED)
 }
 
-/// The figures while the guest is not in use: the lower quartile of those below the usual limits.
-fn idle_load(samples: &[LoadSample]) -> [f64; 2] {
-    [0, 1].map(|figure| {
-        let all = samples.iter().filter_map(|sample| match sample.state {
-            SampleState::Running { average, .. } => Some(figures(average)[figure]),
-            SampleState::Unknown | SampleState::Stopped => None,
-        });
-        let mut low = Vec::from_iter(all.filter(|value| *value < USUAL_LIMITS[figure]));
-        low.sort_by(f64::total_cmp);
-        low.get(low.len() / 4).copied().unwrap_or_default()
-    })
+/// The two measures of load. Each is judged on its own.
+#[derive(Clone, Copy)]
+enum Metric {
+    CpuPercent,
+    BytesPerSecond,
 }
 
-impl OwnLimits {
-    fn above(idle: [f64; 2]) -> OwnLimits {
-        let lowest = [LOWEST_PERCENT, LOWEST_BYTES_PER_SECOND];
-        let [percent, bytes] = [0, 1].map(|figure| {
-            let highest = USUAL_LIMITS[figure].max(idle[figure] * JUST_ABOVE_IDLE);
-            (idle[figure] * ABOVE_IDLE).clamp(lowest[figure], highest)
-        });
-        let kilobytes_per_second = (bytes / 10_000.0).round() as u64 * 10;
-        OwnLimits { percent: percent.round() as u32, kilobytes_per_second }
+impl Metric {
+    fn of(self, load: GuestLoad) -> f64 {
+        match self {
+            Metric::CpuPercent => load.cpu * 100.0,
+            Metric::BytesPerSecond => load.bytes_per_second,
+        }
+    }
+
+    /// The service's default for the value from which a guest is in use.
+    fn usual_limit(self) -> f64 {
+        match self {
+            Metric::CpuPercent => USUAL_PERCENT as f64,
+            Metric::BytesPerSecond => USUAL_BYTES_PER_SECOND as f64,
+        }
+    }
+
+    fn lowest_limit(self) -> f64 {
+        match self {
+            Metric::CpuPercent => LOWEST_PERCENT,
+            Metric::BytesPerSecond => LOWEST_BYTES_PER_SECOND,
+        }
+    }
+
+    /// Whether this value of the metric alone reaches the thresholds.
+    fn is_load(self, thresholds: Thresholds, value: f64) -> bool {
+        match self {
+            Metric::CpuPercent => thresholds.is_load(value / 100.0, 0.0),
+            Metric::BytesPerSecond => thresholds.is_load(0.0, value),
+        }
+    }
+}
+
+/// The load of a guest while it is not in use.
+#[derive(Clone, Copy)]
+struct IdleLoad {
+    cpu_percent: f64,
+    bytes_per_second: f64,
+}
+
+impl IdleLoad {
+    fn of(samples: &[LoadSample]) -> IdleLoad {
+        IdleLoad {
+            cpu_percent: idle_level(samples, Metric::CpuPercent),
+            bytes_per_second: idle_level(samples, Metric::BytesPerSecond),
+        }
+    }
+
+    fn get(self, metric: Metric) -> f64 {
+        match metric {
+            Metric::CpuPercent => self.cpu_percent,
+            Metric::BytesPerSecond => self.bytes_per_second,
+        }
+    }
+}
+
+/// The lower quartile of the values that are below the usual limit.
+fn idle_level(samples: &[LoadSample], metric: Metric) -> f64 {
+    let all = samples.iter().filter_map(|sample| match sample.state {
+        SampleState::Running { average, .. } => Some(metric.of(average)),
+        SampleState::Unknown | SampleState::Stopped => None,
+    });
+    let mut low = Vec::from_iter(all.filter(|value| *value < metric.usual_limit()));
+    low.sort_by(f64::total_cmp);
+    low.get(low.len() / 4).copied().unwrap_or_default()
+}
+
+impl UseLimits {
+    fn above(idle: IdleLoad) -> UseLimits {
+        let limit = |metric: Metric| {
+            let highest = metric.usual_limit().max(idle.get(metric) * JUST_ABOVE_IDLE);
+            (idle.get(metric) * ABOVE_IDLE).clamp(metric.lowest_limit(), highest)
+        };
+        UseLimits {
+            percent: limit(Metric::CpuPercent).round() as u32,
+            kilobytes_per_second: (limit(Metric::BytesPerSecond) / 10_000.0).round() as u64 * 10,
+        }
     }
 
     fn thresholds(self) -> Thresholds {
@@ -218,10 +290,11 @@ enum StepLoad {
     Job,
 }
 
-/// For each step whether its load was use. That of a job counts only next to a use.
+/// For each step, whether its load was use. The load of a job counts only if no idle step separates
+/// it from a use.
 fn used_steps(
     samples: &[LoadSample],
-    idle: [f64; 2],
+    idle: IdleLoad,
     thresholds: Thresholds,
     jobs: &[Range<Timestamp>],
 ) -> Vec<bool> {
@@ -235,30 +308,24 @@ fn used_steps(
     runs.flat_map(|run| std::iter::repeat_n(run.contains(&StepLoad::Use), run.len())).collect()
 }
 
-/// The share of a step for which the guest was busy at least, if that is long enough for a use. The
-/// average shows how long the load of its busiest minute has lasted.
-fn busy_share(sample: &LoadSample, idle: [f64; 2], thresholds: Thresholds) -> Option<f64> {
+/// The least share of a step for which the guest was busy; `None` if that is too short for a use.
+/// PVE keeps only the average and the busiest minute, so this is the share for which the load of
+/// that minute must have lasted to give that average.
+fn busy_share(sample: &LoadSample, idle: IdleLoad, thresholds: Thresholds) -> Option<f64> {
     let SampleState::Running { average, peak, .. } = sample.state else { return None };
     let step = length(sample);
-    let average = figures(average);
-    let peak = figures(peak);
     let shortest = SHORTEST_USE.max(step / 12).div_duration_f64(step);
-    let shares = [0, 1].into_iter().filter_map(|figure| {
-        let share = (average[figure] - idle[figure]) / (peak[figure] - idle[figure]);
-        let lasts = is_load(thresholds, peak, figure) && share >= shortest;
+    let shares = [Metric::CpuPercent, Metric::BytesPerSecond].into_iter().filter_map(|metric| {
+        let average = metric.of(average);
+        let peak = metric.of(peak);
+        let share = (average - idle.get(metric)) / (peak - idle.get(metric));
+        let lasts = metric.is_load(thresholds, peak) && share >= shortest;
         // One very busy minute hides how long the rest of a high load has lasted.
         let is_high =
-            [thresholds, Thresholds::USUAL].iter().all(|limits| is_load(*limits, average, figure));
+            metric.is_load(thresholds, average) && metric.is_load(Thresholds::USUAL, average);
         (lasts || is_high).then_some(share.min(1.0))
     });
     shares.max_by(f64::total_cmp)
-}
-
-/// Whether one of the two figures alone is load.
-fn is_load(thresholds: Thresholds, figures: [f64; 2], figure: usize) -> bool {
-    let mut alone = [0.0; 2];
-    alone[figure] = figures[figure];
-    thresholds.is_load(alone[0] / 100.0, alone[1])
 }
 
 fn share_of_jobs(sample: &LoadSample, jobs: &[Range<Timestamp>]) -> f64 {
@@ -311,7 +378,7 @@ mod tests {
     fn music_is_use_of_a_guest_that_is_otherwise_quiet() {
         assert_eq!(judged("...mm...", true).0, "---##---");
         let limits = GuestUse::of(&history("...mm..."), true, None, &[]).limits;
-        assert_eq!(limits, OwnLimits { percent: 5, kilobytes_per_second: 20 });
+        assert_eq!(limits, UseLimits { percent: 5, kilobytes_per_second: 20 });
     }
 
     #[test]

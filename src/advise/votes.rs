@@ -31,8 +31,8 @@ pub struct VoteAdvice {
 pub(super) fn counted(home: &Home) -> Votes {
     let nodes = &home.findings.cluster.nodes;
     let votes = |node: &str| nodes.iter().find(|known| known.node == node)?.votes?.try_into().ok();
-    let listed = home.findings.seen.hosts.iter().filter(|(_, look)| look.listed);
-    let hosts = listed.map(|(host, look)| (host.clone(), votes(&look.node).unwrap_or(1)));
+    let listed = home.findings.seen.hosts.iter().filter(|(_, observed)| observed.listed);
+    let hosts = listed.map(|(host, observed)| (host.clone(), votes(&observed.node).unwrap_or(1)));
     let device =
         home.findings.evidence().map_or(0, |evidence| written_device_votes(&evidence.conf));
     Votes { hosts: hosts.collect(), device }
@@ -40,8 +40,8 @@ pub(super) fn counted(home: &Home) -> Votes {
 
 /// The hosts that may sleep, but are on for their votes unless a more expensive one is on.
 pub(super) fn usual_voters(home: &Home) -> Vec<HostName> {
-    let (hosts, voters) = by_cost(home, &sleepers(home));
-    hosts.into_iter().take(voters).map(|(host, _)| host).collect()
+    let RankedSleepers { hosts, voter_count } = by_cost(home, &sleepers(home));
+    hosts.into_iter().take(voter_count).map(|(host, _)| host).collect()
 }
 
 /// Whether `host` is on for its vote outside its own hours, if the `kept_on` hosts never sleep. A
@@ -49,17 +49,21 @@ pub(super) fn usual_voters(home: &Home) -> Vec<HostName> {
 pub(super) fn is_on_for_vote(home: &Home, host: &HostName, kept_on: &[&HostName]) -> bool {
     let mut sleepers = sleepers(home);
     sleepers.retain(|other| other == host || !kept_on.contains(&other));
-    let (hosts, voters) = by_cost(home, &sleepers);
-    let of_host = hosts.iter().find(|(other, _)| other == host);
-    hosts[..voters]
-        .last()
-        .zip(of_host)
-        .is_some_and(|((_, usual), (_, host_cost))| !cost::saves_enough(*usual, *host_cost))
+    let RankedSleepers { hosts, voter_count } = by_cost(home, &sleepers);
+    let Some((_, dearest_voter_cost)) = hosts[..voter_count].last() else { return false };
+    let Some((_, host_cost)) = hosts.iter().find(|(other, _)| other == host) else { return false };
+    !cost::saves_enough(*dearest_voter_cost, *host_cost)
 }
 
-/// Those of `sleepers` whose votes can be missed, with their costs and the cheapest first, and how
-/// many of them must be on.
-fn by_cost(home: &Home, sleepers: &[HostName]) -> (Vec<(HostName, u64)>, usize) {
+/// The hosts that may sleep as far as their own votes go.
+struct RankedSleepers {
+    /// Each host with its cost, the cheapest first.
+    hosts: Vec<(HostName, u64)>,
+    /// How many of them must be on for the quorum.
+    voter_count: usize,
+}
+
+fn by_cost(home: &Home, sleepers: &[HostName]) -> RankedSleepers {
     let (may_sleep, off_together) = allowed_by_votes(home, sleepers);
     let mut hosts = Vec::from_iter(&may_sleep);
     let costs = cost::by_watts_or_tier(&hosts, |host| {
@@ -69,7 +73,7 @@ fn by_cost(home: &Home, sleepers: &[HostName]) -> (Vec<(HostName, u64)>, usize) 
     });
     hosts.sort_by_key(|host| costs[host]);
     let hosts = hosts.into_iter().map(|host| (host.clone(), costs[host]));
-    (hosts.collect(), may_sleep.len() - off_together)
+    RankedSleepers { hosts: hosts.collect(), voter_count: may_sleep.len() - off_together }
 }
 
 /// The hosts that the policy lets sleep.
@@ -78,20 +82,27 @@ fn sleepers(home: &Home) -> Vec<HostName> {
     home.sleepers().into_iter().filter(|host| !fixed.contains(host)).cloned().collect()
 }
 
-/// Those of `sleepers` whose votes can be missed, and how many of them at the same time.
+/// The `sleepers` without whose votes the cluster stays quorate, and how many of them may be off at
+/// the same time.
 fn allowed_by_votes(home: &Home, sleepers: &[HostName]) -> (Vec<HostName>, usize) {
     if home.findings.seen.standalone.is_some() {
         return (sleepers.to_vec(), sleepers.len());
     }
     let votes = counted(home);
-    let mut left = votes.all().saturating_sub(votes.needed(&home.policy));
-    let own = |host: &HostName| votes.hosts[host];
+    let mut spare = votes.all().saturating_sub(votes.needed(&home.policy));
+    let votes_of = |host: &HostName| votes.hosts[host];
     let may_sleep: Vec<HostName> =
-        sleepers.iter().filter(|host| own(host) <= left).cloned().collect();
-    let mut smallest_first: Vec<u32> = may_sleep.iter().map(own).collect();
+        sleepers.iter().filter(|host| votes_of(host) <= spare).cloned().collect();
+    let mut smallest_first: Vec<u32> = may_sleep.iter().map(votes_of).collect();
     smallest_first.sort_unstable();
-    let goes = |votes: &&u32| left.checked_sub(**votes).map(|rest| left = rest).is_some();
-    let off_together = smallest_first.iter().take_while(goes).count();
+    let mut off_together = 0;
+    for host_votes in smallest_first {
+        if host_votes > spare {
+            break;
+        }
+        spare -= host_votes;
+        off_together += 1;
+    }
     (may_sleep, off_together)
 }
 
@@ -106,8 +117,8 @@ pub fn spare_for_ha(home: &Home) -> Option<u32> {
     let above_quorum = votes.all().saturating_sub(votes.all() / 2 + 1);
     let (may_sleep, _) = allowed_by_votes(home, &sleepers(home));
     let sleeping: u32 = may_sleep.iter().map(|host| votes.hosts[host]).sum();
-    let left = above_quorum.saturating_sub(sleeping).max(home.policy.quorum().spare);
-    (has_ha && left < largest && largest <= above_quorum).then_some(largest)
+    let spare = above_quorum.saturating_sub(sleeping).max(home.policy.quorum().spare);
+    (has_ha && spare < largest && largest <= above_quorum).then_some(largest)
 }
 
 pub fn of(home: &Home) -> VoteAdvice {

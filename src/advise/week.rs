@@ -6,19 +6,22 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
+/// All lengths and times in this file are counted in half hours.
 pub(super) const DAY: usize = 48;
 pub(super) const WEEK: usize = 7 * DAY;
 pub(super) const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
 /// Use this close to regular use is the same habit on a day when it came early or late.
 const NEAR: usize = 2;
-/// A window opens this much before a use, and stays open this much after what only it protects.
+/// A window opens this many half hours before a use. It stays open as long after each half hour of
+/// [`WeeklyUse::unprotected`].
 const MARGIN: usize = 1;
 /// A gap of this length is not worth a boot.
 const SHORT_GAP: usize = 2;
 /// Days whose windows differ by no more than this share one line of the policy.
 const ALIKE: usize = 2;
-/// A day without use belongs to a habit of like days, unless its lack is less likely than this.
+/// A day without use still counts as part of a daily habit if, with that habit, the chance of
+/// seeing no use on that day is at least this.
 const BY_CHANCE: f64 = 0.05;
 
 /// Half hours of the week, from Monday at midnight.
@@ -75,7 +78,8 @@ impl WeeklyUse {
             let at = half_hour(*at, zone);
             week.known[at] += 1;
             week.used[at] += u32::from(*used);
-            if *used && !(was_used && is_waited_for) {
+            let service_waits = was_used && is_waited_for;
+            if *used && !service_waits {
                 week.unprotected.insert(at);
             }
             was_used = *used;
@@ -94,7 +98,8 @@ impl WeeklyUse {
         let recurs = |at: &usize| self.used[*at] >= if self.known[*at] > 2 { 2 } else { 1 };
         let mut found: HalfHours =
             (0..WEEK).filter(|at| recurs(at) || self.is_daily(*at)).collect();
-        // If that leaves much of the use out, its repetitions were mostly chance.
+        // If these half hours cover less than 80 % of the use, the repetitions were mostly chance.
+        // Then only those stay that were in use in three weeks out of four.
         let covered: u32 = with_margins(&found).iter().map(|at| self.used[*at]).sum();
         if covered * 5 < self.used.iter().sum::<u32>() * 4 {
             found.retain(|at| self.used[*at] * 4 >= self.known[*at] * 3);
@@ -118,6 +123,7 @@ impl WeeklyUse {
         let sum = |counts: &[u32]| f64::from(all.clone().map(|at| counts[at]).sum::<u32>());
         let used = sum(&self.used);
         let known = sum(&self.known);
+        // The chance of use on one such day, by Laplace's rule of succession.
         let on_other_days = (used + 1.0) / (known - f64::from(self.known[at]) + 2.0);
         let could_be_chance = (1.0 - on_other_days).powf(f64::from(self.known[at])) >= BY_CHANCE;
         all.clone().filter(|at| self.used[*at] > 0).count() >= least
@@ -158,44 +164,67 @@ impl WeeklyWindow {
     }
 }
 
+/// A window into which the similar hours of several days are merged.
+struct MergedWindow {
+    /// Lasts from the earliest opening to the latest end of those days.
+    window: WeeklyWindow,
+    latest_opening: usize,
+    earliest_end: usize,
+}
+
+impl MergedWindow {
+    fn new(day: usize, opens: usize, closes: usize) -> MergedWindow {
+        let window = WeeklyWindow { days: vec![day], opens, closes };
+        MergedWindow { window, latest_opening: opens, earliest_end: closes }
+    }
+
+    /// Whether the openings, and the ends, would still be [`ALIKE`] with these hours of a new day.
+    fn fits(&self, day: usize, opens: usize, closes: usize) -> bool {
+        let opening_spread = opens.max(self.latest_opening) - opens.min(self.window.opens);
+        let end_spread = closes.max(self.window.closes) - closes.min(self.earliest_end);
+        opening_spread <= ALIKE && end_spread <= ALIKE && !self.window.days.contains(&day)
+    }
+
+    fn add(&mut self, day: usize, opens: usize, closes: usize) {
+        self.window.days.push(day);
+        self.window.opens = self.window.opens.min(opens);
+        self.window.closes = self.window.closes.max(closes);
+        self.latest_opening = self.latest_opening.max(opens);
+        self.earliest_end = self.earliest_end.min(closes);
+    }
+}
+
+/// These half hours, and the gaps between them that are not worth a boot.
+fn with_short_gaps_filled(needed: &HalfHours) -> HalfHours {
+    let mut filled = needed.clone();
+    for at in needed {
+        let next = (1..=SHORT_GAP + 1).find(|step| needed.contains(&((at + step) % WEEK)));
+        if let Some(next) = next {
+            filled.extend((1..next).map(|step| (at + step) % WEEK));
+        }
+    }
+    filled
+}
+
 /// Few windows that cover these half hours.
 pub(super) fn windows(needed: &HalfHours) -> Vec<WeeklyWindow> {
-    let mut open = needed.clone();
-    let ends_soon = |at: usize| (1..=SHORT_GAP + 1).find(|gap| open.contains(&((at + gap) % WEEK)));
-    let gaps: Vec<usize> = open
-        .iter()
-        .flat_map(|at| (1..ends_soon(*at).unwrap_or(0)).map(move |gap| (at + gap) % WEEK))
-        .collect();
-    open.extend(gaps);
+    let open = with_short_gaps_filled(needed);
     if open.len() == WEEK {
         return vec![WeeklyWindow { days: (0..7).collect(), opens: 0, closes: DAY }];
     }
-    let mut windows: Vec<(WeeklyWindow, [usize; 2])> = Vec::new();
-    for first in open.iter().filter(|at| !open.contains(&((*at + WEEK - 1) % WEEK))) {
+    let mut windows: Vec<MergedWindow> = Vec::new();
+    let openings = open.iter().filter(|at| !open.contains(&((*at + WEEK - 1) % WEEK)));
+    for first in openings {
         let length = (0..).take_while(|step| open.contains(&((first + step) % WEEK))).count();
         let day = first / DAY;
         let opens = first % DAY;
-        let closes = first % DAY + length;
-        // Beside each window stand its latest opening and its earliest end.
-        let is_alike = |(window, [latest, earliest]): &&mut (WeeklyWindow, [usize; 2])| {
-            opens.max(*latest) - opens.min(window.opens) <= ALIKE
-                && closes.max(window.closes) - closes.min(*earliest) <= ALIKE
-                && !window.days.contains(&day)
-        };
-        match windows.iter_mut().find(is_alike) {
-            Some((window, [latest, earliest])) => {
-                window.days.push(day);
-                window.opens = window.opens.min(opens);
-                window.closes = window.closes.max(closes);
-                *latest = opens.max(*latest);
-                *earliest = closes.min(*earliest);
-            }
-            None => {
-                windows.push((WeeklyWindow { days: vec![day], opens, closes }, [opens, closes]))
-            }
+        let closes = opens + length;
+        match windows.iter_mut().find(|merged| merged.fits(day, opens, closes)) {
+            Some(merged) => merged.add(day, opens, closes),
+            None => windows.push(MergedWindow::new(day, opens, closes)),
         }
     }
-    windows.into_iter().map(|(window, _)| window).collect()
+    windows.into_iter().map(|merged| merged.window).collect()
 }
 
 #[cfg(test)]
@@ -218,7 +247,7 @@ mod tests {
         let half_hour = |at: u32| (monday + Duration::from_mins(30) * at, used.contains(&(at / 2)));
         let history: Vec<_> = (0..weeks * 336).map(half_hour).collect();
         let found = windows(&WeeklyUse::of(&history, &TimeZone::UTC, is_waited_for).needed());
-        found.iter().map(|one| format!("{} {}", one.from(), one.length())).collect()
+        found.iter().map(|window| format!("{} {}", window.from(), window.length())).collect()
     }
 
     fn weekly(weeks: u32, days: &[u32], from: u32, until: u32) -> Vec<(u32, u32, u32)> {

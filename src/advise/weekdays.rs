@@ -19,7 +19,7 @@ pub struct WindowText {
     pub length: String,
 }
 
-/// At least one day of the week, from Monday.
+/// A set of weekdays that is never empty. Index 0 is Monday.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Weekdays([bool; 7]);
 
@@ -36,7 +36,10 @@ impl Weekdays {
             let (first, last) = range.split_once(['-', '–']).unwrap_or((range, range));
             let first = day_number(first)?;
             let last = day_number(last)?;
-            (0..=(last + 7 - first) % 7).for_each(|step| days[(first + step) % 7] = true);
+            // A range may wrap around the end of the week.
+            for step in 0..=(last + 7 - first) % 7 {
+                days[(first + step) % 7] = true;
+            }
         }
         Some(Weekdays(days))
     }

@@ -58,6 +58,8 @@ impl WholeAdvice {
         let votes = votes::of(home);
         let mut dependencies = DeclaredNeeds::of(home, answers);
         let (mut guests, mut stopped_guests) = running_and_stopped(home, &votes, &dependencies);
+        // The needs are worked out twice: the choices depend on the hours of each host, and those
+        // change when guests are moved away for good.
         let needs = needs::of(home, answers, &Default::default());
         Deciding { home, answers, needs: &needs, dependencies: &dependencies, votes: &votes }
             .decide(&mut guests, &mut stopped_guests)?;

@@ -70,15 +70,22 @@ fn is_generated(text: &str) -> bool {
     let mut rows = ADVISE
         .iter()
         .filter(|(name, ..)| WRITTEN_BY_ADVICE.iter().any(|prefix| name.starts_with(prefix)));
-    rows.any(|(_, sentence, _)| {
-        let fixed = Vec::from_iter(sentence.split(['{', '}']).step_by(2));
-        // A name at the beginning is one word.
-        let rest =
-            if fixed[0].is_empty() { text.find(' ').map(|at| &text[at..]) } else { Some(text) };
-        let pattern = fixed[usize::from(fixed[0].is_empty())..].join("*");
-        rest.is_some_and(|rest| matches_pattern(&pattern, rest))
-            && text.matches(". ").count() == sentence.matches(". ").count()
-    })
+    rows.any(|(_, template, _)| fits_template(text, template))
+}
+
+/// Whether `text` is `template` with something in the place of each `{name}`.
+fn fits_template(text: &str, template: &str) -> bool {
+    // A placeholder could otherwise match a whole sentence that the owner has added.
+    if text.matches(". ").count() != template.matches(". ").count() {
+        return false;
+    }
+    let fixed_parts = Vec::from_iter(template.split(['{', '}']).step_by(2));
+    if !fixed_parts[0].is_empty() {
+        return matches_pattern(&fixed_parts.join("*"), text);
+    }
+    // A placeholder at the beginning stands for a name, which is one word.
+    let Some(end_of_name) = text.find(' ') else { return false };
+    matches_pattern(&fixed_parts[1..].join("*"), &text[end_of_name..])
 }
 
 /// All comments of the text that `root` was read from.
@@ -92,14 +99,7 @@ pub fn by_part(text: &str, root: &Node) -> BTreeMap<CommentedPart, Comments> {
         if let Some(column) = comment_column(line, start, &values) {
             let at = start + column;
             let comment = line[column..].trim_end().to_owned();
-            let is_alone = line[..column].trim().is_empty();
-            let (before, after) =
-                anchors.split_at(anchors.partition_point(|anchor| anchor.bytes.start < at));
-            let is_deeper = |next: &Anchor| column > indent(text, next.bytes.start);
-            let goes_on = |last: &&Anchor| {
-                !is_alone || at < last.bytes.end || after.first().is_some_and(is_deeper)
-            };
-            let anchor = before.last().filter(goes_on).or(after.first());
+            let anchor = anchor_of_comment(text, &anchors, line, start, column);
             let part = anchor.map_or(CommentedPart::EndOfFile, |anchor| anchor.part.clone());
             let comments = found.entry(part).or_default();
             if anchor.is_some_and(|anchor| (start..at).contains(&anchor.bytes.start)) {
@@ -113,7 +113,27 @@ pub fn by_part(text: &str, root: &Node) -> BTreeMap<CommentedPart, Comments> {
     found
 }
 
-/// Where the comment of the line that begins at byte `start` begins.
+/// The part that a comment is about; `None` if it follows the last one. The comment begins at
+/// `column` of `line`, which begins at byte `start` of `text`.
+fn anchor_of_comment<'a>(
+    text: &str,
+    anchors: &'a [Anchor],
+    line: &str,
+    start: usize,
+    column: usize,
+) -> Option<&'a Anchor> {
+    let at = start + column;
+    let (before, after) =
+        anchors.split_at(anchors.partition_point(|anchor| anchor.bytes.start < at));
+    let next = after.first();
+    let Some(previous) = before.last() else { return next };
+    let ends_a_line = !line[..column].trim().is_empty();
+    let is_inside_previous = at < previous.bytes.end;
+    let is_deeper_than_next = next.is_some_and(|next| column > indent(text, next.bytes.start));
+    if ends_a_line || is_inside_previous || is_deeper_than_next { Some(previous) } else { next }
+}
+
+/// The column at which the comment of a line begins. `start` is the line's offset in the text.
 fn comment_column(line: &str, start: usize, values: &[Range<usize>]) -> Option<usize> {
     line.match_indices('#').map(|(column, _)| column).find(|column| {
         let follows_blank = line[..*column].chars().next_back().is_none_or(char::is_whitespace);
@@ -121,7 +141,7 @@ fn comment_column(line: &str, start: usize, values: &[Range<usize>]) -> Option<u
     })
 }
 
-/// The text of its line before byte `at`.
+/// The text from the beginning of the line up to byte `at`.
 fn line_before(text: &str, at: usize) -> &str {
     text[..at].rsplit('\n').next().unwrap_or_default()
 }
@@ -195,7 +215,8 @@ fn collect_values(text: &str, node: &Node, values: &mut Vec<Range<usize>>) {
     }
 }
 
-/// The parser counts a comment after a quoted value as a part of it.
+/// Cuts the span of a quoted value off after its closing quote, because the parser includes a
+/// following comment in it.
 fn until_closing_quote(text: &str, span: &Range<usize>) -> Range<usize> {
     let mut bytes = text[span.clone()].bytes().zip(span.clone()).peekable();
     let Some((quote @ (b'"' | b'\''), _)) = bytes.next() else { return span.clone() };
