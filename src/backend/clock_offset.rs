@@ -1,12 +1,12 @@
-//! How far the time that the service goes by is ahead of the system clock.
+//! How far the service's estimate of the time is ahead of the system clock.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 
 use jiff::SignedDuration;
 
-/// The service sets it, and its clones tell the code that cannot ask the service. It is zero while
-/// the system clock is trusted.
+/// An offset that all its clones share. The service sets it, and the verifier of certificates reads
+/// it. It is zero while the system clock is trusted.
 #[derive(Clone, Debug, Default)]
 pub struct ClockOffset(Arc<AtomicI64>);
 

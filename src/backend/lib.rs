@@ -12,6 +12,7 @@ mod boxed;
 mod clock_offset;
 pub mod connection_error;
 pub mod link;
+mod real_clock;
 pub mod revision;
 mod secret;
 
@@ -22,6 +23,7 @@ use std::time::Duration;
 pub use boxed::{AnyBackend, AnyClock, AnyTransport, AnyWaker};
 pub use clock_offset::ClockOffset;
 use jiff::Timestamp;
+pub use real_clock::RealClock;
 pub use secret::Secret;
 use spot_model::request::{Request, RequestResult};
 use spot_model::upkeep::CertificateIssuer;
@@ -36,8 +38,8 @@ pub trait Backend {
         None
     }
 
-    /// Sleeps until `at`, by its monotonic time, or until slow answers have come that were asked
-    /// for: then a turn can go on.
+    /// Sleeps until the monotonic time of `at`. It returns earlier when the slow answers that a
+    /// turn asked for have arrived.
     fn wait_until(&self, at: Moment) -> impl Future<Output = ()>;
 
     /// One basic poll (at most 3 API requests), with the answers to `questions` that have arrived.
@@ -92,16 +94,16 @@ impl WorkGuard {
         WorkGuard(None)
     }
 
-    /// `over` is called once, when the work ends.
-    pub fn tracked(over: impl FnOnce() + Send + 'static) -> WorkGuard {
-        WorkGuard(Some(Box::new(over)))
+    /// `on_end` is called once, when the work ends.
+    pub fn tracked(on_end: impl FnOnce() + Send + 'static) -> WorkGuard {
+        WorkGuard(Some(Box::new(on_end)))
     }
 }
 
 impl Drop for WorkGuard {
     fn drop(&mut self) {
-        if let Some(over) = self.0.take() {
-            over();
+        if let Some(on_end) = self.0.take() {
+            on_end();
         }
     }
 }
@@ -200,142 +202,4 @@ pub trait Waker: Clone + 'static {
         &self,
         targets: &[spot_model::WolTarget],
     ) -> impl Future<Output = Result<SentPackets, String>>;
-}
-
-/// How long a synchronised clock counts as such …
-const CLOCK_STATE_HOLDS: Duration = Duration::from_secs(300);
-/// … and an unsynchronised one: a machine that has just booted will soon contact its time servers.
-const CLOCK_ASKED_AGAIN: Duration = Duration::from_secs(20);
-/// `timedatectl` starts a service over D-Bus; without one it may hang.
-const CLOCK_STATE_LIMIT: Duration = Duration::from_secs(10);
-
-/// The real time. Whether it is synchronised is asked of systemd in the background, so that no task
-/// waits.
-#[derive(Clone, Debug)]
-pub struct RealClock {
-    began: tokio::time::Instant,
-    /// `None` with `clock: trust`.
-    asked: Option<std::sync::Arc<std::sync::Mutex<CachedClockState>>>,
-}
-
-#[derive(Debug)]
-struct CachedClockState {
-    state: spot_model::ClockState,
-    /// When it was last asked; `None` before the first time.
-    at: Option<tokio::time::Instant>,
-    /// The boot time when the state was last used. It moves when the clock steps.
-    booted: Option<Timestamp>,
-}
-
-impl RealClock {
-    /// `trusted`: the owner states that the clock is right (`clock: trust`).
-    #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
-    pub fn new(trusted: bool) -> RealClock {
-        let asked =
-            CachedClockState { state: spot_model::ClockState::Unknown, at: None, booted: None };
-        RealClock {
-            began: tokio::time::Instant::now(),
-            asked: (!trusted).then(|| std::sync::Arc::new(std::sync::Mutex::new(asked))),
-        }
-    }
-
-    /// Asks now and waits for the answer, before anything depends on it.
-    #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
-    pub async fn ask_state(&self) -> spot_model::ClockState {
-        let Some(asked) = &self.asked else {
-            return spot_model::ClockState::Synchronised;
-        };
-        let state = synchronised().await;
-        let mut asked = asked.lock().expect("nothing panics while it holds this");
-        *asked = CachedClockState {
-            state,
-            at: Some(tokio::time::Instant::now()),
-            booted: self.booted(),
-        };
-        state
-    }
-}
-
-/// The answer of systemd; anything but a plain yes or no counts as unknown.
-async fn synchronised() -> spot_model::ClockState {
-    use spot_model::ClockState;
-    let mut command = tokio::process::Command::new("timedatectl");
-    command
-        .args(["show", "--property=NTPSynchronized", "--value"])
-        .stdin(std::process::Stdio::null())
-        .kill_on_drop(true);
-    match tokio::time::timeout(CLOCK_STATE_LIMIT, command.output()).await {
-        Ok(Ok(output)) if output.status.success() => match output.stdout.trim_ascii() {
-            b"yes" => ClockState::Synchronised,
-            b"no" => ClockState::Unsynchronised,
-            _ => ClockState::Unknown,
-        },
-        Ok(Ok(_) | Err(_)) | Err(_) => ClockState::Unknown,
-    }
-}
-
-impl Clock for RealClock {
-    fn booted(&self) -> Option<Timestamp> {
-        // The unit of `spot` hides /proc/uptime.
-        let uptime = nix::time::ClockId::CLOCK_BOOTTIME.now().ok()?;
-        self.now().civil.checked_sub(Duration::from(uptime)).ok()
-    }
-
-    #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
-    fn now(&self) -> Moment {
-        Moment { civil: jiff::Timestamp::now(), monotonic: self.began.elapsed() }
-    }
-
-    fn working(&self) -> WorkGuard {
-        WorkGuard::untracked()
-    }
-
-    async fn rest_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
-        tokio::time::sleep_until(self.began + at).await;
-        working
-    }
-
-    #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
-    fn state(&self) -> spot_model::ClockState {
-        let Some(shared) = &self.asked else {
-            return spot_model::ClockState::Vouched;
-        };
-        let mut asked = shared.lock().expect("nothing panics while it holds this");
-        let before = std::mem::replace(&mut asked.booted, self.booted());
-        // What systemd said before a step says nothing about the new time.
-        if before.zip(asked.booted).is_some_and(|(old, new)| new.duration_since(old).as_secs() != 0)
-        {
-            asked.state = spot_model::ClockState::Unknown;
-            asked.at = None;
-        }
-        let holds = match asked.state {
-            spot_model::ClockState::Synchronised | spot_model::ClockState::Vouched => {
-                CLOCK_STATE_HOLDS
-            }
-            spot_model::ClockState::Unsynchronised | spot_model::ClockState::Unknown => {
-                CLOCK_ASKED_AGAIN
-            }
-        };
-        let due = asked.at.is_none_or(|at| at.elapsed() >= holds);
-        if due && let Ok(runtime) = tokio::runtime::Handle::try_current() {
-            asked.at = Some(tokio::time::Instant::now());
-            let shared = shared.clone();
-            runtime.spawn(async move {
-                let state = synchronised().await;
-                shared.lock().expect("nothing panics while it holds this").state = state;
-            });
-        }
-        asked.state
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_real_clock_knows_when_its_machine_booted() {
-        let clock = RealClock::new(true);
-        assert!(clock.booted().is_some_and(|booted| booted < clock.now().civil));
-    }
 }

@@ -1,7 +1,7 @@
 //! The interface to everything beside the cluster: machines, BMCs and plugs.
 //!
-//! One implementation is real (`machines`), one is simulated (`simulated`). Calls carry
-//! credentials, so none of them can be printed.
+//! The real implementation is in `spot-io`, the simulated one in `spot-sim`. Calls carry
+//! credentials, so they do not implement `Debug`.
 
 use std::future::Future;
 use std::time::Duration;
@@ -15,7 +15,7 @@ pub struct WebCall {
     pub to: String,
     pub method: Method,
     pub url: String,
-    /// The value of the header.
+    /// The value of the `Authorization` header.
     pub authorization: Option<String>,
     /// The header by which Tasmota tells its own pages from foreign ones.
     pub referer: Option<String>,
@@ -26,7 +26,7 @@ pub struct WebCall {
     pub status_only: bool,
 }
 
-/// The answer to it, whatever its status.
+/// The answer to a [`WebCall`], whatever its status.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WebReply {
     pub status: u16,

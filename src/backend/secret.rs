@@ -18,11 +18,11 @@ impl Secret {
         &self.0
     }
 
-    /// Whether `given` is this secret. The time that it takes tells nothing about either.
+    /// Whether `given` is this secret. The comparison takes constant time.
     pub fn is(&self, given: &str) -> bool {
         let key = hmac::Key::new(hmac::HMAC_SHA256, b"spot");
-        let own = hmac::sign(&key, self.0.as_bytes());
-        hmac::verify(&key, given.as_bytes(), own.as_ref()).is_ok()
+        let expected = hmac::sign(&key, self.0.as_bytes());
+        hmac::verify(&key, given.as_bytes(), expected.as_ref()).is_ok()
     }
 }
 

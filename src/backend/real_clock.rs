@@ -1,0 +1,143 @@
+//! The system's clock, and whether systemd calls it synchronised.
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::{ClockState, Moment};
+
+use crate::{Clock, WorkGuard};
+
+/// How often systemd is asked again while the clock is synchronised.
+const SYNCHRONISED_RECHECK: Duration = Duration::from_secs(300);
+/// The same while it is not: a machine that has just booted will soon contact its time servers.
+const UNSYNCHRONISED_RECHECK: Duration = Duration::from_secs(20);
+/// `timedatectl` starts a service over D-Bus; without one it may hang.
+const CLOCK_STATE_LIMIT: Duration = Duration::from_secs(10);
+
+/// The real time. Whether it is synchronised is asked of systemd in the background, so that no task
+/// waits.
+#[derive(Clone, Debug)]
+pub struct RealClock {
+    began: tokio::time::Instant,
+    /// `None` with `clock: trust`.
+    cached: Option<Arc<Mutex<CachedClockState>>>,
+}
+
+#[derive(Debug)]
+struct CachedClockState {
+    state: ClockState,
+    /// When it was last asked; `None` before the first time.
+    at: Option<tokio::time::Instant>,
+    /// The boot time when the state was last used. It moves when the clock steps.
+    booted: Option<Timestamp>,
+}
+
+impl RealClock {
+    /// `trusted`: the owner states that the clock is right (`clock: trust`).
+    #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
+    pub fn new(trusted: bool) -> RealClock {
+        let cached = CachedClockState { state: ClockState::Unknown, at: None, booted: None };
+        RealClock {
+            began: tokio::time::Instant::now(),
+            cached: (!trusted).then(|| Arc::new(Mutex::new(cached))),
+        }
+    }
+
+    /// Asks now and waits for the answer, before anything depends on it.
+    #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
+    pub async fn ask_state(&self) -> ClockState {
+        let Some(cached) = &self.cached else {
+            return ClockState::Synchronised;
+        };
+        let state = ask_systemd().await;
+        let mut cached = cached.lock().expect("nothing panics while it holds this");
+        *cached = CachedClockState {
+            state,
+            at: Some(tokio::time::Instant::now()),
+            booted: self.booted(),
+        };
+        state
+    }
+}
+
+/// The answer of systemd; anything but a plain yes or no counts as unknown.
+async fn ask_systemd() -> ClockState {
+    let mut command = tokio::process::Command::new("timedatectl");
+    command
+        .args(["show", "--property=NTPSynchronized", "--value"])
+        .stdin(std::process::Stdio::null())
+        .kill_on_drop(true);
+    match tokio::time::timeout(CLOCK_STATE_LIMIT, command.output()).await {
+        Ok(Ok(output)) if output.status.success() => match output.stdout.trim_ascii() {
+            b"yes" => ClockState::Synchronised,
+            b"no" => ClockState::Unsynchronised,
+            _ => ClockState::Unknown,
+        },
+        Ok(Ok(_) | Err(_)) | Err(_) => ClockState::Unknown,
+    }
+}
+
+impl Clock for RealClock {
+    fn booted(&self) -> Option<Timestamp> {
+        // The unit of `spot` hides /proc/uptime.
+        let uptime = nix::time::ClockId::CLOCK_BOOTTIME.now().ok()?;
+        self.now().civil.checked_sub(Duration::from(uptime)).ok()
+    }
+
+    #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
+    fn now(&self) -> Moment {
+        Moment { civil: Timestamp::now(), monotonic: self.began.elapsed() }
+    }
+
+    fn working(&self) -> WorkGuard {
+        WorkGuard::untracked()
+    }
+
+    async fn rest_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
+        tokio::time::sleep_until(self.began + at).await;
+        working
+    }
+
+    #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
+    fn state(&self) -> ClockState {
+        let Some(shared) = &self.cached else {
+            return ClockState::Vouched;
+        };
+        let mut cached = shared.lock().expect("nothing panics while it holds this");
+        let before = std::mem::replace(&mut cached.booted, self.booted());
+        let boot_times = before.zip(cached.booted);
+        let has_stepped =
+            boot_times.is_some_and(|(old, new)| new.duration_since(old).as_secs() != 0);
+        // What systemd said before a step says nothing about the new time.
+        if has_stepped {
+            cached.state = ClockState::Unknown;
+            cached.at = None;
+        }
+        let recheck_after = match cached.state {
+            ClockState::Synchronised | ClockState::Vouched => SYNCHRONISED_RECHECK,
+            ClockState::Unsynchronised | ClockState::Unknown => UNSYNCHRONISED_RECHECK,
+        };
+        let due = cached.at.is_none_or(|at| at.elapsed() >= recheck_after);
+        if due && let Ok(runtime) = tokio::runtime::Handle::try_current() {
+            cached.at = Some(tokio::time::Instant::now());
+            let shared = shared.clone();
+            runtime.spawn(async move {
+                let state = ask_systemd().await;
+                shared.lock().expect("nothing panics while it holds this").state = state;
+            });
+        }
+        cached.state
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_real_clock_knows_when_its_machine_booted() {
+        let clock = RealClock::new(true);
+        assert!(clock.booted().is_some_and(|booted| booted < clock.now().civil));
+    }
+}
