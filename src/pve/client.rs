@@ -11,13 +11,14 @@ use std::time::Duration;
 
 use spot_backend::{AnyTransport, Call, Method, Reply, Transport, TransportError};
 use spot_model::request::RequestResult;
-use spot_model::{CpuModel, DeviceLink, HostName, Mac, Memory, rights};
+use spot_model::{DeviceLink, HostName, Mac, rights};
 
 use super::wire;
 
 /// A quick read: PVE answers these in well under a second, a refused token after 3.
 pub const READ_LIMIT: Duration = Duration::from_secs(4);
-/// A read that a cleared request waits for, and that it can do without.
+/// The time limit of an optional read before a request, such as whether a migration can keep
+/// connections. It is short, because the request is delayed by it.
 const BEFORE_REQUEST_LIMIT: Duration = Duration::from_secs(2);
 /// Lines read from the end of a task's log; the cause of a failure is near the end.
 const LOG_LINES: usize = 60;
@@ -60,6 +61,13 @@ impl ReadError {
     }
 }
 
+/// For callers that only show the error.
+impl From<ReadError> for String {
+    fn from(error: ReadError) -> String {
+        error.to_string()
+    }
+}
+
 /// The API as one token may use it.
 #[derive(Clone)]
 pub struct Client {
@@ -68,7 +76,8 @@ pub struct Client {
     token: String,
     /// `spot.yaml` says that the host is in no cluster.
     pub standalone: Cell<bool>,
-    /// Its caller never acts on what it reads.
+    /// The caller sends no requests, so a guest may be judged by its configuration if the token may
+    /// not read the migration precondition.
     pub only_reads: Cell<bool>,
 }
 
@@ -186,7 +195,7 @@ impl Client {
         match self.get(to, path, &[], READ_LIMIT, wire::joined_nodes).await {
             Ok(nodes) => Ok(nodes.into_iter().filter(|other| other != node).collect()),
             Err(ReadError::Refused { status: 424, .. }) => Ok(BTreeSet::new()),
-            Err(trouble) => Err(trouble),
+            Err(error) => Err(error),
         }
     }
 
@@ -247,7 +256,7 @@ impl Client {
         &self,
         to: &HostName,
         node: &str,
-    ) -> Result<(u64, Option<CpuModel>, Option<Memory>), ReadError> {
+    ) -> Result<wire::NodeStatus, ReadError> {
         let path = format!("/nodes/{node}/status");
         self.get(to, path, &[], READ_LIMIT, wire::node_status).await
     }
@@ -302,7 +311,7 @@ impl Client {
         match self.get(to, path, &[], READ_LIMIT, wire::precondition).await {
             Ok(seen) => Ok(Some(seen)),
             Err(ReadError::Refused { status: 501, .. }) => Ok(None),
-            Err(trouble) => Err(trouble),
+            Err(error) => Err(error),
         }
     }
 
@@ -371,7 +380,7 @@ impl Client {
         match self.get(to, path, &[], READ_LIMIT, wire::ha_rules).await {
             Ok(rules) => Ok(Some(rules)),
             Err(ReadError::Refused { status: 501, .. }) => Ok(None),
-            Err(trouble) => Err(trouble),
+            Err(error) => Err(error),
         }
     }
 
@@ -392,7 +401,7 @@ impl Client {
         &self,
         to: &HostName,
         node: &str,
-    ) -> Result<Option<Vec<(String, String)>>, ReadError> {
+    ) -> Result<Option<Vec<wire::CephDaemon>>, ReadError> {
         let path = format!("/nodes/{node}/ceph/mon");
         match self.get(to, path, &[], READ_LIMIT, wire::ceph_monitors).await {
             Ok(monitors) => Ok(Some(monitors)),
@@ -405,7 +414,7 @@ impl Client {
             {
                 Ok(None)
             }
-            Err(trouble) => Err(trouble),
+            Err(error) => Err(error),
         }
     }
 
@@ -457,7 +466,7 @@ impl Client {
             {
                 Ok(None)
             }
-            Err(trouble) => Err(trouble),
+            Err(error) => Err(error),
         }
     }
 
@@ -471,11 +480,12 @@ impl Client {
     ) -> Result<Vec<String>, ReadError> {
         let path = format!("/nodes/{node}/tasks/{upid}/log");
         let first = [("limit", "1")];
-        let (_, total) = self.get(to, path.clone(), &first, READ_LIMIT, wire::task_log).await?;
+        let total =
+            self.get(to, path.clone(), &first, READ_LIMIT, wire::task_log).await?.total_lines;
         let start = total.saturating_sub(LOG_LINES).to_string();
         let limit = LOG_LINES.to_string();
         let last = [("start", start.as_str()), ("limit", limit.as_str())];
-        Ok(self.get(to, path, &last, READ_LIMIT, wire::task_log).await?.0)
+        Ok(self.get(to, path, &last, READ_LIMIT, wire::task_log).await?.lines)
     }
 
     /// Running and finished tasks of a node.

@@ -45,6 +45,7 @@ fn bridges(addresses: &str, network: &[&str]) -> BTreeSet<String> {
     }
     let stanzas = network.iter().filter_map(|line| line.trim_start().strip_prefix("iface "));
     let configured = BTreeSet::from_iter(stanzas.filter_map(|rest| rest.split_whitespace().next()));
+    // A bridge that PVE has made for a running guest disappears with that guest.
     let lasting = bridges
         .iter()
         .filter(|name| configured.contains(**name) || !is_made_for_a_guest(name, &bridges));

@@ -4,7 +4,7 @@
 //! Only the report shows the votes as counted now, and only it distinguishes a dead QDevice from a
 //! missing one. The text is written for people, so the parser tolerates other spacing, order and
 //! extra lines. It is strict about meaning: a missing, garbled or doubtful value is an error that
-//! names it. No figure is ever guessed, because power-offs depend on them.
+//! names it. No number is ever guessed, because power-offs depend on them.
 //!
 //! Guest descriptions are part of the same text and may imitate a heading. So a heading counts only
 //! inside its own section, and a duplicate makes the report unreadable.
@@ -15,7 +15,7 @@ use spot_model::quorum::{DeviceAlgorithm, DeviceConf, MemberVotes};
 use spot_model::{CorosyncConf, Evidence, HostName, RunState, Vmid};
 
 /// The highest vote count accepted for one host or QDevice. Homelabs stay far below it, so a larger
-/// figure is more likely garbled than intended.
+/// number is more likely garbled than intended.
 pub const MOST_VOTES: u32 = 255;
 
 /// The highest total accepted: 32 hosts and a QDevice with [`MOST_VOTES`] each.
@@ -30,13 +30,15 @@ pub fn read(report: &str, node: &str, host: impl Fn(&str) -> HostName) -> Result
     let conf_text = command(&cluster, "cat /etc/pve/corosync.conf")?;
     let (conf, ids) = corosync_conf(&conf_text)?;
     let status = Status::read(&command(&cluster, "pvecm status")?)?;
-    status.contradiction().map_or(Ok(()), Err)?;
-    status.unlike_nodes(&command(&cluster, "pvecm nodes")?)?;
-    let shown = ids.get(&status.node_id).map(String::as_str);
-    if shown != Some(node) {
+    if let Some(contradiction) = status.contradiction() {
+        return Err(contradiction);
+    }
+    status.check_against_nodes(&command(&cluster, "pvecm nodes")?)?;
+    let reporting_node = ids.get(&status.node_id).map(String::as_str);
+    if reporting_node != Some(node) {
         return Err(format!(
             "the report is {}'s, not {node}'s",
-            shown.map_or_else(|| format!("node number {}", status.node_id), str::to_owned)
+            reporting_node.map_or_else(|| format!("node number {}", status.node_id), str::to_owned)
         ));
     }
     let mut members = BTreeMap::new();
@@ -44,10 +46,10 @@ pub fn read(report: &str, node: &str, host: impl Fn(&str) -> HostName) -> Result
         let name = ids.get(&row.id).ok_or_else(|| {
             format!("member number {} is not in corosync.conf's nodelist", row.id)
         })?;
-        let another = |(node, addresses): (&String, &Vec<String>)| {
+        let is_another_node = |(node, addresses): (&String, &Vec<String>)| {
             node != name && (*node == row.name || addresses.contains(&row.name))
         };
-        if conf.addresses.iter().any(another) {
+        if conf.addresses.iter().any(is_another_node) {
             return Err(format!("the membership table calls number {} {}", row.id, row.name));
         }
         if members.insert(host(name), row.votes).is_some() {
@@ -186,7 +188,7 @@ impl Status {
         }
         let node_id = value("Node ID")?;
         let nodes = value("Nodes")?;
-        let (members, device_votes) = membership(text, "pvecm status")?;
+        let Membership { members, device_votes } = membership(text, "pvecm status")?;
         Ok(Status {
             nodes: number(nodes).ok_or_else(|| format!("`Nodes` is garbled: `{nodes}`"))?,
             blocked: value("Quorum")?.contains("blocked"),
@@ -216,52 +218,58 @@ impl Status {
         let rows = u32::try_from(self.members.len()).unwrap_or(u32::MAX);
         let two_node = self.flags.contains("2Node");
         let tie_breaker = self.flags.contains("AutoTieBreaker");
-        let own: Vec<&Row> = self.members.iter().filter(|row| row.local).collect();
-        let against = |what: String| Some(format!("`pvecm status` contradicts itself: {what}"));
+        let local_rows: Vec<&Row> = self.members.iter().filter(|row| row.local).collect();
+        let contradiction =
+            |what: String| Some(format!("`pvecm status` contradicts itself: {what}"));
         if self.nodes != rows {
-            return against(format!("`Nodes` is {}, and {rows} are listed", self.nodes));
+            return contradiction(format!("`Nodes` is {}, and {rows} are listed", self.nodes));
         }
-        if !matches!(own[..], [row] if row.id == self.node_id) {
-            return against(format!(
+        if !matches!(local_rows[..], [row] if row.id == self.node_id) {
+            return contradiction(format!(
                 "the membership table does not mark number {} as local",
                 self.node_id
             ));
         }
         if total != counted {
-            return against(format!("`Total votes` is {total}, and {counted} are listed"));
+            return contradiction(format!("`Total votes` is {total}, and {counted} are listed"));
         }
         if expected > highest_expected {
-            return against(format!(
+            return contradiction(format!(
                 "`Expected votes` is {expected}, above `Highest expected` {highest_expected}"
             ));
         }
         // The quorum is always a majority of the expected votes, except with `two_node`.
-        if quorum <= expected / 2 && !two_node || quorum == 0 {
-            return against(format!("`Quorum` {quorum} is not a majority of {expected}"));
+        let lacks_majority = quorum <= expected / 2 && !two_node;
+        if lacks_majority || quorum == 0 {
+            return contradiction(format!("`Quorum` {quorum} is not a majority of {expected}"));
         }
         if self.quorate && total < quorum && !tie_breaker {
-            return against(format!("quorate with {total} votes where {quorum} are needed"));
+            return contradiction(format!("quorate with {total} votes where {quorum} are needed"));
         }
         if self.quorate == self.blocked || self.quorate != self.flags.contains("Quorate") {
-            return against("`Quorate`, `Flags` and `Quorum` do not say the same".into());
+            return contradiction("`Quorate`, `Flags` and `Quorum` do not say the same".into());
         }
         if self.device_votes.is_some_and(|votes| votes > 0) && !self.flags.contains("Qdevice") {
-            return against("the QDevice votes, and `Flags` does not have it".into());
+            return contradiction("the QDevice votes, and `Flags` does not have it".into());
         }
         let voting = |row: &&Row| row.votes.device.as_deref().is_some_and(|d| d.starts_with("A,V"));
-        if self.device_votes.is_some_and(|votes| votes > 0) && !own.iter().all(voting) {
-            return against("the QDevice votes, and the host's own line does not show it".into());
+        if self.device_votes.is_some_and(|votes| votes > 0) && !local_rows.iter().all(voting) {
+            return contradiction(
+                "the QDevice votes, and the host's own line does not show it".into(),
+            );
         }
         None
     }
 
-    /// `pvecm nodes` comes right before and prints the same table.
-    fn unlike_nodes(&self, text: &str) -> Result<(), String> {
-        let (members, device_votes) = membership(text, "pvecm nodes")?;
-        let of = |rows: &[Row]| -> BTreeMap<u32, (u32, bool)> {
+    /// Compares the membership table with the output of `pvecm nodes`, which the report shows right
+    /// before and which must have the same members and votes.
+    fn check_against_nodes(&self, text: &str) -> Result<(), String> {
+        let Membership { members, device_votes } = membership(text, "pvecm nodes")?;
+        let votes_by_id = |rows: &[Row]| -> BTreeMap<u32, (u32, bool)> {
             rows.iter().map(|row| (row.id, (row.votes.votes, row.local))).collect()
         };
-        if of(&members) != of(&self.members) || device_votes != self.device_votes {
+        if votes_by_id(&members) != votes_by_id(&self.members) || device_votes != self.device_votes
+        {
             return Err("`pvecm nodes` and `pvecm status` show different votes or members".into());
         }
         Ok(())
@@ -270,19 +278,23 @@ impl Status {
 
 /// What the tool printed instead of values (`Cannot initialize CMAP service`), for the message.
 fn tool_message(text: &str) -> String {
+    // The usual output begins with a heading such as `Cluster information`, which explains nothing.
     match text.lines().map(str::trim).find(|line| !line.is_empty()) {
         Some(line) if line.len() <= 120 && !line.contains("nformation") => format!(" (`{line}`)"),
         Some(_) | None => String::new(),
     }
 }
 
-/// Rows, and the votes of the QDevice.
-type Membership = (Vec<Row>, Option<u32>);
+struct Membership {
+    members: Vec<Row>,
+    /// The votes in the row `0 N Qdevice`.
+    device_votes: Option<u32>,
+}
 
-/// Parses the membership table that `of` prints: its rows, and the votes in the `0 N Qdevice` row.
-fn membership(text: &str, of: &str) -> Result<Membership, String> {
+/// Parses the membership table in `text`, which is the output of `tool`.
+fn membership(text: &str, tool: &str) -> Result<Membership, String> {
     let mut lines = text.lines().skip_while(|line| !line.trim_start().starts_with("Nodeid"));
-    let missing = || format!("`{of}` shows no membership table{}", tool_message(text));
+    let missing = || format!("`{tool}` shows no membership table{}", tool_message(text));
     let header = lines.next().ok_or_else(missing)?;
     let with_device = header.split_whitespace().any(|column| column == "Qdevice");
     let mut members: Vec<Row> = Vec::new();
@@ -324,7 +336,7 @@ fn membership(text: &str, of: &str) -> Result<Membership, String> {
     if members.is_empty() {
         return Err("the membership table is empty".into());
     }
-    Ok((members, device_votes))
+    Ok(Membership { members, device_votes })
 }
 
 /// The votes in one line. corosync counts in 32 bits and has no such limit.
@@ -352,6 +364,7 @@ fn number(word: &str) -> Option<u32> {
         .then(|| u32::from_str_radix(digits, radix).ok())?
 }
 
+/// A decimal number of at most `most`.
 fn count(word: &str, most: u32) -> Option<u32> {
     let digits = word.bytes().all(|b| b.is_ascii_digit());
     digits.then(|| word.parse().ok())?.filter(|votes| *votes <= most)
@@ -359,24 +372,24 @@ fn count(word: &str, most: u32) -> Option<u32> {
 
 /// A section of corosync.conf: keys and nested sections, both ordered and repeatable.
 #[derive(Default)]
-struct Nested {
+struct ConfSection {
     keys: Vec<(String, String)>,
-    sections: Vec<(String, Nested)>,
+    sections: Vec<(String, ConfSection)>,
 }
 
-impl Nested {
+impl ConfSection {
     fn get(&self, key: &str) -> Option<&str> {
         // corosync uses the last one.
         self.keys.iter().rev().find(|(name, _)| name == key).map(|(_, value)| value.as_str())
     }
 
-    fn all<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a Nested> + 'a {
+    fn all<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a ConfSection> + 'a {
         self.sections.iter().filter(move |(title, _)| title == name).map(|(_, section)| section)
     }
 }
 
-fn nested(text: &str) -> Result<Nested, String> {
-    let mut open: Vec<(String, Nested)> = vec![(String::new(), Nested::default())];
+fn parse_sections(text: &str) -> Result<ConfSection, String> {
+    let mut open: Vec<(String, ConfSection)> = vec![(String::new(), ConfSection::default())];
     for (index, line) in text.lines().enumerate() {
         let line = line.trim();
         let place = || format!("line {} of corosync.conf: `{line}`", index + 1);
@@ -387,7 +400,7 @@ fn nested(text: &str) -> Result<Nested, String> {
             if open.len() > DEEPEST_SECTION {
                 return Err(format!("too many nested sections at {}", place()));
             }
-            open.push((name.trim().to_owned(), Nested::default()));
+            open.push((name.trim().to_owned(), ConfSection::default()));
         } else if line == "}" {
             let closed = open.pop().expect("the root is never closed, as checked below");
             let Some((_, parent)) = open.last_mut() else {
@@ -414,7 +427,7 @@ fn corosync_conf(text: &str) -> Result<(CorosyncConf, BTreeMap<u32, String>), St
     if conf.config_version.is_none() {
         return Err("corosync.conf has no `config_version`".into());
     }
-    let root = nested(text)?;
+    let root = parse_sections(text)?;
     // Node IDs break ties, so a missing one is an error.
     for node in root.all("nodelist").flat_map(|list| list.all("node")) {
         let name = node.get("name").ok_or("a node of corosync.conf has no name")?;
@@ -430,7 +443,7 @@ fn corosync_conf(text: &str) -> Result<(CorosyncConf, BTreeMap<u32, String>), St
 
 /// Parses any corosync.conf, even one that lacks lines that PVE always writes.
 pub fn corosync_file(text: &str) -> Result<(CorosyncConf, BTreeMap<u32, String>), String> {
-    let root = nested(text)?;
+    let root = parse_sections(text)?;
     let mut conf = CorosyncConf { text: text.to_owned(), ..CorosyncConf::default() };
     let mut ids = BTreeMap::new();
     for (node, at) in root.all("nodelist").flat_map(|list| list.all("node")).zip(1..) {
@@ -476,7 +489,7 @@ pub fn corosync_file(text: &str) -> Result<(CorosyncConf, BTreeMap<u32, String>)
     Ok((conf, ids))
 }
 
-fn device_conf(device: &Nested) -> Result<DeviceConf, String> {
+fn device_conf(device: &ConfSection) -> Result<DeviceConf, String> {
     let votes = match device.get("votes") {
         None => None,
         Some(given) => {
@@ -496,7 +509,7 @@ fn device_conf(device: &Nested) -> Result<DeviceConf, String> {
 
 /// PVE::Storage prints these warnings whenever it is loaded, also by `qm` and `pct`, and even
 /// without guests. They say nothing about guests.
-fn about_storages(line: &str) -> bool {
+fn is_storage_warning(line: &str) -> bool {
     [
         "Plugin \"PVE::Storage::Custom::",
         "Error loading storage plugin \"PVE::Storage::Custom::",
@@ -508,7 +521,7 @@ fn about_storages(line: &str) -> bool {
 
 /// Warnings about one guest. They come through another pipe than the list, so they can stand
 /// anywhere in it, and the guest has its line all the same.
-fn about_a_guest(line: &str) -> bool {
+fn is_guest_warning(line: &str) -> bool {
     let unparsed = line.starts_with("vm ") && line.contains(" - unable to parse ");
     unparsed || line.starts_with("unable to get memory stat for ")
 }
@@ -518,12 +531,13 @@ fn about_a_guest(line: &str) -> bool {
 pub(crate) fn guests(report: &str) -> Result<BTreeMap<Vmid, RunState>, String> {
     let section = section(report, "info about virtual guests")?;
     let mut guests = BTreeMap::new();
-    for (name, status_of) in
-        [("qm list", vm_status as fn(&[&str]) -> Option<usize>), ("pct list", ct_status)]
-    {
+    for (name, status_column) in [
+        ("qm list", vm_status_column as fn(&[&str]) -> Option<usize>),
+        ("pct list", ct_status_column),
+    ] {
         let text = command(&section, name)?;
-        let said = text.lines().map(str::trim).filter(|line| !line.is_empty());
-        let mut lines = said.filter(|line| !about_storages(line)).peekable();
+        let printed = text.lines().map(str::trim).filter(|line| !line.is_empty());
+        let mut lines = printed.filter(|line| !is_storage_warning(line)).peekable();
         // Without guests both print nothing.
         let Some(first) = lines.peek().map(|line| shortened(line)) else {
             continue;
@@ -537,11 +551,11 @@ pub(crate) fn guests(report: &str) -> Result<BTreeMap<Vmid, RunState>, String> {
         if !lines.any(is_header) {
             return Err(format!("`{name}` of the report cannot be read: `{first}`"));
         }
-        for line in lines.filter(|line| !about_a_guest(line)) {
+        for line in lines.filter(|line| !is_guest_warning(line)) {
             let garbled = || format!("a line of `{name}` cannot be read: `{}`", shortened(line));
             let words: Vec<&str> = line.split_whitespace().collect();
             let vmid = words.first().and_then(|w| count(w, u32::MAX)).ok_or_else(garbled)?;
-            let status = status_of(&words).and_then(|at| words.get(at)).ok_or_else(garbled)?;
+            let status = status_column(&words).and_then(|at| words.get(at)).ok_or_else(garbled)?;
             if !status.bytes().all(|b| b.is_ascii_lowercase() || b == b'-') {
                 return Err(garbled());
             }
@@ -553,16 +567,16 @@ pub(crate) fn guests(report: &str) -> Result<BTreeMap<Vmid, RunState>, String> {
     Ok(guests)
 }
 
-/// `VMID NAME STATUS MEM(MB) BOOTDISK(GB) PID`: counted from the right, because an unnamed VM is
-/// listed as `VM 100`, which contains a blank.
-fn vm_status(words: &[&str]) -> Option<usize> {
+/// The index of the status in a line of `qm list`: `VMID NAME STATUS MEM(MB) BOOTDISK(GB) PID`. It
+/// is counted from the right, because an unnamed VM is listed as `VM 100`, with a blank.
+fn vm_status_column(words: &[&str]) -> Option<usize> {
     let at = words.len().checked_sub(4)?;
-    let figures = words[at + 1..].iter().all(|word| word.parse::<f64>().is_ok());
-    (at >= 1 && figures).then_some(at)
+    let ends_with_numbers = words[at + 1..].iter().all(|word| word.parse::<f64>().is_ok());
+    (at >= 1 && ends_with_numbers).then_some(at)
 }
 
-/// `VMID Status Lock Name`.
-fn ct_status(words: &[&str]) -> Option<usize> {
+/// The index of the status in a line of `pct list`: `VMID Status Lock Name`.
+fn ct_status_column(words: &[&str]) -> Option<usize> {
     (words.len() >= 2).then_some(1)
 }
 

@@ -9,7 +9,6 @@ use spot_model::door::{AddressRange, PortRange, Protocol};
 use spot_model::{GuestKind, HostName, Vmid};
 
 use super::Survey;
-use super::client::READ_LIMIT;
 use super::wire::Scalar;
 
 const DATACENTER: &str = "/cluster/firewall";
@@ -82,6 +81,9 @@ impl Rule {
         })
     }
 
+    /// Whether this rule settles what happens to the packets. One that accepts named ports does so
+    /// whatever its source, because the owner has chosen those clients. Any other must apply to the
+    /// whole subnet.
     fn decides(&self, protocol: Protocol, port: u16, subnet: AddressRange) -> bool {
         let names = match protocol {
             Protocol::Tcp => ["tcp", "6"],
@@ -117,17 +119,17 @@ impl Survey {
         to: &HostName,
         owner: &FirewallOwner,
     ) -> Result<Option<Firewall>, String> {
-        let datacenter = self.read(to, format!("{DATACENTER}/options")).await?;
+        let datacenter = self.data(to, format!("{DATACENTER}/options")).await?;
         if !is_enabled(&datacenter) {
             return Ok(None);
         }
-        let own = self.read(to, format!("{}/firewall/options", owner.path())).await?;
+        let options = self.data(to, format!("{}/firewall/options", owner.path())).await?;
         let is_host = owner.guest.is_none();
         let is_on = if is_host {
-            text(&own, "enable").is_none() || is_enabled(&own)
+            text(&options, "enable").is_none() || is_enabled(&options)
         } else {
-            is_enabled(&own)
-                && has_filtered_card(&self.read(to, format!("{}/config", owner.path())).await?)
+            is_enabled(&options)
+                && has_filtered_card(&self.data(to, format!("{}/config", owner.path())).await?)
         };
         if !is_on {
             return Ok(None);
@@ -136,30 +138,22 @@ impl Survey {
         if is_host {
             rules.extend(self.rules(to, format!("{DATACENTER}/rules")).await?);
         }
-        let policy = text(if is_host { &datacenter } else { &own }, "policy_in");
+        let policy = text(if is_host { &datacenter } else { &options }, "policy_in");
         Ok(Some(Firewall { rules, accepts_by_default: policy.as_deref() == Some("ACCEPT") }))
     }
 
     /// The rules at `path`, with those of each security group in its place.
     async fn rules(&self, to: &HostName, path: String) -> Result<Vec<Rule>, String> {
         let mut rules = Vec::new();
-        for entry in entries(&self.read(to, path).await?) {
+        for entry in entries(&self.data(to, path).await?) {
             let Some(group) = group_of(entry) else {
                 rules.extend(Rule::read(entry));
                 continue;
             };
-            let members = self.read(to, format!("{DATACENTER}/groups/{group}")).await?;
+            let members = self.data(to, format!("{DATACENTER}/groups/{group}")).await?;
             rules.extend(entries(&members).filter_map(Rule::read));
         }
         Ok(rules)
-    }
-
-    async fn read(&self, to: &HostName, path: String) -> Result<Value, String> {
-        let data = |body: &[u8]| {
-            let mut whole: Value = serde_json::from_slice(body).map_err(|why| why.to_string())?;
-            Ok(whole.get_mut("data").map(Value::take).unwrap_or_default())
-        };
-        self.client.get(to, path, &[], READ_LIMIT, data).await.map_err(|why| why.to_string())
     }
 }
 

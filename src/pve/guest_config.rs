@@ -16,18 +16,13 @@ pub fn facts(
     shared: &BTreeSet<String>,
     host: impl Fn(&str) -> HostName,
 ) -> GuestFacts {
-    let seen = precondition.unwrap_or_default();
-    let number = |key: &str| startup_value(config, key).and_then(|value| value.parse().ok());
+    let precondition = precondition.unwrap_or_default();
+    let startup_number =
+        |key: &str| startup_value(config, key).and_then(|value| value.parse().ok());
     let flag = |key: &str| matches!(config.get(key).map(String::as_str), Some("1" | "yes" | "on"));
-    let in_snapshot = seen.local_disks.iter().any(|disk| disk.in_snapshot);
-    let args = config.get("args").map(String::as_str).unwrap_or_default();
-    let (local, devices): (Vec<LocalVolume>, Vec<PassthroughDevice>) = match kind {
-        // PVE lists a VM's local resources itself, except those that the owner passes to QEMU in
-        // `args`.
-        GuestKind::Vm => (
-            seen.local_disks.into_iter().map(|disk| volume(disk, config)).collect(),
-            seen.devices.into_iter().map(device).chain(device_in_args(args, shared)).collect(),
-        ),
+    let in_snapshot = precondition.local_disks.iter().any(|disk| disk.in_snapshot);
+    let (local, devices) = match kind {
+        GuestKind::Vm => vm_locals(precondition.local_disks, precondition.devices, config, shared),
         // PVE does not check the storages of containers.
         GuestKind::Ct => container_locals(config, shared),
     };
@@ -42,21 +37,19 @@ pub fn facts(
         devices,
         cards: cards(config),
         snapshots: config.contains_key("parent") || in_snapshot,
-        cpu: cpu_in_args(args)
-            .or_else(|| config.get("cpu").and_then(|line| cpu_type(line)))
-            .map(str::to_owned),
-        allowed: seen.allowed.map(|nodes| nodes.iter().map(|node| host(node)).collect()),
-        barred: seen.barred.into_iter().map(|(node, why)| (host(&node), why)).collect(),
-        dependents: seen.dependents,
+        cpu: effective_cpu_type(config).map(str::to_owned),
+        allowed: precondition.allowed.map(|nodes| nodes.iter().map(|node| host(node)).collect()),
+        barred: precondition.barred.into_iter().map(|(node, why)| (host(&node), why)).collect(),
+        dependents: precondition.dependents,
         replicated_to: BTreeSet::new(),
         replicating: false,
         replication_targets: BTreeSet::new(),
         storages: unneeded.map(str::to_owned).chain(needed.clone()).collect(),
         needed,
         onboot: flag("onboot"),
-        startup_order: number("order"),
-        startup_seconds: number("up"),
-        shutdown_seconds: number("down"),
+        startup_order: startup_number("order"),
+        startup_seconds: startup_number("up"),
+        shutdown_seconds: startup_number("down"),
         protection: flag("protection"),
         macs: macs(config),
         addresses: addresses(config),
@@ -69,9 +62,30 @@ pub fn facts(
             .filter(|path| !on_every_host(path, shared))
             .map(str::to_owned)
             .collect(),
-        hands_connections_over: seen.hands_connections_over,
+        hands_connections_over: precondition.hands_connections_over,
         checksum: Some(checksum(config)),
     }
+}
+
+/// A VM's local volumes and host devices. PVE's precondition lists them, except for those that the
+/// owner passes to QEMU in `args`.
+fn vm_locals(
+    disks: Vec<wire::LocalDisk>,
+    devices: Vec<wire::LocalDevice>,
+    config: &BTreeMap<String, String>,
+    shared: &BTreeSet<String>,
+) -> (Vec<LocalVolume>, Vec<PassthroughDevice>) {
+    let volumes = disks.into_iter().map(|disk| volume(disk, config)).collect();
+    let in_args = device_in_args(qemu_args(config), shared);
+    (volumes, devices.into_iter().map(device).chain(in_args).collect())
+}
+
+fn qemu_args(config: &BTreeMap<String, String>) -> &str {
+    config.get("args").map(String::as_str).unwrap_or_default()
+}
+
+fn effective_cpu_type(config: &BTreeMap<String, String>) -> Option<&str> {
+    cpu_in_args(qemu_args(config)).or_else(|| cpu_type(config.get("cpu")?))
 }
 
 /// The storage and the volume of the hook script.
@@ -141,23 +155,30 @@ pub fn precondition_of(
     found
 }
 
-/// `hostpci0: 0000:01:00.0;0000:01:00.1,pcie=1`, `hostpci1: host=01:00`, `hostpci2: mapping=gpu`.
-/// Several guests can share a device that is divided (`mdev=`).
+/// The PCI devices that a VM has for itself, from lines like `hostpci0:
+/// 0000:01:00.0;0000:01:00.1,pcie=1`, `hostpci1: host=01:00` or `hostpci2: mapping=gpu`. A mediated
+/// device (`mdev=`) is left out, because several guests can share it.
 fn cards(config: &BTreeMap<String, String>) -> BTreeSet<String> {
-    let passed = |key: &str| key.strip_prefix("hostpci").is_some_and(|n| n.parse::<u32>().is_ok());
-    let lines = config.iter().filter(|(key, line)| passed(key) && !line.contains("mdev="));
-    let named = lines.filter_map(|(_, line)| {
-        let mut parts = line.split(',');
-        parts.find(|part| {
-            !part.contains('=') || part.starts_with("host=") || part.starts_with("mapping=")
-        })
-    });
-    let each = named.flat_map(|part| part.trim_start_matches("host=").split(';'));
-    let whole = |card: &str| match card.matches(':').count() {
+    let names_device = |option: &&str| {
+        !option.contains('=') || option.starts_with("host=") || option.starts_with("mapping=")
+    };
+    let mut cards = BTreeSet::new();
+    for (key, line) in config {
+        if !is_numbered(key, "hostpci") || line.contains("mdev=") {
+            continue;
+        }
+        let Some(devices) = line.split(',').find(names_device) else { continue };
+        cards.extend(devices.trim_start_matches("host=").split(';').map(with_pci_domain));
+    }
+    cards
+}
+
+/// `01:00.0` is short for `0000:01:00.0`.
+fn with_pci_domain(card: &str) -> String {
+    match card.matches(':').count() {
         1 => format!("0000:{card}"),
         _ => card.to_owned(),
-    };
-    each.map(whole).collect()
+    }
 }
 
 /// `net0: virtio=BC:24:11:00:00:65,bridge=vmbr0` of a VM, `net0: name=eth0,hwaddr=…` of a
@@ -213,26 +234,26 @@ fn checksum(config: &BTreeMap<String, String>) -> u32 {
 /// `net0: …,hwaddr=…,ip=192.168.1.60/24` of a container; for a VM, cloud-init has the address of
 /// `net0` in `ipconfig0: ip=192.168.1.60/24`.
 fn addresses(config: &BTreeMap<String, String>) -> BTreeMap<std::net::Ipv4Addr, Mac> {
-    let of_card = |(key, line): (&String, &String)| {
+    let card_address = |(key, line): (&String, &String)| {
         let number: u32 = key.strip_prefix("net")?.parse().ok()?;
         let mac = line.split(',').find_map(|part| part.split_once('=')?.1.parse().ok())?;
         let settings = config.get(&format!("ipconfig{number}")).unwrap_or(line);
         let subnet = settings.split(',').find_map(|part| part.strip_prefix("ip="))?;
         Some((subnet.split('/').next()?.parse().ok()?, mac))
     };
-    config.iter().filter_map(of_card).collect()
+    config.iter().filter_map(card_address).collect()
 }
 
 fn volume(disk: wire::LocalDisk, config: &BTreeMap<String, String>) -> LocalVolume {
-    let is = |key: &str| {
+    let is_attached_as = |key: &str| {
         let mut parts = config.get(key).into_iter().flat_map(|line| line.split(','));
         !disk.in_snapshot && parts.any(|part| part.trim_start_matches("file=") == disk.volume)
     };
     let kind = match (disk.cdrom, disk.cloud_init, disk.unused) {
         // A disk of the host, passed through by its path.
         _ if disk.volume.starts_with('/') => VolumeKind::Mount,
-        _ if is("efidisk0") => VolumeKind::EfiVariables,
-        _ if is("tpmstate0") => VolumeKind::TpmState,
+        _ if is_attached_as("efidisk0") => VolumeKind::EfiVariables,
+        _ if is_attached_as("tpmstate0") => VolumeKind::TpmState,
         (true, _, _) => VolumeKind::Iso,
         (false, true, _) => VolumeKind::CloudInit,
         (false, false, true) => VolumeKind::Unused,
@@ -279,12 +300,12 @@ fn device_in_args(args: &str, shared: &BTreeSet<String>) -> Option<PassthroughDe
         let path = option.split_once('=').map_or(option, |(_, value)| value);
         path.starts_with('/') && !on_every_host(path, shared)
     };
-    let of_host = |word: &str| {
+    let uses_host_resource = |word: &str| {
         let word = word.trim_matches(['\'', '"']);
         let by_path = !word.starts_with("socket,") && word.split(',').any(local);
         by_path || word.starts_with("vfio-") || word.starts_with("usb-host")
     };
-    let found = args.split_whitespace().any(of_host);
+    let found = args.split_whitespace().any(uses_host_resource);
     found.then(|| PassthroughDevice { key: "args".into(), mapped: false, prevents_migration: true })
 }
 
@@ -424,7 +445,7 @@ fn raw_mounts(config: &BTreeMap<String, String>) -> impl Iterator<Item = RawMoun
 
 /// Whether a path exists on every host: system paths, the cluster's files, and shared storages.
 fn on_every_host(path: &str, shared: &BTreeSet<String>) -> bool {
-    const ALIKE: [&str; 14] = [
+    const SYSTEM_PATHS: [&str; 14] = [
         "/dev/net",
         "/dev/fuse",
         "/dev/kmsg",
@@ -444,7 +465,8 @@ fn on_every_host(path: &str, shared: &BTreeSet<String>) -> bool {
     let below = |top: &str| {
         path.strip_prefix(top).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     };
-    ALIKE.into_iter().any(below) || storage_of(path).is_some_and(|storage| shared.contains(storage))
+    SYSTEM_PATHS.into_iter().any(below)
+        || storage_of(path).is_some_and(|storage| shared.contains(storage))
 }
 
 /// `8G`, `1.5G`, `512M`, `4096K`, `1T`, or plain bytes.
@@ -506,7 +528,8 @@ mod tests {
         ]);
         let shared = BTreeSet::from(["nas".to_owned()]);
         let facts = facts(GuestKind::Ct, &config, None, &shared, |node| node.into());
-        let local: Vec<_> = facts.local.iter().map(|one| (one.name.as_str(), one.kind)).collect();
+        let local: Vec<_> =
+            facts.local.iter().map(|volume| (volume.name.as_str(), volume.kind)).collect();
         let disk = ("local-lvm:vm-203-disk-1", VolumeKind::Disk);
         let mounts = ["/mnt/tank", "/srv/media"].map(|path| (path, VolumeKind::Mount));
         assert_eq!(local, [mounts[0], disk, mounts[1]]);
@@ -555,13 +578,15 @@ mod tests {
             ("mp0", "local-zfs:subvol-201-disk-1,mp=/data,shared=1,size=1.5G"),
             ("unused0", "local-zfs:subvol-201-disk-2"),
         ]);
-        let found = Vec::from_iter(facts.local.iter().map(|it| (it.replicated, it.bytes)));
+        let found =
+            Vec::from_iter(facts.local.iter().map(|volume| (volume.replicated, volume.bytes)));
         assert_eq!(found, [(true, Some(3 << 29)), (true, None)]);
     }
 
     #[test]
     fn only_changes_of_the_owner_change_the_checksum() {
-        let (disk, card) = (("rootfs", "lvm:vm-201-disk-0,size=8G"), ("net0", "bridge=vmbr1"));
+        let disk = ("rootfs", "lvm:vm-201-disk-0,size=8G");
+        let card = ("net0", "bridge=vmbr1");
         let before = of_container(&[disk, card]).checksum;
         let moved = [("rootfs", "lvm:vm-201-disk-1,size=8G"), card, ("lock", "backup")];
         assert_eq!(of_container(&moved).checksum, before);
@@ -584,18 +609,19 @@ mod tests {
               {"volid":"/dev/disk/by-id/ata-one","cdrom":0,"shared":0,"replicate":1}],
             "local_resources":["hostpci0","usb0"],"mapped-resources":["usb0"],
             "mapped-resource-info":{"usb0":{"name":"key"}},"dependent-ha-resources":["vm:102"]}}"#;
-        let seen = wire::precondition(body).unwrap();
+        let precondition = wire::precondition(body).unwrap();
         let config = config(&[
             ("scsi0", "local:100/vm-100-disk-0.qcow2,size=1G"),
             ("ide2", "nas:iso/tools.iso,media=cdrom"),
             ("cpu", "host,flags=+aes"),
             ("parent", "before-upgrade"),
         ]);
-        let found = facts(GuestKind::Vm, &config, Some(seen), &BTreeSet::new(), |node| node.into());
-        let kinds: Vec<_> = found.local.iter().map(|one| one.kind).collect();
+        let found =
+            facts(GuestKind::Vm, &config, Some(precondition), &BTreeSet::new(), |node| node.into());
+        let kinds: Vec<_> = found.local.iter().map(|volume| volume.kind).collect();
         use VolumeKind::{CloudInit, Disk, Iso, Mount, Unused};
         assert_eq!(kinds, [Disk, Disk, Iso, CloudInit, Unused, Disk, Mount]);
-        let copied: Vec<_> = found.local.iter().map(|one| one.replicated).collect();
+        let copied: Vec<_> = found.local.iter().map(|volume| volume.replicated).collect();
         assert_eq!(copied, [true, false, false, false, true, true, false]);
         assert!(found.local[5].linked && !found.local[0].linked);
         assert_eq!(
@@ -608,8 +634,11 @@ mod tests {
             found.barred[&HostName::from("pve4")],
             "an affinity rule keeps it away from vm:101"
         );
-        let devices: Vec<_> =
-            found.devices.iter().map(|one| (one.described(), one.prevents_migration)).collect();
+        let devices: Vec<_> = found
+            .devices
+            .iter()
+            .map(|device| (device.described(), device.prevents_migration))
+            .collect();
         assert_eq!(devices[0], ("a PCI device (hostpci0)".into(), true));
         assert_eq!(devices[1], ("a USB device (usb0, mapped)".into(), true));
         assert!(found.snapshots);
@@ -635,10 +664,10 @@ mod tests {
         let shared = BTreeSet::from(["nas".to_owned()]);
         let guessed = Some(precondition_of(&config, &shared));
         let facts = facts(GuestKind::Vm, &config, guessed, &shared, |node| HostName::from(node));
-        let local = Vec::from_iter(facts.local.iter().map(|one| (one.kind, one.bytes)));
+        let local = Vec::from_iter(facts.local.iter().map(|volume| (volume.kind, volume.bytes)));
         let small = (VolumeKind::EfiVariables, Some(4 << 20));
         assert_eq!(local, [small, (VolumeKind::Iso, None), (VolumeKind::Disk, Some(32 << 30))]);
-        assert_eq!(Vec::from_iter(facts.devices.iter().map(|one| &one.key)), ["usb1"]);
+        assert_eq!(Vec::from_iter(facts.devices.iter().map(|device| &device.key)), ["usb1"]);
     }
 
     #[test]

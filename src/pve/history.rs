@@ -170,8 +170,10 @@ mod tests {
             peak: GuestLoad { cpu: 0.75, bytes_per_second: 0.0 },
             memory_bytes: Some(512),
         };
-        let states = Vec::from_iter(found.iter().map(|one| (one.from.as_second(), one.state)));
-        let (unknown, stopped) = (SampleState::Unknown, SampleState::Stopped);
+        let states =
+            Vec::from_iter(found.iter().map(|sample| (sample.from.as_second(), sample.state)));
+        let unknown = SampleState::Unknown;
+        let stopped = SampleState::Stopped;
         assert_eq!(states, [(86_400, unknown), (88_200, stopped), (90_000, running)]);
         assert_eq!(samples(&rows(r#"{"time":60}"#), &[]), []);
     }

@@ -21,7 +21,7 @@ pub struct Nic {
 }
 
 /// Further types of virtual interfaces, as `ip -details` names them.
-const MADE: [&str; 9] =
+const VIRTUAL_TYPES: [&str; 9] =
     ["bridge", "bond", "vlan", "veth", "tun", "vxlan", "dummy", "macvlan", "wireguard"];
 /// Enough for 32 bridges and a thousand guests; anything longer is no list of network cards.
 const NICS_AT_MOST: usize = 4_096;
@@ -45,15 +45,18 @@ pub(crate) fn nics(report: &str) -> Vec<Nic> {
         match words.next() {
             Some("link/ether") => {
                 nic.mac = words.next().and_then(|word| word.parse().ok());
-                let own = words.skip_while(|word| *word != "permaddr").nth(1);
-                nic.own_mac = own.and_then(|word| word.parse().ok());
+                let permanent = words.skip_while(|word| *word != "permaddr").nth(1);
+                nic.own_mac = permanent.and_then(|word| word.parse().ok());
             }
             Some("inet" | "inet6") => {
                 let address = words.next().and_then(|word| word.split('/').next());
                 nic.addresses.extend(address.map(str::to_owned));
             }
-            Some("openvswitch") => (nic.made, nic.is_ovs) = (true, true),
-            Some(word) => nic.made |= MADE.contains(&word),
+            Some("openvswitch") => {
+                nic.made = true;
+                nic.is_ovs = true;
+            }
+            Some(word) => nic.made |= VIRTUAL_TYPES.contains(&word),
             None => {}
         }
     }

@@ -22,6 +22,7 @@
 pub mod client;
 mod counted;
 mod dated;
+mod endpoints;
 mod equipment;
 pub mod evidence;
 mod firewall;
@@ -30,6 +31,7 @@ mod history;
 mod interfaces;
 mod poll;
 mod probe;
+mod question_kinds;
 mod questions;
 mod read_limiter;
 mod requests;
@@ -37,6 +39,7 @@ pub mod resolver;
 mod survey;
 pub mod tasks;
 pub mod tls;
+mod wait;
 mod wake;
 mod wake_cards;
 pub mod wire;
@@ -44,21 +47,20 @@ mod zfs_scan;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::future::Future;
-use std::pin::Pin;
 use std::rc::Rc;
-use std::task::{Context, Poll};
 use std::time::Duration;
 
 use client::Client;
 pub use counted::{CallCounts, CountingTransport};
 use dated::{DateRecorder, HostClocks};
+pub use endpoints::{Endpoint, Endpoints};
 pub use evidence::corosync_file;
 pub use firewall::{Firewall, FirewallOwner};
 pub use history::{GuestLoad, LoadSample, SampleState};
 pub use interfaces::Nic;
 use poll::PollResult;
 pub use probe::{PresentedCertificate, presented_certificate};
+use question_kinds::{is_quick, needs_cluster_poll, wakes_caller};
 use questions::ApiJob;
 use read_limiter::ReadLimiter;
 use spot_backend::{AnyClock, AnyWaker, Backend, Clock, Transport, Waker, WorkGuard};
@@ -75,97 +77,29 @@ use tasks::TaskList;
 pub use tls::{Access, ApiAddress, Fingerprint, Secret, TlsTransport, Trust, tls_config, unpinned};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
+use wait::Wait;
 
 /// How long one observation may take.
 const OBSERVE_LIMIT: Duration = Duration::from_secs(5);
-/// A look that finished too late for its own turn may be used by a later one up to this age.
-const LATE_LOOK: Duration = Duration::from_secs(15);
-/// A turn that follows another one this soon only waited for an answer, and uses the same look
-/// unless a request was sent in between.
-const SAME_LOOK: Duration = Duration::from_secs(1);
+/// A poll that finished too late for its own turn may be used by a later one up to this age.
+const MAX_UNSHOWN_POLL_AGE: Duration = Duration::from_secs(15);
+/// A poll that an observation has already included is reused up to this age, unless a request was
+/// sent in between. A turn that comes so soon has only waited for an answer.
+const MAX_SHOWN_POLL_AGE: Duration = Duration::from_secs(1);
 /// How often the state of a running task is read between turns: as often as PVE's own page does.
-const TASK_AGAIN: Duration = Duration::from_secs(1);
+const TASK_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Older answers are dropped.
 const MAX_ANSWER_AGE: Duration = Duration::from_secs(600);
 /// Guest configurations seldom change. Keeping them for up to a day saves requests when `spot`
 /// announces what it will do.
-const GUESTS_KEPT: Duration = Duration::from_secs(24 * 3600);
-
-/// How the cluster can be reached, host by host.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Endpoints {
-    pub hosts: BTreeMap<HostName, Endpoint>,
-    /// The hosts that the basic poll asks first; the others follow by name.
-    pub prefer: Vec<HostName>,
-    /// `user@realm!name`: the API token's ID.
-    pub token: String,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Endpoint {
-    /// The node name in PVE.
-    pub node: String,
-    /// `spot.yaml` names an address for it.
-    pub has_url: bool,
-    /// `spot.yaml` names the node itself, which outranks the policies.
-    pub fixed: bool,
-}
-
-impl Endpoints {
-    /// The owner's name for a node, or the node name itself if the owner gave it none.
-    pub fn host(&self, node: &str) -> HostName {
-        let named = self.hosts.iter().find(|(_, endpoint)| endpoint.node == node);
-        named.map_or_else(|| HostName::from(node), |(host, _)| host.clone())
-    }
-
-    pub fn node<'a>(&'a self, host: &'a HostName) -> &'a str {
-        self.hosts.get(host).map_or(host.as_str(), |endpoint| &endpoint.node)
-    }
-
-    /// Adds the policies' hosts and node names. Those of earlier policies are dropped, entries of
-    /// `spot.yaml` stay.
-    pub fn renamed(&self, nodes: &BTreeMap<HostName, String>) -> Endpoints {
-        let mut hosts: BTreeMap<HostName, Endpoint> = self
-            .hosts
-            .iter()
-            .filter(|(_, endpoint)| endpoint.has_url)
-            .map(|(host, endpoint)| {
-                let own = if endpoint.fixed { endpoint.node.as_str() } else { host.as_str() };
-                (host.clone(), Endpoint { node: own.to_owned(), ..endpoint.clone() })
-            })
-            .collect();
-        for (host, node) in nodes {
-            let fresh = Endpoint { node: node.clone(), has_url: false, fixed: false };
-            let endpoint = hosts.entry(host.clone()).or_insert(fresh);
-            if !endpoint.fixed {
-                endpoint.node.clone_from(node);
-            }
-        }
-        Endpoints { hosts, ..self.clone() }
-    }
-
-    pub fn has_url(&self, host: &HostName) -> bool {
-        self.hosts.get(host).is_some_and(|endpoint| endpoint.has_url)
-    }
-
-    /// Every host with an address, the preferred ones first.
-    fn in_order(&self) -> Vec<HostName> {
-        let mut order: Vec<HostName> = Vec::new();
-        for host in self.prefer.iter().chain(self.hosts.keys()) {
-            if self.has_url(host) && !order.contains(host) {
-                order.push(host.clone());
-            }
-        }
-        order
-    }
-}
+const MAX_GUEST_CONFIG_AGE: Duration = Duration::from_secs(24 * 3600);
 
 /// A real cluster, or any other server that speaks PVE's API.
 pub struct PveBackend {
     context: Rc<JobContext>,
     waker: AnyWaker,
     clock: AnyClock,
-    /// The owner's guard; `None` only while the owner waits in here.
+    /// The guard of the code that uses this backend; `None` only while that code is in a [`Wait`].
     caller_guard: RefCell<Option<WorkGuard>>,
     /// Aborted when the backend is dropped.
     jobs: RefCell<JoinSet<()>>,
@@ -188,17 +122,13 @@ impl JobContext {
     }
 
     /// The order in which hosts are asked for cluster-wide facts: preferred hosts first, and hosts
-    /// that the last look saw online before the others. Hosts to avoid come last, because no other
+    /// that the last poll saw online before the others. Hosts to avoid come last, because no other
     /// may be left.
-    fn likeliest(&self, now: Moment) -> Vec<HostName> {
+    fn hosts_to_ask(&self, now: Moment) -> Vec<HostName> {
         let cache = self.cache.borrow();
-        let avoided = |host: &HostName| {
-            // A host that is off stays silent. Retry early only if the other hosts see it online.
-            let silent = cache.avoid.contains_key(host);
-            silent && (cache.avoids(host, now.monotonic) || !cache.online.contains(host))
-        };
         let all = self.endpoints().in_order();
-        let (last, mut first): (Vec<_>, Vec<_>) = all.into_iter().partition(avoided);
+        let (last, mut first): (Vec<_>, Vec<_>) =
+            all.into_iter().partition(|host| cache.is_asked_last(host, now));
         first.sort_by_key(|host| !cache.online.contains(host));
         first.into_iter().chain(last).collect()
     }
@@ -208,8 +138,8 @@ impl JobContext {
         if self.endpoints().has_url(host) {
             return host.clone();
         }
-        let likeliest = self.likeliest(self.clock.now()).into_iter().next();
-        likeliest.unwrap_or_else(|| host.clone())
+        let first = self.hosts_to_ask(self.clock.now()).into_iter().next();
+        first.unwrap_or_else(|| host.clone())
     }
 }
 
@@ -218,11 +148,11 @@ impl JobContext {
 struct ResultCache {
     answers: Answers,
     /// Incremented when hosts are renamed; a job that started under older names is discarded.
-    names: u64,
+    names_generation: u64,
     /// Questions with a running job.
     pending: BTreeSet<Question>,
-    /// Those of them that failed once and are asked once more. No turn waits for them: the last
-    /// answer remains valid until then.
+    /// Pending questions that failed once and are being retried. No turn waits for them: the last
+    /// answer remains valid until the retry ends.
     failed_once: BTreeSet<Question>,
     /// Questions answered since the last observation. They are not asked again until a caller has
     /// seen the answer.
@@ -230,25 +160,27 @@ struct ResultCache {
     /// Tasks that began recently or that the last observation found running. Their end wakes a
     /// waiting caller.
     watched: BTreeSet<Question>,
-    looking: bool,
-    /// Refusals of the API token in the current look, one sentence per host.
-    refused: Vec<String>,
-    look: Option<PollResult>,
+    /// A job for the basic poll is running.
+    is_polling: bool,
+    /// Refusals of the API token in the current poll, one sentence per host.
+    token_refusals: Vec<String>,
+    poll: Option<PollResult>,
     /// Notified when a job ends, if a caller waits. The job's guard is sent along, so that time
     /// cannot jump before the result is read.
     listener: Option<mpsc::UnboundedSender<WorkGuard>>,
     /// Hosts that did not answer the basic poll, each with the monotonic time of the next attempt.
-    avoid: BTreeMap<HostName, Duration>,
+    backoff_until: BTreeMap<HostName, Duration>,
     /// When the basic poll last checked the API of each member that it does not usually ask.
     api_checked: BTreeMap<HostName, Moment>,
-    /// A member that has failed this check. It is asked again with the usual patience.
+    /// A member whose API failed the short check of the basic poll. It is then asked for its
+    /// membership, with the usual time limit.
     doubtful_api: Option<HostName>,
     /// Since when nothing has answered at the address of a standalone host.
     silent_since: Option<Moment>,
-    /// From the last look that saw them: nodes listed in corosync.conf, and members online.
+    /// From the last poll that saw them: nodes listed in corosync.conf, and members online.
     listed: Option<BTreeSet<String>>,
     online: BTreeSet<HostName>,
-    /// From the last look that saw them: the guests, the shared storages, and the tasks.
+    /// From the last poll that saw them: the guests, the shared storages, and the tasks.
     guests: CowArc<Guests>,
     shared: BTreeSet<String>,
     tasks: Option<TaskList>,
@@ -260,22 +192,31 @@ struct ResultCache {
 
 impl ResultCache {
     /// Whether `host` recently failed to answer.
-    fn avoids(&self, host: &HostName, monotonic: Duration) -> bool {
-        self.avoid.get(host).is_some_and(|until| monotonic < *until)
+    fn is_backing_off(&self, host: &HostName, monotonic: Duration) -> bool {
+        self.backoff_until.get(host).is_some_and(|until| monotonic < *until)
+    }
+
+    /// A host that failed to answer is asked last, until its backoff is over and the other hosts
+    /// see it online.
+    fn is_asked_last(&self, host: &HostName, now: Moment) -> bool {
+        if !self.backoff_until.contains_key(host) {
+            return false;
+        }
+        self.is_backing_off(host, now.monotonic) || !self.online.contains(host)
     }
 
     /// Whether new answers are ready that a turn waits for. All of them must be in, because most
     /// decisions need every host's answer.
-    fn answered(&self) -> bool {
-        let awaited = |question: &Question| !not_awaited(question);
-        self.unshown.iter().any(awaited)
-            && !self.pending.iter().any(|question| awaited(question) && self.delays(question))
+    fn has_new_answers(&self) -> bool {
+        let mut awaited = self.pending.iter().filter(|question| wakes_caller(question));
+        self.unshown.iter().any(wakes_caller)
+            && !awaited.any(|question| self.awaits_first_answer(question))
     }
 
     /// Drops the answers that are too old to be shown.
     fn forget_old_answers(&mut self, now: Moment) {
         let guests = self.guests.clone();
-        let kept = |question: &Question, stamped: &StampedAnswer| {
+        let is_kept = |question: &Question, stamped: &StampedAnswer| {
             // The code that uses these answers checks their age itself.
             let never_expires = matches!(
                 question,
@@ -291,32 +232,32 @@ impl ResultCache {
                 return true;
             }
             let max_age = match (question, &stamped.answer) {
-                (Question::Guest(vmid), Ok(_)) if guests.contains_key(vmid) => GUESTS_KEPT,
+                (Question::Guest(vmid), Ok(_)) if guests.contains_key(vmid) => MAX_GUEST_CONFIG_AGE,
                 (_, Ok(_) | Err(_)) => MAX_ANSWER_AGE,
             };
             now.since(stamped.asked) <= max_age
         };
         // Checked first, because `retain` on shared answers copies them.
-        if !self.answers.iter().all(|(question, stamped)| kept(question, stamped)) {
-            self.answers.retain(|question, stamped| kept(question, stamped));
+        if !self.answers.iter().all(|(question, stamped)| is_kept(question, stamped)) {
+            self.answers.retain(|question, stamped| is_kept(question, stamped));
         }
     }
 
     /// Whether the first answer to a question is still on its way.
-    fn delays(&self, question: &Question) -> bool {
+    fn awaits_first_answer(&self, question: &Question) -> bool {
         self.pending.contains(question) && !self.failed_once.contains(question)
     }
 
-    /// Takes the result of a job that began when `names` were in force.
-    fn answer(&mut self, question: &Question, found: StampedAnswer, names: u64) {
-        if self.names == names {
+    /// Stores the result of a job, unless hosts were renamed since the job began.
+    fn store_answer(&mut self, question: &Question, found: StampedAnswer, names_generation: u64) {
+        if self.names_generation == names_generation {
             self.unshown.insert(question.clone());
             self.answers.insert(question.clone(), found);
         }
     }
 
     /// Notifies a waiting caller that a job has ended.
-    fn tell(&self, working: WorkGuard) {
+    fn notify_caller(&self, working: WorkGuard) {
         if let Some(listener) = &self.listener {
             // If the listener is gone, the guard is dropped, as it should be.
             let _ = listener.send(working);
@@ -367,46 +308,49 @@ impl PveBackend {
         self
     }
 
-    fn begin_look(&mut self) {
+    /// Starts a job for the basic poll, unless one is running or the last result is still fresh.
+    fn start_poll(&mut self) {
         {
             let mut cache = self.context.cache.borrow_mut();
             let now = self.clock.now();
-            let good = |look: &PollResult| {
-                now.since(look.began) < if look.shown { SAME_LOOK } else { LATE_LOOK }
+            let is_fresh = |poll: &PollResult| {
+                let max_age = if poll.shown { MAX_SHOWN_POLL_AGE } else { MAX_UNSHOWN_POLL_AGE };
+                now.since(poll.began) < max_age
             };
-            if cache.looking || cache.look.as_ref().is_some_and(good) {
+            if cache.is_polling || cache.poll.as_ref().is_some_and(is_fresh) {
                 return;
             }
-            cache.looking = true;
-            cache.look = None;
-            cache.refused.clear();
+            cache.is_polling = true;
+            cache.poll = None;
+            cache.token_refusals.clear();
         }
         let context = self.context.clone();
         let working = self.clock.working();
-        // Taken here and not when the job first runs. On a real clock that is later than the
-        // questions of the same turn, and their answers would never count as this turn's.
+        // The time is read here and not when the job first runs. On a real clock, the job runs
+        // after the questions of the same turn were stamped, and their answers would seem older
+        // than the poll.
         let began = self.clock.now();
-        let names = context.cache.borrow().names;
+        let names_generation = context.cache.borrow().names_generation;
         self.jobs.get_mut().spawn_local(async move {
-            let mut asking = ApiJob::new(&context, working);
-            let look = poll::look(&mut asking, began).await;
-            let working = asking.end();
+            let mut job = ApiJob::new(&context, working);
+            let poll = poll::run(&mut job, began).await;
+            let working = job.end();
             let mut cache = context.cache.borrow_mut();
-            cache.looking = false;
-            if cache.names == names {
-                look.remember(&mut cache, &context.endpoints());
-                cache.look = Some(look);
+            cache.is_polling = false;
+            if cache.names_generation == names_generation {
+                poll.remember(&mut cache, &context.endpoints());
+                cache.poll = Some(poll);
             }
-            cache.tell(working);
+            cache.notify_caller(working);
         });
     }
 
     /// Starts a job for `question`, unless one is running or has a slow answer that no observation
     /// has shown yet.
-    fn begin_asking(&mut self, question: &Question) {
+    fn start_question(&mut self, question: &Question) {
         {
             let mut cache = self.context.cache.borrow_mut();
-            let answered = !quick(question) && cache.unshown.contains(question);
+            let answered = !is_quick(question) && cache.unshown.contains(question);
             if answered || !cache.pending.insert(question.clone()) {
                 return;
             }
@@ -415,32 +359,32 @@ impl PveBackend {
         let question = question.clone();
         let working = self.clock.working();
         let asked = self.clock.now();
-        let names = context.cache.borrow().names;
+        let names_generation = context.cache.borrow().names_generation;
         self.jobs.get_mut().spawn_local(async move {
-            let mut asking = ApiJob::new(&context, working);
-            let mut found = StampedAnswer { asked, answer: asking.answer(&question).await };
-            if asking.may_pass(&question, &found) {
+            let mut job = ApiJob::new(&context, working);
+            let mut found = StampedAnswer { asked, answer: job.answer(&question).await };
+            if job.is_worth_retrying(&question, &found) {
                 {
                     let mut cache = context.cache.borrow_mut();
                     cache.failed_once.insert(question.clone());
-                    cache.tell(context.clock.working());
+                    cache.notify_caller(context.clock.working());
                 }
-                found = asking.once_more(&question).await;
+                found = job.retry(&question).await;
             }
-            let working = asking.end();
-            let watching = {
+            let working = job.end();
+            let watch_job = {
                 let mut cache = context.cache.borrow_mut();
                 cache.pending.remove(&question);
                 cache.failed_once.remove(&question);
-                let watches = found.task_runs() && cache.watched.insert(question.clone());
-                cache.answer(&question, found, names);
+                let needs_watch = found.task_runs() && cache.watched.insert(question.clone());
+                cache.store_answer(&question, found, names_generation);
                 // Begun before the job's guard is passed on, so that time cannot jump in between.
-                let watching = watches.then(|| ApiJob::new(&context, context.clock.working()));
-                cache.tell(working);
-                watching
+                let watch_job = needs_watch.then(|| ApiJob::new(&context, context.clock.working()));
+                cache.notify_caller(working);
+                watch_job
             };
-            if let Some(watching) = watching {
-                watching.watch(question).await;
+            if let Some(watch_job) = watch_job {
+                watch_job.watch(question).await;
             }
         });
     }
@@ -495,12 +439,12 @@ impl PveBackend {
         }
     }
 
-    /// Waits until the look and all questions are answered, slow ones included, or until
-    /// `deadline`. For callers that look only once.
+    /// Waits until the poll and all questions are answered, slow ones included, or until
+    /// `deadline`. For callers that observe only once.
     pub async fn answered(&self, deadline: Moment) {
         let (listener, mut ends) = mpsc::unbounded_channel();
         self.context.cache.borrow_mut().listener = Some(listener);
-        let waits = |cache: &ResultCache| cache.looking || !cache.pending.is_empty();
+        let waits = |cache: &ResultCache| cache.is_polling || !cache.pending.is_empty();
         while waits(&self.context.cache.borrow()) {
             tokio::select! {
                 biased;
@@ -519,8 +463,10 @@ impl PveBackend {
         for _ in 0..2 {
             let open = questions.iter().filter(|question| !seen.answers.contains_key(question));
             let open: Vec<Question> = open.cloned().collect();
-            let silent = seen.standalone.as_ref().is_some_and(|host| host.silent_for.is_some());
-            if (seen.quorate.is_some() || silent) && open.is_empty() || self.now() >= deadline {
+            let is_silent = seen.standalone.as_ref().is_some_and(|host| host.silent_for.is_some());
+            let has_poll_result = seen.quorate.is_some() || is_silent;
+            let is_complete = has_poll_result && open.is_empty();
+            if is_complete || self.now() >= deadline {
                 break;
             }
             self.answered(deadline).await;
@@ -535,15 +481,15 @@ impl PveBackend {
         {
             let mut cache = self.context.cache.borrow_mut();
             cache.unshown.clear();
-            if let Some(look) = &mut cache.look {
-                look.shown = true;
+            if let Some(poll) = &mut cache.poll {
+                poll.shown = true;
             }
         }
         let cache = self.context.cache.borrow();
-        let mut seen = match &cache.look {
-            Some(look) => look.observation(&self.context.endpoints(), &cache),
+        let mut seen = match &cache.poll {
+            Some(poll) => poll.observation(&self.context.endpoints(), &cache),
             None => {
-                let late = PollResult::late(began, OBSERVE_LIMIT, &cache.refused);
+                let late = PollResult::late(began, OBSERVE_LIMIT, &cache.token_refusals);
                 late.observation(&self.context.endpoints(), &cache)
             }
         };
@@ -560,64 +506,9 @@ impl PveBackend {
         for question in late {
             let seconds = OBSERVE_LIMIT.as_secs();
             let why = format!("no answer within {seconds} s");
-            seen.gaps.push(Gap { what: questions::name(question), why });
+            seen.gaps.push(Gap { what: question_kinds::name(question), why });
         }
         seen
-    }
-}
-
-/// Whether no turn waits for the answer.
-fn not_awaited(question: &Question) -> bool {
-    matches!(question, Question::Up(_) | Question::TaskProgress(_))
-}
-
-/// Whether the observation that asks waits for the answer; other answers appear in a later one.
-fn quick(question: &Question) -> bool {
-    match question {
-        Question::Evidence(_) | Question::ReportedGuests(_) => false,
-        // Ceph's commands take seconds each.
-        Question::Ceph(_) => false,
-        // A host that is off answers only by a timeout of several seconds.
-        Question::Up(_) => false,
-        // Only displayed: no turn waits for it, and a missing value is no gap.
-        Question::TaskProgress(_) => false,
-        Question::LiveGuests(_)
-        | Question::Membership(_)
-        | Question::Device(_)
-        | Question::OtherNodes(_)
-        | Question::Readiness(_)
-        | Question::Permissions
-        | Question::ConfiguredVotes
-        | Question::BackupJobs
-        | Question::WakeAddress(_)
-        | Question::Pools(_)
-        | Question::Certificates(_)
-        | Question::QemuMachines(_)
-        | Question::Guest(_)
-        | Question::Replications
-        | Question::HaStatus
-        | Question::Storages
-        | Question::Check { .. }
-        | Question::Hook(_)
-        | Question::MachineTasks(_)
-        | Question::Power(_)
-        | Question::Task(_)
-        | Question::TaskReason(_)
-        | Question::Tasks { .. } => true,
-    }
-}
-
-/// Whether the question needs the look's result first. That is where the guests are and, while
-/// `blind` (before any look has succeeded), which hosts are up to be asked.
-fn after_look(question: &Question, blind: bool) -> bool {
-    match question {
-        Question::Guest(_) | Question::Replications => true,
-        Question::Permissions
-        | Question::ConfiguredVotes
-        | Question::BackupJobs
-        | Question::HaStatus
-        | Question::Storages => blind,
-        _ => false,
     }
 }
 
@@ -633,7 +524,7 @@ impl Backend for PveBackend {
     async fn wait_until(&self, at: Moment) {
         let (listener, mut ends) = mpsc::unbounded_channel();
         self.context.cache.borrow_mut().listener = Some(listener);
-        while !self.context.cache.borrow().answered() {
+        while !self.context.cache.borrow().has_new_answers() {
             tokio::select! {
                 biased;
                 _ended = ends.recv() => {}
@@ -651,8 +542,8 @@ impl Backend for PveBackend {
         *self.context.endpoints.borrow_mut() = Rc::new(renamed);
         // Results under the old names belong to no host now.
         let mut cache = self.context.cache.borrow_mut();
-        cache.names += 1;
-        cache.look = None;
+        cache.names_generation += 1;
+        cache.poll = None;
         cache.answers.clear();
         cache.listed = None;
         cache.online.clear();
@@ -673,30 +564,33 @@ impl Backend for PveBackend {
             cache.listener = Some(listener);
             cache.forget_old_answers(began);
         }
-        let blind = self.context.cache.borrow().listed.is_none();
-        let after_look = |question: &&Question| after_look(question, blind);
-        self.begin_look();
-        for question in questions.iter().filter(|question| !after_look(question)) {
-            self.begin_asking(question);
+        let is_cluster_known = self.context.cache.borrow().listed.is_some();
+        let waits_for_poll = |question: &&Question| needs_cluster_poll(question, is_cluster_known);
+        self.start_poll();
+        for question in questions.iter().filter(|question| !waits_for_poll(question)) {
+            self.start_question(question);
         }
-        let mut looked = false;
+        let mut poll_has_ended = false;
         loop {
-            if !looked && !self.context.cache.borrow().looking {
-                looked = true;
-                for question in questions.iter().filter(after_look) {
-                    self.begin_asking(question);
+            if !poll_has_ended && !self.context.cache.borrow().is_polling {
+                poll_has_ended = true;
+                for question in questions.iter().filter(waits_for_poll) {
+                    self.start_question(question);
                 }
             }
             let waits = {
                 let cache = self.context.cache.borrow();
-                cache.looking || questions.iter().any(|q| quick(q) && cache.delays(q))
+                cache.is_polling
+                    || questions
+                        .iter()
+                        .any(|question| is_quick(question) && cache.awaits_first_answer(question))
             };
             if !waits {
                 break;
             }
             tokio::select! {
                 biased;
-                // The ended job's guard is dropped here, after the owner has taken its own again.
+                // The ended job's guard is dropped here, after the caller has taken its own again.
                 _ended = ends.recv() => {}
                 () = Wait::until(deadline, &self.caller_guard, &self.clock) => break,
             }
@@ -704,18 +598,22 @@ impl Backend for PveBackend {
         self.context.cache.borrow_mut().listener = None;
         let doubtful = self.context.cache.borrow_mut().doubtful_api.take();
         if let Some(host) = doubtful {
-            self.begin_asking(&Question::Membership(host));
+            self.start_question(&Question::Membership(host));
         }
         let late: Vec<&Question> = {
             let cache = self.context.cache.borrow();
-            let open = |q: &&Question| quick(q) && (cache.delays(q) || (after_look(q) && !looked));
-            questions.iter().filter(open).collect()
+            let is_unanswered = |question: &&Question| {
+                let was_never_asked = waits_for_poll(question) && !poll_has_ended;
+                cache.awaits_first_answer(question) || was_never_asked
+            };
+            questions.iter().filter(|question| is_quick(question)).filter(is_unanswered).collect()
         };
         self.observation(began, &late)
     }
 
     async fn perform(&self, request: &Request) -> RequestResult {
-        self.context.cache.borrow_mut().look = None;
+        // The request changes the cluster, so the next observation must not reuse the last poll.
+        self.context.cache.borrow_mut().poll = None;
         match request {
             Request::Wake { host, targets, .. } => self.wake(host, targets).await,
             Request::Migrate { .. }
@@ -731,41 +629,6 @@ impl Backend for PveBackend {
                 Err(sentence) => RequestResult::Refused { sentence },
             },
         }
-    }
-}
-
-/// A wait of the backend's caller. It releases the caller's guard so that simulated time can pass,
-/// and takes a new guard when the wait ends or is cancelled.
-struct Wait<'a, C: Clock> {
-    caller_guard: &'a RefCell<Option<WorkGuard>>,
-    clock: &'a C,
-    sleep: Pin<Box<dyn Future<Output = WorkGuard> + 'a>>,
-}
-
-impl<'a, C: Clock> Wait<'a, C> {
-    fn until(
-        at: Duration,
-        caller_guard: &'a RefCell<Option<WorkGuard>>,
-        clock: &'a C,
-    ) -> Wait<'a, C> {
-        let working = caller_guard.borrow_mut().take().unwrap_or_else(|| clock.working());
-        Wait { caller_guard, clock, sleep: Box::pin(clock.rest_until(at, working)) }
-    }
-}
-
-impl<C: Clock> Future for Wait<'_, C> {
-    type Output = ();
-
-    fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
-        let rested = self.sleep.as_mut().poll(context);
-        rested.map(|working| *self.caller_guard.borrow_mut() = Some(working))
-    }
-}
-
-impl<C: Clock> Drop for Wait<'_, C> {
-    /// Takes the guard before the sleep is dropped; otherwise time could jump in between.
-    fn drop(&mut self) {
-        self.caller_guard.borrow_mut().get_or_insert_with(|| self.clock.working());
     }
 }
 

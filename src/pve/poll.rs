@@ -1,6 +1,6 @@
 //! The basic poll: three requests to one host, combined into an [`Observation`].
 //!
-//! A host that does not answer is skipped and then avoided for a while, so that the look stays at
+//! A host that does not answer is skipped and then avoided for a while, so that the poll stays at
 //! three requests while the preferred host is off. It is tried again when the others see it online.
 //! A host that answers without quorum may be partitioned, so another one is asked as well.
 //!
@@ -27,16 +27,17 @@ const SILENT_HOST_BACKOFF: Duration = Duration::from_secs(300);
 
 /// How often the API of each member is checked.
 const API_CHECKED_EVERY: Duration = Duration::from_mins(10);
-/// The time limit of that check, which leaves the look enough time to ask its usual host instead.
+/// The time limit of that check, which leaves the poll enough time to ask its usual host instead.
 const API_CHECK_LIMIT: Duration = Duration::from_secs(2);
 
-/// Until the first report after a boot, what a host says of its memory is used for this long.
-const SAID_ITSELF: Duration = Duration::from_secs(30);
+/// A host that has just booted has not broadcast its memory yet. Until it has, the memory in its
+/// answer about readiness is used, up to this age.
+const MAX_READINESS_MEMORY_AGE: Duration = Duration::from_secs(30);
 
 /// The result of a basic poll.
 pub struct PollResult {
     pub began: Moment,
-    /// Whether an observation has included it. A look that was late for its own turn waits for the
+    /// Whether an observation has included it. A poll that was late for its own turn waits for the
     /// next.
     pub shown: bool,
     from: Option<HostName>,
@@ -52,93 +53,110 @@ pub struct PollResult {
     unanswered: bool,
 }
 
-/// Reads the cluster's status into `look`, from a host with quorum if there is one. Returns that
-/// host; if none answers, `look` gets the reasons as gaps.
-async fn read_status(asking: &mut ApiJob<'_>, look: &mut PollResult) -> Option<HostName> {
-    let context = asking.context();
+/// A guest in its own host's list, where that is newer than `/cluster/resources`.
+struct NewerState<'a> {
+    vmid: Vmid,
+    live: &'a LiveGuest,
+    /// How long before the poll the host was asked.
+    age: Duration,
+}
+
+/// What a task has done to a guest. A hibernation counts as a stop.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PowerChange {
+    Start,
+    Stop,
+}
+
+/// Reads the cluster's status into `poll`, from a host with quorum if there is one. Returns that
+/// host; if none answers, `poll` gets the reasons as gaps.
+async fn read_status(job: &mut ApiJob<'_>, poll: &mut PollResult) -> Option<HostName> {
+    let context = job.context();
     let client = &context.client;
     let mut errors = Vec::new();
     let mut refused = Vec::new();
-    let hosts = context.likeliest(look.began);
+    let hosts = context.hosts_to_ask(poll.began);
     for host in hosts {
-        if look.from.is_some() && context.cache.borrow().avoids(&host, asking.now().monotonic) {
+        if poll.from.is_some() && context.cache.borrow().is_backing_off(&host, job.now().monotonic)
+        {
             continue;
         }
-        match asking.at(&host, client.cluster_status(&host)).await {
+        match job.at(&host, client.cluster_status(&host)).await {
             Ok(status) => {
                 let quorate = status.quorate;
-                if quorate || look.from.is_none() {
-                    look.from = Some(host.clone());
-                    look.status = Some(status);
+                if quorate || poll.from.is_none() {
+                    poll.from = Some(host.clone());
+                    poll.status = Some(status);
                 }
                 if quorate {
                     break;
                 }
             }
-            Err(trouble) => {
-                let everywhere = matches!(trouble, ReadError::Refused { status: 403, .. });
-                look.unanswered = client.standalone.get()
-                    && matches!(trouble, ReadError::Unreached(_) | ReadError::Lost(_));
-                errors.push(trouble.to_string());
-                if matches!(trouble, ReadError::Refused { status: 401, .. }) {
-                    context.cache.borrow_mut().refused.push(trouble.to_string());
+            Err(error) => {
+                let lacks_privilege = matches!(error, ReadError::Refused { status: 403, .. });
+                poll.unanswered = client.standalone.get()
+                    && matches!(error, ReadError::Unreached(_) | ReadError::Lost(_));
+                errors.push(error.to_string());
+                if matches!(error, ReadError::Refused { status: 401, .. }) {
+                    context.cache.borrow_mut().token_refusals.push(error.to_string());
                     refused.push(host.clone());
                 }
                 // The same privilege is missing at every host.
-                if everywhere {
+                if lacks_privilege {
                     break;
                 }
-                look.silent.push((host, asking.now().monotonic + SILENT_HOST_BACKOFF));
-                // Without quorum most other hosts are off, and each costs seconds until the
-                // timeout; so one per look.
-                if look.from.is_some() {
+                poll.silent.push((host, job.now().monotonic + SILENT_HOST_BACKOFF));
+                // A host without quorum has answered, so most others are off. Each of them costs
+                // seconds until the timeout, so only one is tried per poll.
+                if poll.from.is_some() {
                     break;
                 }
             }
         }
     }
-    if look.from.is_none() {
+    if poll.from.is_none() {
         // Keep asking hosts that reject the token, so that the message stays the same and the same
         // host gives it first.
-        look.silent.retain(|(host, _)| !refused.contains(host));
+        poll.silent.retain(|(host, _)| !refused.contains(host));
         if errors.is_empty() {
             errors.push("spot.yaml names no host with an address".into());
         }
-        look.gap(ObservationPart::Status, errors.join("; "));
-        look.gap(ObservationPart::Resources, "no host answered".into());
-        look.gap(ObservationPart::Tasks, "no host answered".into());
+        poll.gap(ObservationPart::Status, errors.join("; "));
+        poll.gap(ObservationPart::Resources, "no host answered".into());
+        poll.gap(ObservationPart::Tasks, "no host answered".into());
     }
-    look.from.clone()
+    poll.from.clone()
 }
 
-/// Asks the first host that answers; `began` is when the look was asked for.
-pub async fn look(asking: &mut ApiJob<'_>, began: Moment) -> PollResult {
-    let mut look = PollResult::blank(began);
-    let Some(host) = read_status(asking, &mut look).await else { return look };
-    let context = asking.context();
+/// Asks the first host that answers; `began` is when the poll was asked for.
+pub async fn run(job: &mut ApiJob<'_>, began: Moment) -> PollResult {
+    let mut poll = PollResult::blank(began);
+    let Some(host) = read_status(job, &mut poll).await else { return poll };
+    let context = job.context();
     let client = &context.client;
-    let resources = asking.at(&host, client.resources(&host)).await;
+    let resources = job.at(&host, client.resources(&host)).await;
     let endpoints = context.endpoints();
     match resources {
-        Ok(resources) => look.take(resources, &endpoints, &context.cache.borrow().guests),
-        Err(trouble) => look.gap(ObservationPart::Resources, trouble.to_string()),
+        Ok(resources) => poll.add_resources(resources, &endpoints, &context.cache.borrow().guests),
+        Err(error) => poll.gap(ObservationPart::Resources, error.to_string()),
     }
     let last = context.cache.borrow().tasks.clone();
     let read = |body: &[u8]| TaskList::read(body, last.clone(), &endpoints);
-    let due = look.next_api_to_check(&endpoints, &mut context.cache.borrow_mut());
+    let due = poll.next_api_to_check(&endpoints, &mut context.cache.borrow_mut());
     if let Some(other) = due {
-        // It takes no permit, because reads that hang at that host must not hold up the look.
-        look.tasks = client.cluster_tasks(&other, API_CHECK_LIMIT, read).await.ok();
-        if look.tasks.is_some() {
-            return look;
+        // This read bypasses the limit on concurrent reads, because others that hang at that host
+        // must not hold up the poll.
+        poll.tasks = client.cluster_tasks(&other, API_CHECK_LIMIT, read).await.ok();
+        if poll.tasks.is_some() {
+            return poll;
         }
         context.cache.borrow_mut().doubtful_api = Some(other);
     }
-    match asking.at(&host, client.cluster_tasks(&host, READ_LIMIT, read)).await {
-        Ok(tasks) => look.tasks = Some(tasks),
-        Err(trouble) => look.gap(ObservationPart::Tasks, trouble.to_string()),
+    match job.at(&host, client.cluster_tasks(&host, READ_LIMIT, read)).await {
+        Ok(tasks) => poll.tasks = Some(tasks),
+        Err(error) => poll.gap(ObservationPart::Tasks, error.to_string()),
     }
-    look
+    poll
 }
 
 impl PollResult {
@@ -158,21 +176,22 @@ impl PollResult {
         }
     }
 
-    /// A look that has not finished. PVE delays the rejection of a token by 3 s, so two such
+    /// A poll that has not finished. PVE delays the rejection of a token by 3 s, so two such
     /// replies never arrive in time; the first one already tells the owner what is wrong.
     pub fn late(began: Moment, limit: Duration, refused: &[String]) -> PollResult {
-        let mut look = PollResult::blank(began);
+        let mut poll = PollResult::blank(began);
         let why = match refused {
             [] => format!("no answer within {} s", limit.as_secs()),
             refused => refused.join("; "),
         };
         for what in [ObservationPart::Status, ObservationPart::Resources, ObservationPart::Tasks] {
-            look.gap(what, why.clone());
+            poll.gap(what, why.clone());
         }
-        look
+        poll
     }
 
-    /// The member whose API this look checks, if one is due. A new one is due after an interval.
+    /// The member whose API this poll checks, if one is due. A member that has just come online is
+    /// first due after a whole interval.
     fn next_api_to_check(
         &self,
         endpoints: &Endpoints,
@@ -200,13 +219,13 @@ impl PollResult {
     }
 
     /// Translates PVE's names, and compares the counters of guests with those `before`.
-    fn take(&mut self, resources: Resources, endpoints: &Endpoints, before: &Guests) {
+    fn add_resources(&mut self, resources: Resources, endpoints: &Endpoints, before: &Guests) {
         let mut guests = BTreeMap::new();
         for guest in resources.guests {
             let vmid = Vmid(guest.vmid);
             let host = endpoints.host(&guest.node);
             let traffic = traffic(&guest, before.get(&vmid).filter(|last| last.host == host));
-            let guest = ObservedGuest { traffic, ..guest_seen(guest, host) };
+            let guest = ObservedGuest { traffic, ..observed_guest(guest, host) };
             if guests.insert(vmid, guest).is_some() {
                 self.gap(ObservationPart::Resources, format!("guest {vmid} is listed twice"));
             }
@@ -227,9 +246,9 @@ impl PollResult {
     /// Stores in the cache what later polls and questions need.
     pub fn remember(&self, cache: &mut ResultCache, endpoints: &Endpoints) {
         if let Some(host) = &self.from {
-            cache.avoid.remove(host);
+            cache.backoff_until.remove(host);
         }
-        cache.avoid.extend(self.silent.iter().cloned());
+        cache.backoff_until.extend(self.silent.iter().cloned());
         if self.unanswered {
             cache.silent_since.get_or_insert(self.began);
         } else if cache.silent_since.take().is_some() {
@@ -257,7 +276,7 @@ impl PollResult {
         }
     }
 
-    /// The look as an observation.
+    /// The poll as an observation.
     pub fn observation(&self, endpoints: &Endpoints, cache: &ResultCache) -> Observation {
         let mut seen = Observation::blank(self.began);
         seen.gaps = self.gaps.clone();
@@ -270,102 +289,121 @@ impl PollResult {
             seen.seen_from =
                 local.map(|node| endpoints.host(&node.node)).or_else(|| self.from.clone());
         }
-        self.hosts(endpoints, cache, &mut seen);
+        self.add_hosts(endpoints, cache, &mut seen);
         seen.guests = self.guests.clone().unwrap_or_default();
-        for (vmid, own, age) in self.own_guests(endpoints, cache) {
-            if let Some(guest) = seen.guests.get_mut(&vmid) {
-                if guest.status == RunState::Stopped {
-                    guest.uptime_seconds = Some(age.as_secs());
-                    guest.lock = guest.lock.take().or(own.lock.clone());
-                }
-                guest.status = own.status.clone();
-                guest.memory_bytes = guest.memory_bytes.or(own.memory_bytes);
+        for NewerState { vmid, live, age } in self.newer_states(endpoints, cache) {
+            let Some(guest) = seen.guests.get_mut(&vmid) else { continue };
+            if guest.status == RunState::Stopped {
+                guest.uptime_seconds = Some(age.as_secs());
+                guest.lock = guest.lock.take().or(live.lock.clone());
             }
+            guest.status = live.status.clone();
+            guest.memory_bytes = guest.memory_bytes.or(live.memory_bytes);
         }
         seen.storages = self.storages.clone();
         seen.tasks = self.tasks(cache);
         seen
     }
 
-    /// The cluster's list of tasks. It may still show one as running whose end its host has told.
+    /// The cluster's list of tasks. That list lags, so a running task is replaced by its host's
+    /// answer if that shows it ended.
     fn tasks(&self, cache: &ResultCache) -> CowArc<Vec<ObservedTask>> {
         let Some(list) = &self.tasks else { return CowArc::default() };
         let mut tasks = list.tasks.clone();
-        for (place, task) in list.tasks.iter().enumerate().filter(|(_, task)| task.running()) {
-            let own = cache.answers.get(&Question::Task(task.upid.clone()));
-            if let Some(Ok(Answer::Task(Some(own)))) = own.map(|known| &known.answer)
-                && !own.running()
+        for (index, task) in list.tasks.iter().enumerate().filter(|(_, task)| task.running()) {
+            let at_host = cache.answers.get(&Question::Task(task.upid.clone()));
+            if let Some(Ok(Answer::Task(Some(at_host)))) = at_host.map(|known| &known.answer)
+                && !at_host.running()
             {
-                tasks[place] = own.clone();
+                tasks[index] = at_host.clone();
             }
         }
         tasks
     }
 
     /// The memory of a host that has booted and not yet reported to the cluster.
-    fn own_report(&self, cache: &ResultCache, host: &HostName) -> Option<Memory> {
+    fn memory_from_readiness(&self, cache: &ResultCache, host: &HostName) -> Option<Memory> {
         let stamped = cache.answers.get(&Question::Readiness(host.clone()))?;
         match &stamped.answer {
-            Ok(Answer::Readiness(ready)) if self.began.since(stamped.asked) < SAID_ITSELF => {
+            Ok(Answer::Readiness(ready))
+                if self.began.since(stamped.asked) < MAX_READINESS_MEMORY_AGE =>
+            {
                 ready.memory
             }
             Ok(_) | Err(_) => None,
         }
     }
 
-    /// The guests whose state their host's own list knows better than its last report to the
-    /// cluster: it has booted and not reported yet, or they have started or stopped since.
-    fn own_guests<'a>(
+    /// The guests for which their host's own list is newer than its last broadcast to the cluster:
+    /// the host has booted and not broadcast yet, or the guest has started or stopped since.
+    fn newer_states<'a>(
         &self,
         endpoints: &Endpoints,
         cache: &'a ResultCache,
-    ) -> Vec<(Vmid, &'a LiveGuest, Duration)> {
+    ) -> Vec<NewerState<'a>> {
         if !cache.answers.keys().any(|question| matches!(question, Question::LiveGuests(_))) {
             return Vec::new();
         }
-        // The cluster's list of tasks may stand still. A task that was over long before the host
-        // was `asked` explains nothing that is newer than its answer.
-        let last_turn = |vmid: Vmid, asked: Moment| {
-            let tasks = self.tasks.iter().flat_map(|list| list.tasks.iter());
-            let tasks = tasks
-                .filter(|task| task.ended_at.is_none_or(|end| asked.civil <= end + CLOCK_SKEW));
-            let turns = tasks.filter(|task| {
-                let turns =
-                    matches!(task.kind, TaskKind::Start | TaskKind::Stop | TaskKind::Hibernate);
-                turns && task.guest == Some(vmid) && task.succeeded() != Some(false)
-            });
-            let last = turns.max_by_key(|task| (task.started, task.running(), task.ended_at));
-            last.map(|task| task.kind == TaskKind::Start)
-        };
-        let if_newer = |(vmid, guest): (&Vmid, &ObservedGuest)| {
-            let stamped = cache.answers.get(&Question::LiveGuests(guest.host.clone()))?;
-            let Ok(Answer::LiveGuests(live)) = &stamped.answer else { return None };
-            let listed = live.get(vmid)?;
-            let age = self.began.since(stamped.asked);
-            // A host whose pvestatd hangs has not reported since, however long ago that is.
-            let report = cache.reports.get(endpoints.node(&guest.host));
-            let hangs = report.is_some_and(|(_, seen)| seen.monotonic <= stamped.asked.monotonic);
-            // The report may be older than the list, unless a task explains what it shows.
-            let unless = |started| {
-                let may_be_older = age < REPORTED_WITHIN || hangs;
-                age.is_zero() || may_be_older && last_turn(*vmid, stamped.asked) != Some(started)
-            };
-            let newer = match (&guest.status, &listed.status) {
-                (RunState::Unknown, _) => age < REPORTED_WITHIN,
-                (RunState::Stopped, RunState::Running) => unless(false),
-                // However late the report is: it may show a run that had begun before.
-                (RunState::Running | RunState::Other(_), RunState::Stopped) => {
-                    unless(true) || guest.uptime_seconds > Some(age.as_secs())
-                }
-                _ => false,
-            };
-            newer.then_some((*vmid, listed, age))
-        };
-        self.guests.iter().flat_map(|guests| guests.iter()).filter_map(if_newer).collect()
+        let guests = self.guests.iter().flat_map(|guests| guests.iter());
+        guests
+            .filter_map(|(vmid, guest)| self.newer_state(*vmid, guest, endpoints, cache))
+            .collect()
     }
 
-    /// Every host that `spot.yaml` or PVE names.
-    fn hosts(&self, endpoints: &Endpoints, cache: &ResultCache, seen: &mut Observation) {
+    /// `guest` is what the broadcast shows. It is compared with the last list read from its host.
+    fn newer_state<'a>(
+        &self,
+        vmid: Vmid,
+        guest: &ObservedGuest,
+        endpoints: &Endpoints,
+        cache: &'a ResultCache,
+    ) -> Option<NewerState<'a>> {
+        let stamped = cache.answers.get(&Question::LiveGuests(guest.host.clone()))?;
+        let Ok(Answer::LiveGuests(list)) = &stamped.answer else { return None };
+        let live = list.get(&vmid)?;
+        let age = self.began.since(stamped.asked);
+        // If pvestatd hangs, the last broadcast stays older than the list however old that gets.
+        let broadcast = cache.reports.get(endpoints.node(&guest.host));
+        let no_broadcast_since =
+            broadcast.is_some_and(|(_, seen)| seen.monotonic <= stamped.asked.monotonic);
+        // A list of this turn always wins. An earlier one wins while the broadcast may be older
+        // still, unless a task has made the `change` that the broadcast shows.
+        let list_wins_against = |change: PowerChange| {
+            if age.is_zero() {
+                return true;
+            }
+            let broadcast_may_be_older = age < REPORTED_WITHIN || no_broadcast_since;
+            broadcast_may_be_older && self.last_power_change(vmid, stamped.asked) != Some(change)
+        };
+        let is_newer = match (&guest.status, &live.status) {
+            (RunState::Unknown, _) => age < REPORTED_WITHIN,
+            (RunState::Stopped, RunState::Running) => list_wins_against(PowerChange::Stop),
+            (RunState::Running | RunState::Other(_), RunState::Stopped) => {
+                // A run that began before the list showed the guest stopped is over.
+                let began_before_list = guest.uptime_seconds > Some(age.as_secs());
+                list_wins_against(PowerChange::Start) || began_before_list
+            }
+            _ => false,
+        };
+        is_newer.then_some(NewerState { vmid, live, age })
+    }
+
+    /// The last start or stop of a guest that has not failed. Tasks that ended well before its host
+    /// was `asked` are left out: they cannot explain a state that is newer than the host's answer.
+    fn last_power_change(&self, vmid: Vmid, asked: Moment) -> Option<PowerChange> {
+        let tasks = self.tasks.iter().flat_map(|list| list.tasks.iter());
+        let last = tasks
+            .filter(|task| task.ended_at.is_none_or(|end| asked.civil <= end + CLOCK_SKEW))
+            .filter(|task| {
+                matches!(task.kind, TaskKind::Start | TaskKind::Stop | TaskKind::Hibernate)
+            })
+            .filter(|task| task.guest == Some(vmid) && task.succeeded() != Some(false))
+            .max_by_key(|task| (task.started, task.running(), task.ended_at))?;
+        Some(if last.kind == TaskKind::Start { PowerChange::Start } else { PowerChange::Stop })
+    }
+
+    /// Adds every host that `spot.yaml` or PVE names.
+    fn add_hosts(&self, endpoints: &Endpoints, cache: &ResultCache, seen: &mut Observation) {
         let nodes = self.status.as_ref().map(|status| &status.nodes);
         let configured = endpoints.hosts.iter().map(|(host, end)| (host.clone(), end.node.clone()));
         let found = nodes.into_iter().flatten().map(|node| &node.node);
@@ -375,8 +413,8 @@ impl PollResult {
             let member = nodes.and_then(|nodes| nodes.iter().find(|entry| entry.node == node));
             // While no host answers, the last known node list applies.
             let listed = cache.listed.as_ref().is_none_or(|listed| listed.contains(&node));
-            // A shutdown may leave this mode set until the host is back, although no person asked
-            // for it.
+            // A shutdown may leave HA's maintenance mode set until the host is back, although no
+            // person asked for it. So the mode is ignored while the host is off.
             let off = member.is_some_and(|entry| !entry.online);
             if !off && reported.is_some_and(|entry| entry.maintenance) {
                 seen.in_maintenance.insert(host.clone());
@@ -390,14 +428,14 @@ impl PollResult {
                 uptime_seconds: reported.and_then(|entry| entry.uptime_seconds),
                 memory: reported.and_then(memory).or_else(|| {
                     let online = member.is_some_and(|entry| entry.online);
-                    if online { self.own_report(cache, &host) } else { None }
+                    if online { self.memory_from_readiness(cache, &host) } else { None }
                 }),
                 cpu: reported.and_then(|entry| entry.cpu),
                 node,
             };
-            let mut offered = cache.equipment.get(&host).cloned().unwrap_or_default();
-            offered.equipment.architecture = reported.and_then(|entry| entry.architecture.clone());
-            seen.equipment.insert(host.clone(), offered);
+            let mut observed = cache.equipment.get(&host).cloned().unwrap_or_default();
+            observed.equipment.architecture = reported.and_then(|entry| entry.architecture.clone());
+            seen.equipment.insert(host.clone(), observed);
             seen.hosts.insert(host, entry);
         }
     }
@@ -429,7 +467,8 @@ fn memory(entry: &NodeResource) -> Option<Memory> {
     Some(Memory { total_bytes: entry.memory_total_bytes?, used_bytes: entry.memory_used_bytes? })
 }
 
-/// The rate between two broadcasts of a guest's host, which count the guest's uptime too.
+/// A guest's traffic, with its rates since the poll `before`. The counters change only with a
+/// broadcast of its host, so the time between them is taken from the guest's uptime.
 fn traffic(guest: &GuestResource, before: Option<&ObservedGuest>) -> Option<Traffic> {
     let bytes = guest.carried_bytes?;
     let sent_bytes = guest.sent_bytes;
@@ -448,7 +487,7 @@ fn traffic(guest: &GuestResource, before: Option<&ObservedGuest>) -> Option<Traf
     Some(Traffic { bytes, bytes_per_second, sent_bytes, sent_per_second })
 }
 
-fn guest_seen(guest: GuestResource, host: HostName) -> ObservedGuest {
+fn observed_guest(guest: GuestResource, host: HostName) -> ObservedGuest {
     ObservedGuest {
         kind: if guest.container { GuestKind::Ct } else { GuestKind::Vm },
         host,

@@ -43,19 +43,19 @@ impl PresentedCertificate {
 
 /// The certificate presented at `url` (`https://ADDRESS:PORT`), or one clause why there was none.
 pub async fn presented_certificate(url: &str) -> Result<PresentedCertificate, String> {
-    match tokio::time::timeout(LIMIT, ask(url)).await {
+    match tokio::time::timeout(LIMIT, handshake(url)).await {
         Ok(answer) => answer,
         Err(_) => Err(format!("{url} gave no answer within {} s", LIMIT.as_secs())),
     }
 }
 
-async fn ask(url: &str) -> Result<PresentedCertificate, String> {
+async fn handshake(url: &str) -> Result<PresentedCertificate, String> {
     let place = url.strip_prefix("https://").unwrap_or(url).trim_end_matches('/');
     let server = server_name(url).ok_or_else(|| format!("{url} names no host and port"))?;
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let verifier = Arc::new(RecordingVerifier {
         signatures: SignatureVerifier(provider.clone()),
-        kept: Mutex::default(),
+        recorded: Mutex::default(),
     });
     let config = rustls::ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
@@ -71,8 +71,8 @@ async fn ask(url: &str) -> Result<PresentedCertificate, String> {
         .connect(server, stream)
         .await
         .map_err(|why| format!("{url} does not speak TLS as PVE does: {why}"))?;
-    let kept = verifier.kept.lock().expect("nothing panics while it holds this").take();
-    let (certificate, issuers) = kept.ok_or_else(|| format!("{url} showed no certificate"))?;
+    let recorded = verifier.recorded.lock().expect("nothing panics while it holds this").take();
+    let (certificate, issuers) = recorded.ok_or_else(|| format!("{url} showed no certificate"))?;
     let fingerprint = Fingerprint::of(&certificate);
     let validity = validity(&certificate);
     Ok(PresentedCertificate { fingerprint, certificate, issuers, validity })
@@ -84,7 +84,7 @@ type Chain = (Vec<u8>, Vec<CertificateDer<'static>>);
 /// Accepts and stores any certificate, verifying only that the server holds its key.
 struct RecordingVerifier {
     signatures: SignatureVerifier,
-    kept: Mutex<Option<Chain>>,
+    recorded: Mutex<Option<Chain>>,
 }
 
 impl fmt::Debug for RecordingVerifier {
@@ -102,9 +102,9 @@ impl ServerCertVerifier for RecordingVerifier {
         _ocsp: &[u8],
         _now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
-        let mut kept = self.kept.lock().expect("nothing panics while it holds this");
+        let mut recorded = self.recorded.lock().expect("nothing panics while it holds this");
         let issuers = intermediates.iter().map(|issuer| issuer.clone().into_owned());
-        *kept = Some((end_entity.as_ref().to_vec(), issuers.collect()));
+        *recorded = Some((end_entity.as_ref().to_vec(), issuers.collect()));
         Ok(ServerCertVerified::assertion())
     }
 
@@ -139,41 +139,47 @@ const GENERALISED_TIME: u8 = 0x18;
 /// `notBefore` and `notAfter`. No other field of X.509 is needed, so the few before them are
 /// skipped instead of adding a parser.
 fn validity(certificate: &[u8]) -> Option<(Timestamp, Timestamp)> {
-    let (_, outer, _) = element(certificate)?;
-    let (_, mut rest, _) = element(outer)?;
-    if rest.first() == Some(&VERSION) {
-        rest = element(rest)?.2;
+    let signed_part = element(element(certificate)?.content)?;
+    let mut fields = signed_part.content;
+    if fields.first() == Some(&VERSION) {
+        fields = element(fields)?.following;
     }
     // Serial number, signature algorithm, issuer.
     for _ in 0..3 {
-        rest = element(rest)?.2;
+        fields = element(fields)?.following;
     }
-    let (kind, both, _) = element(rest)?;
-    if kind != SEQUENCE {
+    let period = element(fields)?;
+    if period.tag != SEQUENCE {
         return None;
     }
-    let (kind, from, rest) = element(both)?;
-    let from = time(kind, from)?;
-    let (kind, until, _) = element(rest)?;
-    Some((from, time(kind, until)?))
+    let from = element(period.content)?;
+    let until = element(from.following)?;
+    Some((time(from.tag, from.content)?, time(until.tag, until.content)?))
 }
 
-/// One DER element: its tag, its content, and what follows it.
-fn element(bytes: &[u8]) -> Option<(u8, &[u8], &[u8])> {
+struct DerElement<'a> {
+    tag: u8,
+    content: &'a [u8],
+    /// The bytes after the element.
+    following: &'a [u8],
+}
+
+/// The element at the start of `bytes`.
+fn element(bytes: &[u8]) -> Option<DerElement<'_>> {
     let tag = *bytes.first()?;
     let length = *bytes.get(1)?;
     let rest = bytes.get(2..)?;
     let (length, rest) = match length {
         0..=0x7f => (usize::from(length), rest),
         0x81..=0x84 => {
-            let many = usize::from(length & 0x7f);
+            let length_bytes = usize::from(length & 0x7f);
             let length =
-                rest.get(..many)?.iter().fold(0, |sum, byte| sum << 8 | usize::from(*byte));
-            (length, rest.get(many..)?)
+                rest.get(..length_bytes)?.iter().fold(0, |sum, byte| sum << 8 | usize::from(*byte));
+            (length, rest.get(length_bytes..)?)
         }
         _ => return None,
     };
-    Some((tag, rest.get(..length)?, rest.get(length..)?))
+    Some(DerElement { tag, content: rest.get(..length)?, following: rest.get(length..)? })
 }
 
 /// Accepts `261123101500Z`, also with a four-digit year.

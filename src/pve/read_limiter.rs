@@ -25,7 +25,7 @@ pub struct ReadLimiter {
 
 #[derive(Default)]
 struct HostQueue {
-    taken: usize,
+    permits_in_use: usize,
     waiting: VecDeque<oneshot::Sender<WorkGuard>>,
 }
 
@@ -43,23 +43,23 @@ pub async fn enter<'a, C: Clock>(
     host: &HostName,
     working: WorkGuard,
 ) -> (ReadPermit<'a, C>, WorkGuard) {
-    let turn = {
+    let queued = {
         let mut limiter = limiter.borrow_mut();
         let queue = limiter.by_host.entry(host.clone()).or_default();
-        if queue.taken < READS_AT_ONCE {
-            queue.taken += 1;
+        if queue.permits_in_use < READS_AT_ONCE {
+            queue.permits_in_use += 1;
             None
         } else {
-            let (turn, coming) = oneshot::channel();
-            queue.waiting.push_back(turn);
-            Some(coming)
+            let (sender, receiver) = oneshot::channel();
+            queue.waiting.push_back(sender);
+            Some(receiver)
         }
     };
-    let working = match turn {
+    let working = match queued {
         None => working,
-        Some(coming) => {
+        Some(receiver) => {
             drop(working);
-            coming.await.expect("a queue lives as long as those who wait in it")
+            receiver.await.expect("a queue lives as long as those who wait in it")
         }
     };
     (ReadPermit { limiter, clock, host: host.clone() }, working)
@@ -73,12 +73,12 @@ impl<C: Clock> Drop for ReadPermit<'_, C> {
         };
         // A task that has stopped waiting returns the guard, and the next one is tried.
         let mut working = self.clock.working();
-        while let Some(turn) = queue.waiting.pop_front() {
-            match turn.send(working) {
+        while let Some(sender) = queue.waiting.pop_front() {
+            match sender.send(working) {
                 Ok(()) => return,
                 Err(back) => working = back,
             }
         }
-        queue.taken -= 1;
+        queue.permits_in_use -= 1;
     }
 }

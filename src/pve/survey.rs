@@ -83,7 +83,7 @@ pub struct SurveyedJob {
 }
 
 impl SurveyedJob {
-    /// Its guest, if the HA manager would start that from an old replica after a failure. The
+    /// The job's guest, if the HA manager would start it from an old replica after a failure. The
     /// replica grows old if no window ever wakes the target of the job.
     pub fn ha_guest_with_old_replica(
         &self,
@@ -106,7 +106,7 @@ impl Survey {
         Survey { client: Client::new(transport, token) }
     }
 
-    async fn data(&self, to: &HostName, path: String) -> SurveyResult<Value> {
+    pub(crate) async fn data(&self, to: &HostName, path: String) -> SurveyResult<Value> {
         let read = |body: &[u8]| {
             let mut whole: Value = serde_json::from_slice(body).map_err(|why| why.to_string())?;
             Ok(whole.get_mut("data").map(Value::take).unwrap_or_default())
@@ -168,10 +168,10 @@ impl Survey {
     /// The certificate (PEM) of the cluster's CA, from the public list of the host's certificates.
     pub async fn authority(&self, to: &HostName, node: &str) -> SurveyResult<Option<String>> {
         let entries = self.list(to, &format!("/nodes/{node}/certificates/info")).await?;
-        let its = |entry: &&Value| {
+        let is_cluster_ca = |entry: &&Value| {
             text(entry, "filename").is_some_and(|name| name.ends_with("pve-root-ca.pem"))
         };
-        Ok(entries.iter().find(its).and_then(|entry| text(entry, "pem")))
+        Ok(entries.iter().find(is_cluster_ca).and_then(|entry| text(entry, "pem")))
     }
 
     /// A user's permissions; PVE shows them only to tokens that may see its accounts.
@@ -254,8 +254,10 @@ impl Survey {
         let mut servers: BTreeMap<String, Vec<_>> = BTreeMap::new();
         for entry in self.list(to, "/storage").await? {
             let disabled = entry["disable"] == 1 || entry["disable"] == "1";
-            if let (Some(server), Some(name), Some(kind), false) =
-                (text(&entry, "server"), text(&entry, "storage"), text(&entry, "type"), disabled)
+            if !disabled
+                && let Some(server) = text(&entry, "server")
+                && let Some(name) = text(&entry, "storage")
+                && let Some(kind) = text(&entry, "type")
             {
                 servers.entry(server).or_default().push((name, kind));
             }
@@ -432,6 +434,8 @@ pub fn nics_behind<'a>(nics: &'a [Nic], address: &str) -> Vec<&'a Nic> {
             .collect();
     }
     found.retain(|nic| !nic.made && nic.mac.is_some());
+    // A virtual interface with nothing below it, such as the veth of a container, stands for the
+    // card.
     if found.is_empty() && top.mac.is_some() && !top.is_ovs && below(top).is_empty() {
         found.push(top);
     }

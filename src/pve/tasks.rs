@@ -46,16 +46,16 @@ impl<'a> Upid<'a> {
         // The node becomes part of a path, so only characters that PVE allows in names are
         // accepted.
         let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-';
-        let splits = |b: u8| matches!(b, b'/' | b' ' | b'?' | b'#' | b'%');
-        if node.is_empty() || !node.bytes().all(plain) || text.bytes().any(splits) {
+        let breaks_path = |b: u8| matches!(b, b'/' | b' ' | b'?' | b'#' | b'%');
+        if node.is_empty() || !node.bytes().all(plain) || text.bytes().any(breaks_path) {
             return Err(garbled());
         }
         Ok(Upid { node, started, kind, id, user })
     }
 }
 
-/// The task list of the cluster as last answered. Most looks find the same one, which is then not
-/// read again.
+/// The cluster's list of tasks, with the reply that it came from. Most polls get the same reply,
+/// which is then not parsed again.
 #[derive(Clone)]
 pub struct TaskList {
     body: CowArc<Vec<u8>>,
@@ -72,10 +72,11 @@ impl TaskList {
             return Ok(last);
         }
         let host = |node: &str| endpoints.host(node);
-        let seen = |entry: TaskEntry| seen(entry, host, &endpoints.token);
-        let mut tasks = tasks(body)?.into_iter().map(seen).collect::<Result<Vec<_>, _>>()?;
-        attribute(&mut tasks);
-        attribute_to_backups(&mut tasks);
+        let parse = |entry: TaskEntry| listed_task(entry, host, &endpoints.token);
+        let mut listed = tasks(body)?.into_iter().map(parse).collect::<Result<Vec<_>, _>>()?;
+        attribute_to_hosts(&mut listed);
+        attribute_to_backups(&mut listed);
+        let tasks: Vec<ObservedTask> = listed.into_iter().map(|listed| listed.task).collect();
         Ok(TaskList { body: body.to_vec().into(), tasks: tasks.into() })
     }
 }
@@ -86,13 +87,31 @@ pub fn seen(
     host: impl Fn(&str) -> HostName,
     token: &str,
 ) -> Result<ObservedTask, String> {
+    Ok(listed_task(entry, host, token)?.task)
+}
+
+/// A task, with what is needed to recognise it as a step of another task.
+struct ListedTask {
+    task: ObservedTask,
+    /// Its user is `root@pam`, as which PVE runs its own steps.
+    is_by_root: bool,
+    is_vm_shutdown: bool,
+}
+
+fn listed_task(
+    entry: TaskEntry,
+    host: impl Fn(&str) -> HostName,
+    token: &str,
+) -> Result<ListedTask, String> {
     let upid = Upid::parse(&entry.upid)?;
     let user = if entry.user.is_empty() { upid.user } else { &entry.user };
     let id = if entry.id.is_empty() { upid.id } else { &entry.id };
-    let what = what(upid.kind);
-    let whole_host = matches!(what, TaskKind::StartAll | TaskKind::StopAll);
+    let kind = task_kind(upid.kind);
+    let whole_host = matches!(kind, TaskKind::StartAll | TaskKind::StopAll);
     let is_daily_update = matches!(upid.kind, "aptupdate" | "acmerenew");
-    Ok(ObservedTask {
+    let is_by_root = user == "root@pam";
+    let is_vm_shutdown = upid.kind == "qmshutdown";
+    let task = ObservedTask {
         host: host(upid.node),
         starter: match user {
             user if user == token => TaskStarter::Us,
@@ -100,7 +119,7 @@ pub fn seen(
             "root@pam" if whole_host || is_daily_update => TaskStarter::System,
             _ => TaskStarter::Person,
         },
-        kind: what,
+        kind,
         guest: id.parse().ok().map(Vmid),
         ha: upid.kind.starts_with("ha"),
         label: format!("{} of {user}", upid.kind),
@@ -108,11 +127,12 @@ pub fn seen(
         exit_status: entry.ended,
         ended_at: entry.ended_at.and_then(outside_time::from_seconds),
         upid: entry.upid,
-    })
+    };
+    Ok(ListedTask { task, is_by_root, is_vm_shutdown })
 }
 
 /// Maps PVE's task types.
-fn what(kind: &str) -> TaskKind {
+fn task_kind(kind: &str) -> TaskKind {
     match kind {
         "qmstart" | "qmresume" | "vzstart" | "hastart" => TaskKind::Start,
         "qmshutdown" | "qmstop" | "vzshutdown" | "vzstop" | "hastop" => TaskKind::Stop,
@@ -131,47 +151,57 @@ fn what(kind: &str) -> TaskKind {
 
 /// Guest tasks that a host runs while it boots or shuts down belong to `root@pam`, like those of a
 /// person. They are attributed to the host-wide task that they are part of.
-fn attribute(tasks: &mut [ObservedTask]) {
-    let whole: Vec<ObservedTask> = tasks
+fn attribute_to_hosts(listed: &mut [ListedTask]) {
+    let host_tasks: Vec<ObservedTask> = listed
         .iter()
+        .map(|listed| &listed.task)
         .filter(|task| task.starter == TaskStarter::System && task.guest.is_none())
         .cloned()
         .collect();
-    for task in tasks.iter_mut().filter(|task| task.starter == TaskStarter::Person) {
-        let part_of = |host_task: &ObservedTask| {
-            let kinds_fit = match host_task.kind {
-                TaskKind::StartAll => task.kind == TaskKind::Start,
-                TaskKind::StopAll => matches!(task.kind, TaskKind::Stop | TaskKind::Hibernate),
-                _ => false,
-            };
-            let within = host_task.ended_at.is_none_or(|ended| task.started <= ended);
-            kinds_fit && host_task.host == task.host && host_task.started <= task.started && within
-        };
-        if task.label.ends_with(" of root@pam") && whole.iter().any(part_of) {
+    for ListedTask { task, is_by_root, .. } in listed {
+        if task.starter == TaskStarter::Person
+            && *is_by_root
+            && host_tasks.iter().any(|host_task| is_step_of_host_task(task, host_task))
+        {
             task.starter = TaskStarter::System;
         }
     }
 }
 
+fn is_step_of_host_task(task: &ObservedTask, host_task: &ObservedTask) -> bool {
+    let kinds_fit = match host_task.kind {
+        TaskKind::StartAll => task.kind == TaskKind::Start,
+        TaskKind::StopAll => matches!(task.kind, TaskKind::Stop | TaskKind::Hibernate),
+        _ => false,
+    };
+    kinds_fit && began_during(task, host_task)
+}
+
 /// A backup in mode `stop` shuts a VM down as `root@pam`, whoever has started that backup. It stops
 /// a container without a task.
-fn attribute_to_backups(tasks: &mut [ObservedTask]) {
-    let backups =
-        Vec::from_iter(tasks.iter().filter(|task| task.kind == TaskKind::Backup).cloned());
-    for task in tasks {
-        let is_part_of = |backup: &ObservedTask| {
-            backup.host == task.host
-                && task.guest.is_some_and(|guest| backup.may_back_up(guest))
-                && backup.started <= task.started
-                && backup.ended_at.is_none_or(|ended| task.started <= ended)
-        };
+fn attribute_to_backups(listed: &mut [ListedTask]) {
+    let tasks = listed.iter().map(|listed| &listed.task);
+    let backups = Vec::from_iter(tasks.filter(|task| task.kind == TaskKind::Backup).cloned());
+    for ListedTask { task, is_by_root, is_vm_shutdown } in listed {
         if task.starter == TaskStarter::Person
-            && task.label == "qmshutdown of root@pam"
-            && backups.iter().any(is_part_of)
+            && *is_by_root
+            && *is_vm_shutdown
+            && backups.iter().any(|backup| is_step_of_backup(task, backup))
         {
             task.starter = TaskStarter::Backup;
         }
     }
+}
+
+fn is_step_of_backup(task: &ObservedTask, backup: &ObservedTask) -> bool {
+    task.guest.is_some_and(|guest| backup.may_back_up(guest)) && began_during(task, backup)
+}
+
+/// Whether `task` began while `outer` ran on the same host.
+fn began_during(task: &ObservedTask, outer: &ObservedTask) -> bool {
+    outer.host == task.host
+        && outer.started <= task.started
+        && outer.ended_at.is_none_or(|ended| task.started <= ended)
 }
 
 /// The reason is shown in one line.
@@ -200,23 +230,26 @@ pub fn reason(lines: &[String]) -> Option<String> {
 /// The progress of a migration, from the newest log line that shows it. PVE writes one line a
 /// second: with the speed for a VM's memory, with the elapsed time for a disk.
 pub fn progress(lines: &[String]) -> Option<MigrationProgress> {
-    lines.iter().rev().find_map(|line| carried(line))
+    lines.iter().rev().find_map(|line| progress_in(line))
 }
 
-fn carried(line: &str) -> Option<MigrationProgress> {
-    let (_, figures) = line.split_once("transferred ")?;
+/// Parses a line like `transferred 357.9 MiB of 2.0 GiB`, with the speed or the time after it.
+fn progress_in(line: &str) -> Option<MigrationProgress> {
+    let (_, amounts) = line.split_once("transferred ")?;
     let words: Vec<&str> =
-        figures.split_whitespace().map(|word| word.trim_end_matches(',')).collect();
-    let [done, unit, "of", whole, whole_unit, more @ ..] = words.as_slice() else { return None };
-    let bytes = size(done, unit)?;
+        amounts.split_whitespace().map(|word| word.trim_end_matches(',')).collect();
+    let [transferred, unit, "of", whole, whole_unit, more @ ..] = words.as_slice() else {
+        return None;
+    };
+    let bytes = size(transferred, unit)?;
     let of_bytes = size(whole, whole_unit)?;
     let speed = more.windows(2).find_map(|pair| size(pair[0], pair[1].strip_suffix("/s")?));
-    let took = || {
+    let average_speed = || {
         let begins = more.iter().position(|word| *word == "in")?;
-        let seconds: u64 = more[begins + 1..].iter().map_while(|word| length(word)).sum();
+        let seconds: u64 = more[begins + 1..].iter().map_while(|word| duration_seconds(word)).sum();
         bytes.checked_div(seconds)
     };
-    Some(MigrationProgress { bytes, of_bytes, bytes_a_second: speed.or_else(took) })
+    Some(MigrationProgress { bytes, of_bytes, bytes_a_second: speed.or_else(average_speed) })
 }
 
 /// Converts `357.9` and `MiB` to bytes.
@@ -229,7 +262,7 @@ fn size(number: &str, unit: &str) -> Option<u64> {
 }
 
 /// Converts `9s`, `3m` or `1h` to seconds.
-fn length(word: &str) -> Option<u64> {
+fn duration_seconds(word: &str) -> Option<u64> {
     let (number, unit) = word.split_at_checked(word.len().checked_sub(1)?)?;
     let seconds = match unit {
         "s" => 1,

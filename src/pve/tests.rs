@@ -305,13 +305,13 @@ fn a_read_counts_as_failed_only_after_a_second_try() {
         let away = || refused(595, "Connection refused");
         let tried = |fixture: &Fixture| {
             let asked = fixture.asked();
-            asked.iter().filter(|one| *one == "host2 /cluster/status").count()
+            asked.iter().filter(|call| *call == "host2 /cluster/status").count()
         };
         for back in [true, false] {
             fixture.answers("host2", "/cluster/status", 0, away());
             fixture.wait(30).await;
             let seen = fixture.observe(asked).await;
-            let before = seen.answers.get(&question).map(|one| one.answer.is_ok());
+            let before = seen.answers.get(&question).map(|stamped| stamped.answer.is_ok());
             assert_eq!(before, (!back).then_some(true), "the last answer stands");
             assert!(seen.gaps.is_empty(), "{:?}", seen.gaps);
             if back {
@@ -409,7 +409,7 @@ fn a_host_that_answers_counts_as_up() {
         fixture.backend.answered(began.plus(Duration::from_secs(60))).await;
         assert_eq!(fixture.clock.now().since(began), Duration::from_secs(3));
         let seen = fixture.observe(&[]).await;
-        let up = questions.map(|one| seen.answers[&one].answer.clone().unwrap());
+        let up = questions.map(|question| seen.answers[&question].answer.clone().unwrap());
         assert_eq!(up, [true, true, false].map(Answer::Up));
     });
 }

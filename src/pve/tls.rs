@@ -170,7 +170,7 @@ struct HostConnection {
 
 impl fmt::Debug for TlsTransport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_list().entries(self.addresses.values().map(|line| &line.url)).finish()
+        f.debug_list().entries(self.addresses.values().map(|connection| &connection.url)).finish()
     }
 }
 
@@ -180,8 +180,8 @@ impl TlsTransport {
         TlsTransport::with_clock_offset(access, &ClockOffset::default())
     }
 
-    /// The same for a service: a certificate that is not valid yet by the system clock is verified
-    /// again at the time that `offset` gives.
+    /// Like [`TlsTransport::new`], but a certificate that is not valid yet by the system clock is
+    /// verified again at the time that `offset` gives.
     pub fn with_clock_offset(
         access: impl AsRef<Access>,
         offset: &ClockOffset,
@@ -192,7 +192,7 @@ impl TlsTransport {
             format!("the secret of the token {} holds a character no token has", access.token)
         })?;
         authorization.set_sensitive(true);
-        let line = |(host, address): (&HostName, &ApiAddress)| {
+        let connection = |(host, address): (&HostName, &ApiAddress)| {
             let refused = |why: String| format!("{host}: {why}");
             let tls = client_config(&address.trust, offset.clone()).map_err(refused)?;
             let reads = client(tls.clone(), usize::MAX).map_err(refused)?;
@@ -203,12 +203,15 @@ impl TlsTransport {
                 HostConnection { url, trust: address.trust.clone(), reads, requests },
             ))
         };
-        let addresses = access.addresses.iter().map(line).collect::<Result<_, String>>()?;
+        let addresses = access.addresses.iter().map(connection).collect::<Result<_, String>>()?;
         Ok(TlsTransport { addresses: Arc::new(addresses), authorization })
     }
 }
 
-fn client(tls: rustls::ClientConfig, idle: usize) -> Result<reqwest::Client, String> {
+fn client(
+    tls: rustls::ClientConfig,
+    max_idle_connections: usize,
+) -> Result<reqwest::Client, String> {
     reqwest::Client::builder()
         .tls_backend_preconfigured(tls)
         .https_only(true)
@@ -219,9 +222,9 @@ fn client(tls: rustls::ClientConfig, idle: usize) -> Result<reqwest::Client, Str
         .retry(reqwest::retry::never())
         .connect_timeout(CONNECT_LIMIT)
         .pool_idle_timeout(IDLE_LIMIT)
-        .pool_max_idle_per_host(idle)
+        .pool_max_idle_per_host(max_idle_connections)
         .build()
-        .map_err(|why| format!("cannot prepare TLS: {}", chain(&why)))
+        .map_err(|why| format!("cannot prepare TLS: {}", innermost_cause(&why)))
 }
 
 fn verifier(
@@ -318,7 +321,7 @@ impl SignatureVerifier {
 #[derive(Debug)]
 struct PinVerifier {
     pins: Vec<Fingerprint>,
-    /// Certificates that it verifies are accepted as well.
+    /// Certificates of this issuer are accepted beside the pinned ones.
     authority: Option<Issuer>,
     signatures: SignatureVerifier,
 }
@@ -328,7 +331,7 @@ struct PinVerifier {
 enum Issuer {
     /// The CA of spot.yaml, for the address in the URL.
     Own(Arc<WebPkiServerVerifier>),
-    /// Any of these, for this name.
+    /// Any of the system's CAs, for this name.
     Public(PublicAuthorities, String),
 }
 
@@ -409,7 +412,7 @@ impl ServerCertVerifier for PinVerifier {
 
 impl Transport for TlsTransport {
     fn accepts_renewal(&self, host: &HostName, issuer: CertificateIssuer) -> bool {
-        match self.addresses.get(host).map(|line| &line.trust) {
+        match self.addresses.get(host).map(|connection| &connection.trust) {
             Some(Trust::Pins(_)) => false,
             Some(Trust::Either(..)) => issuer == CertificateIssuer::Cluster,
             Some(Trust::Public { .. }) => issuer != CertificateIssuer::Cluster,
@@ -418,14 +421,14 @@ impl Transport for TlsTransport {
     }
 
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
-        let Some(line) = self.addresses.get(&call.to) else {
+        let Some(connection) = self.addresses.get(&call.to) else {
             let why = format!("spot.yaml names no address for {}", call.to);
             return Err(TransportError::Unreached(why));
         };
         let host = &call.to;
-        match tokio::time::timeout(call.limit, self.deliver(line, &call)).await {
+        match tokio::time::timeout(call.limit, self.deliver(connection, &call)).await {
             Ok(Ok(reply)) => Ok(reply),
-            Ok(Err(failure)) => Err(failure.fault(host, line)),
+            Ok(Err(failure)) => Err(failure.fault(host, connection)),
             Err(_) => {
                 let seconds = call.limit.as_secs();
                 Err(TransportError::Lost(format!("{host} gave no answer within {seconds} s")))
@@ -442,28 +445,28 @@ enum Failure {
 
 impl TlsTransport {
     /// Repeats a read once if its connection breaks, and never a request that changes something.
-    async fn deliver(&self, line: &HostConnection, call: &Call) -> Result<Reply, Failure> {
-        let first = self.once(line, call).await;
+    async fn deliver(&self, connection: &HostConnection, call: &Call) -> Result<Reply, Failure> {
+        let first = self.send_once(connection, call).await;
         match (call.method, &first) {
             (Method::Get, Err(Failure::Http(why))) if !why.is_connect() && !why.is_builder() => {
-                self.once(line, call).await
+                self.send_once(connection, call).await
             }
             (Method::Get | Method::Post | Method::Put | Method::Delete, _) => first,
         }
     }
 
-    async fn once(&self, line: &HostConnection, call: &Call) -> Result<Reply, Failure> {
+    async fn send_once(&self, connection: &HostConnection, call: &Call) -> Result<Reply, Failure> {
         let params = encoded_params(&call.params);
-        let mut url = format!("{}/api2/json{}", line.url, encoded_path(&call.path));
+        let mut url = format!("{}/api2/json{}", connection.url, encoded_path(&call.path));
         let in_query = matches!(call.method, Method::Get | Method::Delete);
         if in_query && !params.is_empty() {
             url = format!("{url}?{params}");
         }
         let request = match call.method {
-            Method::Get => line.reads.get(url),
-            Method::Post => line.requests.post(url),
-            Method::Put => line.requests.put(url),
-            Method::Delete => line.requests.delete(url),
+            Method::Get => connection.reads.get(url),
+            Method::Post => connection.requests.post(url),
+            Method::Put => connection.requests.put(url),
+            Method::Delete => connection.requests.delete(url),
         };
         let mut request = request.header(AUTHORIZATION, self.authorization.clone());
         if !in_query {
@@ -481,9 +484,9 @@ impl TlsTransport {
             // hyper keeps a reason phrase only if it differs from the standard one.
             None => status.canonical_reason().unwrap_or("").to_owned(),
         };
-        // The end of the connection ends PVE's error replies. Before pve-http-server 5.2.1 it
-        // closed without TLS's `close_notify`, so that error is ignored here: the reply is complete
-        // by then.
+        // PVE's error replies have no length, and end when it closes the connection. Before
+        // pve-http-server 5.2.1 it closed without TLS's `close_notify`. That read error is ignored,
+        // because the reply is complete by then.
         let headers = response.headers();
         let until_closed = !status.is_success()
             && !headers.contains_key(CONTENT_LENGTH)
@@ -509,8 +512,8 @@ impl TlsTransport {
 }
 
 impl Failure {
-    fn fault(self, host: &HostName, line: &HostConnection) -> TransportError {
-        let url = &line.url;
+    fn fault(self, host: &HostName, connection: &HostConnection) -> TransportError {
+        let url = &connection.url;
         let why = match self {
             Failure::TooLong => {
                 let limit = BODY_LIMIT_BYTES >> 20;
@@ -551,7 +554,7 @@ impl Failure {
                 "{host} ({url}) shows a certificate that the `ca` file does not vouch for: it {why}. If {host} has got another one, its fingerprint belongs under its `pins` in spot.yaml (spot doctor shows the line); if not, another machine answers in its place"
             ));
         }
-        let messages = chain(&why);
+        let messages = innermost_cause(&why);
         if why.is_connect() || why.is_builder() {
             TransportError::Unreached(format!("{host} ({url}) cannot be reached: {messages}"))
         } else {
@@ -562,8 +565,8 @@ impl Failure {
     }
 }
 
-/// The innermost messages of an error, without the URL that reqwest would add.
-fn chain(error: &reqwest::Error) -> String {
+/// The innermost message of an error, without the URL that reqwest would add.
+fn innermost_cause(error: &reqwest::Error) -> String {
     let mut messages: Vec<String> = Vec::new();
     let mut at: Option<&(dyn Error + 'static)> = error.source();
     // Error chains are shorter; the limit guards against a circular one.

@@ -24,7 +24,8 @@ impl PveBackend {
         };
         let relays: BTreeSet<&HostName> =
             targets.iter().filter_map(|target| target.relay.as_ref()).collect();
-        // `spot`'s confined packets go only to named addresses; PVE's would reach the real network.
+        // With `wake_only`, packets may go only to the named addresses. A relay would send to the
+        // real network, so none is asked.
         if !self.waker.has_wake_only() {
             for relay in relays {
                 let macs: Vec<Mac> = targets.iter().map(|target| target.mac).collect();
@@ -60,8 +61,8 @@ impl JobContext {
             return Err("it is not up".into());
         }
         let node = self.endpoints().plain_node(host)?.to_owned();
-        let mend = |mac: &Mac| format!("pvenode config set --wakeonlan {mac}");
-        let remedy = macs.first().map(mend).unwrap_or_default();
+        let set_command = |mac: &Mac| format!("pvenode config set --wakeonlan {mac}");
+        let remedy = macs.first().map(set_command).unwrap_or_default();
         let sent_to =
             self.client.wake_by_relay(relay, &node).await.map_err(|why| match why.to_string() {
                 text if text.contains("No wake on LAN MAC") => {

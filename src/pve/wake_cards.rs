@@ -76,7 +76,7 @@ mod tests {
              ==== info about firewall ====\n"
         );
         let cards = read(&report);
-        WakeCard::best_for(&cards, &[mac.parse().unwrap()]).map(|it| (it.name, it.wol))
+        WakeCard::best_for(&cards, &[mac.parse().unwrap()]).map(|card| (card.name, card.wol))
     }
 
     #[test]

@@ -29,15 +29,15 @@ pub use guest::{
     precondition, replications,
 };
 pub use host::{
-    CephDaemon, ceph_daemons, ceph_disks, ceph_monitors, ceph_noout, ceph_safety, node_status,
-    node_time, storages_missing, takes_connections, volumes, wake_address,
+    CephDaemon, NodeStatus, ceph_daemons, ceph_disks, ceph_monitors, ceph_noout, ceph_safety,
+    node_status, node_time, storages_missing, takes_connections, volumes, wake_address,
 };
 pub use qemu::{qemu_machines, running_machine};
 pub use resources::{GuestResource, NodeResource, Resources, StorageResource, resources};
 use serde::de::{Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, de};
 use spot_model::outside_time::LONGEST_UPTIME_SECONDS;
-pub use task::{TaskEntry, task_log, task_status, tasks};
+pub use task::{TaskEntry, TaskLog, task_log, task_status, tasks};
 
 /// Any JSON scalar; nested values are skipped. Text is copied only if `T` owns it.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -148,7 +148,8 @@ fn number<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::
     Ok(Scalar::<Cow<'de, str>>::deserialize(deserializer)?.number())
 }
 
-/// One that cannot be true counts as missing, because times are calculated from it.
+/// An uptime in seconds. An implausibly long one counts as missing, because boot times are
+/// calculated from it.
 fn uptime<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
     Ok(amount(deserializer)?.filter(|seconds| *seconds <= LONGEST_UPTIME_SECONDS))
 }
@@ -181,7 +182,7 @@ pub(crate) fn data<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, String> 
     struct Envelope<T> {
         data: Option<T>,
     }
-    // Text that was checked as a whole is read faster than text that is checked value by value.
+    // Validating UTF-8 once for the whole body is faster than letting serde do so for each string.
     let read = match std::str::from_utf8(body) {
         Ok(text) => serde_json::from_str::<Envelope<T>>(text),
         Err(_) => serde_json::from_slice(body),

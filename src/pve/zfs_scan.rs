@@ -41,7 +41,8 @@ mod tests {
         let at: Timestamp = "2026-02-07T23:24:01Z".parse().unwrap();
         let scrub = PoolScan::Running { kind: ScanKind::Scrub, since: Some(at) };
         let resilver = PoolScan::Running { kind: ScanKind::Resilver, since: Some(at) };
-        let (done, idle) = (PoolScan::Scrubbed(at), PoolScan::Idle);
+        let done = PoolScan::Scrubbed(at);
+        let idle = PoolScan::Idle;
         let until_2_1 = "1.2T scanned at 1G/s, 600G issued at 500M/s, 3T total 0B repaired";
         let since_2_2 = "1.2T / 3T scanned at 1G/s, 600G / 3T issued at 500M/s 0B repaired";
         for (wording, expected) in [

@@ -58,22 +58,22 @@ pub(super) async fn certificates(
     host: &HostName,
 ) -> Result<Answer, ReadError> {
     let files: Vec<Fields> = get(job, host, "certificates/info").await?;
-    let end_of = |name: &str| {
+    let expiry_of = |name: &str| {
         let file = files.iter().find(|file| text(file, "filename").as_deref() == Some(name))?;
         outside_time::from_seconds(file.get("notafter")?.number()?)
     };
     let mut certificates = Vec::new();
-    if let Some(ends) = end_of("pveproxy-ssl.pem") {
+    if let Some(ends) = expiry_of("pveproxy-ssl.pem") {
         certificates.push(Certificate {
-            issuer: other_issuer(job, host).await?,
+            issuer: custom_certificate_issuer(job, host).await?,
             ends,
             pinned: false,
         });
     }
-    if let Some(ends) = end_of("pve-ssl.pem") {
+    if let Some(ends) = expiry_of("pve-ssl.pem") {
         certificates.push(Certificate { issuer: CertificateIssuer::Cluster, ends, pinned: false });
     }
-    // The API shows only the first of these.
+    // pveproxy serves only the first of these certificates, so only that one can be pinned.
     if let Some(shown) = certificates.first_mut() {
         shown.pinned = !job.context().client.transport().accepts_renewal(host, shown.issuer);
     }
@@ -82,7 +82,7 @@ pub(super) async fn certificates(
 
 /// PVE renews a certificate that is not its own if the host is configured for ACME. That is assumed
 /// if the token may not read the configuration.
-async fn other_issuer(
+async fn custom_certificate_issuer(
     job: &mut ApiJob<'_>,
     host: &HostName,
 ) -> Result<CertificateIssuer, ReadError> {

@@ -369,7 +369,8 @@ fn requests_fit_every_pve_release() {
             for question in of_hosts.chain(of_guests).chain(others) {
                 home.answer(question).await;
             }
-            let (host1, host2) = (&hosts[0], &hosts[1]);
+            let host1 = &hosts[0];
+            let host2 = &hosts[1];
             let migrate = |guest: u32, kind, how, local_disks, bandwidth| Request::Migrate {
                 guest: Vmid(guest),
                 kind,
@@ -380,7 +381,8 @@ fn requests_fit_every_pve_release() {
                 bandwidth,
                 timeout_seconds: (how == Migration::Restart).then_some(90),
             };
-            let (vm, ct) = (GuestKind::Vm, GuestKind::Ct);
+            let vm = GuestKind::Vm;
+            let ct = GuestKind::Ct;
             let start = Request::StartGuest { guest: Vmid(202), kind: ct, host: host2.clone() };
             let stop = |guest: u32, kind| Request::ShutDownGuest {
                 guest: Vmid(guest),

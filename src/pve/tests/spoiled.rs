@@ -34,7 +34,8 @@ struct Spoiling {
 impl Transport for Spoiling {
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let report = call.path.ends_with("/report") && call.to == HostName::from("host2");
-        let (began, limit) = (self.clock.now().monotonic, call.limit);
+        let began = self.clock.now().monotonic;
+        let limit = call.limit;
         let mut reply = self.inner.send(call).await?;
         if !report {
             return Ok(reply);

@@ -104,7 +104,8 @@ mod tests {
             params.signed_by(&key(), &between).unwrap().der().clone()
         };
         let trusted = PublicAuthorities::of(vec![root.der().clone()]).unwrap();
-        let (chain, now) = ([between.der().clone()], UnixTime::now());
+        let chain = [between.der().clone()];
+        let now = UnixTime::now();
         for names in [&["pve.example.org", "pve2.example.org"][..], &["*.example.org"]] {
             let shown = issue(names);
             assert_eq!(trusted.name_of(&shown, &chain, "pve2").unwrap(), "pve2.example.org");

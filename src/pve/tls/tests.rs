@@ -216,7 +216,8 @@ fn transport(url: &str, trust: Trust) -> TlsTransport {
 fn access(url: &str, trust: Trust) -> Access {
     let address = ApiAddress { url: url.to_owned(), trust };
     let addresses = BTreeMap::from([(HostName::from("host1"), address)]);
-    let (token, secret) = ("spot@pve!spot".to_owned(), Secret::new(SECRET));
+    let token = "spot@pve!spot".to_owned();
+    let secret = Secret::new(SECRET);
     Access { addresses, token, secret }
 }
 

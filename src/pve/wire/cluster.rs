@@ -32,15 +32,23 @@ pub struct NodeMember {
 /// Without a `cluster` entry the queried host lists only itself: it is standalone, or its pmxcfs or
 /// corosync is not running. That is an error here, never a cluster of one.
 pub fn cluster_status(body: &[u8]) -> Result<ClusterStatus, String> {
-    status(body, false)
+    status(body, LoneHost::IsAnError)
 }
 
-/// The same for a host that `spot.yaml` calls standalone. It needs no quorum.
+/// Like [`cluster_status`], for a host that `spot.yaml` calls standalone. Alone, it counts as
+/// quorate.
 pub fn standalone_status(body: &[u8]) -> Result<ClusterStatus, String> {
-    status(body, true)
+    status(body, LoneHost::IsStandalone)
 }
 
-fn status(body: &[u8], standalone: bool) -> Result<ClusterStatus, String> {
+/// What a reply means that has one host and no `cluster` entry.
+#[derive(Clone, Copy)]
+enum LoneHost {
+    IsAnError,
+    IsStandalone,
+}
+
+fn status(body: &[u8], lone_host: LoneHost) -> Result<ClusterStatus, String> {
     #[derive(Deserialize)]
     struct Entry {
         #[serde(default, rename = "type", deserialize_with = "text")]
@@ -76,7 +84,7 @@ fn status(body: &[u8], standalone: bool) -> Result<ClusterStatus, String> {
             None => return Err("an entry of the cluster's status has no `type`".into()),
         }
     }
-    if let (true, None, [only]) = (standalone, &cluster, nodes.as_slice()) {
+    if let (LoneHost::IsStandalone, None, [only]) = (lone_host, &cluster, nodes.as_slice()) {
         let name = Some(only.node.clone());
         return Ok(ClusterStatus { name, quorate: true, config_version: None, nodes });
     }
@@ -214,7 +222,7 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
     }
     // Entries that are not numbers match no guest.
     let guests = |list: &str| -> BTreeSet<Vmid> {
-        listed(Some(list)).filter_map(|id| id.parse().ok().map(Vmid)).collect()
+        list_items(Some(list)).filter_map(|id| id.parse().ok().map(Vmid)).collect()
     };
     let whose = |entry: &Entry| match (&entry.vmid, &entry.pool) {
         (Some(list), _) => BackupSelection::Only(guests(list)),
@@ -381,7 +389,7 @@ pub fn ha_rules(body: &[u8]) -> Result<Vec<HaAffinity>, String> {
         #[serde(default)]
         errors: Option<serde_json::Value>,
     }
-    let sound = |entry: &Entry| {
+    let is_active = |entry: &Entry| {
         let faulty = entry.errors.as_ref().and_then(|errors| errors.as_object());
         entry.kind.as_deref() != Some("resource-affinity")
             && entry.disable != Some(true)
@@ -395,7 +403,7 @@ pub fn ha_rules(body: &[u8]) -> Result<Vec<HaAffinity>, String> {
         };
         Ok(HaAffinity {
             name: entry.rule.ok_or("a rule without a name")?,
-            resources: listed(entry.resources.as_deref()).map(str::to_owned).collect(),
+            resources: list_items(entry.resources.as_deref()).map(str::to_owned).collect(),
             nodes: with_priorities(entry.nodes.as_deref()),
             avoids: entry.affinity.as_deref() == Some("negative"),
             strict: entry.strict == Some(true),
@@ -403,7 +411,7 @@ pub fn ha_rules(body: &[u8]) -> Result<Vec<HaAffinity>, String> {
             unknown,
         })
     };
-    data::<Vec<Entry>>(body)?.into_iter().filter(sound).map(parse).collect()
+    data::<Vec<Entry>>(body)?.into_iter().filter(is_active).map(parse).collect()
 }
 
 pub fn ha_groups(body: &[u8]) -> Result<Vec<HaAffinity>, String> {
@@ -433,9 +441,9 @@ pub fn ha_groups(body: &[u8]) -> Result<Vec<HaAffinity>, String> {
 }
 
 /// PVE keeps lists as typed: separated by commas, semicolons or blanks.
-fn listed(list: Option<&str>) -> impl Iterator<Item = &str> {
-    let between = |sign: char| matches!(sign, ',' | ';' | '\0') || sign.is_whitespace();
-    list.unwrap_or_default().split(between).filter(|part| !part.is_empty())
+fn list_items(list: Option<&str>) -> impl Iterator<Item = &str> {
+    let is_separator = |sign: char| matches!(sign, ',' | ';' | '\0') || sign.is_whitespace();
+    list.unwrap_or_default().split(is_separator).filter(|part| !part.is_empty())
 }
 
 /// Parses `host1:2,host2`; the default priority is 0.
@@ -444,7 +452,7 @@ fn with_priorities(list: Option<&str>) -> Vec<(String, u32)> {
         Some((node, priority)) => (node.to_owned(), priority.parse().unwrap_or(0)),
         None => (part.to_owned(), 0),
     };
-    listed(list).map(parse).collect()
+    list_items(list).map(parse).collect()
 }
 
 /// `GET /cluster/options`: `ha.shutdown_policy`, from a parsed or an unparsed option.
@@ -497,7 +505,7 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
             name: entry.storage.ok_or("a storage without a name")?,
             kind: entry.kind.unwrap_or_default(),
             disabled: entry.disable == Some(true),
-            nodes: nodes.map(|nodes| listed(Some(&nodes)).map(str::to_owned).collect()),
+            nodes: nodes.map(|nodes| list_items(Some(&nodes)).map(str::to_owned).collect()),
         })
     };
     data::<Vec<Entry>>(body)?.into_iter().map(parse).collect()

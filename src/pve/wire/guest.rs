@@ -169,7 +169,8 @@ pub fn precondition(body: &[u8]) -> Result<Precondition, String> {
     let device = |key: String| {
         let is_mapped = mapped.contains(&key);
         let live = mapping.get(&key).is_some_and(|info| info.live == Some(true));
-        let prevents_migration = !(is_mapped && (!running || live));
+        let cannot_move_now = running && !live;
+        let prevents_migration = !is_mapped || cannot_move_now;
         LocalDevice { key, mapped: is_mapped, prevents_migration }
     };
     let mut local_disks = Vec::new();
@@ -205,34 +206,38 @@ pub fn precondition(body: &[u8]) -> Result<Precondition, String> {
 fn why_barred(why: &serde_json::Value) -> Option<String> {
     let fields = why.as_object().filter(|fields| !fields.is_empty())?;
     let words = |key: &str| -> Vec<String> {
-        let list = fields.get(key).and_then(|list| list.as_array()).cloned().unwrap_or_default();
-        let word = |value: &serde_json::Value| match value {
-            serde_json::Value::String(text) => Some(text.clone()),
-            // `{"sid": "vm:101", "cause": "resource-affinity"}`; for `node-affinity`, `sid` is the
-            // guest itself.
-            serde_json::Value::Object(entry) => {
-                let by_node =
-                    entry.get("cause").and_then(|why| why.as_str()) == Some("node-affinity");
-                let sid =
-                    if by_node { None } else { entry.get("sid").and_then(|sid| sid.as_str()) };
-                Some(sid.unwrap_or_default().to_owned())
-            }
-            _ => None,
-        };
-        list.iter().filter_map(word).collect()
+        let list = fields.get(key).and_then(|list| list.as_array());
+        list.into_iter().flatten().filter_map(obstacle_name).collect()
     };
-    let any = |keys: [&str; 2]| keys.into_iter().flat_map(words).collect::<Vec<_>>().join(", ");
-    let storages = any(["unavailable_storages", "unavailable-storages"]);
-    let resources = any(["unavailable-resources", "unavailable_resources"]);
-    let affinity = any(["blocking-ha-resources", "blocking_ha_resources"]);
-    let by_node = words("blocking-ha-resources").iter().any(String::is_empty);
+    let joined = |keys: [&str; 2]| keys.into_iter().flat_map(words).collect::<Vec<_>>().join(", ");
+    let storages = joined(["unavailable_storages", "unavailable-storages"]);
+    let resources = joined(["unavailable-resources", "unavailable_resources"]);
+    let affinity = joined(["blocking-ha-resources", "blocking_ha_resources"]);
+    let has_node_affinity = words("blocking-ha-resources").iter().any(String::is_empty);
     Some(match (storages.as_str(), resources.as_str(), affinity.as_str()) {
-        ("", "", _) if by_node => "its node affinity rule in the HA manager does not".into(),
+        ("", "", _) if has_node_affinity => {
+            "its node affinity rule in the HA manager does not".into()
+        }
         ("", "", "") => "PVE does not say why".into(),
         ("", "", sids) => format!("an affinity rule keeps it away from {sids}"),
         ("", resources, _) => format!("no device is mapped there for {resources}"),
         (storages, _, _) => format!("it has no storage {storages}"),
     })
+}
+
+/// The storage, device or HA resource in one entry of a node's obstacles. An HA resource comes as
+/// `{"sid": "vm:101", "cause": "resource-affinity"}`. With the cause `node-affinity`, `sid` is the
+/// guest itself and no obstacle, so the name is empty.
+fn obstacle_name(entry: &serde_json::Value) -> Option<String> {
+    if let Some(name) = entry.as_str() {
+        return Some(name.to_owned());
+    }
+    let fields = entry.as_object()?;
+    let field = |key: &str| fields.get(key).and_then(serde_json::Value::as_str);
+    if field("cause") == Some("node-affinity") {
+        return Some(String::new());
+    }
+    Some(field("sid").unwrap_or_default().to_owned())
 }
 
 /// `GET /nodes/{n}/replication`: the jobs of one node's guests.

@@ -6,8 +6,15 @@ use spot_model::{CpuModel, Mac, Memory};
 
 use super::{Scalar, data, flag, number, text};
 
-/// `GET /nodes/{n}/status`: seconds since the boot, and CPU and memory if shown.
-pub fn node_status(body: &[u8]) -> Result<(u64, Option<CpuModel>, Option<Memory>), String> {
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeStatus {
+    pub uptime_seconds: u64,
+    pub processor: Option<CpuModel>,
+    pub memory: Option<Memory>,
+}
+
+/// `GET /nodes/{n}/status`.
+pub fn node_status(body: &[u8]) -> Result<NodeStatus, String> {
     #[derive(Deserialize)]
     struct Status {
         #[serde(default, deserialize_with = "super::uptime")]
@@ -29,7 +36,7 @@ pub fn node_status(body: &[u8]) -> Result<(u64, Option<CpuModel>, Option<Memory>
     let memory = bytes("total").zip(bytes("used"));
     let memory = memory.map(|(total_bytes, used_bytes)| Memory { total_bytes, used_bytes });
     let uptime = status.uptime.ok_or("`uptime` is missing or garbled")?;
-    Ok((uptime, processor, memory))
+    Ok(NodeStatus { uptime_seconds: uptime, processor, memory })
 }
 
 /// `GET /nodes/{n}/time`: seconds since 1970.
@@ -89,7 +96,7 @@ pub fn wake_address(body: &[u8]) -> Result<Option<Mac>, String> {
 }
 
 /// `GET /nodes/{n}/ceph/mon`: every monitor's name and host.
-pub fn ceph_monitors(body: &[u8]) -> Result<Vec<(String, String)>, String> {
+pub fn ceph_monitors(body: &[u8]) -> Result<Vec<CephDaemon>, String> {
     #[derive(Deserialize)]
     struct Entry {
         #[serde(default, deserialize_with = "text")]
@@ -100,19 +107,19 @@ pub fn ceph_monitors(body: &[u8]) -> Result<Vec<(String, String)>, String> {
     let parse = |entry: Entry| {
         let name = entry.name.ok_or("a Ceph monitor without a name")?;
         // PVE names a monitor after its host.
-        Ok((name.clone(), entry.host.unwrap_or(name)))
+        Ok(CephDaemon { node: entry.host.unwrap_or_else(|| name.clone()), name })
     };
     data::<Vec<Entry>>(body)?.into_iter().map(parse).collect()
 }
 
-/// A manager or a metadata server of Ceph.
+/// A monitor, a manager or a metadata server of Ceph.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CephDaemon {
     pub name: String,
     pub node: String,
 }
 
-/// `GET /nodes/{n}/ceph/mgr` and `/mds`: those of the whole cluster that run.
+/// `GET /nodes/{n}/ceph/mgr` and `/mds`: the running daemons of the cluster.
 pub fn ceph_daemons(body: &[u8]) -> Result<Vec<CephDaemon>, String> {
     #[derive(Deserialize)]
     struct Entry {
@@ -157,22 +164,29 @@ pub fn takes_connections(body: &[u8]) -> Result<bool, String> {
 
 /// `GET /nodes/{n}/ceph/osd`: numbers of the OSDs below `node` in the tree.
 pub fn ceph_disks(body: &[u8], node: &str) -> Result<Vec<u64>, String> {
-    fn below(tree: &serde_json::Value, node: &str, inside: bool, found: &mut Vec<u64>) {
-        let word = |key: &str| tree.get(key).and_then(|value| value.as_str()).unwrap_or("");
-        let inside = inside || word("type") == "host" && word("name") == node;
-        if inside && word("type") == "osd" {
+    fn collect_osds(
+        tree: &serde_json::Value,
+        node: &str,
+        is_below_host: bool,
+        found: &mut Vec<u64>,
+    ) {
+        let field = |key: &str| tree.get(key).and_then(|value| value.as_str()).unwrap_or("");
+        let is_the_host = field("type") == "host" && field("name") == node;
+        let is_below_host = is_below_host || is_the_host;
+        if is_below_host && field("type") == "osd" {
             let id = tree.get("id").cloned().unwrap_or_default();
             let read = serde_json::from_value::<Scalar>(id).ok().and_then(|id| id.number());
             found.extend(read);
         }
         for child in tree.get("children").and_then(|list| list.as_array()).into_iter().flatten() {
-            below(child, node, inside, found);
+            collect_osds(child, node, is_below_host, found);
         }
     }
     let tree = data::<serde_json::Value>(body)?;
     let root = tree.get("root").ok_or("the answer holds no tree of disks")?;
     let mut found = Vec::new();
-    below(root, node, false, &mut found);
+    let is_below_host = false;
+    collect_osds(root, node, is_below_host, &mut found);
     Ok(found)
 }
 
@@ -200,10 +214,11 @@ pub fn ceph_safety(body: &[u8]) -> Result<Option<String>, String> {
         status: Option<String>,
     }
     let wire = data::<Wire>(body)?;
-    let words = || wire.status.map(|text| text.trim().to_owned()).filter(|text| !text.is_empty());
+    let objection =
+        || wire.status.map(|text| text.trim().to_owned()).filter(|text| !text.is_empty());
     Ok(match wire.safe {
         Some(true) => None,
-        Some(false) => Some(words().unwrap_or_else(|| "not safe".into())),
+        Some(false) => Some(objection().unwrap_or_else(|| "not safe".into())),
         None => return Err("`safe` is missing or garbled".into()),
     })
 }

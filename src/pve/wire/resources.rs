@@ -1,5 +1,5 @@
-//! `GET /cluster/resources`: hosts, guests and storages in one reply, the main part of the quiet
-//! look.
+//! `GET /cluster/resources`: hosts, guests and storages in one reply, the main part of the basic
+//! poll.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -83,7 +83,7 @@ impl<'de> Deserialize<'de> for Resources {
                 let mut seen = Resources::default();
                 let mut tags = BTreeMap::new();
                 while let Some(entry) = seq.next_element()? {
-                    seen.take(entry, &mut tags).map_err(de::Error::custom)?;
+                    seen.add(entry, &mut tags).map_err(de::Error::custom)?;
                 }
                 Ok(seen)
             }
@@ -152,66 +152,37 @@ struct ResourceEntry<'a> {
     plugintype: Option<Cow<'a, str>>,
 }
 
+/// The sets of tags parsed so far, by their text. Many guests have the same, and share one set.
+type TagCache<'a> = BTreeMap<Cow<'a, str>, CowArc<BTreeSet<String>>>;
+
 impl Resources {
-    /// `known`: the tags read so far, because many guests have the same.
-    fn take<'a>(
+    fn add<'a>(
         &mut self,
-        entry: ResourceEntry<'a>,
-        known: &mut BTreeMap<Cow<'a, str>, CowArc<BTreeSet<String>>>,
+        mut entry: ResourceEntry<'a>,
+        tag_cache: &mut TagCache<'a>,
     ) -> Result<(), String> {
         // The entry may be a guest, and an omitted guest would count as gone.
-        let kind = entry.kind.ok_or("an entry of the resources has no `type`")?;
-        let what = entry.id.unwrap_or_else(|| format!("an entry of type `{kind}`").into());
-        let node = |node: Option<Cow<'_, str>>| {
-            node.map(Cow::into_owned).ok_or_else(|| format!("{what} names no host"))
-        };
+        let kind = entry.kind.take().ok_or("an entry of the resources has no `type`")?;
+        let label = entry.id.take().unwrap_or_else(|| format!("an entry of type `{kind}`").into());
         match &*kind {
             "node" => self.nodes.push(NodeResource {
-                node: node(entry.node)?,
+                node: required_node(entry.node, &label)?,
                 status: entry.status.unwrap_or_default().into_owned(),
                 uptime_seconds: entry.uptime,
                 memory_total_bytes: entry.maxmem,
                 memory_used_bytes: entry.mem,
                 cpu: cpu(&entry.cpu, &entry.maxcpu),
                 maintenance: entry.hastate.as_deref() == Some("maintenance"),
-                // Both are part of one broadcast, which leaves the usual architecture out.
+                // A host broadcasts `cgroup-mode` and `host-arch` together, but omits the usual
+                // architecture. So `cgroup-mode` alone means the usual one.
                 architecture: entry
                     .host_arch
                     .or(entry.cgroup_mode.map(|_| USUAL_ARCHITECTURE.into())),
             }),
-            "qemu" | "lxc" => self.guests.push(GuestResource {
-                vmid: vmid(entry.vmid).ok_or_else(|| format!("{what} has no VMID"))?,
-                container: kind == "lxc",
-                node: node(entry.node)?,
-                name: entry.name,
-                status: RunState::parse(&entry.status.unwrap_or_default()),
-                template: entry.template == Some(true),
-                tags: known
-                    .entry(entry.tags.unwrap_or_default())
-                    .or_insert_with_key(|text| tags(text).into())
-                    .clone(),
-                pool: entry.pool.filter(|pool| !pool.is_empty()).map(Cow::into_owned),
-                lock: entry.lock.filter(|lock| !lock.is_empty()).map(Cow::into_owned),
-                memory_bytes: entry.maxmem,
-                // PVE takes `mem` from the guest itself if its balloon driver reports, and shows 0
-                // as long as it knows nothing.
-                used_bytes: entry.mem.max(entry.memhost).filter(|bytes| *bytes > 0),
-                cpu: cpu(&entry.cpu, &entry.maxcpu),
-                // `ignored`: HA lists the guest but does not manage it.
-                ha: entry
-                    .hastate
-                    .filter(|state| !matches!(&**state, "" | "ignored"))
-                    .map(Cow::into_owned),
-                uptime_seconds: entry.uptime,
-                sent_bytes: entry.netout.unwrap_or(0),
-                carried_bytes: [entry.netin, entry.netout, entry.diskread, entry.diskwrite]
-                    .into_iter()
-                    .flatten()
-                    .reduce(u64::saturating_add),
-            }),
+            "qemu" | "lxc" => self.guests.push(guest(entry, &kind, &label, tag_cache)?),
             "storage" => self.storages.push(StorageResource {
-                node: node(entry.node)?,
-                storage: entry.storage.ok_or_else(|| format!("{what} has no name"))?,
+                node: required_node(entry.node, &label)?,
+                storage: entry.storage.ok_or_else(|| format!("{label} has no name"))?,
                 kind: entry.plugintype.map(Cow::into_owned),
                 shared: entry.shared == Some(true),
                 available: entry.status.as_deref() == Some("available"),
@@ -222,6 +193,46 @@ impl Resources {
         }
         Ok(())
     }
+}
+
+/// A guest whose `kind` is `qemu` or `lxc`; `label` names its entry in errors.
+fn guest<'a>(
+    entry: ResourceEntry<'a>,
+    kind: &str,
+    label: &str,
+    tag_cache: &mut TagCache<'a>,
+) -> Result<GuestResource, String> {
+    Ok(GuestResource {
+        vmid: vmid(entry.vmid).ok_or_else(|| format!("{label} has no VMID"))?,
+        container: kind == "lxc",
+        node: required_node(entry.node, label)?,
+        name: entry.name,
+        status: RunState::parse(&entry.status.unwrap_or_default()),
+        template: entry.template == Some(true),
+        tags: tag_cache
+            .entry(entry.tags.unwrap_or_default())
+            .or_insert_with_key(|text| tags(text).into())
+            .clone(),
+        pool: entry.pool.filter(|pool| !pool.is_empty()).map(Cow::into_owned),
+        lock: entry.lock.filter(|lock| !lock.is_empty()).map(Cow::into_owned),
+        memory_bytes: entry.maxmem,
+        // PVE takes `mem` from the guest itself if its balloon driver reports, and shows 0
+        // as long as it knows nothing.
+        used_bytes: entry.mem.max(entry.memhost).filter(|bytes| *bytes > 0),
+        cpu: cpu(&entry.cpu, &entry.maxcpu),
+        // `ignored`: HA lists the guest but does not manage it.
+        ha: entry.hastate.filter(|state| !matches!(&**state, "" | "ignored")).map(Cow::into_owned),
+        uptime_seconds: entry.uptime,
+        sent_bytes: entry.netout.unwrap_or(0),
+        carried_bytes: [entry.netin, entry.netout, entry.diskread, entry.diskwrite]
+            .into_iter()
+            .flatten()
+            .reduce(u64::saturating_add),
+    })
+}
+
+fn required_node(node: Option<Cow<'_, str>>, label: &str) -> Result<String, String> {
+    node.map(Cow::into_owned).ok_or_else(|| format!("{label} names no host"))
 }
 
 /// PVE writes `;`, but commas and blanks also occur in edited files.

@@ -13,7 +13,7 @@ pub struct TaskEntry {
     /// Includes `!token` if an API token started it.
     pub user: String,
     pub id: String,
-    /// `None` while it runs.
+    /// The exit status; `None` while the task runs.
     pub ended: Option<String>,
     /// Seconds since 1970, by the host's clock.
     pub ended_at: Option<u64>,
@@ -76,8 +76,17 @@ pub fn task_status(body: &[u8]) -> Result<TaskEntry, String> {
     task.entry(ended)
 }
 
-/// `GET /nodes/{n}/tasks/{upid}/log`: the requested lines, and the total number of lines.
-pub fn task_log(body: &[u8]) -> Result<(Vec<String>, usize), String> {
+/// A part of a task's log.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TaskLog {
+    /// The requested lines.
+    pub lines: Vec<String>,
+    /// The length of the whole log.
+    pub total_lines: usize,
+}
+
+/// `GET /nodes/{n}/tasks/{upid}/log`.
+pub fn task_log(body: &[u8]) -> Result<TaskLog, String> {
     #[derive(Deserialize)]
     struct Line {
         #[serde(default, deserialize_with = "text")]
@@ -102,5 +111,5 @@ pub fn task_log(body: &[u8]) -> Result<(Vec<String>, usize), String> {
     let lines: Vec<String> = lines.into_iter().filter_map(|line| line.t).collect();
     let total = serde_json::from_slice::<Total>(body).ok().and_then(|reply| reply.total);
     let total = total.and_then(|total| usize::try_from(total).ok()).unwrap_or(lines.len());
-    Ok((lines, total))
+    Ok(TaskLog { lines, total_lines: total })
 }

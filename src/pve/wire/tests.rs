@@ -106,7 +106,7 @@ fn ha_rules_and_groups_define_where_resources_belong() {
     };
     let found = ha_rules(rules).unwrap();
     assert_eq!(found[0], place("home", &["vm:100", "ct:101"], true, true));
-    let read = |one: &HaAffinity| (one.avoids, one.unknown.clone().unwrap_or_default());
+    let read = |rule: &HaAffinity| (rule.avoids, rule.unknown.clone().unwrap_or_default());
     let others: Vec<(bool, String)> = found[1..].iter().map(read).collect();
     let odd = |word: &str| (false, word.to_owned());
     assert_eq!(
@@ -217,7 +217,8 @@ fn spoil(value: &mut serde_json::Value, draw: &mut fastrand::Rng) -> Option<Stri
 #[test]
 fn a_damaged_answer_is_a_gap_and_never_another_fact() {
     let folder = format!("{}/../../tests/recorded/client", env!("CARGO_MANIFEST_DIR"));
-    let mut files: Vec<_> = std::fs::read_dir(folder).unwrap().map(|one| one.unwrap()).collect();
+    let mut files: Vec<_> =
+        std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap()).collect();
     files.retain(|file| file.file_name().to_string_lossy().ends_with(".json"));
     files.sort_by_key(std::fs::DirEntry::file_name);
     for (seed, file) in (1..).zip(&files) {
@@ -259,6 +260,6 @@ fn a_damaged_answer_is_a_gap_and_never_another_fact() {
 fn an_uptime_that_cannot_be_true_counts_as_missing() {
     let status =
         |uptime: u64| node_status(format!(r#"{{"data":{{"uptime":{uptime}}}}}"#).as_bytes());
-    assert_eq!(status(86_400).unwrap().0, 86_400);
+    assert_eq!(status(86_400).unwrap().uptime_seconds, 86_400);
     assert!(status(370_000_000_000).is_err() && status(u64::MAX).is_err());
 }

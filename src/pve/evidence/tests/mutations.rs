@@ -32,8 +32,8 @@ fn false_claim(spoiled: Evidence, truth: &Evidence, node: &str) -> Option<String
     let views: BTreeMap<HostName, &Evidence> =
         views.iter().map(|(host, view)| (host.clone(), view)).collect();
     let known = recognise(&views, &|host| host.as_str().replace("host", "pve"));
-    if known.iter().any(|one| {
-        matches!(one.about(), OpenQuestion::Views | OpenQuestion::Quorate | OpenQuestion::File)
+    if known.iter().any(|problem| {
+        matches!(problem.about(), OpenQuestion::Views | OpenQuestion::Quorate | OpenQuestion::File)
     }) {
         return None;
     }
@@ -41,7 +41,7 @@ fn false_claim(spoiled: Evidence, truth: &Evidence, node: &str) -> Option<String
         let true_votes = truth.members.get(member).map(|member| member.votes);
         true_votes.is_none_or(|votes| shown.votes > votes)
     };
-    if let Some(member) = spoiled.members.iter().find(|one| more(*one)) {
+    if let Some(member) = spoiled.members.iter().find(|member| more(*member)) {
         return Some(format!("{member:?}"));
     }
     let device = |view: &Evidence| view.device_votes.unwrap_or(0);
@@ -63,7 +63,8 @@ fn must_not_lie(spoiled: &str, name: &str, node: &str, truth: &Evidence, how: &s
 #[test]
 fn a_truncated_report_never_yields_more_votes() {
     for (name, node) in REPORTS {
-        let (whole, truth) = (recorded(name), evidence(name, node));
+        let whole = recorded(name);
+        let truth = evidence(name, node);
         let lines: Vec<&str> = whole.split_inclusive('\n').collect();
         for kept in 0..lines.len() {
             let cut: String = lines[..kept].concat();
