@@ -47,7 +47,7 @@ pub async fn listen(mut orders: watch::Receiver<ArpProxyOrder>, bell: impl Doorb
     let mut listener = Listener { bell, session: None, began: now(), rung: None, ring_due: None };
     loop {
         let order = orders.borrow_and_update().clone();
-        listener.take_up(&order);
+        listener.apply_order(&order);
         tokio::select! {
             changed = orders.changed() => if changed.is_err() { return },
             () = listener.work(&order, now() + INTERFACE_CHECK_INTERVAL) => {}
@@ -58,7 +58,7 @@ pub async fn listen(mut orders: watch::Receiver<ArpProxyOrder>, bell: impl Doorb
 /// The MAC address that answers for the address of `sleeper`, if any does.
 pub async fn who_answers(interface: &Interface, sleeper: &Sleeper) -> io::Result<Option<Mac>> {
     let socket = FilteredSocket::open(interface, sleeper.address)?;
-    for _ in 0..protocol::ASKED_TIMES {
+    for _ in 0..protocol::PROBES_UNTIL_FREE {
         socket.send(&frames::arp_request(interface.mac, interface.address, sleeper.address))?;
         let until = now() + protocol::ANSWERS_WITHIN;
         while let Ok(frame) = timeout_at(until, socket.receive()).await {
@@ -79,7 +79,9 @@ struct Listener<B> {
     session: Option<Session>,
     /// The zero of the protocol's time.
     began: Instant,
+    /// When the listener last asked for a turn.
     rung: Option<Instant>,
+    /// When it will ask for the next one.
     ring_due: Option<Instant>,
 }
 
@@ -90,12 +92,13 @@ struct Session {
 
 impl<B: Doorbell> Listener<B> {
     /// Begins, continues or ends the session, as `order` and the network of this machine demand.
-    fn take_up(&mut self, order: &ArpProxyOrder) {
+    fn apply_order(&mut self, order: &ArpProxyOrder) {
         let former = self.session.take();
         match self.session_for(order, former) {
             Ok(session) => self.session = session,
-            Err(trouble) => return self.report(trouble),
+            Err(report) => return self.report(report),
         }
+        // Even without actions, this sets the socket's filter and reports the state.
         self.act(Vec::new(), order);
     }
 
@@ -113,7 +116,8 @@ impl<B: Doorbell> Listener<B> {
             return Ok(Some(session));
         }
         if !matches!(order.duty, Duty::Proxy | Duty::ProxyWhileStarting) {
-            // The owner is told before the door is needed.
+            // No socket is needed yet, but a missing permission is reported now, before the door is
+            // needed.
             return if is_permitted() { Ok(None) } else { Err(ArpProxyReport::NotPermitted) };
         }
         let socket = FilteredSocket::open(&interface, order.sleeper.address).map_err(failure)?;
@@ -137,8 +141,8 @@ impl<B: Doorbell> Listener<B> {
                 Some(session) if frames < FRAMES_AT_ONCE => {
                     timeout_at(due, session.socket.receive()).await.ok()
                 }
-                Some(_) => rest_until(counted_since + FRAME_BATCH_INTERVAL).await,
-                None => rest_until(due).await,
+                Some(_) => sleep_until(counted_since + FRAME_BATCH_INTERVAL).await,
+                None => sleep_until(due).await,
             };
             frames += usize::from(received.is_some());
             match received.transpose() {
@@ -213,7 +217,7 @@ fn failure(why: io::Error) -> ArpProxyReport {
     }
 }
 
-async fn rest_until<T>(until: Instant) -> Option<T> {
+async fn sleep_until<T>(until: Instant) -> Option<T> {
     timeout_at(until, std::future::pending()).await.ok()
 }
 

@@ -71,8 +71,8 @@ impl<S: Backend> WithChecks<S> {
         WithChecks { backend, checks, hosts, answers: Rc::default(), jobs: JoinSet::new() }
     }
 
-    /// Takes the checks of a new `spot.yaml`, and returns the backend below. Answers of the former
-    /// checks no longer count.
+    /// Applies the checks of a new `spot.yaml`, and returns the wrapped backend. If the checks have
+    /// changed, the answers of the former ones are dropped.
     pub fn reconfigure(
         &mut self,
         checks: BTreeMap<String, BusyCheck>,
@@ -328,7 +328,8 @@ mod tests {
             let questions = [of("host3"), of("evil.example.org")];
             loop {
                 let seen = backend.observe(&questions).await;
-                if let [one, other] = questions.each_ref().map(|one| seen.answers.get(one).cloned())
+                if let [one, other] =
+                    questions.each_ref().map(|question| seen.answers.get(question).cloned())
                     && let (Some(one), Some(other)) = (one, other)
                 {
                     return (one.answer, other.answer);

@@ -14,7 +14,7 @@ const STRETCH: usize = 6;
 /// … unless it is the whole of something that was sent, and at least this long.
 const SHORTEST_SECRET: usize = 4;
 /// Where APIs put their explanation; the first two are those of Redfish, the last Tasmota's.
-const PLACES: [&str; 10] = [
+const MESSAGE_POINTERS: [&str; 10] = [
     "/error/@Message.ExtendedInfo/0/Message",
     "/error/message",
     "/error_description",
@@ -33,21 +33,22 @@ pub fn in_body(body: &str, sent: &[&str]) -> Option<String> {
         return None;
     }
     let document: Option<Value> = serde_json::from_str(body).ok();
-    let said = match &document {
-        Some(document) => PLACES.iter().find_map(|at| document.pointer(at)?.as_str())?,
+    let message = match &document {
+        Some(document) => MESSAGE_POINTERS.iter().find_map(|at| document.pointer(at)?.as_str())?,
         // An HTML page says no more than its status.
         None => Some(body).filter(|body| !body.contains('<'))?,
     };
-    // A secret that is cut in two must still be recognised.
-    let said: String = said.trim().chars().take(2 * LONGEST).collect();
-    let said: String = without_secrets(&said, sent).chars().take(LONGEST).collect();
-    (!said.is_empty()).then_some(said)
+    // Secrets are hidden before the final cut, because half of one might not be recognised. The
+    // first, generous cut only limits the work.
+    let message: String = message.trim().chars().take(2 * LONGEST).collect();
+    let message: String = without_secrets(&message, sent).chars().take(LONGEST).collect();
+    (!message.is_empty()).then_some(message)
 }
 
-/// `said` on one line, with `…` for the words that repeat something of `sent`.
-pub fn without_secrets(said: &str, sent: &[&str]) -> String {
+/// `message` on one line, with `…` for the words that repeat something of `sent`.
+pub fn without_secrets(message: &str, sent: &[&str]) -> String {
     let sent: Vec<String> = sent.iter().flat_map(|text| spellings(text)).collect();
-    let words: Vec<&str> = said.split_whitespace().collect();
+    let words: Vec<&str> = message.split_whitespace().collect();
     let mut hidden = vec![false; words.len()];
     for decode in [str::to_owned as fn(&str) -> String, decoded] {
         // Each character with the number of its word, because a secret may contain blanks.
@@ -58,11 +59,10 @@ pub fn without_secrets(said: &str, sent: &[&str]) -> String {
         for length in SHORTEST_SECRET..=STRETCH {
             for window in line.windows(length) {
                 let stretch: String = window.iter().map(|(_, c)| c).collect();
-                let repeats = |text: &String| {
-                    *text == stretch || length == STRETCH && text.contains(&stretch)
-                };
-                if sent.iter().any(repeats) {
-                    window.iter().for_each(|(nth, _)| hidden[*nth] = true);
+                if sent.iter().any(|text| is_repeated(&stretch, length, text)) {
+                    for (nth, _) in window {
+                        hidden[*nth] = true;
+                    }
                 }
             }
         }
@@ -71,6 +71,11 @@ pub fn without_secrets(said: &str, sent: &[&str]) -> String {
         words.iter().zip(hidden).map(|(word, hidden)| if hidden { "…" } else { word }).collect();
     shown.dedup_by(|word, previous| *word == "…" && word == previous);
     shown.join(" ")
+}
+
+/// Whether a `stretch` of `length` characters repeats `sent`. A short one must be the whole of it.
+fn is_repeated(stretch: &str, length: usize, sent: &str) -> bool {
+    if length == STRETCH { sent.contains(stretch) } else { sent == stretch }
 }
 
 /// A text as it was sent, and as its receiver may have read it.
@@ -106,7 +111,7 @@ mod tests {
         let revoked = r#"{"error":"invalid_token","error_description":"Token was revoked."}"#;
         let redfish = r#"{"error":{"message":"See ExtendedInfo.",
             "@Message.ExtendedInfo":[{"Message":"A licence is missing."}]}}"#;
-        for (body, said) in [
+        for (body, message) in [
             (prometheus, Some("invalid parameter")),
             (revoked, Some("Token was revoked.")),
             (redfish, Some("A licence is missing.")),
@@ -116,9 +121,9 @@ mod tests {
             ("[]", None),
             ("", None),
         ] {
-            assert_eq!(in_body(body, &[]).as_deref(), said, "{body}");
+            assert_eq!(in_body(body, &[]).as_deref(), message, "{body}");
         }
-        assert_eq!(in_body(&"x".repeat(5_000), &[]).map(|said| said.len()), Some(200));
+        assert_eq!(in_body(&"x".repeat(5_000), &[]).map(|message| message.len()), Some(200));
     }
 
     #[test]
@@ -135,8 +140,8 @@ mod tests {
             (r#"{"key": "a\"b\\c\"d"}"#, r#"a"b\c"d"#),
             ("--password=correct-horse-battery", "correct-ho"),
         ] {
-            let said = without_secrets(&format!("refused {repeated} today"), &[sent]);
-            assert_eq!(said, "refused … today", "{sent}");
+            let message = without_secrets(&format!("refused {repeated} today"), &[sent]);
+            assert_eq!(message, "refused … today", "{sent}");
         }
     }
 }

@@ -177,11 +177,11 @@ async fn execute(
     let environment =
         vec![("SPOT_HOST", run.host.to_string()), ("SPOT_HOOK", run.point.to_string())];
     let attempt = process::attempt(Program { words, environment, limit }).await;
-    let process::Attempt { ran, late } = attempt.map_err(|fault| fault.to_string())?;
+    let process::Attempt { ran, timeout_message } = attempt.map_err(|fault| fault.to_string())?;
     let end = match ran.code {
         Some(0) => return Ok(()),
         Some(code) => format!("{program} ended with {code}"),
-        None => late.unwrap_or_else(|| format!("{program} was killed")),
+        None => timeout_message.unwrap_or_else(|| format!("{program} was killed")),
     };
     let lines: Vec<&str> =
         ran.output.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
@@ -226,7 +226,8 @@ mod tests {
     use super::*;
 
     fn run(host: &str, hook: &str) -> HookRun {
-        let (point, since) = (HookPoint::BeforeOff, Timestamp::UNIX_EPOCH);
+        let point = HookPoint::BeforeOff;
+        let since = Timestamp::UNIX_EPOCH;
         HookRun { host: host.into(), hook: hook.into(), point, since }
     }
 
@@ -237,7 +238,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_program_succeeds_by_0_and_otherwise_shows_the_end_of_its_output() {
-        let (run, long) = (run("host3", "drain"), Duration::from_secs(20));
+        let run = run("host3", "drain");
+        let long = Duration::from_secs(20);
         let shell_test = "test \"$SPOT_HOST $SPOT_HOOK {host}\" = 'host3 before_off host3'";
         assert_eq!(call(&script(shell_test, long), &run).await, Ok(()));
         let folder = tempfile::tempdir().unwrap();
@@ -262,7 +264,8 @@ mod tests {
             let url = format!("http://{}/hunter2/{{host}}", listener.local_addr().unwrap());
             let server = std::thread::spawn(move || {
                 let (mut peer, _) = listener.accept().unwrap();
-                let (mut asked, mut byte) = (Vec::new(), [0]);
+                let mut asked = Vec::new();
+                let mut byte = [0];
                 while byte != *b"}" {
                     peer.read_exact(&mut byte).unwrap();
                     asked.extend(byte);
@@ -321,7 +324,7 @@ mod tests {
             backend.observe(&questions).await.answers
         });
         let ends = ends.await;
-        assert_eq!(questions.map(|one| ends[&one].answer.is_ok()), [true, false, false]);
+        assert_eq!(questions.map(|question| ends[&question].answer.is_ok()), [true, false, false]);
         assert_eq!(std::fs::read_to_string(log).unwrap(), "host3\n");
     }
 }

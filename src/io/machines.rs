@@ -10,6 +10,7 @@ mod ipmi;
 mod link;
 mod pbs;
 mod plug;
+mod reading;
 mod redfish;
 mod setup;
 mod shutdown;
@@ -27,6 +28,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 pub use link::RealLink;
 pub use pbs::{may_power_off, tasks};
+pub use reading::PowerReading;
 pub use redfish::SYSTEMS as REDFISH_SYSTEMS;
 pub use setup::{
     HttpAuth, HttpEndpoint, HttpSwitch, HttpValue, MachineConfig, MachineProbe, MachinesConfig,
@@ -43,7 +45,7 @@ use spot_model::{
 };
 use tokio::task::JoinSet;
 use ways::Ways;
-pub use ways::{PowerReading, read, switch_on};
+pub use ways::{read, switch_on};
 
 /// A machine in the same network answers within milliseconds.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
@@ -52,7 +54,7 @@ const PROBE_INTERVAL: Duration = Duration::from_secs(2);
 /// A machine is off once it has been silent for this long, and at least twice.
 const SILENCE_UNTIL_OFF: Duration = Duration::from_secs(30);
 /// Readings further apart prove nothing about the time between them.
-const READINGS_APART: Duration = Duration::from_secs(30);
+const MAX_READING_GAP: Duration = Duration::from_secs(30);
 /// Older answers are dropped.
 const MAX_ANSWER_AGE: Duration = Duration::from_secs(600);
 
@@ -70,8 +72,9 @@ pub enum ProbeResult {
 #[derive(Clone, Default)]
 struct MachineState {
     asked: Option<Moment>,
-    asking: bool,
-    /// When it booted or else first served, as long as it counts as on.
+    is_probing: bool,
+    /// A moment and the uptime in seconds at that moment, while the machine counts as on. If it
+    /// reports no uptime, that is counted from its first answer.
     up: Option<(Moment, u64)>,
     silent_since: Option<Moment>,
     /// `None` before its first answer, and while the answers may come from a different machine.
@@ -80,8 +83,8 @@ struct MachineState {
 }
 
 impl MachineState {
-    fn take(&mut self, asked: Moment, found: ProbeResult) {
-        self.asking = false;
+    fn record_probe(&mut self, asked: Moment, found: ProbeResult) {
+        self.is_probing = false;
         self.fault = None;
         match found {
             ProbeResult::Serves(uptime) => {
@@ -97,7 +100,10 @@ impl MachineState {
                     self.up = None;
                 }
             }
-            ProbeResult::Stranger(why) => (self.serves, self.fault) = (None, Some(why)),
+            ProbeResult::Stranger(why) => {
+                self.serves = None;
+                self.fault = Some(why);
+            }
         }
     }
 
@@ -122,31 +128,40 @@ struct MachineReadings {
     answers: BTreeMap<Question, StampedAnswer>,
     /// Ways that are being read.
     reading: BTreeSet<String>,
-    /// The first and the last of the readings in a row that show a way's machine off.
-    off: BTreeMap<String, (Moment, Moment)>,
+    /// By way, while its readings show the machine off.
+    off_streaks: BTreeMap<String, OffStreak>,
     /// When each plug was last switched off.
     cut: BTreeMap<String, Moment>,
     paths: redfish::KnownPaths,
 }
 
+/// Consecutive readings that all show a machine off.
+struct OffStreak {
+    first: Moment,
+    last: Moment,
+}
+
 impl MachineReadings {
-    fn read(&mut self, way: &str, asked: Moment, reading: Result<PowerReading, String>) {
+    fn record_reading(&mut self, way: &str, asked: Moment, reading: Result<PowerReading, String>) {
         self.reading.remove(way);
-        let row = self.off.remove(way).filter(|(_, last)| asked.since(*last) <= READINGS_APART);
+        // The streak ends here, unless this reading continues it.
+        let streak = self.off_streaks.remove(way);
+        let streak = streak.filter(|streak| asked.since(streak.last) <= MAX_READING_GAP);
         let answer = reading.map(|PowerReading { off, milliwatts }| {
-            let since = (off == Some(true)).then(|| row.map_or(asked, |(first, _)| first));
-            self.off.extend(since.map(|since| (way.to_owned(), (since, asked))));
-            Answer::Power(ObservedPower {
-                milliwatts,
-                off_for: since.map(|since| asked.since(since)),
-            })
+            let mut off_for = None;
+            if off == Some(true) {
+                let first = streak.map_or(asked, |streak| streak.first);
+                self.off_streaks.insert(way.to_owned(), OffStreak { first, last: asked });
+                off_for = Some(asked.since(first));
+            }
+            Answer::Power(ObservedPower { milliwatts, off_for })
         });
         let answer = answer.map_err(|why| Gap { what: format!("what {way} shows"), why });
         self.answers.insert(Question::Power(way.to_owned()), StampedAnswer { asked, answer });
     }
 }
 
-/// Wraps `site` and adds the machines outside the cluster, with their BMCs and plugs.
+/// Wraps a backend and adds the machines outside the cluster, with their BMCs and plugs.
 pub struct WithMachines<S, L> {
     backend: S,
     setup: Rc<MachinesConfig>,
@@ -167,8 +182,8 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
         }
     }
 
-    /// Takes the machines and ways of a new `spot.yaml`, and returns the backend below. What is
-    /// known stays only for machines that are seen as before.
+    /// Applies the machines and ways of a new `spot.yaml`, and returns the wrapped backend. The
+    /// state of a machine is kept only if its probe is unchanged.
     pub fn reconfigure(&mut self, setup: MachinesConfig, link: L) -> &mut S {
         if setup != *self.setup {
             let mut machines = std::mem::take(&mut self.cache.borrow_mut().machines);
@@ -177,7 +192,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
             };
             machines.retain(|name, _| probe(&setup, name) == probe(&self.setup, name));
             // Jobs that are under way write to the former cache.
-            machines.values_mut().for_each(|known| known.asking = false);
+            machines.values_mut().for_each(|known| known.is_probing = false);
             let cut = self.cache.borrow().cut.clone();
             let cache = MachineReadings { machines, cut, ..MachineReadings::default() };
             self.cache = Rc::new(RefCell::new(cache));
@@ -191,11 +206,11 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
         for (name, machine) in &self.setup.machines {
             let mut cache = self.cache.borrow_mut();
             let known = cache.machines.entry(name.clone()).or_default();
-            if known.asking || known.asked.is_some_and(|at| now.since(at) < PROBE_INTERVAL) {
+            if known.is_probing || known.asked.is_some_and(|at| now.since(at) < PROBE_INTERVAL) {
                 continue;
             }
             known.asked = Some(now);
-            known.asking = true;
+            known.is_probing = true;
             let jobs = if known.silent_since.is_none() { &mut *awaited } else { &mut self.jobs };
             let name = name.clone();
             let machine = machine.clone();
@@ -203,7 +218,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
             let cache = self.cache.clone();
             jobs.spawn_local(async move {
                 let found = probe_machine(&link, &name, &machine).await;
-                cache.borrow_mut().machines.entry(name).or_default().take(now, found);
+                cache.borrow_mut().machines.entry(name).or_default().record_probe(now, found);
             });
         }
     }
@@ -243,7 +258,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
         self.jobs.spawn_local(async move {
             let paths = cache.borrow().paths.clone();
             let reading = Ways { link: &link, setup: &setup, paths: &paths }.read(&way).await;
-            cache.borrow_mut().read(&way, asked, reading);
+            cache.borrow_mut().record_reading(&way, asked, reading);
         });
     }
 
@@ -252,13 +267,13 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
         self.setup.describe(seen);
         for name in seen.machines.keys() {
             let known = cache.machines.get(name).cloned().unwrap_or_default();
-            let look = ObservedHost {
+            let host = ObservedHost {
                 listed: false,
                 has_url: false,
                 reported: ReportedStatus::Unknown,
                 ..ObservedHost::plain(name.as_str(), known.serves)
             };
-            seen.hosts.insert(name.clone(), look);
+            seen.hosts.insert(name.clone(), host);
             let question = Question::Readiness(name.clone());
             if questions.contains(&question) {
                 let answer = Ok(Answer::Readiness(known.readiness(now)));
@@ -310,10 +325,10 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
             .filter(|machine| machine.serves == Some(true))
             .filter_map(|machine| machine.silent_since)
             .min();
-        let again =
+        let next_probe =
             since.map(|since| since.plus(SILENCE_UNTIL_OFF).max(self.now().plus(PROBE_INTERVAL)));
-        let again = again.filter(|again| again.monotonic < at.monotonic);
-        self.backend.wait_until(again.unwrap_or(at)).await;
+        let next_probe = next_probe.filter(|next_probe| next_probe.monotonic < at.monotonic);
+        self.backend.wait_until(next_probe.unwrap_or(at)).await;
     }
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {
@@ -335,7 +350,8 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
             }
         }
         let mut seen = self.backend.observe(&others).await;
-        // Last of all, so that as little time as possible passes until a power-off.
+        // The tasks of machines are read after the cluster, so that the list is as fresh as
+        // possible when a power-off is based on it.
         for host in listed {
             self.list_tasks(host, self.backend.now(), &mut awaited);
         }
@@ -356,8 +372,10 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
                 self.switch(step).await
             }
             Request::PowerOff { host } if let Some(machine) = self.setup.machines.get(host) => {
-                let asked = shutdown::shut_down(&self.link, host, machine).await;
-                asked.map_or_else(|not| not, |()| RequestResult::Accepted { task: None })
+                match shutdown::shut_down(&self.link, host, machine).await {
+                    Ok(()) => RequestResult::Accepted { task: None },
+                    Err(failure) => failure,
+                }
             }
             _ => self.backend.perform(request).await,
         }

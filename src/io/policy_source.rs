@@ -58,8 +58,8 @@ impl PolicyOrigin {
         match self {
             PolicyOrigin::Folder(path) => read_folder(path),
             PolicyOrigin::Branch(branch) => match CachedPolicy::read(state, self) {
-                Ok(Some(kept)) => {
-                    PolicyRevision { files: kept.files, faults: vec![], commit: kept.commit }
+                Ok(Some(cached)) => {
+                    PolicyRevision { files: cached.files, faults: vec![], commit: cached.commit }
                 }
                 Err(why) => PolicyRevision::absent(branch.path(), why, ""),
                 Ok(None) => PolicyRevision::absent(
@@ -115,23 +115,28 @@ impl PolicyRevision {
     /// policy.
     fn read_at(&self, from: Option<Timestamp>) -> ParsedPolicy {
         let whole = text::read_despite(&self.files, &self.faults, from);
-        let usual: Vec<PolicyFile> =
-            self.files.iter().filter(|file| !in_capitals(&file.name)).cloned().collect();
-        let (newer, faults): (Vec<Diagnostic>, Vec<Diagnostic>) =
-            self.faults.iter().cloned().partition(|fault| in_capitals(&fault.file));
-        if !whole.refused()
-            || usual.is_empty()
-            || usual.len() == self.files.len() && newer.is_empty()
-        {
+        if !whole.refused() {
             return whole;
         }
-        let mut rest = text::read_despite(&usual, &faults, from);
-        if rest.refused() {
+        let lowercase_files: Vec<PolicyFile> =
+            self.files.iter().filter(|file| !has_capital_extension(&file.name)).cloned().collect();
+        let (capital_faults, faults): (Vec<Diagnostic>, Vec<Diagnostic>) =
+            self.faults.iter().cloned().partition(|fault| has_capital_extension(&fault.file));
+        let has_nothing_to_leave_out =
+            lowercase_files.len() == self.files.len() && capital_faults.is_empty();
+        if lowercase_files.is_empty() || has_nothing_to_leave_out {
             return whole;
         }
-        let names =
-            self.files.iter().map(|file| &file.name).chain(newer.iter().map(|fault| &fault.file));
-        for name in names.filter(|name| in_capitals(name)) {
+        let mut without_capitals = text::read_despite(&lowercase_files, &faults, from);
+        if without_capitals.refused() {
+            return whole;
+        }
+        let names = self
+            .files
+            .iter()
+            .map(|file| &file.name)
+            .chain(capital_faults.iter().map(|fault| &fault.file));
+        for name in names.filter(|name| has_capital_extension(name)) {
             // The others are valid without this file, so it also causes the faults reported in
             // them.
             let mut errors: Vec<&Diagnostic> =
@@ -142,10 +147,10 @@ impl PolicyRevision {
                 format!("this file is left out, because it does not fit the others: {why}");
             let help = "mend it, or remove it if it is not meant";
             let fault = Diagnostic::of_file(name, message, help);
-            rest.faults.push(Diagnostic { severity: Severity::Warning, ..fault });
-            rest.left_out.push(name.clone());
+            without_capitals.faults.push(Diagnostic { severity: Severity::Warning, ..fault });
+            without_capitals.left_out.push(name.clone());
         }
-        rest
+        without_capitals
     }
 
     /// Every policy file found, including unreadable ones.
@@ -182,7 +187,7 @@ pub struct PolicySource {
     origin: PolicyOrigin,
     state: PathBuf,
     cached: Option<CachedPolicy>,
-    watched: SourcePoller,
+    poller: SourcePoller,
 }
 
 #[derive(Debug)]
@@ -194,38 +199,38 @@ enum SourcePoller {
 impl PolicySource {
     /// `state` is the folder for the mirror and the last valid policy.
     pub fn new(origin: &PolicyOrigin, state: &Path) -> PolicySource {
-        let watched = match origin {
+        let poller = match origin {
             PolicyOrigin::Folder(path) => SourcePoller::Folder(folder::FolderPoller::new(path)),
             PolicyOrigin::Branch(branch) => {
                 SourcePoller::Branch(Box::new(branch::BranchPoller::new(branch, state)))
             }
         };
-        let kept = CachedPolicy::read(state, origin).unwrap_or_else(|why| {
+        let cached = CachedPolicy::read(state, origin).unwrap_or_else(|why| {
             tracing::warn!("{why}");
             None
         });
-        PolicySource { cached: kept, origin: origin.clone(), state: state.to_owned(), watched }
+        PolicySource { cached, origin: origin.clone(), state: state.to_owned(), poller }
     }
 
     /// The last valid policy, if it still is valid: used until a branch has answered, or while a
     /// folder is invalid.
     pub fn remembered(&self) -> Option<SourceUpdate> {
-        if let SourcePoller::Folder(watch) = &self.watched
-            && !read_folder(watch.folder()).read().refused()
+        if let SourcePoller::Folder(poller) = &self.poller
+            && !read_folder(poller.folder()).read().refused()
         {
             return None;
         }
-        let kept = self.cached.as_ref()?;
-        let policy = text::read(&kept.files).policy?;
-        Some(SourceUpdate::Remembered { policy: Box::new(policy), commit: kept.commit.clone() })
+        let cached = self.cached.as_ref()?;
+        let policy = text::read(&cached.files).policy?;
+        Some(SourceUpdate::Remembered { policy: Box::new(policy), commit: cached.commit.clone() })
     }
 
     /// Changes since the last call; the first poll of a folder always returns its state.
     pub async fn poll(&mut self) -> Option<SourceUpdate> {
-        let in_force = self.cached.as_ref().map(|kept| &kept.commit);
-        let found = match &mut self.watched {
-            SourcePoller::Folder(watch) => watch.poll().map(judged),
-            SourcePoller::Branch(watch) => watch.fetch(in_force).await,
+        let in_force = self.cached.as_ref().map(|cached| &cached.commit);
+        let found = match &mut self.poller {
+            SourcePoller::Folder(poller) => poller.poll().map(evaluate),
+            SourcePoller::Branch(poller) => poller.fetch(in_force).await,
         }?;
         Some(self.keep_valid(found))
     }
@@ -233,9 +238,9 @@ impl PolicySource {
     /// The current state, changed or not: the user who asks for a reload vouches that it is
     /// complete.
     pub async fn reload(&mut self) -> Option<SourceUpdate> {
-        match &mut self.watched {
-            SourcePoller::Folder(watch) => {
-                let found = judged(watch.reload());
+        match &mut self.poller {
+            SourcePoller::Folder(poller) => {
+                let found = evaluate(poller.reload());
                 Some(self.keep_valid(found))
             }
             SourcePoller::Branch(_) => self.poll().await,
@@ -244,82 +249,85 @@ impl PolicySource {
 
     /// The time until the next poll, which grows with failed attempts.
     pub fn pause(&self) -> Duration {
-        match &self.watched {
+        match &self.poller {
             SourcePoller::Folder(_) => FOLDER_EVERY,
-            SourcePoller::Branch(watch) => watch.pause(),
+            SourcePoller::Branch(poller) => poller.pause(),
         }
     }
 
     /// `None` for a folder, which either exists or is a fault.
     pub fn reach(&self) -> Option<&Reachability> {
-        match &self.watched {
+        match &self.poller {
             SourcePoller::Folder(_) => None,
-            SourcePoller::Branch(watch) => Some(watch.reach()),
+            SourcePoller::Branch(poller) => Some(poller.reach()),
         }
     }
 
-    /// The warning about a file that was in use and is now ignored: such a policy is refused.
-    fn loses<'w>(
+    /// The warning about a file with an extension in capitals that is part of the policy in force,
+    /// and would now be left out. Dropping its rules silently is not allowed, so such a policy is
+    /// refused.
+    fn dropped_file_warning<'w>(
         &self,
         warnings: &'w [Diagnostic],
         files: &[PolicyFile],
     ) -> Option<&'w Diagnostic> {
         let read = |name: &str| files.iter().any(|file| file.name == name);
-        let kept = self.cached.iter().flat_map(|kept| &kept.files);
-        let mut gone = kept.filter(|file| in_capitals(&file.name) && !read(&file.name));
+        let cached = self.cached.iter().flat_map(|cached| &cached.files);
+        let mut gone = cached.filter(|file| has_capital_extension(&file.name) && !read(&file.name));
         gone.find_map(|file| warnings.iter().find(|fault| fault.file == file.name))
     }
 
-    /// Stores a valid policy.
-    fn keep_valid(&mut self, (news, files): (SourceUpdate, Vec<PolicyFile>)) -> SourceUpdate {
-        if let SourceUpdate::Valid { warnings, .. } = &news
-            && let Some(fault) = self.loses(warnings, &files)
+    /// Stores a valid policy for a restart and passes the update on, or refuses the policy if it
+    /// would drop a file that is in use.
+    fn keep_valid(&mut self, (update, files): (SourceUpdate, Vec<PolicyFile>)) -> SourceUpdate {
+        if let SourceUpdate::Valid { warnings, .. } = &update
+            && let Some(fault) = self.dropped_file_warning(warnings, &files)
         {
             let sentence = format!("{}: {}; {}", fault.file, fault.message, fault.help);
             let faults = vec![Diagnostic { severity: Severity::Error, ..fault.clone() }];
             return SourceUpdate::Refused { sentence, faults, files };
         }
-        if let SourceUpdate::Valid { commit, .. } = &news {
-            let kept = CachedPolicy::new(&self.origin, commit.clone(), files);
-            if let Err(why) = kept.write(&self.state) {
+        if let SourceUpdate::Valid { commit, .. } = &update {
+            let cached = CachedPolicy::new(&self.origin, commit.clone(), files);
+            if let Err(why) = cached.write(&self.state) {
                 // The policy is used anyway; only a restart would miss it.
                 tracing::warn!("the policies could not be kept for a restart: {why}");
             }
-            self.cached = Some(kept);
+            self.cached = Some(cached);
         }
-        news
+        update
     }
 }
 
 /// The result of reading a state of the policies, with the files used.
-fn judged(found: PolicyRevision) -> (SourceUpdate, Vec<PolicyFile>) {
+fn evaluate(found: PolicyRevision) -> (SourceUpdate, Vec<PolicyFile>) {
     let ParsedPolicy { policy, faults, left_out, .. } = found.read();
     let PolicyRevision { mut files, commit, .. } = found;
     files.retain(|file| !left_out.contains(&file.name));
-    let news = match policy {
+    let update = match policy {
         Some(policy) => SourceUpdate::Valid { policy: Box::new(policy), commit, warnings: faults },
         None => {
-            let said = sentence(&faults);
+            let first_error = sentence(&faults);
             let sentence = match commit.author {
-                Some(_) => format!("commit {}: {said}", commit.named()),
-                None => said,
+                Some(_) => format!("commit {}: {first_error}", commit.named()),
+                None => first_error,
             };
             SourceUpdate::Refused { sentence, faults, files: files.clone() }
         }
     };
-    (news, files)
+    (update, files)
 }
 
 /// The first error with its remedy, and the number of further ones.
 fn sentence(faults: &[Diagnostic]) -> String {
     let errors: Vec<&Diagnostic> =
         faults.iter().filter(|fault| fault.severity == Severity::Error).collect();
-    let Some((first, rest)) = errors.split_first() else {
+    let Some((first, others)) = errors.split_first() else {
         return "the policies were refused without a reason".into();
     };
     let Diagnostic { file, line, column, message, help, .. } = first;
     let remedy = if help.is_empty() { String::new() } else { format!("; {help}") };
-    let more = match rest.len() {
+    let more = match others.len() {
         0 => String::new(),
         1 => " (and one more error)".to_owned(),
         more => format!(" (and {more} more errors)"),
@@ -338,8 +346,8 @@ fn has_yaml_ending(path: &Path) -> bool {
         .is_some_and(|end| ["yaml", "yml"].iter().any(|known| end.eq_ignore_ascii_case(known)))
 }
 
-/// `WINDOWS.YAML`
-fn in_capitals(name: &str) -> bool {
+/// Whether the extension is `yaml` or `yml` with capital letters, as in `WINDOWS.YAML`.
+fn has_capital_extension(name: &str) -> bool {
     has_yaml_ending(Path::new(name)) && !name.ends_with(".yaml") && !name.ends_with(".yml")
 }
 

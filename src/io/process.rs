@@ -18,7 +18,7 @@ use tokio::process::{Child, Command};
 use tokio::time::timeout;
 
 /// The variables that a program inherits. The others may contain the secret of the API token.
-const HANDED_ON: [&str; 6] = ["PATH", "HOME", "LANG", "LC_ALL", "TZ", "SSH_AUTH_SOCK"];
+const INHERITED_VARIABLES: [&str; 6] = ["PATH", "HOME", "LANG", "LC_ALL", "TZ", "SSH_AUTH_SOCK"];
 /// Output beyond this is read and dropped.
 const LARGEST_BYTES: usize = 1 << 20;
 /// The rest of a program's error is cut off.
@@ -33,13 +33,13 @@ const GUARD_SCRIPT: &str = "read -r never; kill -s KILL 0";
 pub struct Attempt {
     pub ran: ProgramOutput,
     /// If it was killed at its limit, the sentence that says so.
-    pub late: Option<String>,
+    pub timeout_message: Option<String>,
 }
 
 /// Runs a program to its end. At its limit it is killed, with all that it has started.
 pub async fn run(program: Program) -> Result<ProgramOutput, TransportError> {
-    let Attempt { ran, late } = attempt(program).await?;
-    late.map_or(Ok(ran), |why| Err(TransportError::Lost(why)))
+    let Attempt { ran, timeout_message } = attempt(program).await?;
+    timeout_message.map_or(Ok(ran), |why| Err(TransportError::Lost(why)))
 }
 
 /// Like [`run`], but keeps the output of a program that reaches its limit.
@@ -47,11 +47,12 @@ pub async fn attempt(program: Program) -> Result<Attempt, TransportError> {
     let Some((name, arguments)) = program.words.split_first() else {
         return Err(TransportError::Unreached("no program is named".into()));
     };
-    let handed_on = HANDED_ON.iter().filter_map(|name| Some((name, std::env::var_os(name)?)));
+    let inherited =
+        INHERITED_VARIABLES.iter().filter_map(|name| Some((name, std::env::var_os(name)?)));
     let mut child = Command::new(name)
         .args(arguments)
         .env_clear()
-        .envs(handed_on)
+        .envs(inherited)
         .envs(program.environment)
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
@@ -80,7 +81,7 @@ pub async fn attempt(program: Program) -> Result<Attempt, TransportError> {
     };
     let seconds = program.limit.as_secs();
     let lost = |why| TransportError::Lost(format!("{name} was lost: {why}"));
-    let (code, late) = match ended {
+    let (code, timeout_message) = match ended {
         Ok(status) => {
             let code = status.map_err(lost)?.code();
             group.disarm();
@@ -95,7 +96,7 @@ pub async fn attempt(program: Program) -> Result<Attempt, TransportError> {
         output: String::from_utf8_lossy(&output).into_owned(),
         complaint: last.trim().chars().take(LONGEST_COMPLAINT).collect(),
     };
-    Ok(Attempt { ran, late })
+    Ok(Attempt { ran, timeout_message })
 }
 
 /// Reads until the pipe is closed or broken, so that the program never waits for its reader.
@@ -107,10 +108,12 @@ async fn collect(pipe: Option<impl AsyncRead + Unpin>, kept: &mut Vec<u8>) {
     }
 }
 
-/// Killed as a whole when it is dropped or `spot` dies, unless its program has ended by itself.
+/// The process group of a program. It is killed as a whole when this value is dropped or `spot`
+/// dies, unless the program has ended by itself.
 pub struct ProcessGroup {
     id: Option<Pid>,
-    /// A shell in the group that reads from a pipe which only this process holds open.
+    /// A shell in the group that kills the group if `spot` dies. It notices that by the end of a
+    /// pipe which only this process holds open.
     guard: Option<Child>,
 }
 
@@ -124,7 +127,8 @@ impl ProcessGroup {
         ProcessGroup { id: id.map(Pid::from_raw), guard }
     }
 
-    /// The program ended by itself. Its process id may soon belong to another process.
+    /// Call this when the program has ended by itself. The group is then no longer killed, because
+    /// its id may soon belong to another process.
     pub fn disarm(&mut self) {
         self.id = None;
         // The guard is killed before its pipe is closed, so that it spares what was left running.

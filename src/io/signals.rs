@@ -25,7 +25,8 @@ pub use self::list::ListFormat;
 
 /// The default interval. Including the next turn, a host is woken within half a minute.
 pub const EVERY: Duration = Duration::from_secs(10);
-/// The default interval of a list, which tells the values in between.
+/// The default interval of a list. It can be long, because a list also gives the values until the
+/// next read.
 const LIST_EVERY: Duration = Duration::from_secs(15 * 60);
 /// In the URL or the body of a list's request: it is sent for today and for tomorrow, in UTC.
 pub const DATE: &str = "{date}";
@@ -33,9 +34,9 @@ pub const DATE: &str = "{date}";
 /// leave a signal that is read once an hour unreadable for an hour.
 const RETRY_DELAY: Duration = Duration::from_secs(5);
 /// The time limit of a read.
-const WITHIN: Duration = Duration::from_secs(5);
+const READ_TIMEOUT: Duration = Duration::from_secs(5);
 /// Tariffs' servers are slow when tomorrow's prices appear, and nothing waits for a list.
-const LIST_WITHIN: Duration = Duration::from_secs(20);
+const LIST_TIMEOUT: Duration = Duration::from_secs(20);
 /// The longest value, because it appears in sentences and in the journal.
 const LONGEST: usize = 60;
 /// Placeholders that Home Assistant and others send in place of a value.
@@ -104,7 +105,8 @@ impl SignalSource {
     fn pause(&self, failures: u32) -> Duration {
         let usual =
             if matches!(self.protocol, SignalProtocol::List(..)) { LIST_EVERY } else { EVERY };
-        let public = self.request().and_then(limits::of).map(|limit| limit.every);
+        let public = self.request().and_then(limits::limit_for).map(|limit| limit.every);
+        // Unless the owner has chosen another interval, a public server is read at its own.
         let every = if self.every == EVERY { public.unwrap_or(usual) } else { self.every };
         match failures.checked_sub(1) {
             Some(before) => RETRY_DELAY.saturating_mul(1 << before.min(16)).min(every),
@@ -163,10 +165,13 @@ pub async fn read(source: &SignalSource, now: Timestamp) -> Result<SignalValues,
             }
             SignalProtocol::Port { server, port } => port::read(server, *port).await?,
         };
-        plain(&value).map(SignalValues::One)
+        checked_value(&value).map(SignalValues::One)
     };
-    let within =
-        if matches!(source.protocol, SignalProtocol::List(..)) { LIST_WITHIN } else { WITHIN };
+    let within = if matches!(source.protocol, SignalProtocol::List(..)) {
+        LIST_TIMEOUT
+    } else {
+        READ_TIMEOUT
+    };
     let late = |_| Err(format!("no answer within {} s", within.as_secs()));
     tokio::time::timeout(within, asked).await.unwrap_or_else(late)
 }
@@ -176,23 +181,26 @@ async fn periods(
     list: &ListFormat,
     now: Timestamp,
 ) -> Result<Vec<Period>, String> {
-    let on = |days: i32| {
+    let request_in = |days: i32| {
         let date = now.to_zoned(TimeZone::UTC).date().saturating_add(days.days()).to_string();
         let url = Secret::new(request.url.reveal().replace(DATE, &date));
         let post = request.post.as_ref().map(|post| post.replace(DATE, &date));
         SignalRequest { url, post, ..request.clone() }
     };
-    let body = http::fetch(&on(0)).await?;
+    let body = http::fetch(&request_in(0)).await?;
     let mut answers = vec![json::parse(&body, json::ALL_LEVELS)?];
-    if on(1) != on(0) {
-        // Tomorrow is refused until its prices are published.
+    if request_in(1) != request_in(0) {
+        // The source refuses tomorrow's list until it is published, so that failure is ignored.
         answers.extend(
-            http::fetch(&on(1)).await.and_then(|body| json::parse(&body, json::ALL_LEVELS)).ok(),
+            http::fetch(&request_in(1))
+                .await
+                .and_then(|body| json::parse(&body, json::ALL_LEVELS))
+                .ok(),
         );
     }
-    // GraphQL refuses with the status 200.
+    // GraphQL reports errors with the status 200, so the body may explain a missing list.
     list.periods(&answers).map_err(|why| match http::refusal(request, &body) {
-        Some(said) => format!("{why}; the source says: {said}"),
+        Some(explanation) => format!("{why}; the source says: {explanation}"),
         None => why,
     })
 }
@@ -202,7 +210,7 @@ fn is_no_value(value: &str) -> bool {
 }
 
 /// Checks that a value is short and printable.
-fn plain(value: &str) -> Result<String, String> {
+fn checked_value(value: &str) -> Result<String, String> {
     let value = value.trim();
     if value.is_empty() {
         return Err("the answer is empty".into());
@@ -253,7 +261,8 @@ mod tests {
     }
 
     fn get(url: &str, token: Option<&str>, json: Option<&str>) -> SignalProtocol {
-        let (url, token) = (Secret::new(url), token.map(Secret::new));
+        let url = Secret::new(url);
+        let token = token.map(Secret::new);
         let request = SignalRequest { url, token, headers: BTreeMap::new(), post: None };
         SignalProtocol::Http(request, json.map(str::to_owned))
     }
@@ -398,11 +407,13 @@ mod tests {
 
     #[test]
     fn an_explanation_that_repeats_a_secret_is_not_shown() {
-        for (said, shown) in
+        for (explanation, shown) in
             [("no key hunter2 here", "no key … here"), ("a-token is too old", "… is too old")]
         {
-            let answer =
-                format!("HTTP/1.1 403 Forbidden\r\ncontent-length: {}\r\n\r\n{said}", said.len());
+            let answer = format!(
+                "HTTP/1.1 403 Forbidden\r\ncontent-length: {}\r\n\r\n{explanation}",
+                explanation.len()
+            );
             let (read, _) = from(&answer, |port| {
                 get(&format!("http://127.0.0.1:{port}/api?key=hunter2"), Some("a-token"), None)
             });

@@ -189,7 +189,7 @@ impl Waker for NetworkWaker {
             let frames = match FrameSocket::open() {
                 Ok(frames) => frames,
                 Err(why) => {
-                    sent.note("a socket for frames", Err(why));
+                    sent.record("a socket for frames", Err(why));
                     None
                 }
             };
@@ -213,7 +213,7 @@ struct SendReport {
 }
 
 impl SendReport {
-    fn note(&mut self, by: &str, outcome: std::io::Result<usize>) {
+    fn record(&mut self, by: &str, outcome: std::io::Result<usize>) {
         match outcome {
             Ok(_) => *self.packets.entry(by.to_owned()).or_default() += 1,
             Err(why) => {
@@ -259,30 +259,30 @@ impl NetworkWaker {
         let wanted = |source: &&SourceAddress| {
             target.interface.as_ref().is_none_or(|wanted| *wanted == source.interface)
         };
-        let mut any = false;
+        let mut has_tried = false;
         for source in interfaces.sources.iter().filter(wanted) {
-            any = true;
+            has_tried = true;
             let socket = match socket(source).await {
                 Ok(socket) => socket,
                 Err(why) => {
-                    sent.note(&source.interface, Err(why));
+                    sent.record(&source.interface, Err(why));
                     continue;
                 }
             };
             for destination in destinations(target, source) {
-                sent.note(&source.interface, socket.send_to(&packet, destination).await);
+                sent.record(&source.interface, socket.send_to(&packet, destination).await);
             }
         }
         let links = interfaces.links(target);
         if let Some(frames) = frames {
             for (name, link) in &links {
-                any = true;
+                has_tried = true;
                 for outcome in frames.send(link, target.mac, &packet) {
-                    sent.note(name, outcome);
+                    sent.record(name, outcome);
                 }
             }
         }
-        if !any && let Some(wanted) = &target.interface {
+        if !has_tried && let Some(wanted) = &target.interface {
             sent.faults.insert(if links.is_empty() {
                 format!("the interface {wanted} is not there, or not up")
             } else {
@@ -304,7 +304,7 @@ impl NetworkWaker {
         };
         for destination in &self.wake_only {
             let by = format!("wake_only {destination}");
-            sent.note(&by, send_plain(&packet, *destination).await);
+            sent.record(&by, send_plain(&packet, *destination).await);
         }
     }
 }
@@ -388,10 +388,8 @@ mod tests {
 
     #[tokio::test]
     async fn packets_are_sent_only_to_wake_only() {
-        let (here, elsewhere) = (
-            UdpSocket::bind("127.0.0.1:0").await.unwrap(),
-            UdpSocket::bind("127.0.0.1:0").await.unwrap(),
-        );
+        let here = UdpSocket::bind("127.0.0.1:0").await.unwrap();
+        let elsewhere = UdpSocket::bind("127.0.0.1:0").await.unwrap();
         let sockets = NetworkWaker::new(vec![here.local_addr().unwrap()], |name| {
             assert_eq!(name, "wol-host3");
             Ok("1.2.3.4".into())

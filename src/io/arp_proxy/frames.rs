@@ -98,9 +98,10 @@ fn number(packet: &[u8], at: usize) -> Option<u16> {
     bytes(packet, at).map(u16::from_be_bytes)
 }
 
-/// An ordinary question. One from 0.0.0.0 would look like a conflict to a booting Windows.
-pub fn arp_request(own_mac: Mac, own: Ipv4Addr, address: Ipv4Addr) -> Vec<u8> {
-    arp_frame((EVERYBODY, own_mac, ARP), REQUEST, (own_mac, own), (NOBODY, address))
+/// An ARP request from this machine's own address. A probe from 0.0.0.0 would look like an address
+/// conflict to a booting Windows.
+pub fn arp_request(own_mac: Mac, own_address: Ipv4Addr, address: Ipv4Addr) -> Vec<u8> {
+    arp_frame((EVERYBODY, own_mac, ARP), REQUEST, (own_mac, own_address), (NOBODY, address))
 }
 
 /// Tells `client` where `sleeper` is. The frame comes from `own_mac`, so that no switch moves the

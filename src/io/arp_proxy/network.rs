@@ -10,7 +10,7 @@ use nix::net::if_::InterfaceFlags;
 use nix::sys::socket::{LinkAddr, SockaddrStorage};
 use spot_model::Mac;
 
-/// The unit hides `/proc/net`, but not the folder of the own process.
+/// The kernel's routes. The systemd unit hides `/proc/net`, but not `/proc/self`.
 const ROUTES: &str = "/proc/self/net/route";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,13 +19,14 @@ pub struct Interface {
     pub mac: Mac,
     /// Its address in the subnet.
     pub address: Ipv4Addr,
-    /// Those of all interfaces of this machine.
+    /// The IPv4 addresses of all interfaces of this machine.
     pub own_addresses: BTreeSet<Ipv4Addr>,
     pub gateways: BTreeSet<Ipv4Addr>,
 }
 
 impl Interface {
-    /// Of several, the one with the smallest subnet. `None` also if this machine has the address.
+    /// The interface in the subnet of `guest`; of several, the one with the smallest subnet. `None`
+    /// if there is none, or if this machine has the guest's address itself.
     pub fn in_subnet_of(guest: Ipv4Addr) -> io::Result<Option<Interface>> {
         let all: Vec<InterfaceAddress> = getifaddrs()?.collect();
         let own_addresses: BTreeSet<_> =
@@ -50,7 +51,8 @@ impl Interface {
         Ok(Some(Interface { name, mac, address, own_addresses, gateways }))
     }
 
-    /// An access point passes on only the frames for the station's own MAC address.
+    /// A wireless interface cannot stand in for a guest, because an access point passes on only the
+    /// frames for the MAC address of the station itself.
     pub fn is_wireless(&self) -> bool {
         Path::new("/sys/class/net").join(&self.name).join("wireless").exists()
     }
@@ -62,7 +64,7 @@ impl Interface {
         (std::fs::read_to_string(setting).ok()?.trim() == "0").then_some((bridge, vlan))
     }
 
-    /// The form in which a socket is bound to it.
+    /// The link-layer address by which a packet socket is bound to this interface.
     pub(super) fn link(&self) -> io::Result<LinkAddr> {
         let all: Vec<InterfaceAddress> = getifaddrs()?.collect();
         link_among(&all, &self.name).ok_or_else(|| nix::errno::Errno::ENODEV.into())
@@ -79,7 +81,8 @@ fn link_among(all: &[InterfaceAddress], name: &str) -> Option<LinkAddr> {
     links.find(|link| link.hatype() == nix::libc::ARPHRD_ETHER)
 }
 
-/// The third column of the kernel's table, which prints an address as a number of this processor.
+/// The gateways in the kernel's table of routes. Its third column has them as hexadecimal numbers
+/// in the byte order of this machine.
 fn gateways(routes: &str) -> BTreeSet<Ipv4Addr> {
     let columns = routes.lines().filter_map(|route| route.split_whitespace().nth(2));
     let numbers = columns.filter_map(|column| u32::from_str_radix(column, 16).ok());

@@ -1,7 +1,9 @@
-//! What is sent at the address of a guest that is off, and when. It has no socket and no clock.
+//! Decides what the ARP proxy sends for a guest that is off, and when. It has no socket and no
+//! clock.
 //!
-//! It answers only while nobody else does: it asks for the address before it begins, again and
-//! again afterwards, and before it answers a client. The first ARP packet from the address ends it.
+//! The proxy answers only while nobody else does. It sends ARP requests for the address before it
+//! begins, regularly afterwards, and before it answers a client. The first ARP packet from that
+//! address silences it.
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -14,17 +16,18 @@ use super::frames::{self, Arp, Frame, Request};
 use super::network::Interface;
 
 /// The address is free after this many questions without an answer …
-pub const ASKED_TIMES: u8 = 3;
+pub const PROBES_UNTIL_FREE: u8 = 3;
 /// … which are this far apart. No question follows another sooner.
 pub const ANSWERS_WITHIN: Duration = Duration::from_secs(1);
 const PROBE_INTERVAL: Duration = Duration::from_secs(30);
-/// The same while the guest is coming up or going down.
-const ASKS_IN_TRANSITION: Duration = Duration::from_secs(2);
+/// The interval of the requests while the guest is starting or stopping.
+const TRANSITION_PROBE_INTERVAL: Duration = Duration::from_secs(2);
 /// A guest that answers this many times although it counts as off is not going down.
 const ANSWERS_WHILE_STOPPING: u32 = 300;
 /// A client gets its answer only when a device that has the address had this long to speak up.
 const HEAD_START: Duration = Duration::from_millis(100);
-/// Further clients get no answer in that time, and ask again.
+/// How many clients may wait for the end of the head start. Further ones get no answer, and ask
+/// again.
 const WAITING_AT_MOST: usize = 64;
 /// A guest that has run for this long without a sign of life has another address.
 const GUEST_BOOT_TIMEOUT: Duration = Duration::from_mins(10);
@@ -75,7 +78,7 @@ impl ArpProxy {
         }
     }
 
-    /// Whether it can go on with this order; if not, it must begin anew.
+    /// Whether this proxy can continue under `order`; if not, a new one must be made.
     pub fn is_for(&self, interface: &Interface, order: &ArpProxyOrder) -> bool {
         let old = &self.order.sleeper;
         let new = &order.sleeper;
@@ -128,11 +131,12 @@ impl ArpProxy {
             return actions;
         }
         if now >= self.next_question {
-            if self.stage != Stage::Proxying && self.unanswered >= ASKED_TIMES {
+            if self.stage != Stage::Proxying && self.unanswered >= PROBES_UNTIL_FREE {
                 self.stage = Stage::Proxying;
                 actions.push(Action::Send(frames::rarp(self.order.sleeper.mac)));
             }
-            // If the guest came up just before the RARP frame, its answer corrects the switches.
+            // The request follows the RARP frame on purpose: if the guest has just come up, its
+            // answer moves its MAC address back to its own port in the switches.
             actions.push(self.ask(now));
         }
         if now >= self.asked + HEAD_START {
@@ -166,7 +170,8 @@ impl ArpProxy {
             }
             Frame::Arp(_) | Frame::Request(_) => return Vec::new(),
         };
-        // The guest may have been started, or another device may have come, without a word.
+        // Ask again, because the guest may have started or another device may have taken the
+        // address without announcing it.
         let question = (now >= self.asked + ANSWERS_WITHIN).then(|| self.ask(now));
         call.into_iter().chain(question).collect()
     }
@@ -182,17 +187,20 @@ impl ArpProxy {
     fn interval(&self) -> Duration {
         match self.stage {
             Stage::Proxying if self.order.duty == Duty::Proxy => PROBE_INTERVAL,
-            Stage::Proxying => ASKS_IN_TRANSITION,
+            Stage::Proxying => TRANSITION_PROBE_INTERVAL,
             Stage::Asking => ANSWERS_WITHIN,
             Stage::SleeperAnswers(_) | Stage::Taken(_) if self.unanswered > 0 => ANSWERS_WITHIN,
-            Stage::SleeperAnswers(times) if times < ANSWERS_WHILE_STOPPING => ASKS_IN_TRANSITION,
+            Stage::SleeperAnswers(times) if times < ANSWERS_WHILE_STOPPING => {
+                TRANSITION_PROBE_INTERVAL
+            }
             Stage::SleeperAnswers(_) | Stage::Taken(_) => PROBE_INTERVAL,
         }
     }
 
     fn fall_silent(&mut self, holder: Mac) {
         self.stage = match self.stage {
-            // It stays the same device until the address is free, so that a flood changes nothing.
+            // The first holder is kept until the address is free, so that a flood of packets from
+            // changing senders changes nothing.
             Stage::Taken(first) => Stage::Taken(first),
             _ if !self.order.sleeper.cards.contains(&holder) => Stage::Taken(holder),
             Stage::SleeperAnswers(times) => Stage::SleeperAnswers(times.saturating_add(1)),
@@ -203,13 +211,14 @@ impl ArpProxy {
         self.next_question = self.asked + self.interval();
     }
 
-    /// A probe (RFC 5227) gets none: its sender would give the address up, and may be the guest.
+    /// Whether the proxy answers this packet. It never answers a probe (RFC 5227), whose sender
+    /// would give the address up and may be the guest itself.
     fn gets_answer(&self, arp: &Arp) -> bool {
         let is_question = arp.is_request && arp.target == self.order.sleeper.address;
         let is_probe = arp.sender.is_unspecified();
-        let is_own = self.order.sleeper.cards.contains(&arp.sender_mac);
+        let is_from_sleeper = self.order.sleeper.cards.contains(&arp.sender_mac);
         let is_client = self.is_gateway(arp.sender) || !self.is_ignored(arp.sender);
-        is_question && is_client && !is_probe && !is_own
+        is_question && is_client && !is_probe && !is_from_sleeper
     }
 
     fn is_call(&self, request: &Request) -> bool {

@@ -54,7 +54,8 @@ pub enum Hearing<'p> {
 }
 
 pub struct FilteredSocket {
-    /// A packet socket; it receives by the same call as this type.
+    /// Really a packet socket. Tokio has no type for one, and `UdpSocket` receives by the same
+    /// system call.
     socket: UdpSocket,
     address: Ipv4Addr,
     interface_index: i32,
@@ -62,7 +63,7 @@ pub struct FilteredSocket {
 }
 
 impl FilteredSocket {
-    /// It hears ARP about `address`.
+    /// Opens a socket that at first receives only ARP packets about `address`.
     pub fn open(interface: &Interface, address: Ipv4Addr) -> io::Result<FilteredSocket> {
         let link = interface.link()?;
         let all_types = i32::from((libc::ETH_P_ALL as u16).to_be());
@@ -70,7 +71,7 @@ impl FilteredSocket {
         socket.set_nonblocking(true)?;
         attach(&socket, &[DROP])?;
         bind(socket.as_raw_fd(), &link)?;
-        // These frames arrived before the filter was attached, at any interface.
+        // Discard the frames that arrived, at any interface, before the first filter was attached.
         while recv(socket.as_raw_fd(), &mut [0], MsgFlags::empty()).is_ok() {}
         attach(&socket, &filter(address, Hearing::ArpOnly))?;
         let socket = UdpSocket::from_std(OwnedFd::from(socket).into())?;
@@ -149,21 +150,29 @@ fn load(size: u32, at: u32) -> Instruction {
     statement(BPF_LD | size | BPF_ABS, at)
 }
 
-/// Runs `block` only if the test of the loaded value has this `outcome`.
-fn when(test: u32, value: u32, outcome: bool, block: &[Instruction]) -> Vec<Instruction> {
-    let length = u8::try_from(block.len()).expect("a door has few ports");
-    let (if_true, if_false) = if outcome { (0, length) } else { (length, 0) };
-    [&[(BPF_JMP | test, if_true, if_false, value)], block].concat()
+/// Runs `block` only if the loaded value passes the test.
+fn when(test: u32, value: u32, block: &[Instruction]) -> Vec<Instruction> {
+    [&[(BPF_JMP | test, 0, jump_over(block), value)], block].concat()
 }
 
-/// A frame with a VLAN tag belongs to another network, which may use the same addresses.
+/// Runs `block` only if the loaded value fails the test.
+fn unless(test: u32, value: u32, block: &[Instruction]) -> Vec<Instruction> {
+    [&[(BPF_JMP | test, jump_over(block), 0, value)], block].concat()
+}
+
+fn jump_over(block: &[Instruction]) -> u8 {
+    u8::try_from(block.len()).expect("a door has few ports")
+}
+
+/// The filter for frames about `address`. It drops outgoing frames, and those with a VLAN tag,
+/// which belong to another network that may use the same addresses.
 fn filter(address: Ipv4Addr, hearing: Hearing<'_>) -> Vec<Instruction> {
     let address = address.to_bits();
     let arp = [
         vec![load(BPF_W, PAYLOAD + 14)],
-        when(BPF_JEQ, address, true, &[ACCEPT]),
+        when(BPF_JEQ, address, &[ACCEPT]),
         vec![load(BPF_W, PAYLOAD + 24)],
-        when(BPF_JEQ, address, true, &[ACCEPT]),
+        when(BPF_JEQ, address, &[ACCEPT]),
         vec![DROP],
     ];
     let requests = match hearing {
@@ -172,43 +181,44 @@ fn filter(address: Ipv4Addr, hearing: Hearing<'_>) -> Vec<Instruction> {
     };
     [
         vec![load(BPF_W, VLAN_TAG_PRESENT)],
-        when(BPF_JEQ, 0, false, &[DROP]),
+        unless(BPF_JEQ, 0, &[DROP]),
         vec![load(BPF_W, PACKET_TYPE)],
-        when(BPF_JEQ, libc::PACKET_OUTGOING.into(), true, &[DROP]),
+        when(BPF_JEQ, libc::PACKET_OUTGOING.into(), &[DROP]),
         vec![load(BPF_H, 12)],
-        when(BPF_JEQ, frames::ARP.into(), true, &arp.concat()),
+        when(BPF_JEQ, frames::ARP.into(), &arp.concat()),
         requests,
         vec![DROP],
     ]
     .concat()
 }
 
-/// It begins with the type of the frame loaded.
+/// The part of the filter that accepts TCP SYNs and UDP datagrams to `ports`. It expects the
+/// EtherType to be loaded already.
 fn request_filter(address: u32, ports: &[PortRange]) -> Vec<Instruction> {
     let to_ports = |protocol: Protocol| {
         let mut block = vec![statement(BPF_LD | BPF_H | BPF_IND, PAYLOAD + 2)];
         for range in ports.iter().filter(|range| range.protocol == protocol) {
-            let up_to_last = when(BPF_JGT, range.last.into(), false, &[ACCEPT]);
-            block.extend(when(BPF_JGE, range.first.into(), true, &up_to_last));
+            let up_to_last = unless(BPF_JGT, range.last.into(), &[ACCEPT]);
+            block.extend(when(BPF_JGE, range.first.into(), &up_to_last));
         }
         block.push(DROP);
         block
     };
     [
-        when(BPF_JEQ, frames::IPV4.into(), false, &[DROP]),
+        unless(BPF_JEQ, frames::IPV4.into(), &[DROP]),
         vec![load(BPF_W, PAYLOAD + 16)],
-        when(BPF_JEQ, address, false, &[DROP]),
+        unless(BPF_JEQ, address, &[DROP]),
         vec![load(BPF_H, PAYLOAD + 6)],
-        when(BPF_JSET, frames::FRAGMENT_OFFSET.into(), true, &[DROP]),
+        when(BPF_JSET, frames::FRAGMENT_OFFSET.into(), &[DROP]),
         // From here on, indirect loads skip the IPv4 header.
         vec![statement(BPF_LDX | BPF_B | BPF_MSH, PAYLOAD), load(BPF_B, PAYLOAD + 9)],
-        when(BPF_JEQ, frames::UDP.into(), true, &to_ports(Protocol::Udp)),
-        when(BPF_JEQ, frames::TCP.into(), false, &[DROP]),
+        when(BPF_JEQ, frames::UDP.into(), &to_ports(Protocol::Udp)),
+        unless(BPF_JEQ, frames::TCP.into(), &[DROP]),
         vec![
             statement(BPF_LD | BPF_B | BPF_IND, PAYLOAD + 13),
             statement(BPF_ALU | BPF_AND, frames::CONNECTION_FLAGS.into()),
         ],
-        when(BPF_JEQ, frames::SYN.into(), true, &to_ports(Protocol::Tcp)),
+        when(BPF_JEQ, frames::SYN.into(), &to_ports(Protocol::Tcp)),
     ]
     .concat()
 }

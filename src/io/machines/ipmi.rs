@@ -6,6 +6,7 @@ use spot_backend::link::{MachineLink, Program};
 use spot_pve::Secret;
 use spot_pve::resolver::Resolver;
 
+use super::reading::PowerReading;
 use super::{shutdown, web};
 
 /// Enough for a login whose every step needs its second try.
@@ -21,19 +22,22 @@ pub struct IpmiBmc<'a, L> {
     pub port: u16,
     pub user: &'a str,
     pub password: &'a Secret,
-    /// The owner's; they come last, and so replace the usual ones.
+    /// The owner's arguments for `ipmitool`. They come after the usual ones, and so override them.
     pub options: &'a [String],
 }
 
 impl<L: MachineLink> IpmiBmc<'_, L> {
-    /// Whether the machine is off; and its milliwatts, if they are wanted and measured.
-    pub async fn read(&self, with_watts: bool) -> Result<(bool, Option<u64>), String> {
-        let off = match self.run("chassis power status").await?.trim() {
-            "Chassis Power is off" => true,
-            "Chassis Power is on" => false,
-            _ => return Err(format!("{} shows no power state", self.name)),
-        };
-        Ok((off, if with_watts { self.milliwatts().await } else { None }))
+    pub async fn read(&self) -> Result<PowerReading, String> {
+        let off = Some(self.is_off().await?);
+        Ok(PowerReading { off, milliwatts: self.milliwatts().await })
+    }
+
+    pub async fn is_off(&self) -> Result<bool, String> {
+        match self.run("chassis power status").await?.trim() {
+            "Chassis Power is off" => Ok(true),
+            "Chassis Power is on" => Ok(false),
+            _ => Err(format!("{} shows no power state", self.name)),
+        }
     }
 
     pub async fn switch_on(&self) -> Result<(), String> {
@@ -52,7 +56,8 @@ impl<L: MachineLink> IpmiBmc<'_, L> {
         web::milliwatts(&watts.into())
     }
 
-    /// `ipmitool` cannot resolve a name while DNS is down. Most BMCs speak IPMI only over IPv4.
+    /// The BMC's IPv4 address from the resolver, which remembers it while DNS is down and
+    /// `ipmitool` could not resolve the name. Most BMCs speak IPMI only over IPv4.
     async fn known_address(&self) -> Option<String> {
         let resolver = Some(Resolver::shared()).filter(|resolver| resolver.knows(self.address))?;
         let addresses = resolver.addresses(self.address).await.ok()?;
@@ -64,8 +69,8 @@ impl<L: MachineLink> IpmiBmc<'_, L> {
         let address = self.known_address().await;
         let login =
             ["-H", address.as_deref().unwrap_or(self.address), "-p", &port, "-U", self.user, "-E"];
-        let own = self.options.iter().map(String::as_str);
-        let words = ["ipmitool"].into_iter().chain(OPTIONS).chain(login).chain(own);
+        let owners_options = self.options.iter().map(String::as_str);
+        let words = ["ipmitool"].into_iter().chain(OPTIONS).chain(login).chain(owners_options);
         let words = words.chain(command.split(' ')).map(str::to_owned).collect();
         let environment = vec![("IPMI_PASSWORD", self.password.reveal().to_owned())];
         let ran = self.link.run(Program { words, environment, limit: LIMIT }).await;

@@ -22,7 +22,8 @@ use super::setup::{MachinesConfig, PowerDevice};
 use crate::http::{Proxy, cause};
 use crate::process;
 
-/// Shorter than the limit of any call, so that a machine that is off is never "lost".
+/// Shorter than the limit of any call, so that a machine that is off fails as unreached, and its
+/// request is known not to have arrived.
 const CONNECT_LIMIT: Duration = Duration::from_millis(2_500);
 /// The size limit of an answer.
 const LARGEST_BYTES: usize = 1 << 20;

@@ -16,13 +16,14 @@ use super::web;
 
 /// PBS answers within milliseconds, but refuses a token only after three seconds.
 const READ_LIMIT: Duration = Duration::from_secs(4);
-/// Its scheduler begins overdue jobs at the first full minute after its start.
+/// The scheduler of PBS begins overdue jobs at the first full minute after its start, so a server
+/// counts as busy for this long after its boot.
 const SCHEDULED_AFTER_SECONDS: u64 = 180;
 /// A client's job has one task for each snapshot, and so has the pull of another backup server.
 /// Between two of them nothing runs here. A job counts as over after this long without one.
 const NEXT_SNAPSHOT_WITHIN_SECONDS: i64 = 180;
 /// The tasks that clients begin: to write a snapshot, and to read one.
-const OF_CLIENTS: [&str; 2] = ["backup", "reader"];
+const CLIENT_TASK_TYPES: [&str; 2] = ["backup", "reader"];
 const STATUS: &str = "/api2/json/nodes/localhost/status";
 
 /// The seconds since its boot; `None` if it answers without telling them.
@@ -39,21 +40,21 @@ pub async fn uptime(
     Ok(status.and_then(|status| status["data"]["uptime"].as_u64()))
 }
 
-/// What runs there, or is about to.
+/// The labels of the tasks that run on the backup server, or are about to.
 pub async fn tasks(
     link: &impl MachineLink,
     name: &str,
     api: &HttpEndpoint,
 ) -> Result<Vec<String>, String> {
     let read = |path: &str| web::json(link, api.at(path).call(name, READ_LIMIT));
-    let (sees_all, status, tasks, clock) = tokio::join!(
-        allowed(link, name, api, "/system/tasks", "Sys.Audit"),
+    let (may_audit_tasks, status, tasks, clock) = tokio::join!(
+        has_privilege(link, name, api, "/system/tasks", "Sys.Audit"),
         read(STATUS),
         read("/api2/json/nodes/localhost/tasks?running=1&limit=0"),
         read("/api2/json/nodes/localhost/time"),
     );
     // Without this right the list shows only the token's own tasks, and no error.
-    if !sees_all? {
+    if !may_audit_tasks? {
         return Err(format!(
             "the token of {name} lacks Sys.Audit on /system/tasks (run this there for the token and \
              its user: `proxmox-backup-manager acl update /system/tasks Audit --auth-id ID`)"
@@ -75,13 +76,16 @@ pub async fn tasks(
     // `since=` would drop the tasks that began before it.
     let newest = read("/api2/json/nodes/localhost/tasks?limit=50").await?;
     let now = clock?["data"]["time"].as_i64().ok_or_else(unknown)?;
-    let lately = |task: &Value| {
+    let is_recent_client_task = |task: &Value| {
         let ago =
             task["endtime"].as_i64().map_or(0, |end| now.saturating_sub(end).saturating_abs());
-        let of_client = task["worker_type"].as_str().is_some_and(|kind| OF_CLIENTS.contains(&kind));
+        let of_client =
+            task["worker_type"].as_str().is_some_and(|kind| CLIENT_TASK_TYPES.contains(&kind));
         of_client && ago < NEXT_SNAPSHOT_WITHIN_SECONDS
     };
-    if running.is_empty() && newest["data"].as_array().ok_or_else(unknown)?.iter().any(lately) {
+    if running.is_empty()
+        && newest["data"].as_array().ok_or_else(unknown)?.iter().any(is_recent_client_task)
+    {
         running.push("a client's job, which may go on with its next snapshot".into());
     }
     Ok(running)
@@ -93,10 +97,10 @@ pub async fn may_power_off(
     name: &str,
     api: &HttpEndpoint,
 ) -> Result<bool, String> {
-    allowed(link, name, api, "/system/status", "Sys.PowerManagement").await
+    has_privilege(link, name, api, "/system/status", "Sys.PowerManagement").await
 }
 
-async fn allowed(
+async fn has_privilege(
     link: &impl MachineLink,
     name: &str,
     api: &HttpEndpoint,

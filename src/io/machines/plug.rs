@@ -24,6 +24,13 @@ use super::web;
 /// A plug in a wireless network may need a second try.
 pub const PLUG_LIMIT: Duration = Duration::from_secs(5);
 
+/// The state that a plug is switched to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum SwitchTo {
+    On,
+    Off,
+}
+
 /// What a plug says about each of its outlets, by their numbers.
 type Outlets = BTreeMap<u8, Value>;
 
@@ -45,7 +52,7 @@ impl SmartPlug {
         name: &str,
     ) -> Result<Option<bool>, String> {
         let outlets = self.outlets(link, name).await?;
-        let outlet = &outlets[&self.chosen(name, &outlets)?];
+        let outlet = &outlets[&self.chosen_outlet(name, &outlets)?];
         let on = is_on(outlet.get("output").unwrap_or(outlet));
         if on == Some(true)
             && outlet["timer_duration"].as_f64() == Some(PLUG_OFF_DURATION.as_secs_f64())
@@ -63,17 +70,24 @@ impl SmartPlug {
     ) -> Result<Option<u64>, String> {
         let outlets = self.outlets(link, name).await?;
         let watts = match self.firmware {
-            PlugFirmware::Shelly => outlets[&self.chosen(name, &outlets)?].get("apower").cloned(),
+            PlugFirmware::Shelly => {
+                outlets[&self.chosen_outlet(name, &outlets)?].get("apower").cloned()
+            }
             PlugFirmware::Tasmota => {
                 let sensors = self.get(link, name, "/cm?cmnd=Status%208").await?;
                 match sensors.pointer("/StatusSNS/ENERGY/Power") {
-                    // It is a meter without a relay.
+                    // A device without outlets is a meter without a relay.
                     Some(watts) if outlets.is_empty() => Some(sum(watts)),
                     Some(Value::Array(each)) if outlets.len() > 1 => {
-                        let place = usize::from(self.chosen(name, &outlets)?).saturating_sub(1);
-                        Some(each.get(place).cloned().unwrap_or_default())
+                        let index =
+                            usize::from(self.chosen_outlet(name, &outlets)?).saturating_sub(1);
+                        Some(each.get(index).cloned().unwrap_or_default())
                     }
-                    watts => self.chosen(name, &outlets).map(|_| watts.map(sum))?,
+                    watts => {
+                        // One meter serves the whole device, but the outlet must still exist.
+                        self.chosen_outlet(name, &outlets)?;
+                        watts.map(sum)
+                    }
                 }
             }
         };
@@ -85,18 +99,18 @@ impl SmartPlug {
         &self,
         link: &impl MachineLink,
         name: &str,
-        on: bool,
+        target: SwitchTo,
     ) -> Result<(), RequestResult> {
-        let outlet = self.outlets(link, name).await.and_then(|all| self.chosen(name, &all));
+        let outlet = self.outlets(link, name).await.and_then(|all| self.chosen_outlet(name, &all));
         let outlet = outlet.map_err(|sentence| RequestResult::Undelivered { sentence })?;
         let seconds = PLUG_OFF_DURATION.as_secs();
-        let path = match (self.firmware, on) {
-            (PlugFirmware::Shelly, true) => format!("/rpc/Switch.Set?id={outlet}&on=true"),
-            (PlugFirmware::Shelly, false) => {
+        let path = match (self.firmware, target) {
+            (PlugFirmware::Shelly, SwitchTo::On) => format!("/rpc/Switch.Set?id={outlet}&on=true"),
+            (PlugFirmware::Shelly, SwitchTo::Off) => {
                 format!("/rpc/Switch.Set?id={outlet}&on=false&toggle_after={seconds}")
             }
-            (PlugFirmware::Tasmota, true) => format!("/cm?cmnd=Power{outlet}%20On"),
-            (PlugFirmware::Tasmota, false) => {
+            (PlugFirmware::Tasmota, SwitchTo::On) => format!("/cm?cmnd=Power{outlet}%20On"),
+            (PlugFirmware::Tasmota, SwitchTo::Off) => {
                 // `Delay` counts tenths of a second.
                 let steps = format!("Power{outlet} Off;Delay {};Power{outlet} On", seconds * 10);
                 format!("/cm?cmnd=Backlog%20{}", utf8_percent_encode(&steps, NON_ALPHANUMERIC))
@@ -120,7 +134,7 @@ impl SmartPlug {
     }
 
     /// The outlet that `spot.yaml` names, or the only one.
-    fn chosen(&self, name: &str, outlets: &Outlets) -> Result<u8, String> {
+    fn chosen_outlet(&self, name: &str, outlets: &Outlets) -> Result<u8, String> {
         let numbers: Vec<u8> = outlets.keys().copied().collect();
         let all = list(&numbers);
         match (self.outlet, numbers.as_slice()) {

@@ -14,17 +14,20 @@ use spot_backend::link::{MachineLink, WebCall, WebReply};
 use spot_model::request::RequestResult;
 use url::{Position, Url};
 
+use super::reading::PowerReading;
 use super::setup::HttpEndpoint;
 use super::web;
 
-/// Older BMCs take many seconds for the TLS handshake alone, …
+/// Older BMCs take many seconds for the TLS handshake alone.
 pub const CONNECT_LIMIT: Duration = Duration::from_secs(20);
-/// … and for an answer. This limit is the longer one, so that a dead BMC is never "lost".
+/// The limit of a whole call. It is longer than [`CONNECT_LIMIT`], so that a dead BMC fails as
+/// unreached, and its request is known not to have arrived.
 const LIMIT: Duration = Duration::from_secs(25);
 const REDIRECTS_AT_MOST: usize = 3;
 pub const SYSTEMS: &str = "/redfish/v1/Systems";
 
-/// Where each BMC has what is read, by its name. Every request is a login, which some BMCs log.
+/// The paths found at each BMC, by its name. They are remembered to save requests, because each
+/// request is a login, which some BMCs log.
 #[derive(Clone, Default)]
 pub struct KnownPaths(Rc<RefCell<BTreeMap<String, BmcPaths>>>);
 
@@ -43,16 +46,24 @@ pub struct RedfishBmc<'a, L> {
 }
 
 impl<L: MachineLink> RedfishBmc<'_, L> {
-    /// Whether the machine is off; and its milliwatts, if they are wanted and measured.
-    pub async fn read(&self, with_watts: bool) -> Result<(bool, Option<u64>), String> {
+    pub async fn read(&self) -> Result<PowerReading, String> {
         let system = self.system().await?;
-        let state = system["PowerState"].as_str();
-        let state = state.ok_or_else(|| format!("{} shows no power state", self.name))?;
-        let milliwatts = if with_watts { self.milliwatts(&system).await } else { None };
-        Ok((state == "Off", milliwatts))
+        let off = Some(self.shows_off(&system)?);
+        Ok(PowerReading { off, milliwatts: self.milliwatts(&system).await })
     }
 
-    /// Switches the machine on, unless it is: many BMCs refuse that.
+    pub async fn is_off(&self) -> Result<bool, String> {
+        self.shows_off(&self.system().await?)
+    }
+
+    fn shows_off(&self, system: &Value) -> Result<bool, String> {
+        let state = system["PowerState"].as_str();
+        let state = state.ok_or_else(|| format!("{} shows no power state", self.name))?;
+        Ok(state == "Off")
+    }
+
+    /// Switches the machine on. Nothing is sent if it is on already, because many BMCs would
+    /// refuse.
     pub async fn switch_on(&self) -> Result<(), RequestResult> {
         let system =
             self.system().await.map_err(|sentence| RequestResult::Undelivered { sentence })?;
@@ -73,7 +84,7 @@ impl<L: MachineLink> RedfishBmc<'_, L> {
         let mut call = request.call(self.name, LIMIT);
         let mut reply = self.link.fetch(call.clone()).await?;
         for _ in 0..REDIRECTS_AT_MOST {
-            let Some(target) = own_target(&call, &reply) else { break };
+            let Some(target) = same_origin_redirect(&call, &reply) else { break };
             call.url = target;
             reply = self.link.fetch(call.clone()).await?;
         }
@@ -134,7 +145,7 @@ impl<L: MachineLink> RedfishBmc<'_, L> {
         }
         let chassis = system["Links"]["Chassis"][0]["@odata.id"].as_str()?;
         let (chassis, _) = self.get(chassis).await.ok()?;
-        // The first replaces the second, which older BMCs have.
+        // Newer BMCs have `EnvironmentMetrics`, older ones only `Power`.
         for (resource, pointer) in [
             ("EnvironmentMetrics", "/PowerWatts/Reading"),
             ("Power", "/PowerControl/0/PowerConsumedWatts"),
@@ -154,7 +165,7 @@ impl<L: MachineLink> RedfishBmc<'_, L> {
 }
 
 /// Where a redirect leads, if that is the same server. Any other would get the password.
-fn own_target(call: &WebCall, reply: &WebReply) -> Option<String> {
+fn same_origin_redirect(call: &WebCall, reply: &WebReply) -> Option<String> {
     if !matches!(reply.status, 301 | 302 | 307 | 308) {
         return None;
     }

@@ -85,7 +85,8 @@ pub enum SwitchControl {
 pub struct SmartPlug {
     pub firmware: PlugFirmware,
     pub url: HttpEndpoint,
-    /// As the device counts: Shelly from 0, Tasmota from 1. Without it, it must have only one.
+    /// The number of the outlet as the device counts: Shelly from 0, Tasmota from 1. It may be left
+    /// out if the plug has only one.
     pub outlet: Option<u8>,
 }
 
@@ -118,7 +119,7 @@ pub struct HttpValue {
 /// A request as `spot.yaml` describes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HttpEndpoint {
-    /// It may contain a key.
+    /// A secret, because the URL may contain a key.
     pub url: Secret,
     pub method: Method,
     pub body: Option<String>,
@@ -139,8 +140,8 @@ impl MachinesConfig {
         self.machines.is_empty() && self.ways.is_empty()
     }
 
-    /// Adds what `spot.yaml` says to an observation. A host of the cluster never counts as a
-    /// machine: it must not be powered off by the small safety check.
+    /// Adds the machines and ways to an observation. A host of the cluster never counts as a
+    /// machine, because the power-off of a machine skips the checks of quorum and guests.
     pub fn describe(&self, seen: &mut Observation) {
         seen.ways = self.ways.iter().map(|(name, way)| (name.clone(), way.seen())).collect();
         for (name, machine) in &self.machines {
@@ -152,7 +153,9 @@ impl MachinesConfig {
                         format!("it is {node}, a host of the cluster; remove it from `machines`");
                     seen.gaps.push(Gap { what: format!("machine {name}"), why });
                 }
-                None => drop(seen.machines.insert(name.clone(), machine.seen())),
+                None => {
+                    seen.machines.insert(name.clone(), machine.seen());
+                }
             }
         }
     }

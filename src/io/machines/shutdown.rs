@@ -41,7 +41,7 @@ pub(super) async fn shut_down(
     name: &HostName,
     machine: &MachineConfig,
 ) -> Result<(), RequestResult> {
-    let asked = match (&machine.off, &machine.probe) {
+    let result = match (&machine.off, &machine.probe) {
         (Some(PowerAction::Url(url)), _) => {
             web::request(link, url.call(name.as_str(), REQUEST_LIMIT)).await
         }
@@ -55,7 +55,7 @@ pub(super) async fn shut_down(
             Err(RequestResult::Refused { sentence: format!("spot.yaml names no `off` for {name}") })
         }
     };
-    asked.map_err(|result| match result {
+    result.map_err(|result| match result {
         RequestResult::Undelivered { sentence } => RequestResult::Refused { sentence },
         other => other,
     })
@@ -97,12 +97,7 @@ pub fn ssh_login(words: &[String]) -> Option<&[String]> {
     let mut has_destination = false;
     while let Some(word) = words.get(end) {
         end += match word.strip_prefix('-') {
-            // A value stands in the next word if its letter is the last of this one.
-            Some(letters)
-                if letters.find(|c| SSH_VALUED.contains(c)) == letters.len().checked_sub(1) =>
-            {
-                2
-            }
+            Some(letters) if value_is_next_word(letters) => 2,
             Some(_) => 1,
             None if has_destination => break,
             None => {
@@ -112,6 +107,12 @@ pub fn ssh_login(words: &[String]) -> Option<&[String]> {
         };
     }
     if has_destination { words.get(..end) } else { None }
+}
+
+/// Whether a group of `ssh` options ends with the first one that takes a value: `-qi KEY`, unlike
+/// `-p22`.
+fn value_is_next_word(letters: &str) -> bool {
+    letters.find(|letter| SSH_VALUED.contains(letter)) == letters.len().checked_sub(1)
 }
 
 /// Logs in and opens no session, so that not even a command that is forced for the key runs.
@@ -124,9 +125,10 @@ pub async fn try_login(
     let Some((ssh, arguments)) = login.split_first() else { return Ok(()) };
     // `ssh` runs its local command right after the login, as a child of its own.
     let end = format!("-oLocalCommand=echo {LOGGED_IN}; kill $PPID");
-    let own =
+    let ssh_command =
         [ssh, "-N", "-oBatchMode=yes", "-oControlPath=none", "-oPermitLocalCommand=yes", &end];
-    let words = as_user.iter().cloned().chain(own.map(str::to_owned)).chain(arguments.to_vec());
+    let words =
+        as_user.iter().cloned().chain(ssh_command.map(str::to_owned)).chain(arguments.to_vec());
     // The service has no agent, whatever the user who runs this has.
     let environment = vec![("SSH_AUTH_SOCK", String::new())];
     let ran = link.run(Program { words: words.collect(), environment, limit: REQUEST_LIMIT }).await;

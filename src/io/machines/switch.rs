@@ -7,13 +7,14 @@ use serde_json::Value;
 use spot_backend::link::MachineLink;
 use spot_model::request::RequestResult;
 
-use super::plug::{PLUG_LIMIT, is_on};
+use super::plug::{PLUG_LIMIT, SwitchTo, is_on};
 use super::setup::{HttpValue, PowerAction, SwitchControl};
 use super::shutdown::by_program;
 use super::web;
 
 impl SwitchControl {
-    /// Shows that the device answers; `None` if it has no meter.
+    /// What the device measures; `None` if it has no meter. A device that does not answer is an
+    /// error even then.
     pub(super) async fn milliwatts(
         &self,
         link: &impl MachineLink,
@@ -23,6 +24,7 @@ impl SwitchControl {
             SwitchControl::Plug(plug) => return plug.milliwatts(link, name).await,
             SwitchControl::Urls(urls) => urls,
         };
+        // The state is read only to find out whether the device answers.
         self.is_on(link, name).await?;
         let Some(meter) = &urls.meter else { return Ok(None) };
         let pointer = meter.json.as_deref().unwrap_or_default();
@@ -49,7 +51,7 @@ impl SwitchControl {
         link: &impl MachineLink,
         name: &str,
     ) -> Result<(), RequestResult> {
-        self.switch(link, name, true).await?;
+        self.switch(link, name, SwitchTo::On).await?;
         match self.is_on(link, name).await {
             Ok(Some(true) | None) => Ok(()),
             Ok(Some(false)) => Err(format!("{name} accepted the request and is still off")),
@@ -58,13 +60,14 @@ impl SwitchControl {
         .map_err(|sentence| RequestResult::Refused { sentence })
     }
 
-    /// Only a request that has not left, or was not tried, is known to have switched nothing off.
+    /// A refusal counts as ambiguous, because the plug may have switched off all the same. Only a
+    /// request that was never delivered is known to have done nothing.
     pub(super) async fn switch_off(
         &self,
         link: &impl MachineLink,
         name: &str,
     ) -> Result<(), RequestResult> {
-        self.switch(link, name, false).await.map_err(|result| match result {
+        self.switch(link, name, SwitchTo::Off).await.map_err(|result| match result {
             RequestResult::Refused { sentence } => RequestResult::Ambiguous { sentence },
             other => other,
         })
@@ -74,11 +77,11 @@ impl SwitchControl {
         &self,
         link: &impl MachineLink,
         name: &str,
-        on: bool,
+        target: SwitchTo,
     ) -> Result<(), RequestResult> {
         let (key, url) = match self {
-            SwitchControl::Plug(plug) => return plug.switch(link, name, on).await,
-            SwitchControl::Urls(urls) if on => match &urls.on {
+            SwitchControl::Plug(plug) => return plug.switch(link, name, target).await,
+            SwitchControl::Urls(urls) if target == SwitchTo::On => match &urls.on {
                 Some(PowerAction::Run(words)) => return by_program(link, words, Vec::new()).await,
                 Some(PowerAction::Url(url)) => ("on", Some(url)),
                 None => ("on", None),
@@ -93,7 +96,7 @@ impl SwitchControl {
     }
 }
 
-/// An answer that is no JSON is a value too, if all of it is wanted: `on`.
+/// Reads one value. Without a JSON pointer, a body in plain text such as `on` is the value.
 async fn value(link: &impl MachineLink, name: &str, source: &HttpValue) -> Result<Value, String> {
     let call = source.url.call(name, PLUG_LIMIT);
     let reply = link.fetch(call.clone()).await.map_err(|fault| fault.to_string())?;

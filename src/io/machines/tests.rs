@@ -9,7 +9,8 @@ fn at(seconds: u64) -> Moment {
 
 #[test]
 fn a_machine_is_off_only_after_half_a_minute_of_silence() {
-    let (silent, mut known) = (|| ProbeResult::Silent(String::new()), MachineState::default());
+    let silent = || ProbeResult::Silent(String::new());
+    let mut known = MachineState::default();
     for (seconds, found, serves) in [
         (0, silent(), Some(false)),
         (30, ProbeResult::Serves(None), Some(true)),
@@ -20,7 +21,7 @@ fn a_machine_is_off_only_after_half_a_minute_of_silence() {
         (670, silent(), Some(false)),
         (700, ProbeResult::Stranger(String::new()), None),
     ] {
-        known.take(at(seconds), found);
+        known.record_probe(at(seconds), found);
         assert_eq!(known.serves, serves, "after {seconds} s");
     }
 }
@@ -29,9 +30,11 @@ fn a_machine_is_off_only_after_half_a_minute_of_silence() {
 fn only_an_unbroken_row_of_readings_proves_a_machine_off() {
     let reading = |off| Ok(PowerReading { off, milliwatts: None });
     let proves = |between: Vec<Result<PowerReading, String>>| {
-        let (mut board, apart) = (MachineReadings::default(), 60 / (between.len() as u64 + 1));
+        let mut board = MachineReadings::default();
+        let apart = 60 / (between.len() as u64 + 1);
         let all = [reading(Some(true))].into_iter().chain(between).chain([reading(Some(true))]);
-        all.zip(0..).for_each(|(reading, nth)| board.read("plug", at(nth * apart), reading));
+        all.zip(0..)
+            .for_each(|(reading, nth)| board.record_reading("plug", at(nth * apart), reading));
         let answer = &board.answers[&Question::Power("plug".into())].answer;
         matches!(answer, Ok(Answer::Power(power)) if power.proves_off())
     };

@@ -8,16 +8,9 @@ use spot_model::machine::OFF_AT_MOST_MILLIWATTS;
 use spot_model::request::RequestResult;
 
 use super::ipmi::IpmiBmc;
+use super::reading::PowerReading;
 use super::redfish::{KnownPaths, RedfishBmc};
 use super::setup::{HttpSwitch, MachinesConfig, PowerDevice};
-
-/// One reading of a BMC, plug or meter.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PowerReading {
-    /// Whether its machine is off; `None` if the way cannot tell.
-    pub off: Option<bool>,
-    pub milliwatts: Option<u64>,
-}
 
 /// Reads a way once.
 pub async fn read(
@@ -63,12 +56,11 @@ impl<'a, L: MachineLink> Ways<'a, L> {
     }
 
     pub async fn read(&self, name: &'a str) -> Result<PowerReading, String> {
-        let (off, milliwatts) = match self.device(name)? {
-            Device::Redfish(bmc) => bmc.read(true).await?,
-            Device::Ipmi(bmc) => bmc.read(true).await?,
-            Device::Switch(switch) => return self.read_switch(name, switch).await,
-        };
-        Ok(PowerReading { off: Some(off), milliwatts })
+        match self.device(name)? {
+            Device::Redfish(bmc) => bmc.read().await,
+            Device::Ipmi(bmc) => bmc.read().await,
+            Device::Switch(switch) => self.read_switch(name, switch).await,
+        }
     }
 
     /// A plug with a meter and a BMC shows its machine off only if both do.
@@ -78,34 +70,34 @@ impl<'a, L: MachineLink> Ways<'a, L> {
         switch: &'a HttpSwitch,
     ) -> Result<PowerReading, String> {
         let milliwatts = switch.control.milliwatts(self.link, name).await?;
-        let by_meter = match (milliwatts, switch.off_below_milliwatts) {
-            (Some(now), Some(limit)) => Some(now < limit),
-            // The BMC may be that of another machine than the one at this outlet.
-            (Some(now), None) => {
-                (now > OFF_AT_MOST_MILLIWATTS && switch.bmc.is_some()).then_some(false)
+        let off_by_meter = match (milliwatts, switch.off_below_milliwatts) {
+            (Some(drawn), Some(limit)) => Some(drawn < limit),
+            // Without `off_below`, the meter only overrules the BMC: if this outlet draws more than
+            // any machine that is off, the BMC may belong to another machine.
+            (Some(drawn), None) => {
+                (drawn > OFF_AT_MOST_MILLIWATTS && switch.bmc.is_some()).then_some(false)
             }
             (None, Some(_)) => return Err(format!("{name} has no meter; remove its `off_below`")),
             (None, None) => None,
         };
         let off = match &switch.bmc {
-            Some(bmc) if by_meter != Some(false) => match self.bmc_shows_off(bmc).await {
+            Some(bmc) if off_by_meter != Some(false) => match self.bmc_shows_off(bmc).await {
                 Ok(off) => Some(off),
                 // A BMC has no power while its plug is off, and its silence proves nothing.
                 Err(_) if milliwatts.is_some() => None,
                 Err(why) => return Err(why),
             },
-            Some(_) | None => by_meter,
+            Some(_) | None => off_by_meter,
         };
         Ok(PowerReading { off, milliwatts })
     }
 
     async fn bmc_shows_off(&self, name: &'a str) -> Result<bool, String> {
-        let (off, _) = match self.device(name)? {
-            Device::Redfish(bmc) => bmc.read(false).await?,
-            Device::Ipmi(bmc) => bmc.read(false).await?,
-            Device::Switch(_) => return Err(format!("{name} is not a BMC")),
-        };
-        Ok(off)
+        match self.device(name)? {
+            Device::Redfish(bmc) => bmc.is_off().await,
+            Device::Ipmi(bmc) => bmc.is_off().await,
+            Device::Switch(_) => Err(format!("{name} is not a BMC")),
+        }
     }
 
     pub async fn switch_on(&self, name: &'a str) -> Result<(), RequestResult> {

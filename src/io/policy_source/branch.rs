@@ -23,7 +23,7 @@ use mirror::{Mirror, MirrorError};
 use ring::digest::{SHA256, digest};
 use spot_policy::text::PolicyFile;
 
-use super::{Commit, PolicyRevision, Reachability, SourceUpdate, judged};
+use super::{Commit, PolicyRevision, Reachability, SourceUpdate, evaluate};
 
 /// The mirror's name in the state folder.
 const MIRROR: &str = "policies.git";
@@ -92,7 +92,8 @@ impl GitTransport {
             Some("file") => Some(GitTransport::File),
             Some(_) => None,
             None if url.starts_with('/') => Some(GitTransport::File),
-            // `git@host:path`, which `helper::address` resembles.
+            // `git@host:path` is ssh. A second colon would make it `helper::address`, which is
+            // refused.
             None => {
                 let (host, path) = url.split_once(':')?;
                 let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.@".contains(&b);
@@ -133,37 +134,8 @@ impl fmt::Display for Branch {
 impl Branch {
     /// Refuses values that git would misinterpret; the error is a sentence with a remedy.
     pub fn new(url: &str, name: &str, path: &str, every: Duration) -> Result<Branch, String> {
-        let control = |text: &str| text.chars().any(|c| c.is_control() || c == ' ');
-        let transport = if control(url) { None } else { GitTransport::of(url) };
-        let Some(transport) = transport else {
-            return Err(format!(
-                "`{url}` is not a repository address: use https://…, ssh://…, git@HOST:PATH or \
-                 a full path; helpers such as ext:: are refused"
-            ));
-        };
-        let place = url.split_once("://").map_or(url, |(_, rest)| rest);
-        let user = place.split('/').next().and_then(|host| host.rsplit_once('@'));
-        // The user name or the query may contain a token, and the URL is shown in many places.
-        let web = url.starts_with("http://") || url.starts_with("https://");
-        let has_login = user.is_some_and(|(user, _)| web || user.contains(':'));
-        if has_login || (web && url.contains('?')) {
-            return Err(
-                "the address contains a password; remove it and use git's credential helper".into(),
-            );
-        }
-        if url.starts_with('-') || user.map_or(place, |(_, host)| host).starts_with('-') {
-            return Err(format!("`{url}` looks like an option"));
-        }
-        let odd = [' ', '~', '^', ':', '?', '*', '[', '\\'];
-        let bad_name = name.is_empty()
-            || control(name)
-            || name.contains(odd)
-            || name.contains("..")
-            || name.contains("@{")
-            || name.starts_with(['-', '/', '.'])
-            || name.ends_with(['/', '.'])
-            || name.ends_with(".lock");
-        if bad_name {
+        let transport = checked_transport(url)?;
+        if !is_branch_name(name) {
             return Err(format!("`{name}` is not a valid branch name, such as main"));
         }
         let path = path.trim_matches('/');
@@ -207,7 +179,7 @@ impl Branch {
     /// For `spot doctor`: checks that the remote has the branch, without fetching it.
     pub async fn check_remote(&self) -> Result<(), MirrorError> {
         let mirror = Mirror { branch: self, folder: PathBuf::new() };
-        mirror.remote_digits().await?;
+        mirror.remote_id_length().await?;
         Ok(())
     }
 
@@ -229,9 +201,57 @@ impl Branch {
     }
 }
 
+/// The transport of a URL, unless git would misread the URL or it contains a secret.
+fn checked_transport(url: &str) -> Result<GitTransport, String> {
+    let transport = if has_blank_or_control(url) { None } else { GitTransport::of(url) };
+    let Some(transport) = transport else {
+        return Err(format!(
+            "`{url}` is not a repository address: use https://…, ssh://…, git@HOST:PATH or \
+             a full path; helpers such as ext:: are refused"
+        ));
+    };
+    let after_scheme = url.split_once("://").map_or(url, |(_, rest)| rest);
+    let user = after_scheme.split('/').next().and_then(|host| host.rsplit_once('@'));
+    // The user name or the query may contain a token, and the URL is shown in many places.
+    let web = url.starts_with("http://") || url.starts_with("https://");
+    let has_login = user.is_some_and(|(user, _)| web || user.contains(':'));
+    if has_login || (web && url.contains('?')) {
+        return Err(
+            "the address contains a password; remove it and use git's credential helper".into()
+        );
+    }
+    if url.starts_with('-') || user.map_or(after_scheme, |(_, host)| host).starts_with('-') {
+        return Err(format!("`{url}` looks like an option"));
+    }
+    Ok(transport)
+}
+
+fn is_branch_name(name: &str) -> bool {
+    let is_invalid = name.is_empty()
+        || has_blank_or_control(name)
+        || name.contains(['~', '^', ':', '?', '*', '[', '\\'])
+        || name.contains("..")
+        || name.contains("@{")
+        || name.starts_with(['-', '/', '.'])
+        || name.ends_with(['/', '.'])
+        || name.ends_with(".lock");
+    !is_invalid
+}
+
+fn has_blank_or_control(text: &str) -> bool {
+    text.chars().any(|c| c.is_control() || c == ' ')
+}
+
 /// Quotes a path for the shell in which git runs its ssh command.
 fn quoted(path: &Path) -> String {
     format!("'{}'", path.to_string_lossy().replace('\'', r"'\''"))
+}
+
+/// A commit is checked again if the list of signers has changed.
+#[derive(Debug, PartialEq, Eq)]
+struct CheckedCommit {
+    id: String,
+    signers_hash: Option<Vec<u8>>,
 }
 
 /// A branch that is fetched regularly.
@@ -239,8 +259,8 @@ fn quoted(path: &Path) -> String {
 pub struct BranchPoller {
     branch: Branch,
     mirror: PathBuf,
-    /// The last reported commit, valid or not, and the hash of the signers used to check it.
-    last_reported: Option<(String, Option<Vec<u8>>)>,
+    /// The last reported commit, valid or not.
+    last_reported: Option<CheckedCommit>,
     /// The mirror exceeded its size limit, so it is not downloaded again at every poll.
     too_large: bool,
     reach: Reachability,
@@ -276,42 +296,43 @@ impl BranchPoller {
         in_force: Option<&Commit>,
     ) -> Option<(SourceUpdate, Vec<PolicyFile>)> {
         let mirror = Mirror { branch: &self.branch, folder: self.mirror.clone() };
-        let reached = std::cell::Cell::new(false);
+        let has_fetched = std::cell::Cell::new(false);
         let fetched = async {
             mirror.fetch().await?;
-            reached.set(true);
+            has_fetched.set(true);
             let signers = self.branch.signers.as_ref().and_then(Signers::fingerprint);
-            let judged = (mirror.newest().await?, signers);
-            if self.last_reported.as_ref() == Some(&judged) {
+            let checked = CheckedCommit { id: mirror.newest().await?, signers_hash: signers };
+            if self.last_reported.as_ref() == Some(&checked) {
                 return Ok(None);
             }
             let commit = mirror.commit(in_force).await?;
-            let news = self.judge(&mirror, commit, in_force).await?;
-            Ok(Some((judged, news)))
+            let update = self.judge(&mirror, commit, in_force).await?;
+            Ok(Some((checked, update)))
         };
         match fetched.await {
             Ok(found) => {
                 self.too_large = false;
                 let successes = self.reach.successes + 1;
                 self.reach = Reachability { successes, ..Reachability::default() };
-                let (judged, news) = found?;
-                self.last_reported = Some(judged);
-                Some(news)
+                let (checked, update) = found?;
+                self.last_reported = Some(checked);
+                Some(update)
             }
             Err(trouble) => {
                 let trouble: MirrorError = trouble;
                 self.too_large = trouble.too_large;
-                let told = format!("{} cannot be followed: {}", self.branch, trouble.describe());
-                if self.reach.trouble.as_ref() != Some(&told) {
-                    tracing::warn!("{told}; the policy in force stays");
+                let message = format!("{} cannot be followed: {}", self.branch, trouble.describe());
+                if self.reach.trouble.as_ref() != Some(&message) {
+                    tracing::warn!("{message}; the policy in force stays");
                 }
                 self.reach.failures = self.reach.failures.saturating_add(1);
-                // Git does not notice a file emptied by a power cut, so everything is fetched
+                // Fetching works but reading keeps failing, so the mirror is damaged. Git does not
+                // notice a file that a power cut has emptied, so the mirror is deleted and fetched
                 // again.
-                if reached.get() && self.reach.failures == DAMAGED_AFTER {
-                    mirror.forget();
+                if has_fetched.get() && self.reach.failures == DAMAGED_AFTER {
+                    mirror.delete();
                 }
-                self.reach.trouble = Some(told);
+                self.reach.trouble = Some(message);
                 None
             }
         }
@@ -342,7 +363,7 @@ impl BranchPoller {
                 ));
             }
         }
-        Ok(judged(mirror.files(commit).await?))
+        Ok(evaluate(mirror.files(commit).await?))
     }
 }
 

@@ -55,24 +55,25 @@ impl CachedPolicy {
     /// The stored policies of this origin, if they may be used; an unreadable file counts as
     /// missing. The error says why they may not be used.
     pub fn read(state: &Path, origin: &PolicyOrigin) -> Result<Option<CachedPolicy>, String> {
-        let Some(kept) = CachedPolicy::whole(state, origin) else { return Ok(None) };
-        if origin.signed() && !kept.verified {
+        let Some(cached) = CachedPolicy::load(state, origin) else { return Ok(None) };
+        if origin.signed() && !cached.verified {
             return Err(format!(
                 "the last good policies of {origin} were taken before signatures were asked for, and \
                  are not gone by; sign a commit (git commit --allow-empty -S) and push it"
             ));
         }
-        Ok(Some(kept))
+        Ok(Some(cached))
     }
 
-    fn whole(state: &Path, origin: &PolicyOrigin) -> Option<CachedPolicy> {
+    fn load(state: &Path, origin: &PolicyOrigin) -> Option<CachedPolicy> {
         let mut bytes = Vec::new();
         File::open(place(state)).ok()?.take(LARGEST_BYTES).read_to_end(&mut bytes).ok()?;
-        let CacheDocument { version, origin: of, verified, commit, files } =
+        let CacheDocument { version, origin: stored_origin, verified, commit, files } =
             serde_json::from_slice(&bytes).ok()?;
         let files = files.into_iter().map(|CachedFile { name, text }| PolicyFile { name, text });
-        let kept = CachedPolicy { origin: of, verified, commit, files: files.collect() };
-        (version == VERSION && kept.origin == origin.to_string()).then_some(kept)
+        let cached =
+            CachedPolicy { origin: stored_origin, verified, commit, files: files.collect() };
+        (version == VERSION && cached.origin == origin.to_string()).then_some(cached)
     }
 
     /// Replaces the stored policies.
@@ -115,9 +116,9 @@ mod tests {
         let origin = |name: &str| PolicyOrigin::Folder(name.into());
         let files = vec![PolicyFile { name: "a.yaml".into(), text: "hosts: {}\n".into() }];
         assert_eq!(CachedPolicy::read(state.path(), &origin("/here")), Ok(None));
-        let kept = CachedPolicy::new(&origin("/here"), "abc".into(), files);
-        kept.write(state.path()).unwrap();
-        assert_eq!(CachedPolicy::read(state.path(), &origin("/here")), Ok(Some(kept.clone())));
+        let cached = CachedPolicy::new(&origin("/here"), "abc".into(), files);
+        cached.write(state.path()).unwrap();
+        assert_eq!(CachedPolicy::read(state.path(), &origin("/here")), Ok(Some(cached.clone())));
         assert_eq!(CachedPolicy::read(state.path(), &origin("/there")), Ok(None));
         let torn = fs::read(place(state.path())).unwrap();
         fs::write(place(state.path()), &torn[..torn.len() / 2]).unwrap();
@@ -126,7 +127,7 @@ mod tests {
             Ok(None),
             "torn by a bad disk"
         );
-        kept.write(state.path()).unwrap();
-        assert_eq!(CachedPolicy::read(state.path(), &origin("/here")), Ok(Some(kept)));
+        cached.write(state.path()).unwrap();
+        assert_eq!(CachedPolicy::read(state.path(), &origin("/here")), Ok(Some(cached)));
     }
 }

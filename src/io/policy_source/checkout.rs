@@ -24,7 +24,8 @@ pub async fn read_at_revision(path: &Path, revision: &str) -> Result<Vec<PolicyF
     let only_file = if path.is_dir() { None } else { path.file_name() };
     let folder = only_file.and(path.parent()).unwrap_or(&path);
     let commit = format!("{revision}^{{commit}}");
-    let id = ask(folder, &["rev-parse", "--verify", "--quiet", "--end-of-options", &commit]).await;
+    let id =
+        git_in(folder, &["rev-parse", "--verify", "--quiet", "--end-of-options", &commit]).await;
     let id = id.map_err(|fault| match fault {
         GitError::Exited { code: Some(1), .. } => {
             "git knows no such commit; check the name, or fetch it first".to_owned()
@@ -32,7 +33,7 @@ pub async fn read_at_revision(path: &Path, revision: &str) -> Result<Vec<PolicyF
         other => describe(other),
     })?;
     let id = String::from_utf8_lossy(&id).trim().to_owned();
-    let names = ask(folder, &["ls-tree", "-z", "--name-only", &id]).await.map_err(describe)?;
+    let names = git_in(folder, &["ls-tree", "-z", "--name-only", &id]).await.map_err(describe)?;
     let mut files = Vec::new();
     for name in String::from_utf8_lossy(&names).split('\0') {
         if only_file.map_or_else(|| is_policy(Path::new(name)), |file| file == name) {
@@ -45,16 +46,16 @@ pub async fn read_at_revision(path: &Path, revision: &str) -> Result<Vec<PolicyF
 
 /// The content of a file at the commit `id`. Symbolic links are followed, as in a folder.
 async fn read_file(folder: &Path, id: &str, name: &str) -> Result<Vec<u8>, String> {
-    let root = ask(folder, &["rev-parse", "--show-toplevel"]).await.map_err(describe)?;
+    let root = git_in(folder, &["rev-parse", "--show-toplevel"]).await.map_err(describe)?;
     let root = Path::new(OsStr::from_bytes(root.trim_ascii_end()));
     let mut path = folder.join(name);
     for _ in 0..MOST_LINKS {
         let Ok(inside) = path.strip_prefix(root).map(Path::to_string_lossy) else {
             return read_unversioned(&path).map_err(|why| format!("{}: {why}", path.display()));
         };
-        let blob = ask(root, &["cat-file", "blob", &format!("{id}:./{inside}")]).await;
+        let blob = git_in(root, &["cat-file", "blob", &format!("{id}:./{inside}")]).await;
         let blob = blob.map_err(describe)?;
-        let listed = ask(root, &["ls-tree", id, "--", &inside]).await.map_err(describe)?;
+        let listed = git_in(root, &["ls-tree", id, "--", &inside]).await.map_err(describe)?;
         if !listed.starts_with(LINK_MODE) {
             return Ok(blob);
         }
@@ -75,7 +76,7 @@ fn read_unversioned(path: &Path) -> std::io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-async fn ask(folder: &Path, arguments: &[&str]) -> Result<Vec<u8>, GitError> {
+async fn git_in(folder: &Path, arguments: &[&str]) -> Result<Vec<u8>, GitError> {
     let mut words = vec![OsStr::new("-C"), folder.as_os_str()];
     words.extend(arguments.iter().map(OsStr::new));
     let output_bytes = LARGEST_FILE_BYTES as u64;

@@ -22,12 +22,12 @@ use super::{
 /// ignored, with a warning if they look like policies.
 pub fn read_folder(path: &Path) -> PolicyRevision {
     let mut files = read_with_fingerprint(path).0;
-    files.faults.extend(passed_over(path));
+    files.faults.extend(ignored_file_warnings(path));
     files
 }
 
 /// Warnings about files in or below a folder that look like policies but are ignored.
-fn passed_over(folder: &Path) -> Vec<Diagnostic> {
+fn ignored_file_warnings(folder: &Path) -> Vec<Diagnostic> {
     let mut left = ignored_files::LOOKED_INTO;
     let mut found = Vec::new();
     let mut folders = vec![folder.to_owned()];
@@ -41,16 +41,17 @@ fn passed_over(folder: &Path) -> Vec<Diagnostic> {
         paths.sort();
         for path in paths {
             let Ok(below) = path.strip_prefix(folder) else { continue };
-            let Ok(about) = fs::metadata(&path) else { continue };
+            let Ok(metadata) = fs::metadata(&path) else { continue };
             let hidden = path.file_name().is_some_and(|name| name.as_encoded_bytes()[0] == b'.');
-            if about.is_dir() && !hidden && below.components().count() <= ignored_files::DEEPEST {
+            if metadata.is_dir() && !hidden && below.components().count() <= ignored_files::DEEPEST
+            {
                 folders.push(path);
-            } else if about.is_file()
-                && about.len() <= LARGEST_FILE_BYTES as u64
+            } else if metadata.is_file()
+                && metadata.len() <= LARGEST_FILE_BYTES as u64
                 && ignored_files::may_be_meant(below)
             {
                 if left == 0 {
-                    return ignored_files::named(found);
+                    return ignored_files::warnings(found);
                 }
                 left -= 1;
                 let read =
@@ -59,15 +60,15 @@ fn passed_over(folder: &Path) -> Vec<Diagnostic> {
             }
         }
     }
-    ignored_files::named(found)
+    ignored_files::warnings(found)
 }
 
-/// The same, with a hash of all names and contents.
+/// The policies of a folder or a single file, with a hash of all names and contents.
 fn read_with_fingerprint(path: &Path) -> (PolicyRevision, String) {
     let mut reader = FolderReader::default();
     match fs::metadata(path) {
-        Ok(found) if found.is_dir() => reader.take_all(path),
-        Ok(_) => reader.take(path),
+        Ok(found) if found.is_dir() => reader.add_folder(path),
+        Ok(_) => reader.add_file(path),
         Err(error) => reader.fault(path, &error.to_string()),
     }
     let digest = reader.fingerprint.finish();
@@ -90,7 +91,7 @@ impl Default for FolderReader {
 }
 
 impl FolderReader {
-    fn take_all(&mut self, folder: &Path) {
+    fn add_folder(&mut self, folder: &Path) {
         let entries = match fs::read_dir(folder) {
             Ok(entries) => entries,
             Err(error) => return self.fault(folder, &error.to_string()),
@@ -105,24 +106,24 @@ impl FolderReader {
         }
         paths.sort();
         if paths.len() > MOST_FILES {
-            self.note(folder, "too many");
+            self.add_to_hash(folder, "too many");
             return self.faults.push(too_many(&shown(folder)));
         }
         for path in &paths {
-            self.take(path);
+            self.add_file(path);
         }
         if paths.is_empty() {
-            self.note(folder, "empty");
+            self.add_to_hash(folder, "empty");
             self.faults.push(none_there(&shown(folder)));
         }
     }
 
-    fn take(&mut self, path: &Path) {
+    fn add_file(&mut self, path: &Path) {
         // Reading a pipe or a device would block.
         let bytes = match fs::metadata(path) {
             Ok(found) if !found.is_file() => return self.fault(path, "it is not a file"),
             Ok(found) if found.len() > LARGEST_FILE_BYTES as u64 => {
-                self.note(path, &found.len().to_string());
+                self.add_to_hash(path, &found.len().to_string());
                 return self.faults.push(text::too_large(&shown(path), found.len()));
             }
             Ok(_) => contents(path),
@@ -132,7 +133,7 @@ impl FolderReader {
             Ok(bytes) => bytes,
             Err(error) => return self.fault(path, &error.to_string()),
         };
-        self.note(path, "contents");
+        self.add_to_hash(path, "contents");
         self.fingerprint.update(&(bytes.len() as u64).to_be_bytes());
         self.fingerprint.update(&bytes);
         match text_of(&shown(path), bytes) {
@@ -142,7 +143,7 @@ impl FolderReader {
     }
 
     fn fault(&mut self, path: &Path, why: &str) {
-        self.note(path, why);
+        self.add_to_hash(path, why);
         self.faults.push(Diagnostic::of_file(
             &shown(path),
             format!("this cannot be read: {why}"),
@@ -151,7 +152,7 @@ impl FolderReader {
     }
 
     /// Adds a file to the hash. The folder's own path is not included.
-    fn note(&mut self, path: &Path, what: &str) {
+    fn add_to_hash(&mut self, path: &Path, what: &str) {
         let name = path.file_name().unwrap_or_default().as_encoded_bytes();
         for part in [name, what.as_bytes()] {
             self.fingerprint.update(&(part.len() as u64).to_be_bytes());
@@ -197,31 +198,34 @@ impl FolderPoller {
     /// A later change is returned once two polls in a row have seen it, so polls should be seconds
     /// apart.
     pub fn poll(&mut self) -> Option<PolicyRevision> {
-        if !self.folder_watch.changed() && self.last_reported.is_some() && self.pending.is_none() {
+        // Always called, because it also starts the watch.
+        let may_have_changed = self.folder_watch.changed();
+        let is_up_to_date = self.last_reported.is_some() && self.pending.is_none();
+        if is_up_to_date && !may_have_changed {
             return None;
         }
-        let (files, print) = read_with_fingerprint(&self.folder);
-        if self.last_reported.as_ref() == Some(&print) {
+        let (files, hash) = read_with_fingerprint(&self.folder);
+        if self.last_reported.as_ref() == Some(&hash) {
             self.pending = None;
             return None;
         }
-        let settled = self.last_reported.is_none() || self.pending.as_ref() == Some(&print);
+        let settled = self.last_reported.is_none() || self.pending.as_ref() == Some(&hash);
         if settled {
-            return Some(self.report(files, print));
+            return Some(self.report(files, hash));
         }
-        self.pending = Some(print);
+        self.pending = Some(hash);
         None
     }
 
     /// The current contents, changed or not.
     pub fn reload(&mut self) -> PolicyRevision {
-        let (files, print) = read_with_fingerprint(&self.folder);
-        self.report(files, print)
+        let (files, hash) = read_with_fingerprint(&self.folder);
+        self.report(files, hash)
     }
 
-    fn report(&mut self, mut files: PolicyRevision, print: String) -> PolicyRevision {
-        files.faults.extend(passed_over(&self.folder));
-        self.last_reported = Some(print);
+    fn report(&mut self, mut files: PolicyRevision, hash: String) -> PolicyRevision {
+        files.faults.extend(ignored_file_warnings(&self.folder));
+        self.last_reported = Some(hash);
         self.pending = None;
         files
     }
@@ -229,7 +233,7 @@ impl FolderPoller {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{SourceUpdate, judged};
+    use super::super::{SourceUpdate, evaluate};
     use super::*;
 
     const GOOD: &str = "hosts: { host1: { tier: low } }\n";
@@ -239,7 +243,7 @@ mod tests {
     }
 
     fn refused(found: Option<PolicyRevision>) -> String {
-        match found.map(judged) {
+        match found.map(evaluate) {
             Some((SourceUpdate::Refused { sentence, .. }, _)) => sentence,
             other => panic!("{other:?}"),
         }
@@ -345,7 +349,8 @@ mod tests {
 
     #[test]
     fn file_names_and_contents_cannot_be_confused() {
-        let (one, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let one = tempfile::tempdir().unwrap();
+        let other = tempfile::tempdir().unwrap();
         write(one.path(), "a.yaml", b"x");
         write(other.path(), "a.yaml", b"");
         assert_ne!(read_with_fingerprint(one.path()).1, read_with_fingerprint(other.path()).1);

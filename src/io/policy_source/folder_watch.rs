@@ -16,7 +16,7 @@ use nix::sys::statfs::{
 };
 
 /// File systems whose changes all pass through this kernel.
-const OWN: [FsType; 6] = [
+const LOCAL_FILE_SYSTEMS: [FsType; 6] = [
     EXT4_SUPER_MAGIC,
     BTRFS_SUPER_MAGIC,
     OVERLAYFS_SUPER_MAGIC,
@@ -29,7 +29,7 @@ const OWN: [FsType; 6] = [
 #[derive(Debug)]
 pub struct FolderWatch {
     folder: PathBuf,
-    heard: Option<InotifyWatch>,
+    watch: Option<InotifyWatch>,
 }
 
 #[derive(Debug)]
@@ -44,20 +44,20 @@ impl FolderWatch {
     pub fn new(path: &Path) -> FolderWatch {
         let is_file = fs::metadata(path).is_ok_and(|found| found.is_file());
         let folder = if is_file { path.parent().unwrap_or(path) } else { path };
-        FolderWatch { folder: folder.to_owned(), heard: None }
+        FolderWatch { folder: folder.to_owned(), watch: None }
     }
 
     /// Whether anything may have changed since the last call.
     pub fn changed(&mut self) -> bool {
-        let silent = self.heard.as_ref().is_some_and(|heard| {
-            let same = id(&self.folder) == Some(heard.id);
-            same && heard.events.read_events().is_err_and(|why| why == Errno::EAGAIN)
+        let is_unchanged = self.watch.as_ref().is_some_and(|watch| {
+            let same = id(&self.folder) == Some(watch.id);
+            same && watch.events.read_events().is_err_and(|why| why == Errno::EAGAIN)
         });
-        if !silent {
+        if !is_unchanged {
             // Starts before the folder is read, so that no change is missed.
-            self.heard = listen(&self.folder);
+            self.watch = listen(&self.folder);
         }
-        !silent
+        !is_unchanged
     }
 }
 
@@ -71,7 +71,7 @@ fn listen(folder: &Path) -> Option<InotifyWatch> {
     let entries = fs::read_dir(folder).ok()?;
     let mut entries = entries.map(|entry| entry.and_then(|entry| entry.file_type()));
     let linked = entries.any(|kind| kind.is_ok_and(|kind| kind.is_symlink()));
-    if linked || !OWN.contains(&statfs(folder).ok()?.filesystem_type()) {
+    if linked || !LOCAL_FILE_SYSTEMS.contains(&statfs(folder).ok()?.filesystem_type()) {
         return None;
     }
     let events = Inotify::init(InitFlags::IN_CLOEXEC | InitFlags::IN_NONBLOCK).ok()?;
@@ -98,7 +98,7 @@ mod tests {
         fs::write(&file, "one").unwrap();
         let mut folder_watch = FolderWatch::new(&folder);
         assert!(folder_watch.changed(), "the first time nothing is known");
-        if folder_watch.heard.is_none() {
+        if folder_watch.watch.is_none() {
             return; // The kernel does not watch this file system, so the folder is read each time.
         }
         assert!(!folder_watch.changed());

@@ -17,7 +17,7 @@ pub(super) const LOOKED_INTO: usize = 50;
 pub(super) const DEEPEST: usize = 3;
 
 /// Extensions of backup files.
-const FORMER: &[&str] =
+const BACKUP_EXTENSIONS: &[&str] =
     &["old", "bak", "backup", "orig", "save", "swp", "tmp", "new", "disabled", "off"];
 
 /// Whether a file may be a misnamed policy; `path` is relative to the folder of policies.
@@ -28,38 +28,39 @@ pub(super) fn may_be_meant(path: &Path) -> bool {
     let package = name.contains(".dpkg-") || name.contains(".rpm");
     let prose = ["md", "sh", "py", "html"].contains(&ending);
     let policy = is_policy(path) && path.components().count() == 1;
-    !(policy || prose || package || name.ends_with('~') || FORMER.contains(&ending))
+    !(policy || prose || package || name.ends_with('~') || BACKUP_EXTENSIONS.contains(&ending))
 }
 
 /// The warnings about such files, with paths relative to the folder of policies. A subfolder with a
 /// complete policy belongs to another home and gets none.
-pub(super) fn named(found: Vec<(PathBuf, PolicyFile)>) -> Vec<Diagnostic> {
+pub(super) fn warnings(found: Vec<(PathBuf, PolicyFile)>) -> Vec<Diagnostic> {
     let mut folders: BTreeMap<PathBuf, Vec<(PathBuf, PolicyFile)>> = BTreeMap::new();
     for (path, file) in found {
         let folder = path.parent().unwrap_or(Path::new("")).to_owned();
         folders.entry(folder).or_default().push((path, file));
     }
-    let another_home = |folder: &Path, files: &[(PathBuf, PolicyFile)]| {
-        let ours = files.iter().filter(|(path, _)| is_policy(path)).map(|(_, file)| file.clone());
-        let policy = text::read(&ours.collect::<Vec<_>>()).policy;
+    let is_another_home = |folder: &Path, files: &[(PathBuf, PolicyFile)]| {
+        let policies =
+            files.iter().filter(|(path, _)| is_policy(path)).map(|(_, file)| file.clone());
+        let policy = text::read(&policies.collect::<Vec<_>>()).policy;
         folder != Path::new("") && policy.is_some_and(|policy| !policy.rules().is_empty())
     };
-    let parts = folders.into_iter().filter(|(folder, files)| !another_home(folder, files));
+    let parts = folders.into_iter().filter(|(folder, files)| !is_another_home(folder, files));
     let files = parts.flat_map(|(_, files)| files);
-    files.filter_map(|(path, file)| named_one(&path, &file.name, &file.text)).collect()
+    files.filter_map(|(path, file)| warning(&path, &file.name, &file.text)).collect()
 }
 
 /// The warning about such a file, if its first line is one of a policy.
-fn named_one(path: &Path, shown: &str, text: &str) -> Option<Diagnostic> {
+fn warning(path: &Path, shown: &str, text: &str) -> Option<Diagnostic> {
     let mut lines = text.lines().map(str::trim_end).filter(|line| {
         !(line.trim().is_empty() || line.starts_with(['#', '%']) || line.starts_with("---"))
     });
     let first = lines.next()?.trim_start_matches(['{', ' ', '"']);
-    let says = SECTIONS.iter().any(|key| {
+    let starts_with_section = SECTIONS.iter().any(|key| {
         let rest = first.strip_prefix(key).map(|rest| rest.trim_start_matches(['"', ' ']));
         rest.is_some_and(|rest| rest.starts_with(':'))
     });
-    if !says {
+    if !starts_with_section {
         return None;
     }
     let name = path.file_name()?.to_string_lossy();
@@ -92,11 +93,11 @@ mod tests {
         ] {
             let path = Path::new(path);
             assert!(may_be_meant(path), "{path:?}");
-            let said = named_one(path, "there", policy).expect("it is named").message;
+            let said = warning(path, "there", policy).expect("it is named").message;
             assert!(said.starts_with(&path.display().to_string()) && said.contains(why), "{said}");
-            assert_eq!(named_one(path, "there", "stages: [build]\n"), None);
+            assert_eq!(warning(path, "there", "stages: [build]\n"), None);
         }
-        assert!(named_one(Path::new("a.json"), "", "{ \"hosts\" : {} }").is_some());
+        assert!(warning(Path::new("a.json"), "", "{ \"hosts\" : {} }").is_some());
         for path in [
             "home.yaml",
             "HOME.YML",

@@ -24,13 +24,13 @@ const ALLOCATED_AT_ONCE: &str = "256m";
 const COMPLAINT_BYTES: usize = 16 << 10;
 /// How long to wait for error output after git has ended; one of its children may keep the pipe
 /// open.
-const LAST_WORDS: Duration = Duration::from_millis(300);
+const STDERR_GRACE: Duration = Duration::from_millis(300);
 /// The longest sentence made from the error output.
 const SENTENCE_CHARACTERS: usize = 300;
 
 /// Environment variables passed to git: for its own files, the owner's `.gitconfig` and `.ssh`, an
 /// ssh agent, a proxy, and systemd's credentials for a credential helper.
-const HANDED_ON: &[&str] = &[
+const INHERITED_VARIABLES: &[&str] = &[
     "PATH",
     "HOME",
     "XDG_CONFIG_HOME",
@@ -46,7 +46,7 @@ const HANDED_ON: &[&str] = &[
 ];
 
 /// Options that override the owner's configuration.
-const ALWAYS: &[&str] = &[
+const FORCED_OPTIONS: &[&str] = &[
     "core.hooksPath=/dev/null",
     "core.fsmonitor=false",
     "fetch.recurseSubmodules=false",
@@ -95,11 +95,11 @@ pub async fn git(
     limits: GitLimits<'_>,
 ) -> Result<Vec<u8>, GitError> {
     let mut command = Command::new("git");
-    for option in ALWAYS {
+    for option in FORCED_OPTIONS {
         command.args(["-c", option]);
     }
     command.args(arguments).env_clear();
-    for name in HANDED_ON {
+    for name in INHERITED_VARIABLES {
         if let Some(value) = std::env::var_os(name) {
             command.env(name, value);
         }
@@ -111,7 +111,7 @@ pub async fn git(
     for (name, value) in environment {
         command.env(name, value);
     }
-    finished(command, limits).await
+    run_to_end(command, limits).await
 }
 
 /// Imports public keys from a file into a `gpg` home directory; the error is a sentence.
@@ -121,14 +121,14 @@ pub async fn gpg_import(home: &Path, keys: &Path, within: Duration) -> Result<()
     command.env_clear().env("LC_ALL", "C").env("GNUPGHOME", home);
     command.envs(std::env::var_os("PATH").map(|path| ("PATH", path)));
     let limits = GitLimits { within, output_bytes: 1 << 20, folder: None };
-    finished(command, limits).await.map(|_| ()).map_err(|failed| match failed {
+    run_to_end(command, limits).await.map(|_| ()).map_err(|failed| match failed {
         GitError::Absent(why) => why,
         GitError::TimedOut(_) | GitError::TooLarge(_) => "gpg did not finish".into(),
         GitError::Exited { complaint, .. } => complaint,
     })
 }
 
-async fn finished(mut command: Command, limits: GitLimits<'_>) -> Result<Vec<u8>, GitError> {
+async fn run_to_end(mut command: Command, limits: GitLimits<'_>) -> Result<Vec<u8>, GitError> {
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let child = command
         .process_group(0)
@@ -150,34 +150,34 @@ impl RunningProgram {
     async fn finish(&mut self, limits: GitLimits<'_>) -> Result<Vec<u8>, GitError> {
         let mut output = self.child.stdout.take().expect("it was piped");
         let mut complaints = self.child.stderr.take().expect("it was piped");
-        let mut said = Vec::new();
+        let mut stderr_bytes = Vec::new();
         let ended = {
             let child = &mut self.child;
             let work = async {
-                let printed = all_of(&mut output, limits.output_bytes).await?;
+                let printed = read_limited(&mut output, limits.output_bytes).await?;
                 let status = child.wait().await.map_err(|why| GitError::Absent(why.to_string()))?;
                 Ok((printed, status))
             };
             tokio::select! {
                 ended = work => ended?,
-                full = overfull(limits.folder) => return Err(GitError::TooLarge(full)),
-                never = listen(&mut complaints, &mut said) => match never {},
+                full = until_too_large(limits.folder) => return Err(GitError::TooLarge(full)),
+                never = collect_stderr(&mut complaints, &mut stderr_bytes) => match never {},
             }
         };
         // The program ended by itself, so there is nothing to kill.
         self.group.disarm();
-        let last = async { match listen(&mut complaints, &mut said).await {} };
-        let _held = tokio::time::timeout(LAST_WORDS, last).await;
+        let last = async { match collect_stderr(&mut complaints, &mut stderr_bytes).await {} };
+        let _timed_out = tokio::time::timeout(STDERR_GRACE, last).await;
         let (printed, status) = ended;
         if status.success() {
             Ok(printed)
         } else {
-            Err(GitError::Exited { code: status.code(), complaint: main_line(&said) })
+            Err(GitError::Exited { code: status.code(), complaint: main_line(&stderr_bytes) })
         }
     }
 }
 
-async fn all_of(from: &mut (impl AsyncRead + Unpin), most: u64) -> Result<Vec<u8>, GitError> {
+async fn read_limited(from: &mut (impl AsyncRead + Unpin), most: u64) -> Result<Vec<u8>, GitError> {
     let mut bytes = Vec::new();
     let read = from.take(most + 1).read_to_end(&mut bytes).await;
     read.map_err(|why| GitError::Absent(why.to_string()))?;
@@ -185,24 +185,24 @@ async fn all_of(from: &mut (impl AsyncRead + Unpin), most: u64) -> Result<Vec<u8
 }
 
 /// Reads all error output, so that the pipe never fills up, and keeps its beginning.
-async fn listen(
+async fn collect_stderr(
     from: &mut (impl AsyncRead + Unpin),
-    said: &mut Vec<u8>,
+    stderr_bytes: &mut Vec<u8>,
 ) -> std::convert::Infallible {
     let mut part = [0; 4096];
     loop {
         match from.read(&mut part).await {
             Ok(0) | Err(_) => std::future::pending().await,
             Ok(read) => {
-                let room = COMPLAINT_BYTES.saturating_sub(said.len());
-                said.extend_from_slice(&part[..read.min(room)]);
+                let room = COMPLAINT_BYTES.saturating_sub(stderr_bytes.len());
+                stderr_bytes.extend_from_slice(&part[..read.min(room)]);
             }
         }
     }
 }
 
 /// Returns the limit once the folder exceeds it.
-async fn overfull(folder: Option<(&Path, u64)>) -> u64 {
+async fn until_too_large(folder: Option<(&Path, u64)>) -> u64 {
     let Some((folder, most)) = folder else { return std::future::pending().await };
     let mut tick = tokio::time::interval(SIZE_CHECK_INTERVAL);
     loop {
@@ -231,17 +231,17 @@ pub fn bytes_in(folder: &Path) -> u64 {
 }
 
 /// The most informative line: git's own `fatal:` or `error:`, otherwise the last one.
-fn main_line(said: &[u8]) -> String {
-    let said = String::from_utf8_lossy(said);
-    let lines: Vec<&str> = said.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
+fn main_line(stderr_bytes: &[u8]) -> String {
+    let text = String::from_utf8_lossy(stderr_bytes);
+    let lines: Vec<&str> = text.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
     let marked = |mark: &str| {
         lines.iter().find(|line| line.starts_with(mark)).map(|line| line[mark.len()..].trim())
     };
     // For ssh errors, git itself only reports that it "could not read from remote repository".
     let line = match marked("fatal:") {
         Some(vague) if vague.starts_with("Could not read from remote") => {
-            let said = lines.iter().take_while(|line| !line.starts_with("fatal:"));
-            said.last().copied()
+            let from_ssh = lines.iter().take_while(|line| !line.starts_with("fatal:"));
+            from_ssh.last().copied()
         }
         Some(clear) => Some(clear),
         None => marked("error:").or(lines.last().copied()),
@@ -318,7 +318,7 @@ mod tests {
 
     #[test]
     fn the_most_informative_line_of_an_error_is_shown() {
-        for (said, gist_of_it) in [
+        for (stderr_bytes, gist_of_it) in [
             ("warning: x\nfatal: couldn't find remote ref main\n", "couldn't find remote ref main"),
             (
                 "git@h: Permission denied (publickey).\nfatal: Could not read from remote repository.\n",
@@ -327,7 +327,7 @@ mod tests {
             ("error: a\nlast\n", "a"),
             ("", "it did not say why"),
         ] {
-            assert_eq!(main_line(said.as_bytes()), gist_of_it);
+            assert_eq!(main_line(stderr_bytes.as_bytes()), gist_of_it);
         }
     }
 }

@@ -19,25 +19,25 @@ const OPERATORS: [&str; 7] = ["or", "and", "unless", "by", "without", "on", "ign
 pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
     let client = client(Proxy::FromEnvironment).user_agent(USER_AGENT).build().map_err(cause)?;
     let url = encoded(request.url.reveal());
-    let asked = match &request.post {
+    let builder = match &request.post {
         Some(body) => {
             client.post(url).header("content-type", "application/json").body(body.clone())
         }
         None => client.get(url),
     };
-    let mut asked = asked.header("accept", "application/json, text/plain");
+    let mut builder = builder.header("accept", "application/json, text/plain");
     if let Some(token) = &request.token {
-        asked = asked.bearer_auth(token.reveal());
+        builder = builder.bearer_auth(token.reveal());
     }
-    let mut own = HeaderMap::new();
+    let mut owners_headers = HeaderMap::new();
     for (name, value) in &request.headers {
         let unfit = || format!("its header `{name}` cannot be sent");
         let mut value = HeaderValue::from_str(value.reveal()).map_err(|_| unfit())?;
         value.set_sensitive(true);
-        own.insert(HeaderName::try_from(name).map_err(|_| unfit())?, value);
+        owners_headers.insert(HeaderName::try_from(name).map_err(|_| unfit())?, value);
     }
-    // They replace the usual ones of the same name.
-    let mut answer = asked.headers(own).send().await.map_err(cause)?;
+    // The owner's headers replace the usual ones of the same name.
+    let mut answer = builder.headers(owners_headers).send().await.map_err(cause)?;
     let mut body = Vec::new();
     while let Some(part) = answer.chunk().await.map_err(cause)? {
         if body.len() + part.len() > LARGEST_BYTES {
@@ -62,19 +62,24 @@ pub(super) fn refusal(request: &SignalRequest, body: &str) -> Option<String> {
     explanation::in_body(body, &sent)
 }
 
-/// The URL to ask for. People write a query as it is, but a server reads `+` as a blank. So a query
-/// with real blanks means a plus, and so does one to Prometheus that adds two things.
+/// The URL to request. People paste a query unescaped, but a server reads `+` as a blank. So `+` is
+/// escaped where it must mean a plus: in a query with real blanks, and in a sum of PromQL.
 fn encoded(url: &str) -> String {
-    let Some((place, query)) = url.split_once('?') else { return url.to_owned() };
-    let thing = |part: &str| part.contains(char::is_alphanumeric) && !OPERATORS.contains(&part);
-    let adds =
-        || place.ends_with("/api/v1/query") && !query.contains('%') && query.split('+').all(thing);
-    if query.contains(' ') || adds() {
-        // A remainder would otherwise be read as an escape.
-        format!("{place}?{}", query.replace('+', "%2B").replace("% ", "%25 "))
+    let Some((path, query)) = url.split_once('?') else { return url.to_owned() };
+    if query.contains(' ') || is_promql_sum(path, query) {
+        // PromQL's modulo operator would otherwise be read as an escape.
+        format!("{path}?{}", query.replace('+', "%2B").replace("% ", "%25 "))
     } else {
         url.to_owned()
     }
+}
+
+/// Whether each `+` of an unescaped query to Prometheus stands between two operands. In `a+or+b`
+/// it stands for a blank.
+fn is_promql_sum(path: &str, query: &str) -> bool {
+    let is_operand =
+        |part: &str| part.contains(char::is_alphanumeric) && !OPERATORS.contains(&part);
+    path.ends_with("/api/v1/query") && !query.contains('%') && query.split('+').all(is_operand)
 }
 
 /// The value at a JSON pointer, or the whole body without one. A list counts as its length.

@@ -20,7 +20,8 @@ pub(super) fn count(body: &str, path: &JsonPath) -> Result<usize, String> {
     Ok(path.query(&parse(body, levels_read_by(path))?).len())
 }
 
-/// An upper bound: each step down is written with a dot or a bracket.
+/// How many levels of a document `path` can reach at most. Each step down is written with a dot or
+/// a bracket.
 fn levels_read_by(path: &JsonPath) -> usize {
     let text = path.to_string();
     let may_compare_trees = text.contains('=') && text.matches(['@', '$']).count() > 2;

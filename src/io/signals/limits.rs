@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use super::SignalRequest;
 
-/// So many reads may come earlier than their turn, so that a first failure is repeated soon.
-const AHEAD: u32 = 2;
+/// How many reads may begin ahead of their slot, so that a first failure is retried soon.
+const BURST: u32 = 2;
 
 pub(super) struct RateLimit {
     /// The beginning of its URLs.
@@ -19,12 +19,12 @@ pub(super) struct RateLimit {
     /// The interval unless `every` sets another one.
     pub every: Duration,
     /// The least time between two reads in the long run.
-    apart: Duration,
+    min_interval: Duration,
 }
 
 const fn limit(server: &'static str, every_minutes: u64, apart_seconds: u64) -> RateLimit {
     let every = Duration::from_secs(60 * every_minutes);
-    RateLimit { server, every, apart: Duration::from_secs(apart_seconds) }
+    RateLimit { server, every, min_interval: Duration::from_secs(apart_seconds) }
 }
 
 const GITHUB: &str = "https://api.github.com/";
@@ -42,7 +42,7 @@ const LIMITS: [RateLimit; 6] = [
     limit("https://api.open-meteo.com/", 15, 60),
 ];
 
-pub(super) fn of(request: &SignalRequest) -> Option<&'static RateLimit> {
+pub(super) fn limit_for(request: &SignalRequest) -> Option<&'static RateLimit> {
     let limit = LIMITS.iter().find(|limit| request.url.reveal().starts_with(limit.server));
     limit.filter(|limit| limit.server != GITHUB || request.token.is_none())
 }
@@ -54,11 +54,11 @@ pub(super) struct RateLimiter(Rc<RefCell<BTreeMap<&'static str, Duration>>>);
 impl RateLimiter {
     /// Counts a read, and returns when it may begin.
     pub(super) fn reserve(&self, request: Option<&SignalRequest>, now: Duration) -> Duration {
-        let Some(limit) = request.and_then(of) else { return now };
+        let Some(limit) = request.and_then(limit_for) else { return now };
         let mut used = self.0.borrow_mut();
         let used = used.entry(limit.server).or_default();
-        let begins = now.max(used.saturating_sub(limit.apart * AHEAD));
-        *used = begins.max(*used) + limit.apart;
+        let begins = now.max(used.saturating_sub(limit.min_interval * BURST));
+        *used = begins.max(*used) + limit.min_interval;
         begins
     }
 }
@@ -71,7 +71,8 @@ mod tests {
 
     #[test]
     fn signals_that_read_without_a_pause_stay_within_their_server_s_limit() {
-        let (hour, day) = (3_600, 86_400);
+        let hour = 3_600;
+        let day = 86_400;
         for (url, permitted, seconds) in [
             ("https://api.awattar.de/v1/marketdata", 100, day),
             ("https://api.forecast.solar/estimate/watts/48/16/30/0/5", 12, hour),
@@ -80,7 +81,8 @@ mod tests {
         ] {
             let headers = Default::default();
             let request = SignalRequest { url: Secret::new(url), token: None, headers, post: None };
-            let (limits, start) = (RateLimiter::default(), Duration::from_secs(7));
+            let limits = RateLimiter::default();
+            let start = Duration::from_secs(7);
             // Two signals, each of which asks again as soon as it has read.
             let mut next = [start; 2];
             let mut reads = Vec::new();
@@ -89,8 +91,8 @@ mod tests {
                 reads.push(next[turn % 2]);
             }
             assert_eq!(reads[..3], [start; 3], "the first reads wait for nothing");
-            let apart = reads.windows(permitted).map(|all| all[permitted - 1] - all[0]).min();
-            assert!(apart.unwrap().as_secs() > seconds, "{url}: {apart:?}");
+            let shortest = reads.windows(permitted).map(|all| all[permitted - 1] - all[0]).min();
+            assert!(shortest.unwrap().as_secs() > seconds, "{url}: {shortest:?}");
         }
     }
 }

@@ -14,7 +14,7 @@ const SECONDS_AT_MOST: i64 = 100_000_000_000;
 /// A smaller number is an hour or an index, and no Unix time of this century.
 const SECONDS_AT_LEAST: i64 = 946_684_800;
 /// How long the only entry of a list without ends lasts.
-const ALONE: SignedDuration = SignedDuration::from_hours(1);
+const SINGLE_ENTRY_LENGTH: SignedDuration = SignedDuration::from_hours(1);
 /// The most fields that an error names.
 const FIELDS_NAMED: usize = 8;
 
@@ -35,8 +35,15 @@ pub struct ListFormat {
 
 impl Eq for ListFormat {}
 
-/// Entries by their start, with their end and value as far as they have one.
-type Entries = BTreeMap<Timestamp, (Option<Timestamp>, Option<f64>)>;
+/// Entries by their start.
+type Entries = BTreeMap<Timestamp, Entry>;
+
+#[derive(Clone, Copy)]
+struct Entry {
+    until: Option<Timestamp>,
+    /// `None` if it is not known yet.
+    value: Option<f64>,
+}
 
 impl ListFormat {
     /// The periods in `answers`, in order. Some of the lists may be missing or empty, because
@@ -51,14 +58,14 @@ impl ListFormat {
                 };
                 found = true;
                 for (key, row) in self.rows(list, at)? {
-                    self.enter(key, &row, &mut entries)?;
+                    self.add_entry(key, &row, &mut entries)?;
                 }
             }
         }
         if !found {
             return Err(format!("there is nothing at `{}` in the answer", self.at.join("`, `")));
         }
-        let periods = in_order(&entries);
+        let periods = to_periods(&entries);
         if periods.is_empty() {
             return Err("the list in the answer is empty".into());
         }
@@ -78,7 +85,7 @@ impl ListFormat {
             return Ok(fields.iter().map(|(key, row)| (Some(key.as_str()), row.clone())).collect());
         };
         let Some(times) = fields.get(start).and_then(Value::as_array) else {
-            return Err(format!("`{at}` leads to no list in the answer{}", named(list)));
+            return Err(format!("`{at}` leads to no list in the answer{}", field_hint(list)));
         };
         let row = |index: usize| {
             let cell = |(name, column): (&String, &Value)| {
@@ -89,10 +96,15 @@ impl ListFormat {
         Ok((0..times.len()).map(row).collect())
     }
 
-    fn enter(&self, key: Option<&str>, row: &Value, entries: &mut Entries) -> Result<(), String> {
+    fn add_entry(
+        &self,
+        key: Option<&str>,
+        row: &Value,
+        entries: &mut Entries,
+    ) -> Result<(), String> {
         let field = |name: &str| {
             let found = row.get(name).or_else(|| row.pointer(&format!("/{name}")));
-            found.ok_or_else(|| format!("an entry of the list has no `{name}`{}", named(row)))
+            found.ok_or_else(|| format!("an entry of the list has no `{name}`{}", field_hint(row)))
         };
         let from = match (&self.start, key) {
             (Some(start), _) => time(field(start)?)?,
@@ -100,7 +112,7 @@ impl ListFormat {
             (None, None) => {
                 return Err(format!(
                     "say by `start:` which field is an entry's time{}",
-                    named(row)
+                    field_hint(row)
                 ));
             }
         };
@@ -112,9 +124,11 @@ impl ListFormat {
         let value = number(self.value.as_deref().map_or(Ok(row), field)?)?;
         let value =
             value.map(|value| rounded(value * self.factor)).filter(|value| value.is_finite());
-        let known = entries.entry(from).or_insert((until, value));
-        if known.1.is_none() {
-            *known = (until, value);
+        // Of several entries with the same start, the first with a value counts.
+        let entry = Entry { until, value };
+        let known = entries.entry(from).or_insert(entry);
+        if known.value.is_none() {
+            *known = entry;
         }
         Ok(())
     }
@@ -122,18 +136,17 @@ impl ListFormat {
 
 /// An entry ends when the next begins, at the latest; the last lasts as long as the one before it.
 /// One without a value leaves a gap.
-fn in_order(entries: &Entries) -> Vec<Period> {
+fn to_periods(entries: &Entries) -> Vec<Period> {
     let starts: Vec<Timestamp> = entries.keys().copied().collect();
     let last = match starts[..] {
         [.., before, last] => last.duration_since(before),
-        _ => ALONE,
+        _ => SINGLE_ENTRY_LENGTH,
     };
-    let period =
-        |(index, (from, (until, value))): (usize, (&Timestamp, &(Option<_>, Option<_>)))| {
-            let until = [*until, starts.get(index + 1).copied()].into_iter().flatten().min();
-            let until = until.or_else(|| from.checked_add(last).ok())?;
-            Some(Period { from: *from, until, value: (*value)? })
-        };
+    let period = |(index, (from, entry)): (usize, (&Timestamp, &Entry))| {
+        let until = [entry.until, starts.get(index + 1).copied()].into_iter().flatten().min();
+        let until = until.or_else(|| from.checked_add(last).ok())?;
+        Some(Period { from: *from, until, value: entry.value? })
+    };
     entries.iter().enumerate().filter_map(period).collect()
 }
 
@@ -170,9 +183,10 @@ fn number(written: &Value) -> Result<Option<f64>, String> {
             Ok(number) => Ok(Some(number)),
             Err(_) => Err(format!("`{}` in the list is not a number", brief(text))),
         },
-        Value::Bool(_) | Value::Array(_) | Value::Object(_) => {
-            Err(format!("say by `value:` which field of an entry is a number{}", named(written)))
-        }
+        Value::Bool(_) | Value::Array(_) | Value::Object(_) => Err(format!(
+            "say by `value:` which field of an entry is a number{}",
+            field_hint(written)
+        )),
     }
 }
 
@@ -183,7 +197,7 @@ fn rounded(value: f64) -> f64 {
 }
 
 /// The fields of an object, as the end of an error.
-fn named(object: &Value) -> String {
+fn field_hint(object: &Value) -> String {
     let keys = object.as_object().into_iter().flat_map(|fields| fields.keys());
     let keys: Vec<String> = keys.take(FIELDS_NAMED).map(|key| brief(key)).collect();
     if keys.is_empty() { String::new() } else { format!("; it has `{}`", keys.join("`, `")) }
@@ -199,13 +213,15 @@ mod tests {
 
     /// `fields` are start, end and value; a period is `from-until=value` in hours of 2027-01-04.
     fn read(body: &str, at: &[&str], fields: [&str; 3], factor: f64) -> Result<String, String> {
-        let [start, end, value] = fields.map(|it| (!it.is_empty()).then(|| it.to_owned()));
+        let [start, end, value] = fields.map(|name| (!name.is_empty()).then(|| name.to_owned()));
         let at = at.iter().map(|at| (*at).to_owned()).collect();
         let list = ListFormat { at, start, end, value, factor };
         let periods = list.periods(&[serde_json::from_str(body).unwrap()])?;
         let hour = |at: Timestamp| (at.as_second() - 1_799_020_800) as f64 / 3_600.0;
-        let said = |one: &Period| format!("{}-{}={}", hour(one.from), hour(one.until), one.value);
-        Ok(periods.iter().map(said).collect::<Vec<_>>().join(" "))
+        let shown = |period: &Period| {
+            format!("{}-{}={}", hour(period.from), hour(period.until), period.value)
+        };
+        Ok(periods.iter().map(shown).collect::<Vec<_>>().join(" "))
     }
 
     #[test]

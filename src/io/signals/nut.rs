@@ -52,7 +52,8 @@ fn value(line: &str, ups: &str, variable: &str) -> Result<String, String> {
 /// discharges its battery to calibrate it, or is bypassed, has the mains.
 fn status(flags: &str) -> Result<String, String> {
     let has = |flag: &str| flags.split(' ').any(|word| word == flag);
-    if has("FSD") || has("OB") && !has("CAL") {
+    let has_lost_mains = has("OB") && !has("CAL");
+    if has("FSD") || has_lost_mains {
         Ok(BATTERY.into())
     } else if has("OL") || has("CAL") || has("BYPASS") {
         Ok(ONLINE.into())

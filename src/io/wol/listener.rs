@@ -115,7 +115,7 @@ async fn hear_datagrams(socket: Option<&UdpSocket>, hear: PacketHandler<'_>) {
     let Some(socket) = socket else { return };
     let mut bytes = [0; LONGEST];
     loop {
-        // An error belongs to an unrelated answer; the next packet is still received.
+        // An error concerns no wake-up packet, and the next packet is still received.
         if let Ok((length, from)) = socket.recv_from(&mut bytes).await {
             hear(&bytes[..length], &|| from.ip().to_string());
         }
@@ -137,8 +137,8 @@ async fn hear_frames(socket: Option<&UdpSocket>, hear: PacketHandler<'_>) {
     }
 }
 
-/// A socket for such frames from every interface. Its type is UdpSocket although it is a packet
-/// socket: both use the same call to receive.
+/// A packet socket for the Wake-on-LAN frames of every interface. Tokio has no type for one, and
+/// `UdpSocket` receives by the same system call.
 fn frames() -> io::Result<UdpSocket> {
     let protocol = Protocol::from(i32::from(EVERYTHING.to_be()));
     let socket = Socket::new(Domain::PACKET, Type::RAW, Some(protocol))?;

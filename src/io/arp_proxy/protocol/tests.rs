@@ -21,7 +21,8 @@ fn card(last: u8) -> Mac {
 }
 
 fn question(sender_mac: Mac, sender: u8) -> Frame {
-    let (sender, target) = (ip(sender), ip(ADDRESS));
+    let sender = ip(sender);
+    let target = ip(ADDRESS);
     Frame::Arp(Arp { source: sender_mac, is_request: true, sender_mac, sender, target })
 }
 
@@ -52,7 +53,7 @@ impl Network {
         let order = ArpProxyOrder {
             duty: Duty::Proxy,
             sleeper: Sleeper { address: ip(ADDRESS), mac: GUEST, cards: [GUEST, card(61)].into() },
-            ports: ["8096", "27015/udp"].map(|it| PortRange::parse(it).unwrap()).into(),
+            ports: ["8096", "27015/udp"].map(|ports| PortRange::parse(ports).unwrap()).into(),
             gateway: Gateway::Ignored,
             ignored: Ignored { clients, ..Ignored::default() },
             reconnecting: Default::default(),

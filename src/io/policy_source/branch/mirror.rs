@@ -26,7 +26,7 @@ const WORDS_CHARACTERS: usize = 200;
 #[derive(Debug)]
 pub struct MirrorError {
     pub(super) sentence: String,
-    remedy: &'static str,
+    remedy: Option<&'static str>,
     /// The mirror's size limit was exceeded.
     pub(super) too_large: bool,
 }
@@ -37,13 +37,13 @@ impl MirrorError {
     }
 
     pub fn remedy(&self) -> Option<&'static str> {
-        if self.remedy.is_empty() { None } else { Some(self.remedy) }
+        self.remedy
     }
 
     pub fn describe(&self) -> String {
         match self.remedy {
-            "" => self.sentence.clone(),
-            remedy => format!("{}; {remedy}", self.sentence),
+            None => self.sentence.clone(),
+            Some(remedy) => format!("{}; {remedy}", self.sentence),
         }
     }
 }
@@ -76,18 +76,18 @@ impl From<GitError> for MirrorError {
         let too_large = matches!(failed, GitError::TooLarge(_));
         let (sentence, remedy) = match failed {
             GitError::Absent(why) => {
-                (format!("git cannot be run: {why}"), "install it: apt install git")
+                (format!("git cannot be run: {why}"), Some("install it: apt install git"))
             }
             GitError::TimedOut(within) => {
-                (format!("git did not end within {} s", within.as_secs()), "")
+                (format!("git did not end within {} s", within.as_secs()), None)
             }
             GitError::TooLarge(bytes) => (
                 format!("it is larger than {} MiB", bytes >> 20),
-                "keep the policies in a repository of their own",
+                Some("keep the policies in a repository of their own"),
             ),
             GitError::Exited { complaint, .. } => {
                 let known = REMEDIES.iter().find(|(part, _)| complaint.contains(part));
-                (complaint, known.map_or("", |(_, remedy)| remedy))
+                (complaint, known.map(|(_, remedy)| *remedy))
             }
         };
         MirrorError { sentence, remedy, too_large }
@@ -97,6 +97,7 @@ impl From<GitError> for MirrorError {
 /// The branch's bare repository in the state folder.
 pub(super) struct Mirror<'b> {
     pub(super) branch: &'b Branch,
+    /// Empty if only the remote is queried, which needs no repository.
     pub(super) folder: PathBuf,
 }
 
@@ -111,11 +112,11 @@ impl Mirror<'_> {
         more: &[(&'static str, OsString)],
         limits: GitLimits<'_>,
     ) -> Result<Vec<u8>, GitError> {
-        let mut here = OsString::from("--git-dir=");
-        here.push(&self.folder);
+        let mut git_dir = OsString::from("--git-dir=");
+        git_dir.push(&self.folder);
         let mut words: Vec<&OsStr> = arguments.iter().map(OsStr::new).collect();
         if !self.folder.as_os_str().is_empty() {
-            words.insert(0, &here);
+            words.insert(0, &git_dir);
         }
         let mut environment = self.branch.environment();
         environment.extend_from_slice(more);
@@ -123,18 +124,22 @@ impl Mirror<'_> {
     }
 
     /// Runs a local git command that prints at most `bytes`.
-    pub(super) async fn ask(&self, arguments: &[&str], bytes: u64) -> Result<Vec<u8>, GitError> {
+    pub(super) async fn run_local(
+        &self,
+        arguments: &[&str],
+        bytes: u64,
+    ) -> Result<Vec<u8>, GitError> {
         let limits = GitLimits { within: LOCAL_GIT_TIMEOUT, output_bytes: bytes, folder: None };
         self.git(arguments, limits).await
     }
 
-    pub(super) async fn ask_line(&self, arguments: &[&str]) -> Result<String, GitError> {
-        let printed = self.ask(arguments, LISTING_BYTES).await?;
+    pub(super) async fn local_line(&self, arguments: &[&str]) -> Result<String, GitError> {
+        let printed = self.run_local(arguments, LISTING_BYTES).await?;
         Ok(String::from_utf8_lossy(&printed).trim().to_owned())
     }
 
     /// The length of the repository's object ids; an error if the branch does not exist.
-    pub(super) async fn remote_digits(&self) -> Result<usize, MirrorError> {
+    pub(super) async fn remote_id_length(&self) -> Result<usize, MirrorError> {
         let reference = format!("refs/heads/{}", self.branch.name);
         let arguments = ["ls-remote", "--exit-code", "--", &self.branch.url, &reference];
         let limits =
@@ -143,7 +148,7 @@ impl Mirror<'_> {
             Ok(printed) => Ok(printed.iter().take_while(|b| b.is_ascii_hexdigit()).count()),
             Err(GitError::Exited { code: Some(2), .. }) => Err(MirrorError {
                 sentence: format!("the repository has no branch `{}`", self.branch.name),
-                remedy: "look at `branch` in spot.yaml, or push it",
+                remedy: Some("look at `branch` in spot.yaml, or push it"),
                 too_large: false,
             }),
             Err(other) => Err(other.into()),
@@ -155,18 +160,19 @@ impl Mirror<'_> {
         if self.folder.join("HEAD").exists() {
             return Ok(());
         }
-        let format = match self.remote_digits().await? {
+        let format = match self.remote_id_length().await? {
             64 => "--object-format=sha256",
             _ => "--object-format=sha1",
         };
         let trouble = |why: std::io::Error| MirrorError {
             sentence: format!("{} cannot be made: {why}", self.folder.display()),
-            remedy: "look at the disk and at the rights of `state` in spot.yaml",
+            remedy: Some("look at the disk and at the rights of `state` in spot.yaml"),
             too_large: false,
         };
         fs::create_dir_all(&self.folder).map_err(trouble)?;
         // Without a template there are no hooks, not even disabled ones.
-        self.ask(&["init", "--quiet", "--bare", "--template=", format], LISTING_BYTES).await?;
+        self.run_local(&["init", "--quiet", "--bare", "--template=", format], LISTING_BYTES)
+            .await?;
         Ok(())
     }
 
@@ -174,10 +180,10 @@ impl Mirror<'_> {
     pub(super) async fn fetch(&self) -> Result<(), MirrorError> {
         self.prepare().await?;
         if bytes_in(&self.folder) > LARGEST_MIRROR_BYTES {
-            self.forget();
+            self.delete();
             self.prepare().await?;
         }
-        let lines = format!("+refs/heads/{}:{NEWEST}", self.branch.name);
+        let refspec = format!("+refs/heads/{}:{NEWEST}", self.branch.name);
         let arguments = [
             "fetch",
             "--quiet",
@@ -187,7 +193,7 @@ impl Mirror<'_> {
             "--no-recurse-submodules",
             "--",
             &self.branch.url,
-            &lines,
+            &refspec,
         ];
         let limits = GitLimits {
             within: FETCH_TIMEOUT,
@@ -203,46 +209,47 @@ impl Mirror<'_> {
             Ok(_) => return Ok(()),
             Err(failed) => failed,
         };
-        let late = matches!(failed, GitError::TimedOut(_));
+        let timed_out = matches!(failed, GitError::TimedOut(_));
         let trouble = MirrorError::from(failed);
         if trouble.too_large {
-            self.forget();
+            self.delete();
         }
-        if late {
-            self.forget_halves();
+        if timed_out {
+            self.delete_partial_packs();
         }
         // After a timeout the mirror is kept, because only the connection was slow.
-        if trouble.too_large || late {
+        if trouble.too_large || timed_out {
             return Err(trouble);
         }
         // The mirror may have been damaged by a power cut, so it is recreated; but not if the
         // remote does not answer, which explains the failure.
-        if self.remote_digits().await.is_err() {
+        if self.remote_id_length().await.is_err() {
             return Err(trouble);
         }
-        self.forget();
+        self.delete();
         self.prepare().await?;
         self.git(&arguments, limits).await?;
         Ok(())
     }
 
     /// Deletes the mirror; everything in it can be fetched again.
-    pub(super) fn forget(&self) {
+    pub(super) fn delete(&self) {
         if let Err(why) = fs::remove_dir_all(&self.folder) {
             tracing::warn!("{} cannot be removed: {why}", self.folder.display());
         }
     }
 
     /// Deletes partial downloads of a cancelled fetch, which git cannot use.
-    fn forget_halves(&self) {
+    fn delete_partial_packs(&self) {
         let packs = fs::read_dir(self.folder.join("objects/pack")).into_iter().flatten().flatten();
-        for half in packs.filter(|entry| entry.file_name().to_string_lossy().starts_with("tmp_")) {
-            let _ = fs::remove_file(half.path());
+        for partial in packs.filter(|entry| entry.file_name().to_string_lossy().starts_with("tmp_"))
+        {
+            let _ = fs::remove_file(partial.path());
         }
     }
 
     pub(super) async fn newest(&self) -> Result<String, GitError> {
-        self.ask_line(&["rev-parse", "--verify", "--end-of-options", NEWEST]).await
+        self.local_line(&["rev-parse", "--verify", "--end-of-options", NEWEST]).await
     }
 
     /// Describes the newest commit, and compares it with the one in use.
@@ -250,9 +257,9 @@ impl Mirror<'_> {
         let id = self.newest().await?;
         let format = "--format=%an%x00%ct%x00%s";
         let arguments = ["log", "-1", "--no-notes", "--encoding=UTF-8", format, &id];
-        let said = self.ask_line(&arguments).await?;
+        let description = self.local_line(&arguments).await?;
         let words = |text: &str| text.chars().take(WORDS_CHARACTERS).collect::<String>();
-        let mut parts = said.splitn(3, '\0');
+        let mut parts = description.splitn(3, '\0');
         let author = parts.next().map(words);
         let committed = parts.next().and_then(|seconds| seconds.parse::<i64>().ok());
         let committed = committed.and_then(spot_model::outside_time::from_seconds);
@@ -269,7 +276,7 @@ impl Mirror<'_> {
         if !before.bytes().all(|b| b.is_ascii_hexdigit()) {
             return Ok(false);
         }
-        match self.ask(&["merge-base", "--is-ancestor", before, id], LISTING_BYTES).await {
+        match self.run_local(&["merge-base", "--is-ancestor", before, id], LISTING_BYTES).await {
             Ok(_) => Ok(true),
             Err(GitError::Exited { code: Some(1 | 128), .. }) => Ok(false),
             Err(other) => Err(other),
@@ -329,7 +336,7 @@ impl Mirror<'_> {
         let _ = fs::remove_dir_all(home);
         let trouble = |why: String| MirrorError {
             sentence: format!("the keys of {} cannot be read: {why}", keys.display()),
-            remedy: "write them with gpg --export, and install gpg: apt install gpg",
+            remedy: Some("write them with gpg --export, and install gpg: apt install gpg"),
             too_large: false,
         };
         fs::DirBuilder::new().mode(0o700).create(home).map_err(|why| trouble(why.to_string()))?;

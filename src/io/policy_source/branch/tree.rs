@@ -20,85 +20,94 @@ impl Mirror<'_> {
     pub(super) async fn files(&self, commit: Commit) -> Result<PolicyRevision, MirrorError> {
         let root = format!("{}^{{tree}}", commit.id);
         let top = match self.branch.path.as_str() {
-            "" => Some(TreeEntry::folder(self.ask_line(&["rev-parse", "--verify", &root]).await?)),
+            "" => {
+                Some(TreeEntry::folder(self.local_line(&["rev-parse", "--verify", &root]).await?))
+            }
             path => self
                 .list(&["ls-tree", "-z", "--long", "--full-tree", &root, "--", path])
                 .await?
                 .pop(),
         };
         let shown = self.branch.path();
-        let mut files = PolicyRevision { files: Vec::new(), faults: Vec::new(), commit };
-        let leaves = match top {
+        let mut revision = PolicyRevision { files: Vec::new(), faults: Vec::new(), commit };
+        let entries = match top {
             Some(top) if top.kind == "tree" => {
-                let leaves =
+                let entries =
                     self.list(&["ls-tree", "-z", "--long", "--full-tree", &top.id]).await?;
-                let (ours, others): (Vec<TreeEntry>, Vec<TreeEntry>) =
-                    leaves.into_iter().partition(|leaf| is_policy(Path::new(&leaf.name)));
-                files.faults = self.passed_over(others).await?;
-                let below = |leaf: TreeEntry| TreeEntry { name: self.below(&leaf.name), ..leaf };
-                ours.into_iter().map(below).collect()
+                let (policies, others): (Vec<TreeEntry>, Vec<TreeEntry>) =
+                    entries.into_iter().partition(|entry| is_policy(Path::new(&entry.name)));
+                revision.faults = self.ignored_file_warnings(others).await?;
+                let in_policy_folder = |entry: TreeEntry| TreeEntry {
+                    name: self.in_policy_folder(&entry.name),
+                    ..entry
+                };
+                policies.into_iter().map(in_policy_folder).collect()
             }
             Some(file) => vec![file],
             None => {
-                files.faults.push(Diagnostic::of_file(
+                revision.faults.push(Diagnostic::of_file(
                     shown,
                     "the commit has no such folder",
                     "look at `path` in spot.yaml, or commit the policies there",
                 ));
-                return Ok(files);
+                return Ok(revision);
             }
         };
-        if leaves.is_empty() {
-            files.faults.push(none_there(shown));
+        if entries.is_empty() {
+            revision.faults.push(none_there(shown));
         }
-        if leaves.len() > MOST_FILES {
-            files.faults.push(too_many(shown));
-            return Ok(files);
+        if entries.len() > MOST_FILES {
+            revision.faults.push(too_many(shown));
+            return Ok(revision);
         }
-        let all: u64 = leaves.iter().filter_map(|leaf| leaf.bytes).sum();
+        let all: u64 = entries.iter().filter_map(|entry| entry.bytes).sum();
         if all > LARGEST_TREE_BYTES {
-            files.faults.push(Diagnostic::of_file(
+            revision.faults.push(Diagnostic::of_file(
                 shown,
                 format!("the policies have {all} bytes together and were not read: at most 16 MiB"),
                 "a policy has a few hundred lines; keep other files out of this folder",
             ));
-            return Ok(files);
+            return Ok(revision);
         }
-        for leaf in leaves {
-            match self.read(leaf).await? {
-                Ok(file) => files.files.push(file),
-                Err(fault) => files.faults.push(fault),
+        for entry in entries {
+            match self.read(entry).await? {
+                Ok(file) => revision.files.push(file),
+                Err(fault) => revision.faults.push(fault),
             }
         }
-        Ok(files)
+        Ok(revision)
     }
 
     /// Warnings about files beside the policies or one folder deeper that look like policies but
     /// are ignored.
-    async fn passed_over(&self, others: Vec<TreeEntry>) -> Result<Vec<Diagnostic>, GitError> {
+    async fn ignored_file_warnings(
+        &self,
+        others: Vec<TreeEntry>,
+    ) -> Result<Vec<Diagnostic>, GitError> {
         let (folders, mut files): (Vec<TreeEntry>, Vec<TreeEntry>) =
-            others.into_iter().partition(|leaf| leaf.kind == "tree");
+            others.into_iter().partition(|entry| entry.kind == "tree");
         for folder in
             folders.iter().filter(|folder| !folder.name.starts_with('.')).take(FOLDERS_LOOKED_INTO)
         {
-            let leaves = self.list(&["ls-tree", "-z", "--long", "--full-tree", &folder.id]).await?;
-            let deeper = |leaf: TreeEntry| TreeEntry {
-                name: format!("{}/{}", folder.name, leaf.name),
-                ..leaf
+            let entries =
+                self.list(&["ls-tree", "-z", "--long", "--full-tree", &folder.id]).await?;
+            let deeper = |entry: TreeEntry| TreeEntry {
+                name: format!("{}/{}", folder.name, entry.name),
+                ..entry
             };
-            files.extend(leaves.into_iter().map(deeper));
+            files.extend(entries.into_iter().map(deeper));
         }
         let mut found = Vec::new();
-        let meant = |leaf: &TreeEntry| ignored_files::may_be_meant(Path::new(&leaf.name));
-        for leaf in files.into_iter().filter(meant).take(ignored_files::LOOKED_INTO) {
-            let path = PathBuf::from(&leaf.name);
-            let leaf = TreeEntry { name: self.below(&leaf.name), ..leaf };
-            found.extend(self.read(leaf).await?.ok().map(|file| (path, file)));
+        let meant = |entry: &TreeEntry| ignored_files::may_be_meant(Path::new(&entry.name));
+        for entry in files.into_iter().filter(meant).take(ignored_files::LOOKED_INTO) {
+            let path = PathBuf::from(&entry.name);
+            let entry = TreeEntry { name: self.in_policy_folder(&entry.name), ..entry };
+            found.extend(self.read(entry).await?.ok().map(|file| (path, file)));
         }
-        Ok(ignored_files::named(found))
+        Ok(ignored_files::warnings(found))
     }
 
-    fn below(&self, name: &str) -> String {
+    fn in_policy_folder(&self, name: &str) -> String {
         match self.branch.path.as_str() {
             "" => name.to_owned(),
             path => format!("{path}/{name}"),
@@ -106,28 +115,28 @@ impl Mirror<'_> {
     }
 
     async fn list(&self, arguments: &[&str]) -> Result<Vec<TreeEntry>, GitError> {
-        let printed = self.ask(arguments, LISTING_BYTES).await?;
-        let entries = printed.split(|byte| *byte == 0).filter(|entry| !entry.is_empty());
-        Ok(entries.filter_map(TreeEntry::read).collect())
+        let printed = self.run_local(arguments, LISTING_BYTES).await?;
+        let records = printed.split(|byte| *byte == 0).filter(|entry| !entry.is_empty());
+        Ok(records.filter_map(TreeEntry::read).collect())
     }
 
-    async fn read(&self, leaf: TreeEntry) -> Result<Result<PolicyFile, Diagnostic>, GitError> {
-        let TreeEntry { mode, kind, id, bytes, name } = leaf;
-        let odd = |what: &str| {
+    async fn read(&self, entry: TreeEntry) -> Result<Result<PolicyFile, Diagnostic>, GitError> {
+        let TreeEntry { mode, kind, id, bytes, name } = entry;
+        let not_a_file = |what: &str| {
             let help = "replace it by a plain file, or rename it";
             Ok(Err(Diagnostic::of_file(&name, what, help)))
         };
         match (mode.as_str(), kind.as_str(), bytes) {
-            ("120000", _, _) => odd("this is a symbolic link, and no link is followed"),
-            (_, "commit", _) => odd("this is a submodule, and none is fetched"),
+            ("120000", _, _) => not_a_file("this is a symbolic link, and no link is followed"),
+            (_, "commit", _) => not_a_file("this is a submodule, and none is fetched"),
             (_, "blob", Some(bytes)) if bytes > LARGEST_FILE_BYTES as u64 => {
                 Ok(Err(text::too_large(&name, bytes)))
             }
             (_, "blob", Some(bytes)) => {
-                let read = self.ask(&["cat-file", "blob", &id], bytes).await?;
+                let read = self.run_local(&["cat-file", "blob", &id], bytes).await?;
                 Ok(text_of(&name, read).map_err(|fault| *fault))
             }
-            _ => odd("this is a folder"),
+            _ => not_a_file("this is a folder"),
         }
     }
 }
