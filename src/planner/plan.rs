@@ -203,7 +203,8 @@ pub fn plan(
     }
     report_in_every_turn(&ctx, before, &mut plan, &mut collected);
 
-    (plan.questions, plan.revisit_at) = ctx.take_questions_and_revisit();
+    plan.questions = ctx.take_questions();
+    plan.revisit_at = ctx.revisit_at();
     plan.desired = ctx.desired;
     plan.ends = ctx.ends;
     plan.moves = collected.moves;
@@ -264,9 +265,9 @@ fn report_in_every_turn(
 /// The stages that stop guests, drain and power off hosts, and place guests. The later ones amend
 /// the moves that `collected` has from the earlier ones.
 fn stop_and_move(ctx: &mut PlanContext<'_>, plan: &mut Plan, collected: &mut StageOutput) {
-    let (stops, stopping) = timed::stop(ctx);
-    collected.add(stops);
-    ctx.stopping = stopping;
+    let stops = timed::stop(ctx);
+    collected.add(stops.output);
+    ctx.stopping = stops.stopping;
     power_off::find_joint_sleeps(ctx);
     let mut promised = Reservations::in_flight(ctx);
     let power_offs = power_off::power_off(ctx, &mut promised);
@@ -360,8 +361,7 @@ pub fn work_against_reboot(
 ) -> (Option<Blocker>, BTreeSet<Question>) {
     let ctx = build_context(policy, seen, ledger, now.civil, &PreviousTurn::default());
     let work = constraints::inhibit::against_reboot(&ctx, host);
-    let (questions, _) = ctx.take_questions_and_revisit();
-    (work, questions)
+    (work, ctx.take_questions())
 }
 
 /// Which guest is not back in service on a host that was undrained at `since`, and what must be
@@ -377,8 +377,7 @@ pub fn guest_not_back(
     let ctx = build_context(policy, seen, ledger, seen.at.civil, &PreviousTurn::default());
     let moves = Vec::from_iter(plan.moves.iter().map(|planned| &planned.purpose));
     let missing = reports::returning_guests::first_missing(&ctx, &moves, host, since);
-    let (questions, _) = ctx.take_questions_and_revisit();
-    (missing, questions)
+    (missing, ctx.take_questions())
 }
 
 /// Runs `judge` on a single observation, for commands that have no journal.
@@ -421,7 +420,8 @@ pub fn voters_of_proposal(
     evidence: &spot_model::Evidence,
 ) -> VoteOutlook {
     let hosts = votes.keys().cloned().collect();
-    let ledger = crate::detect::ledger_with_votes((0, votes), evidence, hosts);
+    let config_version = 0;
+    let ledger = crate::detect::ledger_with_votes((config_version, votes), evidence, hosts);
     VoteOutlook::new(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
         .without_obstacles()
 }

@@ -293,9 +293,14 @@ impl<'a> PlanContext<'a> {
         if self.replan_if_future(until) { why().until(until).temporary() } else { Ok(()) }
     }
 
-    /// The collected questions, and the latest time for the next turn.
-    pub fn take_questions_and_revisit(&self) -> (BTreeSet<Question>, Option<Timestamp>) {
-        (self.questions.take(), self.revisit.get())
+    /// Removes and returns the questions that have been collected so far.
+    pub fn take_questions(&self) -> BTreeSet<Question> {
+        self.questions.take()
+    }
+
+    /// The earliest time for which a stage has asked that the plan be made again.
+    pub fn revisit_at(&self) -> Option<Timestamp> {
+        self.revisit.get()
     }
 
     pub fn desired_state(&self, host: &HostName) -> Option<&DesiredState> {

@@ -54,15 +54,24 @@ const WITHOUT_POOLS_FOR: Duration = Duration::from_secs(540);
 /// How often the tasks of a machine are read while one runs: it goes off soon after the last.
 const MACHINE_TASKS_READ_EVERY: Duration = Duration::from_secs(60);
 
-/// What stands against a power-off of `host`. Pass `runs_no_guest` once all guests have left or
-/// stopped: that adds the checks that must not hold up a drain, such as the HA watchdog.
+/// How far the drain of a host has come when its inhibitors are checked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DrainPhase {
+    /// Guests may still run on the host. The checks that must not hold up a drain are left out.
+    Pending,
+    /// All guests have left or stopped. The checks that block only the power-off apply too, such as
+    /// that of the HA watchdog.
+    Finished,
+}
+
+/// What stands against a power-off of `host`.
 pub fn inhibitors(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &Host,
-    runs_no_guest: bool,
+    phase: DrainPhase,
 ) -> Vec<Blocker> {
-    inhibitors_of(Absence::Sleep, ctx, host, settings, runs_no_guest)
+    inhibitors_of(Absence::Sleep, ctx, host, settings, phase)
 }
 
 /// Why a host is about to be away.
@@ -78,7 +87,7 @@ fn inhibitors_of(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &Host,
-    runs_no_guest: bool,
+    phase: DrainPhase,
 ) -> Vec<Blocker> {
     let is_sleep = absence == Absence::Sleep;
     let mut verdicts: Vec<PlanResult> = Vec::new();
@@ -103,11 +112,11 @@ fn inhibitors_of(
         if !may_interrupt_scan {
             check(Inhibitor::Zfs, &|| zfs(ctx, host));
         }
-        check(Inhibitor::Ha, &|| ha(ctx, host, runs_no_guest));
+        check(Inhibitor::Ha, &|| ha(ctx, host, phase));
         check(Inhibitor::Locks, &|| no_lock(ctx, host));
     }
     verdicts.extend(settings.busy_while.iter().map(|check| busy_while(ctx, host, check)));
-    verdicts.extend(serves(ctx, host, settings, runs_no_guest));
+    verdicts.extend(serves(ctx, host, settings, phase));
     verdicts.into_iter().filter_map(Result::err).collect()
 }
 
@@ -123,17 +132,19 @@ fn must_go_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// mounts do not count.
 pub(in crate::plan) fn against_reboot(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocker> {
     let settings = ctx.policy.host(host)?;
-    inhibitors_of(Absence::Reboot, ctx, host, settings, true).into_iter().find(|blocker| {
-        blocker.blocked().is_none_or(|block| {
-            use BlockCode::{
-                BusyWhile, Ceph, ReplicationRunning, ServesBackups, ServesGuests, ZfsScan,
-            };
-            matches!(
-                block.code,
-                BusyWhile | Ceph | ReplicationRunning | ServesBackups | ServesGuests | ZfsScan
-            )
-        })
-    })
+    inhibitors_of(Absence::Reboot, ctx, host, settings, DrainPhase::Finished).into_iter().find(
+        |blocker| {
+            blocker.blocked().is_none_or(|block| {
+                use BlockCode::{
+                    BusyWhile, Ceph, ReplicationRunning, ServesBackups, ServesGuests, ZfsScan,
+                };
+                matches!(
+                    block.code,
+                    BusyWhile | Ceph | ReplicationRunning | ServesBackups | ServesGuests | ZfsScan
+                )
+            })
+        },
+    )
 }
 
 /// What is read for an inhibitor of a host, to name it if it cannot be read.
@@ -516,7 +527,7 @@ fn read_since_last_host_left(ctx: &PlanContext<'_>, question: Question) -> PlanR
 
 /// HA services whose guests run migrate like any other guest. Those that would remain, and the
 /// watchdog, block the power-off.
-fn ha(ctx: &PlanContext<'_>, host: &HostName, runs_no_guest: bool) -> PlanResult {
+fn ha(ctx: &PlanContext<'_>, host: &HostName, phase: DrainPhase) -> PlanResult {
     if ctx.seen.in_maintenance.contains(host) {
         return blocked!("maintenance", host).lasting();
     }
@@ -526,8 +537,8 @@ fn ha(ctx: &PlanContext<'_>, host: &HostName, runs_no_guest: bool) -> PlanResult
         if status.hosts.get(host).is_some_and(|state| state == "maintenance") {
             return blocked!("maintenance", host).lasting();
         }
-        no_ha_service_remains(ctx, host, status, runs_no_guest)?;
-        if status.armed(host) { armed_watchdog(ctx, host, runs_no_guest) } else { Ok(()) }
+        no_ha_service_remains(ctx, host, status, phase)?;
+        if status.armed(host) { armed_watchdog(ctx, host, phase) } else { Ok(()) }
     })
 }
 
@@ -535,7 +546,7 @@ fn no_ha_service_remains(
     ctx: &PlanContext<'_>,
     host: &HostName,
     status: &HaStatus,
-    runs_no_guest: bool,
+    phase: DrainPhase,
 ) -> PlanResult {
     let immovable = status.immovable_on(host);
     if let Some(mode) = status.disarmed_mode()
@@ -545,7 +556,7 @@ fn no_ha_service_remains(
     }
     let remaining: Vec<&str> = status
         .ha_managed(host)
-        .filter(|(sid, state)| remains_active(ctx, host, sid, state, runs_no_guest))
+        .filter(|(sid, state)| remains_active(ctx, host, sid, state, phase))
         .map(|(sid, _)| sid)
         .collect();
     let Some(first) = remaining.first() else { return Ok(()) };
@@ -553,7 +564,7 @@ fn no_ha_service_remains(
 }
 
 /// Judges a host whose watchdog is armed. Its drain may go on, but its power-off waits.
-fn armed_watchdog(ctx: &PlanContext<'_>, host: &HostName, runs_no_guest: bool) -> PlanResult {
+fn armed_watchdog(ctx: &PlanContext<'_>, host: &HostName, phase: DrainPhase) -> PlanResult {
     let managed = ctx.guests_on(host).filter(|guest| guest.ha.is_some());
     let (leaving, staying): (Vec<_>, Vec<_>) =
         managed.partition(|guest| leaves_with_drain(ctx, *guest));
@@ -563,7 +574,7 @@ fn armed_watchdog(ctx: &PlanContext<'_>, host: &HostName, runs_no_guest: bool) -
     if let Some(guest) = staying.into_iter().find(is_given_up) {
         return keeps_watchdog_armed(guest).lasting();
     }
-    if !runs_no_guest || !leaving.is_empty() {
+    if phase == DrainPhase::Pending || !leaving.is_empty() {
         return Ok(());
     }
     ctx.ask_every(Question::HaStatus, FAILURE_RENEWED_AFTER);
@@ -577,16 +588,16 @@ fn remains_active(
     host: &HostName,
     sid: &str,
     state: &str,
-    runs_no_guest: bool,
+    phase: DrainPhase,
 ) -> bool {
     let number = sid.split_once(':').and_then(|(_, number)| number.parse().ok());
     let Some(guest) = number.and_then(|number| ctx.guest(Vmid(number))) else {
-        return runs_no_guest;
+        return phase == DrainPhase::Finished;
     };
     // The guest's own state is newer than the answer of the HA manager.
     let is_active = guest.ha.as_deref().is_some_and(|state| state != "stopped");
     let moves = matches!(state, "migrate" | "relocate");
-    let is_left_behind = runs_no_guest || (guest.is_plainly_stopped() && !moves);
+    let is_left_behind = phase == DrainPhase::Finished || (guest.is_plainly_stopped() && !moves);
     guest.host == *host && is_active && is_left_behind && !ctx.ledger.has_request_for(guest.vmid)
 }
 
@@ -632,17 +643,17 @@ fn serves(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &Host,
-    runs_no_guest: bool,
+    phase: DrainPhase,
 ) -> Vec<PlanResult> {
     let mut verdicts = Vec::new();
     for served in &settings.serves {
         match served {
             // A QDevice without votes means that the cluster has none.
-            Serves::Qnetd if matches!(ctx.ledger.device, Some((_, 0, _))) => {}
+            Serves::Qnetd if ctx.ledger.device.is_some_and(|(_, votes, _)| votes == 0) => {}
             Serves::Qnetd => verdicts.push(blocked!("serves_qnetd", host).lasting()),
             Serves::Storage { name, busy_when } => {
                 verdicts.push(match busy_when {
-                    BusyWhen::Guests => guests_use(ctx, host, name, runs_no_guest),
+                    BusyWhen::Guests => guests_use(ctx, host, name, phase),
                     BusyWhen::Backups => backups_use(ctx, host, name),
                 });
                 if let Some(on) = restores(ctx).find(|on| *on != host) {
@@ -663,9 +674,10 @@ fn guests_use(
     ctx: &PlanContext<'_>,
     host: &HostName,
     storage: &str,
-    runs_no_guest: bool,
+    phase: DrainPhase,
 ) -> PlanResult {
-    let is_exempt = |vmid: Vmid| !runs_no_guest && ctx.needs.stopping_together.contains(&vmid);
+    let is_exempt =
+        |vmid: Vmid| phase == DrainPhase::Pending && ctx.needs.stopping_together.contains(&vmid);
     let elsewhere = ctx.guests().filter(|guest| guest.host != *host && !is_exempt(guest.vmid));
     let user = storage_user(ctx, host, elsewhere, |config| config.storages.contains(storage))?;
     let Some(user) = user else { return Ok(()) };

@@ -88,7 +88,8 @@ fn a_host_serves_qnetd(ctx: &PlanContext<'_>) -> bool {
 fn device_votes_are_needed(ctx: &PlanContext<'_>, votes: u32, leaving: Option<&HostName>) -> bool {
     let mut remaining = &ctx.seen.members() - &ctx.ledger.stopping();
     remaining.retain(|host| Some(host) != leaving);
-    let count = ctx.ledger.vote_count(&remaining, false);
+    let assume_qdevice_votes = false;
+    let count = ctx.ledger.vote_count(&remaining, assume_qdevice_votes);
     count.is_some_and(|count| count.present.saturating_sub(votes) < count.needed)
 }
 

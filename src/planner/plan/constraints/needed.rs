@@ -59,6 +59,11 @@ pub fn is_unneeded(
     disk_user(ctx, guest, others)?.map_or(Ok(()), |user| needed_by(ctx, guest, user, interruption))
 }
 
+/// The `goes_first` for [`is_unneeded`] under which every dependent counts.
+pub fn nothing_goes_first(_dependent: Dependent<'_>) -> bool {
+    false
+}
+
 fn needed_by(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
@@ -170,7 +175,7 @@ fn is_unmounted(
             if goes_first(Dependent::Host(by)) {
                 return Ok(());
             }
-            let (why, remedy) = mounted_by(ctx, server, storage, by, kind);
+            let NeedWording { why, remedy } = mounted_by(ctx, server, storage, by, kind);
             let blocked = still_needed(server, interruption, why).remedy(remedy);
             if interruption == Interruption::Restart {
                 blocked.intrinsic()
@@ -181,18 +186,27 @@ fn is_unmounted(
     })
 }
 
-/// Words the mount of a storage of `server` by another host. The first text continues a sentence
-/// about `server`, and the second is the remedy.
+/// Why a guest is still needed, in words for the owner.
+pub struct NeedWording {
+    /// Continues a sentence about the guest: `serves storage nas, which …`.
+    pub why: String,
+    pub remedy: String,
+}
+
+/// Says that the host `by` has mounted a storage of `server`.
 pub fn mounted_by(
     ctx: &PlanContext<'_>,
     server: Guest<'_>,
     storage: &str,
     by: &HostName,
     kind: &str,
-) -> (String, String) {
+) -> NeedWording {
     let command = restrict_storage(ctx.seen, storage, &server.host);
     let remedy = phrase!(CAUSES, "remedy/restrict_storage", by, command, storage);
-    (format!("serves storage {storage}, which {by} has mounted ({kind})"), remedy)
+    NeedWording {
+        why: format!("serves storage {storage}, which {by} has mounted ({kind})"),
+        remedy,
+    }
 }
 
 /// Whether a guest serves a network file system that another host, which is on, lists.

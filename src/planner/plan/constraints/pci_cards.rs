@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use spot_model::{GuestFacts, HostName, ObservedTask, REPORTED_WITHIN, TaskKind, Vmid};
 
-use super::inhibit::inhibitors;
+use super::inhibit::{DrainPhase, inhibitors};
 use super::known::is_configuration_read;
 use super::shutdown::{is_stoppable_batch_work, may_shut_down};
 use crate::plan::context::PlanContext;
@@ -38,7 +38,8 @@ pub fn gives_way(ctx: &PlanContext<'_>, holder: Guest<'_>, guest: Guest<'_>) -> 
 /// Whether `holder` would be shut down now if its host were not on for `guest`.
 fn would_be_shut_down(ctx: &PlanContext<'_>, holder: Guest<'_>, guest: Guest<'_>) -> bool {
     let host = &holder.host;
-    let has_no_inhibitor = |settings| inhibitors(ctx, host, settings, false).is_empty();
+    let has_no_inhibitor =
+        |settings| inhibitors(ctx, host, settings, DrainPhase::Pending).is_empty();
     ctx.reasons(host).iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid))
         && holder.status.can_shut_down()
         && left_over(ctx, holder)

@@ -13,7 +13,9 @@ use spot_model::{HostName, Vmid};
 
 use super::stopping::shutdown;
 use super::{preempt, start};
-use crate::plan::constraints::needed::{Interruption, active_users, is_unneeded};
+use crate::plan::constraints::needed::{
+    Interruption, active_users, is_unneeded, nothing_goes_first,
+};
 use crate::plan::constraints::needs::{
     LeftStopped, fault_of_needs, first_left_stopped, is_batch_work, is_running, left_stopped,
     why_not_woken,
@@ -174,7 +176,7 @@ pub fn stop_users_first(ctx: &PlanContext<'_>, moves: &mut Vec<PlannedMove>) {
                 return true;
             };
             add_yielding_users(ctx, guest, &mut yielding);
-            is_unneeded(ctx, guest, interruption, &|_| false).is_ok()
+            is_unneeded(ctx, guest, interruption, &nothing_goes_first).is_ok()
         });
     }
     for (user, needed) in yielding {
@@ -185,7 +187,7 @@ pub fn stop_users_first(ctx: &PlanContext<'_>, moves: &mut Vec<PlannedMove>) {
         });
         if !is_planned {
             let may_stop_now = !ctx.ledger.has_request_for(user.vmid)
-                && is_unneeded(ctx, user, Interruption::Shutdown, &|_| false).is_ok();
+                && is_unneeded(ctx, user, Interruption::Shutdown, &nothing_goes_first).is_ok();
             let requests = Vec::from_iter(may_stop_now.then(|| shutdown(ctx, user)));
             moves.push(PlannedMove {
                 purpose,

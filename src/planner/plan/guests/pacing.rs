@@ -18,7 +18,7 @@ use super::transfers::{Link, Network, Transfer};
 use crate::ledger::learned::OVERHEAD_SECONDS;
 use crate::plan::constraints::affinity::{partners_on_same_host, partners_to_move};
 use crate::plan::constraints::migratable::{may_go, migratable};
-use crate::plan::constraints::needed::{Interruption, is_unneeded};
+use crate::plan::constraints::needed::{Interruption, is_unneeded, nothing_goes_first};
 use crate::plan::constraints::shutdown::is_yielding;
 use crate::plan::context::{PlanContext, PlannedMove};
 use crate::plan::placement::capacity::local_bytes;
@@ -109,7 +109,7 @@ fn may_be_taken_along(ctx: &PlanContext<'_>, partner: Guest<'_>) -> PlanResult {
     if partner.kind != GuestKind::Ct {
         return Ok(());
     }
-    is_unneeded(ctx, partner, Interruption::Restart, &|_| false).map_err(|blocker| {
+    is_unneeded(ctx, partner, Interruption::Restart, &nothing_goes_first).map_err(|blocker| {
         let Blocker::Intrinsic(need) = blocker else { return blocker };
         let partner_stays =
             phrase!(CAUSES, "partner_stays", kind = partner.kind, partner = partner.vmid);
@@ -138,7 +138,7 @@ pub fn begin(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) -> Option<Timesta
     }
     let mut running = Vec::new();
     for (_, _, in_flight) in ctx.ledger.in_flight() {
-        if let Some(whole) = transfer(ctx, &link_index, &in_flight.request, 0) {
+        if let Some(whole) = transfer(ctx, &link_index, &in_flight.request, Transfer::FIRST_CLASS) {
             let seconds = ctx.now.duration_since(in_flight.requested_at).as_secs_f64().max(0.0);
             running.push(remainder_after(whole, &links, seconds));
         }
@@ -188,7 +188,9 @@ fn keep_migrations(moves: &mut [PlannedMove], kept: &[usize]) {
 /// Drains first, then the guests of the first rule, of the second …
 fn class(ctx: &PlanContext<'_>, purpose: &Move) -> u32 {
     match purpose {
-        Move::Drain(_) | Move::Wake(_) | Move::PowerOff(_) | Move::Stop(..) => 0,
+        Move::Drain(_) | Move::Wake(_) | Move::PowerOff(_) | Move::Stop(..) => {
+            Transfer::FIRST_CLASS
+        }
         Move::Place(guest, _) => {
             let rule = ctx.guest(*guest).and_then(|guest| guest.rule);
             let number = rule.map_or(usize::MAX, |rule| ctx.policy.rule_number(rule));

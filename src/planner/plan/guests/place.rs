@@ -263,7 +263,7 @@ fn would_fill_again(
         return false;
     }
     let within_limits = promised.clone().within_limits(Some(Margin::NONE));
-    let candidate = Candidate::new(guest, vec![(to.clone(), 0)]);
+    let candidate = Candidate::for_host(guest, to);
     fit(ctx, &within_limits, &[candidate]).is_err()
 }
 

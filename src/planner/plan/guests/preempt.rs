@@ -71,7 +71,7 @@ pub fn start(
     promised.keep_for_waiting(ctx);
     for pending in waiting {
         let host = pending.fetch_to.clone().unwrap_or_else(|| pending.guest.host.clone());
-        let candidate = Candidate::new(pending.guest, vec![(host.clone(), 0)]);
+        let candidate = Candidate::for_host(pending.guest, &host);
         let are_cards_known = pci_cards::known(ctx, pending.guest.vmid, &host);
         if !are_cards_known || fit(ctx, promised, &[candidate]).is_err() {
             continue;
@@ -140,7 +140,9 @@ fn room_for<'a>(
     let Some(arriving) = ctx.guest(vmid).filter(|guest| !guest.preemptible()) else {
         return Room::Free;
     };
-    let (card_holders, batch) = guests_giving_way(ctx, arriving, host);
+    let mut card_holders = pci_cards::holders(ctx, vmid, host, std::iter::empty());
+    card_holders.retain(|holder| pci_cards::gives_way(ctx, *holder, arriving));
+    let batch = other_batch_work(ctx, host, &card_holders);
     if batch.is_empty() && card_holders.is_empty() {
         return Room::Free;
     }
@@ -158,19 +160,17 @@ fn room_for<'a>(
     Room::TakenBy(card_holders.into_iter().chain(for_memory).collect())
 }
 
-/// The guests on `host` that stop for `arriving`: those that have its PCI card, and the other batch
-/// work, whose memory it may need.
-fn guests_giving_way<'a>(
+/// The batch work on `host` that could be stopped for its memory, beside the `card_holders`, which
+/// stop in any case.
+fn other_batch_work<'a>(
     ctx: &PlanContext<'a>,
-    arriving: Guest<'_>,
     host: &HostName,
-) -> (Vec<Guest<'a>>, Vec<Guest<'a>>) {
-    let mut card_holders = pci_cards::holders(ctx, arriving.vmid, host, std::iter::empty());
-    card_holders.retain(|holder| pci_cards::gives_way(ctx, *holder, arriving));
+    card_holders: &[Guest<'_>],
+) -> Vec<Guest<'a>> {
     let mut batch =
         Vec::from_iter(ctx.running_on(host).filter(|guest| is_stoppable_batch_work(ctx, *guest)));
     batch.retain(|guest| card_holders.iter().all(|holder| holder.vmid != guest.vmid));
-    (card_holders, batch)
+    batch
 }
 
 /// The smallest guest that frees enough; if none does, the largest first until it is enough.

@@ -302,7 +302,7 @@ pub fn start(
             Ok(()) | Err(_) => true,
         }
     });
-    let startall_is_known = startall_over(ctx, host).is_some();
+    let startall_is_known = startall_state(ctx, host) != Startall::Unknown;
     if !startable.is_empty() && !startall_is_known {
         ctx.ask(Question::Readiness(host.clone()));
     }
@@ -465,7 +465,7 @@ fn reserve_room(
     guest: Guest<'_>,
     host: &HostName,
 ) -> PlanResult {
-    let mut candidate = Candidate::new(guest, vec![(host.clone(), 0)]);
+    let mut candidate = Candidate::for_host(guest, host);
     candidate.along = partners_to_move(ctx, guest, host);
     if guest.host == *host {
         candidate.starts_in_place = true;
@@ -497,7 +497,7 @@ fn had_capacity(
 /// Whether PVE is still starting `onboot` guests on a host that came up; if so, it is asked again
 /// soon.
 pub fn startall_runs(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let runs = startall_over(ctx, host) == Some(false);
+    let runs = startall_state(ctx, host) == Startall::Unfinished;
     if runs {
         ctx.ask(Question::Readiness(host.clone()));
         ctx.replan_if_future(ctx.now + STARTALL_CHECKED_EVERY);
@@ -505,25 +505,31 @@ pub fn startall_runs(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     runs
 }
 
-/// Whether PVE has finished its own start of `onboot` guests on a host that came up; `None` until
-/// the host has reported it. The task exists only once `pve-guests` has begun, which
-/// `startall-onboot-delay` can delay by up to 5 minutes.
-fn startall_over(ctx: &PlanContext<'_>, host: &HostName) -> Option<bool> {
+/// How far PVE has come with its own start of the `onboot` guests on a host that came up.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Startall {
+    /// The host has not been asked since it came up.
+    Unknown,
+    /// The task runs, or is still to begin: it exists only once `pve-guests` has begun, which
+    /// `startall-onboot-delay` can delay by up to 5 minutes.
+    Unfinished,
+    Finished,
+}
+
+fn startall_state(ctx: &PlanContext<'_>, host: &HostName) -> Startall {
     // A `startall` that is run again after the boot shows only in the list of tasks.
-    let runs = ctx
-        .seen
-        .tasks
-        .iter()
-        .any(|task| task.host == *host && task.kind == TaskKind::StartAll && task.running());
-    if runs {
-        return Some(false);
+    let mut tasks = ctx.seen.tasks.iter();
+    if tasks.any(|task| task.host == *host && task.kind == TaskKind::StartAll && task.running()) {
+        return Startall::Unfinished;
     }
     let since = ctx.ledger.host(host).since;
-    let asked = ctx.seen.answers.get(&Question::Readiness(host.clone()))?.asked.civil;
-    let over = ctx.seen.readiness(host, since).is_some_and(|(_, readiness)| {
-        readiness
-            .startall_done
-            .unwrap_or(readiness.uptime_seconds > STARTALL_BEGINS_WITHIN.as_secs())
+    let last_read = ctx.seen.answers.get(&Question::Readiness(host.clone()));
+    if last_read.is_none_or(|read| Some(read.asked.civil) < since) {
+        return Startall::Unknown;
+    }
+    let is_finished = ctx.seen.readiness(host, since).is_some_and(|(_, readiness)| {
+        let is_too_late_to_begin = readiness.uptime_seconds > STARTALL_BEGINS_WITHIN.as_secs();
+        readiness.startall_done.unwrap_or(is_too_late_to_begin)
     });
-    (Some(asked) >= since).then_some(over)
+    if is_finished { Startall::Finished } else { Startall::Unfinished }
 }

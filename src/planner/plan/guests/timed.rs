@@ -8,7 +8,7 @@ use spot_model::request::Move;
 use spot_model::{HostName, Vmid};
 
 use super::stopping::{StopOrder, hibernation, shutdown};
-use crate::plan::constraints::inhibit::inhibitors;
+use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::constraints::migratable::{configuration, why_configuration_unknown};
 use crate::plan::constraints::needed::{Interruption, is_being_stopped};
 use crate::plan::constraints::shutdown::may_shut_down;
@@ -31,8 +31,14 @@ enum StopMethod {
     Hibernate,
 }
 
-/// The shutdowns, and the guests that no other stage touches meanwhile.
-pub fn stop(ctx: &PlanContext<'_>) -> (StageOutput, BTreeSet<Vmid>) {
+pub struct StopOutput {
+    pub output: StageOutput,
+    /// The guests that are being stopped, which the later stages must leave alone.
+    pub stopping: BTreeSet<Vmid>,
+}
+
+/// Plans the shutdown or hibernation of each guest that is due to stop while its host stays on.
+pub fn stop(ctx: &PlanContext<'_>) -> StopOutput {
     for at in timed::edges(ctx) {
         ctx.replan_if_future(at);
     }
@@ -58,7 +64,7 @@ pub fn stop(ctx: &PlanContext<'_>) -> (StageOutput, BTreeSet<Vmid>) {
         }
     }
     output.add(plan_in_order(ctx, &stops));
-    (output, stops.iter().map(|stop| stop.guest.vmid).collect())
+    StopOutput { output, stopping: stops.iter().map(|stop| stop.guest.vmid).collect() }
 }
 
 /// A move for each of the `stops`, with a request if it is next in the stop order.
@@ -111,7 +117,7 @@ fn dispensable_guests<'a>(
             && timed::why_down(ctx, guest).is_none()
             && may_shut_down(ctx, guest).is_ok()
     };
-    let is_at_work = |settings| !inhibitors(ctx, host, settings, false).is_empty();
+    let is_at_work = |settings| !inhibitors(ctx, host, settings, DrainPhase::Pending).is_empty();
     if !ctx.guests_on(host).any(may_stop) || ctx.policy.host(host).is_none_or(is_at_work) {
         return Vec::new();
     }

@@ -32,6 +32,11 @@ pub struct Transfer {
     pub class: u32,
 }
 
+impl Transfer {
+    /// The class that goes before all others.
+    pub const FIRST_CLASS: u32 = 0;
+}
+
 /// The limits under which transfers are planned.
 #[derive(Clone, Debug)]
 pub struct Network<'a> {

@@ -337,27 +337,39 @@ fn incoming_guests(facts: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
             coming.entry(to).or_default().push(guest);
         }
     }
-    // The guests that will be started on each host: their number, and their startup delays.
-    let mut stopped: BTreeMap<&HostName, (u32, Duration)> = BTreeMap::new();
-    for (vmid, record) in &facts.ledger.guests {
-        if let Some((last, _)) = record.stopped() {
-            let (guests, delays) = stopped.entry(&last.host).or_default();
-            let config = facts.seen.guest_facts(*vmid);
-            let delay = config.and_then(|config| config.startup_seconds).unwrap_or(0);
-            *guests += 1;
-            *delays += Duration::from_secs(delay.into());
-        }
-    }
+    let starts_by_host = starts_after_boot(facts);
     let incoming_at = |host: &HostName| {
         let guests = coming.get(host).map(Vec::as_slice).unwrap_or_default();
-        let (to_start, delays) = stopped.get(host).copied().unwrap_or_default();
-        let starts = if to_start > 0 { STARTS_TAKE + delays } else { Duration::ZERO };
+        let starts = starts_by_host.get(host).copied().unwrap_or_default();
+        let start_time =
+            if starts.guests > 0 { STARTS_TAKE + starts.delays } else { Duration::ZERO };
         IncomingGuests {
-            guests: u32::try_from(guests.len()).unwrap_or(u32::MAX).saturating_add(to_start),
-            seconds: (time_for_moves(facts, host, guests) + starts).as_secs(),
+            guests: u32::try_from(guests.len()).unwrap_or(u32::MAX).saturating_add(starts.guests),
+            seconds: (time_for_moves(facts, host, guests) + start_time).as_secs(),
         }
     };
     opening_soon.into_iter().map(|host| (host.clone(), incoming_at(host))).collect()
+}
+
+/// The stopped guests that `spot` will start on a host once it is on.
+#[derive(Clone, Copy, Default)]
+struct StartsAfterBoot {
+    guests: u32,
+    /// The sum of their `startup: up=` delays.
+    delays: Duration,
+}
+
+fn starts_after_boot<'a>(facts: &Facts<'a>) -> BTreeMap<&'a HostName, StartsAfterBoot> {
+    let mut starts_by_host: BTreeMap<&HostName, StartsAfterBoot> = BTreeMap::new();
+    for (vmid, record) in &facts.ledger.guests {
+        let Some((last, _)) = record.stopped() else { continue };
+        let config = facts.seen.guest_facts(*vmid);
+        let delay = config.and_then(|config| config.startup_seconds).unwrap_or(0);
+        let starts = starts_by_host.entry(&last.host).or_default();
+        starts.guests += 1;
+        starts.delays += Duration::from_secs(delay.into());
+    }
+    starts_by_host
 }
 
 fn opens_soon(facts: &Facts<'_>, host: &HostName) -> bool {
@@ -374,7 +386,8 @@ fn goes_to<'a>(
     opening_soon: &BTreeSet<&'a HostName>,
     guest: Guest<'a>,
 ) -> Option<&'a HostName> {
-    if guest.status != RunState::Running || guest.pinned() || may_restart(guest, true).is_err() {
+    let runs = guest.status == RunState::Running;
+    if !runs || guest.pinned() || may_restart(guest, runs).is_err() {
         return None;
     }
     let is_wanted =
@@ -408,7 +421,7 @@ fn time_for_moves(facts: &Facts<'_>, target: &HostName, guests: &[Guest<'_>]) ->
         };
         let from = sources.binary_search(&&guest.host).expect("every source was collected");
         let to = sources.len();
-        transfers.push(Transfer { from, to, bytes: bytes as f64, class: 0 });
+        transfers.push(Transfer { from, to, bytes: bytes as f64, class: Transfer::FIRST_CLASS });
     }
     let speed_limit = bandwidth(facts).map(|bytes| bytes as f64);
     let network = Network { links: &links, speed_limit, overhead: overhead() };

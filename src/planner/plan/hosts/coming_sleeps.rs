@@ -12,7 +12,7 @@ use super::hourly_limit::below_hourly_limit;
 use super::power_off::{may_go_off, may_try_again};
 use super::undone::may_evict_again;
 use crate::ledger::NOTICE_BEFORE_SLEEP;
-use crate::plan::constraints::inhibit::{backup_soon_at, inhibitors};
+use crate::plan::constraints::inhibit::{DrainPhase, backup_soon_at, inhibitors};
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::VoteOutlook;
 use crate::reasons::load::SPIKES_DELAY_AT_MOST;
@@ -109,7 +109,7 @@ fn judge_sleep(
     if ctx.now < previous.next_read {
         return Some(previous);
     }
-    let mut blockers = inhibitors(ctx, host, settings, false);
+    let mut blockers = inhibitors(ctx, host, settings, DrainPhase::Pending);
     // Judge the host as it will be at `end`: its reasons are over, so a lease no longer counts as a
     // command of the owner.
     let afterwards = DesiredState { reasons: Vec::new(), ..desired.clone() };

@@ -24,7 +24,7 @@ use super::questions::backups_unseen;
 use super::refusal_facts::fingerprint;
 use super::undone::may_evict_again;
 use crate::ledger::{AttemptKind, StopCause, Wants};
-use crate::plan::constraints::inhibit::{CLEAR_FOR, inhibitors};
+use crate::plan::constraints::inhibit::{CLEAR_FOR, DrainPhase, inhibitors};
 use crate::plan::constraints::machines;
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::constraints::rules::sent_off_since;
@@ -231,7 +231,8 @@ fn next_step(
         let step = if guest_stays { PowerOffStep::Stays } else { PowerOffStep::Waits };
         return (StageOutput::objections(&drain.objections), step);
     }
-    let mut inhibitors = inhibitors(ctx, host, settings, ctx.runs_no_guest(host));
+    let phase = if ctx.runs_no_guest(host) { DrainPhase::Finished } else { DrainPhase::Pending };
+    let mut inhibitors = inhibitors(ctx, host, settings, phase);
     inhibitors.extend(starts_have_ended(ctx, host).err());
     inhibitors.extend(backup_jobs_are_read(ctx, host).err());
     if !inhibitors.is_empty() {
@@ -516,7 +517,8 @@ fn votes_suffice(ctx: &PlanContext<'_>, host: &HostName, going: &BTreeSet<HostNa
     staying.retain(|other| {
         other != host && !ctx.drained_by_command(other) && !ctx.seen.in_maintenance.contains(other)
     });
-    let Some(count) = ctx.ledger.vote_count(&staying, true) else { return Ok(()) };
+    let assume_qdevice_votes = true;
+    let Some(count) = ctx.ledger.vote_count(&staying, assume_qdevice_votes) else { return Ok(()) };
     let needed = count.needed.saturating_add(ctx.policy.quorum().spare);
     if count.present >= needed || voteless || ctx.seen.is_machine(host) {
         return Ok(());

@@ -16,7 +16,7 @@ use spot_policy::{LocalDisks, MemoryReserve};
 use super::assignment::{
     HostCapacity, MissingResource, Place, PlaceOption, ResourceLack, Workload, assign,
 };
-use super::demand::Demand;
+use super::demand::{Demand, GuestDemand};
 use crate::plan::constraints::affinity::partners_to_move;
 use crate::plan::constraints::load::{Excess, Margin};
 use crate::plan::constraints::pci_cards::{gives_way, holders};
@@ -168,7 +168,9 @@ fn room(
     let reserve =
         if rules.keeps_reserve { reserve_bytes(ctx, host, memory.total_bytes) } else { 0 };
     let preemptible = if rules.preempts {
-        ctx.preemptible_use(host, |guest| is_stoppable_batch_work(ctx, guest)).0
+        let (bytes, _millicores) =
+            ctx.preemptible_use(host, |guest| is_stoppable_batch_work(ctx, guest));
+        bytes
     } else {
         0
     };
@@ -288,6 +290,12 @@ impl<'a> Candidate<'a> {
         }
     }
 
+    /// A guest that has only one possible target.
+    pub fn for_host(guest: Guest<'a>, host: &HostName) -> Candidate<'a> {
+        let best_rank = 0;
+        Candidate::new(guest, vec![(host.clone(), best_rank)])
+    }
+
     fn may_go_to(&self, host: &HostName) -> bool {
         self.hosts.iter().any(|(allowed, _)| allowed == host)
     }
@@ -400,8 +408,14 @@ pub fn demand(
 ) -> Demand {
     let (rooms, surveyed) = survey(ctx, promised, candidates);
     let present_rooms = candidates.iter().map(|candidate| rooms.index_of(&candidate.guest.host));
-    let workloads =
-        surveyed.into_iter().map(Result::unwrap_or_default).zip(present_rooms).collect();
+    let workloads = surveyed
+        .into_iter()
+        .zip(present_rooms)
+        .map(|(workload, present_room)| GuestDemand {
+            workload: workload.unwrap_or_default(),
+            present_room,
+        })
+        .collect();
     Demand {
         names: rooms.names,
         rooms: rooms.capacities.into_iter().map(Result::unwrap_or_default).collect(),

@@ -15,8 +15,14 @@ const USABLE_PERCENT: u64 = 90;
 pub struct Demand {
     pub(crate) names: Vec<HostName>,
     pub(crate) rooms: Vec<HostCapacity>,
-    /// Each guest's workload, with the index of the room where it runs now.
-    pub(crate) workloads: Vec<(Workload, usize)>,
+    pub(crate) workloads: Vec<GuestDemand>,
+}
+
+/// What one guest needs, and where it runs now.
+pub struct GuestDemand {
+    pub workload: Workload,
+    /// The index of its host in the rooms.
+    pub present_room: usize,
 }
 
 /// What a set of hosts lacks.
@@ -33,8 +39,7 @@ pub struct CapacityLack {
 impl Demand {
     /// Whether the guests that leave, by their indexes, fit on the `open` hosts.
     pub fn fits(&self, leaves: impl Fn(usize) -> bool, open: &BTreeSet<&HostName>) -> bool {
-        let (needed, free) = self.memory(&leaves, &self.open_rooms(open));
-        if needed > free {
+        if self.needed_bytes(&leaves) > self.free_bytes(open) {
             return false;
         }
         let (_, workloads) = self.workloads(leaves, open);
@@ -44,7 +49,8 @@ impl Demand {
 
     /// What the `open` hosts lack to take the guests that leave.
     pub fn lack(&self, leaves: impl Fn(usize) -> bool, open: &BTreeSet<&HostName>) -> CapacityLack {
-        let (needed, free) = self.memory(&leaves, &self.open_rooms(open));
+        let needed = self.needed_bytes(&leaves);
+        let free = self.free_bytes(open);
         let (indexes, workloads) = self.workloads(leaves, open);
         let Err(Shortfall { left_over, lacks }) = assign(&self.rooms, &workloads) else {
             return CapacityLack::default();
@@ -83,13 +89,16 @@ impl Demand {
         self.names.iter().map(|name| open.contains(name)).collect()
     }
 
-    /// The memory that the leaving guests need together, and what is free.
-    fn memory(&self, leaves: impl Fn(usize) -> bool, open: &[bool]) -> (u64, u64) {
+    /// The memory that the leaving guests need together.
+    fn needed_bytes(&self, leaves: impl Fn(usize) -> bool) -> u64 {
         let leaving = self.workloads.iter().enumerate().filter(|(index, _)| leaves(*index));
-        let needed =
-            leaving.map(|(_, (workload, _))| workload.memory_bytes).fold(0, u64::saturating_add);
-        let rooms = self.rooms.iter().zip(open).filter(|(_, open)| **open);
-        (needed, rooms.map(|(room, _)| room.free_bytes).fold(0, u64::saturating_add))
+        leaving.map(|(_, guest)| guest.workload.memory_bytes).fold(0, u64::saturating_add)
+    }
+
+    /// The memory that is free on the `open` hosts together.
+    fn free_bytes(&self, open: &BTreeSet<&HostName>) -> u64 {
+        let rooms = self.rooms.iter().zip(self.open_rooms(open)).filter(|(_, is_open)| *is_open);
+        rooms.map(|(room, _)| room.free_bytes).fold(0, u64::saturating_add)
     }
 
     /// The guests that matter, with their indexes. Any place will do, so all have the same rank.
@@ -103,7 +112,7 @@ impl Demand {
         let has_cpu_limit = self.rooms.iter().any(|room| room.most_millicores.is_some());
         let mut indexes = Vec::new();
         let mut workloads = Vec::new();
-        for (index, (workload, present_room)) in self.workloads.iter().enumerate() {
+        for (index, GuestDemand { workload, present_room }) in self.workloads.iter().enumerate() {
             let places: Vec<Place> = if leaves(index) {
                 workload.choices.iter().map(|choice| choice.place).filter(is_open).collect()
             } else if workload.apart.is_some() {

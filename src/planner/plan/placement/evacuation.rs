@@ -70,8 +70,9 @@ pub enum Departure {
         how: Migration,
         local_disks: bool,
         hosts: Vec<(HostName, u32)>,
-        /// What to report if none of them takes it.
-        if_unplaced: Blocker,
+        /// What bars the guest from further hosts, if anything does. It is reported if none of
+        /// `hosts` has room.
+        if_unplaced: Option<Blocker>,
     },
     /// It moves along with a partner, without a request of its own.
     WithPartner,
@@ -505,35 +506,38 @@ fn join_ha_partners(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>
     }
 }
 
-/// The outcome of a guest that found no host.
+/// The outcome of a guest that found no host. `obstacle` bars it from some or all hosts, and
+/// `lack_of_room` says why the remaining ones do not take it.
 fn without_target(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
-    if_unplaced: Blocker,
-    unplaced: Option<Blocker>,
+    obstacle: Option<Blocker>,
+    lack_of_room: Option<Blocker>,
 ) -> PlanResult<Departure> {
-    match (if_unplaced, unplaced) {
-        (Blocker::AwaitingData, _) => Err(Blocker::AwaitingData),
-        (Blocker::Intrinsic(obstacle), _) => {
+    let barred = match (obstacle, &lack_of_room) {
+        (Some(Blocker::AwaitingData), _) => return Err(Blocker::AwaitingData),
+        (Some(Blocker::Intrinsic(obstacle)), _) => {
             let not_moved = NotMoved::Obstacle(obstacle.sentence.clone());
             let if_it_stays = held_by_obstacle(guest, &Blocker::Intrinsic(obstacle));
-            apply_otherwise(ctx, guest, if_it_stays, not_moved)
+            return apply_otherwise(ctx, guest, if_it_stays, not_moved);
         }
-        (Blocker::Temporary(why), _) | (Blocker::Lasting(_), Some(Blocker::Temporary(why))) => {
-            guest_waits_block(guest.vmid, &guest.host, why.sentence).temporary()
+        (Some(Blocker::Temporary(why)), _) => {
+            return guest_waits_block(guest.vmid, &guest.host, why.sentence).temporary();
         }
-        (Blocker::Lasting(barred), unplaced) => {
-            let causes = unplaced.iter().map(Blocker::to_string).chain([barred.sentence]);
-            let causes: Vec<String> = causes.filter(|why| !why.is_empty()).collect();
-            let (why, not_moved) = if causes.is_empty() {
-                ("no other host that stays on can take it".to_owned(), NotMoved::OtherHostsOff)
-            } else {
-                (causes.join("; "), NotMoved::NoHostTakesIt(causes.join("; ")))
-            };
-            let remedy = phrase!(CAUSES, "remedy/another_host", vmid = guest.vmid);
-            apply_otherwise(ctx, guest, keeps_host_on(guest, &why, remedy), not_moved)
+        (Some(Blocker::Lasting(_)) | None, Some(Blocker::Temporary(why))) => {
+            return guest_waits_block(guest.vmid, &guest.host, &why.sentence).temporary();
         }
-    }
+        (Some(Blocker::Lasting(barred)), _) => Some(barred.sentence),
+        (None, _) => None,
+    };
+    let causes: Vec<String> = lack_of_room.iter().map(Blocker::to_string).chain(barred).collect();
+    let (why, not_moved) = if causes.is_empty() {
+        ("no other host that stays on can take it".to_owned(), NotMoved::OtherHostsOff)
+    } else {
+        (causes.join("; "), NotMoved::NoHostTakesIt(causes.join("; ")))
+    };
+    let remedy = phrase!(CAUSES, "remedy/another_host", vmid = guest.vmid);
+    apply_otherwise(ctx, guest, keeps_host_on(guest, &why, remedy), not_moved)
 }
 
 /// The guest keeps its host on.
@@ -594,9 +598,9 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
     let (how, local_disks) = match migratable(ctx, guest) {
         Ok(way) => way,
         Err(Blocker::AwaitingData) => return Err(why_configuration_unknown(ctx, guest)),
-        Err(blocker) => return without_target(ctx, guest, blocker, None),
+        Err(blocker) => return without_target(ctx, guest, Some(blocker), None),
     };
-    let (hosts, if_unplaced) = open_targets(ctx, guest, how);
+    let OpenTargets { hosts, if_unplaced } = open_targets(ctx, guest, how);
     if hosts.is_empty() {
         return without_target(ctx, guest, if_unplaced, None);
     }
@@ -631,26 +635,32 @@ fn unreported(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocker {
     Blocker::Temporary(guest_waits_block(guest.vmid, host, why))
 }
 
-/// Where a guest can go now, and what to report if none of these hosts has room for it.
-fn open_targets(
-    ctx: &PlanContext<'_>,
-    guest: Guest<'_>,
-    how: Migration,
-) -> (Vec<(HostName, u32)>, Blocker) {
+/// Where a guest can go now.
+struct OpenTargets {
+    /// The hosts, each with its rank in the guest's preferences.
+    hosts: Vec<(HostName, u32)>,
+    /// What bars the guest from further hosts, if anything does.
+    if_unplaced: Option<Blocker>,
+}
+
+/// Goes through the hosts that the rule of `guest` allows, the best first. The search ends early at
+/// a host that is about to be ready, so that the guest waits for it instead of being stopped.
+fn open_targets(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration) -> OpenTargets {
     let mut lasting_causes = Vec::new();
     let mut open: Vec<(HostName, u32)> = Vec::new();
     let mut temporary = None;
     let mut obstacle = None;
     for (host, rank) in fallback_hosts(ctx, guest) {
         if !ctx.accepts_evacuees(host) {
-            // The host is coming up: no guest is stopped while it is about to be ready.
             if ctx.is_coming_up(host) {
-                return (open, Blocker::temporary(phrase!(CAUSES, "starting", host)));
+                let is_starting = Blocker::temporary(phrase!(CAUSES, "starting", host));
+                return OpenTargets { hosts: open, if_unplaced: Some(is_starting) };
             }
             continue;
         }
         if ctx.unmeasured(host) {
-            return (open, Blocker::temporary(phrase!(CAUSES, "memory_unread", host)));
+            let is_unmeasured = Blocker::temporary(phrase!(CAUSES, "memory_unread", host));
+            return OpenTargets { hosts: open, if_unplaced: Some(is_unmeasured) };
         }
         match may_repeat(ctx, guest, host).and_then(|()| may_go(ctx, guest, how, host)) {
             // Hosts that are on for a reason of their own are preferred to those that only stay on
@@ -660,22 +670,25 @@ fn open_targets(
                     !guest.preferred_hosts().contains(host) && ctx.on_for_guests.contains(host);
                 open.push((host.clone(), rank.saturating_add(is_second_choice.into())));
             }
-            Err(Blocker::AwaitingData) => return (Vec::new(), Blocker::AwaitingData),
+            Err(Blocker::AwaitingData) => {
+                return OpenTargets { hosts: Vec::new(), if_unplaced: Some(Blocker::AwaitingData) };
+            }
             Err(Blocker::Temporary(barred)) => temporary = temporary.or(Some(barred)),
             Err(Blocker::Intrinsic(barred)) => obstacle = obstacle.or(Some(barred)),
             Err(Blocker::Lasting(barred)) => lasting_causes.push(barred.sentence),
         }
     }
     let if_unplaced = match (temporary, obstacle) {
-        (Some(why), _) => Blocker::Temporary(why),
-        // If a host would take it, the lack of room is reported instead.
-        (None, Some(obstacle)) if open.is_empty() => Blocker::Intrinsic(obstacle),
+        (Some(why), _) => Some(Blocker::Temporary(why)),
+        // While some host would take the guest, its lack of room is reported instead of the obstacle.
+        (None, Some(obstacle)) if open.is_empty() => Some(Blocker::Intrinsic(obstacle)),
+        (None, _) if lasting_causes.is_empty() => None,
         (None, _) => {
             lasting_causes.truncate(MOST_REASONS_NAMED);
-            Blocker::lasting(lasting_causes.join("; "))
+            Some(Blocker::lasting(lasting_causes.join("; ")))
         }
     };
-    (open, if_unplaced)
+    OpenTargets { hosts: open, if_unplaced }
 }
 
 fn held_by_its_rule(guest: Guest<'_>) -> Blocked {

@@ -110,7 +110,7 @@ fn can_move_now(
     guest: Guest<'_>,
     helper: &HostName,
 ) -> bool {
-    let candidate = Candidate::new(guest, vec![(helper.clone(), 0)]);
+    let candidate = Candidate::for_host(guest, helper);
     may_help(ctx, guest, helper)
         && guest.lock.is_none()
         && ctx.brings_guest(helper, guest.vmid)

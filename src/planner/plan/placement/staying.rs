@@ -11,7 +11,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 
 use super::evacuation::{intrinsic_obstacle, may_stop};
 use crate::plan::constraints::migratable::may_ever_go;
-use crate::plan::constraints::needed::{mounted_by, serves_disks};
+use crate::plan::constraints::needed::{NeedWording, mounted_by, serves_disks};
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::PlanContext;
 use crate::reasons::dependencies::are_declared;
@@ -92,8 +92,11 @@ pub fn lasting_need(
     let vmid = needed.vmid;
     let host = &needed.host;
     let stays_on = |other: &HostName| other != host && (ctx.is_always_on(other) || stays_on(other));
-    let (why, remedy) = if let Some(user) = lasting_user(ctx, vmid, &stays_on) {
-        (phrase!(CAUSES, "needed/guest", user), phrase!(CAUSES, "remedy/needed", user, vmid))
+    let NeedWording { why, remedy } = if let Some(user) = lasting_user(ctx, vmid, &stays_on) {
+        NeedWording {
+            why: phrase!(CAUSES, "needed/guest", user),
+            remedy: phrase!(CAUSES, "remedy/needed", user, vmid),
+        }
     } else {
         // A hook may disable the storage before its server goes off.
         if !ctx.policy.host(host)?.before_off.is_empty() {

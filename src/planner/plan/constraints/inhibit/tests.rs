@@ -12,6 +12,7 @@ use spot_model::{
 use spot_policy::Policy;
 use spot_policy::text::{PolicyFile, read};
 
+use super::DrainPhase::{Finished, Pending};
 use super::*;
 use crate::ledger::{Entry, Ledger};
 use crate::plan::PreviousTurn;
@@ -92,13 +93,13 @@ fn due(guest: u32, storage: &str) -> Answer {
 }
 
 /// The codes of what keeps host2 on; empty if nothing does, `None` while answers are missing.
-fn said(more: &str, seen: &Observation, empty: bool) -> Option<Vec<String>> {
+fn said(more: &str, seen: &Observation, phase: DrainPhase) -> Option<Vec<String>> {
     let (policy, ledger) = (policy(more), Ledger::default());
     let before = PreviousTurn::default();
     let ctx = crate::plan::build_context(&policy, seen, &ledger, now().civil, &before);
     let host = "host2".into();
     let settings = policy.host(&host).unwrap();
-    let objections = inhibitors(&ctx, &host, settings, empty);
+    let objections = inhibitors(&ctx, &host, settings, phase);
     let blocked: Vec<&Blocked> = objections.iter().filter_map(Blocker::blocked).collect();
     assert!(blocked.iter().all(|one| !one.remedy.is_empty()), "{blocked:?}");
     let codes = blocked.iter().map(|one| one.code.to_string()).collect();
@@ -109,7 +110,7 @@ const SERVES: &str = ", serves: [{ storage: media, busy_when: guests }]";
 const BACKS_UP: &str = ", serves: [{ storage: pbs, busy_when: backups }]";
 
 /// What keeps host2 on, with the key that switches it off, if there is one.
-fn cases() -> Vec<(&'static str, &'static str, Observation, bool)> {
+fn cases() -> Vec<(&'static str, &'static str, Observation, DrainPhase)> {
     let with = |change: &dyn Fn(&mut Observation)| {
         let mut seen = quiet();
         change(&mut seen);
@@ -142,22 +143,22 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, bool)> {
     let uses =
         spot_model::GuestFacts { storages: ["media".to_owned()].into(), ..Default::default() };
     vec![
-        ("backups", "", with(&|seen| seen.tasks.push(task("host2", "vzdump", "201"))), false),
-        ("backups", "", with(&|seen| answer(seen, Question::BackupJobs, due(201, "pbs"))), false),
+        ("backups", "", with(&|seen| seen.tasks.push(task("host2", "vzdump", "201"))), Pending),
+        ("backups", "", with(&|seen| answer(seen, Question::BackupJobs, due(201, "pbs"))), Pending),
         (
             "replication",
             "",
             with(&|seen| answer(seen, Question::Replications, replicated.clone())),
-            false,
+            Pending,
         ),
-        ("tasks", "", with(&|seen| seen.tasks.push(task("host2", "imgcopy", ""))), false),
+        ("tasks", "", with(&|seen| seen.tasks.push(task("host2", "imgcopy", ""))), Pending),
         (
             "locks",
             "",
             with(&|seen| {
                 seen.guests.get_mut(&Vmid(201)).unwrap().lock = Some("snapshot".into());
             }),
-            false,
+            Pending,
         ),
         (
             "stay_tag",
@@ -166,10 +167,10 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, bool)> {
                 seen.guests.get_mut(&Vmid(201)).unwrap().tags =
                     BTreeSet::from([STAY_TAG.to_owned()]).into();
             }),
-            false,
+            Pending,
         ),
-        ("ceph", "", ceph(Some("1 PG would go inactive")), false),
-        ("ceph", "", ceph(None), false),
+        ("ceph", "", ceph(Some("1 PG would go inactive")), Pending),
+        ("ceph", "", ceph(None), Pending),
         (
             "ha",
             "",
@@ -177,7 +178,7 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, bool)> {
                 let service = ("host2".into(), "started".to_owned());
                 status.services.insert("ct:300".into(), service);
             }),
-            true,
+            Finished,
         ),
         (
             "ha",
@@ -185,7 +186,7 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, bool)> {
             ha(&|status| {
                 status.agents.insert("host2".into(), "active".into());
             }),
-            true,
+            Finished,
         ),
         (
             "ha",
@@ -193,7 +194,7 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, bool)> {
             with(&|seen| {
                 seen.in_maintenance.insert("host2".into());
             }),
-            false,
+            Pending,
         ),
         (
             "",
@@ -201,7 +202,7 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, bool)> {
             with(&|seen| {
                 answer(seen, Question::Guest(Vmid(101)), Answer::Guest(uses.clone().into()));
             }),
-            true,
+            Finished,
         ),
         (
             "",
@@ -210,11 +211,11 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, bool)> {
                 let storages = [("media".to_owned(), enabled.clone())].into();
                 answer(seen, Question::Storages, Answer::Storages(storages));
             }),
-            true,
+            Finished,
         ),
-        ("", BACKS_UP, with(&|seen| seen.tasks.push(task("host1", "vzdump", ""))), true),
-        ("", BACKS_UP, with(&|seen| answer(seen, Question::BackupJobs, due(101, "pbs"))), true),
-        ("", ", serves: [{ qnetd: true }]", quiet(), true),
+        ("", BACKS_UP, with(&|seen| seen.tasks.push(task("host1", "vzdump", ""))), Finished),
+        ("", BACKS_UP, with(&|seen| answer(seen, Question::BackupJobs, due(101, "pbs"))), Finished),
+        ("", ", serves: [{ qnetd: true }]", quiet(), Finished),
         (
             "",
             ", busy_while: [games]",
@@ -222,14 +223,14 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, bool)> {
                 let check = Question::Check { host: "host2".into(), check: "games".into() };
                 answer(seen, check, Answer::Check(true));
             }),
-            true,
+            Finished,
         ),
     ]
 }
 
 #[test]
 fn every_inhibitor_has_its_own_code() {
-    let codes = cases().into_iter().map(|(_, more, seen, empty)| said(more, &seen, empty));
+    let codes = cases().into_iter().map(|(_, more, seen, phase)| said(more, &seen, phase));
     let codes: Vec<String> = codes.map(|codes| codes.expect("it is known").remove(0)).collect();
     let expected = [
         "backup_running",
@@ -255,23 +256,23 @@ fn every_inhibitor_has_its_own_code() {
 
 #[test]
 fn each_inhibitor_is_disabled_only_by_its_own_key() {
-    for (key, more, seen, empty) in cases() {
+    for (key, more, seen, phase) in cases() {
         for (name, _) in Inhibitor::ALL {
             let off = format!("{more}, inhibit: {{ {name}: false }}");
-            let held = said(&off, &seen, empty) != Some(vec![]);
-            assert_eq!(held, *name != key, "{name}: {:?}", said(&off, &seen, empty));
+            let held = said(&off, &seen, phase) != Some(vec![]);
+            assert_eq!(held, *name != key, "{name}: {:?}", said(&off, &seen, phase));
         }
     }
 }
 
 #[test]
 fn work_on_other_hosts_blocks_no_power_off() {
-    assert_eq!(said("", &quiet(), false), Some(vec![]));
+    assert_eq!(said("", &quiet(), Pending), Some(vec![]));
     let mut seen = quiet();
     answer(&mut seen, Question::BackupJobs, due(101, "pbs"));
-    assert_eq!(said("", &seen, false), Some(vec![]), "a backup of a guest on host1");
+    assert_eq!(said("", &seen, Pending), Some(vec![]), "a backup of a guest on host1");
     seen.tasks.push(task("host1", "imgcopy", ""));
-    assert_eq!(said("", &seen, false), Some(vec![]), "a task on host1");
+    assert_eq!(said("", &seen, Pending), Some(vec![]), "a task on host1");
 }
 
 /// While an old answer is being renewed, a block that was reported neither ends nor begins anew.
@@ -300,7 +301,7 @@ fn a_reported_block_stands_until_the_new_answer() {
                 matches!(said, Err(Blocker::Lasting(one)) if one.code.as_str() == code),
                 expected
             );
-            assert!(ctx.take_questions_and_revisit().0.contains(&Question::Storages));
+            assert!(ctx.take_questions().contains(&Question::Storages));
         }
         crate::detect::apply(&mut ledger, now().civil, &reported).unwrap();
     }
@@ -315,11 +316,11 @@ fn unreadable_data_counts_as_active() {
         let mut seen = quiet();
         let gap = spot_model::Gap { what: "it".into(), why: "no answer".into() };
         seen.answers.insert(question.clone(), StampedAnswer { asked: now(), answer: Err(gap) });
-        let told = said(&serves, &seen, false);
+        let told = said(&serves, &seen, Pending);
         assert!(told.as_ref().is_some_and(|told| !told.is_empty()), "{question:?}: {told:?}");
         unread.push(told);
         seen.answers.remove(question);
-        assert_eq!(said(&serves, &seen, false), None, "{question:?}");
+        assert_eq!(said(&serves, &seen, Pending), None, "{question:?}");
     }
     assert_eq!(unread.len(), 8);
 }
@@ -331,7 +332,7 @@ fn a_reboot_does_not_count_on_a_hook_to_set_noout() {
     for noout in [false, true] {
         let ceph = ObservedCeph { daemons: vec!["osd.2".into()], noout, needed: None };
         answer(&mut seen, Question::Ceph(host.clone()), Answer::Ceph(ceph));
-        assert_eq!(said(hooked, &seen, true), Some(vec![]));
+        assert_eq!(said(hooked, &seen, Finished), Some(vec![]));
         let (work, _) = crate::plan::work_against_reboot(&policy, &seen, &ledger, now(), &host);
         assert_eq!(work.is_none(), noout);
     }
@@ -350,6 +351,6 @@ fn a_reboot_waits_for_a_resilver_even_after_spot_down() {
     let policy = policy("");
     let before = PreviousTurn::default();
     let ctx = crate::plan::build_context(&policy, &seen, &ledger, now().civil, &before);
-    assert!(inhibitors(&ctx, &host, policy.host(&host).unwrap(), true).is_empty());
+    assert!(inhibitors(&ctx, &host, policy.host(&host).unwrap(), Finished).is_empty());
     assert_eq!(against_reboot(&ctx, &host).unwrap().blocked().unwrap().code, BlockCode::ZfsScan);
 }

@@ -147,13 +147,20 @@ fn polish(draft: &mut Draft<'_>) {
     }
 }
 
+/// What a number of workloads need, wherever they are placed.
+#[derive(Clone, Copy, Default)]
+struct LowerBound {
+    cost: Cost,
+    /// The memory of those that can neither stay nor be stopped.
+    memory_bytes: u64,
+}
+
 /// Branch and bound over all assignments, the hardest workloads first.
 struct Search<'a> {
     draft: Draft<'a>,
     order: Vec<usize>,
-    /// For the workloads from each depth on: their lowest possible cost, and the memory they need
-    /// in any case.
-    to_come: Vec<(Cost, u64)>,
+    /// For each depth, what the workloads from that depth on need at least.
+    to_come: Vec<LowerBound>,
     found: Option<(Cost, Vec<Option<Place>>)>,
     steps: u32,
 }
@@ -166,13 +173,16 @@ impl<'a> Search<'a> {
         found: Option<(Cost, Vec<Option<Place>>)>,
     ) -> Search<'a> {
         let order = by_difficulty(workloads);
-        let mut to_come = vec![(Cost::default(), 0u64)];
+        let mut to_come = vec![LowerBound::default()];
         for workload in order.iter().rev() {
-            let (cost, bytes) = to_come[to_come.len() - 1];
+            let later = to_come[to_come.len() - 1];
             let is_move = |choice: &PlaceOption| matches!(choice.place, Place::Room(_));
             let must_move = workloads[*workload].choices.iter().all(is_move);
             let needed = if must_move { workloads[*workload].memory_bytes } else { 0 };
-            to_come.push((cost.plus(cheapest[*workload]), bytes.saturating_add(needed)));
+            to_come.push(LowerBound {
+                cost: later.cost.plus(cheapest[*workload]),
+                memory_bytes: later.memory_bytes.saturating_add(needed),
+            });
         }
         to_come.reverse();
         Search {
@@ -190,9 +200,10 @@ impl<'a> Search<'a> {
             return;
         }
         self.steps -= 1;
-        let (least, needed) = self.to_come[depth];
-        let cannot_win = self.found.as_ref().is_some_and(|(known, _)| cost.plus(least) >= *known);
-        if cannot_win || needed > self.draft.free_bytes.iter().sum::<u64>() {
+        let to_come = self.to_come[depth];
+        let cannot_win =
+            self.found.as_ref().is_some_and(|(known, _)| cost.plus(to_come.cost) >= *known);
+        if cannot_win || to_come.memory_bytes > self.draft.free_bytes.iter().sum::<u64>() {
             return;
         }
         let Some(workload) = self.order.get(depth).copied() else {

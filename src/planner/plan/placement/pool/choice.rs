@@ -14,7 +14,7 @@ use super::cheapest::{cheapest, cost};
 use super::hysteresis::{is_on_for_pool, may_start};
 use super::overflow::{is_helper, margin_without};
 use crate::ledger::{AttemptKind, SAVING_LASTS};
-use crate::plan::constraints::inhibit::{inhibitors, untagged};
+use crate::plan::constraints::inhibit::{DrainPhase, inhibitors, untagged};
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::capacity::{Candidate, Reservations, demand};
 use crate::plan::placement::demand::Demand;
@@ -253,7 +253,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let open = self.open_hosts(&without);
         let leaves = |guest: usize| !without[self.guests[guest].option];
         let lack = self.demand.lack(leaves, &open);
-        let apart_group = |guest: usize| self.demand.workloads[guest].0.apart.as_ref();
+        let apart_group = |guest: usize| self.demand.workloads[guest].workload.apart.as_ref();
         let mut guests = BTreeSet::new();
         for left_over in lack.guests {
             // Either of two guests that must stay apart may be left over. The one on this host is
@@ -299,15 +299,13 @@ fn was_started_lately(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// Whether no inhibitor would keep a host on.
 pub fn is_uninhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
-    // The host may still have guests, so the inhibitors of a drained host do not apply yet.
-    let is_drained = false;
+    let check = || inhibitors(ctx, host, settings, DrainPhase::Pending);
     // The cached answers are checked first, so that a known inhibitor is not read again every time.
-    let cached =
-        ctx.with_freshness(Freshness::Cached, || inhibitors(ctx, host, settings, is_drained));
+    let cached = ctx.with_freshness(Freshness::Cached, check);
     if cached.iter().any(|blocker| *blocker != Blocker::AwaitingData) {
         return false;
     }
-    ctx.with_freshness(Freshness::Fresh, || inhibitors(ctx, host, settings, is_drained)).is_empty()
+    ctx.with_freshness(Freshness::Fresh, check).is_empty()
 }
 
 /// Whether the pool may give guests to a host: nobody has sent it off or drained it.

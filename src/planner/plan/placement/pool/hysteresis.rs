@@ -4,6 +4,7 @@
 //! How long room lasts is learned for each time of day, from the last two weeks. A host is started
 //! for the pool at most `starts_a_day` times.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -168,13 +169,13 @@ fn gathers_at(ctx: &PlanContext<'_>, host: &HostName, room_since: Timestamp) -> 
     let usual_break = ctx.ledger.host(host).on_periods.usual_break(room_since);
     // A host that has used its last start of the day could not be woken again, so it counts as
     // needed until the day ends.
-    let (day_began, day_ends) = local_day(ctx, room_since);
+    let day = local_day(ctx, room_since);
     let room_needed_until =
-        if has_starts_left(ctx, host, day_began) { room_since + SAVING_LASTS } else { day_ends };
+        if has_starts_left(ctx, host, day.start) { room_since + SAVING_LASTS } else { day.end };
     if usual_break.is_some_and(|length| room_since + length >= room_needed_until) {
         room_since + ROOM_COUNTS_AFTER
-    } else if room_needed_until == day_ends {
-        day_ends.max(room_since + SHORTEST_BREAK)
+    } else if room_needed_until == day.end {
+        day.end.max(room_since + SHORTEST_BREAK)
     } else {
         room_since + SHORTEST_BREAK.max(usual_break.unwrap_or_default() + BEYOND_USUAL_BREAK)
     }
@@ -192,18 +193,17 @@ pub fn is_on_for_pool(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// The block of a host that has had all its starts of today.
 pub fn out_of_starts(ctx: &PlanContext<'_>, host: &HostName) -> Blocked {
     let starts = ctx.policy.host(host).map_or(0, |settings| settings.starts_a_day);
-    blocked!("starts_a_day", host, starts).until(local_day(ctx, ctx.now).1)
+    blocked!("starts_a_day", host, starts).until(local_day(ctx, ctx.now).end)
 }
 
 /// Whether a host may be started for the pool or for a vote today.
 pub fn may_start(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    has_starts_left(ctx, host, local_day(ctx, ctx.now).0)
+    has_starts_left(ctx, host, local_day(ctx, ctx.now).start)
 }
 
 /// The end of the day, if a host may not be started again before it.
 pub fn without_starts_until(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
-    let (_, day_ends) = local_day(ctx, ctx.now);
-    if may_start(ctx, host) { None } else { Some(day_ends) }
+    if may_start(ctx, host) { None } else { Some(local_day(ctx, ctx.now).end) }
 }
 
 fn has_starts_left(ctx: &PlanContext<'_>, host: &HostName, since: Timestamp) -> bool {
@@ -218,10 +218,10 @@ fn is_on(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 }
 
 /// When the owner's day around `at` begins and ends.
-fn local_day(ctx: &PlanContext<'_>, at: Timestamp) -> (Timestamp, Timestamp) {
+fn local_day(ctx: &PlanContext<'_>, at: Timestamp) -> Range<Timestamp> {
     let zone = ctx.policy.zone().cloned().unwrap_or(TimeZone::UTC);
     let begins = at.to_zoned(zone).start_of_day().ok();
     let ends = begins.as_ref().and_then(|begins| begins.tomorrow().ok());
     let instant = |edge: Option<jiff::Zoned>| edge.map_or(at, |edge| edge.timestamp());
-    (instant(begins), instant(ends))
+    instant(begins)..instant(ends)
 }

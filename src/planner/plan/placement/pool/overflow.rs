@@ -93,7 +93,7 @@ fn would_relieve(ctx: &PlanContext<'_>, helper: &HostName, when: &WhenFull) -> b
 
 /// Whether `helper` has no room for a guest even if nothing is promised to others.
 fn never_fits(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
-    let candidate = Candidate::new(guest, vec![(helper.clone(), 0)]);
+    let candidate = Candidate::for_host(guest, helper);
     let Err(unplaced) = fit(ctx, &Reservations::default(), &[candidate]) else { return false };
     matches!(unplaced[..], [(_, Blocker::Lasting(_))])
 }

@@ -84,6 +84,13 @@ enum VoterPriority {
     LastResort,
 }
 
+/// A candidate in one stage, with the facts by which [`vote_cost`] decides.
+struct DescribedCandidate<'v, 's> {
+    voter: &'v FutureVoter,
+    state: &'s CandidateState<'s>,
+    ready: ReadyHost,
+}
+
 /// A candidate that may get the vote in a stage.
 struct RankedCandidate<'a> {
     voter: &'a FutureVoter,
@@ -325,13 +332,18 @@ impl VoteOutlook {
             if Some(state.at) < voter.away_until || state.outlook.never_returns_if(state.ending) {
                 continue;
             }
-            described.push((voter, state, state.describe(cheaper_votes < self.open_votes)));
+            let is_usual_voter = cheaper_votes < self.open_votes;
+            described.push(DescribedCandidate {
+                voter,
+                state,
+                ready: state.describe(is_usual_voter),
+            });
             cheaper_votes += voter.votes;
         }
         mark_stand_ins(&mut described);
         let mut ranked = Vec::new();
         let mut is_cheaper_voter_sent_off = false;
-        for (voter, state, ready) in described {
+        for DescribedCandidate { voter, state, ready } in described {
             let &CandidateState { was_on, was_voter, .. } = state;
             let Some(mut priority) = state.priority(&ready, voter.cost, self.turns_allowed) else {
                 continue;
@@ -350,10 +362,10 @@ impl VoteOutlook {
 
 /// Marks the dearer voters that give the vote back to usual voters which are on again. As in the
 /// plan, the dearest host that could soon go off is relieved first.
-fn mark_stand_ins(cheapest_first: &mut [(&FutureVoter, &CandidateState<'_>, ReadyHost)]) {
+fn mark_stand_ins(cheapest_first: &mut [DescribedCandidate<'_, '_>]) {
     let mut returned_votes = 0;
     let mut dearer_voters = Vec::new();
-    for (voter, state, ready) in cheapest_first.iter_mut().rev() {
+    for DescribedCandidate { voter, state, ready } in cheapest_first.iter_mut().rev() {
         if ready.is_usual_voter && state.was_on && !state.was_voter && !state.is_paused() {
             returned_votes += voter.votes;
         } else if !ready.is_usual_voter && state.was_voter {
