@@ -107,7 +107,8 @@ fn inhibitors_of(
         check(Inhibitor::Backups, &|| backup_soon(ctx, host));
         check(Inhibitor::Tasks, &|| no_foreign_task(ctx, host));
         check(Inhibitor::Replication, &|| replication(ctx, host));
-        check(Inhibitor::Ceph, &|| ceph(ctx, host, is_sleep && hook_to_come(ctx, host)));
+        let hook_may_set_flag = is_sleep && hook_to_come(ctx, host);
+        check(Inhibitor::Ceph, &|| ceph(ctx, host, hook_may_set_flag));
         let may_interrupt_scan = is_sleep && must_go_off(ctx, host);
         if !may_interrupt_scan {
             check(Inhibitor::Zfs, &|| zfs(ctx, host));
@@ -132,18 +133,17 @@ fn must_go_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// mounts do not count.
 pub(in crate::plan) fn against_reboot(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocker> {
     let settings = ctx.policy.host(host)?;
-    inhibitors_of(Absence::Reboot, ctx, host, settings, DrainPhase::Finished).into_iter().find(
-        |blocker| {
-            blocker.blocked().is_none_or(|block| {
-                use BlockCode::{
-                    BusyWhile, Ceph, ReplicationRunning, ServesBackups, ServesGuests, ZfsScan,
-                };
-                matches!(
-                    block.code,
-                    BusyWhile | Ceph | ReplicationRunning | ServesBackups | ServesGuests | ZfsScan
-                )
-            })
-        },
+    let blockers = inhibitors_of(Absence::Reboot, ctx, host, settings, DrainPhase::Finished);
+    blockers.into_iter().find(blocks_reboot)
+}
+
+/// Whether an inhibitor stands for work that a reboot would interrupt. A missing answer might.
+fn blocks_reboot(blocker: &Blocker) -> bool {
+    use BlockCode::{BusyWhile, Ceph, ReplicationRunning, ServesBackups, ServesGuests, ZfsScan};
+    let Some(block) = blocker.blocked() else { return true };
+    matches!(
+        block.code,
+        BusyWhile | Ceph | ReplicationRunning | ServesBackups | ServesGuests | ZfsScan
     )
 }
 
@@ -194,10 +194,10 @@ fn judge_answer(
         // was already reported stays until the new answer arrives. Otherwise it would be lifted and
         // reported again each time.
         Err(blocker) => {
-            age <= renewed_after + CLEAR_FOR
-                || blocker
-                    .blocked()
-                    .is_some_and(|block| ctx.ledger.blocked.contains_key(&block.key()))
+            let is_reported = blocker
+                .blocked()
+                .is_some_and(|block| ctx.ledger.blocked.contains_key(&block.key()));
+            is_reported || age <= renewed_after + CLEAR_FOR
         }
     };
     if is_valid { verdict } else { Err(Blocker::AwaitingData) }
@@ -270,17 +270,15 @@ pub fn backed_up(ctx: &PlanContext<'_>, vmid: Vmid, guest: &ObservedGuest) -> Pl
     let is_backup_of_several = |task: &ObservedTask| {
         task.host == *host && task.kind == TaskKind::Backup && task.guest.is_none()
     };
-    if running_tasks(ctx).any(is_backup_of_several)
-        && (jobs.is_empty() || jobs.iter().any(covers_guest))
-    {
+    let may_be_covered = jobs.is_empty() || jobs.iter().any(covers_guest);
+    if may_be_covered && running_tasks(ctx).any(is_backup_of_several) {
         return Err(Blocker::temporary(format!(
             "the backup running on {host} may not have reached it yet"
         )));
     }
-    if next_run(ctx, jobs, BACKUP_AWAITED_IN_DRAIN_WITHIN, &covers_guest)
-        .or_else(|| due_backup(ctx, Some(host), &covers_guest))
-        .is_some()
-    {
+    let imminent = next_run(ctx, jobs, BACKUP_AWAITED_IN_DRAIN_WITHIN, &covers_guest)
+        .or_else(|| due_backup(ctx, Some(host), &covers_guest));
+    if imminent.is_some() {
         return Err(Blocker::temporary(format!("its backup on {host} is about to begin")));
     }
     Ok(())
@@ -597,8 +595,13 @@ fn remains_active(
     // The guest's own state is newer than the answer of the HA manager.
     let is_active = guest.ha.as_deref().is_some_and(|state| state != "stopped");
     let moves = matches!(state, "migrate" | "relocate");
-    let is_left_behind = phase == DrainPhase::Finished || (guest.is_plainly_stopped() && !moves);
-    guest.host == *host && is_active && is_left_behind && !ctx.ledger.has_request_for(guest.vmid)
+    if guest.host != *host || !is_active || ctx.ledger.has_request_for(guest.vmid) {
+        return false;
+    }
+    match phase {
+        DrainPhase::Finished => true,
+        DrainPhase::Pending => guest.is_plainly_stopped() && !moves,
+    }
 }
 
 fn leaves_with_drain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {

@@ -41,19 +41,24 @@ pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<(Migrat
     // A container that may not restart stays whatever its configuration says, so nothing waits
     // for that.
     if may_restart(guest, runs).is_err() {
-        if guest.lock.is_none() && ctx.seen.is_member(&guest.host) {
-            let question = Question::Guest(guest.vmid);
-            // The remedy names the other obstacles in the configuration too, so a read that failed
-            // is repeated sooner.
-            let has_failed = ctx.seen.gap(&question).is_some();
-            let every = if has_failed { FACTS_VALID_FOR } else { FACTS_OF_STAYING_GUEST_EVERY };
-            ctx.ask_every(question, every);
-        }
+        read_configuration_for_remedy(ctx, guest);
         let unknown = GuestFacts::default();
         return migration_method(ctx.seen, guest, runs, guest.facts(ctx.seen).unwrap_or(&unknown));
     }
     let facts = configuration(ctx, guest).ok_or(Blocker::AwaitingData)?;
     migration_method(ctx.seen, guest, runs, facts)
+}
+
+/// Reads the configuration of a container that stays in any case now and then, because its remedy
+/// also names the other obstacles in that configuration. A read that failed is repeated sooner.
+fn read_configuration_for_remedy(ctx: &PlanContext<'_>, guest: Guest<'_>) {
+    if guest.lock.is_some() || !ctx.seen.is_member(&guest.host) {
+        return;
+    }
+    let question = Question::Guest(guest.vmid);
+    let has_failed = ctx.seen.gap(&question).is_some();
+    let every = if has_failed { FACTS_VALID_FOR } else { FACTS_OF_STAYING_GUEST_EVERY };
+    ctx.ask_every(question, every);
 }
 
 /// Refuses to stop a guest that the policy names as the QDevice's server, or that might be that
@@ -251,18 +256,7 @@ fn target_allows(
     let vmid = guest.vmid;
     has_same_architecture(ctx, guest, target)?;
     may_arrive(ctx, vmid, how, target)?;
-    // PVE starts no VM with more processors than its host has, and a live migration starts it there
-    // (`MAX 4 vcpus allowed per VM on this node`).
-    let configured = guest.facts(ctx.seen).and_then(|facts| facts.processors);
-    if let Some(needs) = configured.or(guest.cpu.map(|cpu| cpu.cores))
-        && let Some(has) = ctx.seen.hosts.get(target).and_then(|host| Some(host.cpu?.cores))
-        && guest.kind == GuestKind::Vm
-        && needs > has
-    {
-        return Err(Blocker::lasting(format!(
-            "{target} has {has} processors, and it needs {needs}"
-        )));
-    }
+    has_enough_processors(ctx, guest, target)?;
     let answer = ctx.seen.answer(&Question::Guest(vmid), ctx.oldest(FACTS_VALID_FOR));
     let Some(Answer::Guest(facts)) = answer else {
         return Ok(());
@@ -283,6 +277,22 @@ fn target_allows(
     }
     processor_allows(ctx, guest, facts, target)?;
     has_machine_version(ctx, guest, facts, target)
+}
+
+/// PVE starts no VM with more processors than its host has, and a live migration starts it there
+/// (`MAX 4 vcpus allowed per VM on this node`).
+fn has_enough_processors(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult {
+    let configured = guest.facts(ctx.seen).and_then(|facts| facts.processors);
+    if let Some(needs) = configured.or(guest.cpu.map(|cpu| cpu.cores))
+        && let Some(has) = ctx.seen.hosts.get(target).and_then(|host| Some(host.cpu?.cores))
+        && guest.kind == GuestKind::Vm
+        && needs > has
+    {
+        return Err(Blocker::lasting(format!(
+            "{target} has {has} processors, and it needs {needs}"
+        )));
+    }
+    Ok(())
 }
 
 /// After a VM has died in its live migration to a host, no other is sent there for a while unless a
@@ -342,21 +352,23 @@ pub fn configuration<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a 
     if ctx.seen.answer(&question, FACTS_RENEWED_AFTER).is_none() {
         ctx.ask_facts(guest.vmid);
     }
-    // Pending changes of a configuration take effect when the guest starts, so an answer from
-    // before its last start may be outdated.
-    let started_since = guest.status == RunState::Running
-        && ctx.seen.age(&question).zip(guest.uptime_seconds).is_some_and(|(age, uptime)| {
-            age > ctx.oldest(Duration::from_secs(uptime) + REPORTED_WITHIN)
-        });
     let seen: &'a Observation = ctx.seen;
     let Some(Answer::Guest(facts)) = seen.answer(&question, ctx.oldest(FACTS_VALID_FOR)) else {
         return None;
     };
     let was_read_on_its_host = facts.on.as_ref().is_none_or(|on| *on == guest.host);
-    if started_since || !was_read_on_its_host {
-        // The guest has migrated or restarted since.
+    if !was_read_on_its_host || has_started_since_last_read(ctx, guest) {
         ctx.ask_facts(guest.vmid);
         return None;
     }
     Some(facts)
+}
+
+/// Whether a guest has started since its configuration was read. Pending changes take effect at a
+/// start, so that answer may be outdated.
+fn has_started_since_last_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let Some(age) = ctx.seen.age(&Question::Guest(guest.vmid)) else { return false };
+    let Some(uptime) = guest.uptime_seconds else { return false };
+    guest.status == RunState::Running
+        && age > ctx.oldest(Duration::from_secs(uptime) + REPORTED_WITHIN)
 }

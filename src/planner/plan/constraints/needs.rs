@@ -5,6 +5,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{BlockCode, Text, list, phrase, text};
 use spot_model::{HostName, Question, RunState, TaskKind};
+use spot_policy::Condition;
 
 use super::needed::{is_being_stopped, serves_disks};
 use super::rules::{failed, guest_waits_block};
@@ -121,7 +122,8 @@ pub fn left_stopped(
         let why = format!("it needs guest {vmid}, which is to be stopped: {because}");
         return Some(LeftStopped { why, remedy: start_it });
     }
-    if is_running(ctx, needed) || (needed.status == RunState::Running && ctx.seen.is_member(host)) {
+    let is_reported_running = needed.status == RunState::Running && ctx.seen.is_member(host);
+    if is_running(ctx, needed) || is_reported_running {
         return None;
     }
     if was_stopped_manually(ctx, needed, user) {
@@ -171,7 +173,8 @@ fn unavailable_host(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -
 /// Why the host of `needed` is not woken or kept on for `user`. The rules are those of a door.
 pub fn why_not_woken(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> Option<String> {
     let host = &needed.host;
-    let only_by_its_rule = (user.has_schedule() || user.preemptible()) && !ctx.asked_for(user.vmid);
+    let starts_by_its_rule = user.has_schedule() || user.preemptible();
+    let only_by_its_rule = starts_by_its_rule && !ctx.asked_for(user.vmid);
     let is_tested = ctx.desired_state(host).is_some_and(|desired| desired.off_for_test_wake);
     if only_by_its_rule || is_tested {
         Some("is not woken or kept on for this guest".to_owned())
@@ -270,13 +273,7 @@ pub fn missing_for_readiness(
         return Ok(Some(phrase!(CAUSES, "storage_inactive", name = inactive.name, target = host)));
     }
     if let Some(condition) = needed.rule.and_then(|rule| rule.ready_when.as_ref()) {
-        let signal = ctx.seen.signals.get(&condition.signal);
-        if let Some((why, _)) = signal.and_then(|signal| signal.fault.as_ref()) {
-            return Ok(Some(format!("signal {} cannot be read ({why})", condition.signal)));
-        }
-        let reading = signal.and_then(|signal| signal.last.as_ref());
-        let holds = reading.is_some_and(|(value, _)| condition.holds(value) == Some(true));
-        return Ok((!holds).then(|| format!("`{condition}` is not true")));
+        return Ok(why_unfulfilled(ctx, condition));
     }
     if !storages.is_empty() {
         return Ok(None);
@@ -288,4 +285,15 @@ pub fn missing_for_readiness(
     let seconds = ctx.seen.guest_facts(needed.vmid).and_then(|config| config.startup_seconds);
     let over_at = started + Duration::from_secs(seconds.unwrap_or(0).into());
     Ok(ctx.replan_if_future(over_at).then(|| "its startup delay is not over".to_owned()))
+}
+
+/// Why the `ready_when` of a guest is not fulfilled; `None` if it is.
+fn why_unfulfilled(ctx: &PlanContext<'_>, condition: &Condition) -> Option<String> {
+    let signal = ctx.seen.signals.get(&condition.signal);
+    if let Some((why, _)) = signal.and_then(|signal| signal.fault.as_ref()) {
+        return Some(format!("signal {} cannot be read ({why})", condition.signal));
+    }
+    let reading = signal.and_then(|signal| signal.last.as_ref());
+    let holds = reading.is_some_and(|(value, _)| condition.holds(value) == Some(true));
+    (!holds).then(|| format!("`{condition}` is not true"))
 }

@@ -26,15 +26,9 @@ pub fn missing(ctx: &PlanContext<'_>, is_kept_on: impl Fn(&HostName) -> bool) ->
         ask_for_rights(ctx, READ_EVERY_WHILE_AMISS);
         return Vec::new();
     };
-    let is_needless = |lacking: &MissingPrivilege| {
-        lacking.privilege == "Sys.PowerMgmt"
-            && ctx.seen.hosts.iter().any(|(host, observed)| {
-                lacking.path == format!("/nodes/{}", observed.node) && is_kept_on(host)
-            })
-    };
     let scope = rights_scope(ctx);
     let mut missing = scope.missing(permissions);
-    missing.retain(|lacking| !is_needless(lacking));
+    missing.retain(|lacking| !is_needless(ctx, lacking, &is_kept_on));
     let is_amiss = !missing.is_empty() || !ctx.seen.is_complete();
     ask_for_rights(ctx, if is_amiss { READ_EVERY_WHILE_AMISS } else { READ_EVERY });
 
@@ -53,6 +47,21 @@ pub fn missing(ctx: &PlanContext<'_>, is_kept_on: impl Fn(&HostName) -> bool) ->
         )
     });
     blocks.collect()
+}
+
+/// Whether `lacking` is the right to power off a host that is kept on anyway.
+fn is_needless(
+    ctx: &PlanContext<'_>,
+    lacking: &MissingPrivilege,
+    is_kept_on: impl Fn(&HostName) -> bool,
+) -> bool {
+    if lacking.privilege != "Sys.PowerMgmt" {
+        return false;
+    }
+    let mut hosts = ctx.seen.hosts.iter();
+    hosts.any(|(host, observed)| {
+        lacking.path == format!("/nodes/{}", observed.node) && is_kept_on(host)
+    })
 }
 
 /// The rights are not asked for while the cluster does not answer at all.

@@ -86,8 +86,8 @@ pub fn has_machine_version(
         answer => answer.is_some(),
     };
     let age = ctx.seen.age(&question);
-    if ctx.open_to_guests(target) && age.is_none_or(|age| age > lack_counts_for(ctx, guest, target))
-    {
+    let is_outdated = age.is_none_or(|age| age > lack_counts_for(ctx, guest, target));
+    if is_outdated && ctx.open_to_guests(target) {
         // An update must be noticed even while no move is planned because of this obstacle.
         ctx.with_freshness(Freshness::Fresh, || ctx.ask(question));
         if age.is_none() && ctx.is_for_a_request() {

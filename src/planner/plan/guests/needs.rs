@@ -180,24 +180,33 @@ pub fn stop_users_first(ctx: &PlanContext<'_>, moves: &mut Vec<PlannedMove>) {
         });
     }
     for (user, needed) in yielding {
-        let purpose = Move::Stop(user.vmid, user.host.clone());
-        let is_planned = moves.iter().any(|planned| {
-            planned.purpose == purpose
-                || planned.requests.iter().any(|request| request.guest() == Some(user.vmid))
-        });
-        if !is_planned {
-            let may_stop_now = !ctx.ledger.has_request_for(user.vmid)
-                && is_unneeded(ctx, user, Interruption::Shutdown, &nothing_goes_first).is_ok();
-            let requests = Vec::from_iter(may_stop_now.then(|| shutdown(ctx, user)));
-            moves.push(PlannedMove {
-                purpose,
-                because: format!(
-                    "it is preemptible, and needs guest {needed}, which spot is about to stop"
-                ),
-                requests,
-            });
-        }
+        plan_stop_of_batch_work(ctx, moves, user, needed);
     }
+}
+
+/// Adds the shutdown of `user`, batch work that needs the guest `needed`, unless `moves` deal with
+/// `user` already.
+fn plan_stop_of_batch_work(
+    ctx: &PlanContext<'_>,
+    moves: &mut Vec<PlannedMove>,
+    user: Guest<'_>,
+    needed: Vmid,
+) {
+    let purpose = Move::Stop(user.vmid, user.host.clone());
+    let has_move = moves.iter().any(|planned| planned.purpose == purpose);
+    let has_request = moves
+        .iter()
+        .flat_map(|planned| &planned.requests)
+        .any(|request| request.guest() == Some(user.vmid));
+    if has_move || has_request {
+        return;
+    }
+    let may_stop_now = !ctx.ledger.has_request_for(user.vmid)
+        && is_unneeded(ctx, user, Interruption::Shutdown, &nothing_goes_first).is_ok();
+    let requests = if may_stop_now { vec![shutdown(ctx, user)] } else { Vec::new() };
+    let because =
+        format!("it is preemptible, and needs guest {needed}, which spot is about to stop");
+    moves.push(PlannedMove { purpose, because, requests });
 }
 
 fn interrupted_guest(request: &Request) -> Option<Vmid> {

@@ -211,17 +211,11 @@ fn preference<'a>(
         Some((rank, _)) => rank,
         None => u32::try_from(preferred_hosts.len()).unwrap_or(u32::MAX),
     };
-    // A guest that was put here manually stays until a newer reason wants it elsewhere.
-    let home = guest.record.home.as_ref();
-    let put_here_at = home.filter(|home| home.host == guest.host).and_then(|home| home.since);
-    let has_newer_reason = |host: &HostName| {
-        put_here_at.is_none_or(|put_here_at| {
-            ctx.reasons(host).iter().any(|reason| reason.since > put_here_at)
-        })
-    };
     let better: Vec<(HostName, u32)> = ranked()
         .filter(|(rank, host)| {
-            *rank < present_rank && has_newer_reason(host) && ctx.brings_guest(host, guest.vmid)
+            *rank < present_rank
+                && may_leave_for(ctx, guest, host)
+                && ctx.brings_guest(host, guest.vmid)
         })
         .filter(|(_, host)| !works_against_pool(ctx, promised, guest, host))
         .map(|(rank, host)| (host.clone(), rank))
@@ -229,10 +223,18 @@ fn preference<'a>(
     let (_, best_rank) = better.first()?;
     // If an even better host is coming up, the guest waits for it, so that it does not move twice.
     let mut even_better = ranked().filter(|(rank, _)| rank < best_rank);
-    if even_better.any(|(_, host)| ctx.is_coming_up(host) && has_newer_reason(host)) {
+    if even_better.any(|(_, host)| ctx.is_coming_up(host) && may_leave_for(ctx, guest, host)) {
         return None;
     }
     Some(Preference { guest, present_rank, relieves: false, better })
+}
+
+/// A guest that a person has moved to its present host stays there until the `better` host has a
+/// reason to be on that is newer than that move.
+fn may_leave_for(ctx: &PlanContext<'_>, guest: Guest<'_>, better: &HostName) -> bool {
+    let home = guest.record.home.as_ref().filter(|home| home.host == guest.host);
+    let Some(moved_at) = home.and_then(|home| home.since) else { return true };
+    ctx.reasons(better).iter().any(|reason| reason.since > moved_at)
 }
 
 /// Whether a move to a better host would undo the relief of a full host, or fill one again.
@@ -242,13 +244,17 @@ fn works_against_pool(
     guest: Guest<'_>,
     to: &HostName,
 ) -> bool {
+    if relief::helps(ctx, &guest.host, to) {
+        return true;
+    }
     let mut bringing = ctx.reasons(to).iter().filter(|reason| reason.brings(guest.vmid));
     let is_only_a_helper = bringing
         .all(|reason| matches!(reason.source, ReasonSource::Pressure { .. }))
         && !ctx.returns_after_test(to, guest.vmid);
-    relief::helps(ctx, &guest.host, to)
-        || (is_only_a_helper && relief::moved_recently(ctx, guest))
-        || would_fill_again(ctx, promised, guest, to)
+    if is_only_a_helper && relief::moved_recently(ctx, guest) {
+        return true;
+    }
+    would_fill_again(ctx, promised, guest, to)
 }
 
 /// A guest does not return to an always-on host if that would fill it and so wake a helper host.
@@ -350,20 +356,23 @@ fn report_unplaced(
 ) -> StageOutput {
     let vmid = preference.guest.vmid;
     let target = preference.best_host().clone();
-    let unknown = match migratable(ctx, preference.guest) {
-        Err(Blocker::AwaitingData) => true,
-        Ok(_) => {
-            let already_reported = is_reported(ctx, vmid, &BlockCode::GuestWaits);
-            ctx.unmeasured(&target)
-                || (!already_reported && is_room_uncertain(ctx, preference.guest, &target))
-        }
-        Err(_) => false,
-    };
-    if unknown {
+    if awaits_data_for_move(ctx, preference.guest, &target) {
         let because = preference.because(&target);
         return StageOutput::moving(Move::Place(vmid, target), because, vec![]);
     }
     StageOutput::blocked(guest_waits_block(vmid, &target, why))
+}
+
+/// Whether it is too early to say that `guest` has no room on `target`.
+fn awaits_data_for_move(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> bool {
+    if let Err(blocker) = migratable(ctx, guest) {
+        return blocker == Blocker::AwaitingData;
+    }
+    if ctx.unmeasured(target) {
+        return true;
+    }
+    // A block that the owner already sees is not lifted only because another guest is arriving.
+    !is_reported(ctx, guest.vmid, &BlockCode::GuestWaits) && is_room_uncertain(ctx, guest, target)
 }
 
 fn candidate<'a>(ctx: &PlanContext<'a>, preference: &Preference<'a>) -> Candidate<'a> {

@@ -25,7 +25,7 @@ use crate::plan::constraints::{copies, machines, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
 use crate::reasons::{
-    Blocked, Blocker, DesiredState, Guest, GuestScope, PlanResult, lease, outage, timed,
+    Blocked, Blocker, DesiredState, Guest, GuestScope, PlanResult, Reason, lease, outage, timed,
 };
 
 /// A host that has been up for this long without a `startall` task will not run one.
@@ -66,8 +66,11 @@ pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStar
 /// Whether a guest that does not run will be started as soon as its host is ready.
 pub fn is_due_with_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let is_brought = ctx.desired_state(&guest.host).is_some_and(DesiredState::brings_guests);
-    timed::why_down(ctx, guest).is_none()
-        && (requesting_host(ctx, guest).is_some() || (is_brought && ctx.should_run(guest)))
+    if timed::why_down(ctx, guest).is_some() {
+        return false;
+    }
+    let is_requested = requesting_host(ctx, guest).is_some();
+    is_requested || (is_brought && ctx.should_run(guest))
 }
 
 fn wanted_for_itself<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStart<'a>> {
@@ -92,14 +95,13 @@ fn wanted_for_itself<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<Pend
 /// The host that is on for this guest alone, because a person has asked for it since it stopped.
 fn requesting_host<'c>(ctx: &'c PlanContext<'_>, guest: Guest<'_>) -> Option<&'c HostName> {
     let stopped_at = guest.record.last_event_at();
-    ctx.desired.keys().find(|host| {
-        ctx.reasons(host).iter().any(|reason| {
-            let still_stands = Some(reason.since) > stopped_at
-                || guest.record.should_run()
-                || guest.record.is_off_after_request();
-            reason.guests == GuestScope::Only(guest.vmid) && still_stands
-        })
-    })
+    let is_open_request = |reason: &Reason| {
+        let still_stands = Some(reason.since) > stopped_at
+            || guest.record.should_run()
+            || guest.record.is_off_after_request();
+        reason.guests == GuestScope::Only(guest.vmid) && still_stands
+    };
+    ctx.desired.keys().find(|host| ctx.reasons(host).iter().any(is_open_request))
 }
 
 /// Whether a guest that should run is started where it is.
@@ -335,12 +337,7 @@ fn startable_in_order<'a>(
     let has_names = are_names_known(ctx, host);
     for pending in waiting {
         let vmid = pending.guest.vmid;
-        // The guest's configuration must be read first: it has the start order and the devices that
-        // the guest needs.
-        let are_macs_read = copies::ensure_macs_read(ctx, pending.guest);
-        if !is_configuration_read(ctx, vmid, host)
-            || !are_macs_read
-            || !pci_cards::known(ctx, vmid, host)
+        if !ensure_start_data_read(ctx, pending.guest, host)
             || !has_names
             || has_just_started(ctx, pending.guest)
         {
@@ -357,6 +354,18 @@ fn startable_in_order<'a>(
     }
     startable.sort_by_key(|(order, pending)| (*order, pending.guest.vmid));
     startable
+}
+
+/// Whether the configurations are known that the start of `guest` depends on: its own, for the start
+/// order and the devices, and those of the guests that may have its MAC address or its PCI cards.
+/// Missing ones are asked for.
+fn ensure_start_data_read(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bool {
+    // Not part of the chain below, so that the MAC addresses are asked for in the same turn as the
+    // guest's own configuration.
+    let are_macs_read = copies::ensure_macs_read(ctx, guest);
+    is_configuration_read(ctx, guest.vmid, host)
+        && are_macs_read
+        && pci_cards::known(ctx, guest.vmid, host)
 }
 
 fn why_started(ctx: &PlanContext<'_>, pending: &PendingStart<'_>) -> &'static str {
@@ -406,6 +415,15 @@ fn how_many_start_next(
             return 0;
         }
     }
+    if startup_delay_may_run(ctx, host) {
+        return 0;
+    }
+    let with_same_order = startable.iter().take_while(|(order, _)| order == first_order).count();
+    with_same_order.min(STARTS_AT_ONCE.saturating_sub(starting))
+}
+
+/// Whether the `startup: up=` delay of a guest that has started on `host` is not over, or not known.
+fn startup_delay_may_run(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     for (vmid, record) in &ctx.ledger.guests {
         let started =
             record.runs().filter(|last| last.host == *host && ctx.now < last.at + LONGEST_DELAY);
@@ -413,11 +431,10 @@ fn how_many_start_next(
         let delay = startup_delay(ctx, *vmid);
         let waits = delay > Duration::ZERO && ctx.replan_if_future(last.at + delay);
         if waits || !is_configuration_read(ctx, *vmid, host) {
-            return 0;
+            return true;
         }
     }
-    let of_same_order = startable.iter().take_while(|(order, _)| order == first_order).count();
-    of_same_order.min(STARTS_AT_ONCE.saturating_sub(starting))
+    false
 }
 
 /// An unavailable storage on `host` that the guest needs: a start without it would only fail.

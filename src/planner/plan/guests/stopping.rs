@@ -66,15 +66,13 @@ impl StopOrder {
         let vmids = guests.iter().map(|guest| guest.vmid);
         let not_waiting = vmids.clone().filter(|vmid| !waiting.contains(vmid));
         let last_order = highest_order(ctx, vmids);
-        let next = if not_waiting.clone().any(|vmid| startup_order(ctx, vmid) == last_order)
-            || waiting.is_empty()
-        {
+        let one_of_the_last_may_stop =
+            not_waiting.clone().any(|vmid| startup_order(ctx, vmid) == last_order);
+        let next = if one_of_the_last_may_stop || waiting.is_empty() {
             NextToStop::StartOrder(last_order)
         } else {
-            NextToStop::UsersFirst(highest_order(
-                ctx,
-                not_waiting.filter(|vmid| needs_others(ctx, *vmid)),
-            ))
+            let users = not_waiting.filter(|vmid| needs_others(ctx, *vmid));
+            NextToStop::UsersFirst(highest_order(ctx, users))
         };
         StopOrder { waiting, next }
     }

@@ -65,11 +65,13 @@ pub fn has_retreated(guest: Guest<'_>) -> bool {
 pub fn may_return(ctx: &PlanContext<'_>, host: &HostName) -> Option<(Vmid, HostName)> {
     let mut elsewhere =
         ctx.guests().filter(|guest| guest.host != *host && guest.record.should_run());
-    let awaited = elsewhere.find(|guest| {
-        first_harm(guest.record).is_some_and(|harm| {
-            let left_it_running = harm.from == *host && harm.how != Migration::Offline;
-            left_it_running && ctx.replan_if_future(harm.at + OLD_HOST_WAITS_FOR)
-        })
-    })?;
+    let awaited = elsewhere.find(|guest| has_just_left_running(ctx, *guest, host))?;
     outage::affecting(ctx, host, None).is_none().then(|| (awaited.vmid, awaited.host.clone()))
+}
+
+/// Whether `guest` ran when it was moved off `host` a short while ago, and has not run since.
+fn has_just_left_running(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bool {
+    let Some(harm) = first_harm(guest.record) else { return false };
+    let left_it_running = harm.from == *host && harm.how != Migration::Offline;
+    left_it_running && ctx.replan_if_future(harm.at + OLD_HOST_WAITS_FOR)
 }

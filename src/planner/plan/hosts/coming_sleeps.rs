@@ -76,20 +76,25 @@ pub(in crate::plan) fn report(
     before: &ComingSleeps,
 ) -> ComingSleeps {
     // Looking ahead goes through the whole cluster, so hosts with the same end share the result.
-    let mut scheduled = BTreeMap::new();
-    let sleeps = ctx.policy.hosts().keys().filter_map(|host| {
-        let end = announced_end(ctx, host)?;
-        let needed_again = scheduled.entry(end).or_insert_with(|| scheduled_at(ctx, end));
+    let mut scheduled_by_end = BTreeMap::new();
+    let mut voters_by_end = BTreeMap::new();
+    let mut sleeps = ComingSleeps::new();
+    for host in ctx.policy.hosts().keys() {
+        let Some(end) = announced_end(ctx, host) else { continue };
+        let needed_again = scheduled_by_end.entry(end).or_insert_with(|| scheduled_at(ctx, end));
         let sleep = if needed_again.contains(host) {
-            ComingSleep::new(SleepVerdict::NeededAgain, ctx.now)
+            Some(ComingSleep::new(SleepVerdict::NeededAgain, ctx.now))
         } else {
-            judge_sleep(ctx, host, end, before.get(host))?
+            judge_sleep(ctx, host, end, before.get(host))
         };
+        let Some(sleep) = sleep else { continue };
         let follows_window = follows_window(ctx, host, end);
-        let may_get_vote = voters.voters_at(ctx.policy, end).contains(&host);
-        Some((host.clone(), ComingSleep { follows_window, may_get_vote, ..sleep }))
-    });
-    sleeps.collect()
+        let voters_then =
+            voters_by_end.entry(end).or_insert_with(|| voters.voters_at(ctx.policy, end));
+        let may_get_vote = voters_then.contains(&host);
+        sleeps.insert(host.clone(), ComingSleep { follows_window, may_get_vote, ..sleep });
+    }
+    sleeps
 }
 
 fn follows_window(ctx: &PlanContext<'_>, host: &HostName, end: Timestamp) -> bool {

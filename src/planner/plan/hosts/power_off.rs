@@ -318,12 +318,14 @@ fn was_refused(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 pub(in crate::plan) fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let Some(declined) = &ctx.ledger.host(host).declined else { return Ok(()) };
     // Several kinds of refusal are remedied by a change of the policy.
-    let new_policy = ctx.ledger.policy_in_force_since() > Some(declined.since);
-    let has_changed = |refused_on: u64| {
-        new_policy
-            || (ctx.seen.is_complete() && refused_on != fingerprint(host, ctx.seen, ctx.ledger))
+    let has_new_policy = ctx.ledger.policy_in_force_since() > Some(declined.since);
+    let have_facts_changed = |refused_on: u64| {
+        ctx.seen.is_complete() && refused_on != fingerprint(host, ctx.seen, ctx.ledger)
     };
-    if sent_off_since(ctx, host, declined.since) || declined.rests_on.is_some_and(has_changed) {
+    let may_be_remedied = declined
+        .rests_on
+        .is_some_and(|refused_on| has_new_policy || have_facts_changed(refused_on));
+    if may_be_remedied || sent_off_since(ctx, host, declined.since) {
         return Ok(());
     }
     // The usual pause may be long, to spare the guests repeated drains. In an outage the battery

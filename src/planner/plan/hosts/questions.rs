@@ -83,9 +83,18 @@ fn ask_about_votes(ctx: &PlanContext<'_>) {
     if ctx.ledger.votes.as_ref().is_none_or(|(read_at_version, _)| *read_at_version != version) {
         ctx.ask(Question::ConfiguredVotes);
     }
-    let Some(host) = &ctx.seen.seen_from else { return };
+    if let Some(host) = &ctx.seen.seen_from {
+        ask_about_qdevice(ctx, host, version);
+    }
+}
+
+/// Asks `host` whether it reaches the QDevice's server. Its quorum report is read too, until it is
+/// known for this `version` of corosync.conf that the QDevice votes, or that there is none.
+fn ask_about_qdevice(ctx: &PlanContext<'_>, host: &HostName, version: u64) {
     let link = Question::Device(host.clone());
-    if let Some((_, 1.., is_voting)) = ctx.ledger.device {
+    if let Some((_, votes, is_voting)) = ctx.ledger.device
+        && votes > 0
+    {
         // Without quorum the HA watchdog may reset the host within a minute.
         let is_uncertain = !is_voting || ctx.seen.quorate == Some(false);
         let every = if is_uncertain { SILENT_DEVICE_READ_EVERY } else { DEVICE_READ_EVERY };

@@ -52,18 +52,27 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
         if host_output.moves.iter().any(|planned| !planned.requests.is_empty()) {
             wakes.next_packets = Some(ctx.now + FIRST_PACKETS[1]);
         }
-        // A host that waits for its storage is on its way too, and so is a machine that must
-        // finish its shutdown first.
-        let waits_for_storage = storage_first(ctx, host, desired)
-            .is_err_and(|blocker| host_output.blocked.first() == blocker.blocked());
-        let is_machine_shutting_down = ctx.seen.is_machine(host)
-            && matches!(ctx.state(host), HostState::ShuttingDown(_) | HostState::ShutByOthers);
-        if !host_output.moves.is_empty() || waits_for_storage || is_machine_shutting_down {
+        if is_being_woken(ctx, host, desired, &host_output) {
             ctx.being_woken.insert(host.clone());
         }
         wakes.output.add(host_output);
     }
     wakes
+}
+
+/// Whether `host` is on its way up, given what is `planned` for it. That includes a host that only
+/// waits for its storage, and a machine that must finish its shutdown first.
+fn is_being_woken(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    desired: &DesiredState,
+    planned: &StageOutput,
+) -> bool {
+    let waits_for_storage = storage_first(ctx, host, desired)
+        .is_err_and(|blocker| planned.blocked.first() == blocker.blocked());
+    let is_machine_shutting_down = ctx.seen.is_machine(host)
+        && matches!(ctx.state(host), HostState::ShuttingDown(_) | HostState::ShutByOthers);
+    !planned.moves.is_empty() || waits_for_storage || is_machine_shutting_down
 }
 
 /// What is done in this turn for a host that has a reason to be on.
@@ -275,8 +284,8 @@ fn next_by_packets(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> N
     // A wake fails only after enough time and enough packets. Time alone would fail it too early if
     // the clock steps forward.
     let fewest_rounds = settings.boot_within.as_secs() / WAKE_REPEATED_EVERY.as_secs() / 2;
-    if ctx.now >= wake.since + settings.boot_within && u64::from(wake.wake_rounds) >= fewest_rounds
-    {
+    let time_is_up = ctx.now >= wake.since + settings.boot_within;
+    if time_is_up && u64::from(wake.wake_rounds) >= fewest_rounds {
         return NextWakeAction::Exhausted;
     }
     let due = wake.last_wake_round.map_or(wake.since, |last| last + pause_after(wake.wake_rounds));

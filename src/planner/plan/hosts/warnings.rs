@@ -34,11 +34,7 @@ pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
         blocked.extend(host_warnings(ctx, host));
     }
     for host in ctx.ledger.frozen() {
-        let mut observed_hosts = ctx.seen.hosts.iter();
-        let is_known = ctx.policy.host(host).is_some()
-            || observed_hosts
-                .any(|(name, observed)| name == host || observed.node == host.as_str());
-        if !is_known && ctx.seen.is_complete() {
+        if ctx.seen.is_complete() && !is_name_of_a_host(ctx, host) {
             blocked.push(blocked!("frozen_unknown", host));
         }
     }
@@ -57,6 +53,13 @@ pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
     blocked.extend(ctx.guests().filter_map(|guest| short_stay(ctx, guest)));
     blocked.extend(vote_warnings(ctx));
     StageOutput { blocked, ..StageOutput::default() }
+}
+
+/// Whether the policy or the cluster knows a host or a PVE node by this `name`.
+fn is_name_of_a_host(ctx: &PlanContext<'_>, name: &HostName) -> bool {
+    let mut observed_hosts = ctx.seen.hosts.iter();
+    ctx.policy.host(name).is_some()
+        || observed_hosts.any(|(host, observed)| host == name || observed.node == name.as_str())
 }
 
 fn host_warnings(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {

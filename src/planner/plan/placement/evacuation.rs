@@ -274,10 +274,7 @@ pub fn departures_by_rule<'a>(
     promised: &mut Reservations,
     host: &HostName,
 ) -> Vec<GuestEvacuation<'a>> {
-    let guests = ctx.guests_on(host).filter(|guest| {
-        let leaves = stuck_after_move(*guest) || leaves_stopped(ctx, *guest);
-        guest.status.may_run() || leaves || must_leave(ctx, *guest) != Ok(None)
-    });
+    let guests = ctx.guests_on(host).filter(|guest| takes_part_in_drain(ctx, *guest));
     let mut departures: Vec<_> = guests.map(|guest| (guest, departure(ctx, guest))).collect();
     let goal = if ctx.drained_by_command(host) {
         PlacementGoal::AsManyAsFit
@@ -303,11 +300,18 @@ pub fn departures_by_rule<'a>(
     departures
 }
 
+/// Whether the drain of its host has to deal with a guest. Most stopped guests simply stay.
+fn takes_part_in_drain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let leaves_although_stopped = stuck_after_move(guest) || leaves_stopped(ctx, guest);
+    guest.status.may_run() || leaves_although_stopped || must_leave(ctx, guest) != Ok(None)
+}
+
 /// Whether a stopped guest will run again but wakes no host for that: it is between its windows, or
 /// batch work that was asked to finish. So it leaves with the others if it can.
 fn leaves_stopped(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let unfinished = guest.preemptible() && guest.is_plainly_stopped() && guest.record.should_run();
-    (guest.awaits_window() || unfinished) && outage::affecting(ctx, &guest.host, None).is_none()
+    let will_run_again = guest.awaits_window() || unfinished;
+    will_run_again && outage::affecting(ctx, &guest.host, None).is_none()
 }
 
 /// Whether a guest is stopped after a failed move although its rule does not allow stopping it.
@@ -583,7 +587,8 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
         return Ok(Departure::WithPartner);
     }
     may_leave_now(ctx, guest)?;
-    if guest.pinned() || (guest.preemptible() && !guest.is_plainly_stopped()) {
+    let is_running_batch_work = guest.preemptible() && !guest.is_plainly_stopped();
+    if guest.pinned() || is_running_batch_work {
         let pinned =
             keeps_host_on(guest, "it is pinned there", phrase!(CAUSES, "remedy/stop", vmid));
         let not_moved = if guest.pinned() { NotMoved::Pinned } else { NotMoved::BatchWork };

@@ -192,9 +192,8 @@ fn is_kept_for_guest_in_use(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 fn sleep_of(ctx: &PlanContext<'_>, host: &HostName) -> Sleep {
     let others = || ctx.reasons(host).iter().filter(|reason| !is_for_use_of_guest(reason));
-    if others().next().is_none()
-        || (is_kept_for_guest_in_use(ctx, host) && !has_own_reason(ctx, host))
-    {
+    let is_kept_only_for_use = is_kept_for_guest_in_use(ctx, host) && !has_own_reason(ctx, host);
+    if others().next().is_none() || is_kept_only_for_use {
         return Sleep::Due;
     }
     let ends: Option<Vec<Timestamp>> = others().map(|reason| reason.until).collect();
@@ -301,8 +300,9 @@ fn while_uncertain(
     let since = spikes_count_from(ctx, guest, use_ends.fold(sleep.due, Timestamp::max));
     let until = limit.min(since + SPIKES_DELAY_AT_MOST);
     let mut stops = ctx.ledger.requested().filter(|request| request.stops_guest());
-    let is_too_late = stops.any(|request| request.hosts() == [host])
-        || (ctx.is_leaving(host) && ctx.ledger.stopped_for_power_off(host).is_some());
+    let has_stopped_guests =
+        ctx.is_leaving(host) && ctx.ledger.stopped_for_power_off(host).is_some();
+    let is_too_late = has_stopped_guests || stops.any(|request| request.hosts() == [host]);
     let unwatched = burst_watch(ctx, guest, load_record(ctx, guest))
         .filter(|(watch_ends, _)| ctx.replan_if_future(*watch_ends))
         .map(|(_, why)| why);
@@ -411,15 +411,23 @@ fn entry_if_ended(ctx: &PlanContext<'_>, host: &HostName) -> Option<Entry> {
     if !ctx.ledger.uses.postponed.contains_key(host) {
         return None;
     }
-    let contested_at = watch_of(ctx, host).contested_at;
-    let is_forgotten = contested_at.is_none_or(|at| at + POSTPONEMENT_EXPIRY <= ctx.now)
-        && ctx.seen.is_complete()
-        && (sleep_of(ctx, host) == Sleep::Far || loaded_guests(ctx, host).is_empty());
-    let is_over = has_own_reason(ctx, host) || is_forgotten;
+    let has_expired = has_postponement_expired(ctx, host);
+    let is_over = has_own_reason(ctx, host) || has_expired;
     is_over.then(|| Entry::PostponementEnded {
         host: host.clone(),
         stays_on: has_own_reason(ctx, host) || !loaded_guests(ctx, host).is_empty(),
     })
+}
+
+/// Whether no guest has had load during a due sleep of `host` for [`POSTPONEMENT_EXPIRY`], and none
+/// is about to.
+fn has_postponement_expired(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let contested_at = watch_of(ctx, host).contested_at;
+    let was_contested_lately = contested_at.is_some_and(|at| ctx.now < at + POSTPONEMENT_EXPIRY);
+    if was_contested_lately || !ctx.seen.is_complete() {
+        return false;
+    }
+    sleep_of(ctx, host) == Sleep::Far || loaded_guests(ctx, host).is_empty()
 }
 
 /// The signals that keep `host` on only because they cannot be read.

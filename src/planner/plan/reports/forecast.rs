@@ -182,12 +182,14 @@ fn ask_about(ctx: &PlanContext<'_>, guest: Guest<'_>, hosts_near_edge: &BTreeSet
     let needs_facts = match ctx.seen.answers.get(&Question::Guest(guest.vmid)) {
         Some(stamped) => {
             let is_about_this_host = guest.facts(ctx.seen).is_some() || stamped.answer.is_err();
-            is_near_edge && !(is_recent(stamped) && is_about_this_host)
+            let is_up_to_date = is_recent(stamped) && is_about_this_host;
+            is_near_edge && !is_up_to_date
         }
         // The agenda must know from the start whether a guest will keep its host on.
         None => {
-            is_near_edge
-                || (tier_allows_sleep(ctx.policy, &guest.host) && !guest.may_sleep_with_host())
+            let may_keep_host_on =
+                tier_allows_sleep(ctx.policy, &guest.host) && !guest.may_sleep_with_host();
+            is_near_edge || may_keep_host_on
         }
     };
     if needs_facts {

@@ -244,11 +244,11 @@ impl<'a> Run<'a> {
     /// the cluster has only the latest tasks.
     fn all_tasks_of(self, host: &HostName) -> Option<&'a [ObservedTask]> {
         let Run { ctx, job, due } = self;
-        let tasks_in_the_way = ctx.seen.tasks.iter().filter(|task| {
-            task.host == *host
-                && (task.kind == TaskKind::Backup
-                    || (job.repeats && task.kind == TaskKind::StartAll))
-        });
+        let delays_this_run = |task: &&ObservedTask| {
+            let delays_catching_up = job.repeats && task.kind == TaskKind::StartAll;
+            task.host == *host && (task.kind == TaskKind::Backup || delays_catching_up)
+        };
+        let tasks_in_the_way = ctx.seen.tasks.iter().filter(delays_this_run);
         let ends = tasks_in_the_way
             .map(|task| if task.running() { ctx.now } else { task.ended_at.unwrap_or(due) });
         let mut begun_by = ends.fold(due, Timestamp::max) + ALL_BEGUN_WITHIN;
@@ -286,12 +286,9 @@ impl<'a> Run<'a> {
                 return None;
             }
         }
-        let is_on_time = |run: &Run<'_>, at| (run.due..run.due + ALL_BEGUN_WITHIN).contains(&at);
-        let mut candidates = tasks.into_iter().filter(|task| {
-            let is_of_later_job = !is_on_time(&self, task.started)
-                && runs.iter().any(|run| is_on_time(run, task.started));
-            self.has_all_guests(task) && !is_of_later_job
-        });
+        let mut candidates = tasks
+            .into_iter()
+            .filter(|task| self.has_all_guests(task) && !self.belongs_to_later_run(task, &runs));
         let first = candidates.next()?;
         let rivals = candidates.filter(|task| together.len() > 1 && task.started < all_begun);
         // Of tasks that cannot be told apart, a success must not hide a failure.
@@ -300,6 +297,13 @@ impl<'a> Run<'a> {
             None => 1,
             Some(true) => 2,
         })
+    }
+
+    /// Whether `task` began too late for this run, and on time for one of the other `runs`.
+    fn belongs_to_later_run(self, task: &ObservedTask, runs: &[Run<'_>]) -> bool {
+        let is_on_time =
+            |run: &Run<'_>| (run.due..run.due + ALL_BEGUN_WITHIN).contains(&task.started);
+        !is_on_time(&self) && runs.iter().any(is_on_time)
     }
 
     /// A job for all guests starts a task even on a host where it covers none of them.
@@ -442,9 +446,9 @@ fn is_off_since(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
 /// Whether the owner has chosen to do without this host.
 fn is_kept_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
-    is_told_to_stay_off(ctx, host)
-        || ctx.pausing_signal(host).is_some()
-        || (!record.member && record.off.is_some_and(|off| off.by == LeaveCause::ByOthers))
+    let was_shut_down_manually =
+        !record.member && record.off.is_some_and(|off| off.by == LeaveCause::ByOthers);
+    is_told_to_stay_off(ctx, host) || ctx.pausing_signal(host).is_some() || was_shut_down_manually
 }
 
 /// Whether a command of the owner keeps this host from waking for its backups.

@@ -96,8 +96,11 @@ pub(super) fn relies_on(
             && job.covers(host, guest.vmid, guest.pool.as_deref())
             && sleeps_with_host(ctx, guest)
     };
-    (is_on_for(ctx, host, job) || ctx.policy.opening(host, at, &[]).is_some())
-        && (sleeps_with_storage(ctx, host, job) || ctx.guests_on(host).any(covered))
+    let is_scheduled = is_on_for(ctx, host, job) || ctx.policy.opening(host, at, &[]).is_some();
+    if !is_scheduled {
+        return false;
+    }
+    sleeps_with_storage(ctx, host, job) || ctx.guests_on(host).any(covered)
 }
 
 /// Whether `host` may sleep, and the storage of a job is gone while it does.
@@ -108,7 +111,8 @@ pub(super) fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &
         return false;
     }
     let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
-    (is_on_for(ctx, host, job) && ctx.seen.is_machine(host))
+    let is_backup_machine = is_on_for(ctx, host, job) && ctx.seen.is_machine(host);
+    is_backup_machine
         || settings.serves.contains(&served)
         || servers_of(ctx, storage)
             .any(|server| server.host == *host && sleeps_with_host(ctx, server))

@@ -61,13 +61,15 @@ pub fn missing_guests(ctx: &PlanContext<'_>) -> Vec<(Vmid, HostName)> {
 
 /// The host that waits for a guest which does not run, and since when.
 fn awaited_on(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Timestamp)> {
-    if guest.preemptible() || (guest.status.may_run() && ctx.seen.is_member(&guest.host)) {
+    let runs = guest.status.may_run() && ctx.seen.is_member(&guest.host);
+    if runs || guest.preemptible() {
         return None;
     }
     let (host, since) = host_that_wants(ctx, guest)?;
     // A guest is not fetched from a host that is off or frozen; both are reported elsewhere.
     let frozen = ctx.ledger.host(&guest.host).frozen().is_some();
-    if frozen || (host != guest.host && !ctx.seen.is_member(&guest.host)) {
+    let is_out_of_reach = host != guest.host && !ctx.seen.is_member(&guest.host);
+    if frozen || is_out_of_reach {
         return None;
     }
     Some((host, since))

@@ -18,17 +18,19 @@ use crate::reasons::{Blocked, Guest, ReasonSource, wake_card};
 
 /// What would block the sleep of each such host that has no other reason to be on.
 pub(in crate::plan) fn report(ctx: &PlanContext<'_>, outlook: &VoteOutlook) -> Vec<Blocked> {
-    let idle = outlook.stuck_voters().chain(outlook.unrelieved_voters(ctx)).filter(|host| {
-        ctx.seen.is_member(host)
-            && ctx.reasons(host).iter().all(|reason| matches!(reason.source, ReasonSource::Votes))
-            && others_could_vote(ctx, host)
-    });
+    let voters = outlook.stuck_voters().chain(outlook.unrelieved_voters(ctx));
+    let idle = voters.filter(|host| is_on_only_for_vote(ctx, host) && others_could_vote(ctx, host));
     ctx.with_freshness(Freshness::CachedOnly, || {
         let carriers = ctx.policy.hosts().keys().filter(|host| only_carries_guests(ctx, host));
         let carried = carriers.flat_map(|host| ctx.running_on(host));
         let outdated = carried.filter_map(|guest| awaits_update(ctx, guest));
         idle.filter_map(|host| obstacle(ctx, host)).chain(outdated).collect()
     })
+}
+
+fn is_on_only_for_vote(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.seen.is_member(host)
+        && ctx.reasons(host).iter().all(|reason| matches!(reason.source, ReasonSource::Votes))
 }
 
 /// Whether the hosts that nobody keeps off have enough votes without `host`.

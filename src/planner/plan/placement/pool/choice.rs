@@ -327,8 +327,9 @@ fn is_kept_on_by_obstacle(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         !matches!(code, BlockCode::GuestStays | BlockCode::ZfsScan)
             && (code.keeps_on() || code.is_lasting())
     };
+    let might_not_wake_again = || !is_expected_to_wake(ctx, host) && may_take_guests(ctx, host);
     has_lasted(ctx, host, keeps_host_on)
-        || (!is_expected_to_wake(ctx, host) && may_take_guests(ctx, host))
+        || might_not_wake_again()
         || is_kept_by_tag(ctx, host, settings)
         || stuck_guest(ctx, host).is_some()
 }

@@ -180,8 +180,9 @@ impl HostOutlook {
             || ctx.next_opening(host).is_some_and(|window| window.for_backups)
         {
             let restarted = ctx.guests_on(host).filter(|guest| {
-                guest.record.should_run()
-                    || (guest.record.runs().is_some() && guest.may_sleep_with_host())
+                let will_stop_with_host =
+                    guest.record.runs().is_some() && guest.may_sleep_with_host();
+                guest.record.should_run() || will_stop_with_host
             });
             let delays =
                 restarted.filter_map(|guest| ctx.seen.guest_facts(guest.vmid)?.startup_seconds);
@@ -343,7 +344,12 @@ fn users(ctx: &PlanContext<'_>, server: &HostName) -> Vec<HostName> {
         && kept_for_others(ctx, server, &only_always_on).is_none();
     let users = ctx.policy.hosts().keys().filter(|user| {
         keeps_server_on(ctx, user, server)
-            || (has_needed_guest && kept_for_others(ctx, server, &|on| on == *user).is_some())
+            || (has_needed_guest && needs_guest_of(ctx, user, server))
     });
     users.cloned().collect()
+}
+
+/// Whether a guest of `server` is needed for as long as the host `user` is on.
+fn needs_guest_of(ctx: &PlanContext<'_>, user: &HostName, server: &HostName) -> bool {
+    kept_for_others(ctx, server, &|host| host == user).is_some()
 }

@@ -245,9 +245,13 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         let mut left_out = open.iter().filter(|host| !set.contains(**host));
         let stays_on = |host: &HostName| set.contains(host) || self.takes_guests_anyway(host);
         !left_out.any(|server| {
-            set.iter().any(|host| keeps_server_on(self.ctx, host, server))
+            self.serves_storage_to(server, set)
                 || kept_for_others(self.ctx, server, &stays_on).is_some()
         })
+    }
+
+    fn serves_storage_to(&self, server: &HostName, set: &Hosts<'a>) -> bool {
+        set.iter().any(|host| keeps_server_on(self.ctx, host, server))
     }
 
     fn is_enough(&self, set: &Hosts<'a>) -> bool {
@@ -278,7 +282,8 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
     fn takes_guests_anyway(&self, host: &HostName) -> bool {
         let ctx = self.ctx;
         let is_candidate = ctx.quorum_hosts.candidates.contains(host);
-        let stays_on = self.free.contains(host) || (!is_candidate && ctx.lasts(host, TURN_LASTS));
+        let is_on_for_long = !is_candidate && ctx.lasts(host, TURN_LASTS);
+        let stays_on = self.free.contains(host) || is_on_for_long;
         stays_on && ctx.open_to_guests(host)
     }
 
