@@ -71,7 +71,7 @@ pub struct PreviousTurn {
     pub coming_sleeps: ComingSleeps,
 }
 
-/// What happens next, and why the rest does not.
+/// The result of one turn: what is done next, and what blocks everything else that is wanted.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Plan {
     /// The reasons and blocks of each host in the policy.
@@ -87,7 +87,8 @@ pub struct Plan {
     pub blocked: Vec<Blocked>,
     /// Problems that block no action. They appear only on the list of problems.
     pub findings: Vec<Blocked>,
-    /// The obstacles of hosts that cannot go off, and therefore have the vote or carry guests.
+    /// What keeps those hosts from going off that got the vote, or carry guests, only because they
+    /// cannot. No drain is tried there, so `blocked` does not show it.
     pub stuck_voters: Vec<Blocked>,
     /// Guests that should run and do not, each with the host that wants it.
     pub missing_guests: Vec<(Vmid, HostName)>,
@@ -105,7 +106,7 @@ pub struct Plan {
     pub forecasts: Vec<Forecast>,
     /// Why the guests that the drains of this plan stop are not migrated.
     pub not_moved: BTreeMap<Vmid, NotMoved>,
-    /// The guests that are in use, as far as that matters.
+    /// The guests that are in use, and how long `spot` waits for each.
     pub in_use: BTreeMap<Vmid, GuestUse>,
     pub vote_outlook: VoteOutlook,
     /// When hosts are next on for a scrub or a renewal.
@@ -123,7 +124,7 @@ pub struct Plan {
     pub awaited: BTreeSet<Condition>,
     /// The addresses that magic packets are listened for.
     pub watched_macs: BTreeMap<Mac, KnockTarget>,
-    /// Input for the next plan.
+    /// When the last reason of each host ends. This and `pool` are passed to the next plan.
     pub ends: BTreeMap<HostName, AnnouncedEnd>,
     pub pool: PoolState,
 }
@@ -133,7 +134,8 @@ impl Plan {
         self.revisit_at = Some(self.revisit_at.map_or(at, |known| known.min(at)));
     }
 
-    /// Finds where each host stands by `ledger`, which may have this turn's requests by now.
+    /// Works out the state of each host again. The service calls this after it has journaled the
+    /// requests of this turn, so that the states show them.
     pub fn refresh_states(&mut self, seen: &Observation, ledger: &Ledger, now: Timestamp) {
         self.states = self.transitions.states(self.desired.keys(), seen, ledger, now);
     }
@@ -142,7 +144,7 @@ impl Plan {
         self.states.get(host).copied().unwrap_or(HostState::Unknown)
     }
 
-    /// Adds what the safety check has refused.
+    /// Adds the blocks for the requests that the safety check has refused.
     pub fn add_refusals(&mut self, refusals: Vec<Blocked>) {
         for refusal in refusals {
             if let Some(host) = &refusal.host {
@@ -152,7 +154,8 @@ impl Plan {
         }
     }
 
-    /// What keeps `host` from being drained or powered off. Its other blocks may only be reports.
+    /// What keeps `host` from being drained or powered off. The other blocks that name `host` may
+    /// be mere reports, which prevent nothing.
     pub fn block_against_sleep(&self, host: &HostName) -> Option<&Blocked> {
         let of_cluster = self.blocked.iter().find(|block| block.code.blocks_all());
         self.objections.get(host).or(of_cluster)
@@ -167,7 +170,7 @@ impl Plan {
         Some(Entry::GuestNotMoved { guest, why: self.not_moved.get(&guest)?.clone() })
     }
 
-    /// Whether a move waits for answers.
+    /// Whether the move with this `purpose` is planned, but has no request to send in this turn.
     pub fn awaits(&self, purpose: &Move) -> bool {
         self.moves.iter().any(|planned| planned.requests.is_empty() && planned.purpose == *purpose)
     }
@@ -216,8 +219,9 @@ pub fn plan(
     plan
 }
 
-/// Runs the stages that the data and the clock can be trusted for, and ends the operations that are
-/// left over.
+/// Plans as much beyond the wakes as is safe: nothing if the data is incomplete or another `spot`
+/// is active, only the starts of guests if the clock is in doubt, and otherwise everything. Then
+/// ends the open operations that are no longer wanted.
 fn act_as_far_as_safe(ctx: &mut PlanContext<'_>, plan: &mut Plan, collected: &mut StageOutput) {
     let dropped = if let Err(blocker) = may_act(ctx) {
         // Without complete data nothing is moved or switched off. What is under way continues.
@@ -262,8 +266,9 @@ fn report_in_every_turn(
     plan.watched_macs = watched_macs(ctx);
 }
 
-/// The stages that stop guests, drain and power off hosts, and place guests. The later ones amend
-/// the moves that `collected` has from the earlier ones.
+/// The stages that stop guests, drain and power off hosts, and place guests. The calls from
+/// `pacing` on are filters: they remove or amend the requests that the stages before them have
+/// planned.
 fn stop_and_move(ctx: &mut PlanContext<'_>, plan: &mut Plan, collected: &mut StageOutput) {
     let stops = timed::stop(ctx);
     collected.add(stops.output);
@@ -342,7 +347,8 @@ pub fn outcomes(
     outcome::outcomes(&ctx, host)
 }
 
-/// How a guest that is started on `host` would keep that host on after its lease, if it might.
+/// The warning that `guest`, if it is started on `host`, may keep that host on after its lease has
+/// ended. `None` if it will not.
 pub fn outlasts_lease(facts: &Facts<'_>, guest: Vmid, host: &HostName) -> Option<String> {
     let ctx =
         build_context(facts.policy, facts.seen, facts.ledger, facts.now, &PreviousTurn::default());
@@ -351,7 +357,8 @@ pub fn outlasts_lease(facts: &Facts<'_>, guest: Vmid, host: &HostName) -> Option
     })
 }
 
-/// The work that stands against a reboot of `host`, and what must be read to know.
+/// The work that a reboot of `host` would interrupt, if any, and the questions whose answers are
+/// still needed to tell.
 pub fn work_against_reboot(
     policy: &Policy,
     seen: &Observation,
@@ -364,8 +371,8 @@ pub fn work_against_reboot(
     (work, ctx.take_questions())
 }
 
-/// Which guest is not back in service on a host that was undrained at `since`, and what must be
-/// read to know.
+/// A sentence about the first guest that is not back in service on a host that was undrained at
+/// `since`, and the questions whose answers are still needed to tell.
 pub fn guest_not_back(
     policy: &Policy,
     seen: &Observation,
@@ -398,8 +405,8 @@ pub fn plan_without_journal<T>(
     judge(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
 }
 
-/// The turns with the vote by a single observation, for commands that have no journal. A caller
-/// that has read the `evidence` of a member beside that observation passes it.
+/// Foresees which hosts will be on for their votes from a single observation, for commands that
+/// have no journal. A caller that has also read the quorum `evidence` of a member passes it.
 pub fn voters_without_journal(
     policy: &Policy,
     seen: &Observation,
@@ -412,7 +419,8 @@ pub fn voters_without_journal(
         .without_obstacles()
 }
 
-/// The turns with the vote under a proposed policy, whichever hosts happen to be on now.
+/// Foresees which hosts would be on for their votes under a proposed policy, whichever hosts happen
+/// to be on now.
 pub fn voters_of_proposal(
     policy: &Policy,
     seen: &Observation,
@@ -470,7 +478,8 @@ fn drop_unwanted(
     output
 }
 
-/// Whether no stage goes on with an operation or ends it, and it has no request in flight.
+/// Whether an operation is orphaned: no stage continues it or ends it, and it has no request in
+/// flight.
 fn is_left_over(ctx: &PlanContext<'_>, collected: &StageOutput, operation: &Operation) -> bool {
     let wanted = collected.moves.iter().any(|planned| planned.purpose == operation.purpose)
         || is_arriving(ctx, &operation.purpose, operation.since);

@@ -22,14 +22,16 @@ use crate::reasons::{
     QuorumHosts, Reason, ReasonSource, desires, timed,
 };
 
-/// Which answers of the cluster a judgement rests on.
+/// How recent the answers of the cluster must be for a decision, and whether new ones are asked
+/// for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Freshness {
-    /// Fresh answers are asked for, because a request may follow.
+    /// Only recent answers count, and missing ones are asked for, because a request may follow.
     Fresh,
-    /// The last answers are used and rarely renewed, because every quiet turn makes this judgement.
+    /// Answers of any age count, and are renewed only every few hours. This is for decisions that
+    /// are made in every turn, even when nothing happens.
     Cached,
-    /// The last answers are used and none is asked for, because this is only an outlook.
+    /// Answers of any age count, and none is asked for. This is for forecasts.
     CachedOnly,
 }
 
@@ -73,7 +75,7 @@ impl StageOutput {
         StageOutput { entries, ..StageOutput::default() }
     }
 
-    /// Reports what stands against something.
+    /// The output that reports these blockers. A blocker that only awaits data reports nothing.
     pub fn objections<'n>(objections: impl IntoIterator<Item = &'n Blocker>) -> StageOutput {
         objections.into_iter().filter_map(Blocker::blocked).cloned().collect()
     }
@@ -127,16 +129,17 @@ pub struct NeedsState {
 /// The most configurations read for one plan: each takes several requests, and a drain may need
 /// hundreds.
 const MOST_CONFIGURATIONS_PER_TURN: usize = 16;
-/// The last answers are renewed at this age.
+/// With [`Freshness::Cached`], a question is asked again when its answer has this age.
 const CACHED_ANSWERS_RENEWED_AFTER: Duration = Duration::from_hours(3);
 /// A host reports its memory use within this time after it is ready, or not at all.
 const FIRST_USAGE_REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// The [`Facts`], whose fields and methods it offers as its own, and what the stages have found so
-/// far.
+/// The input of all stages: the [`Facts`], to which it dereferences, and what the earlier stages
+/// have found.
 ///
-/// A result that only the next stages use is their argument. Those here are read by the constraints
-/// that all stages share. Only a stage that takes `&mut PlanContext` writes them, in this order:
+/// The fields here are those that the shared constraints read; other results are passed from stage
+/// to stage as arguments. Only a stage that takes `&mut PlanContext` writes these fields, in this
+/// order:
 ///
 /// 1. `pool`: `sleep_watches`, `on_for_guests`, `waited_for`, `use_limits`, and further reasons.
 /// 2. `start_needed`: the guests to start in `needs`, and further reasons.
@@ -205,7 +208,8 @@ impl<'a> PlanContext<'a> {
         }
     }
 
-    /// The later stages see the hosts in the states that follow from these transitions.
+    /// Updates the states of the hosts, so that the later stages see which ones are on their way
+    /// off.
     pub fn follow(&mut self, transitions: &Transitions) {
         self.states = transitions.states(self.desired.keys(), self.seen, self.ledger, self.now);
     }
@@ -214,8 +218,8 @@ impl<'a> PlanContext<'a> {
         self.incoming.get(host).copied().unwrap_or_default()
     }
 
-    /// Notes that an answer is missing or about to expire, unless it is the configuration of a
-    /// guest and enough are being read already.
+    /// Has `question` asked with the next observation, if the present [`Freshness`] allows it. A
+    /// question for the configuration of a guest is dropped once the limit for one turn is reached.
     pub fn ask(&self, question: Question) {
         if !self.should_ask(&question) {
             return;
@@ -261,7 +265,7 @@ impl<'a> PlanContext<'a> {
         self.seen.guest_facts(*vmid).is_some() && on_present_host.is_none()
     }
 
-    /// Runs `judge` with the given demand on the age of answers, then restores the previous one.
+    /// Runs `judge` under this `freshness`, and then restores the previous one.
     pub fn with_freshness<T>(&self, freshness: Freshness, judge: impl FnOnce() -> T) -> T {
         let before = self.freshness.replace(freshness);
         let judged = judge();
@@ -269,7 +273,8 @@ impl<'a> PlanContext<'a> {
         judged
     }
 
-    /// Whether a request may follow from this judgement, so that it waits for missing answers.
+    /// Whether a request may follow from the present decision, so that it must wait for missing
+    /// answers.
     pub fn is_for_a_request(&self) -> bool {
         self.freshness.get() == Freshness::Fresh
     }
@@ -343,7 +348,8 @@ impl<'a> PlanContext<'a> {
             || (self.drained_by_command(host) && !self.left_alone(host))
     }
 
-    /// Adds a reason whose end needs no announcement.
+    /// Gives `host` a further reason to be on. If that is the first reason of a machine or of a
+    /// host that is off, its end is not announced to the owner.
     pub fn add_reason(&mut self, host: &HostName, reason: Reason) {
         let is_machine = self.facts.seen.is_machine(host);
         let reasons = &mut self.desired.entry(host.clone()).or_default().reasons;
@@ -357,7 +363,8 @@ impl<'a> PlanContext<'a> {
         reasons.push(reason);
     }
 
-    /// Whether a reason keeps `host` on for longer than `length`, and at least long enough for guests.
+    /// Whether a reason keeps `host` on for longer than `length`, and also long enough to be worth
+    /// the migration or start of a guest.
     pub fn lasts(&self, host: &HostName, length: Duration) -> bool {
         self.reasons(host).iter().any(|reason| {
             reason.lasts(self.now) && reason.until.is_none_or(|until| until > self.now + length)
@@ -381,7 +388,8 @@ impl<'a> PlanContext<'a> {
             && ready.is_some_and(|ready| self.now < ready + FIRST_USAGE_REPORT_TIMEOUT)
     }
 
-    /// Whether a reason of `host` brings `guest` there.
+    /// Whether `guest` should come to `host` now: a reason of that host invites it, or it returns
+    /// after a test wake.
     pub fn brings_guest(&self, host: &HostName, guest: Vmid) -> bool {
         let brings =
             self.desired_state(host).is_some_and(|desired| desired.brings(guest, self.now));
@@ -417,7 +425,7 @@ impl<'a> PlanContext<'a> {
         may_get_guests && self.wanted(host) && waking
     }
 
-    /// Guests with a request in flight, or about to have one.
+    /// The guests that have a request in flight, or that this plan shuts down for a policy.
     pub fn in_flight_guests(&self) -> BTreeSet<Vmid> {
         self.ledger.requested().filter_map(Request::guest).chain(self.stopping.clone()).collect()
     }

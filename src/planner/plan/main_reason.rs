@@ -6,7 +6,7 @@ use spot_model::{HostName, Mode};
 use super::Plan;
 use crate::reasons::{Blocked, Reason, ReasonText};
 
-/// The first that applies counts.
+/// Why a host is on. If several variants apply, the first one is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MainReason<'p> {
     /// It is frozen, drained, in maintenance or in no policy, so it stays on in any case.

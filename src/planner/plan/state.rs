@@ -15,7 +15,8 @@ use crate::ledger::{Ledger, Presence};
 
 /// A host that joined this recently and is not ready yet is still coming up.
 const BOOT_GRACE: Duration = Duration::from_secs(900);
-/// Guests that arrive later than this after their host was ready come for a new reason.
+/// For this long after it became ready, a host counts as settling while guests are on their way to
+/// it. Later arrivals have nothing to do with its wake.
 const SETTLING_TIME: Duration = Duration::from_secs(1800);
 /// How long an answer on whether a host is up is valid.
 const MAX_UP_ANSWER_AGE: Duration = Duration::from_secs(90);
@@ -54,7 +55,7 @@ pub enum PowerOffStage {
     Checking,
     /// Its guests leave.
     Draining,
-    /// It is empty, and judged again.
+    /// No guest runs there any more, and the checks are repeated before the power-off.
     Confirming,
     /// The power-off was requested.
     PoweringOff,
@@ -71,7 +72,7 @@ pub enum WakeStage {
 }
 
 impl HostState {
-    /// Its name in JSON.
+    /// The name of this state in JSON.
     pub fn code(self) -> StateCode {
         match self {
             HostState::ShuttingDown(PowerOffStage::PoweringOff) | HostState::ShutByOthers => {
@@ -89,7 +90,7 @@ impl HostState {
         }
     }
 
-    /// Its stage in JSON, more exactly than its name.
+    /// The stage in JSON, which is more detailed than [`HostState::code`].
     pub fn stage(self) -> StageCode {
         match self {
             HostState::On => StageCode::On,
@@ -118,7 +119,7 @@ impl HostState {
     }
 }
 
-/// By the journal alone, while nothing is observed.
+/// The state as the journal has it, for when the cluster cannot be observed.
 impl From<Presence> for HostState {
     fn from(presence: Presence) -> HostState {
         match presence {

@@ -67,13 +67,15 @@ fn is_readable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     ctx.seen.is_member(&guest.host) && guest.busy_lock().is_none()
 }
 
-/// Whether everything that [`may_start`] goes by has been read. What is missing is asked for.
+/// Whether all configurations have been read that [`may_start`] needs to compare MAC addresses.
+/// Missing ones are asked for.
 pub fn ensure_macs_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     if is_commanded(ctx, guest.vmid) || !is_readable(ctx, guest) {
         return true;
     }
-    // A new guest may be a copy of any other. An older one need only be compared with those that
-    // have started since it stopped.
+    // A guest without any recorded event is new, and may be a copy of any other. An older one need
+    // only be compared with those that have started since it stopped. (`None` is less than any
+    // time, so a new guest passes every other through this filter.)
     let stopped_at = guest.record.last_event_at();
     let others = ctx.guests().filter(|other| {
         other.kind == guest.kind && other.record.runs().map(|last| last.at) >= stopped_at

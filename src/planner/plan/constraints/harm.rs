@@ -1,4 +1,5 @@
-//! Whether a move that did harm to its guest may be made again, and what the owner is told of it.
+//! Harmful moves: migrations after which the guest crashed or did not start. This file says whether
+//! such a move may be made again, and reports the ones that are barred.
 
 use std::time::Duration;
 
@@ -14,7 +15,7 @@ use crate::reasons::{Blocked, Guest, PlanResult, blocked, for_guest};
 
 /// While a move is barred, the guest's configuration is read this often to see whether it changed.
 const CONFIGURATION_READ_EVERY: Duration = Duration::from_mins(30);
-/// The versions of both hosts are read this often meanwhile.
+/// While a move is barred, the software versions of both hosts are read this often.
 const VERSIONS_READ_EVERY: Duration = Duration::from_hours(6);
 /// After this many failures in a row a migration counts as failing even while it is tried again.
 const FAILING_FROM: u32 = 3;
@@ -74,7 +75,8 @@ fn is_commanded(ctx: &PlanContext<'_>, guest: Guest<'_>, harm: &Harm) -> bool {
 }
 
 /// The blocks of all barred moves, whether or not they are wanted now, so that the owner hears of a
-/// guest that crashed and was started again. What may lift them is read now and then.
+/// guest that crashed and was started again. The configuration of the guest and the versions of
+/// both hosts are read now and then, because a change may lift the block.
 pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let mut blocks = failing_migrations(ctx);
     for guest in ctx.guests() {

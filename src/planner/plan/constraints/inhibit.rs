@@ -1,4 +1,5 @@
-//! Inhibitors: what keeps a host on without a reason of its own, other than its guests.
+//! Inhibitors: work or settings that keep a host on although it has no reason to be on, such as a
+//! backup, a task or Ceph. Guests that cannot leave are not among them.
 //!
 //! Each one is active by default, can be switched off under `inhibit:`, counts as active when it
 //! cannot be read, and has its own sentence and code. They are checked when a host is about to be
@@ -27,12 +28,12 @@ use crate::plan::context::PlanContext;
 use crate::reasons::storage::MOUNTED;
 use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked, outage};
 
-/// How long an answer that found nothing is valid.
+/// How long an answer that shows no inhibitor is valid.
 pub(in crate::plan) const CLEAR_FOR: Duration = Duration::from_secs(100);
-/// Such an answer is renewed at this age while the host is being drained, because a person may log
-/// in at any time.
+/// An answer that shows no inhibitor is renewed at this age while the host is being drained,
+/// because a person may log in at any time.
 const CLEAR_RENEWED_AFTER: Duration = Duration::from_secs(15);
-/// How long an answer that found something stands before it is asked for again.
+/// An answer that shows an inhibitor is renewed at this age.
 const FINDING_RENEWED_AFTER: Duration = Duration::from_secs(300);
 /// A question that failed is asked again sooner, because the host asked may just have left.
 const FAILURE_RENEWED_AFTER: Duration = Duration::from_secs(60);
@@ -40,18 +41,21 @@ const FAILURE_RENEWED_AFTER: Duration = Duration::from_secs(60);
 const BACKUP_AWAITED_WITHIN: Duration = Duration::from_secs(1800);
 /// Once the drain has begun, only a backup that begins within this time is waited for.
 const BACKUP_AWAITED_IN_DRAIN_WITHIN: Duration = Duration::from_secs(300);
-/// How long a host without Ceph counts as such: Ceph is not installed faster than this.
+/// How long the answer is valid that a host has no Ceph daemons: Ceph is not installed faster than
+/// this.
 const WITHOUT_CEPH_FOR: Duration = Duration::from_secs(540);
 /// Ceph's monitors notice the loss of one of them within this time.
 const CEPH_MISSES_AFTER: Duration = Duration::from_secs(30);
 /// How long the HA manager keeps its watchdog after the last service has left a host.
 const WATCHDOG_IDLE_DELAY: Duration = Duration::from_secs(600);
-/// How long a scrub keeps its host on in one boot, and a resilver.
+/// A host stays on for a scrub at most this long in one boot.
 const SCRUB_HOLDS_FOR: Duration = Duration::from_hours(24);
+/// The same limit for a resilver.
 const RESILVER_HOLDS_FOR: Duration = Duration::from_hours(72);
-/// How long a host without ZFS pools counts as such.
+/// How long the answer is valid that a host has no ZFS pools.
 const WITHOUT_POOLS_FOR: Duration = Duration::from_secs(540);
-/// How often the tasks of a machine are read while one runs: it goes off soon after the last.
+/// How often the tasks of a machine are read, so that it goes off soon after the last one has
+/// ended.
 const MACHINE_TASKS_READ_EVERY: Duration = Duration::from_secs(60);
 
 /// How far the drain of a host has come when its inhibitors are checked.
@@ -147,7 +151,8 @@ fn blocks_reboot(blocker: &Blocker) -> bool {
     )
 }
 
-/// What is read for an inhibitor of a host, to name it if it cannot be read.
+/// Describes the data that an inhibitor needs, for the block that is reported if that data cannot
+/// be read.
 struct Subject<'a> {
     host: &'a HostName,
     /// For a sentence: `the backup jobs`.
@@ -163,8 +168,9 @@ impl Subject<'_> {
     }
 }
 
-/// Judges the answer to a question while it is fresh enough for its result, and asks again before
-/// it expires.
+/// Lets `judge` decide by the last answer to `question`, and asks again before that answer expires.
+/// An all-clear expires sooner than a finding. Without a valid answer, the result is
+/// [`Blocker::AwaitingData`].
 fn judge_answer(
     ctx: &PlanContext<'_>,
     question: Question,
@@ -223,13 +229,14 @@ fn read_since_hooks(ctx: &PlanContext<'_>, host: &HostName, question: &Question)
 /// The tag with which an owner keeps a guest, and so its host, where it is.
 pub const STAY_TAG: &str = "spot-stay";
 
+/// Blocks while a running guest on `host` has the [`STAY_TAG`].
 pub fn untagged(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let tagged = ctx.running_on(host).find(|guest| guest.tags.contains(STAY_TAG));
     tagged.map_or(Ok(()), |guest| blocked!("spot_stay", host, guest = guest.vmid).lasting())
 }
 
-/// A guest locked by another program or person. (Hibernated guests are always locked, and
-/// migrations by `spot` have their own lock.)
+/// Blocks while another program or a person has locked a guest on `host`. The locks of hibernated
+/// guests and of migrations by `spot` do not count.
 fn no_lock(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     for guest in ctx.guests_on(host) {
         let Some(lock) = guest.busy_lock() else { continue };
@@ -284,7 +291,7 @@ pub fn backed_up(ctx: &PlanContext<'_>, vmid: Vmid, guest: &ObservedGuest) -> Pl
     Ok(())
 }
 
-/// A backup that begins within half an hour and includes guests that are still there.
+/// Blocks if a backup begins within half an hour and includes guests that are still on `host`.
 fn backup_soon(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     if ctx.guests_on(host).next().is_none() {
         return Ok(());
@@ -385,8 +392,8 @@ fn next_run<'a>(
     soon.min_by_key(|(_, at)| *at)
 }
 
-/// Any task on the host that `spot` did not start. (Backups have their own sentence.) A console
-/// counts for a day.
+/// Blocks while a task runs on `host` that `spot` did not start. Backups are left to their own
+/// inhibitor, and an open console counts only for a day.
 fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let foreign = running_tasks(ctx).find(|task| {
         task.forgotten_at().is_none_or(|at| ctx.now < at)
@@ -398,8 +405,9 @@ fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     foreign.map_or(Ok(()), |task| blocked!("task_running", host, task = task.label).lasting())
 }
 
-/// A task is also recognised by its kind and its guest, because the tasks that the HA manager
-/// starts for `spot` belong to root, and the answer with the UPID may have been lost.
+/// Whether `task` carries out a request of `spot`. Beside its UPID, it is recognised by its kind
+/// and its guest, because the tasks that the HA manager starts for `spot` belong to root, and the
+/// answer with the UPID may have been lost.
 fn is_for_our_request(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
     ctx.ledger.in_flight().any(|(_, _, in_flight)| {
         let request = &in_flight.request;
@@ -459,7 +467,7 @@ fn replication(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     Ok(())
 }
 
-/// A running scrub or resilver.
+/// Blocks while a scrub or a resilver runs on `host`, up to a time limit.
 fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let record = ctx.ledger.host(host);
     let question = Question::Pools(host.clone());
@@ -523,8 +531,9 @@ fn read_since_last_host_left(ctx: &PlanContext<'_>, question: Question) -> PlanR
     Err(Blocker::AwaitingData)
 }
 
-/// HA services whose guests run migrate like any other guest. Those that would remain, and the
-/// watchdog, block the power-off.
+/// Blocks while `host` is in maintenance mode, while HA services would remain there, or while its
+/// watchdog is armed. HA services whose guests run do not block, because they migrate like any
+/// other guest.
 fn ha(ctx: &PlanContext<'_>, host: &HostName, phase: DrainPhase) -> PlanResult {
     if ctx.seen.in_maintenance.contains(host) {
         return blocked!("maintenance", host).lasting();
@@ -641,7 +650,8 @@ pub(super) fn restores<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a Ho
     running_tasks(ctx).filter(|task| task.kind == TaskKind::Restore).map(|task| &task.host)
 }
 
-/// Services that the host provides to others, according to the policy.
+/// One verdict for each check of what `host` provides to others, according to `serves:` in the
+/// policy.
 fn serves(
     ctx: &PlanContext<'_>,
     host: &HostName,
@@ -688,8 +698,9 @@ fn guests_use(
     Blocked { guest: None, ..blocked }.lasting()
 }
 
-/// The first of `guests` that runs and `uses` a storage of `host` or of one of its guests. One is
-/// enough, so no other is asked about while it is known.
+/// The first of `guests` that runs, and whose configuration `uses` a storage that `host` or one of
+/// its guests serves. One user is enough to block, so the configurations of the others are asked
+/// for only while no user is known.
 pub(super) fn storage_user<'a>(
     ctx: &PlanContext<'_>,
     host: &HostName,
@@ -731,8 +742,9 @@ pub(super) fn storage_user<'a>(
     Err(Blocker::AwaitingData)
 }
 
-/// PVE does not list the target storage of a running backup, so any backup on another host may use
-/// this one. A backup that is due is known from its job.
+/// Blocks while a backup may write to `storage`, or soon will. PVE does not list the target storage
+/// of a running backup, so any backup on another host counts. The target of a backup that is due is
+/// known from its job.
 fn backups_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> PlanResult {
     let elsewhere =
         running_tasks(ctx).find(|task| task.kind == TaskKind::Backup && task.host != *host);
@@ -751,7 +763,8 @@ fn backups_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> PlanRes
     })
 }
 
-/// A network file system that remains enabled on a host that stays on: its mount would hang there.
+/// Blocks while `storage` is a network file system that is still enabled on another host that is
+/// on, because its mount would hang there.
 fn mounted(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> PlanResult {
     if hook_to_come(ctx, host) {
         return Ok(());

@@ -13,10 +13,10 @@ use crate::plan::state::HostState;
 use crate::reasons::storage::{is_mounted, served, served_by_guest, servers};
 use crate::reasons::{DesiredState, PlanResult, Urgency, blocked, outage};
 
-/// How old the configuration of a guest may be that could need a sleeping storage.
+/// How often the configuration of a guest is read that may need a storage whose server sleeps.
 const CONFIGURATION_READ_EVERY: Duration = Duration::from_secs(1800);
 /// How often the configurations of running guests are read if any guest serves a storage for disks.
-/// That can be rare: until the server is to stop, only the status shows who needs it.
+/// A long interval suffices: until that server is to stop, the result is only shown in the status.
 const USERS_READ_EVERY: Duration = Duration::from_hours(3);
 
 /// Whether a machine that nothing needs may be switched off, whatever runs on it.
@@ -65,7 +65,8 @@ pub fn storage_asleep<'a>(ctx: &'a PlanContext<'_>, guest: Vmid) -> Option<&'a s
     storages.map(|storage| storage.name.as_str()).find(|name| needed.contains(*name))
 }
 
-/// Reads what the guests use that may need a storage whose server sleeps, or that a guest serves.
+/// Asks for the configurations of the guests that may need a storage whose server sleeps, or one
+/// that a guest serves.
 pub fn ask(ctx: &PlanContext<'_>) {
     if ctx.guests().any(|server| serves_disks(ctx, server)) {
         for guest in ctx.guests().filter(|guest| is_running(ctx, *guest)) {

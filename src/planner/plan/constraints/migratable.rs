@@ -26,7 +26,8 @@ use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};
 
 /// A guest's configuration is valid for planning up to this age. (PVE checks again.)
 const FACTS_VALID_FOR: Duration = Duration::from_secs(300);
-/// From this age on it is read again, so that a plan never has to wait for an expired answer.
+/// From this age on a guest's configuration is read again, so that a plan never has to wait for an
+/// expired answer.
 const FACTS_RENEWED_AFTER: Duration = Duration::from_secs(200);
 /// The configuration of a container that stays anyway is read this often, for its other obstacles.
 const FACTS_OF_STAYING_GUEST_EVERY: Duration = Duration::from_hours(3);
@@ -241,6 +242,7 @@ pub fn unfit_preferred_hosts(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Vec<Blo
     others.filter_map(|host| never_goes(ctx, guest, host)).collect()
 }
 
+/// Whether no lasting obstacle is known that keeps a guest from migrating to `target`.
 pub fn may_ever_go(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> bool {
     !guest.pinned() && never_goes(ctx, guest, target).is_none()
 }

@@ -1,7 +1,7 @@
 //! Whether a guest may be interrupted: not while anything else depends on it.
 //!
-//! That is a guest that needs it and runs or is about to start, another host that has its storage
-//! mounted, or a running backup or restore. A shutdown, a hibernation and a move by restart
+//! A dependent is a guest that needs it and runs or is about to start, another host that has its
+//! storage mounted, or a running backup or restore. A shutdown, a hibernation and a move by restart
 //! interrupt a guest; a live migration does not.
 
 use std::collections::BTreeSet;

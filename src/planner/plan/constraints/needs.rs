@@ -64,7 +64,8 @@ fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> PlanRes
     guest_waits_block(user.vmid, &user.host, why).temporary()
 }
 
-/// A circle, or a needed guest that does not exist or cannot be told from another.
+/// What is wrong with the `needs` of `user`, if anything: they form a circle, or name a guest that
+/// does not exist or is ambiguous.
 pub fn fault_of_needs(facts: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
     let guest = user.vmid;
     let host = &user.host;
@@ -154,7 +155,8 @@ pub(super) fn was_stopped_manually(facts: &Facts<'_>, needed: Guest<'_>, user: G
     stopped.is_some_and(|stop| last_request < Some(stop.at)) && !timed::should_run(facts, needed)
 }
 
-/// The state of the host of `needed`, if no guest is started there for `user`.
+/// Why no guest is started for `user` on the host of `needed`, as a clause about that host: `is
+/// drained`. `None` if the host is available.
 fn unavailable_host(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> Option<String> {
     let host = &needed.host;
     if ctx.left_alone(host) {
@@ -234,8 +236,9 @@ fn keeps_running(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> b
     needed.status == RunState::Running && state.serves() && !stops
 }
 
-/// Until when a needed guest that is being started is expected to run, so that a command waits for
-/// it. That time begins anew with each request for `user`, and when the host is woken or ready.
+/// The time by which the stopped guest `needed` is expected to run, if it is being started. A
+/// command for `user` waits until then. The wait begins anew with each request for `user`, and when
+/// the host of `needed` is woken or becomes ready.
 fn expected_start(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> Option<Timestamp> {
     if !ctx.needs.to_start.contains(&needed.vmid) {
         return None;

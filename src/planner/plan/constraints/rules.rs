@@ -51,11 +51,12 @@ pub fn pve_hibernates(guest: Guest<'_>, facts: Option<&GuestFacts>) -> bool {
         && facts.is_none_or(|facts| facts.blocks_hibernation().is_none())
 }
 
+/// The block for a guest whose move or start on `host` has to wait.
 pub fn guest_waits_block(guest: Vmid, host: &HostName, why: impl std::fmt::Display) -> Blocked {
     blocked!("guest_waits", guest, why).host(host)
 }
 
-/// Whether no lock is in the way.
+/// Blocks for now if the guest has this `lock`.
 pub fn unlocked(guest: Guest<'_>, lock: Option<&str>) -> PlanResult {
     lock.map_or(Ok(()), |lock| locked(guest, lock).temporary())
 }

@@ -16,8 +16,8 @@ const HA_STATUS_READ_EVERY: Duration = Duration::from_mins(5);
 /// An older answer is not used.
 const HA_STATUS_VALID_FOR: Duration = Duration::from_mins(10);
 
-/// Whether a guest has to leave its host although it is stopped. If so, the result is what is
-/// reported when it cannot.
+/// Whether a guest has to leave its host although it is stopped. `Some` means that it has to, and
+/// holds the block to report if it cannot.
 pub fn must_leave(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Option<Blocked>> {
     let is_stopped = guest.ha.as_deref() == Some("stopped") && guest.is_plainly_stopped();
     if !is_stopped || ctx.seen.standalone.is_some() {
@@ -42,7 +42,8 @@ pub fn must_leave(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Option<
     Ok(holds_watchdog.then(|| keeps_watchdog_armed(guest)))
 }
 
-/// The HA agent of a host does not go idle while any service is configured there.
+/// The block for a stopped guest that keeps the watchdog of its host armed: the HA agent of a host
+/// does not go idle while any service is configured there.
 pub fn keeps_watchdog_armed(guest: Guest<'_>) -> Blocked {
     let sid = guest.kind.service_id(guest.vmid);
     blocked!("ha/kept_armed", host = guest.host, guest = guest.vmid, sid)

@@ -64,8 +64,9 @@ pub fn has_bridges(
     or_shut_down(guest, obstacle.guest(guest.vmid)).intrinsic()
 }
 
-/// How old the finding may be that `target` lacks something. The owner may have added it before
-/// they booted the target, or sent the guest's host off.
+/// The greatest age of an answer which says that `target` lacks something. The answer must be newer
+/// than the last boot of `target` and the last `spot down` for the host of the guest, because the
+/// owner may have added what was missing before either.
 fn lack_counts_for(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Duration {
     let changed = ctx.ledger.host(target).ready.max(ctx.ledger.host(&guest.host).down_since());
     let since_change = changed.and_then(|at| ctx.now.duration_since(at).try_into().ok());
@@ -100,7 +101,8 @@ pub fn has_machine_version(
     or_shut_down(guest, blocked!("obstacle/machine", machine, target).guest(guest.vmid)).intrinsic()
 }
 
-/// A request waits for the first report of its target, unless that cannot be read.
+/// Makes a request wait until the first report of `target` has been asked for, unless that host
+/// cannot be asked.
 fn await_first_report(ctx: &PlanContext<'_>, target: &HostName) -> PlanResult {
     let question = Question::Evidence(target.clone());
     let was_asked = report_age(ctx, target).is_some() || ctx.seen.age(&question).is_some();

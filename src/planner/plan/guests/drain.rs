@@ -26,7 +26,8 @@ use crate::reasons::{Blocked, Blocker, Guest, blocked};
 /// Guests shut down or hibernated at once on one host.
 const STOPS_AT_ONCE: usize = 2;
 
-/// A drain in this turn. With neither requests nor objections, the host is empty.
+/// What a drain does in this turn. If it has neither requests nor objections, no guest is left on
+/// the host.
 #[derive(Default)]
 pub struct DrainStep {
     /// The next requests. The list is empty while the drain waits, and `None` if it does not go on.
@@ -195,6 +196,7 @@ fn possible_migrations(
 
 /// The stops that follow [`possible_migrations`]: guests whose rule lets them stop do so, although
 /// others stay. Nothing is stopped while a guest has a temporary obstacle, to keep the stop order.
+/// `None` if there is nothing to request or to wait for.
 fn possible_stops(
     ctx: &PlanContext<'_>,
     host: &HostName,
@@ -256,8 +258,9 @@ fn migration_requests(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>])
             migrations.push((*guest, migration(ctx, *guest, to, *how, *local_disks)));
         }
     }
-    // A guest between its windows goes first: it moves in seconds, and after the others it would
-    // have to wait until their memory no longer counts twice.
+    // Guests that are stopped until their next window go first, because they move in seconds. After
+    // the others they would have to wait while the memory of those counts twice on the target: as
+    // used, and as reserved.
     if migrations.iter().any(|(guest, _)| guest.awaits_window()) {
         migrations.retain(|(guest, _)| guest.awaits_window());
     }

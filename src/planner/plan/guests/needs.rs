@@ -148,7 +148,8 @@ fn add_reasons(ctx: &mut PlanContext<'_>, reasons: Vec<(HostName, Reason)>) {
     }
 }
 
-/// Circles, names that fit no guest, and guests that run without one that they need.
+/// Reports circles of needs, names that fit no guest, and guests that run without one that they
+/// need.
 fn report(ctx: &PlanContext<'_>, users: &[Guest<'_>]) -> StageOutput {
     if !ctx.seen.is_complete() {
         return StageOutput::default();
@@ -164,8 +165,8 @@ fn report(ctx: &PlanContext<'_>, users: &[Guest<'_>]) -> StageOutput {
     StageOutput::default().and(faults.chain(deprived).collect())
 }
 
-/// Takes back every planned request that would interrupt a guest on which anything still depends.
-/// Batch work that needs such a guest is shut down, so that the request can follow.
+/// Removes every planned request that would interrupt a guest on which anything still depends.
+/// Batch work that needs such a guest is shut down, so that the request can follow in a later turn.
 pub fn stop_users_first(ctx: &PlanContext<'_>, moves: &mut Vec<PlannedMove>) {
     let mut yielding = Vec::new();
     for planned in moves.iter_mut() {

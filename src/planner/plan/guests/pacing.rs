@@ -26,7 +26,7 @@ use crate::reasons::{Blocker, Facts, Guest, PlanResult};
 
 /// The assumed speed of an unmeasured link: gigabit, as in most homes.
 const UNMEASURED_BYTES_PER_SECOND: u64 = 110 << 20;
-/// The end of a migration is seen some seconds later.
+/// `spot` notices the end of a migration about this much later.
 const SEEN_LATER: Duration = Duration::from_secs(4);
 /// The progress of a running transfer is not known, so at least this part of it counts as left.
 const LEFT_AT_LEAST: f64 = 0.05;
@@ -169,8 +169,8 @@ fn remainder_after(whole: Transfer, links: &[Link], seconds: f64) -> Transfer {
     Transfer { bytes, ..whole }
 }
 
-/// Removes all migrations from `moves` but those that are `kept`. They are counted from 0 through
-/// all moves.
+/// Removes all migrations from `moves` but those whose indexes are `kept`. The indexes count the
+/// migration requests of all moves in a row, from 0.
 fn keep_migrations(moves: &mut [PlannedMove], kept: &[usize]) {
     let mut index = 0;
     for planned in moves {
@@ -185,7 +185,8 @@ fn keep_migrations(moves: &mut [PlannedMove], kept: &[usize]) {
     }
 }
 
-/// Drains first, then the guests of the first rule, of the second …
+/// The [`Transfer::class`] of the migrations of a move: drains come first, then the placements in
+/// the order of the rules of their guests.
 fn class(ctx: &PlanContext<'_>, purpose: &Move) -> u32 {
     match purpose {
         Move::Drain(_) | Move::Wake(_) | Move::PowerOff(_) | Move::Stop(..) => {

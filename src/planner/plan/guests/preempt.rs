@@ -34,7 +34,7 @@ pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStar
     {
         return None;
     }
-    // It does not start elsewhere while a better host is coming up.
+    // The guest waits while a better host is coming up, instead of starting on a worse one.
     let best =
         rule.prefer.iter().find(|host| takes_batch_work(ctx, host) || ctx.is_coming_up(host));
     let host = best.filter(|host| takes_batch_work(ctx, host))?;
@@ -91,8 +91,8 @@ pub fn start(
     output
 }
 
-/// Guests that give way to one that is about to arrive, with their memory or their card, are asked
-/// to finish first.
+/// Holds back each planned start or migration whose target first has to free memory or a PCI card,
+/// and plans the shutdowns of the guests that give way instead.
 pub fn make_room(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) {
     if moves.iter().all(|planned| planned.requests.is_empty()) {
         return;

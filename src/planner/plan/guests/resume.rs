@@ -1,7 +1,8 @@
 //! Resumes a VM that has suspended itself when a magic packet, a door, a command or another guest
 //! asks for it.
 //!
-//! A lease from before it fell asleep does not wake it: its user may have sent it to sleep.
+//! A lease that is older than the suspension does not resume the VM, because its user may have
+//! suspended it on purpose.
 
 use std::time::Duration;
 
@@ -38,7 +39,8 @@ pub fn resume(ctx: &PlanContext<'_>, guest: Guest<'_>) -> StageOutput {
     )
 }
 
-/// Whether it was asked for since it fell asleep, and not started or resumed for that already.
+/// Whether a suspended guest was asked for since it fell asleep, and has not been started or
+/// resumed for that request already.
 fn is_requested(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let suspended_at = ctx.seen.activity.suspended.get(&guest.vmid).copied().unwrap_or(ctx.now);
     let started_at = guest.record.runs().map(|last| last.at);

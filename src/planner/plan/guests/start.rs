@@ -157,8 +157,9 @@ fn was_stopped_in_vain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     })
 }
 
-/// Whether the host of a guest stays on for more than half an hour because a person switched it on
-/// or uses its door. That moves no guest there, but those that `spot` stopped on it run again.
+/// Whether a guest that `spot` stopped starts again because its host is in use: a person switched
+/// that host on or uses its door, and it stays on for more than half an hour. Such use moves no
+/// guest there.
 fn is_host_in_use_again(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     starts_for_use_at(ctx, guest).is_some_and(|at| !ctx.replan_if_future(at))
 }
@@ -344,7 +345,8 @@ fn startable_in_order<'a>(
             let purpose = Move::Place(vmid, host.clone());
             output.add(StageOutput::moving(purpose, "its configuration is read first", vec![]));
         } else if let Err(blocker) = may_start(ctx, pending.guest) {
-            // Its memory stays reserved.
+            // The memory of a guest that has to wait stays reserved, so that no other takes it. If
+            // there is none, the blocker is still the cause to report.
             let _ = reserve_room(ctx, promised, pending.guest, host);
             output.add(StageOutput::objections([&blocker]));
         } else {
@@ -474,7 +476,7 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     unlocked(guest, guest.busy_lock())
 }
 
-/// Promises the guest its memory on `host`, and space for the disks that migrate with it, if there
+/// Reserves the memory of a guest on `host`, and space for the disks that migrate with it, if there
 /// is enough.
 fn reserve_room(
     ctx: &PlanContext<'_>,
@@ -492,8 +494,8 @@ fn reserve_room(
     place_all(ctx, promised, &[candidate]).map(drop).map_err(first_cause)
 }
 
-/// Whether a guest ran on `host` before together with all guests that run there now or are about
-/// to. PVE itself starts a guest without checking memory.
+/// Whether a guest is known to fit on `host`, because it ran there before together with all guests
+/// that run there now or are about to. PVE itself starts a guest without checking memory.
 fn had_capacity(
     ctx: &PlanContext<'_>,
     promised: &Reservations,

@@ -3,14 +3,17 @@
 //! A transfer occupies a slot at both its hosts while it runs, and shares both their links with the
 //! other transfers there. So with several hosts the order matters: two large guests left until the
 //! end for the same target delay everything. The transfer whose host has the most work left goes
-//! first. Whether full links get further transfers is simulated both ways, and the one that ends
-//! first is started. It applies to this turn only: the next turn plans the rest again from what it
-//! observes.
+//! first.
+//!
+//! Two schedules are simulated: one begins further transfers on links that are already full, and
+//! the other does not. The one that ends first is used, but only for this turn: the next turn plans
+//! the remaining transfers again from what it observes.
 
 use std::cmp::Ordering;
 use std::time::Duration;
 
-/// Above this number nothing is simulated: the time of a simulation grows with the square.
+/// With more waiting transfers than this nothing is simulated, because the time for a simulation
+/// grows with the square of their number.
 const SIMULATED_AT_MOST: usize = 250;
 
 /// What a host can send and receive at once.
@@ -92,7 +95,7 @@ impl RunningTransfer {
         }
     }
 
-    /// Less than a byte is a rounding error.
+    /// Whether the transfer has not ended yet. Less than a byte is a rounding error.
     fn goes_on(&self) -> bool {
         self.bytes_left >= 1.0 || self.overhead_left > 0.0
     }

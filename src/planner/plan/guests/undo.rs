@@ -19,12 +19,14 @@ const STARTS_IN_PLACE_WITHIN: Duration = Duration::from_mins(3);
 /// A host stays on for this long for a guest that left it running and has not run since.
 const OLD_HOST_WAITS_FOR: Duration = Duration::from_mins(10);
 
-/// The move that began the trouble of a guest that has not run since.
+/// The first harmful move of a guest since it last ran. Its source is the host where the guest came
+/// from.
 fn first_harm(record: &GuestRecord) -> Option<&Harm> {
     record.harms_since_it_ran().map(|(_, harm)| harm).min_by_key(|harm| harm.at)
 }
 
-/// The host to which a guest goes that does not run where `spot` has moved it.
+/// The host to try next for a guest that does not run where `spot` has moved it. `None` if it stays
+/// where it is.
 pub fn retreat(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<HostName> {
     let harm = guest.record.stranded_on(&guest.host)?;
     let first = first_harm(guest.record)?;

@@ -149,7 +149,8 @@ pub fn estimates(ctx: &PlanContext<'_>) -> BTreeMap<HostName, WakeEstimate> {
         .collect()
 }
 
-/// The estimate, unless it is known by now that this wake will not happen.
+/// The estimate for the next wake of `host`, unless it is known by now that this wake will not
+/// happen.
 pub(super) fn announced(
     ctx: &PlanContext<'_>,
     host: &HostName,
@@ -241,8 +242,8 @@ fn next_window_or_booking(ctx: &PlanContext<'_>, host: &HostName) -> Option<(Tim
     booked.chain(window).min()
 }
 
-/// Journal entries for learning: a wake that began ahead of a window by an estimate, and one whose
-/// guests have all arrived.
+/// The journal entries from which the lead is learned: one when a wake begins ahead of a window,
+/// with its estimate, and one when all its guests have arrived.
 pub fn entries(ctx: &PlanContext<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
     let mut entries = Vec::new();
     for (host, settings) in ctx.policy.hosts() {
@@ -304,7 +305,8 @@ fn entry_of_beginning_wake(
     })
 }
 
-/// What each sleeping host must do between its boot and its next window, and how long that takes.
+/// For each sleeping host, the guests that must move there or start between its boot and its next
+/// window, and how long that takes.
 pub fn guests_before_windows(facts: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
     let mut incoming_by_host = incoming_guests(facts);
     for host in facts.policy.hosts().keys().filter(|host| facts.seen.is_absent(host)) {

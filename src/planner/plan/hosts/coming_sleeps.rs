@@ -1,5 +1,5 @@
-//! Whether a host can go off when its last reason ends. That is read once before the power-off is
-//! announced, so that the owner is not told a time that `spot` could know to be wrong.
+//! Whether a host can go off when its last reason ends. Its inhibitors are read before the
+//! power-off is announced, so that the owner is not told a time that `spot` could know to be wrong.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -42,8 +42,9 @@ pub struct ComingSleep {
     pub follows_window: bool,
     /// The host is expected to have the vote by then, which would keep it on.
     pub may_get_vote: bool,
+    /// The verdict is reused until this time.
     next_read: Timestamp,
-    /// Set while answers are missing.
+    /// Since when answers have been missing, if any are.
     asked_at: Option<Timestamp>,
 }
 
@@ -61,7 +62,9 @@ impl ComingSleep {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SleepVerdict {
+    /// The answers about its inhibitors have not arrived yet.
     Unread,
+    /// Nothing is known that would keep the host on.
     Free,
     /// Its next window, booking or upkeep comes too soon for a sleep.
     NeededAgain,
@@ -156,7 +159,8 @@ fn scheduled_at(ctx: &PlanContext<'_>, at: Timestamp) -> BTreeSet<HostName> {
     scheduled.map(|(host, _)| host).collect()
 }
 
-/// Only the report of a host shows that its network card can no longer wake it.
+/// Waits for a recent report of `host`, because only that shows whether its network card can still
+/// wake it.
 fn wake_card_is_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let report = ctx.seen.report_question(host);
     // A reboot may have brought another driver.
@@ -191,7 +195,8 @@ pub fn is_end_announced(
         return false;
     }
     if has_use_ceased(code, since, end) {
-        // The notice is short and leaves out brief uses, or every pause would be announced.
+        // The end of a use is announced only shortly before, and that of a brief use not at all.
+        // Otherwise every pause in the use would cause an announcement.
         let is_spike = since.is_some_and(|since| end <= since + SPIKES_DELAY_AT_MOST);
         return end <= now + END_OF_USE_ANNOUNCED && !is_spike;
     }

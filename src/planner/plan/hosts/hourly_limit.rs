@@ -11,7 +11,8 @@ use crate::reasons::{PlanResult, blocked, outage};
 /// `spot` powers a host off by itself at most this many times within an hour.
 const POWER_OFFS_AN_HOUR: usize = 6;
 
-/// The limit does not apply to a command after the last power-off, nor during an outage.
+/// Blocks a power-off while `host` has had too many in the last hour. The limit does not apply to a
+/// command after the last power-off, nor during an outage.
 pub fn below_hourly_limit(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let power_offs = &ctx.ledger.host(host).power_offs;
     let mut newest_first = power_offs.iter().rev().copied().filter(|at| *at <= ctx.now);

@@ -9,7 +9,8 @@
 //! off ends if a guest refuses to leave, if the gate refuses the power-off, or after 20 minutes of
 //! waiting (`service/power_off_watch.rs`); then its guests are started again.
 //!
-//! **Does not know:** runtime evidence; it plans with the votes in corosync.conf.
+//! **Does not know:** the quorum state that the members report. It plans with the votes in
+//! corosync.conf.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -136,8 +137,9 @@ fn plan_commanded_drains(
 /// Notes the hosts that go to sleep together although guests of one need guests of another. Each of
 /// them would otherwise wait for the other, perhaps for ever.
 ///
-/// It is first assumed that all of them sleep. A host that could not sleep even so is taken out,
-/// until the rest agree, so no guest is stopped in reliance on a host that stays on.
+/// The search first assumes that all candidates sleep. It then drops each host that could not sleep
+/// even so, until all that remain could. That way no guest is stopped in reliance on a host that
+/// stays on.
 pub fn find_joint_sleeps(ctx: &mut PlanContext<'_>) {
     let mut hosts: BTreeSet<HostName> = candidates(ctx).into_iter().collect();
     while hosts.len() > 1 && hosts.iter().any(|host| is_needed_by_others(ctx, host, &hosts)) {
@@ -295,7 +297,8 @@ fn why_it_goes_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredStat
     }
 }
 
-/// The hosts that keep their stage in a turn that plans nothing.
+/// The hosts whose way off has begun. They keep their stage in a turn in which no power-off is
+/// planned.
 pub fn begun(ctx: &PlanContext<'_>) -> BTreeSet<HostName> {
     candidates(ctx)
         .into_iter()
@@ -329,7 +332,7 @@ pub(in crate::plan) fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> 
         return Ok(());
     }
     // The usual pause may be long, to spare the guests repeated drains. In an outage the battery
-    // would not last that long, so the pause after a failed drain applies.
+    // would not last that long, so the pause after a failed drain applies instead.
     let again = match outage::affecting(ctx, host, None) {
         Some(_) => declined.pause_ends(AttemptKind::Drain),
         None => declined.again,
@@ -398,6 +401,8 @@ fn power_off_in_flight(ctx: &PlanContext<'_>, host: &HostName) -> Option<StageOu
     Some(output)
 }
 
+/// Whether the state of `host` itself allows its power-off now. Its votes, its inhibitors and the
+/// drain of its guests are checked separately.
 pub(in crate::plan) fn may_go_off(
     ctx: &PlanContext<'_>,
     host: &HostName,

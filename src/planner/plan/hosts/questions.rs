@@ -24,8 +24,8 @@ const QUORUM_REPORT_INTERVAL: Duration = Duration::from_secs(300);
 /// How often a host is asked whether it still reaches the QDevice's server. The server's failure
 /// changes neither members nor quorum until a host leaves.
 const DEVICE_READ_EVERY: Duration = Duration::from_secs(240);
-/// The interval is shorter while the QDevice does not vote, because hosts may be on only to replace
-/// its vote.
+/// How often a host is asked about the QDevice's server while the QDevice does not vote. Hosts may
+/// then be on only to replace its vote.
 const SILENT_DEVICE_READ_EVERY: Duration = Duration::from_secs(30);
 /// How often the report is read again while the QDevice is connected but does not vote.
 const AWAITED_REPORT_READ_EVERY: Duration = Duration::from_secs(60);
@@ -33,15 +33,15 @@ const AWAITED_REPORT_READ_EVERY: Duration = Duration::from_secs(60);
 const STUCK_HOST_ASKED_EVERY: Duration = Duration::from_secs(300);
 /// A host that is being woken is first asked after this time whether it is up outside the cluster.
 const FIRST_PROBE_DELAY: Duration = Duration::from_secs(60);
-/// After that it is asked at this interval.
+/// How often a host that is not a member is asked whether it is up, after the first time.
 const PROBE_INTERVAL: Duration = Duration::from_secs(30);
 /// How often PVE's backup jobs are read if there are any, or a policy waits for some.
 const BACKUPS_READ_EVERY: Duration = Duration::from_secs(540);
-/// How often they are read if there are none, and no policy waits for any.
+/// How often the backup jobs are read if there are none, and no policy waits for any.
 const NO_BACKUPS_READ_EVERY: Duration = Duration::from_secs(6 * 3600);
-/// How often they are read once a backup was due.
+/// How often the backup jobs are read once a backup was due.
 const DUE_BACKUPS_READ_EVERY: Duration = Duration::from_secs(60);
-/// How soon they are read again after a failure, if a policy waits for backups.
+/// How soon the backup jobs are read again after a failure, if a policy waits for backups.
 const BACKUPS_RETRIED_AFTER: Duration = Duration::from_secs(120);
 /// While a host that is woken for backups is off, a new job is noticed within this time.
 const NEW_JOB_WITHIN: Duration = Duration::from_secs(120);
@@ -108,7 +108,7 @@ fn ask_about_qdevice(ctx: &PlanContext<'_>, host: &HostName, version: u64) {
         return;
     }
     let report = Question::Evidence(host.clone());
-    // This includes a failed or empty report: an immediate retry would not help.
+    // A failed or empty report counts as read too, because an immediate retry would not help.
     let was_read_lately = ctx.seen.answers.get(&report).is_some_and(|read| {
         let of_this_version = ctx.ledger.config_changed.is_none_or(|at| read.asked.civil >= at);
         of_this_version && ctx.seen.turn_began.since(read.asked) <= QUORUM_REPORT_INTERVAL
@@ -224,8 +224,9 @@ pub fn overdue(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> bool 
     since.is_some_and(|since| ctx.now >= since + settings.boot_within)
 }
 
-/// Once a backup job is due PVE names only its next run, so the job must have been read before. It
-/// is read again afterwards, because the owner may have moved it meanwhile.
+/// Reads PVE's backup jobs regularly. Once a job is due, PVE names only its next run, so the job
+/// must have been read before that. It is read again afterwards, because the owner may have
+/// rescheduled it meanwhile.
 fn read_backup_jobs(ctx: &PlanContext<'_>) {
     let policy_awaits_backups = ctx.policy.rules().iter().any(|rule| rule.for_backups.is_some());
     let jobs = &ctx.ledger.backups.jobs;

@@ -1,4 +1,4 @@
-//! Whether a host is woken that fell silent while no other host could tell why.
+//! Whether to wake a host that stopped answering while no other host could tell why.
 //!
 //! The owner may have shut it down for a repair: a shutdown between two observations leaves no
 //! sign. So it is woken only for a reason that began after the silence, or for any reason once the

@@ -9,6 +9,7 @@ use crate::plan::constraints::rules::sent_off_since;
 use crate::plan::context::PlanContext;
 use crate::reasons::{PlanResult, blocked, outage};
 
+/// The sleep is given up when a guest has been brought back this many times.
 const UNDONE_AT_MOST: u32 = 3;
 const RETRY_DELAY: Duration = Duration::from_hours(24);
 

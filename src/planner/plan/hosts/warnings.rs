@@ -38,7 +38,8 @@ pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
             blocked.push(blocked!("frozen_unknown", host));
         }
     }
-    // The safety check would tell this only once a host is to be powered off.
+    // Hosts without a URL are reported now. The safety check would notice them only once a host is
+    // to be powered off.
     let without_url =
         ctx.seen.hosts.iter().filter(|(_, observed)| observed.listed && !observed.has_url);
     for (host, observed) in without_url {
@@ -182,8 +183,8 @@ fn was_lost_in_power_cut(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     ctx.ledger.host(host).off.is_some_and(|off| ctx.ledger.power_back >= Some(off.at))
 }
 
-/// The signals of a host that cannot be read. It is no fault if all of them fell silent as a host
-/// went off: then their server runs there.
+/// The blocks for the signals of a host that cannot be read. If all of them fell silent just as
+/// some host went off, their server presumably runs there, and one milder block says so.
 fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     let unread = signal::unread(ctx, host);
     if unread.is_empty() {

@@ -36,11 +36,12 @@ pub const FIRST_PACKETS: [Duration; 5] = [
 pub const WAKE_REPEATED_EVERY: Duration = Duration::from_secs(30);
 /// How often BMCs and meters are read during a wake.
 const WAKE_READ_INTERVAL: Duration = Duration::from_secs(10);
-/// How long such a reading counts.
+/// How long the reading of a BMC or meter is valid during a wake.
 const READING_COUNTS: Duration = Duration::from_secs(20);
 /// How often a meter is read for the energy that a host uses.
 const METER_READ_INTERVAL: Duration = Duration::from_secs(25);
-/// A BMC is read less often for that, because it writes every login to its log.
+/// A BMC is asked for the power draw less often than a meter, because it writes every login to its
+/// log.
 const BMC_MEASURED_EVERY: Duration = Duration::from_secs(240);
 /// How long the reading of a meter or BMC stands without a newer one.
 pub const MAX_METER_READING_AGE: Duration = Duration::from_secs(600);
@@ -183,7 +184,8 @@ fn request(host: &HostName, settings: &Host, way: &str, switch: Switch) -> Reque
     Request::Wake { host: host.clone(), targets, step: Some(step) }
 }
 
-/// Whether `way` has shown its host off for a minute; it is read again in time.
+/// Whether the device of `way` has shown its host off for a minute. This also keeps the reading up
+/// to date.
 fn shows_off(ctx: &PlanContext<'_>, way: &str) -> bool {
     ctx.ask_every(Question::Power(way.to_owned()), WAKE_READ_INTERVAL);
     ctx.seen.power(way, READING_COUNTS).is_some_and(|power| power.proves_off())
@@ -208,7 +210,7 @@ fn measures(seen: &Observation, way: &str) -> bool {
     seen.ways.get(way).is_some_and(|device| device.measures)
 }
 
-/// The ways that a policy names, and `spot.yaml` does not, each with its block.
+/// The ways that a policy names but `spot.yaml` does not define, each with its block.
 pub fn unknown_ways<'p>(policy: &'p Policy, seen: &Observation) -> Vec<(&'p String, Blocked)> {
     let mut blocked = Vec::new();
     for (host, settings) in policy.hosts() {

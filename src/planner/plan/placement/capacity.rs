@@ -26,7 +26,8 @@ use crate::reasons::{Blocker, Guest, PlanResult};
 
 /// The minimum reserve on a target, if the reserve is given in percent.
 const LEAST_RESERVE_BYTES: u64 = 1 << 30;
-/// Hosts broadcast their load every 10 s: a guest that arrived shows in the next report but one.
+/// A guest that has arrived shows in its host's reported load within this time. Hosts broadcast
+/// their load every 10 s, and the first broadcast after the arrival may still miss it.
 pub const SHOWN_WITHIN: Duration = Duration::from_secs(25);
 /// What a host that is off is assumed to use for itself once it is on.
 const OWN_USE_BYTES: u64 = 2 << 30;
@@ -47,7 +48,7 @@ pub struct Reservations {
 }
 
 impl Reservations {
-    /// What guests need that are on their way or have just arrived.
+    /// The reservations for the guests that are on their way to a host, or have just arrived.
     pub fn in_flight(ctx: &PlanContext<'_>) -> Reservations {
         let mut promised = Reservations::default();
         for request in ctx.ledger.requested() {
@@ -262,12 +263,12 @@ pub struct Candidate<'a> {
     pub hosts: Vec<(HostName, u32)>,
     /// The rank of its present host, if it may stay there.
     pub stays: Option<u32>,
-    /// It may be stopped instead.
+    /// The guest may be stopped if no host takes it.
     pub may_stop: bool,
-    /// It only starts where it ran before, so the host's reserve is not kept free.
+    /// The guest only starts where it ran before, so the host's reserve need not stay free.
     pub starts_in_place: bool,
-    /// The guest ran there together with all guests that run there now, so it fits, even if the
-    /// host seems full because a balloon, a container's limit or a full cache is counted.
+    /// The guest ran on its host together with all guests that run there now. So it fits, even if
+    /// the host seems full because a balloon, a container's limit or a full cache counts as used.
     pub had_capacity: bool,
     /// Its local disks migrate with it.
     pub local_disks: bool,
@@ -309,16 +310,16 @@ pub enum Placement {
     Stopped,
 }
 
-/// The candidates without a place, by their indexes, and why: for now while a memory size is
-/// unknown, or because no host has room for them beside the others.
+/// The candidates without a place, each as its index and the cause. The cause is temporary while a
+/// memory size is unknown, and lasting if no host has room beside the other candidates.
 pub type Unplaced = Vec<(usize, Blocker)>;
 
-/// Why the first of them has no place.
+/// Why the first of the `unplaced` candidates has no place.
 pub fn first_cause(unplaced: Unplaced) -> Blocker {
     unplaced.into_iter().next().map_or(Blocker::AwaitingData, |(_, blocker)| blocker)
 }
 
-/// A place for each candidate, with no capacity promised yet.
+/// A place for each candidate. No capacity has been reserved for it yet.
 pub struct Fit {
     names: Vec<HostName>,
     workloads: Vec<Workload>,
@@ -364,7 +365,7 @@ fn survey(
     (rooms, workloads)
 }
 
-/// Whether all candidates fit.
+/// Finds a place for all candidates together, without reserving it.
 pub fn fit(
     ctx: &PlanContext<'_>,
     promised: &Reservations,
@@ -423,7 +424,8 @@ pub fn demand(
     }
 }
 
-/// A place for each candidate, in their order, with its capacity promised; or as [`fit`].
+/// Finds a place for all candidates together, like [`fit`], and reserves its capacity. The
+/// placements are in the order of the candidates.
 pub fn place_all(
     ctx: &PlanContext<'_>,
     promised: &mut Reservations,

@@ -8,8 +8,8 @@ use super::assignment::{
     HostCapacity, MissingResource, Place, PlaceOption, Shortfall, Workload, assign,
 };
 
-/// Guests could use only this much of any added memory, because the reserve and the limits keep the
-/// rest free.
+/// The share of added memory that guests could use. The host's reserve and the limits of
+/// `when_full:` keep the remainder free.
 const USABLE_PERCENT: u64 = 90;
 
 pub struct Demand {
@@ -101,7 +101,8 @@ impl Demand {
         rooms.map(|(room, _)| room.free_bytes).fold(0, u64::saturating_add)
     }
 
-    /// The guests that matter, with their indexes. Any place will do, so all have the same rank.
+    /// The workloads to assign if the guests that `leaves` selects must go to `open` hosts, and the
+    /// index of the guest behind each. Any place will do, so all choices have the same rank.
     fn workloads(
         &self,
         leaves: impl Fn(usize) -> bool,

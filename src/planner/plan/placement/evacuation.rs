@@ -112,7 +112,7 @@ impl Departure {
 /// flight; one that never leaves keeps its host on.
 pub type GuestEvacuation<'a> = (Guest<'a>, PlanResult<Departure>);
 
-/// A guest with those of `hosts` that it may go to when its own sleeps.
+/// The candidate for a guest whose host sleeps, with those of `hosts` as targets that it may go to.
 pub fn reachable<'a>(
     ctx: &PlanContext<'a>,
     guest: Guest<'a>,
@@ -160,7 +160,8 @@ fn is_halted(guest: Guest<'_>) -> bool {
     matches!(guest.status, RunState::Other(_)) && !moves
 }
 
-/// What becomes of a guest that no other host takes.
+/// What becomes of a guest that no other host takes. This is for callers that want only the kind of
+/// outcome: if the guest stays, the block may lack its cause and remedy.
 pub fn departure_without_target(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
     let block_without_cause = keeps_host_on(guest, "", String::new());
     apply_otherwise(ctx, guest, block_without_cause, NotMoved::OtherHostsOff)
@@ -183,7 +184,7 @@ pub fn may_be_moved(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     !guest.pinned() && fallback_hosts(ctx, guest).next().is_some() && migratable(ctx, guest).is_ok()
 }
 
-/// Whether its rule lets it stop, as far as known.
+/// Whether a guest could be hibernated or shut down when its host sleeps, as far as known.
 pub fn may_stop(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.may_sleep_with_host()
         && matches!(departure_without_target(ctx, guest), Ok(_) | Err(Blocker::AwaitingData))
@@ -223,8 +224,8 @@ pub fn guests_to_stop(ctx: &PlanContext<'_>, host: &HostName) -> Option<BTreeSet
     Some(to_stop)
 }
 
-/// A guest is interrupted only if everything that depends on it stops too, and so can go first.
-/// Returns whether any guest was kept.
+/// Blocks each departure that would interrupt a guest while something depends on it that does not
+/// stop first. Returns whether any departure was blocked.
 fn keep_needed_guests(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) -> bool {
     // An undecided guest may count as stopping: the drain stops no guest until all are decided.
     let may_stop_here = departures.iter().filter(|(guest, departure)| match departure {
@@ -432,7 +433,7 @@ fn assign_targets(
     }
 }
 
-/// What the search for room makes of the `departure` of a guest that is unassigned.
+/// Decides the `departure` of an unassigned guest by the `place` that the search has found for it.
 fn apply_place(
     ctx: &PlanContext<'_>,
     promised: &Reservations,
@@ -471,7 +472,7 @@ fn apply_place(
             };
             without_target(ctx, guest, if_unplaced, Some(Blocker::lasting(lack)))
         }
-        // It may fit once all others have arrived.
+        // The guest may fit once the arriving guests no longer count twice.
         FoundPlace::NoRoom(_) if goal == PlacementGoal::AllOrNone && is_any_guest_arriving(ctx) => {
             Err(Blocker::AwaitingData)
         }
@@ -544,18 +545,20 @@ fn without_target(
     apply_otherwise(ctx, guest, keeps_host_on(guest, &why, remedy), not_moved)
 }
 
-/// The guest keeps its host on.
+/// The block for a guest that keeps its host on.
 fn keeps_host_on(guest: Guest<'_>, why: impl Display, remedy: impl Into<Text>) -> Blocked {
     blocked!("guest_stays", host = guest.host, guest = guest.vmid, why).remedy(remedy)
 }
 
-/// The guest keeps its host on because of an obstacle, whose remedy is passed on.
+/// The block for a guest that keeps its host on because of an `obstacle`, with the remedy of that
+/// obstacle.
 pub fn held_by_obstacle(guest: Guest<'_>, obstacle: &Blocker) -> Blocked {
     let remedy = obstacle.blocked().map(|blocked| blocked.remedy.clone()).unwrap_or_default();
     keeps_host_on(guest, obstacle, remedy)
 }
 
-/// The guest keeps its host on until its failed shutdown or hibernation is tried again.
+/// The block for a guest that keeps its host on until its failed shutdown or hibernation is tried
+/// again.
 fn held_by_failed_stop(
     guest: Guest<'_>,
     attempt: AttemptKind,
@@ -626,8 +629,8 @@ fn may_leave_now(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     }
 }
 
-/// PVE has had no report of the guest for 5 minutes. The host itself is asked; the gate gets the
-/// same answer.
+/// The blocker for a guest whose state PVE does not know, because its host has not reported it. The
+/// host itself is asked for its guests, and the gate uses the same answer.
 fn unreported(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocker {
     let host = &guest.host;
     ctx.ask(Question::LiveGuests(host.clone()));
@@ -755,7 +758,8 @@ fn decisive_cause(ctx: &PlanContext<'_>, guest: Guest<'_>, found: NotMoved) -> N
     }
 }
 
-/// The same as [`pve_hibernates`], by a configuration that is up to date.
+/// Whether PVE can hibernate a guest. Unlike [`pve_hibernates`], this waits for an up-to-date
+/// configuration.
 fn can_hibernate(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<bool> {
     let facts = configuration(ctx, guest).ok_or_else(|| why_configuration_unknown(ctx, guest))?;
     Ok(pve_hibernates(guest, Some(facts)))

@@ -1,9 +1,10 @@
 //! The pool keeps the cheapest hosts on that have room for all guests that should run.
 //!
-//! Some hosts are on for reasons of their own. In each turn the pool asks which further ones are
-//! needed for the guests that fit nowhere else, and gives each of them a reason. Drains, returns
-//! and relief follow from it as from any other reason. Where hosts are needed for their votes, the
-//! same search is made with the votes first, and the voters that it finds stay on.
+//! Some hosts are on for reasons of their own, such as a window or a lease. In each turn the pool
+//! asks which further ones are needed for the guests that fit nowhere else. It gives each of these
+//! *carriers* a reason to be on. Drains, returns and relief follow from that reason as from any
+//! other. Where hosts are needed for their votes, the same search is made with the votes first, and
+//! the voters that it finds stay on.
 
 mod cheapest;
 mod choice;

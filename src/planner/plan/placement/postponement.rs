@@ -1,9 +1,9 @@
 //! The sleep of a host waits while it would interrupt a guest that is in use.
 //!
-//! It waits for a guest whose rule has `in_use`, and for one that a person brought up. A host with
-//! `idle:` waits for every guest, and so does a saving that nobody has scheduled: a change of the
-//! voter, or of the hosts in the pool. `spot down`, `spot drain` and `rest_when` wait for none, and
-//! nothing waits for a guest that migrates live.
+//! A sleep waits for a guest whose rule has `in_use`, and for one that a person brought up. A host
+//! with `idle:` waits for every guest, and so does a *saving*: a sleep that nobody has scheduled,
+//! which follows a change of the voter or of the hosts in the pool. `spot down`, `spot drain` and
+//! `rest_when` wait for none, and nothing waits for a guest that migrates live.
 //!
 //! The moment at which the sleep was due is journaled, because every limit counts from it.
 
@@ -67,7 +67,7 @@ impl Wait {
     }
 }
 
-/// The watches of the last turn, for the hosts that are on and may sleep.
+/// Carries the watches of the last turn over, for the hosts that are on and may sleep.
 pub fn watches(
     ctx: &PlanContext<'_>,
     before: &BTreeMap<HostName, SleepWatch>,
@@ -123,8 +123,8 @@ fn never_migrates_live(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.kind == GuestKind::Ct || intrinsic_obstacle(ctx, guest, hosts).is_some()
 }
 
-/// Gives each host whose sleep waits the reasons for that. It must run after the pool has added its
-/// reasons and chosen the voters, because only then is it known whose sleep is due.
+/// Gives each host whose sleep waits for a guest a reason to be on. This must run after the pool
+/// has added its reasons and chosen the voters, because only then is it known whose sleep is due.
 pub fn postpone(ctx: &mut PlanContext<'_>) -> StageOutput {
     let mut output = StageOutput::default();
     let hosts: Vec<HostName> = ctx.sleep_watches.borrow().keys().cloned().collect();
@@ -180,7 +180,7 @@ fn has_own_reason(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     })
 }
 
-/// Whether it is the reason of a guest that a person brought up.
+/// Whether `reason` keeps its host on because a guest that a person brought up is in use.
 fn is_for_use_of_guest(reason: &Reason) -> bool {
     reason.code == ReasonCode::AtWork && matches!(reason.guests, GuestScope::Only(_))
 }

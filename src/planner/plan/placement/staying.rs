@@ -1,6 +1,6 @@
 //! Which guests go on running, and so keep their host on, when all windows and leases have ended.
 //!
-//! That is a guest whose rule does not let it stop, and one on which something depends that lasts:
+//! A guest goes on running if its rule does not let it stop, or if something lasting depends on it:
 //! another such guest, a guest on a host that stays on, or the mount of such a host. The pool, the
 //! choice of the voters and the forecasts look ahead with this. The drain makes its own checks.
 

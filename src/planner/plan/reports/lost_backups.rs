@@ -23,7 +23,7 @@ use crate::reasons::{Blocked, blocked, paused};
 /// PVE repeats a missed run within this time after a boot, unless its start-up still goes on.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_mins(10);
 
-/// The entries for the jobs of which more is known than the ledger has.
+/// The journal entries for the jobs whose last run has a result that the ledger does not have yet.
 pub fn judge(ctx: &PlanContext<'_>) -> Vec<Entry> {
     let mut entries = Vec::new();
     for run in last_runs(ctx) {
@@ -36,7 +36,8 @@ pub fn judge(ctx: &PlanContext<'_>) -> Vec<Entry> {
     entries
 }
 
-/// The problem of each job. While a host that it needed is still off, that host shows it too.
+/// Reports the problem of each job. It is one of the `findings`, unless a host that the job needed
+/// is still off: then it is a block in `all`, so that it is shown with that host.
 pub fn report(ctx: &PlanContext<'_>, all: &mut StageOutput, findings: &mut Vec<Blocked>) {
     for job in &ctx.ledger.backups.jobs {
         let result = ctx.ledger.backups.results.get(&job.id);
@@ -326,7 +327,8 @@ impl<'a> Run<'a> {
             && record.booted > Some(self.due)
     }
 
-    /// Whether `task` is a backup on `host` since this run was due. Both times are by PVE's clock.
+    /// Whether `task` is a backup on `host` that began when or after this run was due. Both times
+    /// are by the clock of PVE.
     fn is_followed_by(self, task: &ObservedTask, host: &HostName) -> bool {
         task.kind == TaskKind::Backup && task.host == *host && self.due <= task.started
     }

@@ -24,7 +24,8 @@ use crate::reasons::{Blocked, Guest, Rank, blocked, outage, paused};
 
 /// PVE's scheduler has begun a job this long after it was due.
 pub(super) const BEGINS_WITHIN: Duration = Duration::from_mins(1);
-/// Nobody knows how long a signal will keep a host off, so only a job this near is reported.
+/// Nobody knows how long a signal will keep a host off, so only a job that is due within this time
+/// is reported.
 const SIGNAL_LASTS: Duration = Duration::from_mins(30);
 
 /// Everything that the jobs will miss in their next run, if the `voters` are on as foreseen.

@@ -1,5 +1,5 @@
-//! Guests that should run but do not, ten minutes after their host was ready: each is reported with
-//! its remedy. So is one whose start has failed, while that is tried again.
+//! Reports each guest that should run but does not, ten minutes after its host was ready, with a
+//! remedy. A guest whose start has failed is also reported while that start is tried again.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

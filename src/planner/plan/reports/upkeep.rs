@@ -14,7 +14,7 @@ use crate::plan::context::PlanContext;
 use crate::reasons::upkeep::{EXPIRY_WARNED_BEFORE, UpkeepWindow, is_given_up, next_windows};
 use crate::reasons::{Blocked, ReasonSource, blocked};
 
-/// By then a pool has missed two monthly scrubs.
+/// A pool that was not scrubbed for this long has missed two monthly scrubs.
 const SCRUB_OVERDUE_AFTER: Duration = Duration::from_hours(70 * 24);
 /// Pools and certificates are read this often while their host is on …
 const READ_INTERVAL: Duration = Duration::from_hours(24);

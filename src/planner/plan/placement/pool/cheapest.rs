@@ -3,8 +3,8 @@
 /// Up to this many hosts, every set is tried.
 const MAX_HOSTS_FOR_FULL_SEARCH: usize = 6;
 
-/// Which hosts to take. `costs` are in ascending order, and of equal sets the one with earlier
-/// hosts wins. All hosts together are always enough.
+/// For each host, whether it is in the cheapest set that is `enough`. `costs` are in ascending
+/// order, and of equal sets the one with earlier hosts wins. All hosts together count as enough.
 pub fn cheapest(costs: &[u64], enough: impl Fn(&[bool]) -> bool) -> Vec<bool> {
     let hosts = costs.len();
     if hosts <= MAX_HOSTS_FOR_FULL_SEARCH {

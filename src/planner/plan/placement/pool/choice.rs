@@ -36,18 +36,20 @@ const MIN_EXCHANGE_INTERVAL: Duration = Duration::from_hours(12);
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct PoolChoice {
-    /// The hosts that were on without a reason when it was made.
+    /// The hosts that were on without a reason when this choice was made.
     pub without_reason: BTreeSet<HostName>,
     /// Hosts that stay on whatever the pool chooses, and so may take guests.
     pub held: BTreeSet<HostName>,
+    /// The hosts that are on to carry guests, each with the guests that need it.
     pub carriers: BTreeMap<HostName, CarriedGuests>,
-    /// Those of the carriers that go off when the others are ready.
+    /// The carriers that go off as soon as the cheaper hosts that replace them are ready.
     pub replaced: Vec<HostName>,
     /// Whether the configurations of all guests in question were known.
     pub certain: bool,
 }
 
-/// The choice for now. `stays_on` says whether a host is on for long by its own reasons.
+/// Chooses the hosts that carry guests from now on. `stays_on` says whether a host is on for long
+/// by its own reasons.
 pub fn choose_carriers(ctx: &PlanContext<'_>, stays_on: impl Fn(&HostName) -> bool) -> PoolChoice {
     let problem = PoolProblem::new(ctx, stays_on, |_| true);
     let on = problem.cheapest_without_wakes();
@@ -75,7 +77,7 @@ struct GuestOnOption {
     option: usize,
 }
 
-/// The hosts to choose from, and the guests that need room.
+/// The hosts to choose from, called *options*, and the guests that need room.
 pub struct PoolProblem<'s, 'a> {
     ctx: &'s PlanContext<'a>,
     /// Hosts that take guests in any case.
@@ -314,7 +316,7 @@ fn may_take_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     !kept_off(ctx, host) && ctx.ledger.host(host).hold.is_none() && !off_for_test_wake
 }
 
-/// Whether a block of this kind has stood for a while.
+/// Whether `host` has had a block of this `kind` for at least [`LASTING_BLOCK`].
 fn has_lasted(ctx: &PlanContext<'_>, host: &HostName, kind: impl Fn(&BlockCode) -> bool) -> bool {
     let mut blocks = ctx.ledger.blocked.iter().filter(|(key, _)| key.host.as_ref() == Some(host));
     blocks.any(|(key, standing)| kind(&key.code) && standing.since + LASTING_BLOCK <= ctx.now)
@@ -356,8 +358,9 @@ fn may_wake(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         && may_start(ctx, host)
 }
 
-/// Hosts by what they cost while on: by `watts:` if all of them have it, else by tier. Among equals
-/// a host stays as it is, then the name decides.
+/// Sorts hosts by what they cost while on, and returns them with their costs: by `watts:` if all of
+/// them have it, else by tier. Among equals, a host that is already on comes first, and in the end
+/// the name decides.
 fn by_cost<'a>(
     ctx: &PlanContext<'_>,
     mut hosts: Vec<&'a HostName>,

@@ -1,5 +1,5 @@
-//! Stopped guests that should run again, and lie on a host that is off: `spot` had stopped them, or
-//! the host was lost. It is woken for them once: they start or move, and it sleeps again.
+//! Wakes a host for stopped guests that lie there and should run again: `spot` had stopped them, or
+//! the host was lost. The host is woken once. The guests then start or move, and it sleeps again.
 
 use std::time::Duration;
 

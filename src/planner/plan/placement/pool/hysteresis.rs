@@ -37,7 +37,7 @@ pub enum PoolNeed {
     Room,
     /// The helper was lost, and its guests wait for it.
     Lost,
-    /// The other hosts have had room again for a short time.
+    /// The need has ended, but the host lingers until the room on the others is expected to last.
     Past,
 }
 
@@ -70,7 +70,7 @@ pub struct PoolVerdict {
     pub on: Option<OnForPool>,
     pub entry: Option<Entry>,
     pub blocked: Option<Blocked>,
-    /// When it will be woken in place of another host.
+    /// When the host will be woken in place of another one.
     pub exchange_at: Option<Timestamp>,
 }
 

@@ -1,5 +1,5 @@
-//! What each plan notes about a host, so that others can work out its later hours when they want
-//! to: the reasons that it has beside its windows and its vote, and what keeps it on or off.
+//! What each plan notes about a host, so that the status can work out its later hours on demand:
+//! the reasons that it has beside its windows and its vote, and what keeps it on or off.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -25,11 +25,12 @@ use crate::reasons::schedule::{shortest_sleep, sleep_before_backups};
 use crate::reasons::storage::keeps_server_on;
 use crate::reasons::{Reason, ReasonSource, Wish, backup_needs, pause_against, paused, wake_card};
 
-/// What has no known end is assumed to last for this long at most.
+/// Anything whose end is not known is assumed to last for this long at most.
 pub const OPEN_FOR: Duration = USUAL_WAIT_AT_MOST;
 
-/// What is assumed of everything whose end nobody knows, such as a film, a backup or a defect.
-/// Where the hours of a host differ between the two, they are shown as open.
+/// What a forecast assumes of everything whose end nobody knows, such as a film, a backup or a
+/// defect: that it ends at once, or that it lasts as long as it may. Hours in which the two
+/// forecasts differ are shown as open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ending {
     Early,
@@ -48,7 +49,7 @@ pub struct HostOutlook {
     pub stays: Vec<ForeseenStay>,
     /// The times in which its windows do not count.
     pub pauses: Vec<Range<Timestamp>>,
-    /// The parts of those in which not even new demand wakes it.
+    /// The parts of the pauses in which not even new demand wakes the host.
     pub pauses_against_demand: Vec<Range<Timestamp>>,
     /// The whole windows whose cheapest hours are not known yet, each with its policy.
     pub unpriced: Vec<(String, Range<Timestamp>)>,
@@ -58,11 +59,11 @@ pub struct HostOutlook {
     pub may_be_off_until: Option<Timestamp>,
     /// The hosts that need it for as long as they are on.
     pub users: Vec<HostName>,
-    /// It does not go off if a window opens within this time.
+    /// The host does not go off if a window opens within this time.
     pub shortest_sleep: Duration,
     /// How long before a window it is woken.
     pub lead: Duration,
-    /// The same for the backups of each policy.
+    /// How long before the backups of each policy the host is woken.
     pub backup_leads: BTreeMap<String, Duration>,
 }
 
@@ -77,7 +78,7 @@ pub struct ForeseenStay {
     /// Quiet hours and pauses apply to it, as to a window.
     pub is_routine: bool,
     pub trust: Trust,
-    /// How long before it its host is woken, if not as for a window.
+    /// How long before this stay its host is woken. `None` means as early as for a window.
     pub lead: Option<Duration>,
 }
 
@@ -190,7 +191,8 @@ impl HostOutlook {
         }
     }
 
-    /// The times in which its windows do not count, if things end in this way.
+    /// The times in which the windows of the host do not count, under this assumption about open
+    /// ends.
     pub fn pauses_if(&self, ending: Ending) -> impl Iterator<Item = Range<Timestamp>> {
         let possible = match ending {
             Ending::Early => None,
@@ -256,7 +258,8 @@ impl ForeseenStay {
         ForeseenStay { earliest_end: until, latest_end: until, ..self }
     }
 
-    /// `None` for the reasons that follow from the policy, the votes and the bookings.
+    /// The stay for a present reason of `host`. `None` for windows, upkeep and votes, which the
+    /// forecast works out by itself.
     fn for_reason(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> Option<ForeseenStay> {
         let is_foreseen = matches!(reason.code, ReasonCode::Window | ReasonCode::Ahead)
             || reason.source == ReasonSource::Upkeep
@@ -296,7 +299,7 @@ impl ForeseenStay {
         ForeseenStay { trust: Trust::From(lease.since), ..stay.ending_at(lease.until) }
     }
 
-    /// A guest is in use now, for which the next sleep of `host` would wait.
+    /// The stay for a guest that is in use now, if the next sleep of `host` would wait for it.
     fn for_use(ctx: &PlanContext<'_>, host: &HostName) -> Option<ForeseenStay> {
         let sleep = Postponement { due: ctx.now, is_saving: ctx.quorum_hosts.keeps_on(host) };
         let guest = ctx.running_on(host).find(|guest| {

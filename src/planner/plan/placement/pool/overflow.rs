@@ -1,4 +1,4 @@
-//! Hosts that help: they are on while other hosts are full, if a policy has `when_full:`.
+//! Helpers: hosts that a policy with `when_full:` keeps on while other hosts are full.
 
 use std::collections::BTreeSet;
 

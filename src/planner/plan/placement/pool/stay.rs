@@ -133,13 +133,14 @@ fn stay_as_helper(ctx: &PlanContext<'_>, host: &HostName) -> Option<ExpectedStay
     })
 }
 
-/// The end of a reason, unless each use moves it further.
+/// The end of a reason. `None` if it has none, or if each further use postpones it.
 fn fixed_end(reason: &Reason) -> Option<Timestamp> {
     let moves_with_use = matches!(reason.code, ReasonCode::Door | ReasonCode::AtWork);
     if moves_with_use { None } else { reason.until }
 }
 
-/// A reason that may end at any time is trusted once it has held for two hours.
+/// Whether a reason can be relied on for a turn with the vote. One that may end at any time must
+/// first have held for two hours.
 fn is_trusted(ctx: &PlanContext<'_>, reason: &Reason) -> bool {
     let is_open = reason.until.is_none() || may_end_early(&reason.code);
     !is_open || !ctx.replan_if_future(reason.since + TURN_LASTS)
@@ -172,7 +173,7 @@ pub fn was_rebooted_in(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) 
             .is_some_and(|(came_up, booted)| booted > reason.since.max(came_up + SAME_BOOT_WITHIN))
 }
 
-/// Whether such a reason may well end before its `until`, without anybody's command.
+/// Whether a reason with this `code` may well end before its `until`, without a command.
 pub fn may_end_early(code: &ReasonCode) -> bool {
     use ReasonCode::{AtWork, Door, GuestByHand, Knock, Signal};
     matches!(code, AtWork | Door | GuestByHand | Knock | Signal)

@@ -38,7 +38,8 @@ use crate::ledger::Entry;
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::reasons::{Reason, ReasonSource};
 
-/// Chooses the voters, and tells in their reasons when a vote changes hands.
+/// Chooses the voters. If one of them will pass its vote on, its reason says when and to which
+/// hosts.
 pub fn choose(ctx: &mut PlanContext<'_>) -> StageOutput {
     let Some(candidates) = ctx.with_freshness(Freshness::Cached, || Candidates::collect(ctx))
     else {

@@ -28,11 +28,11 @@ pub type Hosts<'a> = BTreeSet<&'a HostName>;
 pub struct Candidates<'a> {
     /// The present voters that are ready.
     pub voters: Hosts<'a>,
-    /// Those of them that only stood in for a usual voter, which is back.
+    /// The voters that only stood in for a usual voter, which is back.
     pub stand_ins: Hosts<'a>,
     /// The hosts that are ready and may have the vote.
     pub ready: BTreeMap<&'a HostName, Stay>,
-    /// Those of them that cost nothing, because they stay on anyway.
+    /// The ready hosts whose vote costs nothing, because they stay on anyway.
     pub free: Hosts<'a>,
     /// The hosts that are ready or may be woken, the cheapest first.
     pub by_cost: Vec<&'a HostName>,
@@ -43,7 +43,8 @@ pub struct Candidates<'a> {
 }
 
 impl<'a> Candidates<'a> {
-    /// `None` while the present voters do not suffice, or a test wake switches a host off and on.
+    /// Collects the candidates. `None` means that no choice is made now: the present voters do not
+    /// suffice, a test wake switches a host off and on, or the QDevice has not been read yet.
     pub fn collect(ctx: &PlanContext<'a>) -> Option<Candidates<'a>> {
         // Until it is known whether a QDevice votes, it is not known how many voters are needed.
         ctx.ledger.device?;
@@ -74,7 +75,8 @@ impl<'a> Candidates<'a> {
         Some(candidates)
     }
 
-    /// There is nothing to choose if no host is needed for its vote, or all are.
+    /// Drops all candidates but the present voters. This is for when there is nothing to choose,
+    /// because no host is needed for its vote, or all are.
     fn keep_only_voters(&mut self) {
         self.by_cost.retain(|host| self.voters.contains(host));
         self.ready = self.voters.iter().map(|host| (*host, Stay::default())).collect();
@@ -225,7 +227,8 @@ fn may_be_called(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     (ctx.seen.is_absent(host) || is_coming) && may_be_woken && !ctx.quorum_hosts.keeps_on(host)
 }
 
-/// Whether a call may not bring the host up soon.
+/// Whether a host that is off might not come up soon if it is called: it has no start left today,
+/// may be broken, or is in its quiet hours.
 pub fn may_not_come(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     let has_no_start_left = !is_called(ctx, host) && !may_start(ctx, host);

@@ -1,8 +1,8 @@
 //! Which hosts will be on for their votes at later times, as far as that can be foreseen.
 //!
-//! At each edge of a window or a lease it asks [`vote_cost`], as the plan will when that time
-//! comes. Each plan keeps the few facts that this needs, so that others can look ahead when they
-//! want to.
+//! The outlook asks [`vote_cost`] at each beginning and end of a window or a lease, as the plan
+//! will when that time comes. Each plan keeps the few facts that this needs, so that the status and
+//! the reports can look ahead on demand.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -32,11 +32,11 @@ pub struct VoteOutlook {
     pub(crate) hosts: BTreeMap<HostName, HostOutlook>,
     /// The voters that no other host can replace, such as those that `quorum.voters` names.
     named: Vec<HostName>,
-    /// When it was made.
+    /// When this outlook was made.
     now: Timestamp,
-    /// The cheapest first.
+    /// The hosts that may be chosen as voters, the cheapest first.
     candidates: Vec<FutureVoter>,
-    /// The votes that the chosen ones must have together.
+    /// The votes that the chosen voters must have together.
     open_votes: u32,
     /// Whether dearer hosts may take turns with the vote.
     turns_allowed: bool,
