@@ -18,7 +18,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("`needs` or `serves`", "policy/needs", "MOST_ITEMS"),
     ("the storages of a host", "planner/detect/hosts", "STORAGE_TIMEOUT"),
     ("a power-off that waits", "service/power_off_watch", "PATIENCE"),
-    ("the watchdog", "planner/plan/constraints/inhibit", "WATCHDOG_IDLE_DELAY"),
+    ("the watchdog", "planner/plan/constraints/inhibit/ha", "WATCHDOG_IDLE_DELAY"),
     ("a sleep that waits for", "planner/reasons/in_use", "USUAL_WAIT_AT_MOST"),
     ("a sleep that waits for", "planner/reasons/in_use", "BROUGHT_UP_AT_MOST"),
     ("a sleep that waits to see", "planner/reasons/load", "SPIKES_DELAY_AT_MOST"),

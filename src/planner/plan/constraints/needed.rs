@@ -9,7 +9,9 @@ use std::collections::BTreeSet;
 use spot_messages::phrase;
 use spot_model::{HostName, Vmid};
 
-use super::inhibit::{hook_to_come, restores, storage_user, unmounted_elsewhere};
+use super::inhibit::answers::hook_to_come;
+use super::inhibit::served::{storage_user, unmounted_elsewhere};
+use super::inhibit::tasks::restores;
 use crate::plan::context::PlanContext;
 use crate::reasons::pve_settings::restrict_storage;
 use crate::reasons::storage::{is_mounted, served_by_guest};

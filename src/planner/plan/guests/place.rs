@@ -18,7 +18,7 @@ use super::start::{self, PendingStart};
 use crate::ledger::{AttemptKind, StopCause};
 use crate::plan::constraints::affinity::{partners_may_go, partners_to_move};
 use crate::plan::constraints::harm::may_repeat;
-use crate::plan::constraints::inhibit::backed_up;
+use crate::plan::constraints::inhibit::backups::backed_up;
 use crate::plan::constraints::load::Margin;
 use crate::plan::constraints::migratable::{may_arrive, may_ever_go, may_go, migratable};
 use crate::plan::constraints::restart::use_allows_move;

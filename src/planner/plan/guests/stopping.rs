@@ -4,8 +4,8 @@
 //! is stopped by force. A guest that ignored its last shutdown request is asked first: if it does
 //! so again, the others have not been stopped for nothing.
 //!
-//! Whether a guest is shut down, is hibernated or keeps its host on is decided by `otherwise` in
-//! `plan/placement/evacuation.rs`, whose tests are the table of that rule.
+//! Whether a guest is shut down, is hibernated or keeps its host on is decided in
+//! `plan/placement/evacuation/otherwise.rs`. The tests of `evacuation` are the table of that rule.
 
 use std::collections::BTreeSet;
 

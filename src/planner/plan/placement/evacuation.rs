@@ -15,41 +15,37 @@
 //!
 //! The drain then spares the guests that are in use (`postponement`).
 
+mod otherwise;
+mod targets;
 #[cfg(test)]
 mod tests;
 
 use std::collections::BTreeSet;
-use std::fmt::Display;
 use std::time::Duration;
 
-use jiff::Timestamp;
-use spot_messages::{BlockCode, Text, phrase, text};
+use spot_messages::{BlockCode, phrase};
 use spot_model::request::Migration;
 use spot_model::{GuestKind, HostName, Question, RunState, Vmid};
 use spot_policy::Otherwise;
 
-use super::capacity::{
-    Candidate, Placement, Reservations, first_cause, fit, is_any_guest_arriving, is_reported,
-    is_room_uncertain, place_all,
+use self::otherwise::{
+    apply_otherwise, held_by_its_rule, held_by_its_state, keeps_host_on, without_target,
 };
-use crate::ledger::{AttemptKind, Failure, NotMoved, StopCause};
-use crate::plan::constraints::affinity::{follows, kept_together, partners_on_same_host};
+pub use self::otherwise::{departure_without_target, held_by_obstacle, may_stop};
+use self::targets::{PlacementGoal, assign_targets};
+use super::capacity::{Candidate, Reservations};
+use crate::ledger::{NotMoved, StopCause};
+use crate::plan::constraints::affinity::follows;
 use crate::plan::constraints::harm::may_repeat;
-use crate::plan::constraints::load::Margin;
 use crate::plan::constraints::migratable::{
-    configuration, device_allows_stop, may_ever_go, may_go, migratable, never_goes,
-    why_configuration_unknown,
+    may_ever_go, may_go, migratable, never_goes, why_configuration_unknown,
 };
 use crate::plan::constraints::needed::{Dependent, Interruption, is_unneeded, serves_other_hosts};
-use crate::plan::constraints::rules::{
-    backoff, could_not_stop, fallback_hosts, guest_waits_block, ignored_shutdown, pve_hibernates,
-    unlocked,
-};
+use crate::plan::constraints::rules::{backoff, fallback_hosts, guest_waits_block, unlocked};
 use crate::plan::constraints::shutdown::stops_anyway;
 use crate::plan::constraints::stopped_ha::must_leave;
 use crate::plan::context::PlanContext;
-use crate::reasons::schedule::kept_off;
-use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked, outage};
+use crate::reasons::{Blocked, Blocker, Guest, PlanResult, outage};
 
 /// After this, a host's report counts as missing instead of still to come.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(300);
@@ -160,13 +156,6 @@ fn is_halted(guest: Guest<'_>) -> bool {
     matches!(guest.status, RunState::Other(_)) && !moves
 }
 
-/// What becomes of a guest that no other host takes. This is for callers that want only the kind of
-/// outcome: if the guest stays, the block may lack its cause and remedy.
-pub fn departure_without_target(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
-    let block_without_cause = keeps_host_on(guest, "", String::new());
-    apply_otherwise(ctx, guest, block_without_cause, NotMoved::OtherHostsOff)
-}
-
 /// What a drain would report of a guest that is known to keep its host on.
 pub fn why_it_stays(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocked {
     match departure(ctx, guest) {
@@ -182,12 +171,6 @@ pub fn why_it_stays(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocked {
 /// Whether a guest can migrate, and its rule allows it another host.
 pub fn may_be_moved(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     !guest.pinned() && fallback_hosts(ctx, guest).next().is_some() && migratable(ctx, guest).is_ok()
-}
-
-/// Whether a guest could be hibernated or shut down when its host sleeps, as far as known.
-pub fn may_stop(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    guest.may_sleep_with_host()
-        && matches!(departure_without_target(ctx, guest), Ok(_) | Err(Blocker::AwaitingData))
 }
 
 /// What would happen to each guest that uses `host` if the host were drained now.
@@ -326,260 +309,6 @@ fn stuck_after_move(guest: Guest<'_>) -> bool {
         && guest.rule.map_or(died, |rule| !rule.otherwise.shuts_down())
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum PlacementGoal {
-    /// For a power-off: if one guest stays, its host stays on, and no other has to move.
-    AllOrNone,
-    /// For a drain by command.
-    AsManyAsFit,
-}
-
-/// What the search for room has found for one guest.
-enum FoundPlace {
-    Placed(Placement),
-    NoRoom(Blocker),
-    /// It would have had a place, but another guest has none, so no guest moves.
-    OthersLackRoom,
-}
-
-/// Searches room for all candidates together. The results are in their order.
-fn find_places(
-    ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
-    candidates: Vec<Candidate<'_>>,
-    goal: PlacementGoal,
-) -> Vec<FoundPlace> {
-    if let Some(placements) = place_within_limits(ctx, promised, &candidates) {
-        return placements.into_iter().map(FoundPlace::Placed).collect();
-    }
-    let mut places: Vec<_> = candidates.iter().map(|_| FoundPlace::OthersLackRoom).collect();
-    // The candidates that are still tried, and the position of each in `places`.
-    let (mut positions, mut candidates): (Vec<usize>, Vec<Candidate<'_>>) =
-        candidates.into_iter().enumerate().unzip();
-    while !candidates.is_empty() {
-        let unplaced = match place_all(ctx, promised, &candidates) {
-            Ok(placements) => {
-                for (position, placement) in positions.iter().zip(placements) {
-                    places[*position] = FoundPlace::Placed(placement);
-                }
-                break;
-            }
-            Err(unplaced) => unplaced,
-        };
-        let mut without_place = BTreeSet::new();
-        for (index, why) in unplaced {
-            places[positions[index]] = FoundPlace::NoRoom(why);
-            without_place.insert(positions[index]);
-        }
-        if goal == PlacementGoal::AllOrNone || without_place.is_empty() {
-            break;
-        }
-        (positions, candidates) = positions
-            .into_iter()
-            .zip(candidates)
-            .filter(|(position, _)| !without_place.contains(position))
-            .unzip();
-    }
-    places
-}
-
-/// Places all candidates so that no host is filled beyond the limits of `when_full:`, if that is
-/// possible without stopping a guest. It is not tried for a host that a person or a signal sends
-/// off.
-fn place_within_limits(
-    ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
-    candidates: &[Candidate<'_>],
-) -> Option<Vec<Placement>> {
-    let has_limits = ctx.policy.rules().iter().any(|rule| rule.when_full.is_some());
-    if !has_limits || kept_off(ctx, &candidates.first()?.guest.host) {
-        return None;
-    }
-    let mut within_limits = promised.clone().within_limits(Some(Margin::NONE));
-    let placements = place_all(ctx, &mut within_limits, candidates).ok()?;
-    if placements.contains(&Placement::Stopped) {
-        return None;
-    }
-    *promised = within_limits.within_limits(None);
-    Some(placements)
-}
-
-/// Gives every guest that needs a host its outcome: a host, a stop, or staying.
-fn assign_targets(
-    ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
-    departures: &mut [GuestEvacuation<'_>],
-    goal: PlacementGoal,
-) {
-    join_ha_partners(ctx, departures);
-    let mut unassigned = Vec::new();
-    let mut candidates = Vec::new();
-    for (index, (guest, departure)) in departures.iter().enumerate() {
-        let Ok(Departure::Unassigned { local_disks, hosts, .. }) = departure else { continue };
-        unassigned.push(index);
-        candidates.push(Candidate {
-            may_stop: may_stop(ctx, *guest) || leaves_stopped(ctx, *guest),
-            local_disks: *local_disks,
-            along: partners_on_same_host(ctx, *guest),
-            ..Candidate::new(*guest, hosts.clone())
-        });
-    }
-    let places = find_places(ctx, promised, candidates, goal);
-    for (index, place) in unassigned.into_iter().zip(places) {
-        let (guest, departure) = &mut departures[index];
-        let undecided = std::mem::replace(departure, Err(Blocker::AwaitingData));
-        *departure = undecided
-            .and_then(|unassigned| apply_place(ctx, promised, *guest, unassigned, place, goal));
-    }
-}
-
-/// Decides the `departure` of an unassigned guest by the `place` that the search has found for it.
-fn apply_place(
-    ctx: &PlanContext<'_>,
-    promised: &Reservations,
-    guest: Guest<'_>,
-    departure: Departure,
-    place: FoundPlace,
-    goal: PlacementGoal,
-) -> PlanResult<Departure> {
-    let Departure::Unassigned { how, local_disks, hosts, if_unplaced } = departure else {
-        return Ok(departure);
-    };
-    // While a guest arrives, its memory may count twice: in its new host's report, and as a
-    // reservation. Such a false lack of room must neither stop a guest nor be reported as new.
-    let needs_certain_room = match &place {
-        FoundPlace::Placed(Placement::Stopped) => true,
-        FoundPlace::NoRoom(_) => {
-            goal == PlacementGoal::AsManyAsFit
-                && !is_reported(ctx, guest.vmid, &BlockCode::GuestStays)
-        }
-        FoundPlace::Placed(Placement::At(_) | Placement::Stays) | FoundPlace::OthersLackRoom => {
-            false
-        }
-    };
-    if needs_certain_room && hosts.iter().any(|(host, _)| is_room_uncertain(ctx, guest, host)) {
-        return Ok(Departure::Unassigned { how, local_disks, hosts, if_unplaced });
-    }
-    match place {
-        FoundPlace::Placed(Placement::At(to)) => Ok(Departure::Migrate { to, how, local_disks }),
-        FoundPlace::Placed(Placement::Stays | Placement::Stopped) => {
-            // The search names no cause for a guest that may stop. To learn the cause, it is
-            // repeated for this guest alone, without that choice.
-            let alone = Candidate { local_disks, ..Candidate::new(guest, hosts) };
-            let lack = match fit(ctx, promised, &[alone]) {
-                Ok(_) => phrase!(CAUSES, "memory_needed"),
-                Err(unplaced) => first_cause(unplaced).to_string(),
-            };
-            without_target(ctx, guest, if_unplaced, Some(Blocker::lasting(lack)))
-        }
-        // The guest may fit once the arriving guests no longer count twice.
-        FoundPlace::NoRoom(_) if goal == PlacementGoal::AllOrNone && is_any_guest_arriving(ctx) => {
-            Err(Blocker::AwaitingData)
-        }
-        FoundPlace::NoRoom(why) => without_target(ctx, guest, if_unplaced, Some(why)),
-        // Another guest is why the host stays on, so nothing is reported of this one.
-        FoundPlace::OthersLackRoom => Err(Blocker::AwaitingData),
-    }
-}
-
-/// Guests that the HA manager keeps together need one common target. The first of them chooses for
-/// all: a host that each may use, preferably one where a partner already runs.
-fn join_ha_partners(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) {
-    for first in 0..departures.len() {
-        let (guest, Ok(Departure::Unassigned { hosts, .. })) = &departures[first] else { continue };
-        let kept_together = kept_together(ctx, *guest);
-        if kept_together.is_empty() {
-            continue;
-        }
-        let mut hosts = hosts.clone();
-        for (partner, departure) in &mut departures[first + 1..] {
-            if let Ok(Departure::Unassigned { hosts: partner_targets, .. }) = departure
-                && kept_together.iter().any(|other| other.vmid == partner.vmid)
-            {
-                hosts.retain(|(host, _)| partner_targets.iter().any(|(other, _)| other == host));
-                *departure = Ok(Departure::WithPartner);
-            }
-        }
-        let partner_hosts: BTreeSet<&HostName> =
-            kept_together.iter().map(|partner| &partner.host).collect();
-        if hosts.iter().any(|(host, _)| partner_hosts.contains(host)) {
-            hosts.retain(|(host, _)| partner_hosts.contains(host));
-        }
-        if let Ok(Departure::Unassigned { hosts: open, .. }) = &mut departures[first].1 {
-            *open = hosts;
-        }
-    }
-}
-
-/// The outcome of a guest that found no host. `obstacle` bars it from some or all hosts, and
-/// `lack_of_room` says why the remaining ones do not take it.
-fn without_target(
-    ctx: &PlanContext<'_>,
-    guest: Guest<'_>,
-    obstacle: Option<Blocker>,
-    lack_of_room: Option<Blocker>,
-) -> PlanResult<Departure> {
-    let barred = match (obstacle, &lack_of_room) {
-        (Some(Blocker::AwaitingData), _) => return Err(Blocker::AwaitingData),
-        (Some(Blocker::Intrinsic(obstacle)), _) => {
-            let not_moved = NotMoved::Obstacle(obstacle.sentence.clone());
-            let if_it_stays = held_by_obstacle(guest, &Blocker::Intrinsic(obstacle));
-            return apply_otherwise(ctx, guest, if_it_stays, not_moved);
-        }
-        (Some(Blocker::Temporary(why)), _) => {
-            return guest_waits_block(guest.vmid, &guest.host, why.sentence).temporary();
-        }
-        (Some(Blocker::Lasting(_)) | None, Some(Blocker::Temporary(why))) => {
-            return guest_waits_block(guest.vmid, &guest.host, &why.sentence).temporary();
-        }
-        (Some(Blocker::Lasting(barred)), _) => Some(barred.sentence),
-        (None, _) => None,
-    };
-    let causes: Vec<String> = lack_of_room.iter().map(Blocker::to_string).chain(barred).collect();
-    let (why, not_moved) = if causes.is_empty() {
-        ("no other host that stays on can take it".to_owned(), NotMoved::OtherHostsOff)
-    } else {
-        (causes.join("; "), NotMoved::NoHostTakesIt(causes.join("; ")))
-    };
-    let remedy = phrase!(CAUSES, "remedy/another_host", vmid = guest.vmid);
-    apply_otherwise(ctx, guest, keeps_host_on(guest, &why, remedy), not_moved)
-}
-
-/// The block for a guest that keeps its host on.
-fn keeps_host_on(guest: Guest<'_>, why: impl Display, remedy: impl Into<Text>) -> Blocked {
-    blocked!("guest_stays", host = guest.host, guest = guest.vmid, why).remedy(remedy)
-}
-
-/// The block for a guest that keeps its host on because of an `obstacle`, with the remedy of that
-/// obstacle.
-pub fn held_by_obstacle(guest: Guest<'_>, obstacle: &Blocker) -> Blocked {
-    let remedy = obstacle.blocked().map(|blocked| blocked.remedy.clone()).unwrap_or_default();
-    keeps_host_on(guest, obstacle, remedy)
-}
-
-/// The block for a guest that keeps its host on until its failed shutdown or hibernation is tried
-/// again.
-fn held_by_failed_stop(
-    guest: Guest<'_>,
-    attempt: AttemptKind,
-    (failed, until): (&Failure, Timestamp),
-) -> Blocked {
-    let why = failed.because.as_deref().unwrap_or("no reason given");
-    let at = format!("{until:.0}");
-    let host = &guest.host;
-    let why = if attempt == AttemptKind::Hibernate {
-        format!("its hibernation failed ({why}); spot tries again at {at}")
-    } else {
-        ignored_shutdown(guest, why, &at)
-    };
-    keeps_host_on(guest, why, text!(CAUSES, "remedy/stop_now", host)).until(until)
-}
-
-fn held_by_its_state(guest: Guest<'_>) -> Blocked {
-    let why = format!("it is {} and can neither be moved nor stopped", guest.status);
-    keeps_host_on(guest, &why, phrase!(CAUSES, "remedy/in_state", vmid = guest.vmid))
-}
-
 /// What becomes of one guest, before the room on other hosts is shared out.
 fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
     let vmid = guest.vmid;
@@ -697,70 +426,4 @@ fn open_targets(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration) -> Open
         }
     };
     OpenTargets { hosts: open, if_unplaced }
-}
-
-fn held_by_its_rule(guest: Guest<'_>) -> Blocked {
-    let remedy = phrase!(CAUSES, "remedy/stop", vmid = guest.vmid);
-    keeps_host_on(guest, "its rule says `otherwise: keep-awake`", remedy)
-}
-
-/// Applies `otherwise` to a guest that does not migrate. `if_it_stays` is reported if its rule does
-/// not let it stop.
-fn apply_otherwise(
-    ctx: &PlanContext<'_>,
-    guest: Guest<'_>,
-    if_it_stays: Blocked,
-    not_moved: NotMoved,
-) -> PlanResult<Departure> {
-    let Some(rule) = guest.rule else { return if_it_stays.lasting() };
-    let vmid = guest.vmid;
-    if rule.otherwise.interrupts() {
-        // PVE cannot shut down a paused guest, and a hibernated one would run after its resume.
-        if matches!(guest.status, RunState::Other(_)) && !guest.status.is_suspended() {
-            return held_by_its_state(guest).lasting();
-        }
-        if let Err(blocker) = device_allows_stop(ctx, vmid, Some(&guest.host)) {
-            return held_by_obstacle(guest, &blocker).lasting();
-        }
-    }
-    let failed_hibernation = could_not_stop(ctx, guest, AttemptKind::Hibernate);
-    if rule.otherwise.hibernates() && failed_hibernation.is_none() && can_hibernate(ctx, guest)? {
-        return Ok(Departure::Hibernate(decisive_cause(ctx, guest, not_moved)));
-    }
-    // A guest of the HA manager is not shut down, because the manager would start it again.
-    if rule.otherwise.shuts_down() && guest.ha.is_none() {
-        return match could_not_stop(ctx, guest, AttemptKind::Stop) {
-            None => Ok(Departure::ShutDown(decisive_cause(ctx, guest, not_moved))),
-            Some(failure) => held_by_failed_stop(guest, AttemptKind::Stop, failure).lasting(),
-        };
-    }
-    let could_migrate = matches!(not_moved, NotMoved::OtherHostsOff | NotMoved::NoHostTakesIt(_));
-    let blocked = if could_migrate && rule.otherwise.shuts_down() {
-        keeps_host_on(guest, phrase!(CAUSES, "ha"), phrase!(CAUSES, "remedy/ha", vmid))
-    } else if could_migrate && rule.otherwise == Otherwise::KeepAwake {
-        held_by_its_rule(guest)
-    } else if let Some(failure) = failed_hibernation {
-        held_by_failed_stop(guest, AttemptKind::Hibernate, failure)
-    } else {
-        if_it_stays
-    };
-    blocked.lasting()
-}
-
-/// The cause to report for a guest that is stopped. If its rule allows it no other host, that is
-/// named instead of the obstacle that was `found`, because removing the obstacle would not help.
-fn decisive_cause(ctx: &PlanContext<'_>, guest: Guest<'_>, found: NotMoved) -> NotMoved {
-    let is_bound_by_rule = matches!(found, NotMoved::Pinned | NotMoved::BatchWork);
-    if is_bound_by_rule || fallback_hosts(ctx, guest).next().is_some() {
-        found
-    } else {
-        NotMoved::NoOtherHost
-    }
-}
-
-/// Whether PVE can hibernate a guest. Unlike [`pve_hibernates`], this waits for an up-to-date
-/// configuration.
-fn can_hibernate(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<bool> {
-    let facts = configuration(ctx, guest).ok_or_else(|| why_configuration_unknown(ctx, guest))?;
-    Ok(pve_hibernates(guest, Some(facts)))
 }

@@ -14,7 +14,7 @@ use spot_policy::{BusyWhen, Policy, Serves};
 
 use super::forecast::for_guest;
 use crate::ledger::RESTART_WITHIN;
-use crate::plan::constraints::inhibit::waits_for_next_run;
+use crate::plan::constraints::inhibit::backups::waits_for_next_run;
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::VoteOutlook;

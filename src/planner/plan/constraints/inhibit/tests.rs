@@ -5,14 +5,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use spot_model::{
-    BackupSelection, GuestFacts, GuestKind, HaStatus, Moment, Observation, ObservedCeph,
-    ObservedGuest, ObservedHost, ObservedReplication, Replications, RunState, StampedAnswer,
-    StorageConfig, TaskKind, TaskStarter,
+    BackupJob, BackupSelection, GuestFacts, GuestKind, HaStatus, Moment, Observation, ObservedCeph,
+    ObservedGuest, ObservedHost, ObservedReplication, ObservedTask, Replications, RunState,
+    StampedAnswer, StorageConfig, TaskKind, TaskStarter, Vmid,
 };
 use spot_policy::Policy;
 use spot_policy::text::{PolicyFile, read};
 
 use super::DrainPhase::{Finished, Pending};
+use super::served::mounted;
 use super::*;
 use crate::ledger::{Entry, Ledger};
 use crate::plan::PreviousTurn;

@@ -1,0 +1,99 @@
+//! How the inhibitors use the answers of the cluster: how long an answer is valid, when it is asked
+//! for again, and what is reported if it cannot be read.
+
+use std::time::Duration;
+
+use spot_messages::BlockCode;
+use spot_model::{Answer, HostName, Question};
+
+use crate::plan::context::PlanContext;
+use crate::reasons::{Blocked, Blocker, PlanResult, blocked};
+
+/// How long an answer that shows no inhibitor is valid.
+pub const CLEAR_FOR: Duration = Duration::from_secs(100);
+/// An answer that shows no inhibitor is renewed at this age while the host is being drained,
+/// because a person may log in at any time.
+pub(super) const CLEAR_RENEWED_AFTER: Duration = Duration::from_secs(15);
+/// An answer that shows an inhibitor is renewed at this age.
+pub(super) const FINDING_RENEWED_AFTER: Duration = Duration::from_secs(300);
+/// A question that failed is asked again sooner, because the host asked may just have left.
+pub(super) const FAILURE_RENEWED_AFTER: Duration = Duration::from_secs(60);
+
+/// Describes the data that an inhibitor needs, for the block that is reported if that data cannot
+/// be read.
+pub(super) struct Subject<'a> {
+    pub host: &'a HostName,
+    /// For a sentence: `the backup jobs`.
+    pub what: &'a str,
+    pub code: BlockCode,
+}
+
+impl Subject<'_> {
+    /// An inhibitor that cannot be read counts as active.
+    pub fn unreadable<T>(&self, why: &str) -> PlanResult<T> {
+        let blocked = blocked!("unread", host = self.host, what = self.what, why);
+        Blocked { code: self.code.clone(), ..blocked }.part(&Blocked::UNREAD).lasting()
+    }
+}
+
+/// Lets `judge` decide by the last answer to `question`, and asks again before that answer expires.
+/// An all-clear expires sooner than a finding. Without a valid answer, the result is
+/// [`Blocker::AwaitingData`].
+pub(super) fn judge_answer(
+    ctx: &PlanContext<'_>,
+    question: Question,
+    subject: &Subject<'_>,
+    judge: impl FnOnce(&Answer) -> PlanResult,
+) -> PlanResult {
+    let Some(stamped) = ctx.seen.answers.get(&question) else {
+        ctx.ask(question);
+        return Err(Blocker::AwaitingData);
+    };
+    let age = ctx.seen.turn_began.since(stamped.asked);
+    let verdict = match &stamped.answer {
+        Ok(answer) => judge(answer),
+        Err(gap) => subject.unreadable(&gap.why),
+    };
+    let renewed_after = match (&stamped.answer, &verdict) {
+        (Err(_), _) => FAILURE_RENEWED_AFTER,
+        (Ok(_), Err(_)) => FINDING_RENEWED_AFTER,
+        (Ok(_), Ok(())) => CLEAR_RENEWED_AFTER,
+    };
+    if age > renewed_after {
+        ctx.ask(question);
+    }
+    let is_valid = match &verdict {
+        Ok(()) => age <= CLEAR_FOR,
+        // An outdated finding is not reported before the question was asked again. But a block that
+        // was already reported stays until the new answer arrives. Otherwise it would be lifted and
+        // reported again each time.
+        Err(blocker) => {
+            let is_reported = blocker
+                .blocked()
+                .is_some_and(|block| ctx.ledger.blocked.contains_key(&block.key()));
+            is_reported || age <= renewed_after + CLEAR_FOR
+        }
+    };
+    if is_valid { verdict } else { Err(Blocker::AwaitingData) }
+}
+
+/// Whether a hook is still to run before the sleep. It may set Ceph's flag or disable a storage, so
+/// those are judged after it.
+pub fn hook_to_come(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let Some(settings) = ctx.policy.host(host) else { return false };
+    ctx.ledger.host(host).hooks.next_before_off(&settings.before_off).is_some()
+}
+
+/// Waits for an answer that is newer than the last hook of `host`.
+pub(super) fn read_since_hooks(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    question: &Question,
+) -> PlanResult {
+    let ended = ctx.ledger.host(host).hooks.ended_at;
+    if ctx.seen.answers.get(question).is_none_or(|read| Some(read.asked.civil) >= ended) {
+        return Ok(());
+    }
+    ctx.ask(question.clone());
+    Err(Blocker::AwaitingData)
+}

@@ -1,0 +1,167 @@
+//! What a host provides to others (`serves:` in the policy) keeps it on while it is in use: the
+//! QDevice's server, and storages for guests or backups.
+
+use spot_messages::BlockCode;
+use spot_model::{Answer, BackupJob, GuestFacts, HostName, Question, TaskKind, Vmid};
+use spot_policy::{BusyWhen, Host, Serves};
+
+use super::DrainPhase;
+use super::answers::{
+    CLEAR_RENEWED_AFTER, FINDING_RENEWED_AFTER, Subject, hook_to_come, judge_answer,
+    read_since_hooks,
+};
+use super::backups::{BACKUP_AWAITED_WITHIN, due_backup, next_run};
+use super::tasks::{restores, running_tasks};
+use crate::plan::context::PlanContext;
+use crate::reasons::storage::MOUNTED;
+use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};
+
+/// One verdict for each check of what `host` provides to others, according to `serves:` in the
+/// policy.
+pub(super) fn serves(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &Host,
+    phase: DrainPhase,
+) -> Vec<PlanResult> {
+    let mut verdicts = Vec::new();
+    for served in &settings.serves {
+        match served {
+            // A QDevice without votes means that the cluster has none.
+            Serves::Qnetd if ctx.ledger.device.is_some_and(|(_, votes, _)| votes == 0) => {}
+            Serves::Qnetd => verdicts.push(blocked!("serves_qnetd", host).lasting()),
+            Serves::Storage { name, busy_when } => {
+                verdicts.push(match busy_when {
+                    BusyWhen::Guests => guests_use(ctx, host, name, phase),
+                    BusyWhen::Backups => backups_use(ctx, host, name),
+                });
+                if let Some(on) = restores(ctx).find(|on| *on != host) {
+                    let blocked = blocked!("serves_backups/restore", host, storage = name, on);
+                    verdicts.push(blocked.lasting());
+                }
+                verdicts.push(mounted(ctx, host, name));
+            }
+        }
+    }
+    verdicts
+}
+
+/// Blocks while a guest on another host uses `storage`. A guest whose host sleeps together with
+/// `host` blocks only the power-off, not the drain: it may be waiting for a guest of `host` to stop
+/// first.
+fn guests_use(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    storage: &str,
+    phase: DrainPhase,
+) -> PlanResult {
+    let is_exempt =
+        |vmid: Vmid| phase == DrainPhase::Pending && ctx.needs.stopping_together.contains(&vmid);
+    let elsewhere = ctx.guests().filter(|guest| guest.host != *host && !is_exempt(guest.vmid));
+    let user = storage_user(ctx, host, elsewhere, |config| config.storages.contains(storage))?;
+    let Some(user) = user else { return Ok(()) };
+    let blocked = blocked!("serves_guests", host, storage, guest = user.vmid, on = user.host);
+    Blocked { guest: None, ..blocked }.lasting()
+}
+
+/// The first of `guests` that runs, and whose configuration `uses` a storage that `host` or one of
+/// its guests serves. One user is enough to block, so the configurations of the others are asked
+/// for only while no user is known.
+pub fn storage_user<'a>(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    guests: impl Iterator<Item = Guest<'a>>,
+    uses: impl Fn(&GuestFacts) -> bool,
+) -> PlanResult<Option<Guest<'a>>> {
+    let mut unknown = Vec::new();
+    for guest in guests.filter(|guest| guest.status.may_run() && ctx.seen.is_member(&guest.host)) {
+        let stamped = ctx.seen.answers.get(&Question::Guest(guest.vmid));
+        let age = stamped.map(|read| ctx.seen.turn_began.since(read.asked));
+        match stamped.map(|read| &read.answer) {
+            Some(Ok(Answer::Guest(config))) if uses(config) => {
+                if age > Some(FINDING_RENEWED_AFTER) {
+                    ctx.ask_facts(guest.vmid);
+                }
+                return Ok(Some(guest));
+            }
+            Some(Ok(Answer::Guest(_))) if age <= Some(FINDING_RENEWED_AFTER) => {}
+            // PVE does not answer for a guest that is being hibernated or moved. Giving up the
+            // sleep for that would start the guests again that have just been stopped.
+            Some(Err(_)) if ctx.ledger.has_request_for(guest.vmid) => unknown.push(guest.vmid),
+            Some(Err(gap)) => {
+                if age > Some(CLEAR_RENEWED_AFTER) {
+                    ctx.ask_facts(guest.vmid);
+                }
+                let what = "what other guests have on its storage";
+                let subject = Subject { host, what, code: BlockCode::ServesGuests };
+                return subject.unreadable(&gap.to_string());
+            }
+            Some(Ok(_)) | None => unknown.push(guest.vmid),
+        }
+    }
+    if unknown.is_empty() {
+        return Ok(None);
+    }
+    for vmid in unknown {
+        ctx.ask_facts(vmid);
+    }
+    Err(Blocker::AwaitingData)
+}
+
+/// Blocks while a backup may write to `storage`, or soon will. PVE does not list the target storage
+/// of a running backup, so any backup on another host counts. The target of a backup that is due is
+/// known from its job.
+fn backups_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> PlanResult {
+    let elsewhere =
+        running_tasks(ctx).find(|task| task.kind == TaskKind::Backup && task.host != *host);
+    if let Some(task) = elsewhere {
+        return blocked!("serves_backups", host, storage, on = task.host).lasting();
+    }
+    let writes_to_storage = |job: &BackupJob| job.storage.as_deref() == Some(storage);
+    let subject = Subject { host, what: "the backup jobs", code: BlockCode::ServesBackups };
+    judge_answer(ctx, Question::BackupJobs, &subject, |answer| {
+        let Answer::BackupJobs(jobs) = answer else { return Ok(()) };
+        let next = due_backup(ctx, None, &writes_to_storage)
+            .or_else(|| next_run(ctx, jobs, BACKUP_AWAITED_WITHIN, &writes_to_storage));
+        let Some((job, at)) = next else { return Ok(()) };
+        blocked!("serves_backups/due", host, storage, job = job.id, at = format!("{at:.0}"))
+            .lasting()
+    })
+}
+
+/// Blocks while `storage` is a network file system that is still enabled on another host that is
+/// on, because its mount would hang there.
+pub(super) fn mounted(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> PlanResult {
+    if hook_to_come(ctx, host) {
+        return Ok(());
+    }
+    unmounted_elsewhere(ctx, host, storage, |by, kind| {
+        blocked!("storage_mounted", host, storage, by, kind).lasting()
+    })
+}
+
+/// Lets `judge` decide about each other host that has `storage` mounted, given the storage's type.
+pub fn unmounted_elsewhere(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    storage: &str,
+    judge: impl Fn(&HostName, &str) -> PlanResult,
+) -> PlanResult {
+    if ctx.seen.standalone_is_off() {
+        return Ok(());
+    }
+    read_since_hooks(ctx, host, &Question::Storages)?;
+    let subject = Subject { host, what: "who mounts the storage", code: BlockCode::StorageMounted };
+    judge_answer(ctx, Question::Storages, &subject, |answer| {
+        let Answer::Storages(storages) = answer else { return Ok(()) };
+        let Some(config) = storages.get(storage) else { return Ok(()) };
+        if config.disabled || !MOUNTED.contains(&config.kind.as_str()) {
+            return Ok(());
+        }
+        let members = ctx.seen.members();
+        let mut mounting = members.iter().filter(|member| {
+            *member != host && config.hosts.as_ref().is_none_or(|hosts| hosts.contains(*member))
+        });
+        mounting.try_for_each(|by| judge(by, &config.kind))
+    })
+}

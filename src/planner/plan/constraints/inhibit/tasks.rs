@@ -1,0 +1,69 @@
+//! Running tasks that `spot` did not start, on a host of the cluster or on a machine beside it.
+
+use std::time::Duration;
+
+use spot_messages::BlockCode;
+use spot_model::{Answer, HostName, ObservedTask, Question, TaskKind};
+
+use super::answers::{Subject, judge_answer};
+use crate::plan::constraints::affinity::follows;
+use crate::plan::context::PlanContext;
+use crate::reasons::{PlanResult, blocked};
+
+/// How often the tasks of a machine are read, so that it goes off soon after the last one has
+/// ended.
+const MACHINE_TASKS_READ_EVERY: Duration = Duration::from_secs(60);
+
+pub(super) fn running_tasks<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a ObservedTask> {
+    // The task list of a host that is off no longer changes.
+    let is_on_member = move |task: &&ObservedTask| ctx.seen.is_member(&task.host);
+    ctx.seen.tasks.iter().filter(|task| task.running()).filter(is_on_member)
+}
+
+/// The hosts on which a guest is being restored, which may read or write any storage.
+pub fn restores<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a HostName> {
+    running_tasks(ctx).filter(|task| task.kind == TaskKind::Restore).map(|task| &task.host)
+}
+
+/// Blocks while a task runs on `host` that `spot` did not start. Backups are left to their own
+/// inhibitor, and an open console counts only for a day.
+pub(super) fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
+    let foreign = running_tasks(ctx).find(|task| {
+        task.forgotten_at().is_none_or(|at| ctx.now < at)
+            && task.host == *host
+            && task.kind != TaskKind::Backup
+            && !is_for_our_request(ctx, task)
+            && !moves_partner_along(ctx, task)
+    });
+    foreign.map_or(Ok(()), |task| blocked!("task_running", host, task = task.label).lasting())
+}
+
+/// Whether `task` carries out a request of `spot`. Beside its UPID, it is recognised by its kind
+/// and its guest, because the tasks that the HA manager starts for `spot` belong to root, and the
+/// answer with the UPID may have been lost.
+fn is_for_our_request(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
+    ctx.ledger.in_flight().any(|(_, _, in_flight)| {
+        let request = &in_flight.request;
+        let same_kind =
+            if request.migrates() { task.moves() } else { request.task() == Some(task.kind) };
+        in_flight.upid() == Some(&task.upid) || (same_kind && request.guest() == task.guest)
+    })
+}
+
+/// Whether the HA manager moves the guest of `task` along with one that `spot` migrates.
+fn moves_partner_along(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
+    let guest = task.guest.and_then(|vmid| ctx.guest(vmid));
+    task.moves() && guest.is_some_and(|guest| follows(ctx, guest))
+}
+
+pub(super) fn machine_tasks(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
+    let question = Question::MachineTasks(host.clone());
+    ctx.ask_every(question.clone(), MACHINE_TASKS_READ_EVERY);
+    let subject = Subject { host, what: "the task list", code: BlockCode::TaskRunning };
+    judge_answer(ctx, question, &subject, |answer| {
+        let Answer::MachineTasks(tasks) = answer else { return Ok(()) };
+        tasks
+            .first()
+            .map_or(Ok(()), |task| blocked!(MACHINES, "task_running", host, task).lasting())
+    })
+}
