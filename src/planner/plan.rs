@@ -35,7 +35,9 @@ use placement::capacity::Reservations;
 pub use placement::evacuation::may_be_moved;
 use placement::pool;
 pub(crate) use placement::pool::outlook::{Ending, ForeseenStay, HostOutlook, Trust};
-pub use placement::pool::{Carrier, NeedTimer, PoolState, TURN_LASTS, VoteOutlook, may_end_early};
+pub use placement::pool::{
+    Carrier, NeedTimer, PoolState, SHORTEST_VOTE_TURN as TURN_LASTS, VoteOutlook, may_end_early,
+};
 pub use recent_objections::RecentObjections;
 pub use reports::forecast::Forecast;
 pub use reports::guest_use::GuestUse;
@@ -157,8 +159,8 @@ impl Plan {
     /// What keeps `host` from being drained or powered off. The other blocks that name `host` may
     /// be mere reports, which prevent nothing.
     pub fn block_against_sleep(&self, host: &HostName) -> Option<&Blocked> {
-        let of_cluster = self.blocked.iter().find(|block| block.code.blocks_all());
-        self.objections.get(host).or(of_cluster)
+        let blocks_all_hosts = self.blocked.iter().find(|block| block.code.blocks_all());
+        self.objections.get(host).or(blocks_all_hosts)
     }
 
     /// The entry that says why `request` stops a guest instead of migrating it.
@@ -226,11 +228,11 @@ fn act_as_far_as_safe(ctx: &mut PlanContext<'_>, plan: &mut Plan, collected: &mu
     let dropped = if let Err(blocker) = may_act(ctx) {
         // Without complete data nothing is moved or switched off. What is under way continues.
         collected.add(StageOutput::objections([&blocker]));
-        plan.transitions.sleeping = power_off::begun(ctx);
+        plan.transitions.sleeping = power_off::hosts_going_off(ctx);
         drop_unwanted(ctx, collected, |operation| wake::is_abandoned(ctx, operation))
     } else if !clock_allows_stops(ctx) {
         collected.blocked.push(blocked!("clock_unsure"));
-        plan.transitions.sleeping = power_off::begun(ctx);
+        plan.transitions.sleeping = power_off::hosts_going_off(ctx);
         collected.add(start_only(ctx));
         collected.entries.extend(reports::lost_backups::judge(ctx));
         drop_unwanted(ctx, collected, |operation| {
@@ -274,15 +276,15 @@ fn stop_and_move(ctx: &mut PlanContext<'_>, plan: &mut Plan, collected: &mut Sta
     collected.add(stops.output);
     ctx.stopping = stops.stopping;
     power_off::find_joint_sleeps(ctx);
-    let mut promised = Reservations::in_flight(ctx);
-    let power_offs = power_off::power_off(ctx, &mut promised);
+    let mut reservations = Reservations::in_flight(ctx);
+    let power_offs = power_off::power_off(ctx, &mut reservations);
     collected.add(power_offs.output);
     plan.objections = power_offs.objections;
     plan.waits = power_offs.waits;
     plan.transitions.sleeping = power_offs.sleeping;
-    ctx.follow(&plan.transitions);
-    collected.add(place::place(ctx, &mut promised));
-    plan.migrated_at = pacing::begin(ctx, &mut collected.moves);
+    ctx.apply_transitions(&plan.transitions);
+    collected.add(place::place(ctx, &mut reservations));
+    plan.migrated_at = pacing::select_migrations(ctx, &mut collected.moves);
     copies::start_one_for_each_mac(ctx, &mut collected.moves);
     preempt::make_room(ctx, &mut collected.moves);
     needs::stop_users_first(ctx, &mut collected.moves);
@@ -294,7 +296,7 @@ fn start_only(ctx: &PlanContext<'_>) -> StageOutput {
     let is_running = |vmid| ctx.guest(vmid).is_some_and(|guest| guest.status == RunState::Running);
     let mut output = place::place(ctx, &mut Reservations::in_flight(ctx));
     output.moves.retain(|planned| !planned.purpose.guest().is_some_and(is_running));
-    pacing::begin(ctx, &mut output.moves);
+    pacing::select_migrations(ctx, &mut output.moves);
     copies::start_one_for_each_mac(ctx, &mut output.moves);
     // `make_room` replaces a start that lacks room with shutdowns of batch work. Those are removed
     // below, so such a guest simply waits.

@@ -210,7 +210,7 @@ impl<'a> PlanContext<'a> {
 
     /// Updates the states of the hosts, so that the later stages see which ones are on their way
     /// off.
-    pub fn follow(&mut self, transitions: &Transitions) {
+    pub fn apply_transitions(&mut self, transitions: &Transitions) {
         self.states = transitions.states(self.desired.keys(), self.seen, self.ledger, self.now);
     }
 
@@ -235,7 +235,7 @@ impl<'a> PlanContext<'a> {
         questions.insert(question);
     }
 
-    pub fn ask_facts(&self, guest: Vmid) {
+    pub fn ask_for_configuration(&self, guest: Vmid) {
         self.ask(Question::Guest(guest));
     }
 
@@ -280,7 +280,7 @@ impl<'a> PlanContext<'a> {
     }
 
     /// The greatest age at which an answer is used: `fresh` if a request may follow, otherwise any.
-    pub fn oldest(&self, fresh: Duration) -> Duration {
+    pub fn max_answer_age(&self, fresh: Duration) -> Duration {
         if self.is_for_a_request() { fresh } else { Duration::MAX }
     }
 
@@ -343,7 +343,7 @@ impl<'a> PlanContext<'a> {
 
     /// Whether all guests of `host` leave, for its power-off or because it is drained. This goes by
     /// the state in this plan; [`Facts::is_leaving`] knows only the power-offs in the ledger.
-    pub fn is_being_emptied(&self, host: &HostName) -> bool {
+    pub fn is_being_drained(&self, host: &HostName) -> bool {
         matches!(self.state(host), HostState::ShuttingDown(_))
             || (self.drained_by_command(host) && !self.left_alone(host))
     }
@@ -365,7 +365,7 @@ impl<'a> PlanContext<'a> {
 
     /// Whether a reason keeps `host` on for longer than `length`, and also long enough to be worth
     /// the migration or start of a guest.
-    pub fn lasts(&self, host: &HostName, length: Duration) -> bool {
+    pub fn stays_on_for(&self, host: &HostName, length: Duration) -> bool {
         self.reasons(host).iter().any(|reason| {
             reason.lasts(self.now) && reason.until.is_none_or(|until| until > self.now + length)
         })
@@ -374,13 +374,13 @@ impl<'a> PlanContext<'a> {
     /// Whether `host` stays on for long enough to take guests of a host that goes off.
     pub fn accepts_evacuees(&self, host: &HostName) -> bool {
         self.open_to_guests(host)
-            && (self.lasts(host, Duration::ZERO)
+            && (self.stays_on_for(host, Duration::ZERO)
                 || (self.on_for_guests.contains(host) && !self.is_leaving(host)))
     }
 
     /// Whether a host is ready but has not reported its memory yet. Guests that prefer it wait for
     /// the report, so that they do not move twice.
-    pub fn unmeasured(&self, host: &HostName) -> bool {
+    pub fn awaits_memory_report(&self, host: &HostName) -> bool {
         let reported = self.seen.hosts.get(host).is_some_and(|observed| observed.memory.is_some());
         let ready = self.ledger.host(host).ready;
         !reported
@@ -444,7 +444,7 @@ impl<'a> PlanContext<'a> {
     }
 
     /// The guests that are being started on `host`.
-    pub fn starting(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
+    pub fn guests_starting_on(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
         let starts = self.ledger.requested().filter(|request| !request.migrates());
         starts
             .filter_map(Request::guest_and_destination)

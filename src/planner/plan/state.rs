@@ -223,7 +223,8 @@ mod tests {
 
     #[test]
     fn a_host_is_empty_only_when_the_request_for_its_last_guest_has_ended() {
-        let (host, at) = (HostName::from("host3"), Timestamp::UNIX_EPOCH);
+        let host = HostName::from("host3");
+        let at = Timestamp::UNIX_EPOCH;
         let mut seen = Observation::blank(Moment { civil: at, monotonic: Duration::ZERO });
         seen.hosts.insert(host.clone(), ObservedHost::plain("host3", Some(true)));
         let courses = Transitions { sleeping: [host.clone()].into(), ..Transitions::default() };

@@ -203,7 +203,8 @@ fn ledger(rng: &mut Rng, seen: &Observation) -> Ledger {
             4 => take(&mut ledger, 1, Entry::TestWakeRequested { host, by: "eva".into() }),
             5 => take(&mut ledger, 90, Entry::WakeFailed { host, attempts: rng.u32(1..7) }),
             6 => {
-                let (booted, how) = (early, BootCause::Woken);
+                let booted = early;
+                let how = BootCause::Woken;
                 take(&mut ledger, 1, Entry::HostUp { host, booted, how, until: None });
             }
             _ => {}
@@ -239,7 +240,8 @@ fn of<'a>(
 fn every_plan_is_valid_and_explains_every_omission() {
     for seed in 0..4000 {
         let mut rng = Rng::with_seed(seed);
-        let (policy, seen) = (policy(&mut rng), observation(&mut rng));
+        let policy = policy(&mut rng);
+        let seen = observation(&mut rng);
         let ledger = ledger(&mut rng, &seen);
         let plan = plan(&policy, &seen, &ledger, now());
         let story = || format!("seed {seed}\n{plan:#?}");
@@ -292,8 +294,8 @@ fn every_plan_is_valid_and_explains_every_omission() {
         // Each difference between the desired and the actual state has a move or a block.
         for (host, case) in plan.desired.iter().filter(|(_, case)| case.left_alone.is_none()) {
             let moved = plan.moves.iter().any(|planned| planned.purpose.host() == host);
-            let told = |on: &Option<HostName>| on.as_ref().is_none_or(|on| on == host);
-            let held = plan.blocked.iter().any(|one| told(&one.host));
+            let concerns_host = |on: &Option<HostName>| on.as_ref().is_none_or(|on| on == host);
+            let is_blocked = plan.blocked.iter().any(|block| concerns_host(&block.host));
             let done = match plan.states[host] {
                 // A drained host stays on until it is undrained.
                 HostState::On
@@ -303,7 +305,7 @@ fn every_plan_is_valid_and_explains_every_omission() {
                 HostState::Off | HostState::Lost => !case.wanted(),
                 HostState::Unknown => false,
             };
-            assert!(done || moved || held, "{host} is not told; {}", story());
+            assert!(done || moved || is_blocked, "{host} is not told; {}", story());
         }
     }
 }
@@ -313,7 +315,8 @@ fn equal_observations_give_equal_plans() {
     for seed in 0..200 {
         let drawn = || {
             let mut rng = Rng::with_seed(seed);
-            let (policy, seen) = (policy(&mut rng), observation(&mut rng));
+            let policy = policy(&mut rng);
+            let seen = observation(&mut rng);
             let ledger = ledger(&mut rng, &seen);
             plan(&policy, &seen, &ledger, now())
         };
@@ -327,7 +330,8 @@ fn anti_affinity_holds_across_the_assignments_of_one_turn() {
     use super::placement::capacity::{Candidate, Placement, Reservations, place_all};
     use crate::reasons::Blocker;
     let mut rng = Rng::with_seed(1);
-    let (mut policy, mut seen) = (policy(&mut rng), observation(&mut rng));
+    let mut policy = policy(&mut rng);
+    let mut seen = observation(&mut rng);
     policy.guests.truncate(1);
     (policy.guests[0].apart, policy.guests[0].prefer) = (Some("twins".into()), vec![]);
     for look in seen.hosts.values_mut() {
@@ -342,13 +346,14 @@ fn anti_affinity_holds_across_the_assignments_of_one_turn() {
         };
         seen.guests.insert(vmid, guest);
     }
-    let (ledger, before) = (Ledger::default(), PreviousTurn::default());
+    let ledger = Ledger::default();
+    let before = PreviousTurn::default();
     let ctx = super::build_context(&policy, &seen, &ledger, now().civil, &before);
     let candidate = |vmid| Candidate::new(ctx.guest(vmid).unwrap(), vec![(host(0), 0)]);
-    let mut promised = Reservations::default();
-    let first = place_all(&ctx, &mut promised, &[candidate(Vmid(100))]);
+    let mut reservations = Reservations::default();
+    let first = place_all(&ctx, &mut reservations, &[candidate(Vmid(100))]);
     assert_eq!(first, Ok(vec![Placement::At(host(0))]));
-    let second = place_all(&ctx, &mut promised, &[candidate(Vmid(101))]).unwrap_err();
+    let second = place_all(&ctx, &mut reservations, &[candidate(Vmid(101))]).unwrap_err();
     assert!(
         matches!(&second[0].1, Blocker::Lasting(why) if why.sentence.contains("`apart: twins`"))
     );
@@ -389,6 +394,6 @@ fn a_hidden_pool_does_not_count_as_a_cluster_that_is_not_seen() {
     let code = super::plan_without_journal(&policy, &seen, super::may_act)
         .unwrap_err()
         .blocked()
-        .map(|it| it.code.clone());
+        .map(|block| block.code.clone());
     assert_eq!(code, Some(spot_messages::BlockCode::PoolHidden));
 }

@@ -50,7 +50,7 @@ fn listed_partners(ctx: &PlanContext<'_>, vmid: Vmid) -> BTreeSet<Vmid> {
 }
 
 /// Whether a guest is leaving its host, or about to, because a partner was asked to migrate.
-pub fn follows(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+pub fn is_following_partner(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.ha.is_some() && (is_partner_migrating(ctx, guest) || has_partner_just_left(ctx, guest))
 }
 

@@ -83,7 +83,7 @@ pub fn ensure_macs_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let mut are_read = stopped_at.is_some() || ensure_new_guest_read(ctx, guest.vmid);
     for other in others.take(MOST_GUESTS_COMPARED).filter(|other| other.record.macs.is_empty()) {
         if is_readable(ctx, other) && ctx.seen.age(&Question::Guest(other.vmid)).is_none() {
-            ctx.ask_facts(other.vmid);
+            ctx.ask_for_configuration(other.vmid);
             are_read = false;
         }
     }
@@ -103,7 +103,7 @@ fn ensure_new_guest_read(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
         Some(read.asked.civil) >= changed_at && (read.answer.is_ok() || is_recent)
     });
     if !is_read {
-        ctx.ask_facts(vmid);
+        ctx.ask_for_configuration(vmid);
     }
     is_read
 }

@@ -21,12 +21,12 @@ const VERSIONS_READ_EVERY: Duration = Duration::from_hours(6);
 const FAILING_FROM: u32 = 3;
 
 /// Whether no earlier harm stands against moving a guest to `target`.
-pub fn may_repeat(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult {
+pub fn harm_allows_move(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult {
     let Some(harm) = guest.record.harms.get(target) else { return Ok(()) };
     if harm.is_of_live_state() && !guest.status.may_run() {
         return Ok(());
     }
-    match barred(ctx, guest, target, harm) {
+    match block_of_harmful_move(ctx, guest, target, harm) {
         None => Ok(()),
         // The block is temporary until the retry, so that meanwhile the guest is not stopped
         // instead and no other host is woken for it.
@@ -36,7 +36,12 @@ pub fn may_repeat(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) ->
 }
 
 /// The block of a harmful move, unless its pause is over or the owner has asked for it since.
-fn barred(ctx: &PlanContext<'_>, guest: Guest<'_>, to: &HostName, harm: &Harm) -> Option<Blocked> {
+fn block_of_harmful_move(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    to: &HostName,
+    harm: &Harm,
+) -> Option<Blocked> {
     if is_commanded(ctx, guest, harm) {
         return None;
     }
@@ -81,7 +86,7 @@ pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let mut blocks = failing_migrations(ctx);
     for guest in ctx.guests() {
         for (to, harm) in &guest.record.harms {
-            let Some(blocked) = barred(ctx, guest, to, harm) else { continue };
+            let Some(blocked) = block_of_harmful_move(ctx, guest, to, harm) else { continue };
             blocks.push(blocked);
             if guest.lock.is_none() && ctx.seen.is_member(&guest.host) {
                 ctx.ask_every(Question::Guest(guest.vmid), CONFIGURATION_READ_EVERY);

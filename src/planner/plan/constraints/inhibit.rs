@@ -21,27 +21,27 @@ use spot_model::upkeep::ScanKind;
 use spot_model::{Answer, HostName, ObservedReplication, Question};
 use spot_policy::{Host, Inhibitor};
 
-use self::answers::{Subject, hook_to_come, judge_answer, read_since_hooks};
-use self::backups::{backup_soon, no_backup};
-use self::ha::ha;
-use self::served::serves;
-use self::tasks::{machine_tasks, no_foreign_task};
-use super::affinity::follows;
+use self::answers::{Subject, has_pending_hook, judge_answer, read_since_hooks};
+use self::backups::{no_backup, no_backup_soon};
+use self::ha::ha_allows_power_off;
+use self::served::served_verdicts;
+use self::tasks::{no_foreign_task, no_machine_task};
+use super::affinity::is_following_partner;
 use super::rules::locked;
 use crate::plan::context::PlanContext;
 use crate::reasons::{Blocked, Blocker, PlanResult, blocked, outage};
 
 /// How long the answer is valid that a host has no Ceph daemons: Ceph is not installed faster than
 /// this.
-const WITHOUT_CEPH_FOR: Duration = Duration::from_secs(540);
+const NO_CEPH_VALID_FOR: Duration = Duration::from_secs(540);
 /// Ceph's monitors notice the loss of one of them within this time.
-const CEPH_MISSES_AFTER: Duration = Duration::from_secs(30);
+const CEPH_NOTICES_LOSS_WITHIN: Duration = Duration::from_secs(30);
 /// A host stays on for a scrub at most this long in one boot.
-const SCRUB_HOLDS_FOR: Duration = Duration::from_hours(24);
+const MAX_WAIT_FOR_SCRUB: Duration = Duration::from_hours(24);
 /// The same limit for a resilver.
-const RESILVER_HOLDS_FOR: Duration = Duration::from_hours(72);
+const MAX_WAIT_FOR_RESILVER: Duration = Duration::from_hours(72);
 /// How long the answer is valid that a host has no ZFS pools.
-const WITHOUT_POOLS_FOR: Duration = Duration::from_secs(540);
+const NO_POOLS_VALID_FOR: Duration = Duration::from_secs(540);
 
 /// How far the drain of a host has come when its inhibitors are checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,25 +88,25 @@ fn inhibitors_of(
     // Most inhibitors concern PVE only. For a machine, only its own tasks are checked.
     if let Some(machine) = ctx.seen.machines.get(host) {
         if machine.lists_tasks {
-            check(Inhibitor::Tasks, &|| machine_tasks(ctx, host));
+            check(Inhibitor::Tasks, &|| no_machine_task(ctx, host));
         }
     } else {
-        check(Inhibitor::StayTag, &|| untagged(ctx, host));
+        check(Inhibitor::StayTag, &|| no_stay_tag(ctx, host));
         check(Inhibitor::Backups, &|| no_backup(ctx, host));
-        check(Inhibitor::Backups, &|| backup_soon(ctx, host));
+        check(Inhibitor::Backups, &|| no_backup_soon(ctx, host));
         check(Inhibitor::Tasks, &|| no_foreign_task(ctx, host));
-        check(Inhibitor::Replication, &|| replication(ctx, host));
-        let hook_may_set_flag = is_sleep && hook_to_come(ctx, host);
-        check(Inhibitor::Ceph, &|| ceph(ctx, host, hook_may_set_flag));
+        check(Inhibitor::Replication, &|| no_replication(ctx, host));
+        let hook_may_set_flag = is_sleep && has_pending_hook(ctx, host);
+        check(Inhibitor::Ceph, &|| ceph_can_spare(ctx, host, hook_may_set_flag));
         let may_interrupt_scan = is_sleep && must_go_off(ctx, host);
         if !may_interrupt_scan {
-            check(Inhibitor::Zfs, &|| zfs(ctx, host));
+            check(Inhibitor::Zfs, &|| no_zfs_scan(ctx, host));
         }
-        check(Inhibitor::Ha, &|| ha(ctx, host, phase));
+        check(Inhibitor::Ha, &|| ha_allows_power_off(ctx, host, phase));
         check(Inhibitor::Locks, &|| no_lock(ctx, host));
     }
-    verdicts.extend(settings.busy_while.iter().map(|check| busy_while(ctx, host, check)));
-    verdicts.extend(serves(ctx, host, settings, phase));
+    verdicts.extend(settings.busy_while.iter().map(|check| is_not_busy(ctx, host, check)));
+    verdicts.extend(served_verdicts(ctx, host, settings, phase));
     verdicts.into_iter().filter_map(Result::err).collect()
 }
 
@@ -140,7 +140,7 @@ fn blocks_reboot(blocker: &Blocker) -> bool {
 pub const STAY_TAG: &str = "spot-stay";
 
 /// Blocks while a running guest on `host` has the [`STAY_TAG`].
-pub fn untagged(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
+pub fn no_stay_tag(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let tagged = ctx.running_on(host).find(|guest| guest.tags.contains(STAY_TAG));
     tagged.map_or(Ok(()), |guest| blocked!("spot_stay", host, guest = guest.vmid).lasting())
 }
@@ -152,7 +152,7 @@ fn no_lock(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
         let Some(lock) = guest.busy_lock() else { continue };
         // A running backup has its own sentence.
         let already_reported = guest.locked_by_backup() && no_backup(ctx, host).is_err();
-        let is_ours = ctx.ledger.has_request_for(guest.vmid) || follows(ctx, guest);
+        let is_ours = ctx.ledger.has_request_for(guest.vmid) || is_following_partner(ctx, guest);
         if !already_reported && !is_ours {
             return locked(guest, lock).lasting();
         }
@@ -160,7 +160,7 @@ fn no_lock(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     Ok(())
 }
 
-fn busy_while(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> PlanResult {
+fn is_not_busy(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> PlanResult {
     let question = Question::Check { host: host.clone(), check: check.to_owned() };
     let subject = Subject { host, what: "a check", code: BlockCode::BusyWhile };
     judge_answer(ctx, question, &subject, |answer| {
@@ -169,7 +169,7 @@ fn busy_while(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> PlanResult
     })
 }
 
-fn replication(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
+fn no_replication(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let subject = Subject { host, what: "the replication", code: BlockCode::ReplicationRunning };
     judge_answer(ctx, Question::Replications, &subject, |answer| {
         let Answer::Replications(replications) = answer else { return Ok(()) };
@@ -193,12 +193,12 @@ fn replication(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
 }
 
 /// Blocks while a scrub or a resilver runs on `host`, up to a time limit.
-fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
+fn no_zfs_scan(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let record = ctx.ledger.host(host);
     let question = Question::Pools(host.clone());
     let health = record.upkeep.health.updated_by(ctx.seen, host);
     let has_no_pools =
-        health.pools.is_empty() && ctx.seen.answer(&question, WITHOUT_POOLS_FOR).is_some();
+        health.pools.is_empty() && ctx.seen.answer(&question, NO_POOLS_VALID_FOR).is_some();
     if has_no_pools {
         return Ok(());
     }
@@ -206,8 +206,8 @@ fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     judge_answer(ctx, question, &subject, |_| {
         for (pool, kind, since) in health.running_scans() {
             let limit = match kind {
-                ScanKind::Scrub => SCRUB_HOLDS_FOR,
-                ScanKind::Resilver => RESILVER_HOLDS_FOR,
+                ScanKind::Scrub => MAX_WAIT_FOR_SCRUB,
+                ScanKind::Resilver => MAX_WAIT_FOR_RESILVER,
             };
             // A scan that ZFS resumes after a boot keeps the date of its first start.
             let since = record.booted.map_or(since, |booted| booted.max(since));
@@ -219,11 +219,11 @@ fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     })
 }
 
-fn ceph(ctx: &PlanContext<'_>, host: &HostName, hook_may_set_flag: bool) -> PlanResult {
+fn ceph_can_spare(ctx: &PlanContext<'_>, host: &HostName, hook_may_set_flag: bool) -> PlanResult {
     let question = Question::Ceph(host.clone());
     let has_daemons =
         |answer: &Answer| matches!(answer, Answer::Ceph(ceph) if !ceph.daemons.is_empty());
-    if ctx.seen.answer(&question, WITHOUT_CEPH_FOR).is_some_and(|answer| !has_daemons(answer)) {
+    if ctx.seen.answer(&question, NO_CEPH_VALID_FOR).is_some_and(|answer| !has_daemons(answer)) {
         return Ok(());
     }
     read_since_hooks(ctx, host, &question)?;
@@ -246,7 +246,7 @@ fn ceph(ctx: &PlanContext<'_>, host: &HostName, hook_may_set_flag: bool) -> Plan
 fn read_since_last_host_left(ctx: &PlanContext<'_>, question: Question) -> PlanResult {
     let absent = ctx.ledger.hosts.values().filter(|record| !record.member);
     let Some(left_at) = absent.filter_map(|record| record.since).max() else { return Ok(()) };
-    let noticed_at = left_at + CEPH_MISSES_AFTER;
+    let noticed_at = left_at + CEPH_NOTICES_LOSS_WITHIN;
     if ctx.seen.answers.get(&question).is_some_and(|read| read.asked.civil >= noticed_at) {
         return Ok(());
     }

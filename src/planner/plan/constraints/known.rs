@@ -20,7 +20,7 @@ pub fn is_configuration_read(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName)
     let is_read =
         last_read.is_some_and(|read| read.answer.is_ok() || Some(read.asked.civil) >= ready);
     if !is_read {
-        ctx.ask_facts(vmid);
+        ctx.ask_for_configuration(vmid);
     }
     is_read
 }

@@ -32,12 +32,12 @@ pub struct Excess {
 }
 
 impl Excess {
-    pub fn of(facts: &Facts<'_>, host: &HostName, when: &WhenFull, margin: Margin) -> Excess {
+    pub fn against(facts: &Facts<'_>, host: &HostName, when: &WhenFull, margin: Margin) -> Excess {
         Excess::over(facts, host, when.memory_percent, when.cpu_percent, margin)
     }
 
-    /// Against the lowest of all limits that name `host`.
-    pub fn of_all(facts: &Facts<'_>, host: &HostName, margin: Margin) -> Excess {
+    /// How far `host` exceeds the lowest of all limits that name it.
+    pub fn against_lowest_limits(facts: &Facts<'_>, host: &HostName, margin: Margin) -> Excess {
         let memory = facts.policy.limits(host).filter_map(|when| when.memory_percent).min();
         let cpu = facts.policy.limits(host).filter_map(|when| when.cpu_percent).min();
         Excess::over(facts, host, memory, cpu, margin)
@@ -72,15 +72,15 @@ impl Excess {
         excess
     }
 
-    pub fn full(&self) -> bool {
+    pub fn is_full(&self) -> bool {
         self.bytes.is_some_and(|bytes| bytes >= 0)
             || self.millicores.is_some_and(|millicores| millicores >= 0)
     }
 }
 
 /// Whether all hosts in `when` that are on are full.
-pub fn full(facts: &Facts<'_>, when: &WhenFull) -> bool {
+pub fn all_are_full(facts: &Facts<'_>, when: &WhenFull) -> bool {
     let mut members = when.hosts.iter().filter(|host| facts.seen.is_member(host)).peekable();
     members.peek().is_some()
-        && members.all(|host| Excess::of(facts, host, when, Margin::NONE).full())
+        && members.all(|host| Excess::against(facts, host, when, Margin::NONE).is_full())
 }

@@ -73,24 +73,24 @@ pub fn ask(ctx: &PlanContext<'_>) {
             ctx.ask_every(Question::Guest(guest.vmid), USERS_READ_EVERY);
         }
     }
-    let of_machines = ctx
+    let served_by_machines = ctx
         .seen
         .machines
         .keys()
         .flat_map(|machine| served(ctx, machine))
         .filter(|storage| !is_mounted(storage));
-    let of_absent_hosts = ctx
+    let served_by_absent_hosts = ctx
         .policy
         .hosts()
         .keys()
         .filter(|host| ctx.seen.is_absent(host) && !ctx.seen.is_machine(host))
         .flat_map(|host| served(ctx, host));
-    let of_stopped_guests = ctx
+    let served_by_stopped_guests = ctx
         .guests()
         .filter(|guest| !is_running(ctx, *guest))
         .flat_map(|server| served_by_guest(ctx, server))
         .filter(|storage| holds_disks(storage.kind.as_deref()));
-    let storages = of_machines.chain(of_absent_hosts).chain(of_stopped_guests);
+    let storages = served_by_machines.chain(served_by_absent_hosts).chain(served_by_stopped_guests);
     for storage in storages.filter(|storage| ctx.seen.is_member(&storage.host)) {
         for guest in ctx.guests_on(&storage.host) {
             if guest.status.may_run() || ctx.asked_for(guest.vmid) || ctx.should_run(guest) {

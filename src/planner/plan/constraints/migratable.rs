@@ -15,7 +15,7 @@ use spot_model::{
 };
 use spot_policy::{Qnetd, Serves};
 
-use super::harm::may_repeat;
+use super::harm::harm_allows_move;
 use super::processor;
 use super::rules::{asked_since, guest_waits_block};
 use super::target::{has_bridges, has_hook_script, has_machine_version, has_same_architecture};
@@ -150,7 +150,7 @@ fn ha_manager_status<'a>(ctx: &PlanContext<'a>) -> PlanResult<&'a HaStatus> {
     if ctx.seen.answer(&question, HA_STATUS_RENEWED_AFTER).is_none() {
         ctx.ask(question.clone());
     }
-    let max_age = ctx.oldest(HA_STATUS_VALID_FOR);
+    let max_age = ctx.max_answer_age(HA_STATUS_VALID_FOR);
     let last_read = ctx.seen.answers.get(&question);
     match last_read.filter(|read| ctx.seen.turn_began.since(read.asked) <= max_age) {
         Some(StampedAnswer { answer: Ok(Answer::HaStatus(status)), .. }) => Ok(status),
@@ -225,7 +225,7 @@ pub fn may_go(
 
 /// The lasting obstacle that keeps a guest from migrating to `target`, as far as known.
 pub fn never_goes(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Option<Blocker> {
-    let verdict = may_repeat(ctx, guest, target)
+    let verdict = harm_allows_move(ctx, guest, target)
         .and_then(|()| migratable(ctx, guest))
         .and_then(|(how, _)| may_go(ctx, guest, how, target));
     verdict.err().filter(Blocker::is_lasting)
@@ -259,12 +259,12 @@ fn target_allows(
     has_same_architecture(ctx, guest, target)?;
     may_arrive(ctx, vmid, how, target)?;
     has_enough_processors(ctx, guest, target)?;
-    let answer = ctx.seen.answer(&Question::Guest(vmid), ctx.oldest(FACTS_VALID_FOR));
+    let answer = ctx.seen.answer(&Question::Guest(vmid), ctx.max_answer_age(FACTS_VALID_FOR));
     let Some(Answer::Guest(facts)) = answer else {
         return Ok(());
     };
     if facts.replicating {
-        ctx.ask_facts(vmid);
+        ctx.ask_for_configuration(vmid);
         return Err(Blocker::temporary("PVE is replicating its disks".to_owned()));
     }
     storages_allow(ctx.seen, guest, facts, target)?;
@@ -326,7 +326,7 @@ fn processor_allows(
     facts: &GuestFacts,
     target: &HostName,
 ) -> PlanResult {
-    if !processor::matters(facts) {
+    if !processor::depends_on_processor(facts) {
         return Ok(());
     }
     let here = &guest.host;
@@ -336,7 +336,9 @@ fn processor_allows(
         ctx.ask(Question::Readiness(unseen.clone()));
         return Err(Blocker::temporary(format!("the processor of {unseen} is not known yet")));
     };
-    let Some(processor) = processor::unlike(facts, from, to, target) else { return Ok(()) };
+    let Some(processor) = processor::incompatibility(facts, from, to, target) else {
+        return Ok(());
+    };
     or_shut_down(guest, blocked!("obstacle/processor", guest = guest.vmid, processor)).intrinsic()
 }
 
@@ -352,15 +354,16 @@ pub fn why_configuration_unknown(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blo
 pub fn configuration<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a GuestFacts> {
     let question = Question::Guest(guest.vmid);
     if ctx.seen.answer(&question, FACTS_RENEWED_AFTER).is_none() {
-        ctx.ask_facts(guest.vmid);
+        ctx.ask_for_configuration(guest.vmid);
     }
     let seen: &'a Observation = ctx.seen;
-    let Some(Answer::Guest(facts)) = seen.answer(&question, ctx.oldest(FACTS_VALID_FOR)) else {
+    let Some(Answer::Guest(facts)) = seen.answer(&question, ctx.max_answer_age(FACTS_VALID_FOR))
+    else {
         return None;
     };
     let was_read_on_its_host = facts.on.as_ref().is_none_or(|on| *on == guest.host);
     if !was_read_on_its_host || has_started_since_last_read(ctx, guest) {
-        ctx.ask_facts(guest.vmid);
+        ctx.ask_for_configuration(guest.vmid);
         return None;
     }
     Some(facts)
@@ -372,5 +375,5 @@ fn has_started_since_last_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool 
     let Some(age) = ctx.seen.age(&Question::Guest(guest.vmid)) else { return false };
     let Some(uptime) = guest.uptime_seconds else { return false };
     guest.status == RunState::Running
-        && age > ctx.oldest(Duration::from_secs(uptime) + REPORTED_WITHIN)
+        && age > ctx.max_answer_age(Duration::from_secs(uptime) + REPORTED_WITHIN)
 }

@@ -9,9 +9,9 @@ use std::collections::BTreeSet;
 use spot_messages::phrase;
 use spot_model::{HostName, Vmid};
 
-use super::inhibit::answers::hook_to_come;
-use super::inhibit::served::{storage_user, unmounted_elsewhere};
-use super::inhibit::tasks::restores;
+use super::inhibit::answers::has_pending_hook;
+use super::inhibit::served::{judge_other_mounts, storage_user};
+use super::inhibit::tasks::hosts_with_restore;
 use crate::plan::context::PlanContext;
 use crate::reasons::pve_settings::restrict_storage;
 use crate::reasons::storage::{is_mounted, served_by_guest};
@@ -94,7 +94,7 @@ pub(super) fn may_be_running(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let last_event = guest.record.last.as_ref().map(|last| last.at);
     let may_run = guest.status.may_run()
         || guest.record.runs().is_some()
-        || ctx.starting(&guest.host).any(|vmid| vmid == guest.vmid)
+        || ctx.guests_starting_on(&guest.host).any(|vmid| vmid == guest.vmid)
         || ctx.seen.start_of(guest.vmid, last_event).is_some_and(|task| task.running());
     may_run && ctx.seen.is_member(&guest.host)
 }
@@ -150,7 +150,7 @@ fn no_backup_or_restore(
         let why = format!("serves storage {storage}, to which a backup on {on} writes");
         still_needed(server, interruption, why).remedy(phrase!(CAUSES, "remedy/backup_ends"))
     } else if let Some(storage) = served.first()
-        && let Some(on) = restores(ctx).next()
+        && let Some(on) = hosts_with_restore(ctx).next()
     {
         let why = format!("serves storage {storage}, which a restore on {on} may use");
         still_needed(server, interruption, why).remedy(phrase!(CAUSES, "remedy/restore_ends"))
@@ -169,11 +169,11 @@ fn is_unmounted(
     let host = &server.host;
     // A hook before the sleep may disable the storage, so that is judged after it.
     let is_sleep = interruption == Interruption::Drain && !ctx.drained_by_command(host);
-    if !serves_other_hosts(ctx, server) || (is_sleep && hook_to_come(ctx, host)) {
+    if !serves_other_hosts(ctx, server) || (is_sleep && has_pending_hook(ctx, host)) {
         return Ok(());
     }
     server.served_storages().iter().try_for_each(|storage| {
-        unmounted_elsewhere(ctx, host, storage, |by, kind| {
+        judge_other_mounts(ctx, host, storage, |by, kind| {
             if goes_first(Dependent::Host(by)) {
                 return Ok(());
             }

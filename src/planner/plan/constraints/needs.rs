@@ -8,7 +8,7 @@ use spot_model::{HostName, Question, RunState, TaskKind};
 use spot_policy::Condition;
 
 use super::needed::{is_being_stopped, serves_disks};
-use super::rules::{failed, guest_waits_block};
+use super::rules::{guest_waits_block, recent_failure};
 use crate::ledger::{AttemptKind, GuestState, LeaseOrigin};
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
@@ -165,7 +165,7 @@ fn unavailable_host(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -
     if ctx.drained_by_command(host) {
         return Some("is drained".to_owned());
     }
-    if is_batch_work(ctx, user) && !ctx.lasts(host, Duration::ZERO) {
+    if is_batch_work(ctx, user) && !ctx.stays_on_for(host, Duration::ZERO) {
         return Some("is not woken or kept on for this guest".to_owned());
     }
     let stays_on = ctx.seen.is_member(host) && !ctx.ledger.power_off_progress(host).has_begun();
@@ -215,7 +215,8 @@ fn not_running_yet(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) ->
     let why = format!("it needs guest {}, which does not run yet", needed.vmid);
     let expected = expected_start(ctx, needed, user);
     let blocked = guest_waits_block(user.vmid, &user.host, why).until(expected);
-    let is_in_turn = expected.is_some() && failed(ctx, needed.vmid, AttemptKind::Guest).is_none();
+    let is_in_turn =
+        expected.is_some() && recent_failure(ctx, needed.vmid, AttemptKind::Guest).is_none();
     if is_in_turn { blocked.part(&Blocked::IN_TURN) } else { blocked }
 }
 
@@ -282,7 +283,7 @@ pub fn missing_for_readiness(
         return Ok(None);
     }
     if !ctx.seen.answers.contains_key(&Question::Guest(needed.vmid)) {
-        ctx.ask_facts(needed.vmid);
+        ctx.ask_for_configuration(needed.vmid);
         return Err(Blocker::AwaitingData);
     }
     let seconds = ctx.seen.guest_facts(needed.vmid).and_then(|config| config.startup_seconds);

@@ -42,13 +42,13 @@ fn would_be_shut_down(ctx: &PlanContext<'_>, holder: Guest<'_>, guest: Guest<'_>
         |settings| inhibitors(ctx, host, settings, DrainPhase::Pending).is_empty();
     ctx.reasons(host).iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid))
         && holder.status.can_shut_down()
-        && left_over(ctx, holder)
+        && is_host_on_only_for_others(ctx, holder)
         && may_shut_down(ctx, holder).is_ok()
         && ctx.policy.host(host).is_some_and(has_no_inhibitor)
 }
 
 /// Whether the host of a guest is on only for other single guests, and its rule lets it stop now.
-pub fn left_over(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+pub fn is_host_on_only_for_others(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let reasons = ctx.reasons(&guest.host);
     let is_for_another_guest =
         |reason: &Reason| matches!(reason.guests, GuestScope::Only(other) if other != guest.vmid);
@@ -60,7 +60,7 @@ pub fn left_over(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 }
 
 /// Whether it is known who has the cards that `vmid` needs on `host`; if not, that is asked for.
-pub fn known(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> bool {
+pub fn are_holders_known(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> bool {
     if facts_if_it_has_cards(ctx, vmid).is_none() {
         return true;
     }
@@ -81,7 +81,7 @@ fn facts_if_it_has_cards<'a>(ctx: &PlanContext<'a>, vmid: Vmid) -> Option<&'a Gu
 fn occupants(ctx: &PlanContext<'_>, host: &HostName) -> impl Iterator<Item = Vmid> {
     let tasks =
         ctx.seen.tasks.iter().filter(move |task| task.host == *host && task_holds_cards(ctx, task));
-    let running = ctx.running_on(host).map(|guest| guest.vmid).chain(ctx.starting(host));
+    let running = ctx.running_on(host).map(|guest| guest.vmid).chain(ctx.guests_starting_on(host));
     BTreeSet::from_iter(running.chain(tasks.filter_map(|task| task.guest))).into_iter()
 }
 

@@ -88,7 +88,7 @@ fn requirement_of(cpu: Option<&str>) -> CpuRequirement {
 }
 
 /// Whether a guest's processor type depends on the processor; if not, none is asked for.
-pub fn matters(facts: &GuestFacts) -> bool {
+pub fn depends_on_processor(facts: &GuestFacts) -> bool {
     match requirement_of(facts.cpu.as_deref()) {
         CpuRequirement::Nothing => false,
         CpuRequirement::Alike | CpuRequirement::MadeBy(_) | CpuRequirement::Flags(_) => true,
@@ -97,7 +97,7 @@ pub fn matters(facts: &GuestFacts) -> bool {
 
 /// Why a VM that runs on `from` cannot continue on `to`, the processor of `target`, as a predicate:
 /// `uses the CPU model of its host (cpu: host), and …`.
-pub fn unlike(
+pub fn incompatibility(
     facts: &GuestFacts,
     from: &CpuModel,
     to: &CpuModel,
@@ -161,7 +161,7 @@ mod tests {
 
     fn describe(cpu: Option<&str>, from: &CpuModel, to: &CpuModel) -> Option<String> {
         let facts = GuestFacts { cpu: cpu.map(str::to_owned), ..GuestFacts::default() };
-        unlike(&facts, from, to, &"host3".into())
+        incompatibility(&facts, from, to, &"host3".into())
     }
 
     const LEVEL_3_FLAGS: &str = "cx16 lahf_lm popcnt sse4_1 sse4_2 ssse3 aes abm avx avx2 bmi1 \

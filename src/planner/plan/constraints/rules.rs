@@ -35,7 +35,7 @@ pub fn may_go_anywhere(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
         Otherwise::Migrate => true,
         Otherwise::Hibernate { or: OrElse::Migrate } => {
             !pve_hibernates(guest, guest.facts(ctx.seen))
-                || could_not_stop(ctx, guest, AttemptKind::Hibernate).is_some()
+                || failed_stop(ctx, guest, AttemptKind::Hibernate).is_some()
         }
         Otherwise::Hibernate { or: OrElse::ShutDown | OrElse::KeepAwake }
         | Otherwise::ShutDown
@@ -68,7 +68,7 @@ pub fn locked(guest: Guest<'_>, lock: &str) -> Blocked {
 
 /// A guest whose last request failed waits, longer after each failure.
 pub fn backoff(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> PlanResult {
-    let Some(failed) = failed(ctx, guest, AttemptKind::Guest) else { return Ok(()) };
+    let Some(failed) = recent_failure(ctx, guest, AttemptKind::Guest) else { return Ok(()) };
     ctx.not_before(failed.until(AttemptKind::Guest), || {
         let pause = about(failed.pause(AttemptKind::Guest));
         let because = failed.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
@@ -81,7 +81,11 @@ pub fn backoff(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> PlanResul
 
 /// The last failure of this kind for a guest, unless a lease for the guest was taken since: a new
 /// request is tried at once.
-pub fn failed<'a>(ctx: &PlanContext<'a>, guest: Vmid, tried: AttemptKind) -> Option<&'a Failure> {
+pub fn recent_failure<'a>(
+    ctx: &PlanContext<'a>,
+    guest: Vmid,
+    tried: AttemptKind,
+) -> Option<&'a Failure> {
     let failure = ctx.ledger.guest(guest).failures.get(&tried)?;
     if asked_since(ctx, guest, failure.at) { None } else { Some(failure) }
 }
@@ -103,7 +107,7 @@ pub fn sent_off_since(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> b
 /// The failure to stop a guest and the time of the next try, while that is still to come. A command
 /// that sends the host off ends the wait. A guest that ignored a shutdown would likely do so again,
 /// so the next try is when the host's current or next window closes.
-pub fn could_not_stop<'a>(
+pub fn failed_stop<'a>(
     ctx: &PlanContext<'a>,
     guest: Guest<'a>,
     tried: AttemptKind,

@@ -5,7 +5,7 @@ use spot_messages::phrase;
 
 use super::migratable::device_allows_stop;
 use super::needed::{Dependent, Interruption, is_being_stopped, is_unneeded};
-use super::rules::{backoff, could_not_stop, ignored_shutdown, unlocked};
+use super::rules::{backoff, failed_stop, ignored_shutdown, unlocked};
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::reasons::{Guest, PlanResult, blocked, timed};
@@ -27,7 +27,7 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
         let remedy = blocker.blocked().map(|cause| cause.remedy.clone());
         return runs_on(blocker.to_string()).remedy(remedy.unwrap_or_default()).temporary();
     }
-    if let Some((failed, until)) = could_not_stop(ctx, guest, AttemptKind::Stop) {
+    if let Some((failed, until)) = failed_stop(ctx, guest, AttemptKind::Stop) {
         let why = failed.because.as_deref().unwrap_or("no answer");
         let at = format!("{until:.0}");
         return runs_on(ignored_shutdown(guest, why, &at)).until(until).temporary();

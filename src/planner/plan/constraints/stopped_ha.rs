@@ -38,8 +38,8 @@ pub fn must_leave(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Option<
     let settings = ctx.policy.host(host);
     let minds_watchdog =
         settings.is_some_and(|settings| !settings.uninhibited.contains(&Inhibitor::Ha));
-    let holds_watchdog = minds_watchdog && status.armed(host) && !ctx.drained_by_command(host);
-    Ok(holds_watchdog.then(|| keeps_watchdog_armed(guest)))
+    let keeps_it_armed = minds_watchdog && status.armed(host) && !ctx.drained_by_command(host);
+    Ok(keeps_it_armed.then(|| keeps_watchdog_armed(guest)))
 }
 
 /// The block for a stopped guest that keeps the watchdog of its host armed: the HA agent of a host

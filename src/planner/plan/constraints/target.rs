@@ -60,14 +60,14 @@ pub fn has_bridges(
     } else {
         return Ok(());
     };
-    read_report_if_older(ctx, target, lack_counts_for(ctx, guest, target));
+    read_report_if_older(ctx, target, max_age_of_lack(ctx, guest, target));
     or_shut_down(guest, obstacle.guest(guest.vmid)).intrinsic()
 }
 
 /// The greatest age of an answer which says that `target` lacks something. The answer must be newer
 /// than the last boot of `target` and the last `spot down` for the host of the guest, because the
 /// owner may have added what was missing before either.
-fn lack_counts_for(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Duration {
+fn max_age_of_lack(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Duration {
     let changed = ctx.ledger.host(target).ready.max(ctx.ledger.host(&guest.host).down_since());
     let since_change = changed.and_then(|at| ctx.now.duration_since(at).try_into().ok());
     since_change.unwrap_or(Duration::MAX).min(LACK_READ_EVERY)
@@ -87,7 +87,7 @@ pub fn has_machine_version(
         answer => answer.is_some(),
     };
     let age = ctx.seen.age(&question);
-    let is_outdated = age.is_none_or(|age| age > lack_counts_for(ctx, guest, target));
+    let is_outdated = age.is_none_or(|age| age > max_age_of_lack(ctx, guest, target));
     if is_outdated && ctx.open_to_guests(target) {
         // An update must be noticed even while no move is planned because of this obstacle.
         ctx.with_freshness(Freshness::Fresh, || ctx.ask(question));
@@ -141,7 +141,7 @@ pub fn has_hook_script(
     let read_at = ctx.seen.answers.get(&Question::Guest(guest.vmid)).map(|read| read.asked.civil);
     let read_while_off = ctx.open_to_guests(target) && read_at < ctx.ledger.host(target).ready;
     if read_while_off && ctx.is_for_a_request() {
-        ctx.ask_facts(guest.vmid);
+        ctx.ask_for_configuration(guest.vmid);
         return Err(Blocker::AwaitingData);
     }
     if script.is_on.get(target) == Some(&false) {

@@ -52,7 +52,7 @@ impl DrainStep {
 
 /// Where a drain stands.
 enum DrainProgress {
-    Empty,
+    NoGuestsLeft,
     /// A request is in flight, or an answer is missing.
     Waits,
     /// A guest does not leave, so the host stays on and the others remain too.
@@ -63,11 +63,11 @@ enum DrainProgress {
 }
 
 /// The next step of the drain of `host`.
-pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName) -> DrainStep {
-    // Capacity is promised only if the drain goes ahead: a blocked one must not take room from
+pub fn drain(ctx: &PlanContext<'_>, reservations: &mut Reservations, host: &HostName) -> DrainStep {
+    // Capacity is reserved only if the drain goes ahead: a blocked one must not take room from
     // others.
-    let mut promised_with_drain = promised.clone();
-    let mut departures = departures(ctx, &mut promised_with_drain, host);
+    let mut reservations_with_drain = reservations.clone();
+    let mut departures = departures(ctx, &mut reservations_with_drain, host);
     if ctx.drained_by_command(host)
         && !departures.is_empty()
         && starts_at_boot_are_unreported(ctx, host)
@@ -82,14 +82,14 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
     spare_guests_in_use(ctx, &mut departures);
     let objections = objections(ctx, host, &departures);
     let requests = match progress(ctx, host, &departures, &objections) {
-        DrainProgress::Empty | DrainProgress::Blocked => None,
+        DrainProgress::NoGuestsLeft | DrainProgress::Blocked => None,
         DrainProgress::Waits => Some(Vec::new()),
         DrainProgress::SomeLeave => possible_migrations(ctx, host, &departures)
             .or_else(|| possible_stops(ctx, host, &departures)),
         DrainProgress::AllLeave => Some(next_requests(ctx, host, &departures)),
     };
     if requests.is_some() {
-        *promised = promised_with_drain;
+        *reservations = reservations_with_drain;
     }
     DrainStep { requests, objections, not_moved: why_not_moved(ctx, &departures) }
 }
@@ -125,7 +125,7 @@ fn progress(
         if has_guest_request_in_flight(ctx, host) {
             DrainProgress::Waits
         } else {
-            DrainProgress::Empty
+            DrainProgress::NoGuestsLeft
         }
     } else if !objections.is_empty() {
         if ctx.drained_by_command(host) { DrainProgress::SomeLeave } else { DrainProgress::Blocked }

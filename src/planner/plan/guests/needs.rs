@@ -76,10 +76,10 @@ fn is_about_to_stop(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
 fn is_due_to_start(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
     let host = &user.host;
     if is_batch_work(ctx, user) {
-        return preempt::wanted(ctx, user).is_some();
+        return preempt::pending_start(ctx, user).is_some();
     }
     if ctx.open_to_guests(host) {
-        return start::wanted(ctx, user)
+        return start::pending_start(ctx, user)
             .is_some_and(|start| start.asked || start.fetch_to.is_some() || ctx.wanted(host));
     }
     if ctx.left_alone(host) || ctx.drained_by_command(host) {

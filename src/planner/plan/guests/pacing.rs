@@ -27,9 +27,9 @@ use crate::reasons::{Blocker, Facts, Guest, PlanResult};
 /// The assumed speed of an unmeasured link: gigabit, as in most homes.
 const UNMEASURED_BYTES_PER_SECOND: u64 = 110 << 20;
 /// `spot` notices the end of a migration about this much later.
-const SEEN_LATER: Duration = Duration::from_secs(4);
+const END_NOTICED_AFTER: Duration = Duration::from_secs(4);
 /// The progress of a running transfer is not known, so at least this part of it counts as left.
-const LEFT_AT_LEAST: f64 = 0.05;
+const MIN_SHARE_LEFT: f64 = 0.05;
 
 /// The bandwidth of one migration, so that all migrations that may run at once stay within the
 /// owner's limit.
@@ -68,11 +68,11 @@ pub fn link(facts: &Facts<'_>, host: &HostName) -> Link {
 
 /// The time a migration takes in addition to its transfer.
 pub fn overhead() -> Duration {
-    Duration::from_secs(OVERHEAD_SECONDS) + SEEN_LATER
+    Duration::from_secs(OVERHEAD_SECONDS) + END_NOTICED_AFTER
 }
 
 /// Bytes that a migration transfers, as far as known.
-pub fn volume(
+pub fn transfer_bytes(
     ctx: &PlanContext<'_>,
     guest: Vmid,
     to: &HostName,
@@ -118,7 +118,7 @@ fn may_be_taken_along(ctx: &PlanContext<'_>, partner: Guest<'_>) -> PlanResult {
 }
 
 /// Keeps, of all planned migrations, those that begin now, and returns when all will have ended.
-pub fn begin(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) -> Option<Timestamp> {
+pub fn select_migrations(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) -> Option<Timestamp> {
     let planned = moves.iter().flat_map(|planned| &planned.requests);
     let migrations = planned.chain(ctx.ledger.requested()).filter(|request| request.migrates());
     let hosts: BTreeSet<HostName> = migrations.flat_map(Request::hosts).cloned().collect();
@@ -131,7 +131,7 @@ pub fn begin(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) -> Option<Timesta
 
     let mut waiting = Vec::new();
     for planned in moves.iter() {
-        let class = class(ctx, &planned.purpose);
+        let class = transfer_class(ctx, &planned.purpose);
         for request in &planned.requests {
             waiting.extend(transfer(ctx, &link_index, request, class));
         }
@@ -158,14 +158,14 @@ fn transfer(
     class: u32,
 ) -> Option<Transfer> {
     let Request::Migrate { guest, from, to, how, local_disks, .. } = request else { return None };
-    let bytes = volume(ctx, *guest, to, *how, *local_disks) as f64;
+    let bytes = transfer_bytes(ctx, *guest, to, *how, *local_disks) as f64;
     Some(Transfer { from: link_index[from], to: link_index[to], bytes, class })
 }
 
 /// What is estimated to be left of a transfer that has been running for these `seconds`.
 fn remainder_after(whole: Transfer, links: &[Link], seconds: f64) -> Transfer {
     let pace = links[whole.from].bytes_per_second.min(links[whole.to].bytes_per_second);
-    let bytes = (whole.bytes - seconds * pace).max(whole.bytes * LEFT_AT_LEAST);
+    let bytes = (whole.bytes - seconds * pace).max(whole.bytes * MIN_SHARE_LEFT);
     Transfer { bytes, ..whole }
 }
 
@@ -187,7 +187,7 @@ fn keep_migrations(moves: &mut [PlannedMove], kept: &[usize]) {
 
 /// The [`Transfer::class`] of the migrations of a move: drains come first, then the placements in
 /// the order of the rules of their guests.
-fn class(ctx: &PlanContext<'_>, purpose: &Move) -> u32 {
+fn transfer_class(ctx: &PlanContext<'_>, purpose: &Move) -> u32 {
     match purpose {
         Move::Drain(_) | Move::Wake(_) | Move::PowerOff(_) | Move::Stop(..) => {
             Transfer::FIRST_CLASS

@@ -3,7 +3,7 @@
 //!
 //! A guest that was moved manually stays there until a better host has a newer reason. A guest
 //! without a rule belongs where it was last put manually. Memory is a hard limit with a reserve;
-//! capacity promised earlier in the same turn counts as taken.
+//! capacity reserved earlier in the same turn counts as taken.
 
 use std::collections::BTreeMap;
 
@@ -17,8 +17,8 @@ use super::resume::resume;
 use super::start::{self, PendingStart};
 use crate::ledger::{AttemptKind, StopCause};
 use crate::plan::constraints::affinity::{partners_may_go, partners_to_move};
-use crate::plan::constraints::harm::may_repeat;
-use crate::plan::constraints::inhibit::backups::backed_up;
+use crate::plan::constraints::harm::harm_allows_move;
+use crate::plan::constraints::inhibit::backups::move_misses_no_backup;
 use crate::plan::constraints::load::Margin;
 use crate::plan::constraints::migratable::{may_arrive, may_ever_go, may_go, migratable};
 use crate::plan::constraints::restart::use_allows_move;
@@ -36,9 +36,9 @@ const CHECKED_FOR_EACH_TARGET: usize = 20;
 
 /// Moves every guest that has a better place, and starts every guest that should run. Hosts on
 /// their way off are drained as a whole.
-pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput {
+pub fn place(ctx: &PlanContext<'_>, reservations: &mut Reservations) -> StageOutput {
     let moving = ctx.in_flight_guests();
-    let relieving = relief::next_relief_moves(ctx, promised);
+    let relieving = relief::next_relief_moves(ctx, reservations);
     let mut output = StageOutput::default();
     let mut preferences: BTreeMap<usize, Vec<Preference<'_>>> = BTreeMap::new();
     let mut starts: BTreeMap<&HostName, Vec<PendingStart<'_>>> = BTreeMap::new();
@@ -49,11 +49,11 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
             continue;
         }
         if !ctx.seen.is_member(&guest.host) {
-            output.blocked.extend(start::report_host_off(ctx, promised, guest));
+            output.blocked.extend(start::report_host_off(ctx, reservations, guest));
             continue;
         }
         let runs = guest.status == RunState::Running;
-        if ctx.left_alone(&guest.host) || (runs && ctx.is_being_emptied(&guest.host)) {
+        if ctx.left_alone(&guest.host) || (runs && ctx.is_being_drained(&guest.host)) {
             continue;
         }
         if guest.status.is_suspended() {
@@ -62,7 +62,7 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
         }
         let preference = match relieving.get(&vmid) {
             Some(helper) => Some(relief_preference(guest, helper)),
-            None => preference(ctx, promised, guest),
+            None => preference(ctx, reservations, guest),
         };
         if runs {
             if let Some(preference) = preference {
@@ -70,10 +70,10 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
                 preferences.entry(number).or_default().push(preference);
             }
         } else if let Some(pending) = ordinary_start(ctx, guest) {
-            match where_to_start(ctx, promised, &pending, preference) {
+            match where_to_start(ctx, reservations, &pending, preference) {
                 StartPlace::Here => starts.entry(&guest.seen.host).or_default().push(pending),
                 StartPlace::Elsewhere(host) => {
-                    output.add(start::fetch(ctx, promised, &pending, &host));
+                    output.add(start::move_before_start(ctx, reservations, &pending, &host));
                 }
                 StartPlace::OnceAwake(host) => {
                     let because = why_preferred(guest, &host);
@@ -82,21 +82,21 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
             }
         } else {
             output.blocked.extend(start::report_hibernated(ctx, guest));
-            batch_starts.extend(preempt::wanted(ctx, guest));
+            batch_starts.extend(preempt::pending_start(ctx, guest));
         }
     }
     for (host, waiting) in starts {
-        output.add(start::start(ctx, promised, host, waiting));
+        output.add(start::start(ctx, reservations, host, waiting));
     }
-    output.add(fill_preferred_hosts(ctx, promised, preferences));
-    output.add(preempt::start(ctx, promised, batch_starts));
+    output.add(fill_preferred_hosts(ctx, reservations, preferences));
+    output.add(preempt::start(ctx, reservations, batch_starts));
     output
 }
 
 /// The start of a stopped guest that should run, unless it is batch work that only fills spare
 /// capacity.
 fn ordinary_start<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStart<'a>> {
-    let pending = start::wanted(ctx, guest)?;
+    let pending = start::pending_start(ctx, guest)?;
     let is_needed = ctx.needs.to_start.contains(&guest.vmid);
     (pending.asked || is_needed || !guest.preemptible()).then_some(pending)
 }
@@ -112,7 +112,7 @@ enum StartPlace {
 
 fn where_to_start(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     pending: &PendingStart<'_>,
     preference: Option<Preference<'_>>,
 ) -> StartPlace {
@@ -124,11 +124,11 @@ fn where_to_start(
         && let Some(preference) = preference
     {
         let mut better = preference.better.into_iter().map(|(host, _)| host);
-        target = better.find(|host| can_start_on(ctx, promised, guest, host)).or(target);
+        target = better.find(|host| can_start_on(ctx, reservations, guest, host)).or(target);
     }
     let next = target.as_ref().unwrap_or(&guest.host);
     let awaited =
-        awaited_hosts(ctx, pending, next).find(|host| can_start_on(ctx, promised, guest, host));
+        awaited_hosts(ctx, pending, next).find(|host| can_start_on(ctx, reservations, guest, host));
     if let Some(host) = awaited {
         return StartPlace::OnceAwake(host.clone());
     }
@@ -139,7 +139,7 @@ fn where_to_start(
 /// it cannot migrate to, and starts where it is.
 fn can_start_on(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     guest: Guest<'_>,
     host: &HostName,
 ) -> bool {
@@ -148,7 +148,7 @@ fn can_start_on(
     let would_die_again = died && vms_die_there;
     guest.record.stranded_on(host).is_none()
         && may_ever_go(ctx, guest, host)
-        && has_room(ctx, promised, guest, host)
+        && has_room(ctx, reservations, guest, host)
         && !would_die_again
 }
 
@@ -199,7 +199,7 @@ impl Preference<'_> {
 /// Whether a guest prefers another host, and which.
 fn preference<'a>(
     ctx: &PlanContext<'a>,
-    promised: &Reservations,
+    reservations: &Reservations,
     guest: Guest<'a>,
 ) -> Option<Preference<'a>> {
     if guest.pinned() || guest.preemptible() {
@@ -217,7 +217,7 @@ fn preference<'a>(
                 && may_leave_for(ctx, guest, host)
                 && ctx.brings_guest(host, guest.vmid)
         })
-        .filter(|(_, host)| !works_against_pool(ctx, promised, guest, host))
+        .filter(|(_, host)| !works_against_pool(ctx, reservations, guest, host))
         .map(|(rank, host)| (host.clone(), rank))
         .collect();
     let (_, best_rank) = better.first()?;
@@ -240,7 +240,7 @@ fn may_leave_for(ctx: &PlanContext<'_>, guest: Guest<'_>, better: &HostName) -> 
 /// Whether a move to a better host would undo the relief of a full host, or fill one again.
 fn works_against_pool(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     guest: Guest<'_>,
     to: &HostName,
 ) -> bool {
@@ -254,13 +254,13 @@ fn works_against_pool(
     if is_only_a_helper && relief::moved_recently(ctx, guest) {
         return true;
     }
-    would_fill_again(ctx, promised, guest, to)
+    would_fill_again(ctx, reservations, guest, to)
 }
 
 /// A guest does not return to an always-on host if that would fill it and so wake a helper host.
 fn would_fill_again(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     guest: Guest<'_>,
     to: &HostName,
 ) -> bool {
@@ -268,7 +268,7 @@ fn would_fill_again(
     if !has_limits || guest.record.placed.is_none() {
         return false;
     }
-    let within_limits = promised.clone().within_limits(Some(Margin::NONE));
+    let within_limits = reservations.clone().within_limits(Some(Margin::NONE));
     let candidate = Candidate::for_host(guest, to);
     fit(ctx, &within_limits, &[candidate]).is_err()
 }
@@ -282,7 +282,7 @@ fn relief_preference<'a>(guest: Guest<'a>, helper: &HostName) -> Preference<'a> 
 /// of one rule as a set.
 fn fill_preferred_hosts<'a>(
     ctx: &PlanContext<'a>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     preferences: BTreeMap<usize, Vec<Preference<'a>>>,
 ) -> StageOutput {
     let mut output = StageOutput::default();
@@ -299,13 +299,13 @@ fn fill_preferred_hosts<'a>(
         for preference in &mut preferences {
             drop_impossible_targets(ctx, preference);
         }
-        for (preference, placement) in better_placements(ctx, promised, &preferences) {
+        for (preference, placement) in better_placements(ctx, reservations, &preferences) {
             let target = match placement {
                 Ok(Placement::At(target)) => target,
                 // Its rule keeps it away from the better hosts, so there is nothing to report.
                 Ok(Placement::Stays) if kept_apart(ctx, preference) => continue,
                 Ok(Placement::Stays | Placement::Stopped) => {
-                    let why = why_no_room(ctx, promised, preference);
+                    let why = why_no_room(ctx, reservations, preference);
                     output.add(report_unplaced(ctx, preference, why));
                     continue;
                 }
@@ -315,7 +315,7 @@ fn fill_preferred_hosts<'a>(
                 }
             };
             let mut preferred = preference.better.iter().take_while(|(host, _)| *host != target);
-            if let Some((better, _)) = preferred.find(|(host, _)| ctx.unmeasured(host)) {
+            if let Some((better, _)) = preferred.find(|(host, _)| ctx.awaits_memory_report(host)) {
                 let purpose = Move::Place(preference.guest.vmid, better.clone());
                 output.add(StageOutput::moving(purpose, preference.because(better), vec![]));
                 continue;
@@ -368,7 +368,7 @@ fn awaits_data_for_move(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostNa
     if let Err(blocker) = migratable(ctx, guest) {
         return blocker == Blocker::AwaitingData;
     }
-    if ctx.unmeasured(target) {
+    if ctx.awaits_memory_report(target) {
         return true;
     }
     // A block that the owner already sees is not lifted only because another guest is arriving.
@@ -386,16 +386,16 @@ fn candidate<'a>(ctx: &PlanContext<'a>, preference: &Preference<'a>) -> Candidat
 /// Where the guest of each preference goes. If they do not all fit, each is placed alone.
 fn better_placements<'w, 'a>(
     ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     preferences: &'w [Preference<'a>],
 ) -> Vec<(&'w Preference<'a>, PlanResult<Placement>)> {
     let candidates: Vec<Candidate<'_>> =
         preferences.iter().map(|preference| candidate(ctx, preference)).collect();
-    if let Ok(placements) = place_all(ctx, promised, &candidates) {
+    if let Ok(placements) = place_all(ctx, reservations, &candidates) {
         return preferences.iter().zip(placements.into_iter().map(Ok)).collect();
     }
     let place_alone = |candidate: &Candidate<'_>| {
-        let placed = place_all(ctx, promised, std::slice::from_ref(candidate));
+        let placed = place_all(ctx, reservations, std::slice::from_ref(candidate));
         placed.map_err(first_cause)?.pop().ok_or(Blocker::AwaitingData)
     };
     preferences.iter().zip(candidates.iter().map(place_alone)).collect()
@@ -412,11 +412,11 @@ fn kept_apart(ctx: &PlanContext<'_>, preference: &Preference<'_>) -> bool {
 /// Why a guest stays although a better host is on.
 fn why_no_room(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     preference: &Preference<'_>,
 ) -> Blocker {
     let candidate = Candidate { stays: None, ..candidate(ctx, preference) };
-    let unplaced = fit(ctx, promised, &[candidate]).err();
+    let unplaced = fit(ctx, reservations, &[candidate]).err();
     unplaced.map_or_else(|| Blocker::lasting(phrase!(CAUSES, "memory_needed")), first_cause)
 }
 
@@ -463,7 +463,7 @@ fn migration_request(
     // A guest that a person asked for does not wait for its backup.
     let asked = guest.record.last_event_at().is_some_and(|at| asked_since(ctx, vmid, at));
     if !asked {
-        backed_up(ctx, vmid, &guest)?;
+        move_misses_no_backup(ctx, vmid, &guest)?;
     }
     if guest.lock.is_some() || checked_before >= CHECKED_FOR_EACH_TARGET {
         return Err(Blocker::AwaitingData);
@@ -493,9 +493,9 @@ fn why_preferred(guest: Guest<'_>, host: &HostName) -> String {
 fn drop_failed_targets(ctx: &PlanContext<'_>, preference: &mut Preference<'_>) -> PlanResult {
     let guest = preference.guest;
     let best_host = preference.best_host().clone();
-    preference.better.retain(|(host, _)| may_repeat(ctx, guest, host).is_ok());
+    preference.better.retain(|(host, _)| harm_allows_move(ctx, guest, host).is_ok());
     match preference.better.first() {
         Some((host, _)) => backoff(ctx, guest.vmid, host),
-        None => may_repeat(ctx, guest, &best_host),
+        None => harm_allows_move(ctx, guest, &best_host),
     }
 }

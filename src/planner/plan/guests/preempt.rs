@@ -25,7 +25,7 @@ use crate::reasons::{Guest, originals, outage, timed};
 const PAUSE_AFTER_PREEMPTION: Duration = Duration::from_secs(900);
 
 /// Whether a stopped preemptible guest may start, and where.
-pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStart<'a>> {
+pub fn pending_start<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStart<'a>> {
     let rule = guest.rule.filter(|rule| rule.preemptible)?;
     if guest.status != RunState::Stopped
         || !may_start_again(ctx, guest.vmid)
@@ -44,7 +44,7 @@ pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStar
 
 /// Whether `host` stays on for a reason of its own, and not on battery.
 fn takes_batch_work(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let stays_on = !ctx.is_being_emptied(host) && ctx.lasts(host, Duration::ZERO);
+    let stays_on = !ctx.is_being_drained(host) && ctx.stays_on_for(host, Duration::ZERO);
     stays_on && ctx.open_to_guests(host) && outage::affecting(ctx, host, None).is_none()
 }
 
@@ -61,24 +61,24 @@ fn may_start_again(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
 /// Starts the guests for which there is room after all other guests have been placed.
 pub fn start(
     ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     waiting: Vec<PendingStart<'_>>,
 ) -> StageOutput {
     let mut output = StageOutput::default();
     if waiting.is_empty() {
         return output;
     }
-    promised.keep_for_waiting(ctx);
+    reservations.keep_for_waiting(ctx);
     for pending in waiting {
         let host = pending.fetch_to.clone().unwrap_or_else(|| pending.guest.host.clone());
         let candidate = Candidate::for_host(pending.guest, &host);
-        let are_cards_known = pci_cards::known(ctx, pending.guest.vmid, &host);
-        if !are_cards_known || fit(ctx, promised, &[candidate]).is_err() {
+        let are_cards_known = pci_cards::are_holders_known(ctx, pending.guest.vmid, &host);
+        if !are_cards_known || fit(ctx, reservations, &[candidate]).is_err() {
             continue;
         }
         output.add(match &pending.fetch_to {
-            Some(host) => start::fetch(ctx, promised, &pending, host),
-            None => start::start(ctx, promised, &host, vec![pending]),
+            Some(host) => start::move_before_start(ctx, reservations, &pending, host),
+            None => start::start(ctx, reservations, &host, vec![pending]),
         });
     }
     // Batch work that waits for room is normal, so it is not reported.
@@ -97,13 +97,13 @@ pub fn make_room(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) {
     if moves.iter().all(|planned| planned.requests.is_empty()) {
         return;
     }
-    let promised = Reservations::in_flight(ctx);
+    let reservations = Reservations::in_flight(ctx);
     let mut arriving_bytes: BTreeMap<HostName, u64> = BTreeMap::new();
     let mut stopping = ctx.in_flight_guests();
     for planned in moves {
         let mut shutdowns = Vec::new();
         planned.requests.retain(|request| {
-            match room_for(ctx, &promised, &mut arriving_bytes, request) {
+            match room_for(ctx, &reservations, &mut arriving_bytes, request) {
                 Room::Free => true,
                 Room::Unknown => false,
                 Room::TakenBy(guests) => {
@@ -132,7 +132,7 @@ enum Room<'a> {
 /// `arriving_bytes` sums up the memory of the guests that this turn brings to each host.
 fn room_for<'a>(
     ctx: &PlanContext<'a>,
-    promised: &Reservations,
+    reservations: &Reservations,
     arriving_bytes: &mut BTreeMap<HostName, u64>,
     request: &Request,
 ) -> Room<'a> {
@@ -146,12 +146,13 @@ fn room_for<'a>(
     if batch.is_empty() && card_holders.is_empty() {
         return Room::Free;
     }
-    if !pci_cards::known(ctx, vmid, host) {
+    if !pci_cards::are_holders_known(ctx, vmid, host) {
         return Room::Unknown;
     }
     let needed_bytes = arriving_bytes.entry(host.clone()).or_default();
     *needed_bytes += ctx.memory(arriving).unwrap_or(0);
-    let missing_bytes = needed_bytes.saturating_sub(free_bytes(ctx, promised, host).unwrap_or(0));
+    let missing_bytes =
+        needed_bytes.saturating_sub(free_bytes(ctx, reservations, host).unwrap_or(0));
     if missing_bytes == 0 && card_holders.is_empty() {
         return Room::Free;
     }

@@ -22,7 +22,7 @@ pub fn resume(ctx: &PlanContext<'_>, guest: Guest<'_>) -> StageOutput {
     let vmid = guest.vmid;
     let host = &guest.host;
     let is_wanted = is_requested(ctx, guest) || ctx.needs.to_start.contains(&vmid);
-    if !is_wanted || ctx.is_being_emptied(host) {
+    if !is_wanted || ctx.is_being_drained(host) {
         return StageOutput::default();
     }
     let may_resume = backoff(ctx, vmid, host)

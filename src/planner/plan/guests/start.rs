@@ -15,10 +15,10 @@ use spot_model::{HostName, Question, REPORTED_WITHIN, RunState, TaskKind, Vmid};
 
 use super::pacing::migrate;
 use super::stopping::startup_order;
-use super::undo::{has_retreated, retreat};
+use super::undo::{is_stopped_by_failed_move, target_after_failed_move};
 use crate::ledger::{AttemptKind, GuestState, Lease, LeaseOrigin, SHORT_STAY, StopCause};
 use crate::plan::constraints::affinity::partners_to_move;
-use crate::plan::constraints::harm::may_repeat;
+use crate::plan::constraints::harm::harm_allows_move;
 use crate::plan::constraints::known::{are_names_known, is_configuration_read};
 use crate::plan::constraints::rules::{backoff, guest_waits_block, unlocked};
 use crate::plan::constraints::{copies, machines, needs, pci_cards};
@@ -39,7 +39,7 @@ const STARTALL_CHECKED_EVERY: Duration = Duration::from_secs(2);
 const STARTS_AT_ONCE: usize = 4;
 /// After the power button a hibernated guest waits for this long: the owner may only be changing a
 /// disk, and a shutdown of the host would lose what the guest had saved.
-const HIBERNATED_WAITS: Duration = Duration::from_mins(20);
+const RESUME_DELAY_AFTER_BUTTON: Duration = Duration::from_mins(20);
 
 /// A stopped guest that should run.
 pub struct PendingStart<'a> {
@@ -51,14 +51,14 @@ pub struct PendingStart<'a> {
 }
 
 /// Whether a stopped guest should be started now.
-pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStart<'a>> {
+pub fn pending_start<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStart<'a>> {
     if guest.status != RunState::Stopped {
         return None;
     }
-    wanted_for_itself(ctx, guest).or_else(|| {
+    pending_start_for_itself(ctx, guest).or_else(|| {
         let is_needed = ctx.needs.to_start.contains(&guest.vmid);
         let starts =
-            is_needed && ctx.open_to_guests(&guest.host) && !ctx.is_being_emptied(&guest.host);
+            is_needed && ctx.open_to_guests(&guest.host) && !ctx.is_being_drained(&guest.host);
         starts.then_some(PendingStart { guest, asked: false, fetch_to: None })
     })
 }
@@ -73,21 +73,26 @@ pub fn is_due_with_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     is_requested || (is_brought && ctx.should_run(guest))
 }
 
-fn wanted_for_itself<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStart<'a>> {
+fn pending_start_for_itself<'a>(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'a>,
+) -> Option<PendingStart<'a>> {
     if timed::why_down(ctx, guest).is_some() {
         return None;
     }
     if let Some(host) = requesting_host(ctx, guest) {
         // A guest that does not start on the host of its lease runs where it can.
-        let is_barred = may_repeat(ctx, guest, host).is_err() && ctx.open_to_guests(&guest.host);
+        let is_barred =
+            harm_allows_move(ctx, guest, host).is_err() && ctx.open_to_guests(&guest.host);
         let stays = *host == guest.host || is_barred;
-        let fetch_to = if stays { retreat(ctx, guest) } else { Some(host.clone()) };
+        let fetch_to =
+            if stays { target_after_failed_move(ctx, guest) } else { Some(host.clone()) };
         return ctx.open_to_guests(host).then_some(PendingStart { guest, asked: true, fetch_to });
     }
     if !ctx.should_run(guest) || !ctx.open_to_guests(&guest.host) {
         return None;
     }
-    let fetch_to = retreat(ctx, guest);
+    let fetch_to = target_after_failed_move(ctx, guest);
     let starts = starts_on_its_host(ctx, guest) || fetch_to.is_some();
     starts.then_some(PendingStart { guest, asked: false, fetch_to })
 }
@@ -107,7 +112,7 @@ fn requesting_host<'c>(ctx: &'c PlanContext<'_>, guest: Guest<'_>) -> Option<&'c
 /// Whether a guest that should run is started where it is.
 fn starts_on_its_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let host = &guest.host;
-    let host_stays_on = !ctx.is_being_emptied(host) || was_stopped_in_vain(ctx, guest);
+    let host_stays_on = !ctx.is_being_drained(host) || was_stopped_in_vain(ctx, guest);
     if ctx.desired_state(host).is_some_and(DesiredState::brings_guests) {
         return true;
     }
@@ -115,7 +120,7 @@ fn starts_on_its_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     if host_stays_on && needs_no_new_reason(ctx, guest) && !awaits_mains(ctx, guest) {
         return true;
     }
-    has_retreated(guest)
+    is_stopped_by_failed_move(guest)
         || ctx.returns_after_test(host, guest.vmid)
         || is_host_in_use_again(ctx, guest)
 }
@@ -138,7 +143,7 @@ fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
         Some(StopCause::WithHost) => true,
         // The guest may have been stopped to free its PCI card for the guest that the host is on
         // for.
-        Some(StopCause::ByPolicy) => !pci_cards::left_over(ctx, guest),
+        Some(StopCause::ByPolicy) => !pci_cards::is_host_on_only_for_others(ctx, guest),
         Some(StopCause::ShutDown | StopCause::Hibernated | StopCause::Died) | None => {
             stopped_in_this_boot || guest.has_schedule()
         }
@@ -176,7 +181,9 @@ fn starts_for_use_at(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestam
     let hibernated = matches!(guest.record.stopped(), Some((_, StopCause::Hibernated)));
     let only_by_button = leases.iter().all(|lease| lease.origin.is_manual());
     match record.booted.max(record.came_up) {
-        Some(on_since) if hibernated && only_by_button => Some(on_since + HIBERNATED_WAITS),
+        Some(on_since) if hibernated && only_by_button => {
+            Some(on_since + RESUME_DELAY_AFTER_BUTTON)
+        }
         Some(_) | None => Some(ctx.now),
     }
 }
@@ -207,7 +214,7 @@ fn is_long_use_of_host(ctx: &PlanContext<'_>, lease: &Lease) -> bool {
 /// `spot` cannot fetch a guest from a host that is off.
 pub fn report_host_off(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     guest: Guest<'_>,
 ) -> Option<Blocked> {
     let vmid = guest.vmid;
@@ -235,7 +242,7 @@ pub fn report_host_off(
     }
     let mut others = guest.preferred_hosts().iter();
     let target = others
-        .find(|other| ctx.brings_guest(other, vmid) && has_room(ctx, promised, guest, other))?;
+        .find(|other| ctx.brings_guest(other, vmid) && has_room(ctx, reservations, guest, other))?;
     let is_in_rule = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
     let command = if is_in_rule {
         phrase!(CAUSES, "remedy/up_guest", vmid)
@@ -250,9 +257,9 @@ pub fn report_host_off(
 }
 
 /// Moves a stopped guest to the host where it will start.
-pub fn fetch(
+pub fn move_before_start(
     ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     pending: &PendingStart<'_>,
     host: &HostName,
 ) -> StageOutput {
@@ -267,12 +274,12 @@ pub fn fetch(
         return StageOutput::objections([&blocker]);
     }
     let migration = migrate(ctx, guest, host).and_then(|request| {
-        reserve_room(ctx, promised, guest, host)?;
+        reserve_room(ctx, reservations, guest, host)?;
         Ok(request)
     });
     let why = match migration {
         Ok(request) => return StageOutput::moving(purpose, because, vec![request]),
-        Err(blocker) if blocker == Blocker::AwaitingData || ctx.unmeasured(host) => {
+        Err(blocker) if blocker == Blocker::AwaitingData || ctx.awaits_memory_report(host) => {
             return StageOutput::moving(purpose, because, vec![]);
         }
         Err(Blocker::Intrinsic(Blocked { sentence, remedy, .. })) => {
@@ -286,18 +293,19 @@ pub fn fetch(
 /// Starts the guests on `host` that should run there.
 pub fn start(
     ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     host: &HostName,
     waiting: Vec<PendingStart<'_>>,
 ) -> StageOutput {
     let mut output = StageOutput::default();
-    let mut startable = startable_in_order(ctx, promised, host, waiting, &mut output);
+    let mut startable = startable_in_order(ctx, reservations, host, waiting, &mut output);
     // The host's free memory is unclear if it has not reported yet, or if a guest is starting,
-    // whose memory may count both as used and as promised.
-    let memory_is_unclear = ctx.unmeasured(host) || ctx.starting(host).next().is_some();
+    // whose memory may count both as used and as reserved.
+    let memory_is_unclear =
+        ctx.awaits_memory_report(host) || ctx.guests_starting_on(host).next().is_some();
     // A guest without room does not delay the others.
     startable.retain(|(_, pending)| {
-        match reserve_room(ctx, &mut promised.clone(), pending.guest, host) {
+        match reserve_room(ctx, &mut reservations.clone(), pending.guest, host) {
             Err(why) if !memory_is_unclear => {
                 output.add(StageOutput::blocked(guest_waits_block(pending.guest.vmid, host, why)));
                 false
@@ -314,7 +322,7 @@ pub fn start(
     for (position, (_, pending)) in startable.iter().enumerate() {
         let vmid = pending.guest.vmid;
         let begins = position < next_count && !follows_a_delay;
-        let has_room = reserve_room(ctx, promised, pending.guest, host).is_ok();
+        let has_room = reserve_room(ctx, reservations, pending.guest, host).is_ok();
         let start =
             Request::StartGuest { guest: vmid, kind: pending.guest.kind, host: host.clone() };
         let requests = if begins && has_room { vec![start] } else { vec![] };
@@ -329,7 +337,7 @@ pub fn start(
 /// the others wait for is added to `output`.
 fn startable_in_order<'a>(
     ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     host: &HostName,
     waiting: Vec<PendingStart<'a>>,
     output: &mut StageOutput,
@@ -347,7 +355,7 @@ fn startable_in_order<'a>(
         } else if let Err(blocker) = may_start(ctx, pending.guest) {
             // The memory of a guest that has to wait stays reserved, so that no other takes it. If
             // there is none, the blocker is still the cause to report.
-            let _ = reserve_room(ctx, promised, pending.guest, host);
+            let _ = reserve_room(ctx, reservations, pending.guest, host);
             output.add(StageOutput::objections([&blocker]));
         } else {
             let order = if pending.asked { 0 } else { startup_order(ctx, vmid) };
@@ -358,16 +366,16 @@ fn startable_in_order<'a>(
     startable
 }
 
-/// Whether the configurations are known that the start of `guest` depends on: its own, for the start
-/// order and the devices, and those of the guests that may have its MAC address or its PCI cards.
-/// Missing ones are asked for.
+/// Whether the configurations are known that the start of `guest` depends on: its own, for the
+/// start order and the devices, and those of the guests that may have its MAC address or its PCI
+/// cards. Missing ones are asked for.
 fn ensure_start_data_read(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bool {
     // Not part of the chain below, so that the MAC addresses are asked for in the same turn as the
     // guest's own configuration.
     let are_macs_read = copies::ensure_macs_read(ctx, guest);
     is_configuration_read(ctx, guest.vmid, host)
         && are_macs_read
-        && pci_cards::known(ctx, guest.vmid, host)
+        && pci_cards::are_holders_known(ctx, guest.vmid, host)
 }
 
 fn why_started(ctx: &PlanContext<'_>, pending: &PendingStart<'_>) -> &'static str {
@@ -408,7 +416,7 @@ fn how_many_start_next(
         return startable.iter().take_while(|(_, pending)| pending.asked).count();
     }
     let mut starting = 0;
-    for guest in ctx.starting(host) {
+    for guest in ctx.guests_starting_on(host) {
         starting += 1;
         if !is_configuration_read(ctx, guest, host)
             || startup_order(ctx, guest) < *first_order
@@ -424,7 +432,8 @@ fn how_many_start_next(
     with_same_order.min(STARTS_AT_ONCE.saturating_sub(starting))
 }
 
-/// Whether the `startup: up=` delay of a guest that has started on `host` is not over, or not known.
+/// Whether the `startup: up=` delay of a guest that has started on `host` is not over, or not
+/// known.
 fn startup_delay_may_run(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     for (vmid, record) in &ctx.ledger.guests {
         let started =
@@ -480,7 +489,7 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
 /// is enough.
 fn reserve_room(
     ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     guest: Guest<'_>,
     host: &HostName,
 ) -> PlanResult {
@@ -489,16 +498,16 @@ fn reserve_room(
     if guest.host == *host {
         candidate.starts_in_place = true;
         candidate.local_disks = false;
-        candidate.had_capacity = had_capacity(ctx, promised, guest.vmid, host);
+        candidate.had_capacity = had_capacity(ctx, reservations, guest.vmid, host);
     }
-    place_all(ctx, promised, &[candidate]).map(drop).map_err(first_cause)
+    place_all(ctx, reservations, &[candidate]).map(drop).map_err(first_cause)
 }
 
 /// Whether a guest is known to fit on `host`, because it ran there before together with all guests
 /// that run there now or are about to. PVE itself starts a guest without checking memory.
 fn had_capacity(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     vmid: Vmid,
     host: &HostName,
 ) -> bool {
@@ -509,7 +518,8 @@ fn had_capacity(
         return false;
     };
     let running = ctx.seen.guests_on(host).filter(|(_, other)| other.status.may_run());
-    let mut neighbours = running.map(|(other, _)| *other).chain(promised.guests_bound_for(host));
+    let mut neighbours =
+        running.map(|(other, _)| *other).chain(reservations.guests_bound_for(host));
     *how != StopCause::Died && neighbours.all(|other| other == vmid || beside.contains(&other))
 }
 

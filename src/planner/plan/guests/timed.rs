@@ -55,7 +55,7 @@ pub fn stop(ctx: &PlanContext<'_>) -> StopOutput {
         }
     }
     for host in ctx.policy.hosts().keys() {
-        let Some(outage) = outage_of_held_host(ctx, host) else { continue };
+        let Some(outage) = outage_of_host_stuck_on(ctx, host) else { continue };
         let Outage { policy, condition, .. } = outage;
         for (guest, how) in dispensable_guests(ctx, host, outage) {
             let because =
@@ -94,10 +94,10 @@ fn plan_in_order(ctx: &PlanContext<'_>, stops: &[DueStop<'_>]) -> StageOutput {
 }
 
 /// The outage for which `host` would be off, if it has been reported to stay on all the same.
-fn outage_of_held_host<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<Outage<'a>> {
+fn outage_of_host_stuck_on<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<Outage<'a>> {
     let mut reported = ctx.ledger.blocked.keys().filter(|key| key.host.as_ref() == Some(host));
-    let is_held = reported.any(|key| key.code == BlockCode::OutageHeld) && !ctx.wanted(host);
-    if is_held && ctx.open_to_guests(host) { outage::affecting(ctx, host, None) } else { None }
+    let is_stuck_on = reported.any(|key| key.code == BlockCode::OutageHeld) && !ctx.wanted(host);
+    if is_stuck_on && ctx.open_to_guests(host) { outage::affecting(ctx, host, None) } else { None }
 }
 
 /// The guests that the power-off of `host` would stop, and how. None stops while work goes on

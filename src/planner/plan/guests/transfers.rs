@@ -52,7 +52,7 @@ pub struct Network<'a> {
 }
 
 /// A link counts as full if a new transfer would get less than this share of its possible speed.
-const WORTH_BEGINNING: f64 = 0.2;
+const MIN_SPEED_SHARE: f64 = 0.2;
 /// A schedule within this factor of the lower bound is good enough.
 const GOOD_ENOUGH: f64 = 1.005;
 
@@ -159,7 +159,7 @@ impl Network<'_> {
             self.busy_seconds(&self.queue(waiting), &begun).into_iter().fold(0.0, f64::max);
         let Simulation { seconds, begin } = if waiting.len() > SIMULATED_AT_MOST {
             let beginning =
-                self.take_beginning(&mut self.queue(waiting), &begun, FullLinks::Shared);
+                self.dequeue_beginning(&mut self.queue(waiting), &begun, FullLinks::Shared);
             let begin = beginning.iter().map(|queued| queued.index).collect();
             Simulation { seconds: lower_bound, begin }
         } else {
@@ -184,7 +184,7 @@ impl Network<'_> {
         let mut running: Vec<RunningTransfer> =
             running.iter().map(|transfer| self.begin(*transfer)).collect();
         let mut waiting = self.queue(waiting);
-        let mut beginning = self.take_beginning(&mut waiting, &running, full_links);
+        let mut beginning = self.dequeue_beginning(&mut waiting, &running, full_links);
         let begin = beginning.iter().map(|queued| queued.index).collect();
         let mut seconds = 0.0;
         loop {
@@ -203,7 +203,7 @@ impl Network<'_> {
                 active.advance(step, *rate);
             }
             running.retain(RunningTransfer::goes_on);
-            beginning = self.take_beginning(&mut waiting, &running, full_links);
+            beginning = self.dequeue_beginning(&mut waiting, &running, full_links);
         }
     }
 
@@ -288,7 +288,7 @@ impl Network<'_> {
     }
 
     /// Removes the transfers that begin now from `waiting`, and returns them.
-    fn take_beginning(
+    fn dequeue_beginning(
         &self,
         waiting: &mut Vec<QueuedTransfer>,
         running: &[RunningTransfer],
@@ -305,7 +305,7 @@ impl Network<'_> {
             let speed_alone = self.speed_alone(transfer);
             let speed = speed_alone.min(unused[transfer.from]).min(unused[transfer.to]);
             let is_worth_it =
-                full_links == FullLinks::Shared || speed >= speed_alone * WORTH_BEGINNING;
+                full_links == FullLinks::Shared || speed >= speed_alone * MIN_SPEED_SHARE;
             if is_worth_it && waiting[position].has_free_slots(&slots) {
                 for host in [transfer.from, transfer.to] {
                     slots[host] -= 1;

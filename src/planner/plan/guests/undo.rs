@@ -27,7 +27,7 @@ fn first_harm(record: &GuestRecord) -> Option<&Harm> {
 
 /// The host to try next for a guest that does not run where `spot` has moved it. `None` if it stays
 /// where it is.
-pub fn retreat(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<HostName> {
+pub fn target_after_failed_move(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<HostName> {
     let harm = guest.record.stranded_on(&guest.host)?;
     let first = first_harm(guest.record)?;
     let old_host = &first.from;
@@ -57,14 +57,14 @@ pub fn retreat(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<HostName> {
 
 /// Whether a guest is stopped because its move to another host failed. It is started again, even on
 /// a host that was about to sleep.
-pub fn has_retreated(guest: Guest<'_>) -> bool {
+pub fn is_stopped_by_failed_move(guest: Guest<'_>) -> bool {
     first_harm(guest.record).is_some() && guest.record.stranded_on(&guest.host).is_none()
 }
 
 /// A guest that left `host` running and has not run since, with the host that it is on. It may have
 /// to come back, which is impossible once `host` is off. In an outage no guest is waited for,
 /// because the battery would not last.
-pub fn may_return(ctx: &PlanContext<'_>, host: &HostName) -> Option<(Vmid, HostName)> {
+pub fn guest_that_may_return(ctx: &PlanContext<'_>, host: &HostName) -> Option<(Vmid, HostName)> {
     let mut elsewhere =
         ctx.guests().filter(|guest| guest.host != *host && guest.record.should_run());
     let awaited = elsewhere.find(|guest| has_just_left_running(ctx, *guest, host))?;

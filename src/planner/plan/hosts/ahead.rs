@@ -26,20 +26,21 @@ use crate::reasons::obstacle::may_restart;
 use crate::reasons::storage::servers;
 use crate::reasons::{Facts, Guest, ReasonSource, backup_needs, outage};
 
-/// For this long after a storage server has come up, its boot counts as at least [`FIRST_BOOT`].
+/// For this long after a storage server has come up, its boot counts as at least
+/// [`UNMEASURED_BOOT_TIME`].
 const JUST_BOOTED_FOR: Duration = Duration::from_mins(30);
 /// How early a host is woken whose boot was never measured.
-const FIRST_BOOT: Duration = Duration::from_secs(300);
+const UNMEASURED_BOOT_TIME: Duration = Duration::from_secs(300);
 /// A measured boot time gets this margin, because no two boots take equally long.
-const BOOT_VARIES: Duration = Duration::from_secs(15);
+const BOOT_MARGIN: Duration = Duration::from_secs(15);
 /// Windows that open later than this are ignored for now.
-const LOOKS_AHEAD: Duration = Duration::from_secs(12 * 3600);
+const LOOKAHEAD: Duration = Duration::from_secs(12 * 3600);
 /// A wake begins at most this long before its window.
 const LONGEST_LEAD: Duration = Duration::from_secs(4 * 3600);
 /// Time to start the guests that `spot` stopped there.
-const STARTS_TAKE: Duration = Duration::from_secs(20);
+const GUEST_START_TIME: Duration = Duration::from_secs(20);
 /// Time for a container to stop and start when it migrates by a restart.
-const RESTART_TAKES: Duration = Duration::from_secs(30);
+const CONTAINER_RESTART_TIME: Duration = Duration::from_secs(30);
 
 /// The planned wake ahead of a window.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -99,7 +100,7 @@ fn lead(
 ) -> Duration {
     let record = facts.ledger.host(host);
     // Once the wake has begun, its estimate is fixed.
-    let begun = expected(facts, host).filter(|expected| expected.opens > facts.now);
+    let begun = estimate_of_begun_wake(facts, host).filter(|expected| expected.opens > facts.now);
     let fixed_lead = begun.map(|wake| wake.opens.duration_since(wake.began).unsigned_abs());
     let lead = match settings.ahead {
         WakeAhead::By(lead) => lead,
@@ -122,7 +123,7 @@ fn storage_boot_time(facts: &Facts<'_>, host: &HostName) -> Duration {
         // `host` must not shrink then, because that would cancel its wake.
         let has_just_booted =
             record.member && record.since.is_some_and(|since| facts.now < since + JUST_BOOTED_FOR);
-        let at_least = if has_just_booted { FIRST_BOOT } else { Duration::ZERO };
+        let at_least = if has_just_booted { UNMEASURED_BOOT_TIME } else { Duration::ZERO };
         Some(boot_time(record, settings).max(at_least))
     };
     servers(facts, host).filter_map(boot_time_of).max().unwrap_or_default()
@@ -130,13 +131,13 @@ fn storage_boot_time(facts: &Facts<'_>, host: &HostName) -> Duration {
 
 /// The expected boot time of a host.
 fn boot_time(record: &HostRecord, settings: &Host) -> Duration {
-    let known = record.boot_seconds().map(|seconds| Duration::from_secs(seconds) + BOOT_VARIES);
-    known.unwrap_or(FIRST_BOOT).min(settings.boot_within)
+    let known = record.boot_seconds().map(|seconds| Duration::from_secs(seconds) + BOOT_MARGIN);
+    known.unwrap_or(UNMEASURED_BOOT_TIME).min(settings.boot_within)
 }
 
 /// The estimate of a wake that has begun. It stays until the window opens, even if the host is
 /// ready earlier.
-fn expected<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a ExpectedWake> {
+fn estimate_of_begun_wake<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a ExpectedWake> {
     let expected = facts.ledger.hosts.get(host)?.expected.as_ref()?;
     (!expected.served || facts.now < expected.opens).then_some(expected)
 }
@@ -145,13 +146,15 @@ fn expected<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a ExpectedWake> 
 pub fn estimates(ctx: &PlanContext<'_>) -> BTreeMap<HostName, WakeEstimate> {
     let hosts = ctx.policy.hosts().iter();
     hosts
-        .filter_map(|(host, settings)| Some((host.clone(), announced(ctx, host, settings)?)))
+        .filter_map(|(host, settings)| {
+            Some((host.clone(), announced_estimate(ctx, host, settings)?))
+        })
         .collect()
 }
 
 /// The estimate for the next wake of `host`, unless it is known by now that this wake will not
 /// happen.
-pub(super) fn announced(
+pub(super) fn announced_estimate(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &Host,
@@ -180,7 +183,7 @@ pub(super) fn announced(
 
 fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<WakeEstimate> {
     let record = ctx.ledger.hosts.get(host)?;
-    if let Some(expected) = expected(ctx, host) {
+    if let Some(expected) = estimate_of_begun_wake(ctx, host) {
         return Some(WakeEstimate {
             policy: expected.policy.clone(),
             opens: expected.opens,
@@ -253,11 +256,11 @@ pub fn entries(ctx: &PlanContext<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
         let has_all_guests = || {
             let is_starting_guests = startall_runs(ctx, host);
             record.ready.is_some()
-                && !ctx.unmeasured(host)
+                && !ctx.awaits_memory_report(host)
                 && !has_guests_coming(ctx, moves, host)
                 && !is_starting_guests
         };
-        match expected(ctx, host) {
+        match estimate_of_begun_wake(ctx, host) {
             Some(expected) if !expected.served && has_all_guests() => {
                 let took = ctx.now.duration_since(expected.began).as_secs();
                 entries.push(Entry::WakeServed {
@@ -344,7 +347,7 @@ fn incoming_guests(facts: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
         let guests = coming.get(host).map(Vec::as_slice).unwrap_or_default();
         let starts = starts_by_host.get(host).copied().unwrap_or_default();
         let start_time =
-            if starts.guests > 0 { STARTS_TAKE + starts.delays } else { Duration::ZERO };
+            if starts.guests > 0 { GUEST_START_TIME + starts.delays } else { Duration::ZERO };
         IncomingGuests {
             guests: u32::try_from(guests.len()).unwrap_or(u32::MAX).saturating_add(starts.guests),
             seconds: (time_for_moves(facts, host, guests) + start_time).as_secs(),
@@ -378,7 +381,7 @@ fn opens_soon(facts: &Facts<'_>, host: &HostName) -> bool {
     // A window for backups brings no guests.
     facts.seen.is_absent(host)
         && facts.next_opening(host).is_some_and(|window| {
-            !window.for_backups && window.opening.opens <= facts.now + LOOKS_AHEAD
+            !window.for_backups && window.opening.opens <= facts.now + LOOKAHEAD
         })
 }
 
@@ -417,7 +420,7 @@ fn time_for_moves(facts: &Facts<'_>, target: &HostName, guests: &[Guest<'_>]) ->
         let bytes = match guest.kind {
             GuestKind::Vm => facts.memory(*guest).unwrap_or(0),
             GuestKind::Ct => {
-                restarts += RESTART_TAKES;
+                restarts += CONTAINER_RESTART_TIME;
                 0
             }
         };

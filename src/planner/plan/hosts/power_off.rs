@@ -25,14 +25,14 @@ use super::questions::backups_unseen;
 use super::refusal_facts::fingerprint;
 use super::undone::may_evict_again;
 use crate::ledger::{AttemptKind, StopCause, Wants};
-use crate::plan::constraints::inhibit::answers::CLEAR_FOR;
+use crate::plan::constraints::inhibit::answers::ALL_CLEAR_VALID_FOR;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::constraints::machines;
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::constraints::rules::sent_off_since;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::guests::drain::drain;
-use crate::plan::guests::undo::may_return;
+use crate::plan::guests::undo::guest_that_may_return;
 use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::guests_to_stop;
 use crate::plan::state::HostState;
@@ -72,9 +72,9 @@ impl PowerOffOutput {
 
 /// Plans the drain and power-off of every host without a reason to be on, and the drain of those
 /// that a person drained.
-pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOffOutput {
+pub fn power_off(ctx: &PlanContext<'_>, reservations: &mut Reservations) -> PowerOffOutput {
     let mut off = PowerOffOutput::default();
-    plan_commanded_drains(ctx, promised, &mut off);
+    plan_commanded_drains(ctx, reservations, &mut off);
     // The hosts that this loop expects to go off. `votes_suffice` leaves out their votes, so that
     // no further host is drained for a power-off that would then break the quorum.
     let mut going: BTreeSet<HostName> = BTreeSet::new();
@@ -83,7 +83,7 @@ pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOff
         let Some(desired) = ctx.desired_state(&host) else { continue };
         let (output, step) = match power_off_in_flight(ctx, &host) {
             Some(output) => (output, PowerOffStep::Goes),
-            None => next_step(ctx, promised, &host, settings, desired, &going),
+            None => next_step(ctx, reservations, &host, settings, desired, &going),
         };
         let under_way = ctx.ledger.power_off_progress(&host).has_begun();
         let sleeps = match step {
@@ -113,7 +113,7 @@ pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOff
 /// Drains the hosts that a person has drained and that `spot` is not to power off.
 fn plan_commanded_drains(
     ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     off: &mut PowerOffOutput,
 ) {
     for (host, desired) in &ctx.desired {
@@ -125,7 +125,7 @@ fn plan_commanded_drains(
             continue;
         }
         let output = match may_evict_again(ctx, host) {
-            Ok(()) => drain(ctx, promised, host).planned(host, &drained.sentence),
+            Ok(()) => drain(ctx, reservations, host).planned(host, &drained.sentence),
             Err(blocker) => StageOutput::objections([&blocker]),
         };
         off.add(host, output);
@@ -205,7 +205,7 @@ enum PowerOffStep {
 /// The next step for a host without a reason to be on.
 fn next_step(
     ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     host: &HostName,
     settings: &Host,
     desired: &DesiredState,
@@ -226,8 +226,8 @@ fn next_step(
         return (StageOutput::objections([&blocker]), PowerOffStep::Waits);
     }
     // A guest that stays keeps its host on. Nothing else needs to be read as long as it does.
-    let mut promised_with_drain = promised.clone();
-    let drain = drain(ctx, &mut promised_with_drain, host);
+    let mut reservations_with_drain = reservations.clone();
+    let drain = drain(ctx, &mut reservations_with_drain, host);
     if drain.requests.is_none() && !drain.objections.is_empty() {
         let guest_stays =
             ctx.drained_by_command(host) || drain.objections.iter().any(Blocker::is_lasting);
@@ -241,7 +241,7 @@ fn next_step(
     if !inhibitors.is_empty() {
         return step_while_inhibited(ctx, host, &inhibitors);
     }
-    *promised = promised_with_drain;
+    *reservations = reservations_with_drain;
     let because = why_it_goes_off(ctx, host, desired);
     let output = if drain.requests.is_some() {
         drain.planned(host, &because)
@@ -300,7 +300,7 @@ fn why_it_goes_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredStat
 
 /// The hosts whose way off has begun. They keep their stage in a turn in which no power-off is
 /// planned.
-pub fn begun(ctx: &PlanContext<'_>) -> BTreeSet<HostName> {
+pub fn hosts_going_off(ctx: &PlanContext<'_>) -> BTreeSet<HostName> {
     candidates(ctx)
         .into_iter()
         .filter(|host| ctx.ledger.power_off_progress(host).has_begun())
@@ -425,7 +425,7 @@ pub(in crate::plan) fn may_go_off(
         return busy("its boot time is not known yet".to_owned());
     }
     machines::may_go_off(ctx, host, desired)?;
-    if let Some((guest, on)) = may_return(ctx, host) {
+    if let Some((guest, on)) = guest_that_may_return(ctx, host) {
         return busy(format!("guest {guest} has moved to {on} but does not run there yet"));
     }
     let commanded = desired.commanded();
@@ -468,8 +468,9 @@ fn backup_jobs_are_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     if ctx.policy.backups(host).next().is_none() {
         return Ok(());
     }
-    ctx.ask_every(Question::BackupJobs, CLEAR_FOR / 2);
-    let is_fresh = ctx.seen.age(&Question::BackupJobs).is_some_and(|age| age <= CLEAR_FOR);
+    ctx.ask_every(Question::BackupJobs, ALL_CLEAR_VALID_FOR / 2);
+    let is_fresh =
+        ctx.seen.age(&Question::BackupJobs).is_some_and(|age| age <= ALL_CLEAR_VALID_FOR);
     if is_fresh { Ok(()) } else { Err(Blocker::AwaitingData) }
 }
 

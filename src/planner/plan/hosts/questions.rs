@@ -58,18 +58,18 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     read_unreliable_cards(ctx);
     machines::ask(ctx);
     for guest in knock::unread(ctx) {
-        ctx.ask_facts(guest);
+        ctx.ask_for_configuration(guest);
     }
     ctx.with_freshness(Freshness::Cached, || {
         for guest in possible_disk_users(ctx) {
-            ctx.ask_facts(guest);
+            ctx.ask_for_configuration(guest);
         }
     });
     let mut blocked = rights::missing(ctx, |host| {
         ctx.quorum_hosts.keeps_on(host)
             || ctx.with_freshness(Freshness::Cached, || stuck_guest(ctx, host)).is_some()
     });
-    ways::measure(ctx);
+    ways::read_meters(ctx);
     blocked.extend(ways::unknown_ways(ctx.policy, ctx.seen).into_iter().map(|(_, block)| block));
     blocked.extend(knock::unknown(ctx).map(|(guest, host)| blocked!("knock_unread", host, guest)));
     blocked.extend(ctx.policy.hosts().keys().flat_map(|host| cheapest::lost(ctx, host)));
@@ -110,8 +110,8 @@ fn ask_about_qdevice(ctx: &PlanContext<'_>, host: &HostName, version: u64) {
     let report = Question::Evidence(host.clone());
     // A failed or empty report counts as read too, because an immediate retry would not help.
     let was_read_lately = ctx.seen.answers.get(&report).is_some_and(|read| {
-        let of_this_version = ctx.ledger.config_changed.is_none_or(|at| read.asked.civil >= at);
-        of_this_version && ctx.seen.turn_began.since(read.asked) <= QUORUM_REPORT_INTERVAL
+        let is_for_this_version = ctx.ledger.config_changed.is_none_or(|at| read.asked.civil >= at);
+        is_for_this_version && ctx.seen.turn_began.since(read.asked) <= QUORUM_REPORT_INTERVAL
     });
     let is_connected = ctx.seen.last_answer(&link) == Some(&Answer::Device(DeviceLink::Connected));
     let report_age = ctx.seen.age(&report);
@@ -178,7 +178,7 @@ fn ask_about_readiness(ctx: &PlanContext<'_>) {
             if let GuestScope::Only(guest) = reason.guests
                 && ctx.seen.last_answer(&Question::Guest(guest)).is_none()
             {
-                ctx.ask_facts(guest);
+                ctx.ask_for_configuration(guest);
             }
         }
     }
@@ -209,8 +209,8 @@ fn is_readiness_due(ctx: &PlanContext<'_>, host: &HostName, settings: Option<&Ho
     if let (Some(answering), None) = (record.answering, record.ready) {
         return !ctx.replan_if_future(answering + READY_TWICE_APART);
     }
-    let overdue = settings.is_none_or(|settings| overdue(ctx, host, settings));
-    if !overdue {
+    let is_overdue = settings.is_none_or(|settings| is_overdue(ctx, host, settings));
+    if !is_overdue {
         return true;
     }
     // No host gets ready in a cluster without quorum.
@@ -219,7 +219,7 @@ fn is_readiness_due(ctx: &PlanContext<'_>, host: &HostName, settings: Option<&Ho
 }
 
 /// Whether a host has been up longer than it may take to get ready.
-pub fn overdue(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> bool {
+pub fn is_overdue(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> bool {
     let since = ctx.ledger.host(host).since;
     since.is_some_and(|since| ctx.now >= since + settings.boot_within)
 }

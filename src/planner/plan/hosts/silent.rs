@@ -50,7 +50,8 @@ pub(super) fn ask_whether_up(ctx: &PlanContext<'_>, host: &HostName) {
     }
 }
 
-/// Whether PVE answered when `host` was last asked. Then it is on, whatever keeps its state unknown.
+/// Whether PVE answered when `host` was last asked. Then it is on, whatever keeps its state
+/// unknown.
 pub(super) fn answers_itself(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     ctx.seen.last_answer(&Question::Up(host.clone())) == Some(&Answer::Up(true))
 }

@@ -10,7 +10,7 @@ use spot_model::request::{Move, Request};
 use spot_model::{Answer, HostName, PACKET, Question};
 use spot_policy::Host;
 
-use super::questions::overdue;
+use super::questions::is_overdue;
 use super::silent::{self, may_be_running, may_be_under_repair};
 use super::ways::{self, FIRST_PACKETS, NextWakeAction, WAKE_REPEATED_EVERY, pause_after};
 use crate::detect::{SILENT_FOR, wake_failed};
@@ -148,7 +148,7 @@ fn await_ready(
         return StageOutput::default();
     }
     let wake = ctx.ledger.waking(host);
-    if !overdue(ctx, host, settings) {
+    if !is_overdue(ctx, host, settings) {
         return match wake {
             Some(_) => StageOutput::moving(Move::Wake(host.clone()), first_reason(desired), vec![]),
             None => StageOutput::default(),
@@ -186,7 +186,7 @@ fn first_reason(desired: &DesiredState) -> String {
 
 /// The host is on but outside the cluster, so packets do not help. Its operation ends without a
 /// failure, because the host did wake.
-fn up_already(
+fn await_outside_host(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &Host,
@@ -212,7 +212,7 @@ fn plan_packets(
     desired: &DesiredState,
 ) -> StageOutput {
     if is_outside(ctx.seen, host) {
-        return up_already(ctx, host, settings, desired);
+        return await_outside_host(ctx, host, settings, desired);
     }
     if let Err(blocker) = may_wake(ctx, host, settings, desired) {
         return StageOutput::objections([&blocker]);
@@ -221,7 +221,7 @@ fn plan_packets(
     let next = if settings.wake.by.is_empty() {
         next_by_packets(ctx, host, settings)
     } else {
-        ways::next(ctx, host, settings)
+        ways::next_action(ctx, host, settings)
     };
     let requests = match (next, wake) {
         (NextWakeAction::Send(request), _) => vec![request],

@@ -162,7 +162,8 @@ fn off_during_window(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> 
 
 /// Says when a host that was shut down manually can be switched on again.
 fn shut_down_manually(ctx: &PlanContext<'_>, host: &HostName, pause: &ActivePause) -> Blocked {
-    let wake = ctx.policy.host(host).and_then(|settings| ahead::announced(ctx, host, settings));
+    let wake =
+        ctx.policy.host(host).and_then(|settings| ahead::announced_estimate(ctx, host, settings));
     let delayed_until = wake.and_then(|wake| wake.delay).map(|(_, until)| until);
     let mut ends = match delayed_until.or(pause.until) {
         Some(until) => format!("spot wakes it again at {until:.0}"),

@@ -37,7 +37,7 @@ pub const WAKE_REPEATED_EVERY: Duration = Duration::from_secs(30);
 /// How often BMCs and meters are read during a wake.
 const WAKE_READ_INTERVAL: Duration = Duration::from_secs(10);
 /// How long the reading of a BMC or meter is valid during a wake.
-const READING_COUNTS: Duration = Duration::from_secs(20);
+const POWER_READING_VALID_FOR: Duration = Duration::from_secs(20);
 /// How often a meter is read for the energy that a host uses.
 const METER_READ_INTERVAL: Duration = Duration::from_secs(25);
 /// A BMC is asked for the power draw less often than a meter, because it writes every login to its
@@ -65,7 +65,7 @@ pub fn pause_after(rounds: u32) -> Duration {
 
 /// Whether the first way of `host` may be used now.
 pub fn may_begin(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let ways = in_order(ctx, host);
+    let ways = ways_in_order(ctx, host);
     let Some(first) = ways.first() else {
         return match usable(ctx, host).first() {
             Some(way) => blocked!(MACHINES, "not_sent/unseen", host, way).temporary(),
@@ -85,7 +85,7 @@ pub fn may_begin(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
 }
 
 /// The ways that a wake of `host` tries, in their order.
-fn in_order<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Vec<&'a String> {
+fn ways_in_order<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Vec<&'a String> {
     let mut ways = usable(ctx, host);
     if may_be_running(ctx, host) || is_only_silent(ctx, host) {
         ways.retain(|way| !is_button(ctx, way));
@@ -100,10 +100,10 @@ fn is_button(ctx: &PlanContext<'_>, way: &str) -> bool {
 }
 
 /// The next step of a wake by the ways that the policy names.
-pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeAction {
+pub fn next_action(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeAction {
     let wake = ctx.ledger.waking(host);
     let attempts = wake.map_or(&[][..], |wake| &wake.ways);
-    let ways = in_order(ctx, host);
+    let ways = ways_in_order(ctx, host);
     let mut showing_off = ways.clone();
     showing_off.retain(|way| can_see_off(ctx, way) && shows_off(ctx, way));
     let untried =
@@ -139,7 +139,7 @@ pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWake
 
     let last_round = wake.and_then(|wake| wake.last_wake_round).unwrap_or(attempt.since);
     let still_off =
-        ctx.seen.power(way, READING_COUNTS).is_some_and(|power| power.off_for.is_some());
+        ctx.seen.power(way, POWER_READING_VALID_FOR).is_some_and(|power| power.off_for.is_some());
     match pause(attempt, kind, still_off) {
         Some(pause) if !ctx.replan_if_future(last_round + pause) => switch_on(way),
         Some(_) | None => NextWakeAction::Wait,
@@ -188,11 +188,11 @@ fn request(host: &HostName, settings: &Host, way: &str, switch: Switch) -> Reque
 /// to date.
 fn shows_off(ctx: &PlanContext<'_>, way: &str) -> bool {
     ctx.ask_every(Question::Power(way.to_owned()), WAKE_READ_INTERVAL);
-    ctx.seen.power(way, READING_COUNTS).is_some_and(|power| power.proves_off())
+    ctx.seen.power(way, POWER_READING_VALID_FOR).is_some_and(|power| power.proves_off())
 }
 
 /// Reads the meters that the policy names.
-pub fn measure(ctx: &PlanContext<'_>) {
+pub fn read_meters(ctx: &PlanContext<'_>) {
     for (host, settings) in ctx.policy.hosts() {
         let Some(way) = settings.watts.from.as_ref().filter(|way| measures(ctx.seen, way)) else {
             continue;

@@ -22,7 +22,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The free capacity of a host.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HostCapacity {
-    /// Memory for guests: what is free now, minus the reserve and what is promised to others.
+    /// Memory for guests: what is free now, minus the `reserve` of the host and the reservations
+    /// for other guests.
     pub free_bytes: u64,
     /// Unused processor capacity, in thousandths of a core.
     pub free_millicores: u64,
@@ -217,7 +218,7 @@ impl<'a> Draft<'a> {
         Cost { strain, ..bare_price(&self.workloads[workload], choice) }
     }
 
-    fn put(&mut self, workload: usize, place: Place) {
+    fn assign(&mut self, workload: usize, place: Place) {
         self.places[workload] = Some(place);
         let needs = &self.workloads[workload];
         let room = match place {
@@ -238,7 +239,7 @@ impl<'a> Draft<'a> {
         }
     }
 
-    fn take(&mut self, workload: usize) -> Option<Place> {
+    fn unassign(&mut self, workload: usize) -> Option<Place> {
         let place = self.places[workload].take()?;
         let needs = &self.workloads[workload];
         let room = match place {

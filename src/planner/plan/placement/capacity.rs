@@ -1,6 +1,6 @@
 //! Capacity: what a host can still take. `fitting` shares that out among a set of guests.
 //!
-//! Capacity counts as taken if it was promised earlier in the turn, or if a guest arrived so
+//! Capacity counts as taken if it was reserved earlier in the turn, or if a guest arrived so
 //! recently that the host's own report does not show it yet.
 
 mod fitting;
@@ -25,11 +25,11 @@ use crate::reasons::{Blocker, Guest, PlanResult};
 const LEAST_RESERVE_BYTES: u64 = 1 << 30;
 /// A guest that has arrived shows in its host's reported load within this time. Hosts broadcast
 /// their load every 10 s, and the first broadcast after the arrival may still miss it.
-pub const SHOWN_WITHIN: Duration = Duration::from_secs(25);
+pub const LOAD_REPORTED_WITHIN: Duration = Duration::from_secs(25);
 /// What a host that is off is assumed to use for itself once it is on.
-const OWN_USE_BYTES: u64 = 2 << 30;
+const HOST_OVERHEAD_BYTES: u64 = 2 << 30;
 
-/// Capacity promised to guests that the hosts' own reports do not show yet.
+/// Capacity reserved for guests that the hosts' own reports do not show yet.
 #[derive(Clone, Default)]
 pub struct Reservations {
     memory: BTreeMap<HostName, u64>,
@@ -45,29 +45,29 @@ pub struct Reservations {
 impl Reservations {
     /// The reservations for the guests that are on their way to a host, or have just arrived.
     pub fn in_flight(ctx: &PlanContext<'_>) -> Reservations {
-        let mut promised = Reservations::default();
+        let mut reservations = Reservations::default();
         for request in ctx.ledger.requested() {
             let Some((vmid, target)) = request.guest_and_destination() else { continue };
             let Some(guest) = ctx.guest(vmid) else { continue };
-            promised.take(target, ctx.memory(guest).unwrap_or(0));
-            promised.guests.entry(target.clone()).or_default().insert(vmid);
+            reservations.reserve_memory(target, ctx.memory(guest).unwrap_or(0));
+            reservations.guests.entry(target.clone()).or_default().insert(vmid);
             for partner in partners_to_move(ctx, guest, target) {
-                promised.take(target, ctx.memory(partner).unwrap_or(0));
+                reservations.reserve_memory(target, ctx.memory(partner).unwrap_or(0));
             }
             if matches!(request, Request::Migrate { local_disks: true, .. }) {
-                promised.take_disks(target, &local_bytes(ctx, vmid, [target]));
+                reservations.reserve_disks(target, &local_bytes(ctx, vmid, [target]));
             }
         }
         for (vmid, record) in &ctx.ledger.guests {
             if let Some(placed) = &record.placed
-                && ctx.now < placed.at + SHOWN_WITHIN
+                && ctx.now < placed.at + LOAD_REPORTED_WITHIN
                 && let Some(guest) = ctx.guest(*vmid)
                 && guest.host == placed.to
             {
-                promised.take(&placed.to, ctx.memory(guest).unwrap_or(0));
+                reservations.reserve_memory(&placed.to, ctx.memory(guest).unwrap_or(0));
             }
         }
-        promised
+        reservations
     }
 
     /// With a `margin`, a host has room only that far below its `when_full:` limits. With `None` it
@@ -82,7 +82,7 @@ impl Reservations {
             let waits =
                 guest.status == RunState::Stopped && ctx.should_run(guest) && !guest.preemptible();
             if waits && !self.guests.values().any(|placed| placed.contains(&guest.vmid)) {
-                self.take(&guest.host, ctx.memory(guest).unwrap_or(0));
+                self.reserve_memory(&guest.host, ctx.memory(guest).unwrap_or(0));
             }
         }
     }
@@ -91,12 +91,12 @@ impl Reservations {
         self.guests.get(host).into_iter().flatten().copied()
     }
 
-    fn take(&mut self, host: &HostName, bytes: u64) {
+    fn reserve_memory(&mut self, host: &HostName, bytes: u64) {
         let taken = self.memory.entry(host.clone()).or_default();
         *taken = taken.saturating_add(bytes);
     }
 
-    fn take_disks(&mut self, host: &HostName, disks: &BTreeMap<String, u64>) {
+    fn reserve_disks(&mut self, host: &HostName, disks: &BTreeMap<String, u64>) {
         for (storage, bytes) in disks {
             let taken = self.disks.entry((host.clone(), storage.clone())).or_default();
             *taken = taken.saturating_add(*bytes);
@@ -109,21 +109,23 @@ impl Reservations {
 pub fn is_any_guest_arriving(ctx: &PlanContext<'_>) -> bool {
     let mut placed = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     ctx.ledger.requested().any(Request::migrates)
-        || placed.any(|placed| ctx.replan_if_future(placed.at + SHOWN_WITHIN))
+        || placed.any(|placed| ctx.replan_if_future(placed.at + LOAD_REPORTED_WITHIN))
 }
 
 /// Whether `host` may have room for `guest` although it seems full, because another guest is
 /// arriving there whose memory may count twice.
 pub fn is_room_uncertain(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bool {
     let rules = RoomRules { keeps_reserve: true, preempts: !guest.preemptible() };
-    let Ok(unpromised) = room(ctx, &Reservations::default(), host, rules) else { return false };
-    if ctx.memory(guest).is_none_or(|needed| needed > unpromised.free_bytes) {
+    let Ok(unreserved) = room(ctx, &Reservations::default(), host, rules) else { return false };
+    if ctx.memory(guest).is_none_or(|needed| needed > unreserved.free_bytes) {
         return false;
     }
     let mut coming = ctx.ledger.requested().filter_map(Request::guest_and_destination);
     let mut moves = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     coming.any(|(_, to)| to == host)
-        || moves.any(|placed| placed.to == *host && ctx.replan_if_future(placed.at + SHOWN_WITHIN))
+        || moves.any(|placed| {
+            placed.to == *host && ctx.replan_if_future(placed.at + LOAD_REPORTED_WITHIN)
+        })
 }
 
 /// Whether a block with this `code` has already been reported for `guest`. Callers keep such a
@@ -155,7 +157,7 @@ struct RoomRules {
 /// The free capacity of a host, or why it is unknown.
 fn room(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     host: &HostName,
     rules: RoomRules,
 ) -> PlanResult<HostCapacity> {
@@ -172,20 +174,20 @@ fn room(
     };
     let used = memory.used_bytes.saturating_sub(preemptible);
     let mut free = memory.total_bytes.saturating_sub(reserve).saturating_sub(used);
-    let excess = promised.margin.map(|margin| Excess::of_all(ctx, host, margin));
+    let excess = reservations.margin.map(|margin| Excess::against_lowest_limits(ctx, host, margin));
     if let Some(excess_bytes) = excess.and_then(|excess| excess.bytes) {
         free = free.min(headroom(excess_bytes));
     }
-    let promised_bytes = promised.memory.get(host).copied().unwrap_or(0);
+    let reserved_bytes = reservations.memory.get(host).copied().unwrap_or(0);
     let cpu = ctx.seen.hosts.get(host).and_then(|observed| observed.cpu);
     Ok(HostCapacity {
-        free_bytes: free.saturating_sub(promised_bytes),
+        free_bytes: free.saturating_sub(reserved_bytes),
         most_millicores: excess.and_then(|excess| excess.millicores).map(headroom),
         // An unknown processor load limits nothing.
         free_millicores: cpu.map_or(u64::MAX / 4, |cpu| {
             (u64::from(cpu.cores) * 1000).saturating_sub(cpu.used_millicores)
         }),
-        storages: free_storage_bytes(ctx, promised, host),
+        storages: free_storage_bytes(ctx, reservations, host),
     })
 }
 
@@ -195,7 +197,7 @@ fn host_memory(ctx: &PlanContext<'_>, host: &HostName) -> Option<Memory> {
         return ctx.seen.hosts.get(host)?.memory;
     }
     let total_bytes = ctx.ledger.host(host).memory_bytes?;
-    Some(Memory { total_bytes, used_bytes: OWN_USE_BYTES })
+    Some(Memory { total_bytes, used_bytes: HOST_OVERHEAD_BYTES })
 }
 
 fn reserve_bytes(ctx: &PlanContext<'_>, host: &HostName, total_bytes: u64) -> u64 {
@@ -214,17 +216,17 @@ fn headroom(excess: i64) -> u64 {
     u64::try_from(-excess - 1).unwrap_or(0)
 }
 
-/// The space that is neither used nor promised on each active storage of `host`.
+/// The space that is neither used nor reserved on each active storage of `host`.
 fn free_storage_bytes(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     host: &HostName,
 ) -> BTreeMap<String, u64> {
     let on_host = ctx.seen.storages.iter().filter(|storage| storage.host == *host);
     on_host
         .filter(|storage| ctx.seen.is_active(storage))
         .map(|storage| {
-            let taken = promised.disks.get(&(host.clone(), storage.name.clone())).copied();
+            let taken = reservations.disks.get(&(host.clone(), storage.name.clone())).copied();
             // An unknown size does not count against the storage: PVE checks again before it
             // copies.
             let free = storage.free_bytes.unwrap_or(u64::MAX);
@@ -234,18 +236,22 @@ fn free_storage_bytes(
 }
 
 /// The memory that is free on a host while all its guests run on; `None` if it is not known.
-pub fn free_bytes(ctx: &PlanContext<'_>, promised: &Reservations, host: &HostName) -> Option<u64> {
+pub fn free_bytes(
+    ctx: &PlanContext<'_>,
+    reservations: &Reservations,
+    host: &HostName,
+) -> Option<u64> {
     let rules = RoomRules { keeps_reserve: true, preempts: false };
-    room(ctx, promised, host, rules).ok().map(|room| room.free_bytes)
+    room(ctx, reservations, host, rules).ok().map(|room| room.free_bytes)
 }
 
 /// Whether `host` has the memory for a guest. It is assumed to if either amount is unknown.
 pub fn has_room(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     guest: Guest<'_>,
     host: &HostName,
 ) -> bool {
-    let free = free_bytes(ctx, promised, host);
+    let free = free_bytes(ctx, reservations, host);
     free.zip(ctx.memory(guest)).is_none_or(|(free, needs)| needs <= free)
 }

@@ -29,14 +29,14 @@ use spot_model::{GuestKind, HostName, Question, RunState, Vmid};
 use spot_policy::Otherwise;
 
 use self::otherwise::{
-    apply_otherwise, held_by_its_rule, held_by_its_state, keeps_host_on, without_target,
+    apply_otherwise, block_for_its_rule, block_for_its_state, keeps_host_on, without_target,
 };
-pub use self::otherwise::{departure_without_target, held_by_obstacle, may_stop};
+pub use self::otherwise::{block_for_obstacle, departure_without_target, may_stop};
 use self::targets::{PlacementGoal, assign_targets};
 use super::capacity::{Candidate, Reservations};
 use crate::ledger::{NotMoved, StopCause};
-use crate::plan::constraints::affinity::follows;
-use crate::plan::constraints::harm::may_repeat;
+use crate::plan::constraints::affinity::is_following_partner;
+use crate::plan::constraints::harm::harm_allows_move;
 use crate::plan::constraints::migratable::{
     may_ever_go, may_go, migratable, never_goes, why_configuration_unknown,
 };
@@ -109,7 +109,7 @@ impl Departure {
 pub type GuestEvacuation<'a> = (Guest<'a>, PlanResult<Departure>);
 
 /// The candidate for a guest whose host sleeps, with those of `hosts` as targets that it may go to.
-pub fn reachable<'a>(
+pub fn candidate_among<'a>(
     ctx: &PlanContext<'a>,
     guest: Guest<'a>,
     hosts: &BTreeSet<&HostName>,
@@ -176,10 +176,10 @@ pub fn may_be_moved(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 /// What would happen to each guest that uses `host` if the host were drained now.
 pub fn departures<'a>(
     ctx: &PlanContext<'a>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     host: &HostName,
 ) -> Vec<GuestEvacuation<'a>> {
-    let mut departures = departures_by_rule(ctx, promised, host);
+    let mut departures = departures_by_rule(ctx, reservations, host);
     loop {
         let has_kept_a_guest = keep_needed_guests(ctx, &mut departures);
         // A drain by command goes on although a guest stays. What that guest needs must then stay
@@ -255,7 +255,7 @@ fn stops_first(
 /// The same as [`departures`], if no guest needed another.
 pub fn departures_by_rule<'a>(
     ctx: &PlanContext<'a>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     host: &HostName,
 ) -> Vec<GuestEvacuation<'a>> {
     let guests = ctx.guests_on(host).filter(|guest| takes_part_in_drain(ctx, *guest));
@@ -265,7 +265,7 @@ pub fn departures_by_rule<'a>(
     } else {
         PlacementGoal::AllOrNone
     };
-    assign_targets(ctx, promised, &mut departures, goal);
+    assign_targets(ctx, reservations, &mut departures, goal);
     departures.retain_mut(|(guest, departure)| {
         if let Ok(Some(if_it_stays)) = must_leave(ctx, *guest) {
             if departure.as_ref().is_err_and(Blocker::is_lasting) {
@@ -315,7 +315,7 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
     if ctx.ledger.has_request_for(vmid) || ctx.stopping.contains(&vmid) {
         return Err(Blocker::AwaitingData);
     }
-    if follows(ctx, guest) {
+    if is_following_partner(ctx, guest) {
         return Ok(Departure::WithPartner);
     }
     may_leave_now(ctx, guest)?;
@@ -330,7 +330,7 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
     // configuration need not be read.
     let keeps_awake_by_rule = guest.rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake);
     if keeps_awake_by_rule && fallback_hosts(ctx, guest).next().is_none() {
-        return held_by_its_rule(guest).lasting();
+        return block_for_its_rule(guest).lasting();
     }
     let (how, local_disks) = match migratable(ctx, guest) {
         Ok(way) => way,
@@ -354,7 +354,7 @@ fn may_leave_now(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
         RunState::Stopped if stuck_after_move(guest) || leaves_stopped(ctx, guest) => Ok(()),
         RunState::Stopped if must_leave(ctx, guest)?.is_some() => Ok(()),
         RunState::Unknown => Err(unreported(ctx, guest)),
-        RunState::Other(_) | RunState::Stopped => held_by_its_state(guest).lasting(),
+        RunState::Other(_) | RunState::Stopped => block_for_its_state(guest).lasting(),
     }
 }
 
@@ -395,11 +395,11 @@ fn open_targets(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration) -> Open
             }
             continue;
         }
-        if ctx.unmeasured(host) {
+        if ctx.awaits_memory_report(host) {
             let is_unmeasured = Blocker::temporary(phrase!(CAUSES, "memory_unread", host));
             return OpenTargets { hosts: open, if_unplaced: Some(is_unmeasured) };
         }
-        match may_repeat(ctx, guest, host).and_then(|()| may_go(ctx, guest, how, host)) {
+        match harm_allows_move(ctx, guest, host).and_then(|()| may_go(ctx, guest, how, host)) {
             // Hosts that are on for a reason of their own are preferred to those that only stay on
             // for guests.
             Ok(()) => {
@@ -417,7 +417,8 @@ fn open_targets(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration) -> Open
     }
     let if_unplaced = match (temporary, obstacle) {
         (Some(why), _) => Some(Blocker::Temporary(why)),
-        // While some host would take the guest, its lack of room is reported instead of the obstacle.
+        // While some host would take the guest, its lack of room is reported instead of the
+        // obstacle.
         (None, Some(obstacle)) if open.is_empty() => Some(Blocker::Intrinsic(obstacle)),
         (None, _) if lasting_causes.is_empty() => None,
         (None, _) => {

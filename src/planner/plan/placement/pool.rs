@@ -28,9 +28,9 @@ use self::choice::PoolChoice;
 pub use self::hysteresis::NeedTimer;
 use self::hysteresis::PoolNeed;
 pub use self::night::Carrier;
-pub use self::stay::{LastingObstacle, TURN_LASTS, lasting_obstacle, may_end_early};
+pub use self::stay::{LastingObstacle, SHORTEST_VOTE_TURN, lasting_obstacle, may_end_early};
 pub use self::voters::VoteOutlook;
-use super::capacity::{SHOWN_WITHIN, is_any_guest_arriving};
+use super::capacity::{LOAD_REPORTED_WITHIN, is_any_guest_arriving};
 use super::postponement;
 use crate::ledger::SAVING_LASTS;
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
@@ -117,8 +117,9 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
         pool.watches.insert(host.clone(), timer);
     }
     output.blocked.extend(announce_exchanges(ctx, &pool.choice, &wakes));
-    let PoolChoice { held, carriers, .. } = &pool.choice;
-    let on_for_guests = held.iter().chain(carriers.keys()).filter(|host| !kept_off(ctx, host));
+    let PoolChoice { kept_on_anyway, carriers, .. } = &pool.choice;
+    let on_for_guests =
+        kept_on_anyway.iter().chain(carriers.keys()).filter(|host| !kept_off(ctx, host));
     ctx.on_for_guests = on_for_guests.cloned().collect();
     for (host, reason) in reasons {
         ctx.add_reason(&host, reason);
@@ -147,7 +148,7 @@ fn next_timer(
     let need = match last {
         // Without reliable readings, the need of the previous turn is kept.
         Some(last) if is_unreliable => last.need,
-        None if overflow::inherited(ctx, host) => Some(PoolNeed::Room),
+        None if overflow::has_inherited_guests(ctx, host) => Some(PoolNeed::Room),
         // There is no previous turn either, so the journal says whether the host was needed.
         None if is_unreliable => ctx.ledger.host(host).on_periods.open().map(|_| PoolNeed::Full),
         Some(_) | None => ctx.with_freshness(Freshness::Cached, || present_need(ctx, choice, host)),
@@ -213,7 +214,7 @@ fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
         pool.chosen_at = Some(ctx.now);
     } else if has_new_host_without_reason || !can_reuse_choice(ctx, &pool, activity) {
         let choice = ctx.with_freshness(Freshness::Cached, || {
-            choice::choose_carriers(ctx, |host| ctx.lasts(host, SAVING_LASTS))
+            choice::choose_carriers(ctx, |host| ctx.stays_on_for(host, SAVING_LASTS))
         });
         pool.choice = PoolChoice { without_reason, ..choice };
         pool.chosen_at = Some(ctx.now);
@@ -283,7 +284,7 @@ fn predates_change(
     changed: Option<Timestamp>,
 ) -> bool {
     let Some(changed) = changed else { return false };
-    [changed, changed + SHOWN_WITHIN].into_iter().any(|at| at <= ctx.now && made < Some(at))
+    [changed, changed + LOAD_REPORTED_WITHIN].into_iter().any(|at| at <= ctx.now && made < Some(at))
 }
 
 /// Whether the cluster was seen completely, with the memory of every host that has been on for a
@@ -291,7 +292,11 @@ fn predates_change(
 fn is_measured(ctx: &PlanContext<'_>) -> bool {
     ctx.seen.is_complete()
         && ctx.seen.quorate == Some(true)
-        && !ctx.seen.hosts.keys().any(|host| ctx.open_to_guests(host) && ctx.unmeasured(host))
+        && !ctx
+            .seen
+            .hosts
+            .keys()
+            .any(|host| ctx.open_to_guests(host) && ctx.awaits_memory_report(host))
 }
 
 /// Whether the service has started while guests move. Until they have arrived, the hosts that the

@@ -29,8 +29,8 @@ use crate::reasons::{
     Blocked, Blocker, Guest, GuestScope, Reason, ReasonSource, blocked, outage, timed,
 };
 
-/// If a dearer voter passes its vote on within this time after its own reasons have ended, its
-/// sleep still counts as scheduled, and not as a saving (see `is_saving`).
+/// If a more expensive voter passes its vote on within this time after its own reasons have ended,
+/// its sleep still counts as scheduled, and not as a saving (see `is_saving`).
 const HANDOVER_WITHIN: Duration = Duration::from_mins(30);
 /// The pool makes its choice at least this often while it keeps a host for a guest in use.
 const POOL_REVIEW_INTERVAL: Duration = Duration::from_mins(2);

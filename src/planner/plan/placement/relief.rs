@@ -9,7 +9,7 @@ use std::time::Duration;
 use spot_model::{GuestKind, HostName, Vmid};
 use spot_policy::WhenFull;
 
-use super::capacity::{Candidate, Reservations, SHOWN_WITHIN, fit};
+use super::capacity::{Candidate, LOAD_REPORTED_WITHIN, Reservations, fit};
 use crate::plan::constraints::load::{Excess, Margin};
 use crate::plan::constraints::migratable::may_ever_go;
 use crate::plan::constraints::rules::backoff;
@@ -30,14 +30,14 @@ pub fn helps(ctx: &PlanContext<'_>, helper: &HostName, host: &HostName) -> bool 
 /// The next guest of each full host that goes to a helper, and where.
 pub fn next_relief_moves(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
 ) -> BTreeMap<Vmid, HostName> {
     let mut leaving = BTreeMap::new();
     for helper in ctx.policy.hosts().keys().filter(|helper| ctx.open_to_guests(helper)) {
         for when in ctx.policy.when_full_rules(helper) {
             let full = when.hosts.iter().filter(|host| helps(ctx, helper, host));
             for host in full.filter(|host| ctx.seen.is_member(host) && !ctx.left_alone(host)) {
-                if let Some(vmid) = next_to_leave(ctx, promised, when, host, helper) {
+                if let Some(vmid) = next_to_leave(ctx, reservations, when, host, helper) {
                     leaving.insert(vmid, helper.clone());
                 }
             }
@@ -49,12 +49,12 @@ pub fn next_relief_moves(
 /// The smallest guest whose move to `helper` relieves `host` enough, or else the largest.
 fn next_to_leave(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     when: &WhenFull,
     host: &HostName,
     helper: &HostName,
 ) -> Option<Vmid> {
-    if !Excess::of(ctx, host, when, Margin::NONE).full() || has_guest_just_left(ctx, host) {
+    if !Excess::against(ctx, host, when, Margin::NONE).is_full() || has_guest_just_left(ctx, host) {
         return None;
     }
     let moving = ctx.in_flight_guests();
@@ -65,7 +65,7 @@ fn next_to_leave(
     let memory = |guest: &Guest<'_>| ctx.memory(*guest).unwrap_or(0).cast_signed();
     let cpu = |guest: &Guest<'_>| guest.cpu.map_or(0, |cpu| cpu.used_millicores).cast_signed();
     // The guests that prefer the helper may free enough room when they leave.
-    let excess = Excess::of(ctx, host, when, Margin::RELIEF);
+    let excess = Excess::against(ctx, host, when, Margin::RELIEF);
     let bytes = excess.bytes.map_or(0, |over| over - leaving.iter().map(memory).sum::<i64>());
     let millicores =
         excess.millicores.map_or(0, |over| over - leaving.iter().map(cpu).sum::<i64>());
@@ -77,7 +77,7 @@ fn next_to_leave(
     let load_of = |guest: &Guest<'_>| if lacks_memory { memory(guest) } else { cpu(guest) };
     let mut movable: Vec<(i64, Vmid)> = staying
         .into_iter()
-        .filter(|guest| can_move_now(ctx, promised, *guest, helper))
+        .filter(|guest| can_move_now(ctx, reservations, *guest, helper))
         .map(|guest| (load_of(&guest), guest.vmid))
         .filter(|(load, _)| *load > 0)
         .collect();
@@ -89,7 +89,9 @@ fn next_to_leave(
 /// Whether a guest has left `host` so recently that its reported load may still count that guest.
 fn has_guest_just_left(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let mut moves = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
-    moves.any(|placed| placed.from == *host && ctx.replan_if_future(placed.at + SHOWN_WITHIN))
+    moves.any(|placed| {
+        placed.from == *host && ctx.replan_if_future(placed.at + LOAD_REPORTED_WITHIN)
+    })
 }
 
 /// Whether a guest leaves `host` for `helper` by its own rule.
@@ -106,19 +108,19 @@ fn prefers_helper(
 
 fn can_move_now(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     guest: Guest<'_>,
     helper: &HostName,
 ) -> bool {
     let candidate = Candidate::for_host(guest, helper);
-    may_help(ctx, guest, helper)
+    may_move_to_helper(ctx, guest, helper)
         && guest.lock.is_none()
         && ctx.brings_guest(helper, guest.vmid)
-        && fit(ctx, promised, &[candidate]).is_ok()
+        && fit(ctx, reservations, &[candidate]).is_ok()
 }
 
 /// Whether a guest of a full host may go to `helper`, as far as known.
-pub fn may_help(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
+pub fn may_move_to_helper(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
     guest.needs_room()
         && guest.rule.is_none_or(|rule| rule.may_run_on(helper))
         && may_move(ctx, guest, helper)

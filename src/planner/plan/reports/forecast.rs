@@ -193,7 +193,7 @@ fn ask_about(ctx: &PlanContext<'_>, guest: Guest<'_>, hosts_near_edge: &BTreeSet
         }
     };
     if needs_facts {
-        ctx.ask_facts(guest.vmid);
+        ctx.ask_for_configuration(guest.vmid);
     }
     let ha_status = ctx.seen.answers.get(&Question::HaStatus);
     if guest.ha.is_some() && ha_status.is_none_or(|stamped| is_near_edge && !is_recent(stamped)) {
@@ -329,10 +329,10 @@ guests:
             forecast_for("desktop", vm, "host1", true, &plain),
             forecast_for("desktop", vm, "host3", false, &replicated),
         ];
-        assert_eq!(table.join("\n"), SAID);
+        assert_eq!(table.join("\n"), EXPECTED);
     }
 
-    const SAID: &str = "\
+    const EXPECTED: &str = "\
 it moves
 vm 201 has a local disk without replication (local-zfs:vm-201-disk-0): it keeps host3 on while it \
 runs

@@ -222,7 +222,7 @@ impl<'a> Run<'a> {
             return Some(HostResult::Lost(LossKind::Unfinished));
         }
         if was_off
-            && is_told_to_stay_off(ctx, host)
+            && is_commanded_off(ctx, host)
             && was_warned_of(ctx, host, due)
             && relies_on(ctx, host, job, due)
         {
@@ -450,11 +450,11 @@ fn is_kept_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     let was_shut_down_manually =
         !record.member && record.off.is_some_and(|off| off.by == LeaveCause::ByOthers);
-    is_told_to_stay_off(ctx, host) || ctx.pausing_signal(host).is_some() || was_shut_down_manually
+    is_commanded_off(ctx, host) || ctx.pausing_signal(host).is_some() || was_shut_down_manually
 }
 
 /// Whether a command of the owner keeps this host from waking for its backups.
-fn is_told_to_stay_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+fn is_commanded_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     record.frozen().is_some()
         || record.drained().is_some()

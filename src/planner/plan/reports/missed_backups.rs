@@ -26,7 +26,7 @@ use crate::reasons::{Blocked, Guest, Rank, blocked, outage, paused};
 pub(super) const BEGINS_WITHIN: Duration = Duration::from_mins(1);
 /// Nobody knows how long a signal will keep a host off, so only a job that is due within this time
 /// is reported.
-const SIGNAL_LASTS: Duration = Duration::from_mins(30);
+const SIGNAL_HORIZON: Duration = Duration::from_mins(30);
 
 /// Everything that the jobs will miss in their next run, if the `voters` are on as foreseen.
 /// `storages` are those that the API token may see.
@@ -71,7 +71,7 @@ fn missed_on_host(
         .then(|| BackupJob { next_run: job.run_after(at, ctx.policy.zone()), ..job.clone() });
     let job = following.as_ref().unwrap_or(job);
     let Some(at) = job.next_run else { return Vec::from_iter(drained) };
-    let mut missed = Vec::from_iter(held_off(ctx, host, job, at).or(drained));
+    let mut missed = Vec::from_iter(missed_while_kept_off(ctx, host, job, at).or(drained));
     if sleeps_through(ctx, voters, host, job) {
         missed.extend(
             server_asleep(ctx, host, job, at).or_else(|| guests_asleep(ctx, host, job, at)),
@@ -125,7 +125,7 @@ fn servers_of<'a>(ctx: &PlanContext<'a>, storage: &str) -> impl Iterator<Item = 
 }
 
 /// A run that will miss `host`, because a person or a signal keeps it off.
-fn held_off(
+fn missed_while_kept_off(
     ctx: &PlanContext<'_>,
     host: &HostName,
     job: &BackupJob,
@@ -150,7 +150,7 @@ fn held_off(
         blocked!("backup_held_off/paused", host, job = id, time)
     } else {
         let (_, condition, _) = ctx.pausing_signal(host)?;
-        if at > ctx.now + SIGNAL_LASTS || ctx.wanted(host) {
+        if at > ctx.now + SIGNAL_HORIZON || ctx.wanted(host) {
             return None;
         }
         if outage::suspends(ctx, host) {
@@ -357,10 +357,10 @@ policies:
         }
         let nas = StorageConfig { server: None, kind: "nfs".into(), disabled, hosts: None };
         let storages = BTreeMap::from([("nas".to_owned(), nas)]);
-        let found = crate::plan::plan_without_journal(&policy, &seen, |it| {
-            missed(it, &VoteOutlook::new(it), std::slice::from_ref(job), &storages)
+        let found = crate::plan::plan_without_journal(&policy, &seen, |ctx| {
+            missed(ctx, &VoteOutlook::new(ctx), std::slice::from_ref(job), &storages)
         });
-        found.into_iter().map(|one| format!("{}: {}", one.code, one.sentence)).collect()
+        found.into_iter().map(|block| format!("{}: {}", block.code, block.sentence)).collect()
     }
 
     #[test]

@@ -9,7 +9,7 @@ use spot_messages::text;
 use spot_model::{HostName, Vmid};
 
 use crate::ledger::AttemptKind;
-use crate::plan::constraints::rules::{failed, guest_waits_block};
+use crate::plan::constraints::rules::{guest_waits_block, recent_failure};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::{Blocked, Guest};
 
@@ -41,7 +41,7 @@ pub fn report(ctx: &PlanContext<'_>, known: &StageOutput) -> Vec<Blocked> {
 
 /// A failed start stays a block during the next try, so that no monitor reports a recovery.
 fn block_if_retried(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
-    let failure = failed(ctx, guest.vmid, AttemptKind::Guest)?;
+    let failure = recent_failure(ctx, guest.vmid, AttemptKind::Guest)?;
     awaited_on(ctx, guest)?;
     let because = failure.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
     let why = format!("its last request failed{because}; spot is trying again");

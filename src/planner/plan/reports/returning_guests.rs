@@ -43,7 +43,7 @@ fn why_not_back(ctx: &PlanContext<'_>, guest: Guest<'_>, undrained: Timestamp) -
         return Some(format!("guest {vmid} has stopped again on {host}"));
     }
     let Some(run) = guest.record.runs() else {
-        let is_due = start::wanted(ctx, guest).is_some()
+        let is_due = start::pending_start(ctx, guest).is_some()
             || start::is_due_with_host(ctx, guest)
             || (guest.status == RunState::Unknown && ctx.should_run(guest));
         return is_due.then(|| not_started(guest, host));

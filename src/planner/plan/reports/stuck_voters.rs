@@ -10,7 +10,7 @@ use crate::plan::VoteOutlook;
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::constraints::target::has_machine_version;
 use crate::plan::context::{Freshness, PlanContext};
-use crate::plan::placement::evacuation::{held_by_obstacle, may_stop, why_it_stays};
+use crate::plan::placement::evacuation::{block_for_obstacle, may_stop, why_it_stays};
 use crate::plan::placement::pool::{LastingObstacle, lasting_obstacle};
 use crate::reasons::schedule::kept_off;
 use crate::reasons::votes::votes_of;
@@ -57,9 +57,9 @@ fn only_carries_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     ctx.seen.is_member(host)
         && !reasons.is_empty()
         && reasons.iter().all(|reason| {
-            let is_dearer_voter =
+            let is_expensive_voter =
                 matches!(reason.source, ReasonSource::Votes) && !ctx.quorum_hosts.is_usual(host);
-            is_dearer_voter || matches!(reason.source, ReasonSource::Pool)
+            is_expensive_voter || matches!(reason.source, ReasonSource::Pool)
         })
 }
 
@@ -72,5 +72,5 @@ fn awaits_update(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
     let targets = fallback_hosts(ctx, guest).filter(|(target, _)| ctx.is_always_on(target));
     let obstacles: Option<Vec<_>> =
         targets.map(|(target, _)| has_machine_version(ctx, guest, facts, target).err()).collect();
-    Some(held_by_obstacle(guest, obstacles?.first()?))
+    Some(block_for_obstacle(guest, obstacles?.first()?))
 }

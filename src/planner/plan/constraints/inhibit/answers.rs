@@ -10,10 +10,10 @@ use crate::plan::context::PlanContext;
 use crate::reasons::{Blocked, Blocker, PlanResult, blocked};
 
 /// How long an answer that shows no inhibitor is valid.
-pub const CLEAR_FOR: Duration = Duration::from_secs(100);
+pub const ALL_CLEAR_VALID_FOR: Duration = Duration::from_secs(100);
 /// An answer that shows no inhibitor is renewed at this age while the host is being drained,
 /// because a person may log in at any time.
-pub(super) const CLEAR_RENEWED_AFTER: Duration = Duration::from_secs(15);
+pub(super) const ALL_CLEAR_RENEWED_AFTER: Duration = Duration::from_secs(15);
 /// An answer that shows an inhibitor is renewed at this age.
 pub(super) const FINDING_RENEWED_AFTER: Duration = Duration::from_secs(300);
 /// A question that failed is asked again sooner, because the host asked may just have left.
@@ -57,13 +57,13 @@ pub(super) fn judge_answer(
     let renewed_after = match (&stamped.answer, &verdict) {
         (Err(_), _) => FAILURE_RENEWED_AFTER,
         (Ok(_), Err(_)) => FINDING_RENEWED_AFTER,
-        (Ok(_), Ok(())) => CLEAR_RENEWED_AFTER,
+        (Ok(_), Ok(())) => ALL_CLEAR_RENEWED_AFTER,
     };
     if age > renewed_after {
         ctx.ask(question);
     }
     let is_valid = match &verdict {
-        Ok(()) => age <= CLEAR_FOR,
+        Ok(()) => age <= ALL_CLEAR_VALID_FOR,
         // An outdated finding is not reported before the question was asked again. But a block that
         // was already reported stays until the new answer arrives. Otherwise it would be lifted and
         // reported again each time.
@@ -71,7 +71,7 @@ pub(super) fn judge_answer(
             let is_reported = blocker
                 .blocked()
                 .is_some_and(|block| ctx.ledger.blocked.contains_key(&block.key()));
-            is_reported || age <= renewed_after + CLEAR_FOR
+            is_reported || age <= renewed_after + ALL_CLEAR_VALID_FOR
         }
     };
     if is_valid { verdict } else { Err(Blocker::AwaitingData) }
@@ -79,7 +79,7 @@ pub(super) fn judge_answer(
 
 /// Whether a hook is still to run before the sleep. It may set Ceph's flag or disable a storage, so
 /// those are judged after it.
-pub fn hook_to_come(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+pub fn has_pending_hook(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
     ctx.ledger.host(host).hooks.next_before_off(&settings.before_off).is_some()
 }

@@ -29,7 +29,11 @@ pub(super) fn no_backup(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
 
 /// Whether a guest may move to a preferred host without missing a backup. PVE lists the guests of a
 /// host when a backup begins, and skips a guest that has left before the backup reaches it.
-pub fn backed_up(ctx: &PlanContext<'_>, vmid: Vmid, guest: &ObservedGuest) -> PlanResult {
+pub fn move_misses_no_backup(
+    ctx: &PlanContext<'_>,
+    vmid: Vmid,
+    guest: &ObservedGuest,
+) -> PlanResult {
     let host = &guest.host;
     ctx.ask_every(Question::BackupJobs, FINDING_RENEWED_AFTER);
     if ctx.seen.age(&Question::BackupJobs).is_none() {
@@ -57,7 +61,7 @@ pub fn backed_up(ctx: &PlanContext<'_>, vmid: Vmid, guest: &ObservedGuest) -> Pl
 }
 
 /// Blocks if a backup begins within half an hour and includes guests that are still on `host`.
-pub(super) fn backup_soon(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
+pub(super) fn no_backup_soon(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     if ctx.guests_on(host).next().is_none() {
         return Ok(());
     }

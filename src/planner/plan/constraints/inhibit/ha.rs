@@ -19,7 +19,11 @@ const WATCHDOG_IDLE_DELAY: Duration = Duration::from_secs(600);
 /// Blocks while `host` is in maintenance mode, while HA services would remain there, or while its
 /// watchdog is armed. HA services whose guests run do not block, because they migrate like any
 /// other guest.
-pub(super) fn ha(ctx: &PlanContext<'_>, host: &HostName, phase: DrainPhase) -> PlanResult {
+pub(super) fn ha_allows_power_off(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    phase: DrainPhase,
+) -> PlanResult {
     if ctx.seen.in_maintenance.contains(host) {
         return blocked!("maintenance", host).lasting();
     }

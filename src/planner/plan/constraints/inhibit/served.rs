@@ -7,18 +7,18 @@ use spot_policy::{BusyWhen, Host, Serves};
 
 use super::DrainPhase;
 use super::answers::{
-    CLEAR_RENEWED_AFTER, FINDING_RENEWED_AFTER, Subject, hook_to_come, judge_answer,
+    ALL_CLEAR_RENEWED_AFTER, FINDING_RENEWED_AFTER, Subject, has_pending_hook, judge_answer,
     read_since_hooks,
 };
 use super::backups::{BACKUP_AWAITED_WITHIN, due_backup, next_run};
-use super::tasks::{restores, running_tasks};
+use super::tasks::{hosts_with_restore, running_tasks};
 use crate::plan::context::PlanContext;
 use crate::reasons::storage::MOUNTED;
 use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};
 
 /// One verdict for each check of what `host` provides to others, according to `serves:` in the
 /// policy.
-pub(super) fn serves(
+pub(super) fn served_verdicts(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &Host,
@@ -32,14 +32,14 @@ pub(super) fn serves(
             Serves::Qnetd => verdicts.push(blocked!("serves_qnetd", host).lasting()),
             Serves::Storage { name, busy_when } => {
                 verdicts.push(match busy_when {
-                    BusyWhen::Guests => guests_use(ctx, host, name, phase),
-                    BusyWhen::Backups => backups_use(ctx, host, name),
+                    BusyWhen::Guests => no_guest_uses(ctx, host, name, phase),
+                    BusyWhen::Backups => no_backup_uses(ctx, host, name),
                 });
-                if let Some(on) = restores(ctx).find(|on| *on != host) {
+                if let Some(on) = hosts_with_restore(ctx).find(|on| *on != host) {
                     let blocked = blocked!("serves_backups/restore", host, storage = name, on);
                     verdicts.push(blocked.lasting());
                 }
-                verdicts.push(mounted(ctx, host, name));
+                verdicts.push(not_mounted_elsewhere(ctx, host, name));
             }
         }
     }
@@ -49,7 +49,7 @@ pub(super) fn serves(
 /// Blocks while a guest on another host uses `storage`. A guest whose host sleeps together with
 /// `host` blocks only the power-off, not the drain: it may be waiting for a guest of `host` to stop
 /// first.
-fn guests_use(
+fn no_guest_uses(
     ctx: &PlanContext<'_>,
     host: &HostName,
     storage: &str,
@@ -80,7 +80,7 @@ pub fn storage_user<'a>(
         match stamped.map(|read| &read.answer) {
             Some(Ok(Answer::Guest(config))) if uses(config) => {
                 if age > Some(FINDING_RENEWED_AFTER) {
-                    ctx.ask_facts(guest.vmid);
+                    ctx.ask_for_configuration(guest.vmid);
                 }
                 return Ok(Some(guest));
             }
@@ -89,8 +89,8 @@ pub fn storage_user<'a>(
             // sleep for that would start the guests again that have just been stopped.
             Some(Err(_)) if ctx.ledger.has_request_for(guest.vmid) => unknown.push(guest.vmid),
             Some(Err(gap)) => {
-                if age > Some(CLEAR_RENEWED_AFTER) {
-                    ctx.ask_facts(guest.vmid);
+                if age > Some(ALL_CLEAR_RENEWED_AFTER) {
+                    ctx.ask_for_configuration(guest.vmid);
                 }
                 let what = "what other guests have on its storage";
                 let subject = Subject { host, what, code: BlockCode::ServesGuests };
@@ -103,7 +103,7 @@ pub fn storage_user<'a>(
         return Ok(None);
     }
     for vmid in unknown {
-        ctx.ask_facts(vmid);
+        ctx.ask_for_configuration(vmid);
     }
     Err(Blocker::AwaitingData)
 }
@@ -111,7 +111,7 @@ pub fn storage_user<'a>(
 /// Blocks while a backup may write to `storage`, or soon will. PVE does not list the target storage
 /// of a running backup, so any backup on another host counts. The target of a backup that is due is
 /// known from its job.
-fn backups_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> PlanResult {
+fn no_backup_uses(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> PlanResult {
     let elsewhere =
         running_tasks(ctx).find(|task| task.kind == TaskKind::Backup && task.host != *host);
     if let Some(task) = elsewhere {
@@ -131,17 +131,21 @@ fn backups_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> PlanRes
 
 /// Blocks while `storage` is a network file system that is still enabled on another host that is
 /// on, because its mount would hang there.
-pub(super) fn mounted(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> PlanResult {
-    if hook_to_come(ctx, host) {
+pub(super) fn not_mounted_elsewhere(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    storage: &str,
+) -> PlanResult {
+    if has_pending_hook(ctx, host) {
         return Ok(());
     }
-    unmounted_elsewhere(ctx, host, storage, |by, kind| {
+    judge_other_mounts(ctx, host, storage, |by, kind| {
         blocked!("storage_mounted", host, storage, by, kind).lasting()
     })
 }
 
 /// Lets `judge` decide about each other host that has `storage` mounted, given the storage's type.
-pub fn unmounted_elsewhere(
+pub fn judge_other_mounts(
     ctx: &PlanContext<'_>,
     host: &HostName,
     storage: &str,

@@ -6,7 +6,7 @@ use spot_messages::BlockCode;
 use spot_model::{Answer, HostName, ObservedTask, Question, TaskKind};
 
 use super::answers::{Subject, judge_answer};
-use crate::plan::constraints::affinity::follows;
+use crate::plan::constraints::affinity::is_following_partner;
 use crate::plan::context::PlanContext;
 use crate::reasons::{PlanResult, blocked};
 
@@ -21,7 +21,7 @@ pub(super) fn running_tasks<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &
 }
 
 /// The hosts on which a guest is being restored, which may read or write any storage.
-pub fn restores<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a HostName> {
+pub fn hosts_with_restore<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a HostName> {
     running_tasks(ctx).filter(|task| task.kind == TaskKind::Restore).map(|task| &task.host)
 }
 
@@ -53,10 +53,10 @@ fn is_for_our_request(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
 /// Whether the HA manager moves the guest of `task` along with one that `spot` migrates.
 fn moves_partner_along(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
     let guest = task.guest.and_then(|vmid| ctx.guest(vmid));
-    task.moves() && guest.is_some_and(|guest| follows(ctx, guest))
+    task.moves() && guest.is_some_and(|guest| is_following_partner(ctx, guest))
 }
 
-pub(super) fn machine_tasks(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
+pub(super) fn no_machine_task(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let question = Question::MachineTasks(host.clone());
     ctx.ask_every(question.clone(), MACHINE_TASKS_READ_EVERY);
     let subject = Subject { host, what: "the task list", code: BlockCode::TaskRunning };

@@ -13,7 +13,7 @@ use spot_policy::Policy;
 use spot_policy::text::{PolicyFile, read};
 
 use super::DrainPhase::{Finished, Pending};
-use super::served::mounted;
+use super::served::not_mounted_elsewhere;
 use super::*;
 use crate::ledger::{Entry, Ledger};
 use crate::plan::PreviousTurn;
@@ -45,8 +45,8 @@ fn quiet() -> Observation {
     let mut seen = Observation::blank(now());
     seen.quorate = Some(true);
     for host in ["host1", "host2"] {
-        let look = ObservedHost::plain(host, Some(true));
-        seen.hosts.insert(host.into(), look);
+        let observed = ObservedHost::plain(host, Some(true));
+        seen.hosts.insert(host.into(), observed);
     }
     *seen.guests = [(Vmid(101), guest("host1")), (Vmid(201), guest("host2"))].into();
     for vmid in [Vmid(101), Vmid(201)] {
@@ -94,16 +94,17 @@ fn due(guest: u32, storage: &str) -> Answer {
 }
 
 /// The codes of what keeps host2 on; empty if nothing does, `None` while answers are missing.
-fn said(more: &str, seen: &Observation, phase: DrainPhase) -> Option<Vec<String>> {
-    let (policy, ledger) = (policy(more), Ledger::default());
+fn inhibitor_codes(more: &str, seen: &Observation, phase: DrainPhase) -> Option<Vec<String>> {
+    let policy = policy(more);
+    let ledger = Ledger::default();
     let before = PreviousTurn::default();
     let ctx = crate::plan::build_context(&policy, seen, &ledger, now().civil, &before);
     let host = "host2".into();
     let settings = policy.host(&host).unwrap();
     let objections = inhibitors(&ctx, &host, settings, phase);
     let blocked: Vec<&Blocked> = objections.iter().filter_map(Blocker::blocked).collect();
-    assert!(blocked.iter().all(|one| !one.remedy.is_empty()), "{blocked:?}");
-    let codes = blocked.iter().map(|one| one.code.to_string()).collect();
+    assert!(blocked.iter().all(|block| !block.remedy.is_empty()), "{blocked:?}");
+    let codes = blocked.iter().map(|block| block.code.to_string()).collect();
     (objections.is_empty() || !blocked.is_empty()).then_some(codes)
 }
 
@@ -126,8 +127,8 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, DrainPhase)> {
     };
     let ceph = |needed: Option<&str>| {
         let needed = needed.map(|words| ("osd.2".to_owned(), words.to_owned()));
-        let seen = ObservedCeph { daemons: vec!["osd.2".into()], noout: false, needed };
-        with(&|look| answer(look, Question::Ceph("host2".into()), Answer::Ceph(seen.clone())))
+        let ceph = ObservedCeph { daemons: vec!["osd.2".into()], noout: false, needed };
+        with(&|seen| answer(seen, Question::Ceph("host2".into()), Answer::Ceph(ceph.clone())))
     };
     let replicated = Answer::Replications(Replications {
         jobs: vec![ObservedReplication {
@@ -231,7 +232,8 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, DrainPhase)> {
 
 #[test]
 fn every_inhibitor_has_its_own_code() {
-    let codes = cases().into_iter().map(|(_, more, seen, phase)| said(more, &seen, phase));
+    let codes =
+        cases().into_iter().map(|(_, more, seen, phase)| inhibitor_codes(more, &seen, phase));
     let codes: Vec<String> = codes.map(|codes| codes.expect("it is known").remove(0)).collect();
     let expected = [
         "backup_running",
@@ -260,20 +262,25 @@ fn each_inhibitor_is_disabled_only_by_its_own_key() {
     for (key, more, seen, phase) in cases() {
         for (name, _) in Inhibitor::ALL {
             let off = format!("{more}, inhibit: {{ {name}: false }}");
-            let held = said(&off, &seen, phase) != Some(vec![]);
-            assert_eq!(held, *name != key, "{name}: {:?}", said(&off, &seen, phase));
+            let is_inhibited = inhibitor_codes(&off, &seen, phase) != Some(vec![]);
+            assert_eq!(
+                is_inhibited,
+                *name != key,
+                "{name}: {:?}",
+                inhibitor_codes(&off, &seen, phase)
+            );
         }
     }
 }
 
 #[test]
 fn work_on_other_hosts_blocks_no_power_off() {
-    assert_eq!(said("", &quiet(), Pending), Some(vec![]));
+    assert_eq!(inhibitor_codes("", &quiet(), Pending), Some(vec![]));
     let mut seen = quiet();
     answer(&mut seen, Question::BackupJobs, due(101, "pbs"));
-    assert_eq!(said("", &seen, Pending), Some(vec![]), "a backup of a guest on host1");
+    assert_eq!(inhibitor_codes("", &seen, Pending), Some(vec![]), "a backup of a guest on host1");
     seen.tasks.push(task("host1", "imgcopy", ""));
-    assert_eq!(said("", &seen, Pending), Some(vec![]), "a task on host1");
+    assert_eq!(inhibitor_codes("", &seen, Pending), Some(vec![]), "a task on host1");
 }
 
 /// While an old answer is being renewed, a block that was reported neither ends nor begins anew.
@@ -282,7 +289,8 @@ fn a_reported_block_stands_until_the_new_answer() {
     let mut seen = quiet();
     let config = StorageConfig { server: None, kind: "nfs".into(), disabled: false, hosts: None };
     answer(&mut seen, Question::Storages, Answer::Storages([("media".to_owned(), config)].into()));
-    let (policy, before) = (policy(SERVES), PreviousTurn::default());
+    let policy = policy(SERVES);
+    let before = PreviousTurn::default();
     let later = Moment { monotonic: now().monotonic + Duration::from_secs(540), ..now() };
     seen.turn_began = later;
     let code = "storage_mounted";
@@ -297,9 +305,9 @@ fn a_reported_block_stands_until_the_new_answer() {
     for expected in [false, true] {
         {
             let ctx = crate::plan::build_context(&policy, &seen, &ledger, now().civil, &before);
-            let said = mounted(&ctx, &"host2".into(), "media");
+            let verdict = not_mounted_elsewhere(&ctx, &"host2".into(), "media");
             assert_eq!(
-                matches!(said, Err(Blocker::Lasting(one)) if one.code.as_str() == code),
+                matches!(verdict, Err(Blocker::Lasting(block)) if block.code.as_str() == code),
                 expected
             );
             assert!(ctx.take_questions().contains(&Question::Storages));
@@ -313,27 +321,30 @@ fn unreadable_data_counts_as_active() {
     let serves = format!("{SERVES}, busy_while: [games]");
     let questions: Vec<Question> = quiet().answers.keys().cloned().collect();
     let mut unread = Vec::new();
-    for question in questions.iter().filter(|one| **one != Question::Guest(Vmid(201))) {
+    for question in questions.iter().filter(|question| **question != Question::Guest(Vmid(201))) {
         let mut seen = quiet();
         let gap = spot_model::Gap { what: "it".into(), why: "no answer".into() };
         seen.answers.insert(question.clone(), StampedAnswer { asked: now(), answer: Err(gap) });
-        let told = said(&serves, &seen, Pending);
-        assert!(told.as_ref().is_some_and(|told| !told.is_empty()), "{question:?}: {told:?}");
-        unread.push(told);
+        let codes = inhibitor_codes(&serves, &seen, Pending);
+        assert!(codes.as_ref().is_some_and(|codes| !codes.is_empty()), "{question:?}: {codes:?}");
+        unread.push(codes);
         seen.answers.remove(question);
-        assert_eq!(said(&serves, &seen, Pending), None, "{question:?}");
+        assert_eq!(inhibitor_codes(&serves, &seen, Pending), None, "{question:?}");
     }
     assert_eq!(unread.len(), 8);
 }
 
 #[test]
 fn a_reboot_does_not_count_on_a_hook_to_set_noout() {
-    let (hooked, host) = (", before_off: [noout]", HostName::from("host2"));
-    let (policy, ledger, mut seen) = (policy(hooked), Ledger::default(), quiet());
+    let hooked = ", before_off: [noout]";
+    let host = HostName::from("host2");
+    let policy = policy(hooked);
+    let ledger = Ledger::default();
+    let mut seen = quiet();
     for noout in [false, true] {
         let ceph = ObservedCeph { daemons: vec!["osd.2".into()], noout, needed: None };
         answer(&mut seen, Question::Ceph(host.clone()), Answer::Ceph(ceph));
-        assert_eq!(said(hooked, &seen, Finished), Some(vec![]));
+        assert_eq!(inhibitor_codes(hooked, &seen, Finished), Some(vec![]));
         let (work, _) = crate::plan::work_against_reboot(&policy, &seen, &ledger, now(), &host);
         assert_eq!(work.is_none(), noout);
     }
@@ -343,7 +354,9 @@ fn a_reboot_does_not_count_on_a_hook_to_set_noout() {
 fn a_reboot_waits_for_a_resilver_even_after_spot_down() {
     use spot_model::upkeep::{ObservedPools, PoolScan, ScanKind, ZfsPool};
 
-    let (host, mut ledger, mut seen) = (HostName::from("host2"), Ledger::default(), quiet());
+    let host = HostName::from("host2");
+    let mut ledger = Ledger::default();
+    let mut seen = quiet();
     let down = Entry::pause(&host, "anna", None, None);
     crate::detect::apply(&mut ledger, now().civil, &down).unwrap();
     let scan = PoolScan::Running { kind: ScanKind::Resilver, since: Some(now().civil) };

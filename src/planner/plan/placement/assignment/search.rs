@@ -76,7 +76,7 @@ fn first_draft<'a>(rooms: &'a [HostCapacity], workloads: &'a [Workload]) -> Draf
         let mut steps = MAX_EVICTION_STEPS;
         for workload in order {
             if let Some(place) = draft.cheapest(workload) {
-                draft.put(workload, place);
+                draft.assign(workload, place);
             } else {
                 evict(&mut draft, workload, MAX_EVICTION_CHAIN, &mut steps);
             }
@@ -112,19 +112,19 @@ fn evict(draft: &mut Draft<'_>, workload: usize, chain: u32, steps: &mut u32) ->
                 return false;
             }
             *steps -= 1;
-            let Some(before) = draft.take(other) else { continue };
+            let Some(before) = draft.unassign(other) else { continue };
             if draft.admits(workload, choice.place) {
-                draft.put(workload, choice.place);
+                draft.assign(workload, choice.place);
                 if let Some(place) = draft.cheapest(other) {
-                    draft.put(other, place);
+                    draft.assign(other, place);
                     return true;
                 }
                 if evict(draft, other, chain - 1, steps) {
                     return true;
                 }
-                draft.take(workload);
+                draft.unassign(workload);
             }
-            draft.put(other, before);
+            draft.assign(other, before);
         }
     }
     false
@@ -136,9 +136,9 @@ fn polish(draft: &mut Draft<'_>) {
     for _ in 0..MAX_POLISH_ROUNDS {
         let before = cost;
         for workload in 0..draft.workloads.len() {
-            let Some(place) = draft.take(workload) else { continue };
+            let Some(place) = draft.unassign(workload) else { continue };
             let better = draft.cheapest(workload).unwrap_or(place);
-            draft.put(workload, better);
+            draft.assign(workload, better);
         }
         cost = draft.cost().unwrap_or(before);
         if cost >= before {
@@ -218,9 +218,9 @@ impl<'a> Search<'a> {
             .collect();
         open.sort();
         for (price, _, place) in open {
-            self.draft.put(workload, place);
+            self.draft.assign(workload, place);
             self.explore(depth + 1, cost.plus(price));
-            self.draft.take(workload);
+            self.draft.unassign(workload);
         }
     }
 }

@@ -109,7 +109,7 @@ impl Rooms {
 /// The rooms of all hosts in question, and what each candidate needs or why it has no place.
 fn survey(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     candidates: &[Candidate<'_>],
 ) -> (Rooms, Vec<PlanResult<Workload>>) {
     let hosts = candidates.iter().flat_map(|candidate| {
@@ -121,12 +121,12 @@ fn survey(
         keeps_reserve: !candidates.iter().all(|candidate| candidate.starts_in_place),
         preempts: !candidates.iter().any(|candidate| candidate.guest.preemptible()),
     };
-    let capacities = names.iter().map(|host| room(ctx, promised, host, rules)).collect();
+    let capacities = names.iter().map(|host| room(ctx, reservations, host, rules)).collect();
     let rooms = Rooms { names, capacities };
-    let group_hosts = hosts_of_apart_groups(ctx, promised, candidates);
+    let group_hosts = hosts_of_apart_groups(ctx, reservations, candidates);
     let workloads = candidates
         .iter()
-        .map(|candidate| workload(ctx, promised, candidate, &rooms, &group_hosts))
+        .map(|candidate| workload(ctx, reservations, candidate, &rooms, &group_hosts))
         .collect();
     (rooms, workloads)
 }
@@ -134,10 +134,10 @@ fn survey(
 /// Finds a place for all candidates together, without reserving it.
 pub fn fit(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     candidates: &[Candidate<'_>],
 ) -> Result<Fit, Unplaced> {
-    let (rooms, surveyed) = survey(ctx, promised, candidates);
+    let (rooms, surveyed) = survey(ctx, reservations, candidates);
     let mut unplaced = Vec::new();
     let mut workloads = Vec::new();
     for (index, workload) in surveyed.into_iter().enumerate() {
@@ -170,10 +170,10 @@ pub fn fit(
 /// What candidates need and hosts offer, for trying many sets of both.
 pub fn demand(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     candidates: &[Candidate<'_>],
 ) -> Demand {
-    let (rooms, surveyed) = survey(ctx, promised, candidates);
+    let (rooms, surveyed) = survey(ctx, reservations, candidates);
     let present_rooms = candidates.iter().map(|candidate| rooms.index_of(&candidate.guest.host));
     let workloads = surveyed
         .into_iter()
@@ -194,10 +194,10 @@ pub fn demand(
 /// placements are in the order of the candidates.
 pub fn place_all(
     ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     candidates: &[Candidate<'_>],
 ) -> Result<Vec<Placement>, Unplaced> {
-    let Fit { names, workloads, places } = fit(ctx, promised, candidates)?;
+    let Fit { names, workloads, places } = fit(ctx, reservations, candidates)?;
     let mut placements = Vec::new();
     for ((place, workload), candidate) in places.into_iter().zip(&workloads).zip(candidates) {
         placements.push(match place {
@@ -206,7 +206,7 @@ pub fn place_all(
             Place::Room(room) => {
                 let host = &names[room];
                 debug_assert!(candidate.may_go_to(host));
-                promise_room(ctx, promised, candidate, workload, host);
+                reserve_for(ctx, reservations, candidate, workload, host);
                 Placement::At(host.clone())
             }
         });
@@ -215,9 +215,9 @@ pub fn place_all(
 }
 
 /// Notes what a candidate will take on `host`.
-fn promise_room(
+fn reserve_for(
     ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     candidate: &Candidate<'_>,
     workload: &Workload,
     host: &HostName,
@@ -228,11 +228,11 @@ fn promise_room(
     } else {
         workload.memory_bytes
     };
-    promised.take(host, bytes);
-    promised.take_disks(host, &workload.disks);
-    promised.guests.entry(host.clone()).or_default().insert(candidate.guest.vmid);
+    reservations.reserve_memory(host, bytes);
+    reservations.reserve_disks(host, &workload.disks);
+    reservations.guests.entry(host.clone()).or_default().insert(candidate.guest.vmid);
     if let Some(group) = candidate.guest.apart() {
-        promised.apart.entry(group.clone()).or_default().insert(host.clone());
+        reservations.apart.entry(group.clone()).or_default().insert(host.clone());
     }
 }
 
@@ -254,7 +254,7 @@ fn needed_memory(ctx: &PlanContext<'_>, candidate: &Candidate<'_>) -> PlanResult
 /// What a candidate needs and where it may go, or why it can go nowhere.
 fn workload(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     candidate: &Candidate<'_>,
     rooms: &Rooms,
     group_hosts: &BTreeMap<String, BTreeSet<HostName>>,
@@ -267,7 +267,7 @@ fn workload(
     let mut unknown = None;
     let mut barred = None;
     for (host, rank) in &candidate.hosts {
-        if let Some(why) = conflict_on(ctx, promised, guest, host, group_hosts) {
+        if let Some(why) = conflict_on(ctx, reservations, guest, host, group_hosts) {
             barred = Some(Blocker::lasting(why));
             continue;
         }
@@ -299,7 +299,7 @@ fn workload(
 /// Why another guest keeps `guest` off `host`, if one does.
 fn conflict_on(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     guest: Guest<'_>,
     host: &HostName,
     group_hosts: &BTreeMap<String, BTreeSet<HostName>>,
@@ -309,7 +309,7 @@ fn conflict_on(
     {
         return Some(format!("another guest of `apart: {group}` runs on {host}"));
     }
-    let holders = holders(ctx, guest.vmid, host, promised.guests_bound_for(host));
+    let holders = holders(ctx, guest.vmid, host, reservations.guests_bound_for(host));
     let holder = holders.into_iter().find(|holder| !gives_way(ctx, *holder, guest))?;
     Some(format!("guest {} uses its PCI card on {host}", holder.vmid))
 }
@@ -318,13 +318,13 @@ fn conflict_on(
 /// turn. The candidates themselves do not count.
 fn hosts_of_apart_groups(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     candidates: &[Candidate<'_>],
 ) -> BTreeMap<String, BTreeSet<HostName>> {
     if candidates.iter().all(|candidate| candidate.guest.apart().is_none()) {
         return BTreeMap::new();
     }
-    let mut taken = promised.apart.clone();
+    let mut taken = reservations.apart.clone();
     let candidate_ids: BTreeSet<Vmid> =
         candidates.iter().map(|candidate| candidate.guest.vmid).collect();
     let destination = |request: &Request| {
@@ -348,7 +348,7 @@ fn hosts_of_apart_groups(
 
 /// PVE counts the ZFS cache as used memory, although ZFS would free it. PVE 8.4 does not report its
 /// size.
-const CACHE_COUNTS: &str = " (ZFS's cache counts as used there; `zfs_arc_max` limits it)";
+const ZFS_CACHE_HINT: &str = " (ZFS's cache counts as used there; `zfs_arc_max` limits it)";
 
 fn has_zfs(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let mut storages = ctx.seen.storages.iter();
@@ -402,7 +402,7 @@ impl LeftOver<'_> {
             MissingResource::Memory { .. } => {
                 let guests = self.with_partners();
                 let mib = self.workload.memory_bytes.div_ceil(1 << 20);
-                let cached = if has_zfs(ctx, host) { CACHE_COUNTS } else { "" };
+                let cached = if has_zfs(ctx, host) { ZFS_CACHE_HINT } else { "" };
                 format!("{host} has too little free memory for {guests} ({mib} MiB){cached}")
             }
             MissingResource::Storage { name, bytes: Some(_) } => {

@@ -14,7 +14,7 @@ use crate::plan::constraints::migratable::{
     configuration, device_allows_stop, why_configuration_unknown,
 };
 use crate::plan::constraints::rules::{
-    could_not_stop, fallback_hosts, guest_waits_block, ignored_shutdown, pve_hibernates,
+    failed_stop, fallback_hosts, guest_waits_block, ignored_shutdown, pve_hibernates,
 };
 use crate::plan::context::PlanContext;
 use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};
@@ -44,7 +44,7 @@ pub(super) fn without_target(
         (Some(Blocker::AwaitingData), _) => return Err(Blocker::AwaitingData),
         (Some(Blocker::Intrinsic(obstacle)), _) => {
             let not_moved = NotMoved::Obstacle(obstacle.sentence.clone());
-            let if_it_stays = held_by_obstacle(guest, &Blocker::Intrinsic(obstacle));
+            let if_it_stays = block_for_obstacle(guest, &Blocker::Intrinsic(obstacle));
             return apply_otherwise(ctx, guest, if_it_stays, not_moved);
         }
         (Some(Blocker::Temporary(why)), _) => {
@@ -79,30 +79,30 @@ pub(super) fn apply_otherwise(
     if rule.otherwise.interrupts() {
         // PVE cannot shut down a paused guest, and a hibernated one would run after its resume.
         if matches!(guest.status, RunState::Other(_)) && !guest.status.is_suspended() {
-            return held_by_its_state(guest).lasting();
+            return block_for_its_state(guest).lasting();
         }
         if let Err(blocker) = device_allows_stop(ctx, vmid, Some(&guest.host)) {
-            return held_by_obstacle(guest, &blocker).lasting();
+            return block_for_obstacle(guest, &blocker).lasting();
         }
     }
-    let failed_hibernation = could_not_stop(ctx, guest, AttemptKind::Hibernate);
+    let failed_hibernation = failed_stop(ctx, guest, AttemptKind::Hibernate);
     if rule.otherwise.hibernates() && failed_hibernation.is_none() && can_hibernate(ctx, guest)? {
         return Ok(Departure::Hibernate(decisive_cause(ctx, guest, not_moved)));
     }
     // A guest of the HA manager is not shut down, because the manager would start it again.
     if rule.otherwise.shuts_down() && guest.ha.is_none() {
-        return match could_not_stop(ctx, guest, AttemptKind::Stop) {
+        return match failed_stop(ctx, guest, AttemptKind::Stop) {
             None => Ok(Departure::ShutDown(decisive_cause(ctx, guest, not_moved))),
-            Some(failure) => held_by_failed_stop(guest, AttemptKind::Stop, failure).lasting(),
+            Some(failure) => block_for_failed_stop(guest, AttemptKind::Stop, failure).lasting(),
         };
     }
     let could_migrate = matches!(not_moved, NotMoved::OtherHostsOff | NotMoved::NoHostTakesIt(_));
     let blocked = if could_migrate && rule.otherwise.shuts_down() {
         keeps_host_on(guest, phrase!(CAUSES, "ha"), phrase!(CAUSES, "remedy/ha", vmid))
     } else if could_migrate && rule.otherwise == Otherwise::KeepAwake {
-        held_by_its_rule(guest)
+        block_for_its_rule(guest)
     } else if let Some(failure) = failed_hibernation {
-        held_by_failed_stop(guest, AttemptKind::Hibernate, failure)
+        block_for_failed_stop(guest, AttemptKind::Hibernate, failure)
     } else {
         if_it_stays
     };
@@ -138,14 +138,14 @@ pub(super) fn keeps_host_on(
 
 /// The block for a guest that keeps its host on because of an `obstacle`, with the remedy of that
 /// obstacle.
-pub fn held_by_obstacle(guest: Guest<'_>, obstacle: &Blocker) -> Blocked {
+pub fn block_for_obstacle(guest: Guest<'_>, obstacle: &Blocker) -> Blocked {
     let remedy = obstacle.blocked().map(|blocked| blocked.remedy.clone()).unwrap_or_default();
     keeps_host_on(guest, obstacle, remedy)
 }
 
 /// The block for a guest that keeps its host on until its failed shutdown or hibernation is tried
 /// again.
-fn held_by_failed_stop(
+fn block_for_failed_stop(
     guest: Guest<'_>,
     attempt: AttemptKind,
     (failed, until): (&Failure, Timestamp),
@@ -161,12 +161,12 @@ fn held_by_failed_stop(
     keeps_host_on(guest, why, text!(CAUSES, "remedy/stop_now", host)).until(until)
 }
 
-pub(super) fn held_by_its_state(guest: Guest<'_>) -> Blocked {
+pub(super) fn block_for_its_state(guest: Guest<'_>) -> Blocked {
     let why = format!("it is {} and can neither be moved nor stopped", guest.status);
     keeps_host_on(guest, &why, phrase!(CAUSES, "remedy/in_state", vmid = guest.vmid))
 }
 
-pub(super) fn held_by_its_rule(guest: Guest<'_>) -> Blocked {
+pub(super) fn block_for_its_rule(guest: Guest<'_>) -> Blocked {
     let remedy = phrase!(CAUSES, "remedy/stop", vmid = guest.vmid);
     keeps_host_on(guest, "its rule says `otherwise: keep-awake`", remedy)
 }

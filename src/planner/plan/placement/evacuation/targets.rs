@@ -36,7 +36,7 @@ enum FoundPlace {
 /// Gives every guest that needs a host its outcome: a host, a stop, or staying.
 pub(super) fn assign_targets(
     ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     departures: &mut [GuestEvacuation<'_>],
     goal: PlacementGoal,
 ) {
@@ -53,23 +53,23 @@ pub(super) fn assign_targets(
             ..Candidate::new(*guest, hosts.clone())
         });
     }
-    let places = find_places(ctx, promised, candidates, goal);
+    let places = find_places(ctx, reservations, candidates, goal);
     for (index, place) in unassigned.into_iter().zip(places) {
         let (guest, departure) = &mut departures[index];
         let undecided = std::mem::replace(departure, Err(Blocker::AwaitingData));
         *departure = undecided
-            .and_then(|unassigned| apply_place(ctx, promised, *guest, unassigned, place, goal));
+            .and_then(|unassigned| apply_place(ctx, reservations, *guest, unassigned, place, goal));
     }
 }
 
 /// Searches room for all candidates together. The results are in their order.
 fn find_places(
     ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     candidates: Vec<Candidate<'_>>,
     goal: PlacementGoal,
 ) -> Vec<FoundPlace> {
-    if let Some(placements) = place_within_limits(ctx, promised, &candidates) {
+    if let Some(placements) = place_within_limits(ctx, reservations, &candidates) {
         return placements.into_iter().map(FoundPlace::Placed).collect();
     }
     let mut places: Vec<_> = candidates.iter().map(|_| FoundPlace::OthersLackRoom).collect();
@@ -77,7 +77,7 @@ fn find_places(
     let (mut positions, mut candidates): (Vec<usize>, Vec<Candidate<'_>>) =
         candidates.into_iter().enumerate().unzip();
     while !candidates.is_empty() {
-        let unplaced = match place_all(ctx, promised, &candidates) {
+        let unplaced = match place_all(ctx, reservations, &candidates) {
             Ok(placements) => {
                 for (position, placement) in positions.iter().zip(placements) {
                     places[*position] = FoundPlace::Placed(placement);
@@ -108,26 +108,26 @@ fn find_places(
 /// off.
 fn place_within_limits(
     ctx: &PlanContext<'_>,
-    promised: &mut Reservations,
+    reservations: &mut Reservations,
     candidates: &[Candidate<'_>],
 ) -> Option<Vec<Placement>> {
     let has_limits = ctx.policy.rules().iter().any(|rule| rule.when_full.is_some());
     if !has_limits || kept_off(ctx, &candidates.first()?.guest.host) {
         return None;
     }
-    let mut within_limits = promised.clone().within_limits(Some(Margin::NONE));
+    let mut within_limits = reservations.clone().within_limits(Some(Margin::NONE));
     let placements = place_all(ctx, &mut within_limits, candidates).ok()?;
     if placements.contains(&Placement::Stopped) {
         return None;
     }
-    *promised = within_limits.within_limits(None);
+    *reservations = within_limits.within_limits(None);
     Some(placements)
 }
 
 /// Decides the `departure` of an unassigned guest by the `place` that the search has found for it.
 fn apply_place(
     ctx: &PlanContext<'_>,
-    promised: &Reservations,
+    reservations: &Reservations,
     guest: Guest<'_>,
     departure: Departure,
     place: FoundPlace,
@@ -157,7 +157,7 @@ fn apply_place(
             // The search names no cause for a guest that may stop. To learn the cause, it is
             // repeated for this guest alone, without that choice.
             let alone = Candidate { local_disks, ..Candidate::new(guest, hosts) };
-            let lack = match fit(ctx, promised, &[alone]) {
+            let lack = match fit(ctx, reservations, &[alone]) {
                 Ok(_) => phrase!(CAUSES, "memory_needed"),
                 Err(unplaced) => first_cause(unplaced).to_string(),
             };

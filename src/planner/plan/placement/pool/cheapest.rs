@@ -18,12 +18,12 @@ pub fn cheapest(costs: &[u64], enough: impl Fn(&[bool]) -> bool) -> Vec<bool> {
     // Add the cheapest hosts until the set is enough, then remove those that turn out not to be
     // needed.
     let mut set = vec![false; hosts];
-    let mut taken = 0;
-    while taken < hosts && !enough(&set) {
-        set[taken] = true;
-        taken += 1;
+    let mut chosen = 0;
+    while chosen < hosts && !enough(&set) {
+        set[chosen] = true;
+        chosen += 1;
     }
-    for host in (0..taken.saturating_sub(1)).rev() {
+    for host in (0..chosen.saturating_sub(1)).rev() {
         set[host] = false;
         if !enough(&set) {
             set[host] = true;
@@ -33,15 +33,15 @@ pub fn cheapest(costs: &[u64], enough: impl Fn(&[bool]) -> bool) -> Vec<bool> {
 }
 
 pub fn cost(costs: &[u64], set: &[bool]) -> u64 {
-    costs.iter().zip(set).filter(|(_, taken)| **taken).map(|(cost, _)| cost).sum()
+    costs.iter().zip(set).filter(|(_, chosen)| **chosen).map(|(cost, _)| cost).sum()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// The hosts taken, by their places, if together they must hold `needed`.
-    fn taken(hosts: &[(u64, u64)], needed: u64) -> Vec<usize> {
+    /// The hosts chosen, by their places, if together they must hold `needed`.
+    fn chosen(hosts: &[(u64, u64)], needed: u64) -> Vec<usize> {
         let (costs, sizes): (Vec<u64>, Vec<u64>) = hosts.iter().copied().unzip();
         let set = cheapest(&costs, |set| cost(&sizes, set) >= needed);
         (0..hosts.len()).filter(|host| set[*host]).collect()
@@ -50,17 +50,17 @@ mod tests {
     #[test]
     fn the_cheapest_set_is_taken() {
         let hosts = [(40, 16), (40, 16), (70, 64)];
-        assert_eq!(taken(&hosts, 0), [0_usize; 0]);
-        assert_eq!(taken(&hosts, 16), [0], "the first of two equal ones");
-        assert_eq!(taken(&hosts, 20), [2], "one large host costs less than two small ones");
-        assert_eq!(taken(&hosts, 90), [0, 1, 2]);
+        assert_eq!(chosen(&hosts, 0), [0_usize; 0]);
+        assert_eq!(chosen(&hosts, 16), [0], "the first of two equal ones");
+        assert_eq!(chosen(&hosts, 20), [2], "one large host costs less than two small ones");
+        assert_eq!(chosen(&hosts, 90), [0, 1, 2]);
     }
 
     #[test]
     fn among_many_hosts_none_is_taken_in_vain() {
         let mut hosts = vec![(10, 1); 8];
         hosts.extend([(50, 64), (90, 64)]);
-        assert_eq!(taken(&hosts, 3), [0, 1, 2]);
-        assert_eq!(taken(&hosts, 65), [0, 8]);
+        assert_eq!(chosen(&hosts, 3), [0, 1, 2]);
+        assert_eq!(chosen(&hosts, 65), [0, 8]);
     }
 }

@@ -14,11 +14,11 @@ use super::cheapest::{cheapest, cost};
 use super::hysteresis::{is_on_for_pool, may_start};
 use super::overflow::{is_helper, margin_without};
 use crate::ledger::{AttemptKind, SAVING_LASTS};
-use crate::plan::constraints::inhibit::{DrainPhase, inhibitors, untagged};
+use crate::plan::constraints::inhibit::{DrainPhase, inhibitors, no_stay_tag};
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::capacity::{Candidate, Reservations, demand};
 use crate::plan::placement::demand::Demand;
-use crate::plan::placement::evacuation::reachable;
+use crate::plan::placement::evacuation::candidate_among;
 use crate::plan::placement::postponement::defers_replacement;
 use crate::plan::placement::staying::{must_run, stuck_guest};
 use crate::reasons::cost::{costs, saves_enough};
@@ -39,7 +39,7 @@ pub struct PoolChoice {
     /// The hosts that were on without a reason when this choice was made.
     pub without_reason: BTreeSet<HostName>,
     /// Hosts that stay on whatever the pool chooses, and so may take guests.
-    pub held: BTreeSet<HostName>,
+    pub kept_on_anyway: BTreeSet<HostName>,
     /// The hosts that are on to carry guests, each with the guests that need it.
     pub carriers: BTreeMap<HostName, CarriedGuests>,
     /// The carriers that go off as soon as the cheaper hosts that replace them are ready.
@@ -63,14 +63,14 @@ pub fn choose_carriers(ctx: &PlanContext<'_>, stays_on: impl Fn(&HostName) -> bo
         // The hosts that are on carry their guests until the others are ready.
         carriers.extend(next);
     }
-    let PoolProblem { held, certain, .. } = problem;
-    PoolChoice { without_reason: BTreeSet::new(), held, carriers, replaced, certain }
+    let PoolProblem { kept_on_anyway, certain, .. } = problem;
+    PoolChoice { without_reason: BTreeSet::new(), kept_on_anyway, carriers, replaced, certain }
 }
 
-/// For each of the options of a [`PoolProblem`], whether it is taken.
+/// For each of the options of a [`PoolProblem`], whether it is chosen.
 type OptionSet = Vec<bool>;
 
-/// A guest that needs room elsewhere unless its host is taken.
+/// A guest that needs room elsewhere unless its host is chosen.
 struct GuestOnOption {
     vmid: Vmid,
     /// The index of its host among the options.
@@ -82,7 +82,7 @@ pub struct PoolProblem<'s, 'a> {
     ctx: &'s PlanContext<'a>,
     /// Hosts that take guests in any case.
     base: BTreeSet<&'a HostName>,
-    pub held: BTreeSet<HostName>,
+    pub kept_on_anyway: BTreeSet<HostName>,
     /// The cheapest first.
     options: Vec<&'a HostName>,
     costs: Vec<u64>,
@@ -110,8 +110,8 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         if !problem.options.iter().any(|host| is_drain_stuck(host)) {
             return problem;
         }
-        let taken = problem.cheapest_without_wakes();
-        let spared = problem.options.iter().zip(taken).filter(|(_, is_taken)| !is_taken);
+        let chosen = problem.cheapest_without_wakes();
+        let spared = problem.options.iter().zip(chosen).filter(|(_, is_chosen)| !is_chosen);
         let kept = spared.map(|(host, _)| *host).filter(|host| is_drain_stuck(host)).collect();
         PoolProblem::keeping(ctx, &stays_on, &runs, &kept)
     }
@@ -131,7 +131,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let (on, off): (Vec<&HostName>, Vec<&HostName>) =
             hosts.partition(|host| ctx.state(host).serves());
         let mut base = BTreeSet::new();
-        let mut held = BTreeSet::new();
+        let mut kept_on_anyway = BTreeSet::new();
         let mut options = Vec::new();
         for host in on {
             if stays_on(host) && ctx.open_to_guests(host) {
@@ -140,11 +140,11 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
                 options.push(host);
             } else if may_take_guests(ctx, host) {
                 base.insert(host);
-                held.insert(host.clone());
+                kept_on_anyway.insert(host.clone());
             }
         }
         options.extend(off.into_iter().filter(|host| may_wake(ctx, host)));
-        PoolProblem { held, ..PoolProblem::among(ctx, base, options, runs) }
+        PoolProblem { kept_on_anyway, ..PoolProblem::among(ctx, base, options, runs) }
     }
 
     /// The choice among `options`, beside the hosts in `base` that take guests in any case.
@@ -166,16 +166,25 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
             for guest in ctx.guests_on(host).filter(|guest| runs(*guest) && must_run(ctx, *guest)) {
                 certain &= guest.facts(ctx.seen).is_some();
                 guests.push(GuestOnOption { vmid: guest.vmid, option });
-                candidates.push(reachable(ctx, guest, &open));
+                candidates.push(candidate_among(ctx, guest, &open));
             }
         }
         // Hosts are filled only to a margin below their limits. Otherwise they would be full at
         // once and wake their helper again.
         let on = options.iter().filter(|host| ctx.seen.is_member(host));
         let margins = on.filter_map(|host| margin_without(ctx, host));
-        let promised = Reservations::in_flight(ctx).within_limits(margins.max());
-        let demand = demand(ctx, &promised, &candidates);
-        PoolProblem { ctx, base, held: BTreeSet::new(), options, costs, guests, demand, certain }
+        let reservations = Reservations::in_flight(ctx).within_limits(margins.max());
+        let demand = demand(ctx, &reservations, &candidates);
+        PoolProblem {
+            ctx,
+            base,
+            kept_on_anyway: BTreeSet::new(),
+            options,
+            costs,
+            guests,
+            demand,
+            certain,
+        }
     }
 
     /// Whether all guests have room if of the options only `hosts` are on.
@@ -196,22 +205,22 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let admitted: Vec<usize> =
             (0..self.options.len()).filter(|option| admits(self.options[*option])).collect();
         // The search numbers only the admitted options, but a set has an entry for each option.
-        let to_option_set = |taken: &[bool]| {
+        let to_option_set = |chosen: &[bool]| {
             let mut set = vec![false; self.options.len()];
-            for (option, is_taken) in admitted.iter().zip(taken) {
-                set[*option] = *is_taken;
+            for (option, is_chosen) in admitted.iter().zip(chosen) {
+                set[*option] = *is_chosen;
             }
             set
         };
         let costs: Vec<u64> = admitted.iter().map(|option| self.costs[*option]).collect();
-        to_option_set(&cheapest(&costs, |taken| self.fits(&to_option_set(taken))))
+        to_option_set(&cheapest(&costs, |chosen| self.fits(&to_option_set(chosen))))
     }
 
     /// A set with hosts that are off, if it is clearly cheaper than `on`.
     pub fn exchange(&self, on: &[bool]) -> Option<OptionSet> {
-        let taken = self.hosts_in(on);
+        let chosen = self.hosts_in(on);
         // If a person or a signal keeps one of these hosts off, no other host is woken in exchange.
-        if taken.is_empty() || taken.iter().any(|host| !may_take_guests(self.ctx, host)) {
+        if chosen.is_empty() || chosen.iter().any(|host| !may_take_guests(self.ctx, host)) {
             return None;
         }
         let best = self.cheapest_among(|_| true);
@@ -241,9 +250,9 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
 
     /// The hosts of a set that the pool keeps on, with what each of them carries.
     pub fn carriers(&self, set: &[bool]) -> BTreeMap<HostName, CarriedGuests> {
-        let taken = (0..set.len())
+        let chosen = (0..set.len())
             .filter(|option| set[*option] && may_take_guests(self.ctx, self.options[*option]));
-        taken
+        chosen
             .map(|option| (self.options[option].clone(), self.guests_relying_on(set, option)))
             .collect()
     }
@@ -276,13 +285,13 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
 
     /// The hosts that take guests if this set stays on.
     fn open_hosts(&self, set: &[bool]) -> BTreeSet<&'a HostName> {
-        let taken = self.hosts_in(set).into_iter().filter(|host| may_take_guests(self.ctx, host));
-        self.base.iter().copied().chain(taken).collect()
+        let chosen = self.hosts_in(set).into_iter().filter(|host| may_take_guests(self.ctx, host));
+        self.base.iter().copied().chain(chosen).collect()
     }
 
     fn hosts_in(&self, set: &[bool]) -> Vec<&'a HostName> {
-        let taken = self.options.iter().zip(set).filter(|(_, is_taken)| **is_taken);
-        taken.map(|(host, _)| *host).collect()
+        let chosen = self.options.iter().zip(set).filter(|(_, is_chosen)| **is_chosen);
+        chosen.map(|(host, _)| *host).collect()
     }
 }
 
@@ -338,7 +347,7 @@ fn is_kept_on_by_obstacle(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// Whether the stay tag keeps a host on.
 pub fn is_kept_by_tag(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> bool {
-    !settings.uninhibited.contains(&Inhibitor::StayTag) && untagged(ctx, host).is_err()
+    !settings.uninhibited.contains(&Inhibitor::StayTag) && no_stay_tag(ctx, host).is_err()
 }
 
 /// Whether a host that is off may be woken to carry guests.

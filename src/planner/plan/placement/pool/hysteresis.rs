@@ -18,7 +18,7 @@ use crate::plan::state::HostState;
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, blocked};
 
-/// A host is woken to replace a dearer one when that has been possible for this long.
+/// A host is woken to replace a more expensive one when that has been possible for this long.
 const EXCHANGE_AFTER: Duration = Duration::from_mins(5);
 /// When the other hosts have had room for this long, the host counts as spare. If the room is
 /// expected to last, its guests move then.

@@ -28,7 +28,7 @@ pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
         PoolProblem::new(ctx, |host| is_on_for_good(ctx, host), |guest| !guest.has_schedule());
     let on = problem.cheapest_without_wakes();
     let mut carriers = problem.carriers(&problem.exchange(&on).unwrap_or(on));
-    for host in problem.held.iter().filter(|host| !ctx.is_always_on(host)) {
+    for host in problem.kept_on_anyway.iter().filter(|host| !ctx.is_always_on(host)) {
         if let Some(guest) = stuck_guest(ctx, host) {
             carriers.insert(host.clone(), carrying_stuck_guest(guest));
         }

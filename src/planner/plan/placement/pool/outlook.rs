@@ -11,8 +11,8 @@ use spot_model::HostName;
 use spot_policy::{Host, Policy, WakeAhead};
 
 use super::stay::{
-    LastingObstacle, TURN_LASTS, is_manual, is_own, lasting_obstacle, may_end_early,
-    was_rebooted_in,
+    LastingObstacle, SHORTEST_VOTE_TURN, is_independent_of_vote, is_manual, lasting_obstacle,
+    may_end_early, was_rebooted_in,
 };
 use crate::ledger::{AttemptKind, Lease, OnKind, Postponement, SHORTEST_SLEEP};
 use crate::plan::context::PlanContext;
@@ -26,7 +26,7 @@ use crate::reasons::storage::keeps_server_on;
 use crate::reasons::{Reason, ReasonSource, Wish, backup_needs, pause_against, paused, wake_card};
 
 /// Anything whose end is not known is assumed to last for this long at most.
-pub const OPEN_FOR: Duration = USUAL_WAIT_AT_MOST;
+pub const MAX_UNKNOWN_LENGTH: Duration = USUAL_WAIT_AT_MOST;
 
 /// What a forecast assumes of everything whose end nobody knows, such as a film, a backup or a
 /// defect: that it ends at once, or that it lasts as long as it may. Hours in which the two
@@ -129,7 +129,7 @@ impl HostOutlook {
         outlook.add_pauses(ctx, host);
         let may_be_broken = state == HostState::Lost
             || (!record.member && record.failure(AttemptKind::Wake).is_some());
-        let signal_ends = ctx.pausing_signal(host).map(|_| ctx.now + OPEN_FOR);
+        let signal_ends = ctx.pausing_signal(host).map(|_| ctx.now + MAX_UNKNOWN_LENGTH);
         outlook.lead = ctx.lead(host);
         if matches!(settings.ahead, WakeAhead::Auto) {
             outlook.allow_for_starts(ctx, host);
@@ -237,7 +237,7 @@ impl ForeseenStay {
         ForeseenStay {
             from,
             earliest_end: from,
-            latest_end: from + OPEN_FOR,
+            latest_end: from + MAX_UNKNOWN_LENGTH,
             kind,
             sentence,
             is_routine: false,
@@ -267,14 +267,14 @@ impl ForeseenStay {
         if is_foreseen {
             return None;
         }
-        let trust = if !is_own(reason) || reason.kind() == OnKind::Guests {
+        let trust = if !is_independent_of_vote(reason) || reason.kind() == OnKind::Guests {
             Trust::Ignored
         } else if is_manual(reason) || was_rebooted_in(ctx, host, reason) {
             Trust::PowerButton
         } else if reason.source == ReasonSource::Postponed {
             Trust::KeepsVote
         } else if reason.until.is_none() || may_end_early(&reason.code) {
-            Trust::From(reason.since + TURN_LASTS)
+            Trust::From(reason.since + SHORTEST_VOTE_TURN)
         } else {
             Trust::From(reason.since)
         };

@@ -7,11 +7,11 @@ use spot_policy::WhenFull;
 
 use super::hysteresis::{PoolNeed, is_on_for_pool, may_start};
 use crate::ledger::AttemptKind;
-use crate::plan::constraints::load::{Margin, full};
+use crate::plan::constraints::load::{Margin, all_are_full};
 use crate::plan::context::PlanContext;
 use crate::plan::placement::capacity::{Candidate, Reservations, demand, fit};
-use crate::plan::placement::evacuation::reachable;
-use crate::plan::placement::relief::may_help;
+use crate::plan::placement::evacuation::candidate_among;
+use crate::plan::placement::relief::may_move_to_helper;
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocker, Guest, ReasonSource};
 
@@ -42,7 +42,7 @@ pub fn margin_without(ctx: &PlanContext<'_>, host: &HostName) -> Option<Margin> 
 
 /// Whether a helper has guests of a full host, although the journal has no reason for it to be on.
 /// This happens with the journal of an older version, which lacks the entries of the pool.
-pub fn inherited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+pub fn has_inherited_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     // A notice does not count: it announces the sleep of a host that has no reason to be on.
     let has_reason = ctx.reasons(host).iter().any(|reason| reason.source != ReasonSource::Notice);
@@ -84,14 +84,15 @@ pub fn need(ctx: &PlanContext<'_>, host: &HostName) -> Option<PoolNeed> {
 /// Whether `helper` would be of use: the hosts in `when` are full, a guest there may go to it, and
 /// none of those hosts is itself a helper that is about to be woken.
 fn would_relieve(ctx: &PlanContext<'_>, helper: &HostName, when: &WhenFull) -> bool {
-    let may_go_to_helper =
-        |guest: Guest<'_>| may_help(ctx, guest, helper) && !never_fits(ctx, guest, helper);
-    full(ctx, when)
+    let may_go_to_helper = |guest: Guest<'_>| {
+        may_move_to_helper(ctx, guest, helper) && !never_fits(ctx, guest, helper)
+    };
+    all_are_full(ctx, when)
         && when.hosts.iter().any(|host| ctx.guests_on(host).any(may_go_to_helper))
         && !when.hosts.iter().any(|host| is_woken_first(ctx, host, when))
 }
 
-/// Whether `helper` has no room for a guest even if nothing is promised to others.
+/// Whether `helper` has no room for a guest even if nothing is reserved for others.
 fn never_fits(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
     let candidate = Candidate::for_host(guest, helper);
     let Err(unplaced) = fit(ctx, &Reservations::default(), &[candidate]) else { return false };
@@ -108,7 +109,7 @@ fn is_woken_first(ctx: &PlanContext<'_>, host: &HostName, when: &WhenFull) -> bo
     !ctx.seen.is_member(host)
         && can_be_woken
         && may_start(ctx, host)
-        && helper_rules.any(|rule| helps_the_same_hosts(rule) && full(ctx, rule))
+        && helper_rules.any(|rule| helps_the_same_hosts(rule) && all_are_full(ctx, rule))
 }
 
 /// Whether the guests that a helper has taken can return without filling their hosts again. They
@@ -120,8 +121,8 @@ fn guests_can_return(ctx: &PlanContext<'_>, helper: &HostName) -> bool {
     let hosts = helper_rules(ctx, helper).flat_map(|when| &when.hosts);
     let hosts: BTreeSet<&HostName> = hosts.filter(|host| ctx.open_to_guests(host)).collect();
     let guests = guests_taken_over(ctx, helper, &hosts);
-    let candidates = guests.map(|guest| reachable(ctx, guest, &hosts));
+    let candidates = guests.map(|guest| candidate_among(ctx, guest, &hosts));
     let candidates: Vec<_> = candidates.filter(|candidate| !candidate.hosts.is_empty()).collect();
-    let promised = Reservations::in_flight(ctx).within_limits(Some(Margin::RETURN));
-    demand(ctx, &promised, &candidates).fits(|_| true, &hosts)
+    let reservations = Reservations::in_flight(ctx).within_limits(Some(Margin::RETURN));
+    demand(ctx, &reservations, &candidates).fits(|_| true, &hosts)
 }

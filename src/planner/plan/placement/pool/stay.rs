@@ -15,8 +15,9 @@ use crate::plan::placement::staying::{kept_for_others, only_always_on, stuck_gue
 use crate::reasons::wake_card::is_expected_to_wake;
 use crate::reasons::{Guest, Reason, ReasonSource};
 
-/// The shortest turn with the vote: a dearer host gets the vote only if it stays on for this long.
-pub const TURN_LASTS: Duration = Duration::from_hours(2);
+/// The shortest turn with the vote: a more expensive host gets the vote only if it stays on for
+/// this long.
+pub const SHORTEST_VOTE_TURN: Duration = Duration::from_hours(2);
 /// Two readings of the time of the same boot differ by less than this.
 const SAME_BOOT_WITHIN: Duration = Duration::from_mins(1);
 
@@ -47,7 +48,7 @@ impl ExpectedStay {
         self >= ExpectedStay::Inhibited
     }
 
-    pub fn has_own_reason(self) -> bool {
+    pub fn has_reason_besides_vote(self) -> bool {
         !matches!(self, ExpectedStay::NoReason | ExpectedStay::Inhibited)
     }
 }
@@ -61,13 +62,13 @@ pub struct Stay {
 }
 
 impl Stay {
-    /// `handover_takes`: how long before its end a voter begins to pass the vote on.
-    pub fn foresee(ctx: &PlanContext<'_>, host: &HostName, handover_takes: Duration) -> Stay {
-        let own_reasons: Vec<&Reason> =
-            ctx.reasons(host).iter().filter(|reason| is_own(reason)).collect();
+    /// `handover_time`: how long before its end a voter begins to pass the vote on.
+    pub fn foresee(ctx: &PlanContext<'_>, host: &HostName, handover_time: Duration) -> Stay {
+        let independent_reasons: Vec<&Reason> =
+            ctx.reasons(host).iter().filter(|reason| is_independent_of_vote(reason)).collect();
         let helping = stay_as_helper(ctx, host);
         let by_reasons =
-            own_reasons.iter().map(|reason| stay_for(ctx, host, reason, handover_takes));
+            independent_reasons.iter().map(|reason| stay_for(ctx, host, reason, handover_time));
         let longest = by_reasons.chain(helping).max();
         if stays_indefinitely(ctx, host) {
             return Stay { expected: ExpectedStay::Indefinitely, until: None };
@@ -82,7 +83,7 @@ impl Stay {
         if helping.is_some() {
             return Stay { expected, until: None };
         }
-        let not_manual = own_reasons.into_iter().filter(|reason| !is_manual(reason));
+        let not_manual = independent_reasons.into_iter().filter(|reason| !is_manual(reason));
         let ends: Option<Vec<Timestamp>> = not_manual.map(fixed_end).collect();
         Stay { expected, until: ends.and_then(|ends| ends.into_iter().max()) }
     }
@@ -91,8 +92,9 @@ impl Stay {
 /// Whether a host can never go off. A host that was switched on manually, or whose reason may end
 /// soon, does not count: a person may switch it off together with the guest that keeps it on.
 pub fn stays_indefinitely(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let mut own_reasons = ctx.reasons(host).iter().filter(|reason| is_own(reason));
-    own_reasons.all(|reason| !is_manual(reason) && is_trusted(ctx, reason))
+    let mut independent_reasons =
+        ctx.reasons(host).iter().filter(|reason| is_independent_of_vote(reason));
+    independent_reasons.all(|reason| !is_manual(reason) && is_trusted(ctx, reason))
         && lasting_obstacle(ctx, host).is_some()
 }
 
@@ -101,12 +103,12 @@ fn stay_for(
     ctx: &PlanContext<'_>,
     host: &HostName,
     reason: &Reason,
-    handover_takes: Duration,
+    handover_time: Duration,
 ) -> ExpectedStay {
     let end = fixed_end(reason);
-    let outlasts_handover = end.is_none_or(|end| ctx.replan_if_future(end - handover_takes));
+    let outlasts_handover = end.is_none_or(|end| ctx.replan_if_future(end - handover_time));
     let lasts_two_hours =
-        end.is_none_or(|end| end >= ctx.now + TURN_LASTS) && reason.lasts(ctx.now);
+        end.is_none_or(|end| end >= ctx.now + SHORTEST_VOTE_TURN) && reason.lasts(ctx.now);
     if is_manual(reason) || was_rebooted_in(ctx, host, reason) {
         if outlasts_handover { ExpectedStay::PowerButton } else { ExpectedStay::Briefly }
     } else if lasts_two_hours && is_trusted(ctx, reason) {
@@ -125,7 +127,7 @@ fn stay_as_helper(ctx: &PlanContext<'_>, host: &HostName) -> Option<ExpectedStay
     if !is_helper(ctx, host) {
         return None;
     }
-    let has_helped_for_long = !ctx.replan_if_future(period.from + TURN_LASTS);
+    let has_helped_for_long = !ctx.replan_if_future(period.from + SHORTEST_VOTE_TURN);
     Some(if has_helped_for_long {
         ExpectedStay::TwoHoursOrMore
     } else {
@@ -143,11 +145,11 @@ fn fixed_end(reason: &Reason) -> Option<Timestamp> {
 /// first have held for two hours.
 fn is_trusted(ctx: &PlanContext<'_>, reason: &Reason) -> bool {
     let is_open = reason.until.is_none() || may_end_early(&reason.code);
-    !is_open || !ctx.replan_if_future(reason.since + TURN_LASTS)
+    !is_open || !ctx.replan_if_future(reason.since + SHORTEST_VOTE_TURN)
 }
 
 /// Whether a reason holds whichever host has the vote, and may earn its host a turn with it.
-pub(super) fn is_own(reason: &Reason) -> bool {
+pub(super) fn is_independent_of_vote(reason: &Reason) -> bool {
     !matches!(
         reason.source,
         ReasonSource::Votes
@@ -220,6 +222,6 @@ fn is_long_inhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         let is_no_inhibitor =
             matches!(key.code, Busy | GuestStays | RestInVain | VotesShort | ZfsScan);
         let inhibits = key.host.as_ref() == Some(host) && key.code.keeps_on() && !is_no_inhibitor;
-        inhibits && !ctx.replan_if_future(block.since + TURN_LASTS)
+        inhibits && !ctx.replan_if_future(block.since + SHORTEST_VOTE_TURN)
     })
 }

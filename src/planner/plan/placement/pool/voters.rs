@@ -4,8 +4,8 @@
 //! Every member votes in corosync. A host "has the vote", or is a *voter*, if `spot` relies on it
 //! for the quorum and therefore keeps it on. The hosts that are always on or that `quorum.voters`
 //! names are fixed voters (`reasons/votes.rs`); only the rest are chosen here. The *usual* voters
-//! are the cheapest that suffice. A dearer host that is on anyway takes a *turn with the vote*, so
-//! that a usual voter can sleep.
+//! are the cheapest that suffice. A more expensive host that is on anyway takes a *turn with the
+//! vote*, so that a usual voter can sleep.
 //!
 //! The choice is made in four steps, one file each:
 //!

@@ -11,7 +11,7 @@ use super::cost::{Instruction, ReadyHost, Role, VoteCost, vote_cost};
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::hysteresis::may_start;
-use crate::plan::placement::pool::stay::{Stay, TURN_LASTS};
+use crate::plan::placement::pool::stay::{SHORTEST_VOTE_TURN, Stay};
 use crate::reasons::cost::{costs, saves_enough};
 use crate::reasons::schedule::{kept_off, openings};
 use crate::reasons::votes::{has_ha_guests, sent_off, votes_of};
@@ -39,7 +39,7 @@ pub struct Candidates<'a> {
     /// What it costs to keep each host on: its watts, or an estimate by its tier.
     pub costs: BTreeMap<&'a HostName, u64>,
     /// How long a handover takes. A voter begins one this long before its own reasons end.
-    pub handover_takes: Duration,
+    pub handover_time: Duration,
 }
 
 impl<'a> Candidates<'a> {
@@ -63,7 +63,7 @@ impl<'a> Candidates<'a> {
             ready: BTreeMap::new(),
             free: Hosts::new(),
             costs: costs(ctx, &by_cost),
-            handover_takes: handover_takes(ctx, &by_cost),
+            handover_time: handover_time(ctx, &by_cost),
             voters,
             by_cost,
         };
@@ -87,7 +87,7 @@ impl<'a> Candidates<'a> {
     /// are free. The other hosts remain candidates only if they may be called.
     fn weigh(&mut self, ctx: &PlanContext<'a>, on: &[&'a HostName]) {
         let turns_allowed = turns_are_safe(ctx);
-        let stays = on.iter().map(|&host| (host, Stay::foresee(ctx, host, self.handover_takes)));
+        let stays = on.iter().map(|&host| (host, Stay::foresee(ctx, host, self.handover_time)));
         let stays = Vec::from_iter(stays);
         self.stand_ins = self.find_stand_ins(ctx, &stays);
         for (host, stay) in stays {
@@ -105,25 +105,25 @@ impl<'a> Candidates<'a> {
         });
     }
 
-    /// The dearer voters that only stand in for a usual voter which is `on` again. One that was
-    /// given a regular turn with the vote does not count. Only as many are returned as the usual
-    /// voters that are back can replace with their votes.
+    /// The more expensive voters that only stand in for a usual voter which is `on` again. One that
+    /// was given a regular turn with the vote does not count. Only as many are returned as the
+    /// usual voters that are back can replace with their votes.
     fn find_stand_ins(&self, ctx: &PlanContext<'_>, on: &[(&'a HostName, Stay)]) -> Hosts<'a> {
         let quorum = &ctx.quorum_hosts;
         let returned = Vec::from_iter(on.iter().map(|(host, _)| *host).filter(|host| {
             let stays_in_service = !kept_off(ctx, host) && !ctx.is_leaving(host);
             quorum.is_usual(host) && !self.voters.contains(host) && stays_in_service
         }));
-        let mut dearer_voters = on.to_vec();
-        dearer_voters.retain(|(host, _)| self.voters.contains(host) && !quorum.is_usual(host));
-        // The dearest host that could soon go off is relieved first. Of equally dear hosts that is
-        // the last, because the search and the outlook keep the first.
-        dearer_voters.reverse();
-        dearer_voters
+        let mut expensive_voters = on.to_vec();
+        expensive_voters.retain(|(host, _)| self.voters.contains(host) && !quorum.is_usual(host));
+        // The most expensive host that could soon go off is relieved first. Of equally expensive
+        // hosts that is the last, because the search and the outlook keep the first.
+        expensive_voters.reverse();
+        expensive_voters
             .sort_by_key(|(host, stay)| (stay.expected.is_long(), Reverse(self.costs[host])));
         let mut stand_ins = Hosts::new();
         let mut votes_given_back = 0;
-        for (host, stay) in dearer_voters {
+        for (host, stay) in expensive_voters {
             let replaced =
                 returned.iter().filter(|usual| !was_relieved_for_a_turn(ctx, usual, stay));
             if votes_given_back < replaced.map(|usual| votes_of(ctx, usual)).sum() {
@@ -158,7 +158,7 @@ impl<'a> Candidates<'a> {
             stay: stay.expected,
             instruction,
             window_opens_soon: !kept_off(ctx, host)
-                && openings(ctx, host).any(|opens| opens < ctx.now + TURN_LASTS),
+                && openings(ctx, host).any(|opens| opens < ctx.now + SHORTEST_VOTE_TURN),
         }
     }
 
@@ -182,7 +182,7 @@ impl<'a> Candidates<'a> {
 fn was_relieved_for_a_turn(ctx: &PlanContext<'_>, usual: &HostName, stay: Stay) -> bool {
     let Some(&passed) = ctx.ledger.voters.passed.get(usual) else { return false };
     ctx.ledger.host(usual).since <= Some(passed)
-        && stay.until.is_some_and(|until| until >= passed + TURN_LASTS)
+        && stay.until.is_some_and(|until| until >= passed + SHORTEST_VOTE_TURN)
 }
 
 /// Whether hosts may take turns with the vote. If somebody shuts such a voter down manually, the
@@ -204,7 +204,7 @@ fn is_up_and_ready(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     ctx.state(host).serves() && record.ready.is_some() && !record.is_boot_undecided()
 }
 
-fn handover_takes(ctx: &PlanContext<'_>, hosts: &[&HostName]) -> Duration {
+fn handover_time(ctx: &PlanContext<'_>, hosts: &[&HostName]) -> Duration {
     let slowest = hosts.iter().filter_map(|host| ctx.ledger.host(host).boot_seconds()).max();
     Duration::from_secs(slowest.unwrap_or(0)).max(SHORTEST_BOOT) + HANDOVER_MARGIN
 }

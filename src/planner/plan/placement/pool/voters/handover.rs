@@ -45,7 +45,7 @@ fn successors_due(
         return None;
     }
     let calls = choice.called.iter().filter_map(|host| ctx.ledger.voters.called.get(*host));
-    let ready_by = calls.copied().max().unwrap_or(ctx.now) + candidates.handover_takes;
+    let ready_by = calls.copied().max().unwrap_or(ctx.now) + candidates.handover_time;
     // A handover that began in time does not move the end that has been announced.
     let announced = own_end.filter(|end| *end > ctx.now && ready_by <= *end + HANDOVER_MARGIN);
     let due = announced.map_or(ready_by, |end| end.min(ready_by));

@@ -19,7 +19,7 @@ use crate::ledger::OnKind;
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::pool::hysteresis::without_starts_until;
 use crate::plan::placement::pool::outlook::{Ending, HostOutlook};
-use crate::plan::placement::pool::stay::{ExpectedStay, TURN_LASTS, stays_indefinitely};
+use crate::plan::placement::pool::stay::{ExpectedStay, SHORTEST_VOTE_TURN, stays_indefinitely};
 use crate::reasons::cost::{costs, saves_enough};
 use crate::reasons::paused;
 use crate::reasons::votes::votes_of;
@@ -39,7 +39,7 @@ pub struct VoteOutlook {
     candidates: Vec<FutureVoter>,
     /// The votes that the chosen voters must have together.
     open_votes: u32,
-    /// Whether dearer hosts may take turns with the vote.
+    /// Whether more expensive hosts may take turns with the vote.
     turns_allowed: bool,
 }
 
@@ -59,7 +59,7 @@ struct FutureVoter {
 
 /// The time between two edges of windows, leases or pauses, in which the voters stay the same.
 #[derive(Default)]
-struct Stage<'a> {
+struct Interval<'a> {
     from: Timestamp,
     until: Option<Timestamp>,
     /// The candidates that are on, for whatever reason.
@@ -70,14 +70,14 @@ struct Stage<'a> {
     on_for_vote: Vec<&'a HostName>,
 }
 
-/// A candidate in one stage, with the facts by which `vote_cost` decides.
+/// A candidate in one interval, with the facts by which `vote_cost` decides.
 struct DescribedCandidate<'v, 's> {
     voter: &'v FutureVoter,
     state: &'s CandidateState<'s>,
     ready: ReadyHost,
 }
 
-/// A candidate that may get the vote in a stage.
+/// A candidate that may get the vote in an interval.
 struct RankedCandidate<'a> {
     voter: &'a FutureVoter,
     priority: VoterPriority,
@@ -96,7 +96,8 @@ impl RankedCandidate<'_> {
 
     /// Whether it would have the vote during a window or a lease of its own.
     fn votes_during_own_stay(&self) -> bool {
-        let has_end = self.stay.has_own_reason() && self.stay != ExpectedStay::Indefinitely;
+        let has_end =
+            self.stay.has_reason_besides_vote() && self.stay != ExpectedStay::Indefinitely;
         matches!(self.priority, VoterPriority::Free(_)) && has_end
     }
 }
@@ -120,11 +121,12 @@ impl VoteOutlook {
             return Vec::new();
         }
         let unhindered = self.clone().without_obstacles();
-        // The stages begin two hours ago. A host with less than two hours left would not be given
-        // the vote now, but may have been due to get it earlier.
-        let stages = unhindered.stages(ctx.policy, self.now - TURN_LASTS, Ending::Early);
-        let present = stages.take_while(|stage| stage.from <= self.now).last();
-        let due = present.map(|stage| stage.voters).unwrap_or_default();
+        // The intervals begin two hours ago. A host with less than two hours left would not be
+        // given the vote now, but may have been due to get it earlier.
+        let intervals =
+            unhindered.intervals(ctx.policy, self.now - SHORTEST_VOTE_TURN, Ending::Early);
+        let present = intervals.take_while(|interval| interval.from <= self.now).last();
+        let due = present.map(|interval| interval.voters).unwrap_or_default();
         if !due.iter().all(|host| ctx.open_to_guests(host) && ctx.wanted(host)) {
             return Vec::new();
         }
@@ -203,7 +205,8 @@ impl VoteOutlook {
     /// The hosts that are expected to have the vote `at` that time without a window or a lease.
     pub fn voters_at(&self, policy: &Policy, at: Timestamp) -> Vec<&HostName> {
         // Who had the vote more than a few hours before `at` matters only among hosts that cost
-        // about the same, because there the vote stays where it is. Otherwise fewer stages suffice.
+        // about the same, because there the vote stays where it is. Otherwise fewer intervals
+        // suffice.
         let has_equals =
             self.candidates.windows(2).any(|pair| !saves_enough(pair[0].cost, pair[1].cost));
         let from = if !self.turns_allowed {
@@ -211,10 +214,11 @@ impl VoteOutlook {
         } else if has_equals {
             self.now.min(at)
         } else {
-            self.now.min(at).max(at - 2 * TURN_LASTS)
+            self.now.min(at).max(at - 2 * SHORTEST_VOTE_TURN)
         };
-        let so_far = self.stages(policy, from, Ending::Early).take_while(|stage| stage.from <= at);
-        so_far.last().map(|stage| stage.on_for_vote).unwrap_or_default()
+        let so_far =
+            self.intervals(policy, from, Ending::Early).take_while(|interval| interval.from <= at);
+        so_far.last().map(|interval| interval.on_for_vote).unwrap_or_default()
     }
 
     /// The periods between `from` and `until` in which a host is expected to be on for its vote.
@@ -226,49 +230,55 @@ impl VoteOutlook {
         ending: Ending,
     ) -> Vec<(HostName, Timestamp, Timestamp)> {
         let mut periods: Vec<(HostName, Timestamp, Timestamp)> = Vec::new();
-        for stage in self.stages(policy, from, ending).take_while(|stage| stage.from < until) {
-            let ends = stage.until.map_or(until, |ends| ends.min(until));
-            for voter in stage.on_for_vote {
-                let continued =
-                    periods.iter_mut().rfind(|(host, _, end)| host == voter && *end == stage.from);
+        for interval in
+            self.intervals(policy, from, ending).take_while(|interval| interval.from < until)
+        {
+            let ends = interval.until.map_or(until, |ends| ends.min(until));
+            for voter in interval.on_for_vote {
+                let continued = periods
+                    .iter_mut()
+                    .rfind(|(host, _, end)| host == voter && *end == interval.from);
                 match continued {
                     Some((_, _, end)) => *end = ends,
-                    None => periods.push((voter.clone(), stage.from, ends)),
+                    None => periods.push((voter.clone(), interval.from, ends)),
                 }
             }
         }
         periods
     }
 
-    /// The stages from that time on, beginning with the present voters.
-    fn stages<'a>(
+    /// The intervals from that time on, beginning with the present voters.
+    fn intervals<'a>(
         &'a self,
         policy: &Policy,
         from: Timestamp,
         ending: Ending,
-    ) -> impl Iterator<Item = Stage<'a>> {
+    ) -> impl Iterator<Item = Interval<'a>> {
         let on = self.hosts.iter().filter(|(_, outlook)| outlook.is_on).map(|(host, _)| host);
-        let present =
-            Stage { voters: self.present_voters().collect(), on: on.collect(), ..Stage::default() };
-        let first = self.stage(policy, from, ending, &present);
+        let present = Interval {
+            voters: self.present_voters().collect(),
+            on: on.collect(),
+            ..Interval::default()
+        };
+        let first = self.interval(policy, from, ending, &present);
         std::iter::successors(Some(first), move |last| {
-            Some(self.stage(policy, last.until?, ending, last))
+            Some(self.interval(policy, last.until?, ending, last))
         })
         .take(EDGES_AT_MOST)
     }
 
-    /// The stage that begins `at` that time, and follows the one `before`.
-    fn stage(
+    /// The interval that begins `at` that time, and follows the one `before`.
+    fn interval(
         &self,
         policy: &Policy,
         at: Timestamp,
         ending: Ending,
-        before: &Stage<'_>,
-    ) -> Stage<'_> {
+        before: &Interval<'_>,
+    ) -> Interval<'_> {
         let on_for_vote = Vec::from_iter(&self.named);
-        let mut stage = Stage { from: at, on_for_vote, ..Stage::default() };
+        let mut interval = Interval { from: at, on_for_vote, ..Interval::default() };
         if self.open_votes == 0 {
-            return stage;
+            return interval;
         }
         let mut states = Vec::new();
         for FutureVoter { host, without_starts_until, .. } in &self.candidates {
@@ -283,14 +293,15 @@ impl VoteOutlook {
                 without_starts_until: *without_starts_until,
             });
         }
-        stage.until = states.iter().flat_map(|state| state.edges()).filter(|edge| *edge > at).min();
+        interval.until =
+            states.iter().flat_map(|state| state.edges()).filter(|edge| *edge > at).min();
         let mut ranked = self.rank_candidates(&states);
-        let on_anyway = ranked.iter().filter(|candidate| candidate.stay.has_own_reason());
-        stage.on.extend(on_anyway.map(|candidate| &candidate.voter.host));
+        let on_anyway = ranked.iter().filter(|candidate| candidate.stay.has_reason_besides_vote());
+        interval.on.extend(on_anyway.map(|candidate| &candidate.voter.host));
         // No host is woken to replace a voter that was sent off, but cannot go.
         let stuck = ranked.iter().filter(|candidate| candidate.is_stuck_after_being_sent_off());
         if stuck.map(|candidate| candidate.voter.votes).sum::<u32>() >= self.open_votes {
-            ranked.retain(|candidate| candidate.stay.has_own_reason() || candidate.was_on);
+            ranked.retain(|candidate| candidate.stay.has_reason_besides_vote() || candidate.was_on);
         }
         ranked.sort_by(|left, right| left.priority.cmp(&right.priority));
         let mut votes = 0;
@@ -300,13 +311,13 @@ impl VoteOutlook {
             }
             let voter = candidate.voter;
             votes += voter.votes;
-            stage.voters.push(&voter.host);
-            stage.on.push(&voter.host);
+            interval.voters.push(&voter.host);
+            interval.on.push(&voter.host);
             if !candidate.votes_during_own_stay() {
-                stage.on_for_vote.push(&voter.host);
+                interval.on_for_vote.push(&voter.host);
             }
         }
-        stage
+        interval
     }
 
     /// The candidates that may get the vote, the cheapest first. `states` has one entry for each
@@ -334,7 +345,8 @@ impl VoteOutlook {
             let Some(mut priority) = state.priority(&ready, voter.cost, self.turns_allowed) else {
                 continue;
             };
-            // `spot down` on a cheap voter is no reason to wake a dearer host that would be off.
+            // `spot down` on a cheap voter is no reason to wake a more expensive host that would be
+            // off.
             let stays_off = || !was_on && !ready.is_usual_voter && state.reasons().is_empty();
             if is_cheaper_voter_sent_off && stays_off() {
                 priority = VoterPriority::LastResort;
@@ -346,20 +358,20 @@ impl VoteOutlook {
     }
 }
 
-/// Marks the dearer voters that give the vote back to usual voters which are on again. As in the
-/// plan, the dearest host that could soon go off is relieved first.
+/// Marks the more expensive voters that give the vote back to usual voters which are on again. As
+/// in the plan, the most expensive host that could soon go off is relieved first.
 fn mark_stand_ins(cheapest_first: &mut [DescribedCandidate<'_, '_>]) {
     let mut returned_votes = 0;
-    let mut dearer_voters = Vec::new();
+    let mut expensive_voters = Vec::new();
     for DescribedCandidate { voter, state, ready } in cheapest_first.iter_mut().rev() {
         if ready.is_usual_voter && state.was_on && !state.was_voter && !state.is_paused() {
             returned_votes += voter.votes;
         } else if !ready.is_usual_voter && state.was_voter {
-            dearer_voters.push((voter.votes, ready));
+            expensive_voters.push((voter.votes, ready));
         }
     }
-    dearer_voters.sort_by_key(|(_, ready)| ready.stay.is_long());
-    for (votes, ready) in dearer_voters {
+    expensive_voters.sort_by_key(|(_, ready)| ready.stay.is_long());
+    for (votes, ready) in expensive_voters {
         if returned_votes == 0 {
             break;
         }

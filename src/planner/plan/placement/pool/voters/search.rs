@@ -9,7 +9,7 @@ use crate::plan::context::PlanContext;
 use crate::plan::placement::capacity::is_any_guest_arriving;
 use crate::plan::placement::pool::cheapest::cheapest;
 use crate::plan::placement::pool::choice::{PoolProblem, is_uninhibited};
-use crate::plan::placement::pool::stay::TURN_LASTS;
+use crate::plan::placement::pool::stay::SHORTEST_VOTE_TURN;
 use crate::plan::placement::postponement::defers_replacement;
 use crate::plan::placement::staying::{kept_for_others, possible_disk_users};
 use crate::reasons::Guest;
@@ -54,8 +54,8 @@ fn stays_on_without_vote(
     voter: &HostName,
 ) -> bool {
     // Inhibitors matter only if the voter would go off now, which it does without a reason.
-    let has_own_reason = candidates.ready[voter].expected.has_own_reason();
-    if !has_own_reason && !is_uninhibited(ctx, voter) {
+    let has_reason_besides_vote = candidates.ready[voter].expected.has_reason_besides_vote();
+    if !has_reason_besides_vote && !is_uninhibited(ctx, voter) {
         return true;
     }
     // The guests of this stand-in have gone quiet, so their use is about to end. If it kept the
@@ -72,7 +72,7 @@ fn is_used_now(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// Which hosts a search may take.
 #[derive(Clone, Copy)]
-enum Among {
+enum Eligible {
     Ready,
     /// Also those that are off, if a call would bring them up soon.
     ReadyOrReachable,
@@ -167,8 +167,8 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
     /// of them are enough, or other hosts cost a tenth less.
     fn best_of_ready_hosts(&self) -> Hosts<'a> {
         let regular = &self.candidates.voters - &self.candidates.stand_ins;
-        let present = self.cheapest_set(Among::Ready, &(&regular - self.free));
-        let best = self.cheapest_set(Among::Ready, &Hosts::new());
+        let present = self.cheapest_set(Eligible::Ready, &(&regular - self.free));
+        let best = self.cheapest_set(Eligible::Ready, &Hosts::new());
         if best.is_subset(&present) || self.is_worth_an_exchange(&best, &present) {
             best
         } else {
@@ -180,8 +180,8 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
     /// cheapest host may not come up, for example because its last wake failed, it is called all
     /// the same, and a second round also calls the cheapest that is expected to come.
     fn call_cheaper_hosts(&self, kept_on: &Hosts<'a>, choice: &mut VoterChoice<'a>) {
-        for among in [Among::All, Among::ReadyOrReachable] {
-            let cheaper = self.cheapest_set(among, &Hosts::new());
+        for eligible in [Eligible::All, Eligible::ReadyOrReachable] {
+            let cheaper = self.cheapest_set(eligible, &Hosts::new());
             let next_voters = self.voters_among(&cheaper);
             if !self.is_worth_an_exchange(&cheaper, kept_on) || next_voters == choice.voters {
                 return;
@@ -191,7 +191,7 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
                 .filter(|host| !self.candidates.is_ready(host) || is_called(self.ctx, host))
                 .collect();
             let all_will_come =
-                called.iter().all(|host| self.admits(Among::ReadyOrReachable, host));
+                called.iter().all(|host| self.admits(Eligible::ReadyOrReachable, host));
             choice.called.extend(called);
             choice.next_voters = next_voters;
             if all_will_come {
@@ -207,28 +207,28 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         VoterChoice { voters: voters.clone(), next_voters: voters.clone(), called }
     }
 
-    fn admits(&self, among: Among, host: &HostName) -> bool {
-        match among {
-            Among::Ready => self.candidates.is_ready(host),
-            Among::ReadyOrReachable => {
+    fn admits(&self, eligible: Eligible, host: &HostName) -> bool {
+        match eligible {
+            Eligible::Ready => self.candidates.is_ready(host),
+            Eligible::ReadyOrReachable => {
                 self.candidates.is_ready(host) || !may_not_come(self.ctx, host)
             }
-            Among::All => true,
+            Eligible::All => true,
         }
     }
 
     /// The cheapest options that contain `kept`, and that have the votes and carry the guests
     /// together with the free hosts.
-    fn cheapest_set(&self, among: Among, kept: &Hosts<'a>) -> Hosts<'a> {
+    fn cheapest_set(&self, eligible: Eligible, kept: &Hosts<'a>) -> Hosts<'a> {
         let mut open = self.options.clone();
-        open.retain(|host| self.admits(among, host) && !kept.contains(host));
+        open.retain(|host| self.admits(eligible, host) && !kept.contains(host));
         open.sort_by_key(|host| self.weight(host));
         let costs: Vec<u64> = open.iter().map(|host| self.weight(host)).collect();
-        let taken = cheapest(&costs, |taken| {
-            let set = with_taken(kept, &open, taken);
+        let chosen = cheapest(&costs, |chosen| {
+            let set = with_chosen(kept, &open, chosen);
             self.contains_its_servers(&set, &open) && self.is_enough(&set)
         });
-        with_taken(kept, &open, &taken)
+        with_chosen(kept, &open, &chosen)
     }
 
     /// The cost of a host in the search. A host that is on gets a discount, so that no host is
@@ -282,7 +282,7 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
     fn takes_guests_anyway(&self, host: &HostName) -> bool {
         let ctx = self.ctx;
         let is_candidate = ctx.quorum_hosts.candidates.contains(host);
-        let is_on_for_long = !is_candidate && ctx.lasts(host, TURN_LASTS);
+        let is_on_for_long = !is_candidate && ctx.stays_on_for(host, SHORTEST_VOTE_TURN);
         let stays_on = self.free.contains(host) || is_on_for_long;
         stays_on && ctx.open_to_guests(host)
     }
@@ -319,8 +319,8 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
     }
 }
 
-/// `kept`, and those of the `open` hosts that are `taken`.
-fn with_taken<'a>(kept: &Hosts<'a>, open: &[&'a HostName], taken: &[bool]) -> Hosts<'a> {
-    let taken = open.iter().zip(taken).filter(|(_, taken)| **taken);
-    taken.map(|(host, _)| *host).chain(kept.iter().copied()).collect()
+/// `kept`, and those of the `open` hosts that are `chosen`.
+fn with_chosen<'a>(kept: &Hosts<'a>, open: &[&'a HostName], chosen: &[bool]) -> Hosts<'a> {
+    let chosen = open.iter().zip(chosen).filter(|(_, chosen)| **chosen);
+    chosen.map(|(host, _)| *host).chain(kept.iter().copied()).collect()
 }

@@ -8,7 +8,7 @@ use spot_model::HostName;
 use spot_policy::Policy;
 
 use crate::plan::placement::pool::outlook::{Ending, HostOutlook, Trust};
-use crate::plan::placement::pool::stay::{ExpectedStay, TURN_LASTS};
+use crate::plan::placement::pool::stay::{ExpectedStay, SHORTEST_VOTE_TURN};
 use crate::plan::placement::pool::voters::cost::{
     Instruction, ReadyHost, Role, VoteCost, vote_cost,
 };
@@ -30,7 +30,7 @@ pub(super) enum VoterPriority {
     LastResort,
 }
 
-/// A candidate at the beginning of a stage.
+/// A candidate at the beginning of an interval.
 pub(super) struct CandidateState<'a> {
     pub policy: &'a Policy,
     pub host: &'a HostName,
@@ -95,7 +95,7 @@ impl CandidateState<'_> {
         let is_stuck = self.outlook.obstacle.is_some() && (self.was_on || !reasons.is_empty());
         let instruction = if self.outlook.set_aside.is_some() {
             Some(Instruction::LeaveAlone)
-        } else if self.is_paused() && !stay.has_own_reason() {
+        } else if self.is_paused() && !stay.has_reason_besides_vote() {
             Some(Instruction::GoOff)
         } else {
             None
@@ -114,7 +114,7 @@ impl CandidateState<'_> {
         // A host is woken a little before its window or lease begins, so one of exactly two hours
         // is enough to get the vote. A host that has the vote already needs more than two hours.
         let margin = if self.was_voter { Duration::from_secs(1) } else { Duration::ZERO };
-        let two_hours_later = self.at + TURN_LASTS + margin;
+        let two_hours_later = self.at + SHORTEST_VOTE_TURN + margin;
         match trust {
             Trust::From(from) if from <= self.at && two_hours_later <= end => {
                 ExpectedStay::TwoHoursOrMore
@@ -135,7 +135,7 @@ impl CandidateState<'_> {
         let own_stays = outlook.stays.iter().filter(|stay| stay.trust != Trust::Ignored);
         let mut openings = own_stays.map(|stay| stay.from).chain(window);
         openings.any(|opens| {
-            at < opens && opens < at + TURN_LASTS && !outlook.is_paused_at(opens, ending)
+            at < opens && opens < at + SHORTEST_VOTE_TURN && !outlook.is_paused_at(opens, ending)
         })
     }
 
@@ -146,7 +146,7 @@ impl CandidateState<'_> {
         cost: u64,
         turns_allowed: bool,
     ) -> Option<VoterPriority> {
-        let is_on = self.was_voter || host.stay.has_own_reason();
+        let is_on = self.was_voter || host.stay.has_reason_besides_vote();
         if is_on && host.instruction == Some(Instruction::GoOff) {
             return Some(VoterPriority::SentOff);
         }
@@ -181,14 +181,14 @@ impl CandidateState<'_> {
         edges.extend(self.quiet_until());
         edges.extend(self.without_starts_until);
         for (end, trust) in self.reasons() {
-            let two_hours_before_end = end - TURN_LASTS;
+            let two_hours_before_end = end - SHORTEST_VOTE_TURN;
             edges.extend([end, two_hours_before_end]);
             if let Trust::From(trusted) = trust {
                 edges.push(trusted);
             }
         }
         // A reason without an end is stored as ending at `Timestamp::MAX`, which is no edge.
-        edges.retain(|edge| *edge < Timestamp::MAX - TURN_LASTS);
+        edges.retain(|edge| *edge < Timestamp::MAX - SHORTEST_VOTE_TURN);
         edges
     }
 }
