@@ -132,6 +132,11 @@ pub const ROWS: &[Row] = &[
         "[spot up {host}]",
     ),
     (
+        "rescue_impossible/frozen",
+        "the cluster has too few votes; {host} has one, but is frozen and stays off",
+        "switch it on, or [spot unfreeze {host}]",
+    ),
+    (
         "rescue_told",
         "the cluster has too few votes; waking {host} would add some",
         "[spot up {host}], or set `quorum: {rescue: wake}`",

@@ -294,7 +294,9 @@ fn lost_host_alert(host: &HostView, status: &Status) -> Option<Alert> {
     } else {
         format!("{name} went off unexpectedly")
     };
-    let remedy = if had_power_cut {
+    let remedy = if host.frozen {
+        format!("spot wakes no frozen host; switch {name} on, or spot unfreeze {name}")
+    } else if had_power_cut {
         format!("spot tries to wake {name} if it is needed; if it stays off, switch it on")
     } else if host.always_on() {
         format!("check {name}, and switch it on")

@@ -112,6 +112,13 @@ cases:
       hosts: [{ name: host1, votes: 1 }, { name: host3, votes: 0 }]
       policy: { hosts: { host2: { enforce: false } }, policies: [*long] }
       events: [{ at: Mon 08:00, press: host2 }]
+  blocked rescue_impossible/frozen:
+    at: Mon 08:05
+    then: { on: [host2] }
+    story:
+      hosts: [{ name: host1, votes: 1 }, { name: host3, votes: 0 }]
+      policy: { hosts: { host2: { enforce: false } }, policies: [*long] }
+      events: [{ at: Mon 07:58, freeze: host2 }, { at: Mon 08:00:01, cut: host2 }, { at: Mon 08:01, mains_back: host2 }]
   blocked host_missing/standalone:
     at: Mon 08:05
     then: { on: [host1] }

@@ -153,6 +153,10 @@ fn off_during_window(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> 
     if pause.by != PausedBy::Shutdown || ctx.wanted(host) || ctx.open_windows(host).is_empty() {
         return None;
     }
+    // The owner of a frozen host expects nothing of `spot`, which will not wake it either.
+    if ctx.ledger.host(host).frozen().is_some() {
+        return None;
+    }
     Some(if ctx.drained_by_command(host) {
         blocked!("off_while_emptied", host)
     } else {
@@ -330,17 +334,27 @@ fn short_stay(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
     Some(blocked!("guest_cannot_come/short", host, guest = guest.vmid).until(desired.until()))
 }
 
+/// The cluster has too few votes, and no host can be woken for them. If the owner keeps such a host
+/// off, the block names that host and the command that releases it.
+fn why_no_vote_comes(ctx: &PlanContext<'_>) -> Blocked {
+    let votes = ctx.ledger.votes.iter().flat_map(|(_, votes)| votes);
+    let voters = Vec::from_iter(votes.filter(|(_, votes)| **votes > 0).map(|(host, _)| host));
+    let is_frozen = |host: &HostName| ctx.ledger.host(host).frozen().is_some();
+    let is_paused = |host: &HostName| pause_against(ctx, host, Wish::QUORUM).is_some();
+    if let Some(&host) = voters.iter().find(|host| is_paused(host) && !is_frozen(host)) {
+        return blocked!("rescue_impossible/by_hand", host);
+    }
+    match voters.iter().find(|host| is_frozen(host) && is_off_or_lost(ctx, host)) {
+        Some(&host) => blocked!("rescue_impossible/frozen", host),
+        None => blocked!("rescue_impossible"),
+    }
+}
+
 fn vote_warnings(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let rescuers = ctx.quorum_hosts.reported_only.iter();
     let mut blocked: Vec<Blocked> = rescuers.map(|host| blocked!("rescue_told", host)).collect();
     if ctx.quorum_hosts.in_vain {
-        let votes = ctx.ledger.votes.as_ref().map(|(_, votes)| votes);
-        let mut voters = votes.into_iter().flatten().filter(|(_, votes)| **votes > 0);
-        let paused = voters.find(|(host, _)| pause_against(ctx, host, Wish::QUORUM).is_some());
-        blocked.push(match paused {
-            Some((host, _)) => blocked!("rescue_impossible/by_hand", host),
-            None => blocked!("rescue_impossible"),
-        });
+        blocked.push(why_no_vote_comes(ctx));
     }
     // The loss of the QDevice changes neither members nor quorum until a host leaves.
     let is_device_silent =
