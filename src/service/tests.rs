@@ -49,7 +49,7 @@ fn policy(text: &str) -> Policy {
 }
 
 /// A cluster of three hosts that answers at once and does nothing.
-struct Tiny {
+struct FakeCluster {
     now: Cell<Moment>,
     members: RefCell<BTreeMap<&'static str, bool>>,
     guests: Vec<(spot_model::Vmid, spot_model::ObservedGuest)>,
@@ -60,8 +60,8 @@ struct Tiny {
     ahead: Cell<i64>,
     clock: ClockState,
     written_before: RefCell<Vec<String>>,
-    /// No request arrives.
-    deaf: Cell<bool>,
+    /// Whether every request fails as undelivered.
+    drops_requests: Cell<bool>,
     /// The one privilege of the token, if its rights are known.
     privilege: Cell<Option<&'static str>>,
 }
@@ -71,10 +71,10 @@ fn start() -> Moment {
     Moment { civil, monotonic: Duration::ZERO }
 }
 
-impl Tiny {
-    fn new() -> Tiny {
+impl FakeCluster {
+    fn new() -> FakeCluster {
         let members = BTreeMap::from([("host1", true), ("host2", false), ("host3", false)]);
-        Tiny {
+        FakeCluster {
             now: Cell::new(start()),
             members: RefCell::new(members),
             guests: Vec::new(),
@@ -83,7 +83,7 @@ impl Tiny {
             ahead: Cell::new(0),
             clock: ClockState::Synchronised,
             written_before: RefCell::default(),
-            deaf: Cell::new(false),
+            drops_requests: Cell::new(false),
             privilege: Cell::new(None),
         }
     }
@@ -93,7 +93,7 @@ impl Tiny {
     }
 }
 
-impl Backend for Tiny {
+impl Backend for FakeCluster {
     fn now(&self) -> Moment {
         self.now.get()
     }
@@ -115,11 +115,11 @@ impl Backend for Tiny {
         seen.quorate = Some(true);
         seen.seen_from = Some("host1".into());
         for (name, member) in self.members.borrow().iter() {
-            let look = ObservedHost {
+            let observed = ObservedHost {
                 reported: ReportedStatus::Unknown,
                 ..ObservedHost::plain(name, Some(*member))
             };
-            seen.hosts.insert((*name).into(), look);
+            seen.hosts.insert((*name).into(), observed);
         }
         if let Some(privilege) = self.privilege.get() {
             let by_path = [("/".to_owned(), [(privilege.to_owned(), true)].into())].into();
@@ -127,7 +127,8 @@ impl Backend for Tiny {
                 Ok(Answer::Permissions(Permissions { token: "spot@pve!spot".into(), by_path }));
             seen.answers.insert(Question::Permissions, StampedAnswer { asked: seen.at, answer });
         }
-        // A look takes time, in which all other tasks get to run, whichever is polled first.
+        // An observation takes time, in which all other tasks get to run, whichever is polled
+        // first.
         for _ in 0..2 {
             tokio::task::yield_now().await;
         }
@@ -142,7 +143,7 @@ impl Backend for Tiny {
             let last = written.last().unwrap();
             self.written_before.borrow_mut().push(last.entry.to_string());
         }
-        if self.deaf.get() {
+        if self.drops_requests.get() {
             return RequestResult::Undelivered { sentence: "nothing answers".into() };
         }
         RequestResult::Sent { packets: 1, via: vec!["vmbr0".into()], failures: vec![] }
@@ -153,16 +154,17 @@ fn settings(mode: Mode) -> ServiceSettings {
     ServiceSettings { cluster: "home".into(), mode, here: Here::Host("host1".into()), price: None }
 }
 
-struct Try {
-    service: Service<Tiny>,
+/// A service on a [`FakeCluster`], which a test drives turn by turn.
+struct Fixture {
+    service: Service<FakeCluster>,
 }
 
-impl Try {
-    /// One quiet turn with the policy has passed.
-    async fn begun(mode: Mode) -> Try {
+impl Fixture {
+    /// A service that has been given [`POLICY`] and has run its first turn.
+    async fn started(mode: Mode) -> Fixture {
         let store = Journal::in_memory("home", "host1").unwrap();
-        let service = Service::new(Tiny::new(), store, settings(mode));
-        let mut home = Try { service };
+        let service = Service::new(FakeCluster::new(), store, settings(mode));
+        let mut home = Fixture { service };
         home.policy(POLICY, "abc").await;
         home
     }
@@ -174,7 +176,7 @@ impl Try {
 
     async fn turn(&mut self) -> Vec<String> {
         let report = self.service.turn(Inbox::default()).await;
-        report.entries.iter().map(|kept| kept.entry.to_string()).collect()
+        report.entries.iter().map(|stored| stored.entry.to_string()).collect()
     }
 
     async fn later(&mut self, seconds: u64) -> Vec<String> {
@@ -196,10 +198,12 @@ impl Try {
         ask: Command,
         confirmed: bool,
     ) -> (CommandReply, TurnReport) {
-        let (answer, mut said) = oneshot::channel();
-        let asking = Submission { command: ask, by: by.into(), confirmed, reply_to: Some(answer) };
-        let report = self.service.turn(Inbox { commands: vec![asking], ..Inbox::default() }).await;
-        (said.try_recv().unwrap(), report)
+        let (reply_to, mut reply) = oneshot::channel();
+        let submission =
+            Submission { command: ask, by: by.into(), confirmed, reply_to: Some(reply_to) };
+        let report =
+            self.service.turn(Inbox { commands: vec![submission], ..Inbox::default() }).await;
+        (reply.try_recv().unwrap(), report)
     }
 
     /// Journals entries as if they had happened.
@@ -251,13 +255,14 @@ fn lease(host: &HostName, by: &str) -> Entry {
     Lease { by: by.into(), ..Lease::default() }.granted(host)
 }
 
-fn said(asked: CommandReply) -> String {
-    match asked {
+fn reply_text(reply: CommandReply) -> String {
+    match reply {
         CommandReply::Accepted { sentences, .. } => format!("taken: {}", sentences.join("; ")),
         CommandReply::Refused { sentence, remedy } => format!("refused: {sentence}\n    {remedy}"),
         CommandReply::Confirm { sentence } => format!("confirm: {sentence}"),
         CommandReply::Preview { sentences, plan, .. } => {
-            let moves: Vec<&str> = plan.moves.iter().map(|one| one.purpose.0.as_str()).collect();
+            let moves: Vec<&str> =
+                plan.moves.iter().map(|planned| planned.purpose.0.as_str()).collect();
             format!("shown: {} → {}", sentences.join("; "), moves.join("; "))
         }
     }
@@ -265,24 +270,28 @@ fn said(asked: CommandReply) -> String {
 
 #[tokio::test]
 async fn a_preview_shows_the_plan_and_changes_nothing() {
-    let mut home = Try::begun(Mode::DryRun).await;
+    let mut home = Fixture::started(Mode::DryRun).await;
     let (asked, report) = home.ask(Command::Preview { of: Box::new(up("host3")) }).await;
-    let shown = said(asked);
+    let shown = reply_text(asked);
     assert!(shown.starts_with("shown: host3 stays on"), "{shown}");
     assert!(shown.ends_with("→ wake host3"), "{shown}");
     assert_eq!(report.requests_sent, 0);
     assert!(home.holders().is_empty());
     let deeper = Command::Preview { of: Box::new(Command::Preview { of: Box::new(up("host3")) }) };
-    assert!(said(home.ask(deeper).await.0).starts_with("shown: "));
+    assert!(reply_text(home.ask(deeper).await.0).starts_with("shown: "));
     let unknown = Command::Preview { of: Box::new(up("host9")) };
-    assert!(said(home.ask(unknown).await.0).starts_with("refused: no policy names a host host9"));
+    assert!(
+        reply_text(home.ask(unknown).await.0).starts_with("refused: no policy names a host host9")
+    );
 }
 
 #[tokio::test]
 async fn up_is_journaled_answered_and_carried_out_in_one_turn() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let (asked, report) = home.ask(up("host3")).await;
-    assert!(said(asked).starts_with("taken: host3 stays on for 4 h (until 2026-11-23T10:00:00Z)"));
+    assert!(
+        reply_text(asked).starts_with("taken: host3 stays on for 4 h (until 2026-11-23T10:00:00Z)")
+    );
     assert_eq!(report.requests_sent, 1);
     let asked = home.service.backend.asked.borrow().clone();
     assert!(matches!(&asked[..], [Request::Wake { host, .. }] if host.as_str() == "host3"));
@@ -295,7 +304,7 @@ async fn up_is_journaled_answered_and_carried_out_in_one_turn() {
 
 #[tokio::test]
 async fn a_command_names_its_time_and_is_watched_every_second_while_somebody_may_wait() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let (_, report) = home.ask(up("host3")).await;
     let command = &report.status().commands.as_ref().unwrap()[0];
     assert_eq!(command.sentence, "waking host3; spot tries until 2026-11-23T06:06:00Z");
@@ -311,7 +320,7 @@ async fn a_command_names_its_time_and_is_watched_every_second_while_somebody_may
 #[tokio::test]
 async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
     let undo = || Command::Undo { host: "host3".into() };
-    let kept = |home: &Try| {
+    let kept = |home: &Fixture| {
         let untagged = |lease: &Lease| Lease { tag: Default::default(), ..lease.clone() };
         let leases: Vec<Lease> = home.host3().leases.iter().map(untagged).collect();
         (
@@ -320,7 +329,7 @@ async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
         )
     };
     for paused in [false, true] {
-        let mut home = Try::begun(Mode::Act).await;
+        let mut home = Fixture::started(Mode::Act).await;
         if paused {
             home.ask_by("carl", down("host3"), false).await;
         }
@@ -331,28 +340,28 @@ async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
         for _ in 0..2 {
             home.later(10).await;
             let (_, report) = home.ask_as(down("host3"), true).await;
-            assert!(report.status().commands.iter().flatten().any(|one| one.undoable));
+            assert!(report.status().commands.iter().flatten().any(|command| command.undoable));
         }
         assert!(home.holders().is_empty());
         home.later(10).await;
         let (asked, report) = home.ask(undo()).await;
         let lease = "bert's lease of host3 until 2026-11-23T08:00:00Z (rendering)";
-        assert!(said(asked).contains(lease));
+        assert!(reply_text(asked).contains(lease));
         assert_eq!(kept(&home), before);
-        assert!(!report.status().commands.iter().flatten().any(|one| one.undoable));
-        assert!(said(home.ask(undo()).await.0).starts_with("refused"));
+        assert!(!report.status().commands.iter().flatten().any(|command| command.undoable));
+        assert!(reply_text(home.ask(undo()).await.0).starts_with("refused"));
         assert_eq!(kept(&home), before, "what others began is not taken back");
     }
 }
 
 #[tokio::test]
 async fn a_renamed_host_stays_frozen() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.happened(&[Entry::Frozen { host: "host3".into(), by: "anna".into(), keeps_drain: true }]);
     let renamed = POLICY.replace("host3: { tier: high,", "desk: { node: host3, tier: high,");
     let mut seen = home.service.backend.observe(&[]).await;
-    let look = seen.hosts.remove(&HostName::from("host3")).unwrap();
-    seen.hosts.insert("desk".into(), look);
+    let observed = seen.hosts.remove(&HostName::from("host3")).unwrap();
+    seen.hosts.insert("desk".into(), observed);
     let (settings, now) = (settings(Mode::Act), start().civil);
     let bounds = bounds::bounds(&policy(&renamed), &seen, home.ledger(), &settings, now);
     assert!(bounds.frozen.contains(&HostName::from("desk")));
@@ -360,10 +369,10 @@ async fn a_renamed_host_stays_frozen() {
 
 #[tokio::test]
 async fn in_a_dry_run_a_needed_host_does_not_speed_up_turns() {
-    let mut home = Try::begun(Mode::DryRun).await;
+    let mut home = Fixture::started(Mode::DryRun).await;
     home.service.backend.pass(2 * 3600 + 60);
     let report = home.service.turn(Inbox::default()).await;
-    assert!(report.published.plan.moves.iter().any(|one| one.purpose.0 == "wake host2"));
+    assert!(report.published.plan.moves.iter().any(|planned| planned.purpose.0 == "wake host2"));
     assert_eq!(report.requests_sent, 0);
     assert!(report.revisit.since(home.service.backend.now()) >= BUSY_INTERVAL);
 }
@@ -373,8 +382,8 @@ async fn the_intent_is_on_disk_before_the_request_and_the_answer_after() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     let store = Journal::open(&path, "home", "host1").unwrap();
-    let backend = Tiny { journal: Some(path), ..Tiny::new() };
-    let mut home = Try { service: Service::new(backend, store, settings(Mode::Act)) };
+    let backend = FakeCluster { journal: Some(path), ..FakeCluster::new() };
+    let mut home = Fixture { service: Service::new(backend, store, settings(Mode::Act)) };
     home.policy(POLICY, "abc").await;
     home.ask(up("host3")).await;
     let before = home.service.backend.written_before.borrow().clone();
@@ -389,8 +398,8 @@ async fn every_intent_of_a_turn_is_on_disk_before_its_first_request() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     let store = Journal::open(&path, "home", "host1").unwrap();
-    let backend = Tiny { journal: Some(path), ..Tiny::new() };
-    let mut home = Try { service: Service::new(backend, store, settings(Mode::Act)) };
+    let backend = FakeCluster { journal: Some(path), ..FakeCluster::new() };
+    let mut home = Fixture { service: Service::new(backend, store, settings(Mode::Act)) };
     home.policy(POLICY, "abc").await;
     assert_eq!(home.ask(up_all(&["host2", "host3"], None, None)).await.1.requests_sent, 2);
     let first = home.service.backend.written_before.borrow()[0].clone();
@@ -399,7 +408,7 @@ async fn every_intent_of_a_turn_is_on_disk_before_its_first_request() {
     let answered = |entry: &Entry| {
         matches!(entry, Entry::Progress { event: OperationEvent::Answered { .. }, .. })
     };
-    let answers = history.iter().filter(|kept| answered(&kept.entry));
+    let answers = history.iter().filter(|stored| answered(&stored.entry));
     assert_eq!(answers.count(), 2);
     assert!(home.ledger().in_flight().next().is_none());
 }
@@ -453,7 +462,7 @@ fn a_search_for_the_name_of_a_guest_finds_the_entries_with_its_number() {
 /// The part scripts rely on: names and nulls.
 #[tokio::test]
 async fn the_status_has_all_documented_fields() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let (_, report) = home.ask(up("host3")).await;
     let status = serde_json::to_value(report.status()).unwrap();
     let fields = |value: &serde_json::Value, promised: &[&str]| {
@@ -481,11 +490,11 @@ async fn the_status_has_all_documented_fields() {
 
 #[tokio::test]
 async fn without_a_writable_journal_no_request_is_sent() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.happened(&[lease(&"host3".into(), "anna")]);
     home.service.store.journal().writable(false);
     let (asked, report) = home.ask(Command::Freeze { host: "host2".into() }).await;
-    assert!(said(asked).starts_with("refused: spot's journal cannot be written"));
+    assert!(reply_text(asked).starts_with("refused: spot's journal cannot be written"));
     assert!(home.service.backend.asked.borrow().is_empty());
     let trouble = report.status().trouble.clone().unwrap();
     assert!(trouble.sentence.ends_with("spot sends no commands to any host"), "{trouble:?}");
@@ -499,7 +508,7 @@ async fn without_a_writable_journal_no_request_is_sent() {
 
 #[tokio::test]
 async fn an_uneventful_turn_writes_nothing() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(Command::Freeze { host: "host3".into() }).await;
     for _ in 0..3 {
         assert_eq!(home.later(30).await, Vec::<String>::new());
@@ -508,7 +517,7 @@ async fn an_uneventful_turn_writes_nothing() {
 
 #[tokio::test]
 async fn an_invalid_command_is_refused_with_a_remedy() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(Command::Freeze { host: "host2".into() }).await;
     let past = "2026-11-23T05:00:00Z".parse().unwrap();
     let (long, leave_others) = ("x".repeat(201), false);
@@ -546,7 +555,7 @@ async fn an_invalid_command_is_refused_with_a_remedy() {
 
 #[tokio::test]
 async fn a_token_that_only_reads_refuses_a_drain_at_once() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let by_path = [("/".to_owned(), [("Sys.Audit".to_owned(), true)].into())].into();
     let ours = spot_model::Permissions { token: String::new(), by_path };
     let answer = Ok(spot_model::Answer::Permissions(ours));
@@ -579,7 +588,7 @@ async fn leases_of_others_end_only_after_confirmation() {
         ),
     ];
     for (what, ask, yes, left) in table {
-        let mut home = Try::begun(Mode::Act).await;
+        let mut home = Fixture::started(Mode::Act).await;
         home.ask(up("host3")).await;
         home.ask_by("bert", up("host3"), false).await;
         let (asked, _) = home.ask_as(ask, yes).await;
@@ -600,7 +609,7 @@ async fn leases_of_others_end_only_after_confirmation() {
 
 #[tokio::test]
 async fn up_overrides_down_until_release() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(down("host3")).await;
     home.ask(up("host3")).await;
     assert!(!home.host3().pauses.is_empty());
@@ -611,7 +620,7 @@ async fn up_overrides_down_until_release() {
 
 #[tokio::test]
 async fn undrain_precedes_release_and_leases_survive_a_drain() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(up("host3")).await;
     home.ask(drain("host3")).await;
     assert!(home.host3().drained().is_some());
@@ -624,7 +633,7 @@ async fn undrain_precedes_release_and_leases_survive_a_drain() {
 
 #[tokio::test]
 async fn packets_are_sent_on_schedule_until_the_wake_ends() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(up("host3")).await;
     let (mut sent, mut second) = (vec![0], 0);
     while home.host3().failure(AttemptKind::Wake).is_none() {
@@ -641,7 +650,7 @@ async fn packets_are_sent_on_schedule_until_the_wake_ends() {
 
 #[tokio::test]
 async fn a_reason_is_reduced_to_one_line() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let because = Some(" a game\nnight\u{1b}[31m ");
     home.ask(up_all(&["host3"], Some(60), because)).await;
     assert_eq!(home.host3().leases[0].because.as_deref(), Some("a game night [31m"));
@@ -649,7 +658,7 @@ async fn a_reason_is_reduced_to_one_line() {
 
 #[tokio::test]
 async fn a_lease_expires() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(up("host3")).await;
     home.later(4 * 3600 - 1).await;
     assert_eq!(home.holders(), ["anna"]);
@@ -659,9 +668,9 @@ async fn a_lease_expires() {
 
 #[tokio::test]
 async fn down_without_an_end_lasts_until_the_next_window() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(down("host2")).await;
-    let paused = |home: &Try| !home.ledger().host(&"host2".into()).pauses.is_empty();
+    let paused = |home: &Fixture| !home.ledger().host(&"host2".into()).pauses.is_empty();
     // The clock shows 06:00; the window opens at 08:00, and a first wake begins five minutes ahead.
     home.later(6800).await;
     assert!(paused(&home));
@@ -675,13 +684,13 @@ async fn certificates_stay_valid_if_a_power_cut_sets_a_trusted_clock_back() {
     let path = folder.path().join("journal.db");
     let begin = |backend| {
         let store = Journal::open(&path, "home", "host1").unwrap();
-        Try { service: Service::new(backend, store, settings(Mode::Act)) }
+        Fixture { service: Service::new(backend, store, settings(Mode::Act)) }
     };
-    begin(Tiny::new()).policy(POLICY, "abc").await;
+    begin(FakeCluster::new()).policy(POLICY, "abc").await;
 
     let lost = jiff::SignedDuration::from_hours(400 * 24);
     let now = Cell::new(Moment { civil: start().civil - lost, ..start() });
-    let mut home = begin(Tiny { now, clock: ClockState::Vouched, ..Tiny::new() });
+    let mut home = begin(FakeCluster { now, clock: ClockState::Vouched, ..FakeCluster::new() });
     let offset = spot_backend::ClockOffset::default();
     home.service.share_clock_offset(offset.clone());
     home.policy(POLICY, "abc").await;
@@ -690,7 +699,7 @@ async fn certificates_stay_valid_if_a_power_cut_sets_a_trusted_clock_back() {
 
 #[tokio::test]
 async fn no_lease_expires_while_the_clock_is_wrong() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(up("host3")).await;
     home.service.backend.ahead.set(-24);
     home.later(30).await;
@@ -704,33 +713,36 @@ async fn no_lease_expires_while_the_clock_is_wrong() {
 
 #[tokio::test]
 async fn in_a_dry_run_a_command_needs_confirmation() {
-    let mut home = Try::begun(Mode::DryRun).await;
+    let mut home = Fixture::started(Mode::DryRun).await;
     let (asked, report) = home.ask(up("host3")).await;
-    assert!(said(asked).starts_with("confirm: "));
+    assert!(reply_text(asked).starts_with("confirm: "));
     assert_eq!(report.requests_sent, 0);
     let (asked, report) = home.ask_as(up("host3"), true).await;
-    assert!(said(asked).starts_with("taken"));
+    assert!(reply_text(asked).starts_with("taken"));
     assert_eq!(report.requests_sent, 1);
 }
 
 #[tokio::test]
 async fn in_a_dry_run_a_window_is_reported_once_and_not_acted_on() {
-    let mut home = Try::begun(Mode::DryRun).await;
-    let told = home.later(3 * 3600).await;
-    let refusal = |told: &[String]| told.iter().filter(|told| told.contains("dry run")).count();
-    assert_eq!(refusal(&told), 1, "{told:?}");
+    let mut home = Fixture::started(Mode::DryRun).await;
+    let journaled = home.later(3 * 3600).await;
+    let refusal = |journaled: &[String]| {
+        journaled.iter().filter(|sentence| sentence.contains("dry run")).count()
+    };
+    assert_eq!(refusal(&journaled), 1, "{journaled:?}");
     assert!(home.service.backend.asked.borrow().is_empty());
     assert_eq!(refusal(&home.later(30).await), 0);
 }
 
 #[tokio::test]
 async fn an_invalid_policy_never_replaces_a_valid_one() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let refused = || PolicyUpdate::Refused { sentence: "home.yaml:3:7: no such tier".into() };
     let inbox = Inbox { policy: Some(refused()), ..Inbox::default() };
     let report = home.service.turn(inbox).await;
-    let told: Vec<String> = report.entries.iter().map(|kept| kept.entry.to_string()).collect();
-    assert_eq!(told, ["policy refused: home.yaml:3:7: no such tier"]);
+    let journaled: Vec<String> =
+        report.entries.iter().map(|stored| stored.entry.to_string()).collect();
+    assert_eq!(journaled, ["policy refused: home.yaml:3:7: no such tier"]);
     let shown = &report.status().policy;
     assert_eq!(shown.commit.as_deref(), Some("abc"));
     assert_eq!(shown.refused.as_deref(), Some("home.yaml:3:7: no such tier"));
@@ -744,7 +756,7 @@ async fn an_invalid_policy_never_replaces_a_valid_one() {
 
 #[tokio::test]
 async fn a_commit_is_reported_with_its_author_and_changes() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let commit = Commit {
         id: "0123456789abcdef0123456789abcdef01234567".into(),
         author: Some("Ada".into()),
@@ -755,9 +767,9 @@ async fn a_commit_is_reported_with_its_author_and_changes() {
     let text = format!("{POLICY}\nquorum: {{ spare: 1 }}\n");
     let news = PolicyUpdate::Valid { policy: Box::new(policy(&text)), commit };
     let report = home.service.turn(Inbox { policy: Some(news), ..Inbox::default() }).await;
-    let told = report.entries[0].entry.to_string();
+    let journaled = report.entries[0].entry.to_string();
     assert_eq!(
-        told,
+        journaled,
         "policy 0123456789ab is in force (\"one to spare\" by Ada), of a branch whose history was \
          rewritten; it changes: spare votes 0 → 1"
     );
@@ -772,7 +784,7 @@ async fn a_commit_is_reported_with_its_author_and_changes() {
 
 #[tokio::test]
 async fn a_refused_policy_is_reported_once_even_after_a_restart() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let refused = || PolicyUpdate::Refused { sentence: "home.yaml:3:7: no such tier".into() };
     home.service.turn(Inbox { policy: Some(refused()), ..Inbox::default() }).await;
     let (backend, store) = home.service.into_parts();
@@ -785,7 +797,7 @@ async fn a_refused_policy_is_reported_once_even_after_a_restart() {
     assert_eq!(shown.commit.as_deref(), Some("abc"), "the last good one is in force again");
     assert_eq!(shown.refused.as_deref(), Some("home.yaml:3:7: no such tier"));
     let report = service.turn(Inbox { policy: Some(refused()), ..Inbox::default() }).await;
-    assert!(report.entries.iter().all(|kept| kept.kind != "policy_refused"), "told before");
+    assert!(report.entries.iter().all(|stored| stored.kind != "policy_refused"), "told before");
     // Restoring the valid policy is news, because the invalid one is gone.
     let valid = PolicyUpdate::Valid { policy: Box::new(policy(POLICY)), commit: "abc".into() };
     let report = service.turn(Inbox { policy: Some(valid), ..Inbox::default() }).await;
@@ -797,7 +809,7 @@ async fn a_refused_policy_is_reported_once_even_after_a_restart() {
 
 #[tokio::test]
 async fn an_unreachable_source_is_reported_once_and_so_is_its_return() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let (reach, reached) = watch::channel(Reachability { successes: 1, ..Reachability::default() });
     home.service.watch_policy_source(reached);
     assert!(home.later(30).await.is_empty());
@@ -806,13 +818,13 @@ async fn an_unreachable_source_is_reported_once_and_so_is_its_return() {
     let trouble = || Some("branch main of /x cannot be followed: gone".to_owned());
     for failures in 1..=5 {
         reach.send_replace(Reachability { successes: 1, failures, trouble: trouble() });
-        let told = home.later(120).await;
+        let journaled = home.later(120).await;
         match failures {
             3 => assert_eq!(
-                told,
+                journaled,
                 ["branch main of /x cannot be followed: gone; the policy in force stays"]
             ),
-            _ => assert!(told.is_empty(), "{failures}: {told:?}"),
+            _ => assert!(journaled.is_empty(), "{failures}: {journaled:?}"),
         }
         let shown = home.service.published().borrow().status.policy.clone();
         assert_eq!((shown.reached, shown.unreached), (at, trouble()));
@@ -826,7 +838,7 @@ async fn an_unreachable_source_is_reported_once_and_so_is_its_return() {
 #[tokio::test]
 async fn without_a_policy_the_service_only_observes() {
     let store = Journal::in_memory("home", "host1").unwrap();
-    let mut service = Service::new(Tiny::new(), store, settings(Mode::Act));
+    let mut service = Service::new(FakeCluster::new(), store, settings(Mode::Act));
     let report = service.turn(Inbox::default()).await;
     let trouble = report.status().trouble.clone().unwrap();
     assert_eq!(trouble.sentence, "no policy is in force yet");
@@ -835,7 +847,7 @@ async fn without_a_policy_the_service_only_observes() {
 
 #[tokio::test]
 async fn a_failed_wake_is_counted_and_invalidates_the_test_wake() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let print = policy(POLICY).host(&"host3".into()).unwrap().wake_fingerprint();
     home.happened(&[Entry::WakeProven { host: "host3".into(), print }]);
     home.ask(up("host3")).await;
@@ -848,7 +860,7 @@ async fn a_failed_wake_is_counted_and_invalidates_the_test_wake() {
 
 #[tokio::test]
 async fn a_changed_mac_address_invalidates_the_test_wake() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let print = policy(POLICY).host(&"host3".into()).unwrap().wake_fingerprint();
     home.happened(&[Entry::WakeProven { host: "host3".into(), print }]);
     assert!(home.turn().await.is_empty());
@@ -858,7 +870,7 @@ async fn a_changed_mac_address_invalidates_the_test_wake() {
 
 #[tokio::test]
 async fn a_test_wake_ends_after_success_or_timeout() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let prove = || Command::TestWake { host: "host3".into() };
     assert!(matches!(home.ask(prove()).await.0, CommandReply::Accepted { .. }));
     assert_eq!(home.ledger().test_wakes.len(), 1);
@@ -869,7 +881,7 @@ async fn a_test_wake_ends_after_success_or_timeout() {
     home.turn().await;
     assert_eq!(home.ledger().test_wakes.len(), 0);
     // The host never comes up: the wake fails, and the test wake with it.
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(prove()).await;
     for _ in 0..45 {
         home.later(30).await;
@@ -935,7 +947,7 @@ fn a_host_powers_off_only_without_a_reason_to_be_on() {
 #[tokio::test]
 async fn the_service_answers_commands_and_stops_on_request() {
     let store = Journal::in_memory("home", "host1").unwrap();
-    let service = Service::new(Tiny::new(), store, settings(Mode::Act));
+    let service = Service::new(FakeCluster::new(), store, settings(Mode::Act));
     let (asks, inbox) = mpsc::channel(4);
     let (policies, news) = mpsc::channel(1);
     let (stop, stopped) = oneshot::channel::<()>();
@@ -948,7 +960,7 @@ async fn the_service_answers_commands_and_stops_on_request() {
     });
     let visitor = async move {
         publications.changed().await.unwrap();
-        let (answer, said) = oneshot::channel();
+        let (answer, reply) = oneshot::channel();
         let ask = Command::Freeze { host: "host3".into() };
         let asking = Submission {
             command: ask,
@@ -957,7 +969,7 @@ async fn the_service_answers_commands_and_stops_on_request() {
             reply_to: Some(answer),
         };
         asks.send(asking).await.unwrap();
-        assert!(matches!(said.await.unwrap(), CommandReply::Accepted { .. }));
+        assert!(matches!(reply.await.unwrap(), CommandReply::Accepted { .. }));
         let frozen = |published: &Published| {
             published
                 .status
@@ -970,28 +982,28 @@ async fn the_service_answers_commands_and_stops_on_request() {
     };
     let ((_, store), ()) = tokio::join!(life, visitor);
     let history = store.journal().history(&HistoryFilter::default()).unwrap();
-    let told: Vec<&str> = history.iter().map(|kept| kept.kind.as_str()).collect();
-    assert_eq!(told.first(), Some(&"started"));
-    assert_eq!(told.last(), Some(&"stopped"));
-    assert!(told.contains(&"frozen"));
+    let journaled: Vec<&str> = history.iter().map(|stored| stored.kind.as_str()).collect();
+    assert_eq!(journaled.first(), Some(&"started"));
+    assert_eq!(journaled.last(), Some(&"stopped"));
+    assert!(journaled.contains(&"frozen"));
 }
 
 #[tokio::test]
 async fn a_wake_continues_after_a_restart() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(up("host3")).await;
     home.service.backend.pass(3);
     let (backend, store) = home.service.into_parts();
     let store = store.reopened().unwrap();
     assert_eq!(store.authority().term(), 2);
-    let mut home = Try { service: Service::new(backend, store, settings(Mode::Act)) };
+    let mut home = Fixture { service: Service::new(backend, store, settings(Mode::Act)) };
     home.policy(POLICY, "abc").await;
     let operations: Vec<_> = home.ledger().operations.values().collect();
     assert_eq!(operations.len(), 1, "no second undertaking for one purpose");
     assert_eq!(operations[0].wake_rounds, 2);
     assert!(home.service.store.journal().history(&HistoryFilter::default()).unwrap().iter().all(
-        |kept| !matches!(
-            &kept.entry,
+        |stored| !matches!(
+            &stored.entry,
             Entry::Progress {
                 event: OperationEvent::Ended { stage: OperationStage::Failed, .. },
                 ..
@@ -1003,7 +1015,7 @@ async fn a_wake_continues_after_a_restart() {
 
 #[tokio::test]
 async fn a_command_without_a_preview_sees_a_right_that_was_just_granted() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.service.backend.members.borrow_mut().insert("host3", true);
     home.service.backend.privilege.set(Some("Sys.Audit"));
     home.later(30).await;
@@ -1017,11 +1029,11 @@ async fn a_command_without_a_preview_sees_a_right_that_was_just_granted() {
 
 #[tokio::test]
 async fn the_cluster_is_not_read_every_two_seconds_for_a_dead_host() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(up("host3")).await;
     let seen = home.service.last_observation.clone().unwrap();
     home.service.questions.clear();
-    let interval = |home: &Try| home.service.pace(&Default::default(), &seen, false);
+    let interval = |home: &Fixture| home.service.pace(&Default::default(), &seen, false);
     assert_eq!(interval(&home), pace::BUSY_INTERVAL);
     home.happened(&[Entry::WakeFailed { host: "host3".into(), attempts: 3 }]);
     assert_eq!(interval(&home), pace::WAITING_INTERVAL);
@@ -1032,7 +1044,7 @@ async fn an_undo_restores_no_lease_of_a_guest_that_its_owner_has_stopped() {
     use spot_model::RunState::{Running, Stopped};
     use spot_model::{GuestKind, ObservedGuest, Vmid};
 
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.service.backend.members.borrow_mut().insert("host3", true);
     let guest =
         |vmid, state| (Vmid(vmid), ObservedGuest::plain(GuestKind::Ct, "host3".into(), state));
@@ -1044,7 +1056,7 @@ async fn an_undo_restores_no_lease_of_a_guest_that_its_owner_has_stopped() {
         (*origin, *guest) = (spot_planner::ledger::LeaseOrigin::Start, Some(Vmid(vmid)));
         home.happened(&[started]);
     }
-    let question = said(home.ask(Command::TestWake { host: "host3".into() }).await.0);
+    let question = reply_text(home.ask(Command::TestWake { host: "host3".into() }).await.0);
     assert!(question.contains("guest 201 and guest 202, which were started"), "{question}");
     home.ask_as(down("host3"), true).await;
     home.service.backend.guests[0] = guest(201, Stopped);

@@ -11,7 +11,7 @@ fn make(goes_off: Option<Timestamp>) -> Command {
 }
 
 /// Uses the link; the sentence if it is refused.
-async fn refusal(home: &mut Try) -> Option<String> {
+async fn refusal(home: &mut Fixture) -> Option<String> {
     match home.ask_by("link", Command::UseLink { digest: "abc".into() }, true).await.0 {
         CommandReply::Refused { sentence, .. } => Some(sentence),
         _ => None,
@@ -19,16 +19,16 @@ async fn refusal(home: &mut Try) -> Option<String> {
 }
 
 /// The same journal and cluster under a new service.
-async fn restarted(home: Try, mode: Mode) -> Try {
+async fn restarted(home: Fixture, mode: Mode) -> Fixture {
     let (backend, store) = home.service.into_parts();
-    let mut home = Try { service: Service::new(backend, store, settings(mode)) };
+    let mut home = Fixture { service: Service::new(backend, store, settings(mode)) };
     home.policy(POLICY, "abc").await;
     home
 }
 
 #[tokio::test]
 async fn a_link_gives_an_hour_from_the_announced_end_and_works_once_across_restarts() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let goes_off = start().civil + HOUR / 2;
     home.ask(make(Some(goes_off))).await;
     let mut home = restarted(home, Mode::Act).await;
@@ -42,7 +42,7 @@ async fn a_link_gives_an_hour_from_the_announced_end_and_works_once_across_resta
 #[tokio::test]
 async fn a_link_wakes_a_host_that_is_off_and_expires_after_two_hours() {
     for (seconds, works) in [(7_199, true), (7_200, false)] {
-        let mut home = Try::begun(Mode::Act).await;
+        let mut home = Fixture::started(Mode::Act).await;
         home.ask(make(Some(start().civil))).await;
         home.later(seconds).await;
         assert_eq!(refusal(&mut home).await.is_none(), works);
@@ -56,25 +56,25 @@ async fn a_link_wakes_a_host_that_is_off_and_expires_after_two_hours() {
 async fn a_link_overrides_nobody_and_is_not_used_up_by_a_refusal() {
     let host = || HostName::from("host3");
     let release = || Command::Release { host: host() };
-    for (begin, said, end) in [
+    for (begin, expected, end) in [
         (Command::Freeze { host: host() }, "frozen", Command::Unfreeze { host: host() }),
         (drain("host3"), "drained", release()),
         (down("host3"), "on purpose", release()),
         (Command::TestWake { host: host() }, "being tested", release()),
     ] {
-        let mut home = Try::begun(Mode::Act).await;
+        let mut home = Fixture::started(Mode::Act).await;
         home.ask(make(None)).await;
         home.ask(begin).await;
-        assert!(refusal(&mut home).await.is_some_and(|why| why.contains(said)), "{said}");
+        assert!(refusal(&mut home).await.is_some_and(|why| why.contains(expected)), "{expected}");
         assert_eq!(home.holders(), [""; 0]);
         home.ask(end).await;
-        assert_eq!(refusal(&mut home).await, None, "{said}");
+        assert_eq!(refusal(&mut home).await, None, "{expected}");
     }
 }
 
 #[tokio::test]
 async fn a_link_prolongs_a_lease_that_was_taken_during_a_pause_and_leaves_the_pause() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(down("host3")).await;
     home.later(60).await;
     home.ask(up("host3")).await;
@@ -85,7 +85,7 @@ async fn a_link_prolongs_a_lease_that_was_taken_during_a_pause_and_leaves_the_pa
 
 #[tokio::test]
 async fn a_link_does_nothing_in_a_dry_run_or_on_battery() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(make(None)).await;
     let mut home = restarted(home, Mode::DryRun).await;
     assert!(refusal(&mut home).await.unwrap().contains("dry run"));

@@ -8,7 +8,7 @@ fn job(step: JobStep) -> Command {
 
 #[tokio::test]
 async fn a_lease_lasts_while_it_is_extended_and_is_taken_again_if_it_only_ran_out() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let hosts = vec!["host3".into()];
     home.ask(job(JobStep::Lease { hosts, guest: None, because: None, alone: false })).await;
     let since = home.host3().leases[0].since;
@@ -37,7 +37,7 @@ async fn a_job_learns_that_one_of_its_leases_was_ended() {
         CommandReply::Accepted { follow, .. } => follow,
         other => panic!("{other:?}"),
     };
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let hosts = vec!["host2".into(), "host3".into()];
     let lease = JobStep::Lease { hosts, guest: None, because: None, alone: false };
     let both = ids(home.ask(job(lease)).await);
@@ -51,10 +51,10 @@ fn lease_of_host3() -> JobStep {
     JobStep::Lease { hosts, guest: None, because, alone: true }
 }
 
-impl Try {
+impl Fixture {
     /// host3 is on, and job 7 has a lease for it.
-    async fn with_job() -> Try {
-        let mut home = Try::begun(Mode::Act).await;
+    async fn with_job() -> Fixture {
+        let mut home = Fixture::started(Mode::Act).await;
         home.ask(job(lease_of_host3())).await;
         home.host3_boots(start().civil).await;
         home
@@ -88,7 +88,8 @@ impl Try {
         for _ in 0..30 {
             self.service.backend.pass(60);
             let published = self.service.turn(Inbox::default()).await.published;
-            let raised = published.status.problems.iter().filter(|it| it.raised.is_some());
+            let raised =
+                published.status.problems.iter().filter(|problem| problem.raised.is_some());
             let mut alerts = crate::alerts::events(&published.status, start().civil);
             alerts.extend(raised.map(crate::alerts::Alert::from));
             alerts.retain(|alert| alert.key.host.as_deref() == Some("host3"));
@@ -101,7 +102,7 @@ impl Try {
 #[tokio::test]
 async fn a_reboot_that_hangs_is_reported_but_not_a_shutdown_after_the_job_has_ended() {
     for (has_ended, expected) in [(false, &["reboot_stuck"][..]), (true, &[])] {
-        let mut home = Try::with_job().await;
+        let mut home = Fixture::with_job().await;
         home.ask_as(drain("host3"), true).await;
         home.ask(job(JobStep::ExpectReboot("host3".into()))).await;
         if has_ended {
@@ -114,7 +115,7 @@ async fn a_reboot_that_hangs_is_reported_but_not_a_shutdown_after_the_job_has_en
 
 #[tokio::test]
 async fn a_job_keeps_its_lease_during_a_reboot_and_ends_it_without_a_notification() {
-    let mut home = Try::with_job().await;
+    let mut home = Fixture::with_job().await;
     home.host3_shuts_down();
     let (reply, _) = home.ask(job(JobStep::Extend)).await;
     assert!(matches!(&reply, CommandReply::Accepted { follow, .. } if follow.len() == 1));
@@ -125,16 +126,16 @@ async fn a_job_keeps_its_lease_during_a_reboot_and_ends_it_without_a_notificatio
 
 #[tokio::test]
 async fn a_member_whose_own_api_is_silent_is_not_back() {
-    let mut home = Try::with_job().await;
-    let reply = said(home.ask(job(JobStep::CheckApi("host3".into()))).await.0);
+    let mut home = Fixture::with_job().await;
+    let reply = reply_text(home.ask(job(JobStep::CheckApi("host3".into()))).await.0);
     assert!(reply.starts_with("refused: the API of host3 does not answer"), "{reply}");
 }
 
 #[tokio::test]
 async fn a_second_attempt_ends_the_lease_of_a_job_that_a_restart_has_killed() {
     for is_alive in [false, true] {
-        let (backend, store) = Try::with_job().await.service.into_parts();
-        let mut home = Try { service: Service::new(backend, store, settings(Mode::Act)) };
+        let (backend, store) = Fixture::with_job().await.service.into_parts();
+        let mut home = Fixture { service: Service::new(backend, store, settings(Mode::Act)) };
         home.policy(POLICY, "abc").await;
         if is_alive {
             home.ask(job(JobStep::Extend)).await;
@@ -143,14 +144,14 @@ async fn a_second_attempt_ends_the_lease_of_a_job_that_a_restart_has_killed() {
         home.ask(Command::Job { number: 8, step: lease_of_host3() }).await;
         home.ask_as(drain("host3"), true).await;
         let check = Command::Job { number: 8, step: JobStep::CheckReboot("host3".into()) };
-        let reply = said(home.ask(check).await.0);
+        let reply = reply_text(home.ask(check).await.0);
         assert_eq!(reply.contains("anna (job 7) is using host3"), is_alive, "{reply}");
     }
 }
 
 #[tokio::test]
 async fn up_wakes_a_drained_host_that_has_powered_off_instead_of_rebooting() {
-    let mut home = Try::with_job().await;
+    let mut home = Fixture::with_job().await;
     home.ask_as(drain("host3"), true).await;
     home.ask(job(JobStep::ExpectReboot("host3".into()))).await;
     home.host3_shuts_down();

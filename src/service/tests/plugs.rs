@@ -6,13 +6,13 @@ use spot_model::request::WakeStep;
 use super::*;
 
 /// A wake has just asked the plug of host3 to switch off; `answer` is what it said.
-async fn cut(answer: Option<RequestResult>) -> Try {
+async fn cut(answer: Option<RequestResult>) -> Fixture {
     slow_cut(answer, 0).await
 }
 
 /// The same with a request that takes this many seconds.
-async fn slow_cut(answer: Option<RequestResult>, seconds: u64) -> Try {
-    let mut home = Try::begun(Mode::Act).await;
+async fn slow_cut(answer: Option<RequestResult>, seconds: u64) -> Fixture {
+    let mut home = Fixture::started(Mode::Act).await;
     let (host, now) = (HostName::from("host3"), home.service.backend.now());
     let by = Some(WakeStep { way: "plug3".into(), cut: true, fingerprint: String::new() });
     let request = Request::Wake { host: host.clone(), targets: Vec::new(), step: by };
@@ -32,7 +32,7 @@ async fn slow_cut(answer: Option<RequestResult>, seconds: u64) -> Try {
     home
 }
 
-fn switched_on(backend: &Tiny) -> usize {
+fn switched_on(backend: &FakeCluster) -> usize {
     let asked = backend.asked.borrow();
     asked.iter().filter(|request| request.to_string() == "switch host3 on by plug3").count()
 }
@@ -85,10 +85,10 @@ async fn power_returns_in_the_first_turn_after_a_crash_even_in_a_dry_run() {
 #[tokio::test]
 async fn a_plug_that_stays_off_is_named_until_it_is_on() {
     let mut home = cut(None).await;
-    for (seconds, deaf, named) in
+    for (seconds, drops_requests, named) in
         [(15, true, false), (3, true, true), (3_600, true, true), (15, false, false)]
     {
-        home.service.backend.deaf.set(deaf);
+        home.service.backend.drops_requests.set(drops_requests);
         home.service.backend.pass(seconds);
         let report = home.service.turn(Inbox::default()).await;
         let why = report.status().why(&"host3".into()).unwrap();

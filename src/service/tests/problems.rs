@@ -7,7 +7,7 @@ use super::*;
 
 #[tokio::test]
 async fn a_door_that_cannot_listen_is_a_warning_after_ten_minutes_and_until_it_can() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let published = home.service.published();
     let is_deaf = |problem: &Problem| problem.code == BlockCode::NotListening;
     let trouble = ServiceTrouble { sentence: "its port is taken".into(), remedy: "free it".into() };
@@ -24,12 +24,12 @@ async fn a_door_that_cannot_listen_is_a_warning_after_ten_minutes_and_until_it_c
 
 #[tokio::test]
 async fn repeated_crashes_are_a_fault_until_the_service_has_run_for_an_hour() {
-    let is_crashing = |home: &Try| {
+    let is_crashing = |home: &Fixture| {
         let problems = home.service.published().borrow().status.problems.clone();
         problems.iter().any(|problem| problem.code == BlockCode::ServiceCrashing && problem.fault)
     };
     for (last_entries, is_fault) in [(&[Entry::Stopped][..], false), (&[], true)] {
-        let mut home = Try::begun(Mode::Act).await;
+        let mut home = Fixture::started(Mode::Act).await;
         for _ in 0..3 {
             home.happened(last_entries);
             let (backend, store) = home.service.into_parts();

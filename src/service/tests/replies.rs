@@ -8,11 +8,12 @@ use super::*;
 #[tokio::test]
 async fn a_service_that_starts_on_a_full_disk_does_not_blame_the_policy() {
     let store = Journal::in_memory("home", "host1").unwrap();
-    let mut home = Try { service: Service::new(Tiny::new(), store, settings(Mode::Act)) };
+    let mut home =
+        Fixture { service: Service::new(FakeCluster::new(), store, settings(Mode::Act)) };
     home.service.store.journal().writable(false);
     home.policy(POLICY, "abc").await;
     for command in [up("host3"), Command::Preview { of: Box::new(up("host3")) }] {
-        let reply = said(home.ask(command).await.0);
+        let reply = reply_text(home.ask(command).await.0);
         assert!(reply.contains("make the state folder writable"), "{reply}");
     }
 }
@@ -20,20 +21,20 @@ async fn a_service_that_starts_on_a_full_disk_does_not_blame_the_policy() {
 #[tokio::test]
 async fn an_old_link_names_the_end_of_a_longer_lease_or_window() {
     for (host, end) in [("host3", "10:00"), ("host2", "18:00")] {
-        let mut home = Try::begun(Mode::Act).await;
+        let mut home = Fixture::started(Mode::Act).await;
         let goes_off = Some(start().civil + Duration::from_mins(90));
         home.ask(Command::MakeLink { host: host.into(), goes_off, digest: "abc".into() }).await;
         home.ask(up("host3")).await;
         let reply = home.ask_by("link", Command::UseLink { digest: "abc".into() }, true).await;
         let expected = format!("taken: {host} stays on until 2026-11-23T{end}:00Z");
-        let reply = said(reply.0);
+        let reply = reply_text(reply.0);
         assert!(reply.starts_with(&expected), "{reply}");
     }
 }
 
 #[tokio::test]
 async fn a_host_that_was_found_on_has_no_lease_of_a_power_button() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.service.backend.members.borrow_mut().insert("host3", true);
     home.later(5).await;
     home.ask(down("host3")).await;
@@ -42,15 +43,15 @@ async fn a_host_that_was_found_on_has_no_lease_of_a_power_button() {
     let until = Some(since + Duration::from_hours(1));
     home.happened(&[Lease { origin, since, until, ..Lease::default() }.granted(&"host3".into())]);
     home.ask(up("host3")).await;
-    let reply = said(home.ask(down("host3")).await.0);
+    let reply = reply_text(home.ask(down("host3")).await.0);
     assert!(reply.starts_with("taken"), "{reply}");
-    let reply = said(home.ask(Command::Undo { host: "host3".into() }).await.0);
+    let reply = reply_text(home.ask(Command::Undo { host: "host3".into() }).await.0);
     assert!(reply.contains("when spot found it on") && !reply.contains("button"), "{reply}");
 }
 
 #[tokio::test]
 async fn giving_a_guest_back_ends_only_the_own_lease_for_that_guest() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let (since, until) = (start().civil, Some(start().civil + Duration::from_hours(1)));
     for (by, guest) in
         [("anna", Some(201)), ("anna", Some(202)), ("anna", None), ("ben", Some(201))]
@@ -66,12 +67,12 @@ async fn giving_a_guest_back_ends_only_the_own_lease_for_that_guest() {
     home.happened(&accepted.entries);
     let left = Vec::from_iter(home.host3().leases.iter().map(|lease| (&*lease.by, lease.guest)));
     assert_eq!(left, [("anna", Some(Vmid(202))), ("anna", None), ("ben", Some(Vmid(201)))]);
-    assert!(said(home.ask(command).await.0).starts_with("refused: you have no request"));
+    assert!(reply_text(home.ask(command).await.0).starts_with("refused: you have no request"));
 }
 
 #[tokio::test]
 async fn the_log_names_the_end_of_an_earlier_lease_that_lasts_longer() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(up("host3")).await;
     let mut shorter = up("host3");
     if let Command::Up { for_seconds, .. } = &mut shorter {
@@ -89,7 +90,7 @@ async fn a_guest_that_spot_may_not_stop_is_said_to_keep_its_host_on() {
         ("guests: [{ match: { vmid: [200] }, pinned: true }]", true),
         ("guests: [{ match: { vmid: [200] }, otherwise: shutdown }]", false),
     ] {
-        let mut home = Try::begun(Mode::Act).await;
+        let mut home = Fixture::started(Mode::Act).await;
         let guest = ObservedGuest::plain(GuestKind::Vm, "host3".into(), RunState::Stopped);
         home.service.backend.guests.push((Vmid(200), guest));
         home.policy(&format!("{POLICY}\n{rule}"), "def").await;
@@ -97,7 +98,7 @@ async fn a_guest_that_spot_may_not_stop_is_said_to_keep_its_host_on() {
         if let Command::Up { hosts, guest, .. } = &mut start {
             (*hosts, *guest) = (Vec::new(), Some(Vmid(200).into()));
         }
-        let reply = said(home.ask(start).await.0);
+        let reply = reply_text(home.ask(start).await.0);
         assert!(reply.starts_with("taken"), "{reply}");
         assert_eq!(reply.contains("keeps host3 on until you stop it"), is_said, "{reply}");
     }
@@ -105,15 +106,15 @@ async fn a_guest_that_spot_may_not_stop_is_said_to_keep_its_host_on() {
 
 #[tokio::test]
 async fn undo_names_the_command_that_ends_a_freeze() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(Command::Freeze { host: "host3".into() }).await;
-    let reply = said(home.ask(Command::Undo { host: "host3".into() }).await.0);
+    let reply = reply_text(home.ask(Command::Undo { host: "host3".into() }).await.0);
     assert!(reply.starts_with("refused") && reply.ends_with("spot unfreeze host3"), "{reply}");
 }
 
 #[tokio::test]
 async fn one_undo_takes_back_a_down_that_was_repeated_with_yes() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask_by("bert", up("host3"), false).await;
     home.service.backend.members.borrow_mut().insert("host3", true);
     home.later(60).await;
@@ -127,24 +128,24 @@ async fn one_undo_takes_back_a_down_that_was_repeated_with_yes() {
 
 #[tokio::test]
 async fn up_wakes_the_other_hosts_if_one_is_always_on() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let (reply, turn) = home.ask(up_all(&["host1", "host3"], None, None)).await;
-    assert!(said(reply).starts_with("taken: host1 is always on; host3 stays on"));
+    assert!(reply_text(reply).starts_with("taken: host1 is always on; host3 stays on"));
     assert_eq!(turn.requests_sent, 1);
 }
 
 #[tokio::test]
 async fn down_announces_no_window_for_a_drained_host() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(drain("host2")).await;
     let (reply, turn) = home.ask(down("host2")).await;
-    assert!(said(reply).contains("stay off until spot undrain host2"));
+    assert!(reply_text(reply).contains("stay off until spot undrain host2"));
     assert_eq!(turn.entries[0].entry.to_string(), "anna switches host2 off");
 }
 
 #[tokio::test]
 async fn nothing_is_promised_to_stop_while_the_clock_may_be_wrong() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     let (guest, host) = (Vmid(200), HostName::from("host3"));
     let running = ObservedGuest::plain(GuestKind::Vm, host.clone(), RunState::Running);
     home.service.backend.guests.push((guest, running));
@@ -167,7 +168,7 @@ async fn nothing_is_promised_to_stop_while_the_clock_may_be_wrong() {
     let anna = crate::commands::Requester { by: "anna", confirmed: true };
 
     let stop = context.evaluate(&Command::StopGuest { guest: guest.into() }, anna);
-    let refusal = said(stop.map(drop).unwrap_err());
+    let refusal = reply_text(stop.map(drop).unwrap_err());
     assert!(refusal.contains("clock") && refusal.ends_with("spot undo host3"), "{refusal}");
     let reply = context.evaluate(&down("host3"), anna).unwrap().sentences.join("; ");
     assert!(reply.contains("host3 stays on for as long as"), "{reply}");

@@ -19,8 +19,8 @@ fn down_for(hours: u64) -> Command {
     Command::Down { hosts, until: None, for_seconds: Some(hours * HOUR), leave_others: false }
 }
 
-async fn with_host3_on() -> Try {
-    let mut home = Try::begun(Mode::Act).await;
+async fn with_host3_on() -> Fixture {
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask_by("bert", up_for(2), false).await;
     home.service.backend.members.borrow_mut().insert("host3", true);
     home.later(60).await;
@@ -28,7 +28,7 @@ async fn with_host3_on() -> Try {
 }
 
 /// The button for `command`, as its page would send it now.
-async fn button(home: &mut Try, command: Command) -> Command {
+async fn button(home: &mut Fixture, command: Command) -> Command {
     let preview = Command::Preview { of: Box::new(command.clone()) };
     let CommandReply::Preview { ends, .. } = home.ask_as(preview, true).await.0 else {
         panic!("{command:?} has no preview");
@@ -39,17 +39,17 @@ async fn button(home: &mut Try, command: Command) -> Command {
 
 #[tokio::test]
 async fn undo_brings_back_the_lease_that_a_longer_one_replaced() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask(up_for(1)).await;
     let before = home.host3().leases.clone();
     home.later(60).await;
-    let reply = said(home.ask(up_for(8)).await.0);
+    let reply = reply_text(home.ask(up_for(8)).await.0);
     assert!(
         reply.contains("this replaces your lease of host3 until 2026-11-23T07:00:00Z"),
         "{reply}"
     );
     home.later(60).await;
-    let reply = said(home.ask(up_for(8)).await.0);
+    let reply = reply_text(home.ask(up_for(8)).await.0);
     assert!(!reply.contains("replaces"), "{reply}");
     home.ask(undo()).await;
     assert_eq!(home.host3().leases, before);
@@ -57,13 +57,13 @@ async fn undo_brings_back_the_lease_that_a_longer_one_replaced() {
 
 #[tokio::test]
 async fn the_pauses_of_two_users_stand_side_by_side() {
-    let mut home = Try::begun(Mode::Act).await;
+    let mut home = Fixture::started(Mode::Act).await;
     home.ask_by("bert", down_for(14 * 24), false).await;
     home.ask(down_for(5)).await;
     let before = home.host3().pauses.clone();
     assert_eq!(before.len(), 2);
     home.later(60).await;
-    let reply = said(home.ask(down_for(1)).await.0);
+    let reply = reply_text(home.ask(down_for(1)).await.0);
     assert!(reply.contains("this replaces your pause of host3 until"), "{reply}");
     assert!(reply.contains("bert's pause of host3 until 2026-12-07T06:00:00Z still"), "{reply}");
     home.ask_as(undo(), true).await;
@@ -78,7 +78,7 @@ async fn undo_of_a_down_brings_back_no_lease_against_a_later_down() {
     home.ask_as(down_for(2), true).await;
     home.later(60).await;
     home.ask_by("carl", down_for(1), false).await;
-    let reply = said(home.ask(undo()).await.0);
+    let reply = reply_text(home.ask(undo()).await.0);
     assert!(reply.contains("does not come back, because carl's pause"), "{reply}");
     assert!(home.holders().is_empty());
     assert_eq!(home.host3().pauses.len(), 1);
@@ -110,7 +110,7 @@ async fn a_second_undo_does_not_end_the_lease_that_the_first_brought_back() {
     home.ask_by("bert", down("host3"), false).await;
     home.ask_by("bert", undo(), false).await;
     for confirmed in [false, true] {
-        let reply = said(home.ask_by("bert", undo(), confirmed).await.0);
+        let reply = reply_text(home.ask_by("bert", undo(), confirmed).await.0);
         assert!(reply.starts_with("refused") && reply.ends_with("spot release host3"), "{reply}");
     }
     assert_eq!(home.holders(), ["bert"]);
@@ -122,7 +122,7 @@ async fn a_double_click_ends_one_instruction() {
     home.ask_as(drain("host3"), true).await;
     let undrain = button(&mut home, Command::Release { host: "host3".into() }).await;
     for _ in 0..2 {
-        let reply = said(home.ask_as(undrain.clone(), true).await.0);
+        let reply = reply_text(home.ask_as(undrain.clone(), true).await.0);
         assert!(reply.starts_with("taken"), "{reply}");
     }
     assert!(home.host3().drained().is_none());
@@ -134,7 +134,7 @@ async fn an_old_page_ends_no_newer_instruction() {
     let mut home = with_host3_on().await;
     let end_lease = button(&mut home, Command::Release { host: "host3".into() }).await;
     home.ask_by("carl", up_for(3), false).await;
-    let reply = said(home.ask_as(end_lease, true).await.0);
+    let reply = reply_text(home.ask_as(end_lease, true).await.0);
     assert!(reply.starts_with("refused: nothing was done"), "{reply}");
     assert_eq!(home.holders(), ["bert", "carl"]);
 }

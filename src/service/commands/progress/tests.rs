@@ -106,7 +106,7 @@ impl Home {
 
     fn one(&mut self, seconds: i64, state: HostState) -> CommandView {
         let all = self.judge(seconds, state);
-        let hers = all.into_iter().find(|one| one.by.as_deref() == Some("anna"));
+        let hers = all.into_iter().find(|command| command.by.as_deref() == Some("anna"));
         hers.expect("anna's command")
     }
 }
