@@ -122,16 +122,19 @@ impl Accepted {
 struct LeaseRequest<'a> {
     end: Option<Timestamp>,
     because: Option<String>,
+    /// The host is wanted without the guests that prefer it.
     alone: bool,
     by: &'a str,
     origin: LeaseOrigin,
-    /// When it begins, if that is later.
+    /// When the lease begins, if it is booked for later.
     from: Option<Timestamp>,
     /// The user has accepted that the host runs on battery during a power outage.
     confirmed: bool,
 }
 
 impl CommandContext<'_> {
+    /// Turns a command into the entries that carry it out, or refuses it. Nothing is journaled
+    /// here.
     pub(super) fn evaluate(
         &self,
         command: &Command,
@@ -178,7 +181,7 @@ impl CommandContext<'_> {
             Command::EndOnly { command, shown } => {
                 self.end_only_shown(command, shown, requester)?
             }
-            Command::Undrain { host } => self.undrain(host, by, |_| true)?,
+            Command::Undrain { host } => self.undrain(host, by, |_pause| true)?,
             Command::Release { host } => self.release(host, requester, ReleaseScope::All)?,
             Command::ReleaseOwn { host, repeatable } => {
                 self.release(host, requester, ReleaseScope::Own { repeatable: *repeatable })?
@@ -197,13 +200,23 @@ impl CommandContext<'_> {
             Command::Preview { of } => return self.evaluate(of, Requester { by, confirmed: true }),
         };
         self.ensure_token_may_write(command)?;
-        if self.mode == Mode::DryRun && !requester.confirmed && acts_in_dry_run(command, &accepted)
-        {
+        self.ensure_confirmed_in_dry_run(command, &accepted, requester)?;
+        Ok(accepted)
+    }
+
+    /// Some commands switch hosts or guests even in a dry run, which the user must confirm first.
+    fn ensure_confirmed_in_dry_run(
+        &self,
+        command: &Command,
+        accepted: &Accepted,
+        requester: Requester<'_>,
+    ) -> Result<(), CommandReply> {
+        if self.mode == Mode::DryRun && !requester.confirmed && acts_in_dry_run(command, accepted) {
             let what = accepted.sentences.join("; ");
             let sentence = format!("this command is real, even in dry-run mode: {what}");
             return Err(CommandReply::Confirm { sentence });
         }
-        Ok(accepted)
+        Ok(())
     }
 
     /// A token that can only read cannot drain or power off a host that is on.
@@ -283,7 +296,8 @@ impl CommandContext<'_> {
         Ok(host)
     }
 
-    /// While no guest is seen, nothing tells which host a guest needs.
+    /// Refuses while an incomplete observation shows no guests at all, because it is then unknown
+    /// which host must be woken for a guest.
     fn ensure_guests_are_seen(&self) -> Result<(), CommandReply> {
         let is_blind = self.seen.guests.is_empty() && !self.seen.is_complete();
         match self.seen.gaps.first() {
@@ -336,7 +350,7 @@ impl CommandContext<'_> {
         Some(Facts::new(self.policy?, self.seen, self.ledger, self.now.civil))
     }
 
-    /// The leases of a host that are in force, or arrive with a guest.
+    /// The leases of a host that are in force, including those of guests that are migrating to it.
     fn active_leases(&self, name: &HostName) -> Vec<Lease> {
         let Some(facts) = self.facts() else { return Vec::new() };
         let arriving = self.arriving_leases(name).map(|(_, lease)| lease);
@@ -369,8 +383,8 @@ impl CommandContext<'_> {
         let arriving = self.arriving_leases(name).find(|(_, arriving)| *arriving == lease);
         let holding_host = arriving.map_or(name, |(from, _)| from);
         // The holder is notified, unless that is only the address that sent a wake-up packet.
-        let has_holder_to_tell = by != lease.by && lease.origin != LeaseOrigin::Knock;
-        let other_user = if has_holder_to_tell { Some(by.to_owned()) } else { None };
+        let notifies_holder = by != lease.by && lease.origin != LeaseOrigin::Knock;
+        let other_user = if notifies_holder { Some(by.to_owned()) } else { None };
         lease.ended(holding_host, format!("{by} ended it"), other_user)
     }
 
@@ -417,8 +431,9 @@ impl CommandContext<'_> {
             return Err(refused!("in_use/drained", host = name));
         }
         if self.active_leases(name).iter().any(|lease| !lease.origin.is_manual()) {
-            // The refusal names the user's own leases too, and by the user's name.
-            let leases = describe_leases(name, &self.leases_of_others(name, ""), "");
+            // From the view of nobody, the user's own leases are listed too, under the user's name.
+            const NOBODY: &str = "";
+            let leases = describe_leases(name, &self.leases_of_others(name, NOBODY), NOBODY);
             // `release` without a confirmation ends only the leases of the same user.
             return Err(if self.leases_of_others(name, by).is_empty() {
                 refused!("in_use", host = name, leases)

@@ -1,7 +1,8 @@
 //! Another hour for a host, by the link in a notification or the button on its card.
 //!
-//! It is a lease like that of `spot up`, but one tap confirms nothing. So it is refused wherever
-//! `spot up` would ask, or would override what a person has decided.
+//! The hour is a lease like that of `spot up`, but a single tap cannot confirm anything. So it is
+//! refused wherever `spot up` would ask for a confirmation, or would override what a person has
+//! decided.
 
 use std::time::Duration;
 
@@ -32,7 +33,7 @@ impl CommandContext<'_> {
         Ok(Accepted { entries: vec![Entry::LinkMade { link }], ..Accepted::default() })
     }
 
-    /// A link that is refused is not used up.
+    /// Grants the hour and uses the link up. If the hour is refused, the link stays valid.
     pub(super) fn use_link(&self, digest: &str, by: &str) -> Result<Accepted, CommandReply> {
         let Some(link) = self.ledger.links.valid(digest, self.now.civil) else {
             return Err(CommandReply::refused(
@@ -56,7 +57,7 @@ impl CommandContext<'_> {
         self.ensure_not_dry_run()?;
         let settings = self.known_host(host)?;
         self.ensure_not_set_aside(host)?;
-        if self.outage_warning(host, None, false).is_err() {
+        if self.is_in_outage(host, None) {
             return Err(CommandReply::refused(
                 format!("the UPS of {host} is on battery"),
                 "try again when the power is back",
@@ -79,8 +80,8 @@ impl CommandContext<'_> {
         Ok(accepted)
     }
 
-    /// The end of the leases and the window that keep a host on beyond `end`. They may be newer
-    /// than a link.
+    /// Until when leases and the schedule keep a host on anyway, if that is after `end`. They may
+    /// have changed since the link was made.
     fn later_end(&self, host: &HostName, end: Timestamp) -> Option<Timestamp> {
         let facts = self.facts()?;
         let lease_ends = self.active_leases(host).into_iter().filter_map(|lease| lease.until);

@@ -24,7 +24,8 @@ struct Booking {
 }
 
 impl CommandContext<'_> {
-    /// Notes a lease that begins later. It replaces one of the same user for the same time.
+    /// Books a lease that begins later. An earlier booking of the same user for the same time is
+    /// replaced.
     pub(super) fn book_on(&self, host: &HostName, lease: Lease) -> Result<Accepted, CommandReply> {
         let mut accepted = self.book(&BookingView::on(host, &lease))?;
         accepted.entries.push(Entry::LeaseBooked { host: host.clone(), lease });
@@ -108,7 +109,8 @@ impl CommandContext<'_> {
     ) -> Result<Accepted, CommandReply> {
         let has_begun = |booking: &Booking| booking.view.from <= self.now.civil;
         let mut bookings = self.bookings(host, &format!("{} cancelled it", requester.by));
-        // Without a time, a booking to be off that has begun goes before those to be on.
+        // A booking to be on that has begun is a lease by now. Without a time, such leases are
+        // considered only if no other booking has begun.
         if from.is_some() || !bookings.iter().any(has_begun) {
             bookings.extend(self.begun_bookings(host, requester.by));
         }
@@ -161,7 +163,8 @@ impl CommandContext<'_> {
         CommandReply::refused(sentence, format!("its bookings begin at {}", beginnings.join(", ")))
     }
 
-    /// For a command that takes other things back: the bookings that it leaves standing.
+    /// One sentence for each booking of a host, for the reply to an `undo` or `release`, which
+    /// leaves the bookings in place.
     pub(super) fn standing_bookings(&self, host: &HostName) -> Vec<Text> {
         let mut sentences = Vec::new();
         for view in BookingView::all(self.ledger).into_iter().filter(|view| view.host == *host) {
@@ -206,7 +209,8 @@ impl CommandContext<'_> {
     }
 }
 
-/// A time cannot tell bookings apart that begin in the same minute, so the user is asked first.
+/// Cancels several bookings that begin in the same minute. The user may have meant only one of
+/// them, so this needs a confirmation.
 fn cancel_together(
     bookings: &[&Booking],
     requester: Requester<'_>,

@@ -17,8 +17,8 @@ use spot_planner::reasons::{Blocked, blocked};
 use super::{CommandContext, CommandReply, GuestRef, LeaseRequest};
 
 impl CommandContext<'_> {
-    /// The door with the number of its guest in place of a name. While the name cannot be seen, a
-    /// door that is in use keeps its guest.
+    /// A copy of `door` that names its guest by number instead of by name. If no guest of that name
+    /// is found, the number is taken from the door's current lease, if any.
     pub(crate) fn with_guest_number(&self, holder: &str, door: &Door) -> Door {
         let DoorTarget::GuestNamed(name) = &door.behind else { return door.clone() };
         let leased_guest = || self.ledger.door_lease(holder).and_then(|(_, lease)| lease.guest);
@@ -36,11 +36,12 @@ impl CommandContext<'_> {
             let why = cause.sentence;
             return Err(blocked!("door_unusable/cannot_start", door, why).remedy(cause.remedy));
         }
-        self.entries_to_open(holder, door).map_err(|refusal| self.closed(holder, door, refusal))
+        self.entries_to_open(holder, door)
+            .map_err(|refusal| self.block_of_closed_door(holder, door, refusal))
     }
 
     /// The block of a door whose lease is refused.
-    fn closed(&self, holder: &str, door: &Door, refusal: CommandReply) -> Blocked {
+    fn block_of_closed_door(&self, holder: &str, door: &Door, refusal: CommandReply) -> Blocked {
         let (why, remedy) = match refusal {
             CommandReply::Refused { sentence, remedy } => (sentence, remedy),
             CommandReply::Confirm { sentence } => (sentence, Default::default()),
@@ -102,7 +103,8 @@ impl CommandContext<'_> {
             None => self.lease_to_open(holder, door)?,
         };
         for mut entry in lease_entries {
-            // This skips the end of a test wake, which continues beside the door.
+            // Only the lease is taken over. `spot up` would also cancel a test wake, but a door
+            // does not.
             let Entry::LeaseOrPause { host, until, origin, .. } = &mut entry else { continue };
             *until = None;
             *origin = LeaseOrigin::Door;
@@ -173,7 +175,8 @@ impl CommandContext<'_> {
         };
         let is_newer_request =
             |lease: &Lease| lease.since > cut_off_at && lease.guest == door.guest();
-        if on_since > Some(cut_off_at) || self.asked_for(host).any(|lease| is_newer_request(&lease))
+        if on_since > Some(cut_off_at)
+            || self.requested_leases(host).any(|lease| is_newer_request(&lease))
         {
             return Ok(());
         }
@@ -185,16 +188,16 @@ impl CommandContext<'_> {
         })
     }
 
-    /// Whether a request at a door may have a host on.
+    /// Refuses during a power outage, and while a pause keeps the host off.
     fn ensure_may_wake(&self, door: &Door, host: &HostName) -> Result<(), CommandReply> {
-        if self.outage_warning(host, door.guest(), false).is_err() {
+        if self.is_in_outage(host, door.guest()) {
             return Err(CommandReply::refused(
                 format!("the UPS of {host} is on battery"),
                 "the door works again when the power is back",
             ));
         }
         let record = self.ledger.host(host);
-        if record.member || self.asked_for(host).next().is_some() {
+        if record.member || self.requested_leases(host).next().is_some() {
             return Ok(());
         }
         let wish = Wish::demand(self.now.civil);
@@ -209,9 +212,9 @@ impl CommandContext<'_> {
         })
     }
 
-    /// The leases that users asked for. With such a lease the host starts anyway, so the door waits
-    /// for it.
-    fn asked_for(&self, host: &HostName) -> impl Iterator<Item = Lease> {
+    /// The leases of `host` that users have asked for. With such a lease the host is woken anyway,
+    /// so neither a pause nor an earlier shutdown closes the door.
+    fn requested_leases(&self, host: &HostName) -> impl Iterator<Item = Lease> {
         self.active_leases(host).into_iter().filter(|lease| lease.origin.is_requested())
     }
 
@@ -223,7 +226,8 @@ impl CommandContext<'_> {
 }
 
 fn lease_request(by: &str) -> LeaseRequest<'_> {
-    // No confirmation is asked for in an outage, because `ensure_may_wake` then closes the door.
+    // Counts as confirmed so that an outage does not ask for a confirmation here; `ensure_may_wake`
+    // closes the door in that case.
     let confirmed = true;
     let origin = LeaseOrigin::Requested;
     LeaseRequest { end: None, because: None, alone: true, by, origin, from: None, confirmed }

@@ -14,6 +14,14 @@ use super::instructions::{Term, describe_lease, describe_leases, describe_pause,
 use super::progress::host_id;
 use super::{Accepted, CommandContext, CommandReply, Requester};
 
+/// How long a host stays off after a `spot down`.
+struct EndOfDown {
+    /// The sentence of the reply that says so.
+    sentence: Text,
+    /// When the next window of the host opens.
+    next_window: Option<Timestamp>,
+}
+
 impl CommandContext<'_> {
     pub(super) fn down(
         &self,
@@ -48,7 +56,7 @@ impl CommandContext<'_> {
             accepted.entries.push(self.end_lease(name, lease, by));
         }
         let ended = Vec::from_iter(self.active_leases(name).into_iter().filter(is_ended));
-        let (stays_off, next_window) = self.end_of_down(name, until);
+        let EndOfDown { sentence: stays_off, next_window } = self.end_of_down(name, until);
         if spares_others {
             accepted.mention_others(text!(
                 REPLIES,
@@ -72,11 +80,10 @@ impl CommandContext<'_> {
         Ok(accepted.with_follow_id(host_id(CommandWant::Down, name)))
     }
 
-    /// The sentence that says how long the host stays off, and when its next window opens.
-    fn end_of_down(&self, host: &HostName, until: Option<Timestamp>) -> (Text, Option<Timestamp>) {
+    fn end_of_down(&self, host: &HostName, until: Option<Timestamp>) -> EndOfDown {
         // No window wakes a drained host.
         if self.ledger.host(host).drained().is_some() {
-            return (text!(REPLIES, "down/drained", host), None);
+            return EndOfDown { sentence: text!(REPLIES, "down/drained", host), next_window: None };
         }
         let next = self.facts().and_then(|facts| window_after(&facts, host, self.now.civil));
         let sentence = match (until, next) {
@@ -88,11 +95,11 @@ impl CommandContext<'_> {
             }
             (None, None) => text!(REPLIES, "down/open", host),
         };
-        (sentence, next.map(|(_, opening)| opening.opens))
+        EndOfDown { sentence, next_window: next.map(|(_, opening)| opening.opens) }
     }
 
-    /// The pause of a `spot down` that has `ended` these leases. It takes the place of the user's
-    /// earlier pause, and stands beside those of others.
+    /// Begins the pause of a `spot down`, and records the `ended` leases for an undo. The pause
+    /// replaces an earlier one of the same user; those of other users remain.
     fn begin_pause(
         &self,
         host: &HostName,
@@ -126,8 +133,8 @@ impl CommandContext<'_> {
         accepted
     }
 
-    /// Whether a `spot down` says the same as its user's latest command. It may also end the leases
-    /// of others that the first one spared.
+    /// Whether a `spot down` only repeats `first`: that is still the user's latest command, has the
+    /// same end or length, and is newer than all leases that end now.
     fn is_repeated(
         &self,
         host: &HostName,

@@ -12,6 +12,9 @@ use super::instructions::{describe_drain, describe_leases, still_applies};
 use super::progress::host_id;
 use super::{Accepted, CommandContext, CommandReply, Requester};
 
+/// The warning about the quorum assumes that the QDevice votes, whatever was last seen of it.
+const QDEVICE_VOTES: bool = true;
+
 impl CommandContext<'_> {
     pub(super) fn drain(
         &self,
@@ -28,7 +31,8 @@ impl CommandContext<'_> {
             Entry::DrainRequested { host: name.clone(), by: requester.by.to_owned(), command };
         if record.drained().is_some() {
             let mut accepted = Accepted::saying(format!("{name} is already drained").into());
-            // Unless it is a repetition, the next undo must find this command and no earlier one.
+            // The drain is journaled again so that the user's next undo takes back this command and
+            // not an earlier one. That is not needed if their latest command was a drain already.
             let latest = self.latest_command(name, requester.by);
             if !record.drain_commands().iter().any(|drain| Some(drain.number) == latest) {
                 accepted.entries.push(entry);
@@ -78,7 +82,7 @@ impl CommandContext<'_> {
         }
         let mut staying = seen.members();
         staying.retain(|host| host != name && self.ledger.host(host).drained().is_none());
-        let count = self.ledger.vote_count(&staying, true)?;
+        let count = self.ledger.vote_count(&staying, QDEVICE_VOTES)?;
         if count.present >= count.needed {
             return None;
         }
@@ -106,7 +110,7 @@ impl CommandContext<'_> {
             }
             let mut members = staying.clone();
             members.insert(host.clone());
-            let count = self.ledger.vote_count(&members, true);
+            let count = self.ledger.vote_count(&members, QDEVICE_VOTES);
             if count.is_some_and(|count| count.present >= count.needed) {
                 return Some(host);
             }

@@ -23,7 +23,8 @@ struct TargetHost {
 }
 
 impl CommandContext<'_> {
-    /// The command of a person, who is also told what happens after the lease.
+    /// `spot up --guest` as a person gives it: like [`Self::up_guest`], but the reply also says
+    /// what happens to the guest after the lease.
     pub(super) fn ask_for_guest(
         &self,
         vmid: Vmid,
@@ -37,7 +38,9 @@ impl CommandContext<'_> {
         Ok(accepted)
     }
 
-    /// What a request with an end means for the later windows of a host that sleeps.
+    /// The sentence that says whether the guest will run in its host's later windows once this
+    /// lease has ended. `None` unless the lease has an explicit end and the guest simply runs
+    /// whenever its host is on.
     fn usual_hours(
         &self,
         vmid: Vmid,
@@ -155,7 +158,7 @@ impl CommandContext<'_> {
         }
     }
 
-    /// The guest as last observed, if it can run.
+    /// The guest as last observed. An unknown guest or a template is refused.
     fn seen_guest(&self, vmid: Vmid) -> Result<&ObservedGuest, CommandReply> {
         let Some(guest) = self.seen.guests.get(&vmid) else {
             return Err(refused!("no_guest", guest = vmid));
@@ -176,7 +179,7 @@ impl CommandContext<'_> {
         destinations.find(|(moved, _)| *moved == vmid).map_or(&guest.host, |(_, to)| to).clone()
     }
 
-    /// The host on which it will run.
+    /// Chooses the host on which the guest will run, as the top of this file describes.
     fn target_host(&self, vmid: Vmid, guest: &ObservedGuest) -> Result<TargetHost, CommandReply> {
         let facts = self.facts();
         let rule = facts.as_ref().and_then(|facts| facts.guest(vmid)?.rule);
@@ -227,8 +230,9 @@ impl CommandContext<'_> {
         }
     }
 
-    /// A shutdown in PVE ends the requests that came before its end, so a new one would be lost. A
-    /// backup that stops the guest locks it, and the request waits for that.
+    /// Refuses while somebody shuts the guest down in PVE: the end of that shutdown ends all
+    /// earlier leases of the guest, so the new one would be lost. A backup that stops the guest is
+    /// no reason to refuse, because it locks the guest and the lease waits for the lock.
     fn ensure_not_being_shut_down(
         &self,
         vmid: Vmid,

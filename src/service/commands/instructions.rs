@@ -44,7 +44,7 @@ impl Instruction {
         }
     }
 
-    /// The instruction as `reader` is told of it: `your lease of host3 until 18:00`.
+    /// The instruction in words for the user `reader`: `your lease of host3 until 18:00`.
     pub(super) fn describe(&self, host: &HostName, reader: &str) -> Text {
         match self {
             Instruction::Lease(lease) => describe_lease(host, lease, reader),
@@ -103,8 +103,9 @@ impl CommandContext<'_> {
     }
 }
 
-/// A name for everything that a button can end. It stays the same for as long as that stands, and
-/// is never used again.
+/// An identifier for each lease, pause, drain, booking, freeze, manual shutdown and test wake, by
+/// which a button of the web UI says what it ends. An identifier stays the same while its subject
+/// exists, and is never used again.
 pub(crate) fn standing_names(ledger: &Ledger) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for (host, record) in &ledger.hosts {

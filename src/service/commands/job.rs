@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use spot_model::{HostName, Tier};
-use spot_planner::ledger::{Entry, Lease, job_holder};
+use spot_planner::ledger::{Entry, Lease, Pause, job_holder};
 
 use super::progress::up_id;
 use super::{Accepted, CommandContext, CommandReply, LeaseRequest, Requester};
@@ -14,7 +14,8 @@ use crate::{Command, JobStep};
 
 /// How long a host stays on at most after the caller was killed.
 const LEASE_LASTS: Duration = Duration::from_hours(1);
-/// Early enough that the half hour of notice before a power-off never begins.
+/// Leases are extended this often, so they never get close enough to their end for the half-hour
+/// notice before a power-off to begin.
 const LEASE_RENEWAL_INTERVAL: Duration = Duration::from_mins(15);
 
 impl CommandContext<'_> {
@@ -27,7 +28,7 @@ impl CommandContext<'_> {
         let holder = job_holder(requester.by, number);
         match step.clone() {
             JobStep::Lease { mut hosts, guest, because, alone } => {
-                hosts.retain(|host| !self.is_on_for_good(host));
+                hosts.retain(|host| !self.is_up_and_always_on(host));
                 if hosts.is_empty() && guest.is_none() {
                     return Ok(Accepted::default());
                 }
@@ -56,7 +57,10 @@ impl CommandContext<'_> {
             | JobStep::CheckReboot(host)
             | JobStep::CheckApi(host)
             | JobStep::CheckGuests { host, .. } => Err(refused!("job/unchecked", host)),
-            JobStep::Undrain(host) => self.end_own_drain(&host, requester.by, |_| false),
+            JobStep::Undrain(host) => {
+                let may_end_pause = |_: &Pause| false;
+                self.end_own_drain(&host, requester.by, may_end_pause)
+            }
         }
     }
 
@@ -74,7 +78,7 @@ impl CommandContext<'_> {
         Ok(Accepted::default())
     }
 
-    fn is_on_for_good(&self, host: &HostName) -> bool {
+    fn is_up_and_always_on(&self, host: &HostName) -> bool {
         self.seen.is_member(host)
             && self.known_host(host).is_ok_and(|settings| settings.tier == Tier::Low)
     }
@@ -99,7 +103,8 @@ impl CommandContext<'_> {
         entries
     }
 
-    /// A lease that has only run out is taken again, but not one that a person has ended.
+    /// Extends the leases of a job. A lease that has expired meanwhile is granted again, but not
+    /// one that a person has ended.
     fn extend_leases(&self, holder: &str) -> Accepted {
         let until = self.now.civil + LEASE_LASTS;
         let mut accepted = Accepted::default();
@@ -116,16 +121,17 @@ impl CommandContext<'_> {
         }
         for (host, record) in self.ledger.hosts.iter() {
             if let Some(lapsed) = record.lapsed.iter().find(|lease| lease.by == holder)
-                && let Some(taken_again) = self.take_again(host, lapsed)
+                && let Some(regranted) = self.regrant(host, lapsed)
             {
-                accepted.add(taken_again);
+                accepted.add(regranted);
             }
         }
         accepted
     }
 
-    /// `None` while a new lease would be refused, as in a power outage.
-    fn take_again(&self, host: &HostName, lease: &Lease) -> Option<Accepted> {
+    /// Grants an expired lease again; `None` while a new lease would be refused, as in a power
+    /// outage.
+    fn regrant(&self, host: &HostName, lease: &Lease) -> Option<Accepted> {
         let request = LeaseRequest {
             end: Some(self.now.civil + LEASE_LASTS),
             because: lease.because.clone(),

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use spot_model::{HostName, Knock, Vmid};
+use spot_model::{HostName, Knock};
 use spot_planner::ledger::LeaseOrigin;
 use spot_planner::reasons::knock::KnockTarget;
 
@@ -11,8 +11,8 @@ use crate::CommandReply;
 
 /// Senders repeat their packets while nothing answers; within this time they count as one.
 const REPEATED_WITHIN: Duration = Duration::from_secs(60);
-/// A packet this close to one of `spot` is its own, if it came from this machine or from the host's
-/// relay.
+/// A packet that arrives within this time of `spot`'s own wake-up packet is taken to be that
+/// packet, if it came from this machine or the host is woken through a relay.
 const OWN_PACKET_TOLERANCE: Duration = Duration::from_secs(5);
 
 impl CommandContext<'_> {
@@ -31,10 +31,10 @@ impl CommandContext<'_> {
             from: None,
             confirmed: false,
         };
+        if self.is_repeated_knock(target) {
+            return Ok(Accepted::default());
+        }
         match target {
-            KnockTarget::Guest(guest) if self.is_repeated_knock(Some(*guest), None) => {
-                Ok(Accepted::default())
-            }
             KnockTarget::Guest(guest) => {
                 if let Some(cause) = self.why_wake_is_in_vain(*guest) {
                     return Err(CommandReply::blocked_by(&cause));
@@ -43,10 +43,7 @@ impl CommandContext<'_> {
                 let name = name.or_else(|| self.ledger.guest(*guest).name.clone());
                 self.up_guest(*guest, &lease_request(name))
             }
-            KnockTarget::Host(host)
-                if self.was_sent_by_spot(knock, host)
-                    || self.is_repeated_knock(None, Some(host)) =>
-            {
+            KnockTarget::Host(host) if self.was_sent_by_spot(knock, host) => {
                 Ok(Accepted::default())
             }
             KnockTarget::Host(host) => self.up(host, self.known_host(host)?, &lease_request(None)),
@@ -62,12 +59,15 @@ impl CommandContext<'_> {
         coincides && (knock.from_here || has_relay)
     }
 
-    /// Whether a packet asked for the same a moment ago.
-    fn is_repeated_knock(&self, guest: Option<Vmid>, host: Option<&HostName>) -> bool {
+    /// Whether another packet has just been granted a lease for the same guest or host.
+    fn is_repeated_knock(&self, target: &KnockTarget) -> bool {
         self.ledger.leases().any(|(leased_host, lease)| {
-            host.is_none_or(|host| host == leased_host)
+            let has_same_target = match target {
+                KnockTarget::Guest(guest) => lease.guest == Some(*guest),
+                KnockTarget::Host(host) => host == leased_host && lease.guest.is_none(),
+            };
+            has_same_target
                 && lease.origin == LeaseOrigin::Knock
-                && lease.guest == guest
                 && self.now.civil < lease.since + REPEATED_WITHIN
         })
     }

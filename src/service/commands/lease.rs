@@ -14,7 +14,8 @@ use super::instructions::until_phrase;
 use super::progress::up_id;
 use super::{Accepted, CommandContext, CommandReply, GuestRef, LeaseRequest};
 
-/// A later lease that begins within this time is asked about in an outage, like one for now.
+/// During a power outage, a booking that begins within this time needs a confirmation, like a lease
+/// that begins now.
 const BEGINS_SOON: Duration = Duration::from_mins(30);
 /// How far ahead a booking may begin.
 const BOOKING_HORIZON: Duration = Duration::from_hours(366 * 24);
@@ -227,6 +228,13 @@ impl CommandContext<'_> {
             .filter(|lease| lease.by == by && lease.origin.is_requested())
             .filter_map(|lease| lease.until)
             .max()
+    }
+
+    /// Whether a power outage speaks against a new lease, so that it would be refused or need a
+    /// confirmation.
+    pub(super) fn is_in_outage(&self, host: &HostName, guest: Option<Vmid>) -> bool {
+        let confirmed = false;
+        self.outage_warning(host, guest, confirmed).is_err()
     }
 
     /// In an outage a lease needs a confirmation, and is refused if the policy overrides leases.

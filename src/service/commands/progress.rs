@@ -32,7 +32,7 @@ use crate::journal::StoredEntry;
 
 /// When nothing is in progress any more, the next turn is due this soon, because moves that had to
 /// wait for others to free capacity are planned only then.
-const LOOKS_AGAIN: Duration = Duration::from_millis(500);
+const RECHECK_DELAY: Duration = Duration::from_millis(500);
 /// An ended command is shown for this long.
 const ENDED_COMMAND_RETENTION: Duration = Duration::from_secs(600);
 /// While a command waits for a host, the cluster is read this often: PVE reports nothing by itself.
@@ -77,14 +77,14 @@ pub(crate) fn confirmations(host: &HostName, seen: &Observation) -> Vec<Question
     vec![Question::LiveGuests(host.clone()), Question::Membership(host.clone())]
 }
 
-/// The commands as last judged.
+/// Follows the progress of each command from turn to turn.
 #[derive(Default)]
 pub(crate) struct ProgressTracker {
-    /// `None` before the first plan.
+    /// The commands of the last turn, by their ids; `None` before the first plan.
     known: Option<BTreeMap<String, CommandView>>,
-    /// Hosts for which something was in progress.
+    /// The hosts for which an operation was in progress in the last turn.
     busy: BTreeSet<HostName>,
-    /// When the next judgement may differ, if nothing else happens.
+    /// When the progress of a command may change by the passing of time alone.
     next: Option<Timestamp>,
     /// For each host, the time at which its present step was last said to end.
     announced_ends: BTreeMap<HostName, Timestamp>,
@@ -148,7 +148,7 @@ impl ProgressTracker {
         // has the same id.
         for (id, command) in previous {
             if let Some(returning) = turn.while_guests_return(&command) {
-                self.look_at(turn.now + REREAD_TIMEOUT);
+                self.schedule_turn(turn.now + REREAD_TIMEOUT);
                 commands.entry(id).or_insert(returning);
                 continue;
             }
@@ -164,7 +164,8 @@ impl ProgressTracker {
         self.busy = busy;
     }
 
-    fn look_at(&mut self, at: Timestamp) {
+    /// Asks for a turn at `at` at the latest.
+    fn schedule_turn(&mut self, at: Timestamp) {
         self.next = Some(self.next.map_or(at, |next| next.min(at)));
     }
 
@@ -175,22 +176,22 @@ impl ProgressTracker {
         command: CommandView,
     ) -> CommandView {
         if let (CommandWant::StopGuest, Some(guest)) = (command.want, command.guest) {
-            self.look_at(turn.now + REREAD_TIMEOUT);
+            self.schedule_turn(turn.now + REREAD_TIMEOUT);
             return turn.progress_of_stop(command, guest);
         }
         let host_is_idle = !busy.contains(&command.host);
         let judged = match turn.goal_reached(&command) {
-            Some(goal) => self.if_done(turn, &command, goal, host_is_idle),
-            None => {
-                turn.if_kept_on(&command).or_else(|| self.if_blocked(turn, &command, host_is_idle))
-            }
+            Some(goal) => self.finish_if_settled(turn, &command, goal, host_is_idle),
+            None => turn
+                .progress_if_kept_on(&command)
+                .or_else(|| self.progress_if_blocked(turn, &command, host_is_idle)),
         };
-        judged.unwrap_or_else(|| self.under_way(turn, command))
+        judged.unwrap_or_else(|| self.progress_under_way(turn, command))
     }
 
     /// A command that has reached its goal is done once its host has confirmed that, and no further
     /// move can belong to it.
-    fn if_done(
+    fn finish_if_settled(
         &mut self,
         turn: &TurnSnapshot<'_>,
         command: &CommandView,
@@ -201,7 +202,7 @@ impl ProgressTracker {
         unconfirmed.retain(|question| !turn.seen.was_asked_since(question, command.since));
         if command.want != CommandWant::Down && !unconfirmed.is_empty() {
             self.questions.extend(unconfirmed);
-            self.look_at(turn.now + LOOKS_AGAIN);
+            self.schedule_turn(turn.now + RECHECK_DELAY);
             return None;
         }
         if turn.awaits_starts(command) {
@@ -212,13 +213,13 @@ impl ProgressTracker {
             return Some(command.clone().with_state(turn.now, CommandState::Done, goal.sentence));
         }
         if host_is_idle {
-            self.look_at(turn.now + LOOKS_AGAIN);
+            self.schedule_turn(turn.now + RECHECK_DELAY);
         }
         None
     }
 
     /// The state of a command that a block holds up.
-    fn if_blocked(
+    fn progress_if_blocked(
         &mut self,
         turn: &TurnSnapshot<'_>,
         command: &CommandView,
@@ -227,7 +228,7 @@ impl ProgressTracker {
         let (block, final_from) = turn.awaited_block(command, host_is_idle)?;
         let block_is_final = final_from <= turn.now;
         if !block_is_final {
-            self.look_at(final_from);
+            self.schedule_turn(final_from);
         } else if let Some(sentence) = turn.ready_despite(command, block) {
             return Some(command.clone().with_state(turn.now, CommandState::Done, sentence));
         }
@@ -236,10 +237,10 @@ impl ProgressTracker {
         let will_retry = block.code.tried_again() || turn.was_declined(command, block);
         let until = if will_retry { None } else { block.until };
         if let Some(until) = until {
-            self.look_at(until);
+            self.schedule_turn(until);
         }
         let why = &block.sentence;
-        let why = match turn.if_ahead(block.until) {
+        let why = match turn.future_end(block.until) {
             Some(at) if will_retry => format!("{why}; the next try is at {at:.0}"),
             None if !block_is_final => {
                 phrase!(COMMANDS, "waits/limit", why, at = format!("{final_from:.0}"))
@@ -252,7 +253,7 @@ impl ProgressTracker {
     }
 
     /// The state of a command that is neither done nor blocked.
-    fn under_way(&mut self, turn: &TurnSnapshot<'_>, command: CommandView) -> CommandView {
+    fn progress_under_way(&mut self, turn: &TurnSnapshot<'_>, command: CommandView) -> CommandView {
         if turn.now >= command.since + COMMAND_TIMEOUT {
             let sentence = format!("{} took longer than {}", command.host, about(COMMAND_TIMEOUT));
             return command.with_state(turn.now, CommandState::Late, sentence);
@@ -260,7 +261,7 @@ impl ProgressTracker {
         // A migration needs no polling, because its end triggers a turn.
         let migrates = turn.requests(&command.host).any(|in_flight| in_flight.request.migrates());
         if !migrates && turn.now < command.since + FAST_POLL_DURATION {
-            self.look_at(turn.seen.at.civil + FAST_POLL_INTERVAL);
+            self.schedule_turn(turn.seen.at.civil + FAST_POLL_INTERVAL);
         }
         let announced_end = self.announced_ends.entry(command.host.clone()).or_default();
         let sentence = turn.step(&command, announced_end);
@@ -280,8 +281,9 @@ impl TurnSnapshot<'_> {
         commands.into_iter().map(|command| (command.id.clone(), command)).collect()
     }
 
-    /// The oldest first. Of the same person's leases, the newest is the command that they wait for,
-    /// and so it replaces the others, which have the same id.
+    /// One command for each lease of a host, the oldest first. Leases of the same person share an
+    /// id, so in the map of commands the newest one replaces the others: it is the one that the
+    /// person waits for.
     fn up_commands(&self, host: &HostName, desired: &DesiredState) -> Vec<CommandView> {
         let mut commands = Vec::new();
         for reason in &desired.reasons {

@@ -2,7 +2,7 @@
 
 use spot_messages::{Text, text};
 use spot_model::HostName;
-use spot_planner::ledger::{Entry, Lease, Pause};
+use spot_planner::ledger::{Entry, HostRecord, Lease, Pause};
 
 use super::instructions::{describe_lease, describe_leases, describe_pause, still_applies};
 use super::{Accepted, CommandContext, CommandReply, Requester};
@@ -21,7 +21,7 @@ impl ReleaseScope {
 }
 
 impl CommandContext<'_> {
-    /// Leases of others end only after a confirmation.
+    /// Carries out `spot release`. The leases of other users end only after a confirmation.
     pub(super) fn release(
         &self,
         host: &HostName,
@@ -47,9 +47,9 @@ impl CommandContext<'_> {
         }
         let others = self.leases_of_others(host, by);
         if has_ended_nothing && !record.bookings.is_empty() {
-            let has_own = record.bookings.iter().any(|booking| booking.by == by);
-            if has_own || others.is_empty() {
-                return self.cancel_later_leases(host, requester, has_own);
+            let has_own_booking = has_booking_by(record, by);
+            if has_own_booking || others.is_empty() {
+                return self.cancel_later_leases(host, requester);
             }
         }
         accepted.sentences.extend(self.standing_bookings(host));
@@ -166,13 +166,13 @@ impl CommandContext<'_> {
         &self,
         host: &HostName,
         requester: Requester<'_>,
-        has_own: bool,
     ) -> Result<Accepted, CommandReply> {
+        let has_own_booking = has_booking_by(self.ledger.host(host), requester.by);
         let mut accepted = Accepted::default();
         let bookings = self.ledger.host(host).bookings.iter();
-        for booking in bookings.filter(|booking| !has_own || booking.by == requester.by) {
+        for booking in bookings.filter(|booking| !has_own_booking || booking.by == requester.by) {
             let Lease { by, since, .. } = booking;
-            if !has_own && !requester.confirmed {
+            if !has_own_booking && !requester.confirmed {
                 return Err(CommandReply::refused(
                     format!("the booking by {by} for {host} from {since:.0} is not yours"),
                     format!("to cancel it all the same: spot release {host} --yes"),
@@ -180,7 +180,7 @@ impl CommandContext<'_> {
             }
             accepted.entries.push(booking.unbooked(host, format!("{} ended it", requester.by)));
             let sentence = format!("the booking by {by} for {host} from {since:.0} is cancelled");
-            if has_own {
+            if has_own_booking {
                 accepted.sentences.push(sentence.into());
             } else {
                 accepted.mention_others(sentence.into());
@@ -188,4 +188,8 @@ impl CommandContext<'_> {
         }
         Ok(accepted)
     }
+}
+
+fn has_booking_by(record: &HostRecord, user: &str) -> bool {
+    record.bookings.iter().any(|booking| booking.by == user)
 }

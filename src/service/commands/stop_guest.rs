@@ -57,7 +57,8 @@ impl CommandContext<'_> {
         Ok(accepted)
     }
 
-    /// No confirmation lifts these refusals. The plan and the gate check the guest again.
+    /// Refuses to stop a guest that something depends on, or that `spot` did not start on request.
+    /// A confirmation does not override this, and the plan and the gate check the guest again.
     fn ensure_may_stop(
         &self,
         facts: &Facts<'_>,

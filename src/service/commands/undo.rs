@@ -95,7 +95,8 @@ impl CommandContext<'_> {
         Ok(accepted)
     }
 
-    /// `lease`, and the other one that its command may have taken.
+    /// All leases that the command behind `lease` has granted: one command can lease both a host
+    /// and a guest on it.
     fn leases_of_command(&self, host: &HostName, lease: &Lease) -> Vec<Lease> {
         let leases = self.unexpired_leases(host).filter(|other| {
             other.tag.command.is_some() && other.tag.command == lease.tag.command && *other != lease
@@ -133,13 +134,13 @@ impl CommandContext<'_> {
     fn restorable_leases(&self, host: &HostName, command: CommandNumber) -> Vec<Lease> {
         let mut replaced = self.ledger.host(host).undo_log.replaced_by(command);
         replaced.drop_expired(self.now.civil);
-        replaced.leases.retain(|lease| !self.is_spent(lease));
+        replaced.leases.retain(|lease| !self.was_stopped_again(lease));
         replaced.leases
     }
 
     /// Whether a person has started the guest of this lease and stopped it again. Granted anew,
     /// the lease would count as a request to start it.
-    fn is_spent(&self, lease: &Lease) -> bool {
+    fn was_stopped_again(&self, lease: &Lease) -> bool {
         let Some(guest) = lease.guest else { return false };
         let runs = self.seen.guests.get(&guest).is_some_and(|seen| seen.status.may_run());
         lease.origin == LeaseOrigin::Start && !runs && !self.ledger.guest(guest).should_run()

@@ -24,7 +24,7 @@ impl TurnSnapshot<'_> {
     }
 
     /// The state of a `spot down` whose host has a reason to be on.
-    pub(super) fn if_kept_on(&self, command: &CommandView) -> Option<CommandView> {
+    pub(super) fn progress_if_kept_on(&self, command: &CommandView) -> Option<CommandView> {
         let host = &command.host;
         let desired = self.plan.desired.get(host)?;
         let should_be_on = desired.wants(self.ledger.host(host)) == Some(Wants::On);
@@ -93,7 +93,7 @@ impl TurnSnapshot<'_> {
     }
 
     fn block_of_next_step(&self, command: &CommandView) -> Option<&Blocked> {
-        if self.empties_its_host(command) {
+        if self.is_about_to_drain(command) {
             return self.plan.block_against_sleep(&command.host);
         }
         if let Some(block) = self.blocks_of(command).next() {
@@ -109,7 +109,7 @@ impl TurnSnapshot<'_> {
     }
 
     /// Whether the next step of a command is to drain or power off a host that is on.
-    fn empties_its_host(&self, command: &CommandView) -> bool {
+    fn is_about_to_drain(&self, command: &CommandView) -> bool {
         let Some(desired) = self.plan.desired.get(&command.host) else { return false };
         let is_due = command.want == CommandWant::Drain || !desired.wanted();
         is_due && desired.left_alone.is_none() && self.seen.is_member(&command.host)
@@ -120,7 +120,8 @@ impl TurnSnapshot<'_> {
         if self.was_declined(command, block) {
             return self.now;
         }
-        // No host is woken for its votes before it is known whether a QDevice votes.
+        // While it is unknown whether a QDevice votes, no host is woken for its votes. A shortage
+        // of votes may therefore still pass.
         let votes_may_come = block.code == BlockCode::VotesShort && self.ledger.device.is_none();
         if block.code.is_lasting() && self.ledger.operations.is_empty() && !votes_may_come {
             // The user may just have removed what kept the guest there, so the verdict waits until
@@ -137,7 +138,7 @@ impl TurnSnapshot<'_> {
 
     /// The end of a block or reason, if it lay ahead when the plan was made. It may have passed
     /// during the turn; then the next plan shows how the command goes on.
-    pub(super) fn if_ahead(&self, until: Option<Timestamp>) -> Option<Timestamp> {
+    pub(super) fn future_end(&self, until: Option<Timestamp>) -> Option<Timestamp> {
         until.filter(|until| *until > self.seen.at.civil)
     }
 
@@ -151,7 +152,7 @@ impl TurnSnapshot<'_> {
         until: Option<Timestamp>,
         block_is_final: bool,
     ) -> CommandView {
-        let until = self.if_ahead(until);
+        let until = self.future_end(until);
         // No user is waiting for the host of a test wake, so it may wait for any known end.
         let ends_in_time = until.is_some_and(|until| {
             command.want == CommandWant::TestWake || until <= self.now + MAX_BLOCK_WAIT

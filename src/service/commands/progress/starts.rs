@@ -6,7 +6,7 @@ use spot_messages::{BlockCode, phrase};
 use spot_model::operation::Operation;
 use spot_model::request::Move;
 use spot_model::{HostName, RunState, TaskKind, Vmid};
-use spot_planner::ledger::AttemptKind;
+use spot_planner::ledger::{AttemptKind, GuestRecord};
 use spot_planner::plan::{HostState, WakeStage};
 use spot_planner::reasons::Blocked;
 use spot_planner::status::{CommandState, CommandView, CommandWant};
@@ -33,7 +33,8 @@ impl TurnSnapshot<'_> {
                 task.host == *host && task.kind == TaskKind::StartAll && task.running()
             });
         self.now < ready.max(command.since) + START_TIMEOUT
-            && (pve_starts || self.not_running(host).any(|guest| self.is_coming(guest, host)))
+            && (pve_starts
+                || self.not_running(host).any(|guest| self.is_about_to_start(guest, host)))
     }
 
     /// `sentence`, followed by each guest that should run on `host` and does not.
@@ -49,7 +50,8 @@ impl TurnSnapshot<'_> {
         parts.join("; ")
     }
 
-    /// The last sentence of a `spot up` whose host is ready, so that `block` holds only guests.
+    /// The final sentence of a `spot up` whose host is ready although `block` still applies. The
+    /// block then delays only guests, so the command counts as done.
     pub(super) fn ready_despite(&self, command: &CommandView, block: &Blocked) -> Option<String> {
         let host = &command.host;
         let is_for_host = command.want == CommandWant::Up && command.guest.is_none();
@@ -68,15 +70,13 @@ impl TurnSnapshot<'_> {
         let host = &test.host;
         let record = self.ledger.host(host);
         let passed = record.proven_at.filter(|at| *at >= test.since)?;
-        let mut absent = self.ledger.guests.iter().filter(|(_, guest)| {
-            guest.left_for_test.as_ref().is_some_and(|(from, _)| from == host)
-                && guest.runs().is_none_or(|run| run.host != *host)
-        });
+        let mut absent =
+            self.ledger.guests.iter().filter(|(_, guest)| is_away_for_test(guest, host));
         let is_unreported =
             self.now < record.ready.unwrap_or(self.now).max(passed) + REPORT_TIMEOUT;
         let waits = record.member
             && self.now < passed + RETURN_WITHIN
-            && absent.any(|(guest, _)| is_unreported || self.is_coming(*guest, host));
+            && absent.any(|(guest, _)| is_unreported || self.is_about_to_start(*guest, host));
         if !waits {
             return None;
         }
@@ -100,7 +100,7 @@ impl TurnSnapshot<'_> {
     }
 
     /// Whether `guest` can be expected to run on `host` soon.
-    fn is_coming(&self, guest: Vmid, host: &HostName) -> bool {
+    fn is_about_to_start(&self, guest: Vmid, host: &HostName) -> bool {
         let record = self.ledger.guest(guest);
         let Some(block) = self.block_of(guest, host) else {
             let status = self.seen.guests.get(&guest).map(|seen| &seen.status);
@@ -128,4 +128,10 @@ impl TurnSnapshot<'_> {
                 && block.code != BlockCode::GuestOff
         })
     }
+}
+
+/// Whether a guest has left `host` for its test wake, and does not run there again yet.
+fn is_away_for_test(guest: &GuestRecord, host: &HostName) -> bool {
+    guest.left_for_test.as_ref().is_some_and(|(from, _)| from == host)
+        && guest.runs().is_none_or(|run| run.host != *host)
 }

@@ -18,7 +18,7 @@ const SHOWN_PRECISION: Duration = Duration::from_mins(1);
 const REPORTS_TAKE: Duration = Duration::from_secs(11);
 /// Most guests shut down within this time, and most hosts within twice as long.
 const STOP_TAKES: Duration = Duration::from_secs(30);
-/// The speed at which a slow disk takes the memory of a guest.
+/// How fast a slow disk writes the memory of a guest that hibernates.
 const HIBERNATION_BYTES_A_SECOND: u64 = 100 << 20;
 
 impl TurnSnapshot<'_> {

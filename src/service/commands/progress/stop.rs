@@ -8,7 +8,8 @@ use spot_planner::status::{CommandState, CommandView, CommandWant};
 use super::TurnSnapshot;
 
 impl TurnSnapshot<'_> {
-    /// A guest may still obey a shutdown after PVE has given up waiting for it.
+    /// Turns a failed `spot down --guest` into a success if the guest has stopped after all. A
+    /// guest may still obey a shutdown after PVE has given up waiting for it.
     pub(super) fn note_late_stop(&self, command: &mut CommandView) {
         if let (CommandWant::StopGuest, Some(guest)) = (command.want, command.guest)
             && command.state == CommandState::Cancelled
@@ -18,7 +19,8 @@ impl TurnSnapshot<'_> {
         }
     }
 
-    /// Unlike the commands for hosts, it ends with its first failure.
+    /// The progress of a `spot down --guest`. Unlike the commands for hosts, it is not retried, and
+    /// ends with its first failure.
     pub(super) fn progress_of_stop(&self, command: CommandView, guest: Vmid) -> CommandView {
         let record = self.ledger.guest(guest);
         if record.runs().is_none() {

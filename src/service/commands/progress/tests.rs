@@ -146,7 +146,7 @@ fn up_is_done_a_moment_after_nothing_is_in_progress_any_more() {
     assert_eq!(home.one(80, HostState::On).state, CommandState::UnderWay);
     home.ledger.operations = Default::default();
     assert_eq!(home.one(81, HostState::On).state, CommandState::UnderWay);
-    assert_eq!(home.progress.next(), Some(at(81) + LOOKS_AGAIN));
+    assert_eq!(home.progress.next(), Some(at(81) + RECHECK_DELAY));
     let done = home.one(82, HostState::On);
     assert_eq!((done.state, done.at), (CommandState::Done, at(82)));
     // What happens later belongs to other commands.
