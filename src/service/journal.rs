@@ -28,7 +28,7 @@ pub use error::JournalError;
 pub use history::HistoryFilter;
 use jiff::Timestamp;
 pub use lock::lock_conflict;
-use lock::{lock, was_here};
+use lock::{had_a_journal, lock};
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 use rusqlite::{Connection, OpenFlags, OptionalExtension, params};
@@ -46,11 +46,11 @@ const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(300);
 const SNAPSHOT_EVERY: u64 = 1_000;
 /// The number of snapshots kept, in case the newest cannot be read.
 const SNAPSHOTS: u64 = 3;
-/// Entries are kept for at least this long …
-const KEEP: Duration = Duration::from_secs(90 * 24 * 3600);
-/// … and at least this many of them, whatever the clock says: about 15 MB …
+/// Entries are kept for this long, within the two limits on their number below.
+const KEEP_FOR: Duration = Duration::from_secs(90 * 24 * 3600);
+/// This many entries (about 15 MB) are kept whatever their age, in case the clock is wrong.
 const KEEP_ENTRIES: u64 = 50_000;
-/// … but never more than this: about 60 MB.
+/// Beyond this many entries (about 60 MB), the oldest are deleted whatever their age.
 const MOST_ENTRIES: u64 = 200_000;
 /// A reader may delay a checkpoint briefly, but never a commit.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(2);
@@ -93,8 +93,9 @@ pub struct Journal {
     connection: Connection,
     /// Held while the journal is open for writing; `None` for readers and in memory.
     lock: Option<File>,
+    /// The path of the file as messages show it, or "memory".
     place: String,
-    /// The identity of the file when it was opened for writing.
+    /// The device and inode of the file when it was opened for writing.
     file: Option<(u64, u64)>,
     cluster: String,
 }
@@ -105,11 +106,11 @@ pub struct JournalStore {
     authority: Authority,
     ledger: Ledger,
     /// A write failed, so the state on disk is unknown.
-    stale: bool,
+    must_reload: bool,
     /// When this service or the previous one was last known to be running.
     alive: Option<Timestamp>,
-    /// Entries that have not been fetched yet.
-    fresh: Vec<StoredEntry>,
+    /// The entries journaled since the last call of [`JournalStore::take_new_entries`].
+    new_entries: Vec<StoredEntry>,
 }
 
 impl Journal {
@@ -121,10 +122,11 @@ impl Journal {
                 .map_err(|fault| JournalError::unwritable(&place, &fault))?;
         }
         let is_empty = std::fs::metadata(path).map_or(0, |file| file.len()) == 0;
-        let was_lost = was_here(path) && is_empty;
+        let was_lost = had_a_journal(path) && is_empty;
         let lock = lock(path)?;
         if was_lost {
-            // Nothing is requested on wrong assumptions: unknown facts are looked up or left alone.
+            // Starting anew is safe: what the lost journal knew is either looked up again or left
+            // alone.
             tracing::warn!(
                 "the journal {place} is gone or empty, and a new one begins: leases, freezes and proofs of waking are forgotten, and guests that spot had stopped stay stopped until you start them; to keep them, stop spot and restore the old journal"
             );
@@ -202,7 +204,7 @@ impl Journal {
     }
 
     /// If the file was moved or deleted while open, everything written to it would be lost.
-    fn still_there(&self) -> Result<(), JournalError> {
+    fn ensure_file_in_place(&self) -> Result<(), JournalError> {
         let Some(opened) = self.file else { return Ok(()) };
         match file_identity(Path::new(&self.place)) {
             Some(found) if found == opened => Ok(()),
@@ -210,6 +212,7 @@ impl Journal {
         }
     }
 
+    /// Runs a query whose result is a single integer.
     fn number(&self, query: &str) -> Result<i64, JournalError> {
         let mut statement =
             self.connection.prepare_cached(query).map_err(|fault| self.fault(fault))?;
@@ -230,9 +233,9 @@ impl Journal {
             journal: self,
             authority,
             ledger,
-            stale: false,
+            must_reload: false,
             alive,
-            fresh: Vec::new(),
+            new_entries: Vec::new(),
         })
     }
 
@@ -312,7 +315,7 @@ impl Journal {
     /// Writes a snapshot and deletes entries beyond the limits of age and number.
     fn snapshot(&mut self, seq: u64, now: Timestamp, ledger: &Ledger) -> Result<(), JournalError> {
         let text = serde_json::to_string(ledger).expect("a ledger is always JSON");
-        let keep_since = nanoseconds(now - KEEP);
+        let keep_since = nanoseconds(now - KEEP_FOR);
         let mut write = || -> rusqlite::Result<()> {
             let transaction = self.connection.transaction()?;
             transaction.execute(
@@ -359,7 +362,7 @@ impl JournalStore {
     /// ledger.
     pub fn record(&mut self, now: Moment, entries: &[Entry]) -> Result<(), JournalError> {
         // Most steps of most turns have no entries, and then the disk need not be checked.
-        if self.stale || !entries.is_empty() {
+        if self.must_reload || !entries.is_empty() {
             self.refresh()?;
         }
         if entries.is_empty() {
@@ -378,13 +381,13 @@ impl JournalStore {
         let appended = match self.journal.append(&self.authority, now, &drafts) {
             Ok(appended) => appended,
             Err(fault) => {
-                self.stale = true;
+                self.must_reload = true;
                 return Err(fault);
             }
         };
         self.ledger = ledger;
         let last_seq = appended.last().map_or(seq_before, |stored| stored.seq);
-        self.fresh.extend(appended);
+        self.new_entries.extend(appended);
         // Nothing is lost if a snapshot fails: replaying takes longer, and the next one is tried
         // after the next thousand entries.
         if seq_before / SNAPSHOT_EVERY != last_seq / SNAPSHOT_EVERY
@@ -429,11 +432,11 @@ impl JournalStore {
     /// Reads the ledger from disk again after a failed write. It fails until the disk takes writes
     /// again, so that a turn with nothing to write does not pass for a recovery.
     pub fn refresh(&mut self) -> Result<(), JournalError> {
-        self.journal.still_there()?;
-        if self.stale {
+        self.journal.ensure_file_in_place()?;
+        if self.must_reload {
             self.ledger = self.journal.replay()?;
             self.probe().map_err(|fault| self.journal.fault(fault))?;
-            self.stale = false;
+            self.must_reload = false;
         }
         Ok(())
     }
@@ -445,12 +448,12 @@ impl JournalStore {
 
     /// The entries that [`Self::take_new_entries`] would return.
     pub fn new_entries(&self) -> &[StoredEntry] {
-        &self.fresh
+        &self.new_entries
     }
 
     /// Returns what was journaled since the last call.
     pub fn take_new_entries(&mut self) -> Vec<StoredEntry> {
-        std::mem::take(&mut self.fresh)
+        std::mem::take(&mut self.new_entries)
     }
 
     /// Closes the journal and opens it again, as after a restart.
@@ -511,7 +514,7 @@ fn to_sql_integer(number: u64) -> i64 {
     i64::try_from(number).unwrap_or(i64::MAX)
 }
 
-/// Valid until the year 2262.
+/// A time as it is stored: nanoseconds since 1970, which fit until the year 2262.
 fn nanoseconds(at: Timestamp) -> i64 {
     i64::try_from(at.as_nanosecond()).unwrap_or(if at < Timestamp::UNIX_EPOCH {
         i64::MIN

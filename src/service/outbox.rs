@@ -49,13 +49,13 @@ impl QuietHours {
 pub struct NoticeContent {
     pub severity: Severity,
     pub over: bool,
-    /// Each with its remedy.
+    /// Pairs of a sentence and its remedy.
     pub sentences: Vec<(String, String)>,
-    /// The alerts that begin with it; empty if it reports an end.
+    /// The alerts that this notice reports as new; empty if it reports an end.
     pub alerts: Vec<Alert>,
-    /// What it declares over.
+    /// The alerts that this notice declares over.
     pub ended: Vec<AlertKey>,
-    /// The open warnings, if it is the weekly message.
+    /// The open warnings, if this notice is the weekly message.
     pub reminded: Vec<Alert>,
 }
 
@@ -103,19 +103,20 @@ impl OpenAlert {
     /// Whether this is an event that became due and is not sent yet, for example in quiet hours. It
     /// is sent even if the status no longer shows it. An event that disappeared before it was due
     /// was undone, and is not sent.
-    fn is_owed(&self, now: Timestamp) -> bool {
+    fn is_unsent_event(&self, now: Timestamp) -> bool {
         let Alert { is_event, is_forecast, after, .. } = self.alert;
         let was_due = self.gone.is_none() && self.since + after <= now;
         is_event && !is_forecast && self.notified.is_none() && was_due
     }
 
-    /// Whether it has been gone for so long that it is over.
+    /// Whether the alert has been gone for so long that it counts as over.
     fn is_settled(&self, now: Timestamp) -> bool {
         self.gone.is_some_and(|gone| gone + SETTLED <= now)
     }
 
-    /// What is remembered of it across a restart. An event is recognised by its latest sentence.
-    fn receipt(&self) -> Option<SentAlert> {
+    /// What is remembered of a sent alert across a restart. An event is recognised by its latest
+    /// sentence.
+    fn to_remember(&self) -> Option<SentAlert> {
         let mut sent = self.notified.clone()?;
         if self.alert.is_event {
             sent.sentence.clone_from(&self.alert.sentence);
@@ -195,8 +196,8 @@ impl Outbox {
 
     pub fn sent(&self) -> SentProblems {
         let open = self.open.iter();
-        let sent =
-            open.filter_map(|(key, open)| Some((key.clone(), open.alert.kind, open.receipt()?)));
+        let sent = open
+            .filter_map(|(key, open)| Some((key.clone(), open.alert.kind, open.to_remember()?)));
         SentProblems(sent.collect())
     }
 
@@ -237,8 +238,8 @@ impl Outbox {
         self.renew(status);
         let quiet =
             self.quiet.is_some_and(|quiet| quiet.contains(self.zone.to_datetime(now).time()));
-        let mut contents = self.ended(now, quiet);
-        contents.extend(self.begun(now, quiet));
+        let mut contents = self.end_notices(now, quiet);
+        contents.extend(self.new_alerts_notice(now, quiet));
         if !quiet {
             contents.extend(self.reminder(status));
         }
@@ -275,7 +276,7 @@ impl Outbox {
         let solved: BTreeSet<AlertKey> = status.solved.iter().map(AlertKey::from).collect();
         let is_observed = status.is_complete();
         for (key, open) in &mut self.open {
-            if current.contains_key(key) || open.is_owed(now) {
+            if current.contains_key(key) || open.is_unsent_event(now) {
                 continue;
             }
             open.is_solved |= solved.contains(key);
@@ -327,7 +328,7 @@ impl Outbox {
     }
 
     /// The ends of incidents, and the ends that have waited long enough for the rest of theirs.
-    fn ended(&mut self, now: Timestamp, quiet: bool) -> Vec<NoticeContent> {
+    fn end_notices(&mut self, now: Timestamp, quiet: bool) -> Vec<NoticeContent> {
         let open_states = self.open.values().filter(|open| !open.alert.is_event);
         let open_incidents: BTreeSet<u64> =
             open_states.filter_map(|open| Some(open.notified.as_ref()?.incident)).collect();
@@ -367,14 +368,14 @@ impl Outbox {
     }
 
     /// One notice with all new alerts, if any of them is due.
-    fn begun(&mut self, now: Timestamp, quiet: bool) -> Option<NoticeContent> {
+    fn new_alerts_notice(&mut self, now: Timestamp, quiet: bool) -> Option<NoticeContent> {
         let is_due_within = |open: &OpenAlert, within: Duration| {
             let Alert { severity, after, .. } = open.alert;
             let is_news = open.notified.as_ref().is_none_or(|sent| severity > sent.severity);
-            let is_loud = !quiet || severity == Severity::Urgent;
+            let may_disturb = !quiet || severity == Severity::Urgent;
             // No alert is sent early while the command that caused it may still be undone.
             let must_last = after.saturating_sub(within).max(after.min(UNDONE_WITHIN));
-            is_news && is_loud && open.gone.is_none() && open.since + must_last <= now
+            is_news && may_disturb && open.gone.is_none() && open.since + must_last <= now
         };
         if !self.open.values().any(|open| is_due_within(open, Duration::ZERO)) {
             return None;

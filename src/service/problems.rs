@@ -53,35 +53,42 @@ const TIMER_SAVE_DELAY: Duration = Duration::from_mins(10);
 const PROBLEMS_AT_MOST: usize = 500;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct Tracked {
+struct TrackedProblem {
     problem: Problem,
     proof: Proof,
-    /// The block that its sentence names as the cause.
+    /// The block that the problem's sentence names as the cause.
     #[serde(default)]
     cause: Option<AlertKey>,
-    /// When it is raised, if it lasts.
+    /// When the problem is raised, if it lasts until then.
     due: Timestamp,
     last_found: Timestamp,
-    /// The part of the time since it began that does not count towards its delay.
+    /// The time since the problem began that does not count towards its delay.
     #[serde(default)]
     paused: Duration,
     /// Since when the delay is paused. While the host has a reason to be on, it wastes no power.
     #[serde(default)]
     paused_since: Option<Timestamp>,
-    /// The causes of it that the owner was told.
-    #[serde(default)]
-    told: ReportedCauses,
-    /// Whether this turn has found it.
+    /// The causes of this problem that have been reported to the owner.
+    #[serde(default, rename = "told")]
+    reported_causes: ReportedCauses,
+    /// Whether the problem was found in this turn.
     #[serde(skip)]
     is_found: bool,
-    /// When a raised warning last explained it.
+    /// When a raised warning last explained this problem as one of its symptoms.
     #[serde(default)]
     explained: Option<Timestamp>,
     #[serde(skip)]
-    ended: Option<(Timestamp, Ending)>,
+    ended: Option<Ended>,
 }
 
-impl Tracked {
+/// When and how a problem has ended.
+#[derive(Clone, Copy, Debug)]
+struct Ended {
+    at: Timestamp,
+    how: Ending,
+}
+
+impl TrackedProblem {
     fn is_open(&self) -> bool {
         self.problem.raised.is_some() && self.ended.is_none()
     }
@@ -94,7 +101,7 @@ impl Tracked {
 
     /// Whether the delay of this problem counts all the hours that its host was on in vain since it
     /// was last off. Such a delay is paused, not reset, while the problem is not found.
-    fn adds_up(&self) -> bool {
+    fn delay_accumulates(&self) -> bool {
         matches!(self.problem.code, BlockCode::StaysOn | BlockCode::Unproven)
             && self.problem.raised.is_none()
             && self.proof != Proof::CardWorks
@@ -117,10 +124,14 @@ impl Tracked {
         // A turn in which nothing may be done does not look for most problems.
         let is_halted =
             status.trouble.is_some() || status.holds.iter().any(|block| block.code.blocks_all());
-        let is_always_judged = self.problem.fault
-            || self.problem.code.blocks_all()
-            || (self.proof == Proof::VotesSuffice && status.quorate == Some(true));
-        status.is_complete() && (is_always_judged || !is_halted)
+        status.is_complete() && (!is_halted || self.is_checked_while_halted(status))
+    }
+
+    fn is_checked_while_halted(&self, status: &Status) -> bool {
+        if self.problem.fault || self.problem.code.blocks_all() {
+            return true;
+        }
+        self.proof == Proof::VotesSuffice && status.quorate == Some(true)
     }
 
     fn is_due_by(&self, time: Timestamp) -> bool {
@@ -132,7 +143,7 @@ impl Tracked {
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 struct SavedProblems {
-    tracked: Vec<Tracked>,
+    tracked: Vec<TrackedProblem>,
     counts: SymptomCounts,
 }
 
@@ -146,15 +157,16 @@ impl SavedProblems {
 
 /// The list as the service last saved it.
 pub fn remembered(journal: &Journal) -> Vec<Problem> {
-    let open = SavedProblems::read(journal).tracked.into_iter().filter(Tracked::is_open);
+    let open = SavedProblems::read(journal).tracked.into_iter().filter(TrackedProblem::is_open);
     by_severity(open.map(|tracked| tracked.problem).collect())
 }
 
 #[derive(Default)]
 pub struct ProblemList {
-    tracked: BTreeMap<AlertKey, Tracked>,
+    tracked: BTreeMap<AlertKey, TrackedProblem>,
     counts: SymptomCounts,
-    /// The problems that cannot end in this turn.
+    /// The problems that cannot end in this turn, because the observation lacks the answer that
+    /// would show them.
     unjudged: Vec<BlockCode>,
     /// What came of the last run of each backup job.
     backup_results: BTreeMap<String, JobResult>,
@@ -162,7 +174,8 @@ pub struct ProblemList {
     skipped_backups: Vec<AlertKey>,
     /// The guests whose signal is a problem, and has not been read since.
     unread_guests: Vec<Vmid>,
-    /// What the journal has, as far as a change of it is worth a write.
+    /// The state at the last write to the journal. The list is written again when it differs from
+    /// this.
     saved: (Vec<Revision>, SymptomCounts),
 }
 
@@ -213,7 +226,7 @@ impl ProblemList {
             if self.skipped_backups.contains(&alert.key) {
                 alert.severity = Severity::Remark;
             }
-            self.note(alert, status);
+            self.track(alert, status);
         }
         self.end_those_not_found(status, stopped);
         self.forget_ended(status);
@@ -225,7 +238,7 @@ impl ProblemList {
     fn write_into(&mut self, status: &mut Status, policy: Option<&Policy>) {
         let mut listed = Vec::new();
         let mut solved = Vec::new();
-        for Tracked { problem, is_found, ended, .. } in self.tracked.values_mut() {
+        for TrackedProblem { problem, is_found, ended, .. } in self.tracked.values_mut() {
             if let Some(policy) = policy {
                 let mut accepted = policy.accepted.iter();
                 problem.accepted = accepted
@@ -239,7 +252,7 @@ impl ProblemList {
                 if *is_found { is_fault(problem, status) } else { problem.fault && is_retried };
             match ended {
                 None if problem.fault || problem.raised.is_some() => listed.push(problem.clone()),
-                Some((_, Ending::Solved)) if problem.raised.is_some() => {
+                Some(Ended { how: Ending::Solved, .. }) if problem.raised.is_some() => {
                     solved.push(problem.clone())
                 }
                 None | Some(_) => {}
@@ -261,7 +274,7 @@ impl ProblemList {
         }
     }
 
-    fn note(&mut self, alert: Alert, status: &Status) {
+    fn track(&mut self, alert: Alert, status: &Status) {
         if !self.admits(&alert) {
             return;
         }
@@ -281,25 +294,27 @@ impl ProblemList {
             fault: false,
             accepted: known.is_some_and(|known| known.problem.accepted),
         };
-        let mut told = known.map(|known| known.told.clone()).unwrap_or_default();
-        if told.has_new_cause(&problem, status.at) {
+        let mut reported_causes =
+            known.map(|known| known.reported_causes.clone()).unwrap_or_default();
+        if reported_causes.has_new_cause(&problem, status.at) {
             problem.raised = Some(status.at);
         }
-        // A host cannot go off while it has a reason to be on, so its time to recover begins after.
+        // A host cannot go off while it has a reason to be on. So after a pause, the grace in which
+        // an explained symptom may disappear begins anew.
         let was_paused = known.is_some_and(|known| known.paused_since.is_some());
         let explained = known
             .and_then(|known| known.explained)
             .map(|at| if was_paused { status.at } else { at });
         let recovered = explained.map_or(Timestamp::MIN, |explained| explained + RECOVERY_GRACE);
         let paused = known.map_or(Duration::ZERO, |known| known.paused_by(status.at));
-        let tracked = Tracked {
+        let tracked = TrackedProblem {
             proof: proof::required(&problem, status),
             cause,
             due: recovered.max(problem.since + paused + after),
             paused,
             paused_since: None,
             last_found: status.at,
-            told,
+            reported_causes,
             is_found: true,
             explained,
             ended: None,
@@ -310,7 +325,7 @@ impl ProblemList {
 
     fn end_those_not_found(&mut self, status: &Status, stopped: &[GuestView]) {
         for (key, tracked) in self.tracked.iter_mut().filter(|(_, tracked)| !tracked.is_found) {
-            tracked.told.interrupt();
+            tracked.reported_causes.interrupt();
             if tracked.ended.is_some()
                 || self.unjudged.contains(&tracked.problem.code)
                 || !tracked.would_be_found(key, status)
@@ -323,7 +338,7 @@ impl ProblemList {
             let proof = if is_unread { Proof::QuietWeek } else { tracked.proof };
             let ending =
                 proof::ending(proof, &tracked.problem, tracked.last_found, status, stopped);
-            tracked.ended = ending.map(|ending| (status.at, ending));
+            tracked.ended = ending.map(|how| Ended { at: status.at, how });
         }
     }
 
@@ -332,11 +347,11 @@ impl ProblemList {
     fn forget_ended(&mut self, status: &Status) {
         self.tracked.retain(|_, tracked| match tracked.ended {
             None => true,
-            Some((at, _)) if tracked.adds_up() => {
+            Some(Ended { at, .. }) if tracked.delay_accumulates() => {
                 tracked.paused_since.get_or_insert(at);
                 host_of(&tracked.problem, status).is_some_and(|host| !host.state.is_down())
             }
-            Some((at, _)) => status.at < at + SETTLED,
+            Some(Ended { at, .. }) => status.at < at + SETTLED,
         });
     }
 
@@ -345,7 +360,7 @@ impl ProblemList {
     /// disappears when it has come true, and is then dropped silently.
     fn withhold_all_clears_of_backups(&mut self, now: Timestamp) {
         let not_found = self.tracked.values_mut().filter(|tracked| !tracked.is_found);
-        for Tracked { problem, ended, .. } in not_found {
+        for TrackedProblem { problem, ended, .. } in not_found {
             let result = problem.part.as_ref().and_then(|job| self.backup_results.get(job));
             let is_dropped = match problem.code {
                 BlockCode::BackupMissed => {
@@ -359,7 +374,8 @@ impl ProblemList {
                 _ => false,
             };
             if is_dropped {
-                *ended = Some((ended.map_or(now, |(at, _)| at), Ending::Dropped));
+                let at = ended.map_or(now, |ended| ended.at);
+                *ended = Some(Ended { at, how: Ending::Dropped });
             }
         }
     }
@@ -374,7 +390,7 @@ impl ProblemList {
             .collect();
         candidates.sort();
         // Symptoms of a warning that is open already must not cause others to be raised early.
-        candidates.retain(|(_, key)| !self.joins_its_cause(key, now));
+        candidates.retain(|(_, key)| !self.note_if_explained(key, now));
         let highest_due_severity = candidates
             .iter()
             .map(|(_, key)| &self.tracked[key])
@@ -384,10 +400,12 @@ impl ProblemList {
         let Some(highest_due_severity) = highest_due_severity else { return };
         for (_, key) in candidates {
             // Its cause may have been raised earlier in this loop.
-            if self.joins_its_cause(&key, now) {
+            if self.note_if_explained(&key, now) {
                 continue;
             }
-            let Some(Tracked { problem, due, .. }) = self.tracked.get_mut(&key) else { continue };
+            let Some(TrackedProblem { problem, due, .. }) = self.tracked.get_mut(&key) else {
+                continue;
+            };
             // A problem that is due soon is raised early, so that it shares the notification. But a
             // due remark takes only other remarks along.
             let is_taken_along = !problem.code.has(Flag::FullDelay)
@@ -399,7 +417,7 @@ impl ProblemList {
     }
 
     /// Whether an open warning explains this finding. If so, that is noted.
-    fn joins_its_cause(&mut self, key: &AlertKey, now: Timestamp) -> bool {
+    fn note_if_explained(&mut self, key: &AlertKey, now: Timestamp) -> bool {
         let symptom = &self.tracked[key].problem;
         let is_explained = self
             .tracked
@@ -411,8 +429,8 @@ impl ProblemList {
         is_explained
     }
 
-    fn worth_saving(&self) -> impl Iterator<Item = (&AlertKey, &Tracked)> {
-        self.tracked.iter().filter(|(_, Tracked { problem, last_found, .. })| {
+    fn worth_saving(&self) -> impl Iterator<Item = (&AlertKey, &TrackedProblem)> {
+        self.tracked.iter().filter(|(_, TrackedProblem { problem, last_found, .. })| {
             problem.raised.is_some() || problem.since + TIMER_SAVE_DELAY <= *last_found
         })
     }
@@ -429,7 +447,8 @@ impl ProblemList {
         (revisions.collect(), self.counts.completed())
     }
 
-    /// Takes from the turn what decides whether a problem may end, and how severe a backup's is.
+    /// Copies the facts of this turn that decide whether a problem may end, and whether a failed
+    /// backup is only a remark. [`ProblemList::update`] reads them, so this must come first.
     fn refresh_facts(
         &mut self,
         policy: Option<&Policy>,

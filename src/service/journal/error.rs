@@ -48,10 +48,15 @@ pub enum JournalError {
     },
 }
 
+/// What is wrong, and what the owner can do about it.
+struct Description {
+    sentence: String,
+    remedy: String,
+}
+
 impl fmt::Display for JournalError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (sentence, _) = self.describe();
-        f.write_str(&sentence)
+        f.write_str(&self.describe().sentence)
     }
 }
 
@@ -84,7 +89,8 @@ impl JournalError {
     }
 
     pub(super) fn unwritable(place: &str, fault: &std::io::Error) -> JournalError {
-        // The folder, the lock file or the database: the remedy is the same.
+        // Whether the fault concerns the folder, the lock file or the database, the remedy is the
+        // same.
         let source = std::io::Error::new(fault.kind(), fault.to_string());
         JournalError::ReadOnly { place: place.to_owned(), source: Box::new(source) }
     }
@@ -99,13 +105,11 @@ impl JournalError {
 
     /// What the owner can do.
     pub fn remedy(&self) -> String {
-        let (_, remedy) = self.describe();
-        remedy
+        self.describe().remedy
     }
 
-    /// The sentence and the remedy.
-    fn describe(&self) -> (String, String) {
-        match self {
+    fn describe(&self) -> Description {
+        let (sentence, remedy) = match self {
             JournalError::Locked { place, by } => {
                 let process = by.as_ref().map_or(String::new(), |pid| format!(" (process {pid})"));
                 (
@@ -161,6 +165,7 @@ impl JournalError {
                  write"
                     .to_owned(),
             ),
-        }
+        };
+        Description { sentence, remedy }
     }
 }

@@ -15,7 +15,7 @@ fn lock_path(path: &Path) -> PathBuf {
 }
 
 /// Whether a service has ever written a journal here.
-pub(super) fn was_here(path: &Path) -> bool {
+pub(super) fn had_a_journal(path: &Path) -> bool {
     std::fs::metadata(lock_path(path)).is_ok_and(|file| file.len() > 0)
 }
 
@@ -31,7 +31,8 @@ pub fn lock_conflict(path: &Path) -> Option<JournalError> {
 
 fn held_by(path: &Path, file: &mut File) -> JournalError {
     let mut by = String::new();
-    // The name is only for the sentence and may be missing.
+    // The file holds the writer's process id. It is only used in the message, so a failed read does
+    // no harm.
     let _ = file.take(64).read_to_string(&mut by);
     let by = by.trim();
     let by = (!by.is_empty()).then(|| by.to_owned());

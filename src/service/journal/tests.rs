@@ -270,7 +270,7 @@ fn only_old_entries_beyond_the_minimum_are_deleted() {
     let count =
         |store: &JournalStore| store.journal.number("SELECT count(*) FROM entries").unwrap();
     assert_eq!(count(&store), 60_000, "many, but young");
-    let old = now(0).plus(KEEP * 2);
+    let old = now(0).plus(KEEP_FOR * 2);
     store.record(old, &(0..1_000).map(frozen).collect::<Vec<_>>()).unwrap();
     assert_eq!(count(&store), 50_000);
     assert_eq!(store.journal.replay().unwrap(), *store.ledger());
@@ -374,10 +374,10 @@ fn after_a_power_cut_a_prefix_of_the_entries_remains() {
 fn a_lost_journal_differs_from_a_first_start() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
-    assert!(!was_here(&path), "the first start");
+    assert!(!had_a_journal(&path), "the first start");
     drop(Journal::open(&path, "home", "host1").unwrap());
     std::fs::remove_file(&path).unwrap();
-    assert!(was_here(&path), "it was deleted");
+    assert!(had_a_journal(&path), "it was deleted");
 }
 
 #[test]

@@ -5,7 +5,7 @@ use spot_messages::BlockCode;
 use spot_messages::problems::Proof;
 use spot_planner::status::{Problem, Severity};
 
-use super::{RECOVERY_GRACE, Tracked};
+use super::{RECOVERY_GRACE, TrackedProblem};
 use crate::alerts::AlertKey;
 
 /// The order in which problems are raised: each one after those that may explain it.
@@ -21,23 +21,27 @@ pub(super) fn rank(problem: &Problem) -> u8 {
     }
 }
 
-/// Whether the owner, who was told of `cause`, needs no notification of `symptom`.
-pub(super) fn explains(tracked: &Tracked, symptom: &Problem, now: Timestamp) -> bool {
+/// Whether the warning `tracked` explains `symptom`, which then needs no notification of its own.
+pub(super) fn explains(tracked: &TrackedProblem, symptom: &Problem, now: Timestamp) -> bool {
     use BlockCode::*;
-    let Tracked { problem: cause, cause: quoted, proof, .. } = tracked;
+    let TrackedProblem { problem: cause, cause: quoted, proof, .. } = tracked;
     if cause.severity == Severity::Remark {
         return false;
     }
     let stops_everything = cause.code.blocks_all() || matches!(cause.code, NoQuorum | Trouble);
     let same_host = cause.host.is_some() && cause.host == symptom.host;
     let host_is_down = same_host && matches!(proof, Proof::HostBack | Proof::HostReady);
+    // An owner who has accepted that a host is down is still notified of its guests and backups.
+    let host_is_reported_down = host_is_down && !cause.accepted;
     match &symptom.code {
-        HostNotReady => stops_everything || host_is_down || (same_host && cause.code == PlugOff),
+        HostNotReady => {
+            let plug_is_off = same_host && cause.code == PlugOff;
+            stops_everything || host_is_down || plug_is_off
+        }
         GuestWaits => {
             let is_same_stop =
                 *proof == Proof::GuestRuns || matches!(cause.code, NeedsCircle | NeedsUnknown);
-            // An owner who has accepted that a host is down is still told of its guests.
-            (host_is_down && !cause.accepted) || (cause.guest == symptom.guest && is_same_stop)
+            host_is_reported_down || (cause.guest == symptom.guest && is_same_stop)
         }
         StaysOn | StaysOnDaily => {
             let stops_all = stops_everything || cause.code.stops_all_power_offs();
@@ -45,7 +49,7 @@ pub(super) fn explains(tracked: &Tracked, symptom: &Problem, now: Timestamp) -> 
         }
         BackupLost => {
             let same_job = (same_host || cause.host.is_none()) && cause.part == symptom.part;
-            (host_is_down && !cause.accepted) || (same_job && cause.code == BackupMissed)
+            host_is_reported_down || (same_job && cause.code == BackupMissed)
         }
         code => {
             let is_quoted = *quoted == Some(AlertKey::from(symptom))
@@ -56,10 +60,11 @@ pub(super) fn explains(tracked: &Tracked, symptom: &Problem, now: Timestamp) -> 
 }
 
 /// Whether `cause` explains why its host stays on.
-fn keeps_its_host_on(cause: &Tracked, now: Timestamp) -> bool {
+fn keeps_its_host_on(cause: &TrackedProblem, now: Timestamp) -> bool {
     use BlockCode::*;
-    // Such a problem stays listed until the host is off, even after the owner has mended it. So it
-    // counts only while it is recent, or it would hide the next obstacle.
+    // A problem with the proof `HostOff` stays listed until the host is off, even after the owner
+    // has mended it. So it counts only while it was found recently, or it would hide the next
+    // obstacle.
     if cause.proof == Proof::HostOff && now < cause.last_found + RECOVERY_GRACE {
         return true;
     }

@@ -34,7 +34,7 @@ pub(super) struct SymptomCounts {
 struct LostTime {
     day: Date,
     length: Duration,
-    /// The part of it that was lost before the present delay began.
+    /// The part of `length` that was lost before the host last began to lose time.
     earlier: Duration,
     /// Set while the host is losing time.
     counted_until: Option<Timestamp>,
@@ -48,7 +48,8 @@ struct DoorWake {
 }
 
 impl SymptomCounts {
-    /// What outlasts a restart: all but the day and the wakes that are still being measured.
+    /// The counts that are saved across a restart: all but those of today and of the wakes that are
+    /// still being measured.
     pub fn completed(&self) -> SymptomCounts {
         SymptomCounts {
             lost_days: self.lost_days.clone(),

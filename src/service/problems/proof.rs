@@ -22,10 +22,10 @@ const LOSS_SHOWS_WITHIN: Duration = Duration::from_mins(5);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Ending {
-    /// The thing was seen to work.
+    /// What had failed was seen to work again.
     Solved,
-    /// Its subject is gone, the owner has chosen this state, or it is long past. That is no all-
-    /// clear.
+    /// The host or guest is gone, the owner has chosen this state, or the problem is long past. No
+    /// all-clear is sent.
     Dropped,
 }
 
@@ -74,7 +74,7 @@ pub(super) fn ending(
     if problem.fault && host.is_some_and(|host| host.state.is_in_transition()) {
         return None;
     }
-    // Nothing was seen to be done on a host that is no longer checked.
+    // If the host is no longer checked for this, the problem has disappeared without being mended.
     let is_unchecked = match problem.code {
         BlockCode::CertificateEnds => host.is_none_or(|host| host.tier.is_none()),
         BlockCode::ScrubOverdue => !host.is_some_and(HostView::may_sleep),
@@ -122,9 +122,7 @@ fn verdict(
     let host = host_of(problem, status);
     let door = door_of(problem, status);
     let is_in = |state| host.is_some_and(|host| host.state == state);
-    let is_retried = host.is_some_and(|host| host.state.is_in_transition());
-    let is_set_aside =
-        host.is_some_and(|host| host.frozen || host.draining || host.tier.is_none()) && !is_retried;
+    let is_set_aside = host.is_some_and(is_set_aside);
     let is_long_past = last_found + EVENT_RETENTION <= status.at;
     match proof {
         Proof::NotFound if problem.code == BlockCode::BackupMissed && is_in(StateCode::Off) => {
@@ -155,36 +153,9 @@ fn verdict(
             is_solved: host.is_some_and(|host| host.proven),
             is_dropped: is_set_aside || host.is_some_and(HostView::always_on),
         },
-        // Only the cards of hosts that are on and may sleep are judged.
-        Proof::CardWorks => {
-            let is_draining = host.is_some_and(|host| host.draining);
-            let is_judged = host.is_some_and(|host| host.switchable())
-                && !is_draining
-                && status.mode == ModeCode::Act;
-            let is_up = is_in(StateCode::On) || is_in(StateCode::ShuttingDown);
-            Verdict { is_solved: is_judged && is_up, is_dropped: !is_judged && !is_draining }
-        }
-        // Between two attempts no host is being woken, but the cluster still needs one.
-        Proof::VotesSuffice => {
-            let mut reasons = host.iter().flat_map(|host| &host.reasons);
-            let suffice = reasons.all(|reason| reason.code != ReasonCode::Rescue);
-            // If another host has brought the votes, there is no all-clear about this one.
-            Verdict {
-                is_solved: suffice && is_in(StateCode::On),
-                is_dropped: suffice && !is_retried,
-            }
-        }
-        // A guest that was left off is reported once for each stop, however often its host sleeps
-        // meanwhile. The person who starts it again needs no all-clear.
-        Proof::GuestRuns if problem.code == BlockCode::GuestOff => Verdict {
-            is_solved: false,
-            is_dropped: guest.is_some_and(|guest| has_run_since(guest, problem.since)),
-        },
-        Proof::GuestRuns => Verdict {
-            is_solved: guest.is_some_and(|guest| guest.status == RunCode::Running),
-            is_dropped: is_set_aside
-                || guest.and_then(|guest| guest.left_off) > Some(problem.since),
-        },
+        Proof::CardWorks => card_verdict(host, status),
+        Proof::VotesSuffice => votes_verdict(host),
+        Proof::GuestRuns => guest_verdict(problem, host, guest),
         Proof::DoorListens => {
             let address = door.and_then(|door| door.own_address.as_ref());
             Verdict {
@@ -196,6 +167,47 @@ fn verdict(
             is_solved: false,
             is_dropped: is_long_past || (problem.code == BlockCode::DoorUnused && door.is_none()),
         },
+    }
+}
+
+/// Whether a host is frozen, drained or in no policy, and is not on its way up or down.
+fn is_set_aside(host: &HostView) -> bool {
+    let is_unmanaged = host.frozen || host.draining || host.tier.is_none();
+    is_unmanaged && !host.state.is_in_transition()
+}
+
+/// Only the network cards of hosts that are on and may be powered off are checked.
+fn card_verdict(host: Option<&HostView>, status: &Status) -> Verdict {
+    let is_draining = host.is_some_and(|host| host.draining);
+    let is_judged =
+        host.is_some_and(|host| host.switchable()) && !is_draining && status.mode == ModeCode::Act;
+    let is_up =
+        host.is_some_and(|host| matches!(host.state, StateCode::On | StateCode::ShuttingDown));
+    Verdict { is_solved: is_judged && is_up, is_dropped: !is_judged && !is_draining }
+}
+
+/// Between two attempts no host is being woken, but the cluster still needs one. So the votes
+/// suffice only once the host is no longer wanted for a rescue.
+fn votes_verdict(host: Option<&HostView>) -> Verdict {
+    let mut reasons = host.iter().flat_map(|host| &host.reasons);
+    let suffice = reasons.all(|reason| reason.code != ReasonCode::Rescue);
+    let is_on = host.is_some_and(|host| host.state == StateCode::On);
+    let is_retried = host.is_some_and(|host| host.state.is_in_transition());
+    // If another host has brought the votes, there is no all-clear about this one.
+    Verdict { is_solved: suffice && is_on, is_dropped: suffice && !is_retried }
+}
+
+fn guest_verdict(problem: &Problem, host: Option<&HostView>, guest: Option<&GuestView>) -> Verdict {
+    // A guest that was left off is reported once for each stop, however often its host sleeps
+    // meanwhile. The person who starts it again needs no all-clear.
+    if problem.code == BlockCode::GuestOff {
+        let is_dropped = guest.is_some_and(|guest| has_run_since(guest, problem.since));
+        return Verdict { is_solved: false, is_dropped };
+    }
+    let was_left_off_since = guest.and_then(|guest| guest.left_off) > Some(problem.since);
+    Verdict {
+        is_solved: guest.is_some_and(|guest| guest.status == RunCode::Running),
+        is_dropped: host.is_some_and(is_set_aside) || was_left_off_since,
     }
 }
 

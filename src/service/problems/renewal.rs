@@ -1,4 +1,5 @@
-//! Raises a warning again that its owner believes to be settled: a host stays on for another cause.
+//! Raises the warning that a host stays on again when its cause has changed. The owner has removed
+//! the first cause, and would otherwise believe the matter settled.
 
 use std::time::Duration;
 
@@ -7,18 +8,20 @@ use serde::{Deserialize, Serialize};
 use spot_messages::BlockCode;
 use spot_planner::status::Problem;
 
-/// A host whose last obstacle was removed is off within this time.
+/// A new cause is reported once it has lasted this long. A host whose last obstacle was removed is
+/// off sooner.
 const NEW_CAUSE_LASTS: Duration = Duration::from_mins(45);
 /// Further causes are named only in the weekly message.
 const CAUSES_AT_MOST: usize = 4;
 
-/// The causes of one problem that the owner was told, each known by its remedy.
+/// The causes of one problem that have been reported to the owner, each identified by its remedy.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct ReportedCauses {
     remedies: Vec<String>,
-    /// The remedy of the last turn, and since when it has been none of those.
+    /// The remedy of the last turn, if it is not in `remedies`, and since when the remedies have
+    /// been unreported ones.
     #[serde(skip)]
-    untold: Option<(String, Timestamp)>,
+    unreported: Option<(String, Timestamp)>,
 }
 
 impl ReportedCauses {
@@ -32,14 +35,14 @@ impl ReportedCauses {
             self.remedies = vec![remedy];
             return false;
         }
-        let untold = self.untold.take();
+        let unreported = self.unreported.take();
         if self.remedies.contains(&remedy) || self.remedies.len() >= CAUSES_AT_MOST {
             return false;
         }
-        let is_steady = untold.as_ref().is_some_and(|(last, _)| *last == remedy);
-        let since = untold.map_or(now, |(_, since)| since);
+        let is_steady = unreported.as_ref().is_some_and(|(last, _)| *last == remedy);
+        let since = unreported.map_or(now, |(_, since)| since);
         if !is_steady || now < since + NEW_CAUSE_LASTS {
-            self.untold = Some((remedy, since));
+            self.unreported = Some((remedy, since));
             return false;
         }
         self.remedies.push(remedy);
@@ -48,6 +51,6 @@ impl ReportedCauses {
 
     /// The problem was not found in this turn, so a new cause has not lasted.
     pub(super) fn interrupt(&mut self) {
-        self.untold = None;
+        self.unreported = None;
     }
 }

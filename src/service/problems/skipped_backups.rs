@@ -1,5 +1,6 @@
-//! Backups that the owner has skipped on purpose. The warning came before the job, so afterwards
-//! they are only listed, until the command behind them may have been forgotten.
+//! Backups that were skipped because the owner kept their host off. The owner was warned before the
+//! job, so afterwards they are only remarks. They become warnings once the freeze or pause is so
+//! old that it may have been forgotten.
 
 use jiff::Timestamp;
 use spot_messages::BlockCode;

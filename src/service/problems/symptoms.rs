@@ -65,7 +65,8 @@ impl Outcomes<'_> {
         let blocks = || self.status.holds.iter().filter(|block| block.guest == Some(guest));
         let is_reported = blocks().any(|block| block.code == BlockCode::GuestWaits);
         let is_copy = blocks().any(|block| block.code == BlockCode::GuestCopy);
-        if is_reported || is_copy || view.draining || (!is_ready(view) && is_off_by_choice(view)) {
+        let host_is_kept_off = !is_ready(view) && is_off_by_choice(view);
+        if is_reported || is_copy || view.draining || host_is_kept_off {
             return None;
         }
         let block = blocks().next_back();
@@ -75,9 +76,8 @@ impl Outcomes<'_> {
     fn stays_on(&self, view: &HostView, counts: &mut SymptomCounts) -> Vec<Alert> {
         let host = &view.name;
         let stuck = self.plan.stuck_voters.iter().find(|block| block.host.as_ref() == Some(host));
-        let is_wasted = (view.should_be_off() || stuck.is_some())
-            && !is_kept_on_by_policy(view, self.status)
-            && !view.holds.iter().any(|block| self.is_chosen(block));
+        let could_be_off = view.should_be_off() || stuck.is_some();
+        let is_wasted = could_be_off && !self.is_on_by_choice(view);
         // Guests with large disks may need an hour to leave, every day.
         let is_leaving = view.stage == StageCode::Draining && view.holds.is_empty();
         let zone = self.policy.zone().cloned().unwrap_or(TimeZone::UTC);
@@ -98,8 +98,14 @@ impl Outcomes<'_> {
         symptoms.into_iter().filter_map(|symptom| self.alert(symptom, block)).collect()
     }
 
-    /// Whether the owner wants a host to wait for this.
-    fn is_chosen(&self, block: &BlockView) -> bool {
+    /// Whether the policy keeps a host on, or has it wait for something before its power-off.
+    fn is_on_by_choice(&self, host: &HostView) -> bool {
+        is_kept_on_by_policy(host, self.status)
+            || host.holds.iter().any(|block| self.is_intended_wait(block))
+    }
+
+    /// Whether the owner wants a power-off to wait for `block`.
+    fn is_intended_wait(&self, block: &BlockView) -> bool {
         if block.part.as_deref() == Some(Blocked::UNREAD) {
             return false;
         }
