@@ -152,7 +152,8 @@ impl HostFacts<'_> {
             || self.policy.signalled(self.name, self.now).any(|rule| self.holds(rule.condition))
     }
 
-    /// Idleness pauses the schedule, and so do a booking and a `rest_when` while it holds.
+    /// Whether the schedule is suspended: by a pause (such as one for idleness), by a booking to be
+    /// off, or by a `rest_when` that holds.
     fn schedule_is_suspended(&self) -> bool {
         !self.record.pauses.is_empty()
             || self
@@ -174,8 +175,8 @@ impl HostFacts<'_> {
         })
     }
 
-    /// Whether it was seen to wake with its present wake settings, or the policy says that it wakes
-    /// and no wake has failed since.
+    /// Whether the host was seen to wake with its present wake settings, or the policy says that it
+    /// wakes and no wake has failed since.
     fn wake_is_proven(&self) -> bool {
         match &self.record.proof {
             Some(fingerprint) => *fingerprint == self.rules.wake_fingerprint(),

@@ -27,10 +27,11 @@ use crate::journal::JournalError;
 /// If a guest has run for this long and `spot` still answers for it, the guest must have another
 /// address than its door says.
 const GUEST_ANSWER_TIMEOUT: Duration = Duration::from_mins(9);
-/// A machine answers for a while after its service has stopped; after this time it is reported.
+/// A guest or machine that counts as off may still answer at its address while it shuts down. If it
+/// does so for longer than this, that is reported.
 const ANSWERS_AT_MOST: Duration = Duration::from_mins(10);
 
-/// By the name of the door.
+/// What each door's listener is to do, by the name of the door.
 pub type ArpProxyOrders = BTreeMap<String, ArpProxyOrder>;
 pub type ArpProxyReports = BTreeMap<String, ArpProxyReport>;
 
@@ -62,6 +63,13 @@ struct ListenerState {
     report: ArpProxyReport,
     reception: Reception,
     stop: DoorStop,
+}
+
+/// Whether a guest that has started answers at the address of its door, in place of `spot`.
+#[derive(Debug, PartialEq, Eq)]
+enum Takeover {
+    Succeeded,
+    Overdue,
 }
 
 impl AddressWatch {
@@ -96,16 +104,21 @@ impl AddressWatch {
         clients
     }
 
-    /// Whether the guest has taken its address over after its start, once that is known.
-    fn takes_over(&mut self, duty: Duty, report: &ArpProxyReport, now: Timestamp) -> Option<bool> {
+    /// Whether the guest has taken its address over after its start; `None` until that is known.
+    fn follow_takeover(
+        &mut self,
+        duty: Duty,
+        report: &ArpProxyReport,
+        now: Timestamp,
+    ) -> Option<Takeover> {
         match (duty, report) {
-            (_, ArpProxyReport::SleeperAnswers) => Some(true),
+            (_, ArpProxyReport::SleeperAnswers) => Some(Takeover::Succeeded),
             (Duty::Finish, ArpProxyReport::Proxying) => {
                 let overdue = self.stood_in.take_if(|at| *at + GUEST_ANSWER_TIMEOUT <= now);
-                overdue.is_some().then_some(false)
+                overdue.is_some().then_some(Takeover::Overdue)
             }
             (Duty::Finish, ArpProxyReport::Silent) => {
-                self.stood_in.take().is_some().then_some(true)
+                self.stood_in.take().is_some().then_some(Takeover::Succeeded)
             }
             _ => {
                 let stands_in = duty != Duty::Silent && *report == ArpProxyReport::Proxying;
@@ -145,7 +158,8 @@ impl DoorAddresses {
         }
     }
 
-    /// What a door ignores at its address. The hosts probe their storages every ten seconds.
+    /// The callers that a door ignores. These include the cluster's hosts, because they probe their
+    /// storages every ten seconds.
     fn ignored(&self, door: &Door) -> Ignored {
         let api_addresses = door.own_address.iter().flat_map(|address| &address.api_addresses);
         let hosts = self.host_addresses.values().chain(api_addresses);
@@ -159,7 +173,8 @@ impl DoorAddresses {
         self.watches.get(holder).is_some_and(|watch| watch.callers.reconnecting().contains(&client))
     }
 
-    /// Without a journal no request can start anything, so no client is answered.
+    /// Withdraws this turn's orders, so that no listener answers clients. While the journal cannot
+    /// be written, their requests could start nothing.
     pub(super) fn silence(&mut self) {
         self.decided.clear();
     }
@@ -279,8 +294,11 @@ impl<S: Backend> Service<S> {
         plan.door_addresses.insert(holder.to_owned(), view);
 
         if let Some(sleeper) = sleeper {
-            if let Some(takes_over) = watch.takes_over(duty, &report, now.civil) {
-                let address = if takes_over { None } else { Some(sleeper.address.into()) };
+            if let Some(takeover) = watch.follow_takeover(duty, &report, now.civil) {
+                let address = match takeover {
+                    Takeover::Succeeded => None,
+                    Takeover::Overdue => Some(sleeper.address.into()),
+                };
                 if address != known.unanswered {
                     entries.push(Entry::DoorUnanswered { door: holder.to_owned(), address });
                 }
@@ -406,13 +424,13 @@ mod tests {
         for (minute, duty, report, expected) in [
             (0, Duty::ProxyWhileStarting, Proxying, None),
             (8, Duty::Finish, Proxying, None),
-            (9, Duty::Finish, Proxying, Some(false)),
+            (9, Duty::Finish, Proxying, Some(Takeover::Overdue)),
             (10, Duty::Finish, Silent, None),
             (60, Duty::Proxy, Proxying, None),
-            (61, Duty::Finish, Silent, Some(true)),
+            (61, Duty::Finish, Silent, Some(Takeover::Succeeded)),
         ] {
             let now = Timestamp::UNIX_EPOCH + Duration::from_mins(minute);
-            assert_eq!(watch.takes_over(duty, &report, now), expected, "minute {minute}");
+            assert_eq!(watch.follow_takeover(duty, &report, now), expected, "minute {minute}");
         }
     }
 }

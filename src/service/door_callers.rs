@@ -15,9 +15,9 @@ use spot_planner::reasons::door_stop::{DoorStop, DoorStopKind};
 
 /// A client that calls this soon after a shutdown may be one that only reconnects.
 const RECONNECT_PERIOD: Duration = Duration::from_secs(60);
-/// Further clients that call in that time wake nothing either, but are not remembered.
+/// The most reconnecting clients that are remembered for one door.
 const RECONNECTING_AT_MOST: usize = 32;
-/// Such a client wakes the guest if it still calls this long after an ordinary sleep.
+/// A reconnecting client wakes the guest if it still calls this long after an ordinary sleep.
 const RECONNECT_WAKE_DELAY: Duration = Duration::from_mins(5);
 
 /// What a door can hear in one turn.

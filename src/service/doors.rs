@@ -46,7 +46,9 @@ pub struct OpenConnection {
 impl Drop for OpenConnection {
     fn drop(&mut self) {
         self.visits.close_connection(&self.door);
-        self.visits.record_request(&self.door, false);
+        // The idle time of the door counts from here. No turn is needed for that at once.
+        let ring = false;
+        self.visits.record_request(&self.door, ring);
     }
 }
 
@@ -103,7 +105,8 @@ impl DoorVisits {
         self.0.open.lock().expect("no code panics while it counts")
     }
 
-    pub(super) fn take(&self) -> BTreeSet<String> {
+    /// Takes the doors that had a request since the last call, or have an open connection.
+    pub(super) fn take_visited(&self) -> BTreeSet<String> {
         let mut doors = self.0.doors.lock().expect("no code panics while it holds them");
         std::mem::take(&mut *doors).into_iter().chain(self.open().keys().cloned()).collect()
     }
@@ -129,7 +132,8 @@ impl<S: Backend> Service<S> {
         self.doors.iter().map(numbered).collect()
     }
 
-    /// After a restart each door in use counts as asked now, unless its timer is taken over.
+    /// After a restart, each door in use counts as having had a request now. A quick restart later
+    /// replaces that with the saved time.
     pub(super) fn resume_doors(&mut self, now: Moment) {
         for door in self.store.ledger().in_use.doors() {
             if let Some(door) = self.doors.get_mut(door) {
@@ -138,7 +142,7 @@ impl<S: Backend> Service<S> {
         }
     }
 
-    /// Takes the requests whose senders are not known.
+    /// Notes the requests whose senders are not known.
     pub(super) fn note_visits(&mut self, doors: &BTreeSet<String>, now: Moment) {
         for name in doors {
             if let Some(door) = self.doors.get_mut(&Door::holder(name)) {
@@ -147,7 +151,7 @@ impl<S: Backend> Service<S> {
         }
     }
 
-    /// Takes the requests whose senders are known, unless their doors ignore them.
+    /// Notes the requests whose senders are known, unless their doors ignore them.
     pub(super) fn note_calls(&mut self, calls: &[(String, Caller)], now: Moment) {
         for (name, caller) in calls {
             let holder = Door::holder(name);

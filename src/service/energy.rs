@@ -38,7 +38,7 @@ pub(super) struct EnergyCounter {
 /// A host in one turn.
 struct PowerSample {
     draw: PowerDraw,
-    /// What it would draw more if it were on; `None` unless it is off.
+    /// How many more watts the host would draw if it were on; `None` unless it is off.
     saves: Option<f64>,
     serves: bool,
 }
@@ -65,7 +65,7 @@ impl EnergyCounter {
         let month = now.civil.to_zoned(zone).strftime("%Y-%m").to_string();
         let is_due =
             month != self.month || now.since(*self.since.get_or_insert(now)) >= JOURNAL_INTERVAL;
-        let entry = if is_due { self.take() } else { None };
+        let entry = if is_due { self.flush() } else { None };
         self.month = month;
         entry
     }
@@ -83,8 +83,8 @@ impl EnergyCounter {
         }
     }
 
-    /// What is not journaled yet, as an entry.
-    pub fn take(&mut self) -> Option<Entry> {
+    /// Returns the energy that is not journaled yet as an entry, and begins to count anew.
+    pub fn flush(&mut self) -> Option<Entry> {
         let month = self.month.clone();
         let used = std::mem::take(&mut self.used);
         self.since = None;

@@ -165,7 +165,8 @@ pub fn search(journal: &Path, criteria: &HistorySearch) -> Result<SearchResults,
 
 /// Whether `text` has the number of a guest that is called `name`.
 fn names_guest(text: &str, name: &str, criteria: &HistorySearch) -> bool {
-    let mut called = criteria.guest_names.iter().filter(|(_, own)| own.eq_ignore_ascii_case(name));
+    let mut called =
+        criteria.guest_names.iter().filter(|(_, known)| known.eq_ignore_ascii_case(name));
     called.any(|(vmid, _)| {
         let number = vmid.to_string();
         text.split(|letter: char| !letter.is_ascii_alphanumeric()).any(|word| word == number)
@@ -174,15 +175,15 @@ fn names_guest(text: &str, name: &str, criteria: &HistorySearch) -> bool {
 
 /// What happened to every host since `from`, for the timeline.
 pub fn timeline(journal: &Path, from: Timestamp) -> Result<ClusterHistory, ServiceTrouble> {
-    past_of(EntryKind::OF_TIMELINE, journal, from)
+    cluster_history(EntryKind::OF_TIMELINE, journal, from)
 }
 
 /// How long the longest backup since `from` took, if there was one.
 pub fn backup_took(journal: &Path, from: Timestamp) -> Option<Duration> {
-    past_of(EntryKind::OF_BACKUPS, journal, from).ok()?.backup
+    cluster_history(EntryKind::OF_BACKUPS, journal, from).ok()?.backup
 }
 
-fn past_of(
+fn cluster_history(
     kinds: &'static [EntryKind],
     journal: &Path,
     from: Timestamp,

@@ -12,9 +12,9 @@ use spot_planner::plan::Plan;
 use spot_planner::reasons::blocked;
 use spot_policy::Policy;
 
-/// `after_on` for the hosts that `news` report as ready. A dry run leaves out those that no command
-/// has woken or sent off.
-pub(super) fn of_ready_hosts(
+/// Makes the hooks of `after_on` due for the hosts that `news` report as ready. In a dry run that
+/// applies only to hosts that `spot` has woken, or whose `before_off` must be undone.
+pub(super) fn due_after_boot(
     policy: &Policy,
     ledger: &Ledger,
     news: &[Entry],
@@ -94,7 +94,7 @@ pub(super) fn next_after_on(ledger: &Ledger, seen: &Observation, now: Timestamp)
 
 /// Begins the hooks of `before_off` that the safety check has cleared, and makes `after_on` due
 /// where the plan has given a sleep up.
-pub(super) fn of_sleeps(
+pub(super) fn follow_power_offs(
     policy: &Policy,
     plan: &Plan,
     ruling: &Ruling,

@@ -145,9 +145,9 @@ impl<S: Backend> Service<S> {
         let Accepted { entries, mut sentences, afterwards, follow, .. } =
             self.judge(submission, seen, now)?;
         if matches!(submission.command, Command::Down { .. })
-            && let Ok(Some(foreseen)) = self.foresee(&entries, seen, now)
+            && let Ok(Some(forecast)) = self.plan_as_if(&entries, seen, now)
         {
-            sentences.extend(missed_backups(&foreseen.plan, &submission.command));
+            sentences.extend(missed_backups(&forecast.plan, &submission.command));
         }
         sentences.extend(afterwards);
         self.store.record(now, &entries).map_err(|fault| journal_refusal(&fault))?;
@@ -158,6 +158,8 @@ impl<S: Backend> Service<S> {
         Ok(CommandReply::Accepted { sentences, follow })
     }
 
+    /// Evaluates a command, and adds what only a plan can tell about a booking or the stop of a
+    /// guest.
     fn judge(
         &self,
         submission: &Submission,
@@ -171,11 +173,11 @@ impl<S: Backend> Service<S> {
         };
         if accepted.entries.iter().any(needs_plan)
             && let Some(policy) = self.policy()
-            && let Some(foreseen) = self.foresee(&accepted.entries, seen, now)?
+            && let Some(forecast) = self.plan_as_if(&accepted.entries, seen, now)?
         {
-            let facts = Facts::new(policy, seen, &foreseen.ledger, now.civil);
+            let facts = Facts::new(policy, seen, &forecast.ledger, now.civil);
             for entry in &accepted.entries {
-                accepted.sentences.extend(foreseen_effects(&facts, &foreseen.plan, entry)?);
+                accepted.sentences.extend(forecast_effects(&facts, &forecast.plan, entry)?);
             }
         }
         Ok(accepted)
@@ -268,13 +270,13 @@ impl<S: Backend> Service<S> {
         let now = self.backend.now();
         let Accepted { entries, mut sentences, others, .. } = self.judge(submission, seen, now)?;
         let ends = self.context(seen, now).names_ended_by(&entries);
-        let (Some(policy), Some(foreseen)) = (self.policy(), self.foresee(&entries, seen, now)?)
+        let (Some(policy), Some(forecast)) = (self.policy(), self.plan_as_if(&entries, seen, now)?)
         else {
             let effects = Vec::new();
             let plan = Box::default();
             return Ok(CommandReply::Preview { sentences, others, effects, plan, ends });
         };
-        let Foreseen { ledger, previous_turn, plan } = foreseen;
+        let Forecast { ledger, previous_turn, plan } = forecast;
         let status = Status::of(Some(policy), seen, &ledger, &plan, &self.service_state());
         let missed = missed_backups(&plan, &submission.command);
         let effect = |host| {
@@ -293,12 +295,12 @@ impl<S: Backend> Service<S> {
     }
 
     /// Plans as if `entries` were journaled; `None` without a policy.
-    fn foresee(
+    fn plan_as_if(
         &self,
         entries: &[Entry],
         seen: &Observation,
         now: Moment,
-    ) -> Result<Option<Foreseen>, CommandReply> {
+    ) -> Result<Option<Forecast>, CommandReply> {
         let Some(policy) = self.policy() else { return Ok(None) };
         let ledger = self.context(seen, now).ledger_after(entries).map_err(|fault| {
             CommandReply::refused(
@@ -309,12 +311,12 @@ impl<S: Backend> Service<S> {
         let mut previous_turn = self.previous_turn.clone();
         end_now(&mut previous_turn.ends, entries, now.civil);
         let plan = plan::plan(policy, seen, &ledger, now, &previous_turn);
-        Ok(Some(Foreseen { ledger, previous_turn, plan }))
+        Ok(Some(Forecast { ledger, previous_turn, plan }))
     }
 }
 
 /// What only the plan knows: what a booking affects, and whether a guest can be shut down.
-fn foreseen_effects(
+fn forecast_effects(
     facts: &Facts<'_>,
     plan: &Plan,
     entry: &Entry,
@@ -348,7 +350,7 @@ fn journal_refusal(fault: &JournalError) -> CommandReply {
 }
 
 /// The state after a command that is not journaled yet.
-struct Foreseen {
+struct Forecast {
     ledger: Ledger,
     previous_turn: PreviousTurn,
     plan: Plan,

@@ -151,7 +151,7 @@ pub struct Service<S: Backend> {
     last_observation: Option<Observation>,
     time: timekeeping::Timekeeping,
     power_off_watch: power_off_watch::PowerOffWatch,
-    plugs: plugs::OwedPlugs,
+    plugs: plugs::CutPlugs,
     energy: energy::EnergyCounter,
     on_causes: on_causes::OnCauses,
     commands: commands::ProgressTracker,
@@ -161,8 +161,8 @@ pub struct Service<S: Backend> {
     pending_replies: Vec<(oneshot::Sender<CommandReply>, CommandReply)>,
     /// The jobs that had a lease when the service started, and have not called since.
     silent_jobs: BTreeSet<String>,
-    /// For the log: the entries that commands have made in this turn, each with the first one of
-    /// its command.
+    /// For the log: maps the number of each entry that a command has made in this turn to the
+    /// number of that command's first entry.
     command_of_entry: BTreeMap<u64, u64>,
     /// The addresses that magic packets are listened for.
     watched_macs: watch::Sender<BTreeMap<Mac, KnockTarget>>,
@@ -171,8 +171,10 @@ pub struct Service<S: Backend> {
     reloads: reload::ReloadQueue<S>,
     task_faults: TaskFaults,
     problems: problems::ProblemList,
+    /// Whether the start of this service has been journaled.
     started: bool,
     trouble: Option<ServiceTrouble>,
+    /// Set once the service has been asked to stop. Nothing new is requested then.
     halting: Arc<AtomicBool>,
     tally: Counters,
     published: watch::Sender<Arc<Published>>,
@@ -216,7 +218,7 @@ impl<S: Backend> Service<S> {
             last_observation: None,
             time,
             power_off_watch: power_off_watch::PowerOffWatch::default(),
-            plugs: plugs::OwedPlugs::default(),
+            plugs: plugs::CutPlugs::default(),
             energy: energy::EnergyCounter::default(),
             on_causes: on_causes::OnCauses::default(),
             commands: commands::ProgressTracker::default(),
@@ -319,6 +321,7 @@ impl<S: Backend> Service<S> {
         let began = self.backend.now();
         self.restore_due_plugs().await;
         let previews = self.take_previews(&mut inbox);
+        // This must see the jobs' checks before they are taken out of the inbox below.
         let dead_jobs_ended = self.end_dead_jobs(&inbox);
         let reboot_checks = self.take_reboot_checks(&mut inbox);
         let return_checks = self.take_return_checks(&mut inbox);
@@ -348,7 +351,7 @@ impl<S: Backend> Service<S> {
             }
         };
 
-        self.await_plugs(&seen, &mut result);
+        self.schedule_plug_restores(&seen, &mut result);
         self.door_addresses.give_orders();
         self.answer_previews(previews, &seen);
         self.answer_reboot_checks(reboot_checks, &seen);

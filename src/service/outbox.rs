@@ -116,7 +116,7 @@ impl OpenAlert {
 
     /// What is remembered of a sent alert across a restart. An event is recognised by its latest
     /// sentence.
-    fn to_remember(&self) -> Option<SentAlert> {
+    fn sent_record(&self) -> Option<SentAlert> {
         let mut sent = self.notified.clone()?;
         if self.alert.is_event {
             sent.sentence.clone_from(&self.alert.sentence);
@@ -197,7 +197,7 @@ impl Outbox {
     pub fn sent(&self) -> SentProblems {
         let open = self.open.iter();
         let sent = open
-            .filter_map(|(key, open)| Some((key.clone(), open.alert.kind, open.to_remember()?)));
+            .filter_map(|(key, open)| Some((key.clone(), open.alert.kind, open.sent_record()?)));
         SentProblems(sent.collect())
     }
 

@@ -28,7 +28,8 @@ pub(super) const QUIET_INTERVAL: Duration = Duration::from_secs(30);
 const SOONEST: Duration = Duration::from_millis(500);
 /// A question whose answer is older than this counts as unanswered when it is asked again.
 const OLD_ANSWER: Duration = Duration::from_secs(300);
-/// A dead host is woken again for days, and only this many attempts shorten the interval.
+/// After this many failed wakes, further attempts no longer shorten the interval. A dead host is
+/// woken again for days.
 const WATCHED_WAKES: u32 = 3;
 
 impl<S: Backend> Service<S> {
@@ -98,7 +99,7 @@ impl<S: Backend> Service<S> {
     /// Whether an urgent question has no answer yet, or only an old one.
     fn awaits_answers(&self, seen: &Observation) -> bool {
         self.questions.iter().any(|question| {
-            // A question that could not be answered is not urgent.
+            // A question whose last answer was an error is not urgent.
             let lacks_answer = seen.answers.get(question).is_none_or(|known| {
                 known.answer.is_ok() && seen.turn_began.since(known.asked) > OLD_ANSWER
             });

@@ -24,38 +24,39 @@ const RETRY_DELAY: Duration = Duration::from_secs(15);
 
 /// The plugs that must be switched on again, by the request that switched each off.
 #[derive(Default)]
-pub(super) struct OwedPlugs(BTreeMap<RequestId, OwedPlug>);
+pub(super) struct CutPlugs(BTreeMap<RequestId, CutPlug>);
 
-struct OwedPlug {
+struct CutPlug {
     host: HostName,
     way: String,
     /// The monotonic time of the next attempt.
     due: Duration,
-    stage: Restoring,
+    stage: RestoreStage,
     /// Its host came up before the plug was tried, so the host has another supply.
-    fed_otherwise: bool,
+    has_other_supply: bool,
 }
 
 #[derive(PartialEq, Eq)]
-enum Restoring {
+enum RestoreStage {
     Untried,
     FailedOnce,
     Failing(String),
-    /// It is on, and the journal does not say so yet.
-    Done,
+    /// The plug is on again, and the journal does not say so yet.
+    Restored,
 }
 
-impl OwedPlugs {
-    /// The entries for those that are on again.
+impl CutPlugs {
+    /// The journal entries for the plugs that are on again.
     pub fn restored(&self) -> Vec<Entry> {
-        let done = self.0.values().filter(|owed| owed.stage == Restoring::Done);
-        done.map(|owed| Entry::PlugRestored { host: owed.host.clone(), way: owed.way.clone() })
+        let done = self.0.values().filter(|plug| plug.stage == RestoreStage::Restored);
+        done.map(|plug| Entry::PlugRestored { host: plug.host.clone(), way: plug.way.clone() })
             .collect()
     }
 }
 
 impl<S: Backend> Service<S> {
-    /// Begins a turn. A plug that an earlier service has left off is due at once.
+    /// Switches on the plugs that are due, at the beginning of a turn. A plug that an earlier run
+    /// of the service has left off is due at once.
     pub(super) async fn restore_due_plugs(&mut self) {
         self.note_cut_plugs(Duration::ZERO);
         self.restore_plugs(self.backend.now().monotonic).await;
@@ -70,15 +71,16 @@ impl<S: Backend> Service<S> {
         }
     }
 
-    /// Ends a turn: the time without power counts from the plug's answer, which has come by now.
-    /// Every plug that should be on and is not is named first in the status.
-    pub(super) fn await_plugs(&mut self, seen: &Observation, turn: &mut TurnResult) {
+    /// Schedules the plugs that this turn has switched off, and shortens the turn's pace to the
+    /// next attempt. This comes at the end of a turn because the time without power counts from the
+    /// plug's answer. Every plug that should be on and is not is named first in the status.
+    pub(super) fn schedule_plug_restores(&mut self, seen: &Observation, turn: &mut TurnResult) {
         self.note_cut_plugs(PLUG_OFF_DURATION);
         let now = self.backend.now().monotonic;
-        for owed in self.plugs.0.values().filter(|owed| owed.stage != Restoring::Done) {
-            turn.pace = turn.pace.min(owed.due.saturating_sub(now));
-            if let Restoring::Failing(why) = &owed.stage {
-                let blocked = blocked!("socket_off", host = owed.host, way = owed.way, why);
+        for plug in self.plugs.0.values().filter(|plug| plug.stage != RestoreStage::Restored) {
+            turn.pace = turn.pace.min(plug.due.saturating_sub(now));
+            if let RestoreStage::Failing(why) = &plug.stage {
+                let blocked = blocked!("socket_off", host = plug.host, way = plug.way, why);
                 // The blocks of a host that is no longer known would be shown nowhere.
                 let host = blocked.host.clone().filter(|host| seen.hosts.contains_key(host));
                 turn.plan.blocked.insert(0, Blocked { host, ..blocked });
@@ -86,49 +88,51 @@ impl<S: Backend> Service<S> {
         }
     }
 
-    /// Follows the ledger; a plug that is new in it is due `after` this time.
+    /// Brings the list of plugs in line with the ledger. A plug that is new in the ledger is due
+    /// `after` this time.
     fn note_cut_plugs(&mut self, after: Duration) {
         let ledger = self.store.ledger();
-        self.plugs.0.retain(|request, owed| {
-            if ledger.cut_plugs.iter().any(|(_, plug)| plug.cut_by == *request) {
+        self.plugs.0.retain(|request, plug| {
+            if ledger.cut_plugs.iter().any(|(_, recorded)| recorded.cut_by == *request) {
                 return true;
             }
-            let is_barely_tried = matches!(owed.stage, Restoring::Untried | Restoring::FailedOnce);
-            if is_barely_tried && ledger.host(&owed.host).member {
-                owed.fed_otherwise = true;
+            let is_barely_tried =
+                matches!(plug.stage, RestoreStage::Untried | RestoreStage::FailedOnce);
+            if is_barely_tried && ledger.host(&plug.host).member {
+                plug.has_other_supply = true;
             }
-            owed.fed_otherwise && owed.stage != Restoring::Done
+            plug.has_other_supply && plug.stage != RestoreStage::Restored
         });
         for (way, plug) in ledger.cut_plugs.iter() {
-            self.plugs.0.entry(plug.cut_by).or_insert_with(|| OwedPlug {
+            self.plugs.0.entry(plug.cut_by).or_insert_with(|| CutPlug {
                 host: plug.host.clone(),
                 way: way.clone(),
                 due: self.backend.now().monotonic + after,
-                stage: Restoring::Untried,
-                fed_otherwise: false,
+                stage: RestoreStage::Untried,
+                has_other_supply: false,
             });
         }
     }
 
     async fn restore_plugs(&mut self, due_by: Duration) {
-        let waiting = self.plugs.0.values_mut().filter(|owed| owed.stage != Restoring::Done);
-        for owed in waiting.filter(|owed| owed.due <= due_by) {
-            let restored = execute::restore_power(&owed.host, &owed.way, &self.backend).await;
+        let waiting = self.plugs.0.values_mut().filter(|plug| plug.stage != RestoreStage::Restored);
+        for plug in waiting.filter(|plug| plug.due <= due_by) {
+            let restored = execute::restore_power(&plug.host, &plug.way, &self.backend).await;
             let (stage, pause) = match restored {
-                Ok(()) => (Restoring::Done, Duration::ZERO),
-                Err(_) if owed.stage == Restoring::Untried => {
-                    (Restoring::FailedOnce, FIRST_RETRY_DELAY)
+                Ok(()) => (RestoreStage::Restored, Duration::ZERO),
+                Err(_) if plug.stage == RestoreStage::Untried => {
+                    (RestoreStage::FailedOnce, FIRST_RETRY_DELAY)
                 }
-                Err(why) => (Restoring::Failing(why), RETRY_DELAY),
+                Err(why) => (RestoreStage::Failing(why), RETRY_DELAY),
             };
-            if let Restoring::Failing(why) = &stage
-                && stage != owed.stage
+            if let RestoreStage::Failing(why) = &stage
+                && stage != plug.stage
             {
-                let blocked = blocked!("socket_off", host = owed.host, way = owed.way, why);
+                let blocked = blocked!("socket_off", host = plug.host, way = plug.way, why);
                 tracing::error!("{}", plain(&blocked.sentence));
             }
-            owed.stage = stage;
-            owed.due = self.backend.now().monotonic + pause;
+            plug.stage = stage;
+            plug.due = self.backend.now().monotonic + pause;
         }
     }
 }

@@ -28,7 +28,7 @@ const QUICK_RETRY_PERIOD: Duration = Duration::from_secs(900);
 
 #[derive(Default)]
 pub(super) struct PowerOffWatch {
-    /// Since when each host has only been waiting.
+    /// Since when the power-off of each host has been waiting.
     pub waits: BTreeMap<HostName, Timestamp>,
 }
 
@@ -49,7 +49,7 @@ impl PowerOffWatch {
             let Request::PowerOff { host } = &refusal.request else { continue };
             let block = block_log::as_block(refusal);
             if refusal.waiting {
-                waiting.insert(host.clone(), contradicted(block));
+                waiting.insert(host.clone(), evidence_block(block));
             } else if refusal.costly {
                 abandoned.insert(host.clone(), block);
             } else {
@@ -123,7 +123,7 @@ fn waiting_costs_the_owner(ledger: &Ledger, host: &HostName) -> bool {
 }
 
 /// The block to report if the answers that the safety check needs never match the observation.
-fn contradicted(refused: Blocked) -> Blocked {
+fn evidence_block(refused: Blocked) -> Blocked {
     let (sentence, remedy) = advice!(REFUSALS, "never_fits", length = about(PATIENCE));
     Blocked { code: BlockCode::Evidence, sentence, remedy: remedy.into(), ..refused }
 }

@@ -99,6 +99,7 @@ impl<S: Backend> Service<S> {
         let under_way = Vec::from_iter(ledger.operations.values());
         match spot_gate::against_reboot(host, &under_way, seen, &bounds) {
             Some((refusal, questions)) => {
+                // A refusal without a remedy tells the caller that answers are only awaited.
                 let remedy = if refusal.waiting { Text::default() } else { refusal.remedy };
                 (CommandReply::refused(refusal.sentence, remedy), &questions | &work_questions)
             }

@@ -58,7 +58,8 @@ pub(super) struct RestartState {
     pub was_killed: bool,
     /// The timers on disk; `None` until they have been taken over.
     saved: Option<Timers>,
-    /// These histories go on as soon as their signals have been read.
+    /// The saved histories of signals that have not been read since the restart. Each is resumed
+    /// with its first reading.
     unread_signals: BTreeMap<String, SignalHistory>,
 }
 
@@ -95,7 +96,8 @@ impl<S: Backend> Service<S> {
         Ok(())
     }
 
-    /// The power cut that the last boot of this machine shows, unless it is known already.
+    /// The entry for a power cut that took down the machine on which `spot` runs outside the
+    /// cluster, unless the ledger has that outage already.
     pub(super) fn own_outage(&self) -> Option<Entry> {
         let booted = self.backend.booted()?;
         if self.settings.here != Here::Outside {
@@ -106,7 +108,8 @@ impl<S: Backend> Service<S> {
         spot_planner::detect::own_outage(self.restart.was_killed, alive, booted)
     }
 
-    /// Lets the histories of those signals go on that have been read again.
+    /// Resumes the saved history of each signal that has been read again. Once the restart no
+    /// longer counts as quick, the remaining histories are dropped.
     pub(super) fn resume_signals(&mut self, now: Timestamp) {
         let RestartState { previous_alive, unread_signals, .. } = &mut self.restart;
         let in_time = previous_alive.is_some_and(|alive| now <= alive + QUICK_RESTART);
@@ -178,8 +181,8 @@ struct Absence<'a> {
 }
 
 impl Absence<'_> {
-    /// The end of `host` that still counts as announced. Without one, the host gets half an hour of
-    /// notice before it goes off.
+    /// The time for the power-off of `host` that still counts as announced after the absence.
+    /// Without one, the host gets half an hour of notice before it goes off.
     fn announced_end(&self, host: &HostName, saved: &Timers) -> Option<AnnouncedEnd> {
         // The previous service has given notice of every end within this time.
         if self.now <= self.alive + NOTICE_BEFORE_SLEEP && saved.ends.contains_key(host) {

@@ -94,7 +94,7 @@ impl<S: Backend> Service<S> {
     /// Journals an orderly stop.
     fn stop(&mut self) {
         let mut entries = self.plugs.restored();
-        entries.extend(self.energy.take());
+        entries.extend(self.energy.flush());
         entries.push(Entry::Stopped);
         if let Err(fault) = self.store.record(self.backend.now(), &entries) {
             tracing::warn!("the end could not be written down: {}", fault.sentence());
@@ -126,7 +126,7 @@ impl InboxReceivers {
         if inbox.policy.is_none() {
             inbox.policy = self.policies.try_recv().ok();
         }
-        inbox.visits.extend(self.visits.take());
+        inbox.visits.extend(self.visits.take_visited());
         inbox.calls.extend(self.visits.take_calls());
         while inbox.knocks.len() < COMMANDS_PER_TURN
             && let Ok(knock) = self.knocks.try_recv()

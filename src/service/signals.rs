@@ -13,6 +13,9 @@ use spot_planner::ledger::ClockCorrection;
 use spot_policy::{Condition, Policy};
 use tokio::sync::{Notify, watch};
 
+/// In the history of a signal, this stands for its unknown value before the first reading.
+const UNKNOWN_VALUE: &str = "";
+
 #[derive(Clone, Debug, Default)]
 pub struct Signals(Arc<SharedSignals>);
 
@@ -27,13 +30,14 @@ struct SharedSignals {
 #[derive(Debug, Default)]
 struct SignalState {
     signals: BTreeMap<String, Signal>,
-    /// Conditions that do not count yet.
+    /// The conditions that the plan waits for. A reading that makes one of them true triggers a
+    /// turn.
     awaited: BTreeSet<Condition>,
     /// How far the time of the service is ahead of the system clock, which dates the readings.
     clock_offset: SignedDuration,
 }
 
-/// The values of a signal, from which follows for how long a condition has held.
+/// The recent values of a signal, which show for how long a condition has held.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct SignalHistory {
     pub last: String,
@@ -53,8 +57,7 @@ impl Signals {
         let mut known = self.known();
         let Some(signal) = known.signals.get_mut(name) else { return false };
         let Some((value, _)) = signal.last.clone() else { return false };
-        // The empty value stands for the unknown one before the first reading.
-        let first_read = signal.before.remove("");
+        let first_read = signal.before.remove(UNKNOWN_VALUE);
         let mut before = history.before.clone();
         if let Some(first_read) = first_read
             && value != history.last

@@ -37,7 +37,7 @@ pub(super) struct ClockRecord {
 }
 
 impl ClockRecord {
-    /// This record if it still applies, or else a blank one.
+    /// This record, or a blank one if the clock has stepped or the machine has rebooted since.
     fn renewed(self, system: &impl Backend) -> ClockRecord {
         let now = system.now();
         let booted = system.booted().unwrap_or(now.civil - now.monotonic);
@@ -132,14 +132,14 @@ impl Timekeeping {
         is_usable
     }
 
-    /// The best estimate: the time that was `counted` on since the last check, or the hosts' time.
-    fn estimate(&self, counted: Timestamp, of_hosts: Option<Timestamp>) -> Timestamp {
+    /// The best estimate: the time that was `extrapolated` on since the last check, or the hosts' time.
+    fn estimate(&self, extrapolated: Timestamp, of_hosts: Option<Timestamp>) -> Timestamp {
         let is_better = |hosts_time: &Timestamp| {
             !self.was_right
                 && *hosts_time > self.trusted_until.civil
-                && hosts_time.duration_since(counted).unsigned_abs() > CLOCK_TOLERANCE
+                && hosts_time.duration_since(extrapolated).unsigned_abs() > CLOCK_TOLERANCE
         };
-        of_hosts.filter(is_better).unwrap_or(counted)
+        of_hosts.filter(is_better).unwrap_or(extrapolated)
     }
 }
 
@@ -150,8 +150,10 @@ impl<S: Backend> Service<S> {
         self.update_shared_offset();
     }
 
-    /// With `clock: trust` the service goes by the system clock, even if a power cut has set that
-    /// back. Certificates that were valid before must stay so, or no host would be woken.
+    /// Updates the offset by which the dates of certificates are checked, so that they are never
+    /// checked against a time before the last trusted one. With `clock: trust` the service goes by
+    /// the system clock even if a power cut has set it back; certificates would then seem not yet
+    /// valid, and no host would be woken.
     fn update_shared_offset(&self) {
         let system = self.backend.inner.now().civil;
         let at_least = self.time.trusted_before_start.duration_since(system);
@@ -166,13 +168,14 @@ impl<S: Backend> Service<S> {
         let is_usable = self.time.judge(seen, here, &self.backend.inner);
         let behind = behind(seen, here);
         let Timekeeping { last_check, trusted_until, .. } = self.time;
-        let counted = last_check.civil + system.since(last_check);
+        let extrapolated = last_check.civil + system.since(last_check);
         let of_hosts = behind.map(|behind| system.civil + behind);
-        let civil = if is_usable { system.civil } else { self.time.estimate(counted, of_hosts) };
+        let civil =
+            if is_usable { system.civil } else { self.time.estimate(extrapolated, of_hosts) };
         let now = Moment { civil, ..system };
 
         let since = trusted_until.civil;
-        let by = civil.duration_since(counted);
+        let by = civil.duration_since(extrapolated);
         let is_estimated = !is_usable || self.backend.is_estimating();
         let correction = (is_estimated && by.unsigned_abs() >= SMALLEST_STEP)
             .then_some(ClockCorrection { since, by });
@@ -224,7 +227,8 @@ impl<S: Backend> Service<S> {
             self.previous_turn.pool.watches.clear();
             self.withdraw_announced_ends();
         }
-        // A machine without a hardware clock learns only now that it was off.
+        // On a machine without a hardware clock, only the corrected time shows that it was off in a
+        // power cut.
         let outage = self.own_outage();
         self.store.record(self.backend.now(), outage.as_slice())
     }

@@ -91,7 +91,7 @@ impl<S: Backend> Service<S> {
         // In the same write as the news, so that no crash comes between a boot and its hooks.
         if let Some(policy) = policy {
             let ledger = self.store.ledger();
-            news.extend(hooks::of_ready_hosts(policy, ledger, &news, self.settings.mode));
+            news.extend(hooks::due_after_boot(policy, ledger, &news, self.settings.mode));
         }
         self.store.record(seen.at, &news)?;
         self.apply_chosen_hours();
@@ -177,7 +177,7 @@ impl<S: Backend> Service<S> {
         entries.extend(declined);
         let cleared = ruling.cleared.iter().map(Cleared::request);
         entries.extend(cleared.filter_map(|request| plan.cause_of_stop(request)));
-        let hook_entries = hooks::of_sleeps(policy, plan, ruling, seen, ledger);
+        let hook_entries = hooks::follow_power_offs(policy, plan, ruling, seen, ledger);
         // Hooks and a new choice of voters take effect with the next plan.
         let has_new_voters =
             entries.iter().any(|entry| matches!(entry, Entry::VotersChosen { .. }));

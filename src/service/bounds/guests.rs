@@ -56,7 +56,8 @@ pub(super) fn guest_bounds(
 }
 
 /// The guests that `spot down --guest` may stop now: `spot` started them on request, and neither a
-/// running guest nor a storage needs them. One that boots with an always-on host may be the router.
+/// running guest nor a storage needs them. A guest that boots with an always-on host is excluded,
+/// because it may be the router.
 pub(super) fn stopped_by_command(
     policy: &Policy,
     seen: &Observation,
@@ -155,7 +156,9 @@ fn certain_rules<'a>(
         let last_known_name = || ledger.guest(*vmid).name.as_deref();
         let traits = GuestTraits::of(*vmid, guest, last_known_name);
         // A guest whose name or pool is unknown might match another rule, so none applies.
-        if (traits.name.is_none() && by_name) || (guest.pool.is_none() && !pools_known) {
+        let lacks_name = traits.name.is_none() && by_name;
+        let lacks_pool = guest.pool.is_none() && !pools_known;
+        if lacks_name || lacks_pool {
             return None;
         }
         Some((*vmid, matcher.rule(&traits)?))

@@ -47,9 +47,13 @@ pub(super) fn qnetd_in(policy: &Policy, seen: &Observation, ledger: &Ledger) -> 
         return QnetdIn::None;
     }
     // The policy does not say where qnetd runs. That matters only while a QDevice casts its votes.
-    let (Some((_, votes)), Some((_, device_votes, true))) = (&ledger.votes, ledger.device) else {
+    let (Some((_, votes)), Some((_, device_votes, is_cast))) = (&ledger.votes, ledger.device)
+    else {
         return QnetdIn::None;
     };
+    if !is_cast {
+        return QnetdIn::None;
+    }
     let members = seen.members();
     let stopping = ledger.stopping();
     let stays = |host: &HostName| members.contains(host) && !stopping.contains(host);

@@ -28,7 +28,7 @@ async fn slow_cut(answer: Option<RequestResult>, seconds: u64) -> Fixture {
         home.happened(&[Entry::Progress { id: 1, event }]);
     }
     home.service.backend.pass(seconds);
-    home.service.await_plugs(&Observation::blank(now), &mut turn::TurnResult::default());
+    home.service.schedule_plug_restores(&Observation::blank(now), &mut turn::TurnResult::default());
     home
 }
 
