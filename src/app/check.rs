@@ -4,6 +4,7 @@
 mod changes;
 mod cluster;
 mod config_file;
+mod diagnosis;
 pub mod hooks;
 pub mod signals;
 pub mod warnings;
@@ -15,6 +16,7 @@ use std::path::{Path, PathBuf};
 use anyhow::Context;
 use cluster::ClusterComparison;
 pub use cluster::why_no_answer;
+pub use diagnosis::Diagnosis;
 use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -47,7 +49,7 @@ pub struct CheckArgs {
 
 /// The folder of the policies if neither the command line nor `spot.yaml` names one: a checkout of
 /// the owner's repository, where pre-commit hooks and CI run.
-const HERE: &str = "policies";
+const LOCAL_POLICIES: &str = "policies";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum CheckFormat {
@@ -82,28 +84,30 @@ struct DiagnosticView<'a> {
 }
 
 pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit> {
-    if let Some(path) = args.path.as_deref().filter(|path| config_file::is_one(path, config)) {
+    if let Some(path) = args.path.as_deref()
+        && config_file::is_config_file(path, config)
+    {
         return check_config(path, args);
     }
-    let (origin, state) = place(config, args.path.as_deref(), "spot check PATH")?;
+    let (origin, state) = locate_policies(config, args.path.as_deref(), "spot check PATH")?;
     if let PolicyOrigin::Folder(path) = &origin {
         let shown = plain(&path.display().to_string());
         anyhow::ensure!(path.exists(), "there is no {shown}");
     }
-    let folder = origin.newest(&state).await;
-    let reading = folder.read_from(crate::now());
+    let files = origin.newest(&state).await;
+    let reading = files.read_from(crate::now());
     let mut faults = reading.faults;
     faults.extend(zones::differences(&reading.marks, crate::now()));
     if let Some(policy) = &reading.policy {
         faults.extend(mismatches_with_config(config, policy, &reading.marks, args.live));
     }
-    let survey = match &reading.policy {
+    let comparison = match &reading.policy {
         Some(policy) if args.live => {
             let config = connect::read_config(&config.path)
                 .context("--live asks the cluster of spot.yaml")?;
-            let survey = cluster::compare(&config, policy).await?;
-            faults.extend(survey.faults(policy, &reading.marks));
-            Some(survey)
+            let comparison = cluster::compare(&config, policy).await?;
+            faults.extend(comparison.faults(policy, &reading.marks));
+            Some(comparison)
         }
         // An invalid policy cannot be compared with the cluster.
         Some(_) | None => None,
@@ -114,25 +118,22 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
         None => None,
     };
     faults.extend(config_file::warnings(&config.path));
-    // Later findings are sorted in by their place, too.
-    faults.sort_by(|left, right| {
-        (&left.file, left.line, left.column).cmp(&(&right.file, right.line, right.column))
-    });
+    sort_by_position(&mut faults);
     let errors = faults.iter().filter(|fault| fault.severity == Severity::Error).count();
     match args.format {
         CheckFormat::Json => output::json(&CheckReport {
             version: 1,
-            files: folder.names(),
-            faults: faults.iter().map(shape).collect(),
-            live: survey.as_ref(),
+            files: files.names(),
+            faults: faults.iter().map(diagnostic_view).collect(),
+            live: comparison.as_ref(),
             changes: changes.as_deref(),
         })?,
         CheckFormat::Github => output::raw(annotations(&faults).as_bytes())?,
         CheckFormat::Human => {
-            if let Some(survey) = &survey {
-                output::raw(survey.draw(&Console::stdout(crate::now())).as_bytes())?;
+            if let Some(comparison) = &comparison {
+                output::raw(comparison.draw(&Console::stdout(crate::now())).as_bytes())?;
             }
-            say(&origin, &folder.files, &faults, errors)?;
+            print_result(&origin, &files.files, &faults, errors)?;
         }
     }
     if let Some(((revision, policy), changes)) = compared.zip(changes) {
@@ -141,7 +142,14 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
     Ok(if errors == 0 { Exit::Success } else { Exit::Failure })
 }
 
-/// Where the policy does not fit `spot.yaml`. Without that file, as in CI, nothing can be said.
+/// The faults come from several checks, and are shown in the order of the files.
+fn sort_by_position(faults: &mut [Diagnostic]) {
+    faults.sort_by(|left, right| {
+        (&left.file, left.line, left.column).cmp(&(&right.file, right.line, right.column))
+    });
+}
+
+/// Warnings where the policy does not fit `spot.yaml`; none if that file cannot be read, as in CI.
 fn mismatches_with_config(
     config: &ConfigPath,
     policy: &Policy,
@@ -151,7 +159,7 @@ fn mismatches_with_config(
     let Ok(config) = Config::read_without_secrets(&config.path) else { return Vec::new() };
     let mut faults = signals::warnings_of(policy, marks, &config.signals);
     faults.extend(hooks::warnings_of(policy, marks, &config));
-    // The comparison with the cluster has them too.
+    // With `--live`, the comparison with the cluster reports unknown ways itself.
     if !live {
         faults.extend(ways::warnings_of(policy, marks, &config.machines));
     }
@@ -173,13 +181,13 @@ fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
         CheckFormat::Json => output::json(&CheckReport {
             version: 1,
             files: vec![&name],
-            faults: faults.iter().map(shape).collect(),
+            faults: faults.iter().map(diagnostic_view).collect(),
             live: None,
             changes: None,
         })?,
         CheckFormat::Github => output::raw(annotations(&faults).as_bytes())?,
         CheckFormat::Human => {
-            output::raw(drawn(&faults, &[]).as_bytes())?;
+            output::raw(render_faults(&faults, &[]).as_bytes())?;
             if valid {
                 output::line(&format!("{}: valid (its secrets were not read)", plain(&name)))?;
             }
@@ -190,7 +198,7 @@ fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
 
 /// The policy in force without a service; if it has errors, returns the first one.
 pub fn current_policy(config: &Config) -> anyhow::Result<Policy> {
-    whole(&config.policies, config.policies.in_force(&config.state))
+    valid_policy(&config.policies, config.policies.in_force(&config.state))
 }
 
 /// The time zone of the policies, also if they have errors.
@@ -202,17 +210,18 @@ pub fn zone(config: &Config) -> Option<TimeZone> {
 
 /// The policy of a folder or file.
 pub fn load_policy(path: &Path) -> anyhow::Result<Policy> {
-    whole(&PolicyOrigin::Folder(path.to_owned()), policy_source::read_folder(path))
+    valid_policy(&PolicyOrigin::Folder(path.to_owned()), policy_source::read_folder(path))
 }
 
 /// The policy of the given path, of `spot.yaml`, or of the present folder.
 pub fn find_policy(config: &ConfigPath, named: Option<&Path>) -> anyhow::Result<Policy> {
-    let (origin, state) = place(config, named, "--policies PATH")?;
+    let (origin, state) = locate_policies(config, named, "--policies PATH")?;
     let files = origin.in_force(&state);
-    whole(&origin, files)
+    valid_policy(&origin, files)
 }
 
-fn whole(origin: &PolicyOrigin, files: PolicyRevision) -> anyhow::Result<Policy> {
+/// The policy in `files`, or an error that quotes its first fault.
+fn valid_policy(origin: &PolicyOrigin, files: PolicyRevision) -> anyhow::Result<Policy> {
     let reading = files.read();
     let Some(policy) = reading.policy else {
         let mut errors = reading.faults.iter().filter(|fault| fault.severity == Severity::Error);
@@ -237,7 +246,7 @@ fn whole(origin: &PolicyOrigin, files: PolicyRevision) -> anyhow::Result<Policy>
 
 /// The source of the policies: the given path, the one in `spot.yaml`, or the present folder; and
 /// the state folder, which only a branch needs. `usage` shows how the command takes a path.
-fn place(
+fn locate_policies(
     config: &ConfigPath,
     named: Option<&Path>,
     usage: &str,
@@ -246,31 +255,32 @@ fn place(
     if let Some(path) = named {
         return folder(path);
     }
-    let here = Path::new(HERE).exists();
+    let has_local_policies = Path::new(LOCAL_POLICIES).exists();
     // In a checkout its own policies are checked, even if its spot.yaml names another source.
-    if config.path.exists() && !(here && config.is_here()) {
+    let is_checkout = has_local_policies && config.is_here();
+    if config.path.exists() && !is_checkout {
         let config = connect::read_config_without_secrets(&config.path)?;
         return Ok((config.policies, config.state));
     }
-    if here {
-        folder(Path::new(HERE))
+    if has_local_policies {
+        folder(Path::new(LOCAL_POLICIES))
     } else {
         let config = config.path.display();
         anyhow::bail!(
-            "which policies? There is no {config} and no ./{HERE}: name a file or folder with \
-             `{usage}`"
+            "which policies? There is no {config} and no ./{LOCAL_POLICIES}: name a file or \
+             folder with `{usage}`"
         )
     }
 }
 
 /// Prints the errors with their number, or one line if there are none.
-fn say(
+fn print_result(
     origin: &PolicyOrigin,
     files: &[PolicyFile],
     faults: &[Diagnostic],
     errors: usize,
 ) -> anyhow::Result<()> {
-    output::raw(drawn(faults, files).as_bytes())?;
+    output::raw(render_faults(faults, files).as_bytes())?;
     if errors == 0 {
         let many = match files.len() {
             1 => "1 file".to_owned(),
@@ -281,7 +291,7 @@ fn say(
     Ok(())
 }
 
-fn drawn(faults: &[Diagnostic], files: &[PolicyFile]) -> String {
+fn render_faults(faults: &[Diagnostic], files: &[PolicyFile]) -> String {
     if output::colourful() {
         text::render_coloured(faults, files)
     } else {
@@ -289,9 +299,9 @@ fn drawn(faults: &[Diagnostic], files: &[PolicyFile]) -> String {
     }
 }
 
-fn shape(fault: &Diagnostic) -> DiagnosticView<'_> {
+fn diagnostic_view(fault: &Diagnostic) -> DiagnosticView<'_> {
     DiagnosticView {
-        severity: word(fault.severity),
+        severity: severity_name(fault.severity),
         file: &fault.file,
         line: fault.line,
         column: fault.column,
@@ -301,7 +311,7 @@ fn shape(fault: &Diagnostic) -> DiagnosticView<'_> {
     }
 }
 
-fn word(severity: Severity) -> &'static str {
+fn severity_name(severity: Severity) -> &'static str {
     match severity {
         Severity::Error => "error",
         Severity::Warning => "warning",
@@ -314,20 +324,20 @@ fn annotations(faults: &[Diagnostic]) -> String {
     let data = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
     let line = |fault: &Diagnostic| {
-        let said = match fault.help.as_str() {
+        let message = match fault.help.as_str() {
             "" => fault.message.clone(),
             help => format!("{}; {help}", fault.message),
         };
         let title = if fault.path.is_empty() { "spot check" } else { &fault.path };
         format!(
             "::{} file={},line={},col={},title={}::{}\n",
-            word(fault.severity),
+            severity_name(fault.severity),
             // These escapes leave other control characters, which could corrupt a terminal.
             plain(&property(&fault.file)),
             fault.line,
             fault.column,
             property(&plain(title)),
-            data(&plain(&said))
+            data(&plain(&message))
         )
     };
     faults.iter().map(line).collect()

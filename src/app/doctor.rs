@@ -46,6 +46,7 @@ use spot_policy::Policy;
 use spot_pve::{ReportFacts, Survey, TlsTransport};
 use spot_remote::control::{Admin, ControlClient, ControlError};
 
+use crate::check::Diagnosis;
 use crate::config::Config;
 use crate::connect;
 use crate::terminal::output::{Console, Style, plain};
@@ -62,6 +63,8 @@ pub struct DoctorArgs {
 
 /// The code of the check of a network card.
 const WAKE_CARD_CHECK: &str = "wake_card";
+/// The codes of the warnings that `spot` itself may not come back after a power cut.
+const POWER_CUT_CHECKS: [&str; 2] = ["wait_for_all", "here_without_quorum"];
 /// The remedy for a check that an earlier fault has made impossible.
 const FIX_EARLIER_PROBLEM: &str = "fix the problem above first";
 /// A host that has not answered within this time counts as unreachable.
@@ -101,15 +104,31 @@ pub(crate) struct DoctorReport<'a> {
 #[derive(Default)]
 struct DoctorFindings(Vec<DoctorFinding>);
 
-/// One check, with the description that all its results share.
+/// Records the findings of one check.
 struct CheckRecorder<'a> {
-    checks: &'a mut DoctorFindings,
+    findings: &'a mut DoctorFindings,
+    /// The code that the next finding gets.
     code: &'static str,
+    /// Tells the owner what the check looks at.
     how: String,
 }
 
-/// The code, the sentence and the remedy of a result. The remedy may be empty.
+/// A row of the message tables: its code, its sentence, and its remedy, which may be empty.
 type CodedMessage = (&'static str, String, String);
+
+/// Which findings are printed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Listing {
+    FaultsAndWarnings,
+    All,
+}
+
+/// The outcome of all checks.
+struct Examination {
+    findings: DoctorFindings,
+    /// The hosts that only a packet can wake, and whose card is not set to do so.
+    disarmed: Vec<HostName>,
+}
 
 impl DoctorFindings {
     /// Starts a check. `how` tells the owner what it looks at.
@@ -119,55 +138,58 @@ impl DoctorFindings {
 
     /// Starts a check that a row of the message tables describes.
     fn start_with(&mut self, (code, how, _): CodedMessage) -> CheckRecorder<'_> {
-        CheckRecorder { checks: self, code, how }
+        CheckRecorder { findings: self, code, how }
     }
 
-    fn any(&self, state: FindingState) -> bool {
+    fn contains(&self, state: FindingState) -> bool {
         self.0.iter().any(|check| check.state == state)
     }
 }
 
 impl CheckRecorder<'_> {
-    fn good(&mut self, code: &'static str, sentence: impl Into<String>) {
-        self.record(FindingState::Good, (code, sentence.into(), String::new()));
+    fn good(&mut self, sentence: impl Into<String>) {
+        self.add(
+            FindingState::Good,
+            Diagnosis { sentence: sentence.into(), remedy: String::new() },
+        );
     }
 
-    fn fault(
-        &mut self,
-        code: &'static str,
-        sentence: impl Into<String>,
-        remedy: impl Into<String>,
-    ) {
-        self.record(FindingState::Fault, (code, sentence.into(), remedy.into()));
+    fn fault(&mut self, sentence: impl Into<String>, remedy: impl Into<String>) {
+        self.add(
+            FindingState::Fault,
+            Diagnosis { sentence: sentence.into(), remedy: remedy.into() },
+        );
     }
 
-    fn warning(
-        &mut self,
-        code: &'static str,
-        sentence: impl Into<String>,
-        remedy: impl Into<String>,
-    ) {
-        self.record(FindingState::Warning, (code, sentence.into(), remedy.into()));
+    fn warning(&mut self, sentence: impl Into<String>, remedy: impl Into<String>) {
+        self.add(
+            FindingState::Warning,
+            Diagnosis { sentence: sentence.into(), remedy: remedy.into() },
+        );
     }
 
-    fn unknown(
-        &mut self,
-        code: &'static str,
-        sentence: impl Into<String>,
-        remedy: impl Into<String>,
-    ) {
-        self.record(FindingState::Unknown, (code, sentence.into(), remedy.into()));
+    fn unknown(&mut self, sentence: impl Into<String>, remedy: impl Into<String>) {
+        self.add(
+            FindingState::Unknown,
+            Diagnosis { sentence: sentence.into(), remedy: remedy.into() },
+        );
     }
 
-    fn record(&mut self, state: FindingState, (code, sentence, remedy): CodedMessage) {
+    /// Changes the code for all further findings of this check.
+    fn with_code(&mut self, code: &'static str) -> &mut Self {
         self.code = code;
-        self.add(state, (sentence, remedy));
+        self
     }
 
-    /// Adds a sentence and its remedy, worded elsewhere.
-    fn add(&mut self, state: FindingState, (sentence, remedy): (String, String)) {
+    /// Adds a row of the message tables. Its code stays in force, as after [`Self::with_code`].
+    fn record(&mut self, state: FindingState, (code, sentence, remedy): CodedMessage) {
+        self.with_code(code).add(state, Diagnosis { sentence, remedy });
+    }
+
+    fn add(&mut self, state: FindingState, diagnosis: impl Into<Diagnosis>) {
+        let Diagnosis { sentence, remedy } = diagnosis.into();
         let remedy = (!remedy.is_empty()).then_some(remedy);
-        self.checks.0.push(DoctorFinding {
+        self.findings.0.push(DoctorFinding {
             code: self.code,
             state,
             sentence,
@@ -180,37 +202,40 @@ impl CheckRecorder<'_> {
     /// Adds a finding that the service makes too, in the same words.
     fn add_block(&mut self, state: FindingState, block: Blocked) {
         let pattern = ProblemPattern::from(&block);
-        self.add(state, (block.sentence, block.remedy.into()));
+        self.add(state, Diagnosis { sentence: block.sentence, remedy: block.remedy.into() });
         self.covers(pattern);
     }
 
-    /// Notes that the last finding reports these problems of the service's list.
+    /// Call this right after adding a finding that the service's list of problems has too.
+    /// `problems::problems` then leaves the matching entries out, so that none is shown twice.
     fn covers(&mut self, problems: impl Into<ProblemPattern>) {
-        if let Some(finding) = self.checks.0.last_mut() {
+        if let Some(finding) = self.findings.0.last_mut() {
             finding.covers.push(problems.into());
         }
     }
 }
 
 pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
-    let (mut checks, _) = examine(config).await?;
-    problems::problems(config, &mut checks).await;
+    let mut findings = examine(config).await?.findings;
+    // This comes last, because it leaves out the problems that other checks have reported.
+    problems::problems(config, &mut findings).await;
     if args.look.json {
-        output::json(&DoctorReport { version: 1, checks: &checks.0 })?
+        output::json(&DoctorReport { version: 1, checks: &findings.0 })?
     } else {
-        output::raw(draw(&Console::stdout(crate::now()), &checks.0, args.verbose).as_bytes())?
+        let listing = if args.verbose { Listing::All } else { Listing::FaultsAndWarnings };
+        output::raw(draw(&Console::stdout(crate::now()), &findings.0, listing).as_bytes())?
     }
-    Ok(if checks.any(FindingState::Fault) { Exit::Failure } else { Exit::Success })
+    Ok(if findings.contains(FindingState::Fault) { Exit::Failure } else { Exit::Success })
 }
 
 /// Prints only the faults and the counts, because a new installation has many warnings.
 pub async fn faults(config: &Config) -> anyhow::Result<Exit> {
-    let (DoctorFindings(checks), _) = examine(config).await?;
+    let DoctorFindings(findings) = examine(config).await?.findings;
     let faults = Vec::from_iter(
-        checks.iter().filter(|finding| finding.state == FindingState::Fault).cloned(),
+        findings.iter().filter(|finding| finding.state == FindingState::Fault).cloned(),
     );
-    let listed = draw_findings(&Console::stdout(crate::now()), &faults, false);
-    output::raw(with_counts(listed, &checks, false).as_bytes())?;
+    let listed = draw_findings(&Console::stdout(crate::now()), &faults, Listing::FaultsAndWarnings);
+    output::raw(with_counts(listed, &findings, Listing::FaultsAndWarnings).as_bytes())?;
     Ok(if faults.is_empty() { Exit::Success } else { Exit::Failure })
 }
 
@@ -226,20 +251,26 @@ pub struct SetupFindings {
 }
 
 pub async fn before_first_sleep(config: &Config) -> anyhow::Result<SetupFindings> {
-    let (checks, disarmed) = examine(config).await?;
-    let has_faults = checks.any(FindingState::Fault);
+    let Examination { findings, disarmed } = examine(config).await?;
+    let has_faults = findings.contains(FindingState::Fault);
     let is_shown = |finding: &DoctorFinding| {
         finding.state == FindingState::Fault || finding.code == WAKE_CARD_CHECK
     };
-    let of_power_cuts = ["wait_for_all", "here_without_quorum"];
-    let drawn = |is_wanted: &dyn Fn(&DoctorFinding) -> bool| {
-        let wanted = checks.0.iter().filter(|finding| is_wanted(finding)).cloned();
-        let wanted =
-            Vec::from_iter(wanted.map(|finding| DoctorFinding { how: String::new(), ..finding }));
-        draw_findings(&Console::stdout(crate::now()), &wanted, true)
-    };
-    let power_cut_warnings = drawn(&|finding| of_power_cuts.contains(&finding.code));
-    Ok(SetupFindings { text: drawn(&is_shown), has_faults, power_cut_warnings, disarmed })
+    let is_about_power_cuts = |finding: &DoctorFinding| POWER_CUT_CHECKS.contains(&finding.code);
+    Ok(SetupFindings {
+        text: draw_for_setup(&findings, is_shown),
+        has_faults,
+        power_cut_warnings: draw_for_setup(&findings, is_about_power_cuts),
+        disarmed,
+    })
+}
+
+/// Draws the wanted findings, whatever their state, without the line on how each was checked.
+fn draw_for_setup(findings: &DoctorFindings, is_wanted: impl Fn(&DoctorFinding) -> bool) -> String {
+    let wanted = findings.0.iter().filter(|finding| is_wanted(finding)).cloned();
+    let wanted =
+        Vec::from_iter(wanted.map(|finding| DoctorFinding { how: String::new(), ..finding }));
+    draw_findings(&Console::stdout(crate::now()), &wanted, Listing::All)
 }
 
 /// The rules that PVE's firewall lacks, as `spot setup` shows them; empty if there are none.
@@ -249,41 +280,42 @@ pub async fn missing_firewall_rules(config: &Config) -> anyhow::Result<String> {
     let seen = backend.observe_once(&[], ANSWER_TIMEOUT).await;
     let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
     let survey = Survey::new(transport, config.access.token.clone());
-    let mut checks = DoctorFindings::default();
-    firewall::firewall((config, policy.as_ref()), (&survey, &seen), &mut checks).await;
-    for finding in &mut checks.0 {
+    let mut findings = DoctorFindings::default();
+    firewall::firewall(config, policy.as_ref(), &survey, &seen, &mut findings).await;
+    for finding in &mut findings.0 {
         finding.how.clear();
     }
-    Ok(draw_findings(&Console::stdout(crate::now()), &checks.0, false))
+    Ok(draw_findings(&Console::stdout(crate::now()), &findings.0, Listing::FaultsAndWarnings))
 }
 
-/// The results of all checks, and the hosts whose card is not set to wake them.
-async fn examine(config: &Config) -> anyhow::Result<(DoctorFindings, Vec<HostName>)> {
-    let mut checks = DoctorFindings::default();
-    let (policy, blind) = installation::installation(config, &mut checks).await;
-    let visit = DoctorContext::observe(config, policy.as_ref()).await?;
-    apis::apis(&visit, &mut checks).await;
-    installation::blind(blind, visit.seen.quorate.is_some(), &mut checks);
-    apis::names(&visit, &mut checks).await;
-    policy_zone::policy_zone(&visit, &mut checks).await;
-    here::here(&visit, &mut checks);
-    rights::rights(&visit, &mut checks).await;
-    quorum::quorum(&visit, &mut checks);
-    waking::waking(&visit, &mut checks).await;
-    upkeep::upkeep(&visit, &mut checks).await?;
-    machines::machines(&visit, &mut checks).await?;
-    own_checks::own_checks(&visit, &mut checks).await;
-    hooks::hooks(&visit, &mut checks).await;
-    http_doors::http_doors(&visit, &mut checks);
-    door_addresses::door_addresses(&visit, &mut checks).await?;
-    firewall::firewall((config, visit.policy), (&visit.survey, &visit.seen), &mut checks).await;
-    guest_use::guest_use(&visit, &mut checks).await?;
-    signals::signals(&visit, &mut checks).await;
-    backups::backups(&visit, &mut checks);
-    jobs::jobs(&visit, &mut checks).await;
-    needs::needs(&visit, &mut checks);
-    moves::moves(&visit, &mut checks).await?;
-    Ok((checks, waking::disarmed(&visit)))
+/// Runs all checks, in the order in which their findings are printed.
+async fn examine(config: &Config) -> anyhow::Result<Examination> {
+    let mut findings = DoctorFindings::default();
+    let installation::Installation { policy, service_gap } =
+        installation::installation(config, &mut findings).await;
+    let doctor = DoctorContext::observe(config, policy.as_ref()).await?;
+    apis::apis(&doctor, &mut findings).await;
+    installation::report_service_gap(service_gap, &doctor.seen, &mut findings);
+    apis::names(&doctor, &mut findings).await;
+    policy_zone::policy_zone(&doctor, &mut findings).await;
+    here::here(&doctor, &mut findings);
+    rights::rights(&doctor, &mut findings).await;
+    quorum::quorum(&doctor, &mut findings);
+    waking::waking(&doctor, &mut findings).await;
+    upkeep::upkeep(&doctor, &mut findings).await?;
+    machines::machines(&doctor, &mut findings).await?;
+    own_checks::own_checks(&doctor, &mut findings).await;
+    hooks::hooks(&doctor, &mut findings).await;
+    http_doors::http_doors(&doctor, &mut findings);
+    door_addresses::door_addresses(&doctor, &mut findings).await?;
+    firewall::firewall(config, doctor.policy, &doctor.survey, &doctor.seen, &mut findings).await;
+    guest_use::guest_use(&doctor, &mut findings).await?;
+    signals::signals(&doctor, &mut findings).await;
+    backups::backups(&doctor, &mut findings);
+    jobs::jobs(&doctor, &mut findings).await;
+    needs::needs(&doctor, &mut findings);
+    moves::moves(&doctor, &mut findings).await?;
+    Ok(Examination { findings, disarmed: waking::disarmed(&doctor) })
 }
 
 /// One observation of the cluster, shared by all checks.
@@ -302,7 +334,7 @@ impl<'a> DoctorContext<'a> {
         config: &'a Config,
         policy: Option<&'a Policy>,
     ) -> anyhow::Result<DoctorContext<'a>> {
-        let mut seen = look(config, policy).await?;
+        let mut seen = observe_cluster(config, policy).await?;
         connect::complete_standalone(config, &mut seen);
         config.machines.describe(&mut seen);
         let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
@@ -311,22 +343,26 @@ impl<'a> DoctorContext<'a> {
             let answer = seen.answers.get(&Question::Membership(host.clone()));
             answer.is_some_and(|stamped| stamped.answer.is_ok())
         };
-        let of_host = |host: &HostName| {
-            let node = seen.hosts.get(host).map(|look| look.node.clone());
+        let with_node = |host: &HostName| {
+            let node = seen.hosts.get(host).map(|observed| observed.node.clone());
             (host.clone(), node.unwrap_or_else(|| host.to_string()))
         };
         let hosts = config.hosts.iter().map(|(host, _)| host);
-        let awake: BTreeMap<_, _> = hosts.filter(|host| answered(host)).map(of_host).collect();
-        let mut visit =
+        let awake: BTreeMap<_, _> = hosts.filter(|host| answered(host)).map(with_node).collect();
+        let mut doctor =
             DoctorContext { config, policy, seen, survey, awake, reports: BTreeMap::new() };
-        visit.gather_reports().await;
-        Ok(visit)
+        doctor.gather_reports().await;
+        Ok(doctor)
     }
 
     /// All hosts that are on are asked for their reports at once, because each takes 6 to 11 s.
     async fn gather_reports(&mut self) {
-        let names: Vec<(String, HostName)> =
-            self.seen.hosts.iter().map(|(host, look)| (look.node.clone(), host.clone())).collect();
+        let names: Vec<(String, HostName)> = self
+            .seen
+            .hosts
+            .iter()
+            .map(|(host, observed)| (observed.node.clone(), host.clone()))
+            .collect();
         let mut asked = Vec::new();
         for (host, node) in self.awake.clone() {
             let survey = self.survey.clone();
@@ -355,9 +391,9 @@ impl<'a> DoctorContext<'a> {
         ControlClient::connect(&self.config.socket).await?.admin(what).await
     }
 
-    /// Why something is unknown. If no host answers, the cause has already been reported for each
-    /// of them.
-    fn because(&self, why: &str) -> String {
+    /// The end of a sentence that says that something is unknown. It is empty if no host answers,
+    /// because the cause has then been reported for each host already.
+    fn cause_suffix(&self, why: &str) -> String {
         match &self.seen.standalone {
             Some(only) if self.seen.standalone_is_off() => format!(" while {} is off", only.host),
             _ if self.seen.quorate.is_some() => format!(": {why}"),
@@ -365,9 +401,10 @@ impl<'a> DoctorContext<'a> {
         }
     }
 
-    /// Whether the cluster sees that a host is off; else it was asked, and gave no answer.
+    /// Whether the cluster reports `host` as absent. A host may also be silent while it is a
+    /// member.
     fn is_off(&self, host: &HostName) -> bool {
-        self.seen.hosts.get(host).and_then(|look| look.member) == Some(false)
+        self.seen.hosts.get(host).and_then(|observed| observed.member) == Some(false)
     }
 
     /// The host to ask first for data that every host has.
@@ -384,21 +421,21 @@ impl<'a> DoctorContext<'a> {
     }
 
     /// Whether the policy allows a host or machine to be off.
-    fn sleeps(&self, host: &HostName) -> bool {
+    fn may_sleep(&self, host: &HostName) -> bool {
         self.tier(host).is_some_and(|tier| tier != Tier::Low)
     }
 
     /// Hosts of the cluster that the policy allows to be off.
-    fn may_power_off(&self) -> Vec<&HostName> {
+    fn hosts_that_may_sleep(&self) -> Vec<&HostName> {
         let hosts = self.policy.into_iter().flat_map(Policy::hosts);
         hosts
             .map(|(name, _)| name)
-            .filter(|name| self.sleeps(name) && !self.seen.is_machine(name))
+            .filter(|name| self.may_sleep(name) && !self.seen.is_machine(name))
             .collect()
     }
 }
 
-async fn look(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observation> {
+async fn observe_cluster(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observation> {
     let mut backend = connect::backend(config, policy, RealClock::new(true))?;
     let mut questions = vec![Question::Permissions];
     questions.push(match config.hosts.first() {
@@ -410,24 +447,25 @@ async fn look(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observ
         questions.extend([Question::BackupJobs, Question::Storages]);
     }
     let seen = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
-    let of_guests = policy.map(|policy| needs::questions(policy, &seen)).unwrap_or_default();
-    if of_guests.is_empty() {
+    let guest_questions = policy.map(|policy| needs::questions(policy, &seen)).unwrap_or_default();
+    if guest_questions.is_empty() {
         return Ok(seen);
     }
-    Ok(backend.observe_once(&of_guests, ANSWER_TIMEOUT).await)
+    Ok(backend.observe_once(&guest_questions, ANSWER_TIMEOUT).await)
 }
 
 /// The answer to `question`, if there is one.
-fn answer<'s>(seen: &'s Observation, question: &Question) -> Option<Result<&'s Answer, String>> {
+fn answer_to<'s>(seen: &'s Observation, question: &Question) -> Option<Result<&'s Answer, String>> {
     let stamped = seen.answers.get(question)?;
     Some(stamped.answer.as_ref().map_err(|gap| gap.why.clone()))
 }
 
-/// Faults and warnings, or `all` results.
-fn draw_findings(console: &Console, checks: &[DoctorFinding], all: bool) -> String {
+fn draw_findings(console: &Console, findings: &[DoctorFinding], listing: Listing) -> String {
     let mut out = String::new();
-    let wrong = |state| matches!(state, FindingState::Fault | FindingState::Warning);
-    for finding in checks.iter().filter(|finding| all || wrong(finding.state)) {
+    let is_listed = |state| {
+        listing == Listing::All || matches!(state, FindingState::Fault | FindingState::Warning)
+    };
+    for finding in findings.iter().filter(|finding| is_listed(finding.state)) {
         let mark = match finding.state {
             FindingState::Good => console.style(Style::Green, "good   "),
             FindingState::Fault => console.style(Style::Red, "FAULT  "),
@@ -461,13 +499,13 @@ fn draw_findings(console: &Console, checks: &[DoctorFinding], all: bool) -> Stri
     out
 }
 
-fn draw(console: &Console, checks: &[DoctorFinding], all: bool) -> String {
-    with_counts(draw_findings(console, checks, all), checks, all)
+fn draw(console: &Console, findings: &[DoctorFinding], listing: Listing) -> String {
+    with_counts(draw_findings(console, findings, listing), findings, listing)
 }
 
 /// `out`, and one line that counts the findings.
-fn with_counts(mut out: String, checks: &[DoctorFinding], all: bool) -> String {
-    let count = |state| checks.iter().filter(|finding| finding.state == state).count();
+fn with_counts(mut out: String, findings: &[DoctorFinding], listing: Listing) -> String {
+    let count = |state| findings.iter().filter(|finding| finding.state == state).count();
     let faults = count(FindingState::Fault);
     let warnings = count(FindingState::Warning);
     let unknown = count(FindingState::Unknown);
@@ -489,7 +527,7 @@ fn with_counts(mut out: String, checks: &[DoctorFinding], all: bool) -> String {
         1 => ", 1 check not possible now.".to_owned(),
         many => format!(", {many} checks not possible now."),
     };
-    if !all {
+    if listing != Listing::All {
         let passed =
             format!("{} checks passed; `spot doctor -v` lists all.", count(FindingState::Good));
         out += &format!(" {}", hints::adapt_commands(&passed));

@@ -32,9 +32,11 @@ use crate::config::Config;
 use crate::connect;
 use crate::terminal::output::{self, Console, Style, plain, table};
 
-/// Only a report shows a QDevice, and it may take 45 s.
+/// Long enough for a host's system report, which may take 45 s and is the only source for the
+/// QDevice.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(50);
-/// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
+/// A request to a host that is off takes seconds to fail, and several such hosts may be tried
+/// before one answers.
 const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(12);
 /// The number of guests whose configuration is read, with one or two requests each.
 const GUESTS_AT_MOST: usize = 1_000;
@@ -52,7 +54,7 @@ pub(super) struct ClusterComparison {
     addresses: Vec<MacComparison>,
     gaps: Vec<String>,
     #[serde(skip)]
-    listed: Vec<HostName>,
+    cluster_hosts: Vec<HostName>,
     #[serde(skip)]
     machines: Vec<HostName>,
     #[serde(skip)]
@@ -63,9 +65,9 @@ pub(super) struct ClusterComparison {
     #[serde(skip)]
     errors: Vec<PolicyWarning>,
     #[serde(skip)]
-    guests_seen: bool,
+    has_no_gaps: bool,
     #[serde(skip)]
-    all_named: bool,
+    all_guests_named: bool,
 }
 
 #[derive(Debug, Serialize, JsonSchema)]
@@ -89,8 +91,8 @@ struct StuckGuest {
     then: String,
 }
 
-/// PVE reports little about it, and it keeps no host on.
-fn hibernated(guest: &ObservedGuest) -> bool {
+/// PVE reports little about a hibernated guest, and such a guest keeps no host on.
+fn is_hibernated(guest: &ObservedGuest) -> bool {
     guest.lock.as_deref() == Some("suspended")
 }
 
@@ -121,7 +123,7 @@ pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<
     questions.extend(reporting.map(Question::Evidence));
     questions.extend(warnings::questions(policy, &seen));
     questions.extend(seen.members().into_iter().map(Question::Readiness));
-    let guests = seen.guests.iter().filter(|(_, guest)| !guest.template && !hibernated(guest));
+    let guests = seen.guests.iter().filter(|(_, guest)| !guest.template && !is_hibernated(guest));
     questions.extend(guests.take(GUESTS_AT_MOST).map(|(vmid, _)| Question::Guest(*vmid)));
     questions
         .extend(seen.guests.values().any(|guest| guest.ha.is_some()).then_some(Question::HaStatus));
@@ -134,7 +136,7 @@ pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<
 
 impl ClusterComparison {
     fn of(policy: &Policy, seen: &Observation) -> ClusterComparison {
-        let mut survey = ClusterComparison {
+        let mut comparison = ClusterComparison {
             rules: policy
                 .guest_rules()
                 .iter()
@@ -142,17 +144,17 @@ impl ClusterComparison {
                 .map(|(at, _)| RuleMatch { path: format!("guests[{at}]"), guests: Vec::new() })
                 .collect(),
             gaps: seen.gaps.iter().map(ToString::to_string).collect(),
-            listed: seen
+            cluster_hosts: seen
                 .hosts
                 .iter()
-                .filter(|(_, look)| look.listed)
-                .map(|(n, _)| n.clone())
+                .filter(|(_, observed)| observed.listed)
+                .map(|(host, _)| host.clone())
                 .collect(),
             machines: seen.machines.keys().cloned().collect(),
-            votes: votes(seen),
+            votes: configured_votes(seen),
             addresses: warnings::addresses(policy, seen),
             warnings: warnings::warnings(policy, seen),
-            all_named: seen.has_part(ObservationPart::Resources)
+            all_guests_named: seen.has_part(ObservationPart::Resources)
                 && seen.guests.values().all(|guest| guest.name.is_some()),
             ..ClusterComparison::default()
         };
@@ -162,27 +164,28 @@ impl ClusterComparison {
             running.guests.get_mut(vmid).expect("a copy has it").status = RunState::Running;
         }
         plan_without_journal(policy, &running, |ctx| {
-            ctx.guests().for_each(|guest| survey.add(ctx, guest))
+            ctx.guests().for_each(|guest| comparison.add_guest(ctx, guest))
         });
-        survey.guests_seen = survey.gaps.is_empty();
-        survey.gaps.extend(warnings::gaps(policy, seen));
-        survey
+        comparison.has_no_gaps = comparison.gaps.is_empty();
+        // Added last, because these gaps hide no guest and so must not count in `has_no_gaps`.
+        comparison.gaps.extend(warnings::gaps(policy, seen));
+        comparison
     }
 
-    fn add(&mut self, ctx: &PlanContext<'_>, guest: Guest<'_>) {
+    fn add_guest(&mut self, ctx: &PlanContext<'_>, guest: Guest<'_>) {
         let vmid = guest.vmid;
         let found = MatchedGuest { vmid, name: guest.name.clone(), host: guest.host.clone() };
-        let at = guest.rule.map(|rule| ctx.policy.rule_number(rule));
-        match at.and_then(|at| self.rules.get_mut(at)) {
+        let rule_index = guest.rule.map(|rule| ctx.policy.rule_number(rule));
+        match rule_index.and_then(|rule_index| self.rules.get_mut(rule_index)) {
             Some(rule) => rule.guests.push(found.clone()),
             None => self.unmatched.push(found.clone()),
         }
-        if let Some(at) = at
+        if let Some(rule_index) = rule_index
             && ctx.seen.has_part(ObservationPart::Resources)
         {
-            self.add_needs(ctx, guest, at);
+            self.add_needs(ctx, guest, rule_index);
         }
-        if hibernated(&guest) {
+        if is_hibernated(&guest) {
             return;
         }
         if ctx.seen.guest_facts(vmid).is_none() {
@@ -199,18 +202,18 @@ impl ClusterComparison {
         }
     }
 
-    /// What is wrong with the `needs` and `serves` of a guest, whose rule is at this position.
-    fn add_needs(&mut self, ctx: &PlanContext<'_>, user: Guest<'_>, at: usize) {
+    /// Records what is wrong with the `needs` and `serves` of the guest `user`.
+    fn add_needs(&mut self, ctx: &PlanContext<'_>, user: Guest<'_>, rule_index: usize) {
         let about_rule = |(sentence, remedy): (String, String)| PolicyWarning {
-            about: WarningSubject::Guests(at),
+            about: WarningSubject::Guests(rule_index),
             sentence,
             remedy,
         };
         if let Some(fault) = fault_of_needs(ctx, user) {
             // The name that is missing may be that of a guest whose host is off.
-            let is_certain = self.all_named || ctx.dependencies.is_in_circle(user.vmid);
+            let is_certain = self.all_guests_named || ctx.dependencies.is_in_circle(user.vmid);
             let found = if is_certain { &mut self.errors } else { &mut self.warnings };
-            // One is enough for a rule, which may cover many guests.
+            // A rule may match many guests, but each of its faults is reported only once.
             let fault = about_rule((fault.sentence, fault.remedy.into()));
             if !found.iter().any(|known| known.about == fault.about && known.remedy == fault.remedy)
             {
@@ -229,10 +232,11 @@ impl ClusterComparison {
     /// The findings that are errors of the policies.
     pub(super) fn faults(&self, policy: &Policy, marks: &SourceMarks) -> Vec<Diagnostic> {
         let mut faults = Vec::new();
-        let names: Vec<&str> = self.listed.iter().map(HostName::as_str).collect();
-        let first = marks.hosts.values().min_by_key(|mark| (&mark.file, mark.line));
+        let names: Vec<&str> = self.cluster_hosts.iter().map(HostName::as_str).collect();
+        let first_host_mark = marks.hosts.values().min_by_key(|mark| (&mark.file, mark.line));
         for (host, mark) in &marks.hosts {
-            if !names.is_empty() && !self.listed.contains(host) && !self.machines.contains(host) {
+            let is_known = self.cluster_hosts.contains(host) || self.machines.contains(host);
+            if !names.is_empty() && !is_known {
                 let node = policy.host(host).map_or(host.as_str(), |host| host.node.as_str());
                 let why = format!("the cluster has no node named `{node}`");
                 let help = format!(
@@ -242,10 +246,10 @@ impl ClusterComparison {
                 faults.push(mark.error(why, help));
             }
         }
-        for host in self.listed.iter().filter(|host| policy.host(host).is_none()) {
+        for host in self.cluster_hosts.iter().filter(|host| policy.host(host).is_none()) {
             let why = format!("the cluster has a host {host} that no policy describes");
             let help = "describe it under `hosts`; until then it is left as it is".to_owned();
-            faults.extend(first.map(|mark| mark.warning(why, help)));
+            faults.extend(first_host_mark.map(|mark| mark.warning(why, help)));
         }
         let mark_of = |subject: &WarningSubject| match subject {
             WarningSubject::Mac(host) => marks.macs.get(host).or_else(|| marks.hosts.get(host)),
@@ -260,7 +264,7 @@ impl ClusterComparison {
             faults.extend(mark_of(about).map(|mark| mark.warning(sentence, remedy)));
         }
         faults.extend(self.unmatched_rules(policy, marks));
-        if let (Some(votes), Some(mark)) = (&self.votes, first) {
+        if let (Some(votes), Some(mark)) = (&self.votes, first_host_mark) {
             let never = never_off(policy, votes, crate::now());
             faults.extend(never.iter().map(|group| {
                 let at = group.hosts.first().and_then(|host| marks.hosts.get(host)).unwrap_or(mark);
@@ -277,15 +281,8 @@ impl ClusterComparison {
     /// A warning for each rule that matches no guest.
     fn unmatched_rules(&self, policy: &Policy, marks: &SourceMarks) -> Vec<Diagnostic> {
         let mut faults = Vec::new();
-        for (at, mark) in marks.guests.iter().enumerate() {
-            let named =
-                policy.guest_rules().get(at).is_some_and(|rule| rule.matches.name.is_some());
-            let unmatched = self.rules.get(at).is_some_and(|rule| rule.guests.is_empty());
-            let tag = policy.guest_rules().get(at).and_then(|rule| rule.matches.tag.as_deref());
-            let is_for_later_guests = matches!(tag, Some(STOP_TAG | MOVE_TAG));
-            // A guest whose name PVE has forgotten, because its host has been off for long, may
-            // still match.
-            if unmatched && !is_for_later_guests && self.guests_seen && (self.all_named || !named) {
+        for (rule_index, mark) in marks.guests.iter().enumerate() {
+            if self.is_surely_unmatched(policy, rule_index) {
                 let why = "no guest of the cluster matches this rule".to_owned();
                 let help =
                     "check its `match`, and whether earlier rules already match those guests"
@@ -294,6 +291,21 @@ impl ClusterComparison {
             }
         }
         faults
+    }
+
+    /// Whether the guest rule at `rule_index` is known to match no guest, although it is meant to.
+    fn is_surely_unmatched(&self, policy: &Policy, rule_index: usize) -> bool {
+        let has_no_guests = self.rules.get(rule_index).is_some_and(|rule| rule.guests.is_empty());
+        if !has_no_guests || !self.has_no_gaps {
+            return false;
+        }
+        let Some(rule) = policy.guest_rules().get(rule_index) else { return true };
+        // The advice writes rules for these tags in advance, for guests that get them later.
+        if matches!(rule.matches.tag.as_deref(), Some(STOP_TAG | MOVE_TAG)) {
+            return false;
+        }
+        // PVE forgets the names of guests whose host has been off for long; one of them may match.
+        self.all_guests_named || rule.matches.name.is_none()
     }
 
     pub(super) fn draw(&self, console: &Console) -> String {
@@ -309,7 +321,7 @@ impl ClusterComparison {
             out += &format!("\n{}\n", console.style(Style::Bold, "Guests that cannot move"));
             let row = |stuck: &StuckGuest| {
                 vec![
-                    shown(&stuck.guest),
+                    guest_label(&stuck.guest),
                     stuck.guest.host.to_string(),
                     plain(&format!("{}: {}", stuck.why, stuck.then)),
                 ]
@@ -323,7 +335,7 @@ impl ClusterComparison {
     }
 }
 
-fn shown(guest: &MatchedGuest) -> String {
+fn guest_label(guest: &MatchedGuest) -> String {
     match &guest.name {
         Some(name) => plain(&format!("{} {name}", guest.vmid)),
         None => guest.vmid.to_string(),
@@ -333,18 +345,18 @@ fn shown(guest: &MatchedGuest) -> String {
 fn names(guests: &[MatchedGuest]) -> String {
     match guests {
         [] => "no guest".into(),
-        some => some.iter().map(shown).collect::<Vec<_>>().join(", "),
+        some => some.iter().map(guest_label).collect::<Vec<_>>().join(", "),
     }
 }
 
 /// The configured votes, with the QDevice as shown by the report.
-fn votes(seen: &Observation) -> Option<Votes> {
+fn configured_votes(seen: &Observation) -> Option<Votes> {
     let hosts: BTreeMap<HostName, u32> =
         match seen.answers.get(&Question::ConfiguredVotes).map(|stamped| &stamped.answer) {
             Some(Ok(Answer::ConfiguredVotes(file))) => file.hosts.clone(),
             Some(Ok(_) | Err(_)) | None => return None,
         };
-    // Without the report there may be a QDevice, and nothing is reported on a guess.
+    // Only the report shows whether there is a QDevice. Without it the votes count as unknown.
     let from = seen.seen_from.clone()?;
     match seen.answers.get(&Question::Evidence(from)).map(|stamped| &stamped.answer) {
         Some(Ok(Answer::Evidence(evidence))) => {

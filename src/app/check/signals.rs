@@ -8,47 +8,55 @@ use spot_policy::text::{Diagnostic, SourceMarks};
 use spot_policy::{Condition, Policy, Rule};
 use spot_yaml::reader::nearest;
 
+use super::Diagnosis;
+
 /// A warning for each condition that can never hold, at its policy.
 pub fn warnings_of(
     policy: &Policy,
     marks: &SourceMarks,
     signals: &BTreeMap<String, SignalSource>,
 ) -> Vec<Diagnostic> {
-    let of_rule = |rule: &Rule| {
-        let mark = marks.rules.get(&rule.name)?;
-        let warnings_of = rule.conditions().filter_map(|condition| mismatch(condition, signals));
-        let warnings_of = warnings_of.chain(no_list(rule, signals));
-        Some(warnings_of.map(|(why, help)| mark.warning(why, help)).collect::<Vec<_>>())
-    };
-    let of_guests = policy.guest_rules().iter().zip(&marks.guests).flat_map(|(rule, mark)| {
+    let mut warnings = Vec::new();
+    for rule in policy.rules() {
+        let Some(mark) = marks.rules.get(&rule.name) else { continue };
         let mismatches = rule.conditions().filter_map(|condition| mismatch(condition, signals));
-        mismatches.map(|(why, help)| mark.warning(why, help))
-    });
-    policy.rules().iter().filter_map(of_rule).flatten().chain(of_guests).collect()
+        for Diagnosis { sentence, remedy } in mismatches.chain(missing_price_list(rule, signals)) {
+            warnings.push(mark.warning(sentence, remedy));
+        }
+    }
+    for (rule, mark) in policy.guest_rules().iter().zip(&marks.guests) {
+        let mismatches = rule.conditions().filter_map(|condition| mismatch(condition, signals));
+        for Diagnosis { sentence, remedy } in mismatches {
+            warnings.push(mark.warning(sentence, remedy));
+        }
+    }
+    warnings
 }
 
 /// Why `cheapest` of a policy will find no prices.
-pub fn no_list(rule: &Rule, signals: &BTreeMap<String, SignalSource>) -> Option<(String, String)> {
+pub fn missing_price_list(
+    rule: &Rule,
+    signals: &BTreeMap<String, SignalSource>,
+) -> Option<Diagnosis> {
     let policy = &rule.name;
     let signal = rule.cheapest.as_ref()?;
-    let lists = signals
+    let has_list = signals
         .get(signal)
         .is_some_and(|source| matches!(source.protocol, SignalProtocol::List(..)));
-    (!lists).then(|| {
-        (
-            format!(
-                "spot.yaml has no signal {signal} with a `list`, so policy {policy} finds no \
+    (!has_list).then(|| Diagnosis {
+        sentence: format!(
+            "spot.yaml has no signal {signal} with a `list`, so policy {policy} finds no \
                  prices"
-            ),
-            "copy the lines for your tariff from docs/prices.md".to_owned(),
-        )
+        ),
+        remedy: "copy the lines for your tariff from docs/prices.md".to_owned(),
     })
 }
 
+/// Why `condition` can never be true: its signal is not defined, or has no value that fulfils it.
 pub fn mismatch(
     condition: &Condition,
     signals: &BTreeMap<String, SignalSource>,
-) -> Option<(String, String)> {
+) -> Option<Diagnosis> {
     let name = &condition.signal;
     let Some(source) = signals.get(name) else {
         let remedy = match nearest(name, signals.keys().map(String::as_str)) {
@@ -57,18 +65,20 @@ pub fn mismatch(
         };
         let sentence =
             format!("spot.yaml names no signal `{name}`, so `{condition}` is never true");
-        return Some((sentence, remedy));
+        return Some(Diagnosis { sentence, remedy });
     };
     let values = source.values()?;
-    let never = !values.iter().any(|value| condition.holds(value) == Some(true));
+    if values.iter().any(|value| condition.holds(value) == Some(true)) {
+        return None;
+    }
     let first = values.first()?;
     let last = values.last()?;
-    never.then(|| {
-        let range = if values.len() > 2 { "from" } else { "either" };
-        let and = if values.len() > 2 { "to" } else { "or" };
-        let values = format!("{range} {first} {and} {last}");
-        (format!("`{condition}` is never true"), format!("{name} is {values}"))
-    })
+    let remedy = if values.len() > 2 {
+        format!("{name} is from {first} to {last}")
+    } else {
+        format!("{name} is either {first} or {last}")
+    };
+    Some(Diagnosis { sentence: format!("`{condition}` is never true"), remedy })
 }
 
 #[cfg(test)]
@@ -93,7 +103,7 @@ mod tests {
             ("mains".to_owned(), nut("ups.status")),
             ("charge".to_owned(), nut("battery.charge")),
         ]);
-        for (condition, said, help) in [
+        for (condition, message, help) in [
             ("mains = battery", "", ""),
             (
                 "mains = batery",
@@ -112,9 +122,9 @@ mod tests {
             let reading = read(&[PolicyFile { name: "a.yaml".into(), text }]);
             let warnings_of = warnings_of(&reading.policy.unwrap(), &reading.marks, &signals);
             match &warnings_of[..] {
-                [] => assert_eq!(said, "", "{condition}"),
+                [] => assert_eq!(message, "", "{condition}"),
                 [fault] => {
-                    assert!(!said.is_empty() && fault.message.contains(said), "{fault:?}");
+                    assert!(!message.is_empty() && fault.message.contains(message), "{fault:?}");
                     assert!(fault.help.contains(help), "{fault:?}");
                     assert_eq!(fault.line, 2);
                 }

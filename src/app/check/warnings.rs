@@ -35,12 +35,6 @@ pub struct PolicyWarning {
     pub remedy: String,
 }
 
-impl PolicyWarning {
-    fn of(about: WarningSubject, (sentence, remedy): (String, String)) -> PolicyWarning {
-        PolicyWarning { about, sentence, remedy }
-    }
-}
-
 /// The addresses of one host, by the policy and by PVE.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct MacComparison {
@@ -50,29 +44,29 @@ pub struct MacComparison {
     pub cluster: Option<String>,
 }
 
-/// The questions needed for it. PVE reads a host's address from the host itself, so only hosts that
-/// are on can be asked.
+/// What the cluster must be asked for [`warnings`]. PVE reads a host's MAC address from the host
+/// itself, so only hosts that are on can be asked.
 pub fn questions(policy: &Policy, seen: &Observation) -> Vec<Question> {
-    let up = seen.members();
-    let hosts = policy.hosts().keys().filter(|host| up.contains(*host));
+    let members = seen.members();
+    let hosts = policy.hosts().keys().filter(|host| members.contains(*host));
     let mut questions: Vec<Question> = hosts.cloned().map(Question::WakeAddress).collect();
     questions.extend([Question::BackupJobs, Question::Storages]);
-    if hibernating(policy).is_some() {
+    if first_hibernating_rule(policy).is_some() {
         questions.push(Question::Permissions);
     }
     questions
 }
 
 /// The first rule that hibernates guests.
-fn hibernating(policy: &Policy) -> Option<usize> {
+fn first_hibernating_rule(policy: &Policy) -> Option<usize> {
     policy.guest_rules().iter().position(|rule| rule.otherwise.hibernates())
 }
 
-/// PVE's address for a host, if it could be read.
-fn address(seen: &Observation, host: &HostName) -> Option<Option<Mac>> {
+/// The `wakeonlan` setting of a host in PVE; `None` if it has none, or it could not be read.
+fn mac_in_pve(seen: &Observation, host: &HostName) -> Option<Mac> {
     let question = Question::WakeAddress(host.clone());
     match &seen.answers.get(&question)?.answer {
-        Ok(Answer::WakeAddress(mac)) => Some(*mac),
+        Ok(Answer::WakeAddress(mac)) => *mac,
         Ok(_) | Err(_) => None,
     }
 }
@@ -80,10 +74,13 @@ fn address(seen: &Observation, host: &HostName) -> Option<Option<Mac>> {
 /// The addresses of every host that `spot` may wake.
 pub fn addresses(policy: &Policy, seen: &Observation) -> Vec<MacComparison> {
     let shown = |(name, host): (&HostName, &spot_policy::Host)| {
-        let cluster = address(seen, name).flatten().map(|mac| mac.to_string());
+        let cluster = mac_in_pve(seen, name).map(|mac| mac.to_string());
         let policy: Vec<String> = host.macs.iter().map(ToString::to_string).collect();
-        let wanted = (host.tier != Tier::Low || !policy.is_empty()) && !seen.is_machine(name);
-        wanted.then(|| MacComparison { host: name.clone(), policy, cluster })
+        let is_never_woken = host.tier == Tier::Low && policy.is_empty();
+        if is_never_woken || seen.is_machine(name) {
+            return None;
+        }
+        Some(MacComparison { host: name.clone(), policy, cluster })
     };
     policy.hosts().iter().filter_map(shown).collect()
 }
@@ -111,12 +108,12 @@ pub fn gaps(policy: &Policy, seen: &Observation) -> Vec<String> {
 }
 
 pub fn warnings(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
-    let mut warnings = other_addresses(policy, seen);
+    let mut warnings = mac_mismatches(policy, seen);
     warnings.extend(false_broadcasts(policy, seen));
-    warnings.extend(jobless(policy, seen));
-    warnings.extend(unsaved(policy, seen));
+    warnings.extend(missing_backup_jobs(policy, seen));
+    warnings.extend(missed_backups(policy, seen));
     warnings.extend(missing_hibernation_rights(policy, seen));
-    warnings.extend(mixed(policy, seen));
+    warnings.extend(mixed_cpu_vendors(policy, seen));
     warnings.extend(unknown_ways(policy, seen).into_iter().filter_map(|(_, block)| {
         Some(PolicyWarning {
             about: WarningSubject::Host(block.host?),
@@ -141,67 +138,58 @@ fn processors(seen: &Observation) -> BTreeMap<HostName, CpuModel> {
 
 /// Hosts with processors of two vendors: PVE does not guarantee live migration between them,
 /// although it often works.
-fn mixed(policy: &Policy, seen: &Observation) -> Option<PolicyWarning> {
+fn mixed_cpu_vendors(policy: &Policy, seen: &Observation) -> Option<PolicyWarning> {
     let processors = processors(seen);
-    let made = |host: &HostName| Some((host.clone(), processors.get(host)?.maker()?));
-    let mut makers = policy.hosts().keys().filter_map(made);
+    let with_maker = |host: &HostName| Some((host.clone(), processors.get(host)?.maker()?));
+    let mut makers = policy.hosts().keys().filter_map(with_maker);
     let (first, maker) = makers.next()?;
-    let (other, another) = makers.find(|(_, candidate)| *candidate != maker)?;
-    Some(PolicyWarning::of(
-        WarningSubject::Host(other.clone()),
-        (
-            format!(
-                "{first} has a CPU from {maker}, {other} one from {another}; live migration may \
-                 crash a VM"
-            ),
-            format!(
-                "try it with a VM you can spare: `qm migrate VMID {other} --online`; if it \
+    let (other, other_maker) = makers.find(|(_, candidate)| *candidate != maker)?;
+    Some(PolicyWarning {
+        about: WarningSubject::Host(other.clone()),
+        sentence: format!(
+            "{first} has a CPU from {maker}, {other} one from {other_maker}; live migration \
+             may crash a VM"
+        ),
+        remedy: format!(
+            "try it with a VM you can spare: `qm migrate VMID {other} --online`; if it \
                  crashes, give VMs the lowest type that both have (`x86-64-v2-AES`), or their \
                  rules `otherwise: shutdown`"
-            ),
         ),
-    ))
+    })
 }
 
-fn other_addresses(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
+fn mac_mismatches(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let mut warnings = Vec::new();
     // The most likely mistake is the address of another host.
-    let owners: BTreeMap<Mac, &HostName> = policy
-        .hosts()
-        .keys()
-        .filter_map(|host| Some((address(seen, host).flatten()?, host)))
-        .collect();
+    let owners: BTreeMap<Mac, &HostName> =
+        policy.hosts().keys().filter_map(|host| Some((mac_in_pve(seen, host)?, host))).collect();
     for (name, host) in policy.hosts() {
-        let theirs = address(seen, name).flatten();
+        let pve_mac = mac_in_pve(seen, name);
         let about = WarningSubject::Mac(name.clone());
-        warnings.push(match (host.macs.as_slice(), theirs) {
+        warnings.push(match (host.macs.as_slice(), pve_mac) {
             (_, None) => continue,
             ([], Some(_)) if host.tier == Tier::Low || host.can_wake() => continue,
-            ([], Some(mac)) => PolicyWarning::of(
+            ([], Some(mac)) => PolicyWarning {
                 about,
-                (
-                    format!("{name} has no `mac`, and PVE would wake it at {mac}"),
-                    format!("write `mac: \"{mac}\"`; without it {name} cannot be woken"),
-                ),
-            ),
+                sentence: format!("{name} has no `mac`, and PVE would wake it at {mac}"),
+                remedy: format!("write `mac: \"{mac}\"`; without it {name} cannot be woken"),
+            },
             (macs, Some(mac)) if macs.contains(&mac) => continue,
             (macs, Some(mac)) => {
                 let other = macs.iter().find_map(|mac| owners.get(mac));
                 let whose = other.map_or(String::new(), |other| format!(", which is {other}'s"));
-                PolicyWarning::of(
+                PolicyWarning {
                     about,
-                    (
-                        format!(
-                            "{name} is woken at {}{whose}, and PVE would wake it at {mac}",
-                            list(macs)
-                        ),
-                        format!(
-                            "write `mac: \"{mac}\"`, or correct PVE: `pvesh set /nodes/{}/config \
-                             --wakeonlan {}`",
-                            host.node, macs[0]
-                        ),
+                    sentence: format!(
+                        "{name} is woken at {}{whose}, and PVE would wake it at {mac}",
+                        list(macs)
                     ),
-                )
+                    remedy: format!(
+                        "write `mac: \"{mac}\"`, or correct PVE: `pvesh set /nodes/{}/config \
+                             --wakeonlan {}`",
+                        host.node, macs[0]
+                    ),
+                }
             }
         });
     }
@@ -217,7 +205,8 @@ pub fn false_broadcasts(policy: &Policy, seen: &Observation) -> Vec<PolicyWarnin
             continue;
         };
         let mut hosts = seen.hosts.iter();
-        let Some((owner, _)) = hosts.find(|(_, look)| look.address.as_ref() == Some(&address))
+        let Some((owner, _)) =
+            hosts.find(|(_, observed)| observed.address.as_ref() == Some(&address))
         else {
             continue;
         };
@@ -237,35 +226,36 @@ pub fn false_broadcasts(policy: &Policy, seen: &Observation) -> Vec<PolicyWarnin
 
 /// Rights that only hibernation needs and the API token lacks.
 fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
-    let Some(at) = hibernating(policy) else { return Vec::new() };
+    let Some(rule_index) = first_hibernating_rule(policy) else { return Vec::new() };
     let Some(permissions) = seen.permissions() else { return Vec::new() };
     let storages: BTreeSet<String> =
         seen.storages.iter().map(|storage| storage.name.clone()).collect();
-    let home =
+    let with_hibernation =
         RightsScope { states: Some(storages.into_iter().collect()), ..RightsScope::default() };
-    let more = ROLES.iter().filter(|role| role.hibernation).flat_map(|role| role.privileges);
-    let more: BTreeSet<&str> = more.map(|(privilege, _)| *privilege).collect();
-    let plain = RightsScope::default().missing(permissions);
-    home.missing(permissions)
+    let for_hibernation =
+        ROLES.iter().filter(|role| role.hibernation).flat_map(|role| role.privileges);
+    let for_hibernation: BTreeSet<&str> =
+        for_hibernation.map(|(privilege, _)| *privilege).collect();
+    let missing_anyway = RightsScope::default().missing(permissions);
+    with_hibernation
+        .missing(permissions)
         .into_iter()
-        .filter(|right| more.contains(right.privilege) && !plain.contains(right))
-        .map(|right| {
-            PolicyWarning::of(
-                WarningSubject::Guests(at),
-                (
-                    format!(
-                        "guests are hibernated by this rule, and the API token lacks {} on {} ({})",
-                        right.privilege, right.path, right.what_for
-                    ),
-                    right.grant(&permissions.token),
-                ),
-            )
+        .filter(|right| {
+            for_hibernation.contains(right.privilege) && !missing_anyway.contains(right)
+        })
+        .map(|right| PolicyWarning {
+            about: WarningSubject::Guests(rule_index),
+            sentence: format!(
+                "guests are hibernated by this rule, and the API token lacks {} on {} ({})",
+                right.privilege, right.path, right.what_for
+            ),
+            remedy: right.grant(&permissions.token),
         })
         .collect()
 }
 
 /// Backups that will not happen, each reported at the host that is off at that time.
-fn unsaved(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
+fn missed_backups(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let answer = |question| seen.answers.get(&question).map(|stamped| &stamped.answer);
     let Some(Ok(Answer::BackupJobs(jobs))) = answer(Question::BackupJobs) else {
         return Vec::new();
@@ -273,9 +263,9 @@ fn unsaved(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let Some(Ok(Answer::Storages(storages))) = answer(Question::Storages) else {
         return Vec::new();
     };
-    let any = policy.hosts().keys().next();
+    let first_host = policy.hosts().keys().next();
     let as_warning = |block: Blocked| {
-        let host = block.host.as_ref().or(any)?.clone();
+        let host = block.host.as_ref().or(first_host)?.clone();
         Some(PolicyWarning {
             about: WarningSubject::Host(host),
             sentence: block.sentence,
@@ -290,10 +280,10 @@ fn unsaved(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
 }
 
 /// Policies that wait for backups that no job makes.
-pub fn jobless(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
+pub fn missing_backup_jobs(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let warnings = policies_without_job(policy, seen).into_iter().filter_map(|finding| {
         let about = WarningSubject::Rule(finding.part?.into());
-        Some(PolicyWarning::of(about, (finding.sentence, finding.remedy.into())))
+        Some(PolicyWarning { about, sentence: finding.sentence, remedy: finding.remedy.into() })
     });
     warnings.collect()
 }

@@ -15,13 +15,13 @@ use spot_yaml::reader::nearest;
 pub fn warnings_of(
     policy: &Policy,
     marks: &SourceMarks,
-    setup: &MachinesConfig,
+    machines: &MachinesConfig,
 ) -> Vec<Diagnostic> {
     let mut seen =
         Observation::blank(Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO });
-    setup.describe(&mut seen);
+    machines.describe(&mut seen);
     let warning = |(way, unknown): (&String, Blocked)| {
-        let known = setup.ways.keys().map(String::as_str).chain([PACKET]);
+        let known = machines.ways.keys().map(String::as_str).chain([PACKET]);
         let help = match nearest(way, known) {
             _ if way.contains(',') => format!("write a list: `by: [{way}]`"),
             Some(near) if near != way => format!("did you mean `{near}`?"),

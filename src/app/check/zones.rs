@@ -9,21 +9,25 @@ use jiff::tz::TimeZoneDatabase;
 use spot_policy::text::{Diagnostic, SourceMarks};
 use spot_policy::zones::first_difference;
 
-/// The same period in which windows are searched.
+/// How far ahead the rules are compared: as far as the windows of policies are searched.
 const AHEAD_HOURS: i64 = 400 * 24;
 
 /// A warning for each zone in use that differs in the system's database.
 pub fn differences(marks: &SourceMarks, now: Timestamp) -> Vec<Diagnostic> {
-    differ(marks, now, &TimeZoneDatabase::from_env())
+    differences_from(marks, now, &TimeZoneDatabase::from_env())
 }
 
-fn differ(marks: &SourceMarks, now: Timestamp, system: &TimeZoneDatabase) -> Vec<Diagnostic> {
+fn differences_from(
+    marks: &SourceMarks,
+    now: Timestamp,
+    system: &TimeZoneDatabase,
+) -> Vec<Diagnostic> {
     let mut reported: Vec<&str> = Vec::new();
     let mut faults = Vec::new();
     let until = now + jiff::SignedDuration::from_hours(AHEAD_HOURS);
     for (zone, mark) in &marks.zones {
         let Some(name) = zone.iana_name().filter(|name| !reported.contains(name)) else { continue };
-        // Without such a database there is no contradiction.
+        // A zone that the system does not know cannot differ.
         let Ok(other) = system.get(name) else { continue };
         if let Some(at) = first_difference(zone, &other, now, until) {
             reported.push(name);
@@ -71,11 +75,11 @@ policies: [{ name: a, hosts: [host3], run: [{ from: 0 8 * * *, for: 1h }] }]
         let file = [&block[..], &block[..], b"\nCET-1\n"].concat();
         std::fs::write(folder.path().join("Europe/Berlin"), file).unwrap();
         let odd = TimeZoneDatabase::from_dir(folder.path()).unwrap();
-        let faults = differ(&marks, now, &odd);
+        let faults = differences_from(&marks, now, &odd);
         let [fault] = &faults[..] else { panic!("{faults:?}") };
         assert_eq!((fault.line, fault.path.as_str()), (1, "timezone"));
         assert!(fault.help.contains("2027-03-28T01:00:00Z"), "{}", fault.help);
-        assert_eq!(differ(&marks, now, &TimeZoneDatabase::bundled()), []);
-        assert_eq!(differ(&marks, now, &TimeZoneDatabase::none()), []);
+        assert_eq!(differences_from(&marks, now, &TimeZoneDatabase::bundled()), []);
+        assert_eq!(differences_from(&marks, now, &TimeZoneDatabase::none()), []);
     }
 }

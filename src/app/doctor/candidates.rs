@@ -8,21 +8,23 @@ use spot_pve::Survey;
 /// The types of storage that a machine can serve, and the port at which it does.
 const PORTS: [(&str, u16); 3] = [("pbs", 8007), ("nfs", 2049), ("cifs", 445)];
 
-/// A sentence and the lines to paste for each server, as `host` knows them. `known` are the
-/// addresses and names of hosts and machines.
+/// A sentence and the lines to paste for each storage server that `host` reports. Servers in
+/// `known`, the addresses and names of hosts and machines, are left out.
 pub async fn offers(survey: &Survey, host: &HostName, known: &[String]) -> Vec<(String, String)> {
     let servers = survey.servers(host).await.unwrap_or_default();
-    let local = |server: &str| ["localhost", "127.0.0.1", "::1"].contains(&server);
-    let strange = |server: &String| {
-        !local(server) && !known.iter().any(|name| name.eq_ignore_ascii_case(server))
+    let is_local = |server: &str| ["localhost", "127.0.0.1", "::1"].contains(&server);
+    let is_unknown = |server: &String| {
+        !is_local(server) && !known.iter().any(|name| name.eq_ignore_ascii_case(server))
     };
-    let servers = servers.iter().filter(|(server, _)| strange(server));
+    let servers = servers.iter().filter(|(server, _)| is_unknown(server));
     servers.filter_map(|(server, storages)| offer(server, storages)).collect()
 }
 
+/// The offer for one server, whose `storages` are pairs of a name and a type.
 fn offer(server: &str, storages: &[(String, String)]) -> Option<(String, String)> {
-    let of = |kind: &str| storages.iter().find(|(_, other)| other == kind);
-    let ((storage, kind), port) = PORTS.iter().find_map(|(kind, port)| Some((of(kind)?, port)))?;
+    let storage_of_kind = |kind: &str| storages.iter().find(|(_, other)| other == kind);
+    let ((storage, kind), port) =
+        PORTS.iter().find_map(|(kind, port)| Some((storage_of_kind(kind)?, port)))?;
     let name: String =
         storage.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
     let address = if server.contains(':') { format!("[{server}]") } else { server.to_owned() };
@@ -31,7 +33,7 @@ fn offer(server: &str, storages: &[(String, String)]) -> Option<(String, String)
         format!("{{ storage: {storage}, busy_when: {when} }}")
     };
     let serves = storages.iter().map(served).collect::<Vec<_>>().join(", ");
-    let (reached, rule) = match kind.as_str() {
+    let (machine_keys, rule) = match kind.as_str() {
         "pbs" => (
             format!(
                 "pbs: \"https://{address}:{port}\", pins: [\"FINGERPRINT\"], token: {{ id: \
@@ -48,7 +50,7 @@ fn offer(server: &str, storages: &[(String, String)]) -> Option<(String, String)
             String::new(),
         ),
     };
-    let config = format!("    machines:\n      {name}: {{ {reached} }}");
+    let config = format!("    machines:\n      {name}: {{ {machine_keys} }}");
     let policy = format!(
         "    hosts:\n      {name}: {{ tier: medium, mac: \"MAC\", serves: [{serves}] }}{rule}"
     );

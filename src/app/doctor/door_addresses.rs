@@ -1,5 +1,5 @@
-//! Doors at the address of their guest or machine: whether `spot` can stand in there. It sends the
-//! ordinary ARP request for each address, to see who has it.
+//! Doors at the address of their guest or machine: whether `spot` can answer at that address while
+//! its owner is off. The check sends an ordinary ARP request for each address, to see who has it.
 
 use spot_io::arp_proxy::network::Interface;
 use spot_io::arp_proxy::{is_permitted, who_answers};
@@ -18,25 +18,26 @@ use super::{ANSWER_TIMEOUT, CheckRecorder, DoctorContext, DoctorFindings, Findin
 use crate::{client, connect};
 
 pub(super) async fn door_addresses(
-    visit: &DoctorContext<'_>,
-    checks: &mut DoctorFindings,
+    doctor: &DoctorContext<'_>,
+    findings: &mut DoctorFindings,
 ) -> anyhow::Result<()> {
-    let doors = visit.config.doors.iter().filter(|(_, way)| way.door.own_address.is_some());
-    let doors: Vec<(&String, Door)> =
-        doors.map(|(name, way)| (name, numbered(&way.door, &visit.seen))).collect();
+    let doors = doctor.config.doors.iter().filter(|(_, config)| config.door.own_address.is_some());
+    let doors: Vec<(&String, Door)> = doors
+        .map(|(name, config)| (name, with_resolved_guest(&config.door, &doctor.seen)))
+        .collect();
     if doors.is_empty() {
         return Ok(());
     }
-    let Some(policy) = visit.policy else { return Ok(()) };
-    let mut seen = with_cards(visit, doors.iter().filter_map(|(_, door)| door.guest())).await?;
+    let Some(policy) = doctor.policy else { return Ok(()) };
+    let mut seen =
+        observe_guest_configs(doctor, doors.iter().filter_map(|(_, door)| door.guest())).await?;
     seen.doors = doors.iter().map(|(name, door)| (Door::holder(name), door.clone())).collect();
-    let journal = Journal::read_only(&connect::journal_path(visit.config));
+    let journal = Journal::read_only(&connect::journal_path(doctor.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
-    let status = client::query_service(visit.config, Query::Status).await.ok().flatten();
-    capability(status.as_ref(), checks);
-    if let Here::Guest(guest) = visit.config.here {
-        checks.start("door_mac_filter", "`here` and the doors of spot.yaml").unknown(
-            "door_mac_filter",
+    let status = client::query_service(doctor.config, Query::Status).await.ok().flatten();
+    check_capability(status.as_ref(), findings);
+    if let Here::Guest(guest) = doctor.config.here {
+        findings.start("door_mac_filter", "`here` and the doors of spot.yaml").unknown(
             format!(
                 "if PVE's firewall is on for guest {guest}, its MAC filter blocks doors with \
                  `ports`"
@@ -48,16 +49,15 @@ pub(super) async fn door_addresses(
     }
     for (name, door) in &doors {
         let Some(own_address) = &door.own_address else { continue };
-        let mut results = checks.start(
+        let mut results = findings.start(
             "door_address",
             format!("door `{name}` of spot.yaml, this machine's interfaces, and ARP requests"),
         );
         match door_address::sleeper(name, (door, own_address), policy, &seen, &ledger) {
             Ok(Some(sleeper)) => {
-                network(name, door, &sleeper, (&seen, &ledger), &mut results).await
+                check_network(name, door, &sleeper, &seen, &ledger, &mut results).await
             }
             Ok(None) => results.unknown(
-                "door_address",
                 format!(
                     "the network cards of the guest or machine of door {name} could not be read"
                 ),
@@ -69,7 +69,8 @@ pub(super) async fn door_addresses(
     Ok(())
 }
 
-pub(super) fn numbered(door: &Door, seen: &Observation) -> Door {
+/// The door with its guest's name replaced by the VMID, if the name can be resolved.
+pub(super) fn with_resolved_guest(door: &Door, seen: &Observation) -> Door {
     let DoorTarget::GuestNamed(name) = &door.behind else { return door.clone() };
     let called = guest_named(seen, &Default::default(), name);
     let behind = called.map_or(door.behind.clone(), DoorTarget::Guest);
@@ -77,17 +78,18 @@ pub(super) fn numbered(door: &Door, seen: &Observation) -> Door {
 }
 
 /// The observation with the configurations of those guests whose hosts are on.
-pub(super) async fn with_cards(
-    visit: &DoctorContext<'_>,
+pub(super) async fn observe_guest_configs(
+    doctor: &DoctorContext<'_>,
     guests: impl Iterator<Item = Vmid>,
 ) -> anyhow::Result<Observation> {
-    let mut seen = visit.seen.clone();
-    let is_readable =
-        |guest: &Vmid| seen.guests.get(guest).is_some_and(|look| seen.is_member(&look.host));
+    let mut seen = doctor.seen.clone();
+    let is_readable = |guest: &Vmid| {
+        seen.guests.get(guest).is_some_and(|observed| seen.is_member(&observed.host))
+    };
     let questions: Vec<Question> = guests.filter(is_readable).map(Question::Guest).collect();
     if !questions.is_empty() {
         let clock = spot_backend::RealClock::new(true);
-        let mut backend = connect::backend(visit.config, visit.policy, clock)?;
+        let mut backend = connect::backend(doctor.config, doctor.policy, clock)?;
         let mut read = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
         for question in &questions {
             seen.answers.extend(read.answers.remove_entry(question));
@@ -97,11 +99,10 @@ pub(super) async fn with_cards(
 }
 
 /// Only the service itself knows what it may do, because this command may run as another user.
-fn capability(status: Option<&Status>, checks: &mut DoctorFindings) {
-    let mut results = checks.start("door_capability", "the status of the running service");
+fn check_capability(status: Option<&Status>, findings: &mut DoctorFindings) {
+    let mut results = findings.start("door_capability", "the status of the running service");
     let Some(status) = status else {
         return results.unknown(
-            "door_capability",
             "doors with `ports` need the capability CAP_NET_RAW; start the service to check for it",
             "",
         );
@@ -109,7 +110,6 @@ fn capability(status: Option<&Status>, checks: &mut DoctorFindings) {
     let has_block = |code: BlockCode| status.holds.iter().any(|block| block.code == code);
     if has_block(BlockCode::DoorNotPermitted) {
         results.fault(
-            "door_capability",
             "the service lacks the capability CAP_NET_RAW, so doors with `ports` wake nothing",
             "in a container, add NET_RAW to `cap_add` and run it as root, as compose.yaml shows; \
              else:\n    mkdir -p /etc/systemd/system/spot.service.d\n    cp \
@@ -119,15 +119,16 @@ fn capability(status: Option<&Status>, checks: &mut DoctorFindings) {
         );
         results.covers(BlockCode::DoorNotPermitted);
     } else if !has_block(BlockCode::DoorUnusable) {
-        results.good("door_capability", "the service may listen at the addresses of guests");
+        results.good("the service may listen at the addresses of guests");
     }
 }
 
-async fn network(
+async fn check_network(
     name: &str,
     door: &Door,
     sleeper: &Sleeper,
-    (seen, ledger): (&Observation, &Ledger),
+    seen: &Observation,
+    ledger: &Ledger,
     results: &mut CheckRecorder<'_>,
 ) {
     let address = sleeper.address;
@@ -143,7 +144,6 @@ async fn network(
     };
     if interface.is_wireless() {
         return results.fault(
-            "door_address",
             format!(
                 "door {name} would listen on {}, and Wi-Fi passes on no frames for other devices",
                 interface.name
@@ -153,14 +153,12 @@ async fn network(
     }
     if let Some((bridge, vlan)) = interface.vlan_on_plain_bridge() {
         return results.warning(
-            "door_address",
             format!("door {name} listens on {bridge}.{vlan}, but {bridge} is not VLAN-aware"),
             format!("move that address to the bridge {bridge}v{vlan}, or make {bridge} VLAN-aware"),
         );
     }
     if !is_permitted() {
         return results.unknown(
-            "door_address",
             format!("only root can check whether another device has {address}"),
             "run spot doctor as root",
         );
@@ -185,7 +183,6 @@ async fn check_owner_of_address(
             fault(results, blocked!("door_address_taken", door = name, address, mac));
         }
         Ok(None) if may_run => results.fault(
-            "door_address",
             format!("the guest or machine of door {name} is on, but nothing answers at {address}"),
             format!(
                 "correct the `address` of door {name}, and make it fixed or reserve it in your \
@@ -193,15 +190,12 @@ async fn check_owner_of_address(
             ),
         ),
         Ok(Some(_) | None) => {
-            results.good(
-                "door_address",
-                format!("door {name} can listen for {address} on {}", interface.name),
-            );
+            results.good(format!("door {name} can listen for {address} on {}", interface.name));
         }
     }
 }
 
-/// In the words of the status.
+/// Reports a fault in the same words as `spot status`.
 fn fault(results: &mut CheckRecorder<'_>, blocked: Blocked) {
     results.add_block(FindingState::Fault, blocked);
 }

@@ -62,9 +62,11 @@ impl Listener {
 }
 
 pub(super) async fn firewall(
-    (config, policy): (&Config, Option<&Policy>),
-    (survey, seen): (&Survey, &Observation),
-    checks: &mut DoctorFindings,
+    config: &Config,
+    policy: Option<&Policy>,
+    survey: &Survey,
+    seen: &Observation,
+    findings: &mut DoctorFindings,
 ) {
     let listeners = listeners(config, policy);
     let Some((owner, label)) = owner(&config.here, seen) else { return };
@@ -72,29 +74,25 @@ pub(super) async fn firewall(
     if listeners.is_empty() {
         return;
     }
-    let mut results = checks.start(CODE, format!("PVE's firewall options and rules for {label}"));
+    let mut results = findings.start(CODE, format!("PVE's firewall options and rules for {label}"));
     let manual = "if it is on, add the rules in \"PVE's firewall\" of the manual's \"Installing\"";
     let firewall = match survey.firewall(asked, &owner).await {
         Ok(Some(firewall)) => firewall,
-        Ok(None) => return results.good(CODE, format!("PVE's firewall is off for {label}")),
+        Ok(None) => return results.good(format!("PVE's firewall is off for {label}")),
         Err(why) => {
-            return results.unknown(
-                CODE,
-                format!("PVE's firewall could not be read: {why}"),
-                manual,
-            );
+            return results.unknown(format!("PVE's firewall could not be read: {why}"), manual);
         }
     };
-    let of_hosts = subnet_of_hosts(config, survey, asked).await;
+    let hosts_subnet = subnet_of_hosts(config, survey, asked).await;
     let mut blocked = Vec::new();
     let mut commands = String::new();
     for listener in &listeners {
-        let Some(subnet) = listener.address.and_then(Subnet::around).or(of_hosts) else {
+        let Some(subnet) = listener.address.and_then(Subnet::around).or(hosts_subnet) else {
             let sentence = format!(
                 "PVE's firewall is on for {label}, and this machine is in no subnet of the hosts, \
                  so spot cannot tell which rules it needs"
             );
-            return results.warning(CODE, sentence, manual);
+            return results.warning(sentence, manual);
         };
         if !listener.is_admitted(&firewall, subnet) {
             blocked.push(&listener.name);
@@ -104,10 +102,9 @@ pub(super) async fn firewall(
     blocked.dedup();
     if blocked.is_empty() {
         let names = list(listeners.iter().map(|listener| &listener.name));
-        return results.good(CODE, format!("PVE's firewall for {label} admits {names}"));
+        return results.good(format!("PVE's firewall for {label} admits {names}"));
     }
     results.warning(
-        CODE,
         format!("PVE's firewall is on for {label}, and has no rule that admits {}", list(blocked)),
         format!("to admit the local subnet, run this as root on any host:{commands}"),
     );

@@ -5,30 +5,33 @@ use spot_planner::ledger::Ledger;
 use spot_planner::plan::reports::checks::{is_judged_by_load, uncounted_traffic};
 use spot_planner::reasons::Facts;
 
-use super::door_addresses::{numbered, with_cards};
+use super::door_addresses::{observe_guest_configs, with_resolved_guest};
 use super::{DoctorContext, DoctorFindings, FindingState};
 
 pub(super) async fn guest_use(
-    visit: &DoctorContext<'_>,
-    checks: &mut DoctorFindings,
+    doctor: &DoctorContext<'_>,
+    findings: &mut DoctorFindings,
 ) -> anyhow::Result<()> {
-    let Some(policy) = visit.policy else { return Ok(()) };
-    let mut seen = visit.seen.clone();
+    let Some(policy) = doctor.policy else { return Ok(()) };
+    let mut seen = doctor.seen.clone();
     let ledger = Ledger::default();
-    for (name, config) in &visit.config.doors {
-        seen.doors.insert(Door::holder(name), numbered(&config.door, &visit.seen));
+    for (name, config) in &doctor.config.doors {
+        seen.doors.insert(Door::holder(name), with_resolved_guest(&config.door, &doctor.seen));
     }
     let facts = Facts::new(policy, &seen, &ledger, seen.at.civil);
     let by_load = Vec::from_iter(facts.guests().filter(|guest| is_judged_by_load(*guest)));
-    let read = with_cards(visit, by_load.iter().map(|guest| guest.vmid)).await?;
-    let mut results = checks
+    let with_configs =
+        observe_guest_configs(doctor, by_load.iter().map(|guest| guest.vmid)).await?;
+    let mut results = findings
         .start("guest_use", "the rules and configurations of guests with a door or with `in_use`");
     for guest in by_load {
-        if let Some(finding) = uncounted_traffic(&read, guest) {
+        if let Some(finding) = uncounted_traffic(&with_configs, guest) {
             results.add_block(FindingState::Warning, finding);
-        } else if read.guest_facts(guest.vmid).is_some_and(|config| !config.cards.is_empty()) {
+        } else if with_configs
+            .guest_facts(guest.vmid)
+            .is_some_and(|config| !config.cards.is_empty())
+        {
             results.unknown(
-                "guest_use",
                 format!(
                     "if the PCI device of guest {} is a network card, PVE does not count its \
                      traffic",
@@ -39,10 +42,7 @@ pub(super) async fn guest_use(
         }
     }
     for guest in facts.guests().filter(|guest| guest.door.is_some() && guest.has_schedule()) {
-        results.good(
-            "guest_use",
-            format!("a door starts guest {} outside its `run` hours too", guest.vmid),
-        );
+        results.good(format!("a door starts guest {} outside its `run` hours too", guest.vmid));
     }
     Ok(())
 }

@@ -7,22 +7,21 @@ use spot_planner::reasons::Facts;
 
 use super::{DoctorContext, DoctorFindings, FindingState};
 
-pub(super) fn http_doors(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    let Some(policy) = visit.policy else { return };
-    let seen = &visit.seen;
+pub(super) fn http_doors(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
+    let Some(policy) = doctor.policy else { return };
+    let seen = &doctor.seen;
     let ledger = Ledger::default();
     let facts = Facts::new(policy, seen, &ledger, seen.at.civil);
-    let bearers =
+    let guests_named =
         |name| seen.guests.values().filter(|guest| guest.name.as_ref() == Some(name)).count();
-    for (door, config) in &visit.config.doors {
+    for (door, config) in &doctor.config.doors {
         let mut results =
-            checks.start("door", format!("door `{door}` of spot.yaml, and the cluster"));
+            findings.start("door", format!("door `{door}` of spot.yaml, and the cluster"));
         let target = &config.door.behind;
         match (target, door_without_target(&facts, door, target)) {
             // The service may know from the history which guest a name means.
-            (DoorTarget::GuestNamed(guest), _) if bearers(guest) == 0 => {
+            (DoorTarget::GuestNamed(guest), _) if guests_named(guest) == 0 => {
                 results.unknown(
-                    "door",
                     format!(
                         "door {door} is for guest {guest}, but no guest that can be seen now has \
                          that name"
@@ -31,9 +30,8 @@ pub(super) fn http_doors(visit: &DoctorContext<'_>, checks: &mut DoctorFindings)
                      that is off",
                 );
             }
-            (DoorTarget::GuestNamed(guest), _) if bearers(guest) > 1 => {
+            (DoorTarget::GuestNamed(guest), _) if guests_named(guest) > 1 => {
                 results.warning(
-                    "door",
                     format!("door {door} is for guest {guest}, but several guests have that name"),
                     format!("write the number of one as `guest:` of door {door} in spot.yaml"),
                 );
@@ -41,20 +39,17 @@ pub(super) fn http_doors(visit: &DoctorContext<'_>, checks: &mut DoctorFindings)
             (_, Some(fault)) => results.add_block(FindingState::Fault, fault),
             (DoorTarget::Guest(guest), None) if !seen.guests.contains_key(guest) => {
                 results.unknown(
-                    "door",
                     format!("door {door} is for guest {guest}, but no guest could be seen"),
                     "spot status",
                 );
             }
             (DoorTarget::Guest(guest), None) => {
-                results.good("door", format!("door {door} starts guest {guest}"))
+                results.good(format!("door {door} starts guest {guest}"))
             }
             (DoorTarget::GuestNamed(guest), None) => {
-                results.good("door", format!("door {door} starts guest {guest}"))
+                results.good(format!("door {door} starts guest {guest}"))
             }
-            (DoorTarget::Host(host), None) => {
-                results.good("door", format!("door {door} wakes {host}"))
-            }
+            (DoorTarget::Host(host), None) => results.good(format!("door {door} wakes {host}")),
         }
     }
 }

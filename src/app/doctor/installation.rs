@@ -3,7 +3,7 @@
 use spot_backend::RealClock;
 use spot_io::policy_source::PolicyOrigin;
 use spot_messages::{BlockCode, about};
-use spot_model::{ClockState, Mode};
+use spot_model::{ClockState, Mode, Observation};
 use spot_planner::status::{ServiceTrouble, Status};
 use spot_policy::{Policy, zones};
 use spot_remote::control::{ControlClient, ControlError, Query};
@@ -19,46 +19,48 @@ use crate::{check, client, connect};
 const AS_SERVICE: &str = "systemd-run --pipe --uid=spot -p ProtectHome=yes \
     -p LoadCredential=credentials:/etc/spot/credentials spot doctor";
 
-/// Returns the policies in force and, if a running service cannot see the cluster at all, its
-/// error.
-pub(super) async fn installation(
-    config: &Config,
-    checks: &mut DoctorFindings,
-) -> (Option<Policy>, Option<String>) {
-    let mut results = checks.start("config", "reading spot.yaml");
-    results.good("config", "spot.yaml is valid");
+/// What later checks need from the checks of this machine.
+pub(super) struct Installation {
+    /// The policy in force, if it is valid.
+    pub policy: Option<Policy>,
+    /// Why a running service cannot see the cluster at all.
+    pub service_gap: Option<String>,
+}
+
+pub(super) async fn installation(config: &Config, findings: &mut DoctorFindings) -> Installation {
+    let mut results = findings.start("config", "reading spot.yaml");
+    results.good("spot.yaml is valid");
     for warning in &config.warnings {
         results.add(FindingState::Warning, warning.clone());
     }
-    mode(config, checks);
-    let policy = policies(config, checks);
-    repository(config, checks).await;
-    zones(config, checks);
-    let blind = service(config, checks).await;
-    alarms(config, checks);
-    journal(config, checks);
-    clock(config, checks).await;
-    (policy, blind)
+    mode(config, findings);
+    let policy = policies(config, findings);
+    repository(config, findings).await;
+    zones(config, findings);
+    let service_gap = service(config, findings).await;
+    alarms(config, findings);
+    journal(config, findings);
+    clock(config, findings).await;
+    Installation { policy, service_gap }
 }
 
-fn mode(config: &Config, checks: &mut DoctorFindings) {
-    let mut results = checks.start("mode", "`mode` in spot.yaml");
+fn mode(config: &Config, findings: &mut DoctorFindings) {
+    let mut results = findings.start("mode", "`mode` in spot.yaml");
     match config.mode {
-        Mode::Act => results.good("mode", "mode act: spot carries out its plans"),
+        Mode::Act => results.good("mode act: spot carries out its plans"),
         Mode::DryRun => results.warning(
-            "mode",
             "dry run: spot only reports what it would do",
             "write `mode: act` into spot.yaml when you are satisfied with its plans",
         ),
     }
 }
 
-fn policies(config: &Config, checks: &mut DoctorFindings) -> Option<Policy> {
+fn policies(config: &Config, findings: &mut DoctorFindings) -> Option<Policy> {
     let place = plain(&config.policies.to_string());
-    let mut results = checks.start("policies", format!("reading {place}, as `spot check` does"));
+    let mut results = findings.start("policies", format!("reading {place}, as `spot check` does"));
     match check::current_policy(config) {
         Ok(policy) => {
-            results.good("policies", format!("the policies in {place} are valid"));
+            results.good(format!("the policies in {place} are valid"));
             for fault in config.policies.in_force(&config.state).read().faults {
                 let sentence = format!("{}:{}: {}", fault.file, fault.line, fault.message);
                 results.add(FindingState::Warning, (plain(&sentence), plain(&fault.help)));
@@ -66,41 +68,32 @@ fn policies(config: &Config, checks: &mut DoctorFindings) -> Option<Policy> {
             Some(policy)
         }
         Err(error) => {
-            let why = format!("{error:#}");
-            results.record(
-                FindingState::Fault,
-                match &config.policies {
-                    PolicyOrigin::Folder(_) => {
-                        ("policies", why.to_string(), format!("spot check {place}"))
-                    }
-                    PolicyOrigin::Branch(_) => (
-                        "policies",
-                        why.to_string(),
-                        "systemctl start spot, which fetches the policies".to_owned(),
-                    ),
-                },
-            );
+            let remedy = match &config.policies {
+                PolicyOrigin::Folder(_) => format!("spot check {place}"),
+                PolicyOrigin::Branch(_) => {
+                    "systemctl start spot, which fetches the policies".to_owned()
+                }
+            };
+            results.fault(format!("{error:#}"), remedy);
             None
         }
     }
 }
 
 /// Whether the branch of policies can be fetched, and from where.
-async fn repository(config: &Config, checks: &mut DoctorFindings) {
+async fn repository(config: &Config, findings: &mut DoctorFindings) {
     let PolicyOrigin::Branch(branch) = &config.policies else { return };
     let place = plain(&branch.to_string());
-    let mut results = checks.start("repository", format!("git ls-remote, for {place}"));
+    let mut results = findings.start("repository", format!("git ls-remote, for {place}"));
     match branch.check_remote().await {
-        Ok(()) => results.good("repository", format!("{place} can be reached")),
+        Ok(()) => results.good(format!("{place} can be reached")),
         Err(error) => results.fault(
-            "repository",
             format!("{place} cannot be reached: {}", error.cause()),
             error.remedy().unwrap_or("check `policies` in spot.yaml, and the network"),
         ),
     }
     if branch.transport().is_insecure() && branch.signers.is_none() {
         results.warning(
-            "repository",
             "policies come over a connection that others can tamper with",
             "use https or ssh, or `verify: signed` with your signers",
         );
@@ -108,7 +101,6 @@ async fn repository(config: &Config, checks: &mut DoctorFindings) {
     if let Some(key) = branch.key.as_ref().filter(|key| !key.is_file()) {
         let key = plain(&key.display().to_string());
         results.fault(
-            "repository",
             format!("the ssh key {key} is not there"),
             format!(
                 "ssh-keygen -t ed25519 -N '' -f {key}, and add {key}.pub to the repository's \
@@ -125,17 +117,15 @@ async fn fetches_of_service(config: &Config, results: &mut CheckRecorder<'_>) {
     let Some(policy) = asked.map(|status| status.policy) else { return };
     if let Some(unreached) = policy.unreached {
         results.warning(
-            "repository",
             format!("the service itself cannot reach the repository: {}", plain(&unreached)),
             format!("it runs as another user: {AS_SERVICE}"),
         );
     } else if let Some(reached) = policy.reached {
         let age = crate::now().duration_since(reached).unsigned_abs();
-        results.good("repository", format!("the service fetched the policies {} ago", about(age)));
+        results.good(format!("the service fetched the policies {} ago", about(age)));
     }
     if let Some(refused) = policy.refused {
         results.warning(
-            "repository",
             format!("the newest commit was refused: {}", plain(&refused)),
             "correct it and push; spot check shows every fault in the commit that was fetched last",
         );
@@ -143,29 +133,30 @@ async fn fetches_of_service(config: &Config, results: &mut CheckRecorder<'_>) {
 }
 
 /// The time zone rules in use, and whether those of this machine differ.
-fn zones(config: &Config, checks: &mut DoctorFindings) {
+fn zones(config: &Config, findings: &mut DoctorFindings) {
     let marks = config.policies.in_force(&config.state).read().marks;
     let differences = check::zones::differences(&marks, crate::now());
-    let mut results = checks.start(
+    let mut results = findings.start(
         "zones",
         "comparing spot's time zone rules with this machine's, for every window of the policies",
     );
     if differences.is_empty() {
-        results.good(
-            "zones",
-            format!("time zones use the rules bundled with spot (tzdata {})", zones::zone_rules()),
-        );
+        results.good(format!(
+            "time zones use the rules bundled with spot (tzdata {})",
+            zones::zone_rules()
+        ));
     }
     for difference in differences {
         results.add(FindingState::Warning, (difference.message, difference.help));
     }
 }
 
-async fn service(config: &Config, checks: &mut DoctorFindings) -> Option<String> {
-    let mut results = checks.start("service", format!("asking at {}", config.socket.display()));
+/// Checks that the service runs. Returns why it cannot see the cluster at all, if that is so.
+async fn service(config: &Config, findings: &mut DoctorFindings) -> Option<String> {
+    let mut results = findings.start("service", format!("asking at {}", config.socket.display()));
     match client::connect_service(config).await {
         Ok(Some(client)) => {
-            results.good("service", "the service runs and answers at its socket");
+            results.good("the service runs and answers at its socket");
             match check_service(client, &mut results).await {
                 Ok(gap) => return gap,
                 Err(error) => {
@@ -177,20 +168,15 @@ async fn service(config: &Config, checks: &mut DoctorFindings) -> Option<String>
             Some((why, remedy)) => results.add(FindingState::Fault, (why, remedy.to_owned())),
             None => match sleeping_hosts(config) {
                 Some(hosts) if config.mode == Mode::Act => results.fault(
-                    "service",
                     format!("the service does not run, so nothing will wake {hosts}"),
                     "start it: systemctl start spot; `journalctl -u spot` shows why it ended",
                 ),
-                Some(_) | None => results.warning(
-                    "service",
-                    "the service does not run",
-                    "start it: systemctl start spot",
-                ),
+                Some(_) | None => {
+                    results.warning("the service does not run", "start it: systemctl start spot")
+                }
             },
         },
-        Err(error) => {
-            results.fault("service", format!("{error:#}"), "`journalctl -u spot` shows why")
-        }
+        Err(error) => results.fault(format!("{error:#}"), "`journalctl -u spot` shows why"),
     }
     None
 }
@@ -203,10 +189,9 @@ fn sleeping_hosts(config: &Config) -> Option<String> {
 }
 
 /// Whether the owner would hear of a problem.
-fn alarms(config: &Config, checks: &mut DoctorFindings) {
+fn alarms(config: &Config, findings: &mut DoctorFindings) {
     if config.notices.is_empty() && config.dead_man.is_none() {
-        checks.start("alarms", "looking for `notices` and `dead_man` in spot.yaml").warning(
-            "alarms",
+        findings.start("alarms", "looking for `notices` and `dead_man` in spot.yaml").warning(
             "spot cannot tell you when something fails, because it has no notification channel \
              and no monitor",
             "add `notices` to spot.yaml, and `dead_man` for the case that spot itself stops",
@@ -228,13 +213,13 @@ async fn check_service(
     mut client: ControlClient,
     results: &mut CheckRecorder<'_>,
 ) -> Result<Option<String>, ControlError> {
-    let strange = |why: serde_json::Error| ControlError::Unexpected(why.to_string());
+    let unexpected = |why: serde_json::Error| ControlError::Unexpected(why.to_string());
     let status = client.query(Query::Status).await?;
-    let status: Status = serde_json::from_value(status).map_err(strange)?;
+    let status: Status = serde_json::from_value(status).map_err(unexpected)?;
     let settings = client.query(Query::Settings).await?;
-    let outdated: Option<ServiceTrouble> = serde_json::from_value(settings).map_err(strange)?;
+    let outdated: Option<ServiceTrouble> = serde_json::from_value(settings).map_err(unexpected)?;
     for ServiceTrouble { sentence, remedy } in status.trouble.into_iter().chain(outdated) {
-        results.fault("service", format!("the service: {}", plain(&sentence)), remedy.to_string());
+        results.fault(format!("the service: {}", plain(&sentence)), remedy.to_string());
         results.covers(BlockCode::Trouble);
     }
     // A service that cannot see the cluster lacks all other data too, so only one fault is
@@ -243,24 +228,23 @@ async fn check_service(
         return Ok(status.gaps.into_iter().next());
     }
     for gap in status.gaps {
-        results.warning(
-            "service",
-            format!("the service {}", plain(&gap)),
-            "it tries again at every poll",
-        );
+        results.warning(format!("the service {}", plain(&gap)), "it tries again at every poll");
     }
     Ok(None)
 }
 
 /// Reports a service that cannot see the cluster. If this command cannot see it either, the cause
 /// is reported with the hosts.
-pub(super) fn blind(gap: Option<String>, sees: bool, checks: &mut DoctorFindings) {
+pub(super) fn report_service_gap(
+    gap: Option<String>,
+    seen: &Observation,
+    findings: &mut DoctorFindings,
+) {
     let Some(gap) = gap else { return };
     let mut results =
-        checks.start("service", "comparing what the service sees with what this command sees");
-    if sees {
+        findings.start("service", "comparing what the service sees with what this command sees");
+    if seen.quorate.is_some() {
         results.fault(
-            "service",
             format!("the service {}", plain(&gap)),
             format!(
                 "this command sees the cluster; the service runs as another user ({AS_SERVICE}), \
@@ -269,19 +253,18 @@ pub(super) fn blind(gap: Option<String>, sees: bool, checks: &mut DoctorFindings
         )
     } else {
         results.unknown(
-            "service",
             "the service does not see the cluster either, and does nothing until it does",
             FIX_EARLIER_PROBLEM,
         )
     }
 }
 
-fn journal(config: &Config, checks: &mut DoctorFindings) {
+fn journal(config: &Config, findings: &mut DoctorFindings) {
     let place = connect::journal_path(config);
-    let mut results = checks.start("journal", format!("opening {} for reading", place.display()));
+    let mut results = findings.start("journal", format!("opening {} for reading", place.display()));
     let replayed = Journal::read_only(&place).and_then(|journal| journal.replay());
     match replayed {
-        Ok(_) => results.good("journal", format!("the journal {} can be read", place.display())),
+        Ok(_) => results.good(format!("the journal {} can be read", place.display())),
         Err(fault @ spot_service::journal::JournalError::Absent { .. }) => {
             results.add(FindingState::Warning, (fault.sentence(), fault.remedy()));
         }
@@ -289,29 +272,26 @@ fn journal(config: &Config, checks: &mut DoctorFindings) {
     }
 }
 
-async fn clock(config: &Config, checks: &mut DoctorFindings) {
+async fn clock(config: &Config, findings: &mut DoctorFindings) {
     if config.clock_trusted {
-        return checks
+        return findings
             .start("clock", "`clock: trust` in spot.yaml")
-            .good("clock", "this machine's clock is trusted");
+            .good("this machine's clock is trusted");
     }
-    let mut results = checks.start("clock", "timedatectl show --property=NTPSynchronized");
+    let mut results = findings.start("clock", "timedatectl show --property=NTPSynchronized");
     match RealClock::new(false).ask_state().await {
         ClockState::Synchronised | ClockState::Vouched => {
-            return results.good("clock", "this machine's clock is synchronised");
+            return results.good("this machine's clock is synchronised");
         }
         ClockState::Unsynchronised if service_trusts_clock(config).await => results.warning(
-            "clock",
             "this machine's clock has lost its time server; spot trusts it until the next reboot",
             "check the time service and its connection: timedatectl",
         ),
         ClockState::Unsynchronised => results.fault(
-            "clock",
             "this machine's clock is not synchronised, so nothing is powered off",
             "systemctl enable --now chrony",
         ),
         ClockState::Unknown => results.fault(
-            "clock",
             "it is unknown whether this machine's clock is synchronised, so nothing is powered off",
             "install systemd's timedatectl, or write `clock: trust` into spot.yaml",
         ),

@@ -16,32 +16,30 @@ use spot_policy::{Policy, Serves};
 
 use super::backups::JOBS_NOT_LISTED;
 use super::quorum::HOW_VOTES_ARE_READ;
-use super::{DoctorContext, DoctorFindings, FindingState, answer};
+use super::{DoctorContext, DoctorFindings, FindingState, answer_to};
 
-pub(super) async fn jobs(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    let Some(to) = visit.any_host() else { return };
-    high_availability(visit, to, checks).await;
-    let Some(policy) = visit.policy else { return };
-    let mut reports = visit.reports.values().filter_map(|report| report.as_ref().ok());
+pub(super) async fn jobs(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
+    let Some(api_host) = doctor.any_host() else { return };
+    high_availability(doctor, api_host, findings).await;
+    let Some(policy) = doctor.policy else { return };
+    let mut reports = doctor.reports.values().filter_map(|report| report.as_ref().ok());
     let evidence = reports.find_map(|report| report.evidence.as_ref().ok());
-    let voters = voters_without_journal(policy, &visit.seen, evidence);
-    replication(visit, policy, &voters, to, checks).await;
-    backups(visit, policy, &voters, checks);
-    serving(visit, policy, checks);
-    qdevice_server(visit, policy, checks);
+    let voters = voters_without_journal(policy, &doctor.seen, evidence);
+    replication(doctor, policy, &voters, api_host, findings).await;
+    backups(doctor, policy, &voters, findings);
+    served_storages(doctor, policy, findings);
+    qdevice_server(doctor, policy, findings);
 }
 
 /// Unless a policy says where the QDevice's server runs, any guest may be that server. So none is
 /// stopped while the QDevice's votes are needed.
-fn qdevice_server(visit: &DoctorContext<'_>, policy: &Policy, checks: &mut DoctorFindings) {
-    let mut evidence = visit.reports.values().flatten().flat_map(|report| &report.evidence);
-    let mut rules = policy.guest_rules().iter();
-    if !policy.locates_qnetd()
-        && evidence.any(|evidence| evidence.conf.device.is_some())
-        && rules.any(|rule| rule.otherwise.interrupts() || !rule.run.is_empty())
-    {
-        checks.start("quorum", HOW_VOTES_ARE_READ).warning(
-            "qdevice",
+fn qdevice_server(doctor: &DoctorContext<'_>, policy: &Policy, findings: &mut DoctorFindings) {
+    let mut evidence = doctor.reports.values().flatten().flat_map(|report| &report.evidence);
+    let has_qdevice = evidence.any(|evidence| evidence.conf.device.is_some());
+    let stops_guests =
+        policy.guest_rules().iter().any(|rule| rule.otherwise.interrupts() || !rule.run.is_empty());
+    if has_qdevice && stops_guests && !policy.locates_qnetd() {
+        findings.start("qdevice", HOW_VOTES_ARE_READ).warning(
             "no policy says where the QDevice runs, so no guest is stopped while its vote is \
                  needed",
             "write `quorum: { qnetd: outside }` in a policy, or the VMID of the guest that \
@@ -50,31 +48,30 @@ fn qdevice_server(visit: &DoctorContext<'_>, policy: &Policy, checks: &mut Docto
     }
 }
 
-async fn high_availability(visit: &DoctorContext<'_>, to: &HostName, checks: &mut DoctorFindings) {
-    let mut results = checks.start("ha", "GET /cluster/ha/resources and GET /cluster/options");
-    let services = visit.survey.ha_services(to).await;
-    let options = visit.survey.ha_options(to).await;
+async fn high_availability(
+    doctor: &DoctorContext<'_>,
+    api_host: &HostName,
+    findings: &mut DoctorFindings,
+) {
+    let mut results = findings.start("ha", "GET /cluster/ha/resources and GET /cluster/options");
+    let services = doctor.survey.ha_services(api_host).await;
+    let options = doctor.survey.ha_options(api_host).await;
     let services = match services {
         Ok(services) => services,
         Err(why) => {
             return results.unknown(
-                "ha",
                 format!("whether the HA manager runs guests is not known: {why}"),
                 "try again",
             );
         }
     };
     if services.is_empty() {
-        return results.good("ha", "the HA manager runs no guest");
+        return results.good("the HA manager runs no guest");
     }
     let guests = list(&services);
-    results.good(
-        "ha",
-        "spot moves HA guests one by one, because PVE's API offers no maintenance mode",
-    );
+    results.good("spot moves HA guests one by one, because PVE's API offers no maintenance mode");
     if options.as_ref().is_ok_and(|options| options.rebalances) {
         results.warning(
-            "ha",
             "the HA manager balances guests by itself, and may fill a host that spot has just \
              emptied",
             "`ha-manager set SID --auto-rebalance 0` for each guest of hosts that sleep; or \
@@ -82,14 +79,11 @@ async fn high_availability(visit: &DoctorContext<'_>, to: &HostName, checks: &mu
         );
     }
     match options.map(|options| options.shutdown_policy) {
-        Ok(Some(policy)) if policy == "migrate" => results.good(
-            "ha",
-            format!("the HA manager runs {guests} and migrates them when a host shuts down"),
-        ),
+        Ok(Some(policy)) if policy == "migrate" => results
+            .good(format!("the HA manager runs {guests} and migrates them when a host shuts down")),
         Ok(policy) => {
             let policy = policy.as_deref().unwrap_or("conditional");
             results.warning(
-                "ha",
                 format!(
                     "the HA manager runs {guests}; its shutdown policy `{policy}` stops them with \
                      their host"
@@ -99,50 +93,46 @@ async fn high_availability(visit: &DoctorContext<'_>, to: &HostName, checks: &mu
             );
         }
         Err(why) => results.unknown(
-            "ha",
             format!("the shutdown policy of the HA manager is not known: {why}"),
             "try again",
         ),
     }
 }
 
-/// The owner's name of a node that may be powered off.
-fn may_be_off<'a>(visit: &'a DoctorContext<'_>, node: &str) -> Option<&'a HostName> {
-    let (name, _) = visit.seen.hosts.iter().find(|(_, look)| look.node == node)?;
-    visit.may_power_off().contains(&name).then_some(name)
+/// The host that PVE calls `node`, if its policy lets it sleep.
+fn sleeper_of_node<'a>(doctor: &'a DoctorContext<'_>, node: &str) -> Option<&'a HostName> {
+    let (name, _) = doctor.seen.hosts.iter().find(|(_, observed)| observed.node == node)?;
+    doctor.hosts_that_may_sleep().contains(&name).then_some(name)
 }
 
 async fn replication(
-    visit: &DoctorContext<'_>,
+    doctor: &DoctorContext<'_>,
     policy: &Policy,
     voters: &VoteOutlook,
-    to: &HostName,
-    checks: &mut DoctorFindings,
+    api_host: &HostName,
+    findings: &mut DoctorFindings,
 ) {
-    let mut results = checks.start("replication", "GET /cluster/replication, against the policies");
-    let jobs = match visit.survey.replications(to).await {
+    let mut results =
+        findings.start("replication", "GET /cluster/replication, against the policies");
+    let jobs = match doctor.survey.replications(api_host).await {
         Ok(jobs) => jobs,
         Err(why) => {
-            return results.unknown(
-                "replication",
-                format!("replication jobs are not known: {why}"),
-                "try again",
-            );
+            return results.unknown(format!("replication jobs are not known: {why}"), "try again");
         }
     };
     let mut collides = false;
     for job in jobs.iter().filter(|job| job.enabled) {
-        let Some(target) = job.node.as_deref().and_then(|node| may_be_off(visit, node)) else {
+        let Some(target) = job.node.as_deref().and_then(|node| sleeper_of_node(doctor, node))
+        else {
             continue;
         };
-        if is_on_for_every_run(policy, voters, target, &job.schedule, visit.seen.at.civil) {
+        if is_on_for_every_run(policy, voters, target, &job.schedule, doctor.seen.at.civil) {
             continue;
         }
         collides = true;
         let has_windows = policy.rules().iter().any(|rule| rule.hosts.contains(target));
-        if let Some(guest) = job.ha_guest_with_old_replica(&visit.seen, has_windows) {
+        if let Some(guest) = job.ha_guest_with_old_replica(&doctor.seen, has_windows) {
             results.warning(
-                "replication",
                 phrase!(ADVISE, "old_replica", guest, host = target),
                 phrase!(ADVISE, "old_replica/remedy", host = target),
             );
@@ -150,7 +140,6 @@ async fn replication(
         }
         let guest = job.guest.as_deref().unwrap_or("a guest");
         results.warning(
-            "replication",
             format!(
                 "guest {guest} is replicated to {target} (`{}`); while {target} is off, PVE mails \
                  each failure",
@@ -158,13 +147,13 @@ async fn replication(
             ),
             format!(
                 "let it run inside a window of {target}{}: pvesr update {} --schedule '…'",
-                windows(policy, target),
+                window_names(policy, target),
                 job.id
             ),
         );
     }
     if !collides {
-        results.good("replication", "no replication runs while its target may be off");
+        results.good("no replication runs while its target may be off");
     }
 }
 
@@ -184,7 +173,9 @@ fn is_on_for_every_run(
     runs.all(|at| is_on_at(policy, voters, host, at))
 }
 
-fn windows(policy: &Policy, host: &HostName) -> String {
+/// The names of the policies that cover `host`, in brackets for a sentence; empty if there are
+/// none.
+fn window_names(policy: &Policy, host: &HostName) -> String {
     let names: Vec<&str> = policy
         .rules()
         .iter()
@@ -195,34 +186,30 @@ fn windows(policy: &Policy, host: &HostName) -> String {
 }
 
 fn backups(
-    visit: &DoctorContext<'_>,
+    doctor: &DoctorContext<'_>,
     policy: &Policy,
     voters: &VoteOutlook,
-    checks: &mut DoctorFindings,
+    findings: &mut DoctorFindings,
 ) {
     let mut results =
-        checks.start("backups", "GET /cluster/backup, against the windows of the policies");
-    let jobs = match answer(&visit.seen, &Question::BackupJobs) {
+        findings.start("backups", "GET /cluster/backup, against the windows of the policies");
+    let jobs = match answer_to(&doctor.seen, &Question::BackupJobs) {
         Some(Ok(Answer::BackupJobs(jobs))) => jobs,
         Some(Err(why)) => {
-            return results.unknown(
-                "backups",
-                format!("backup jobs are not known: {why}"),
-                "try again",
-            );
+            return results.unknown(format!("backup jobs are not known: {why}"), "try again");
         }
         Some(Ok(_)) | None => {
-            return results.unknown("backup_jobs", JOBS_NOT_LISTED, "try again");
+            return results.with_code("backup_jobs").unknown(JOBS_NOT_LISTED, "try again");
         }
     };
-    let storages = match answer(&visit.seen, &Question::Storages) {
+    let storages = match answer_to(&doctor.seen, &Question::Storages) {
         Some(Ok(Answer::Storages(storages))) => storages.clone(),
         Some(_) | None => Default::default(),
     };
     let mut collides = false;
-    plan_without_journal(policy, &visit.seen, |ctx| {
+    plan_without_journal(policy, &doctor.seen, |ctx| {
         for job in jobs.iter().filter(|job| job.enabled) {
-            let mut asleep = affected_hosts(visit, policy, job);
+            let mut asleep = affected_hosts(doctor, policy, job);
             asleep.retain(|host| sleeps_through(ctx, voters, host, job));
             for missed in missed(ctx, voters, std::slice::from_ref(job), &storages) {
                 collides = true;
@@ -235,7 +222,6 @@ fn backups(
             for host in asleep {
                 collides = true;
                 results.warning(
-                    "backups",
                     format!(
                         "backup {} (`{schedule}`) needs {host}, which no window keeps on \
                          then{after}",
@@ -250,14 +236,14 @@ fn backups(
         }
     });
     if !collides {
-        results.good("backups", "every host that a backup needs is on for it");
+        results.good("every host that a backup needs is on for it");
     }
 }
 
 /// Hosts that may be powered off and that the job needs: the one that serves its storage, and the
 /// one it is bound to. (If the latter has guests, they have been reported already.)
 fn affected_hosts<'a>(
-    visit: &'a DoctorContext<'_>,
+    doctor: &'a DoctorContext<'_>,
     policy: &'a Policy,
     job: &BackupJob,
 ) -> Vec<&'a HostName> {
@@ -268,9 +254,11 @@ fn affected_hosts<'a>(
             Serves::Qnetd => false,
         })
     };
-    let bound = visit.may_power_off().into_iter().find(|host| job.node.as_ref() == Some(*host));
-    let bound = bound.filter(|host| visit.seen.guests_on(host).next().is_none());
-    let mut hosts: Vec<&HostName> = visit.may_power_off().into_iter().filter(serves).collect();
+    let bound =
+        doctor.hosts_that_may_sleep().into_iter().find(|host| job.node.as_ref() == Some(*host));
+    let bound = bound.filter(|host| doctor.seen.guests_on(host).next().is_none());
+    let mut hosts: Vec<&HostName> =
+        doctor.hosts_that_may_sleep().into_iter().filter(serves).collect();
     hosts.extend(bound);
     hosts.sort();
     hosts.dedup();
@@ -279,19 +267,19 @@ fn affected_hosts<'a>(
 
 /// A shared storage whose server is a host that may be powered off. PVE does not know this, so the
 /// policy must say it.
-fn serving(visit: &DoctorContext<'_>, policy: &Policy, checks: &mut DoctorFindings) {
-    let mut results = checks.start(
+fn served_storages(doctor: &DoctorContext<'_>, policy: &Policy, findings: &mut DoctorFindings) {
+    let mut results = findings.start(
         "serves",
         "GET /storage and the addresses in the hosts' reports, against `serves` of the policies",
     );
-    if visit.seen.last_answer(&Question::Storages).is_none() {
-        return results.unknown("serves", "the storages of PVE could not be read", "try again");
+    if doctor.seen.last_answer(&Question::Storages).is_none() {
+        return results.unknown("the storages of PVE could not be read", "try again");
     }
-    let hosts = visit.may_power_off().into_iter();
-    let addresses = hosts.map(|host| (host.clone(), reported_addresses(visit, host))).collect();
-    let undeclared = undeclared_storages(policy, &visit.seen, &addresses);
+    let hosts = doctor.hosts_that_may_sleep().into_iter();
+    let addresses = hosts.map(|host| (host.clone(), reported_addresses(doctor, host))).collect();
+    let undeclared = undeclared_storages(policy, &doctor.seen, &addresses);
     if undeclared.is_empty() {
-        results.good("serves", "every storage on a host that may be off is named in its policy");
+        results.good("every storage on a host that may be off is named in its policy");
     }
     for storage in undeclared {
         results.add_block(FindingState::Fault, storage);
@@ -299,9 +287,9 @@ fn serving(visit: &DoctorContext<'_>, policy: &Policy, checks: &mut DoctorFindin
 }
 
 /// The addresses of `host` in its own report and in corosync.conf.
-fn reported_addresses(visit: &DoctorContext<'_>, host: &HostName) -> Vec<String> {
-    let node = visit.seen.hosts.get(host).map_or(host.as_str(), |look| look.node.as_str());
-    let reports = visit
+fn reported_addresses(doctor: &DoctorContext<'_>, host: &HostName) -> Vec<String> {
+    let node = doctor.seen.hosts.get(host).map_or(host.as_str(), |observed| observed.node.as_str());
+    let reports = doctor
         .reports
         .iter()
         .filter_map(|(name, report)| Some((name, report.as_ref().ok()?.evidence.as_ref().ok()?)));

@@ -16,44 +16,49 @@ use super::{CheckRecorder, DoctorContext, DoctorFindings, FindingState, candidat
 use crate::connect;
 
 pub(super) async fn machines(
-    visit: &DoctorContext<'_>,
-    checks: &mut DoctorFindings,
+    doctor: &DoctorContext<'_>,
+    findings: &mut DoctorFindings,
 ) -> anyhow::Result<()> {
-    let setup = &visit.config.machines;
-    let link = RealLink::new(setup).map_err(anyhow::Error::msg)?;
-    for (name, machine) in &setup.machines {
-        self::machine(visit, &link, (name, machine), checks).await;
+    let config = &doctor.config.machines;
+    let link = RealLink::new(config).map_err(anyhow::Error::msg)?;
+    for (name, machine) in &config.machines {
+        check_machine(doctor, &link, name, machine, findings).await;
     }
-    for name in setup.ways.keys() {
-        way(visit, &link, name, checks).await;
+    for name in config.ways.keys() {
+        check_way(doctor, &link, name, findings).await;
     }
-    wakes(visit, checks);
-    let Some(host) = visit.any_host() else { return Ok(()) };
-    let apis = visit.config.access.addresses.values().map(|api| host_of(&api.url));
-    let hosts = visit.seen.hosts.values().flat_map(|look| look.address.iter().chain([&look.node]));
-    let beside =
-        setup.addresses().into_iter().flat_map(|(name, address)| [name.to_owned(), address]);
-    let known: Vec<String> = apis.chain(hosts.cloned()).chain(beside).collect();
-    for offer in candidates::offers(&visit.survey, host, &known).await {
-        checks.start_with(row!(MACHINES, "machine_offer/how")).add(FindingState::Good, offer);
+    check_past_wakes(doctor, findings);
+    let Some(host) = doctor.any_host() else { return Ok(()) };
+    let apis = doctor.config.access.addresses.values().map(|api| host_of(&api.url));
+    let hosts = doctor
+        .seen
+        .hosts
+        .values()
+        .flat_map(|observed| observed.address.iter().chain([&observed.node]));
+    let machine_addresses =
+        config.addresses().into_iter().flat_map(|(name, address)| [name.to_owned(), address]);
+    let known: Vec<String> = apis.chain(hosts.cloned()).chain(machine_addresses).collect();
+    for offer in candidates::offers(&doctor.survey, host, &known).await {
+        findings.start_with(row!(MACHINES, "machine_offer/how")).add(FindingState::Good, offer);
     }
     Ok(())
 }
 
-async fn machine(
-    visit: &DoctorContext<'_>,
+async fn check_machine(
+    doctor: &DoctorContext<'_>,
     link: &RealLink,
-    (host, machine): (&HostName, &MachineConfig),
-    checks: &mut DoctorFindings,
+    host: &HostName,
+    machine: &MachineConfig,
+    findings: &mut DoctorFindings,
 ) {
-    let mut results = checks.start_with(row!(MACHINES, "machine/how", host));
-    if !visit.seen.is_machine(host) {
+    let mut results = findings.start_with(row!(MACHINES, "machine/how", host));
+    if !doctor.seen.is_machine(host) {
         return results.record(FindingState::Fault, row!(MACHINES, "machine/host", host));
     }
-    if visit.policy.is_some_and(|policy| policy.host(host).is_none()) {
+    if doctor.policy.is_some_and(|policy| policy.host(host).is_none()) {
         results.record(FindingState::Warning, row!(MACHINES, "machine/unmanaged", host));
     }
-    if !machine.seen().stoppable && visit.sleeps(host) {
+    if !machine.seen().stoppable && doctor.may_sleep(host) {
         results.record(FindingState::Warning, row!(MACHINES, "no_off", host));
     }
     if let Some(PowerAction::Run(words)) = &machine.off
@@ -76,7 +81,7 @@ async fn machine(
     if let Some(PowerAction::Run(words)) = &machine.off
         && let Some(login) = machines::ssh_login(words)
     {
-        ssh(&visit.config.state, link, (host, login), &mut results).await;
+        check_ssh_login(&doctor.config.state, link, host, login, &mut results).await;
     }
     let MachineProbe::Pbs(api) = &machine.probe else { return };
     match machines::tasks(link, host.as_str(), api).await {
@@ -95,19 +100,20 @@ async fn machine(
 
 /// Keys and known hosts are those of a user, so the login is tried as the one that the service runs
 /// as: the owner of the `state` folder.
-async fn ssh(
+async fn check_ssh_login(
     state: &Path,
     link: &RealLink,
-    (host, login): (&HostName, &[String]),
+    host: &HostName,
+    login: &[String],
     results: &mut CheckRecorder<'_>,
 ) {
-    let own = Uid::effective();
-    let owner = state.metadata().map_or(own, |folder| Uid::from_raw(folder.uid()));
+    let current_user = Uid::effective();
+    let owner = state.metadata().map_or(current_user, |folder| Uid::from_raw(folder.uid()));
     let known = User::from_uid(owner).ok().flatten();
     let user = known.as_ref().map_or_else(|| owner.to_string(), |user| user.name.clone());
     let (as_user, sudo) = match known {
-        _ if owner == own => (Vec::new(), String::new()),
-        Some(User { gid, .. }) if own.is_root() => {
+        _ if owner == current_user => (Vec::new(), String::new()),
+        Some(User { gid, .. }) if current_user.is_root() => {
             let words = format!("setpriv --reuid={owner} --regid={gid} --init-groups");
             (words.split(' ').map(str::to_owned).collect(), format!("runuser -u {user} -- "))
         }
@@ -130,21 +136,26 @@ async fn ssh(
     }
 }
 
-async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut DoctorFindings) {
-    let mut results = checks.start_with(row!(MACHINES, "way/how", way));
-    let seen = visit.seen.ways[way];
+async fn check_way(
+    doctor: &DoctorContext<'_>,
+    link: &RealLink,
+    way: &str,
+    findings: &mut DoctorFindings,
+) {
+    let mut results = findings.start_with(row!(MACHINES, "way/how", way));
+    let seen = doctor.seen.ways[way];
     if seen.kind == PowerDeviceKind::Plug && !seen.sees_off {
         results.record(FindingState::Warning, row!(MACHINES, "way/blind", way));
     }
-    if let Some(program) = visit.config.machines.ways[way].program()
+    if let Some(program) = doctor.config.machines.ways[way].program()
         && !Path::new(program).is_file()
     {
         return results.record(FindingState::Fault, row!(MACHINES, "way/no_program", way, program));
     }
-    if !visit.config.machines.ways[way].is_readable() {
+    if !doctor.config.machines.ways[way].is_readable() {
         return results.record(FindingState::Unknown, row!(MACHINES, "way/unread", way));
     }
-    match machines::read(link, &visit.config.machines, way).await {
+    match machines::read(link, &doctor.config.machines, way).await {
         Ok(reading) => {
             let state =
                 reading.off.map(|off| format!("its machine {}", if off { "off" } else { "on" }));
@@ -163,17 +174,17 @@ async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut
 }
 
 /// What the journal knows about the wakes of machines, and of each way of a host.
-fn wakes(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    let Some(policy) = visit.policy else { return };
-    for (_, unknown) in unknown_ways(policy, &visit.seen) {
-        checks
+fn check_past_wakes(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
+    let Some(policy) = doctor.policy else { return };
+    for (_, unknown) in unknown_ways(policy, &doctor.seen) {
+        findings
             .start_with(row!(MACHINES, "way_unknown/how"))
             .add_block(FindingState::Fault, unknown);
     }
-    let journal = Journal::read_only(&connect::journal_path(visit.config));
+    let journal = Journal::read_only(&connect::journal_path(doctor.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
-    for (host, settings) in policy.hosts().iter().filter(|(host, _)| visit.sleeps(host)) {
-        let mut results = checks.start_with(row!(MACHINES, "wake_proven/how", host));
+    for (host, settings) in policy.hosts().iter().filter(|(host, _)| doctor.may_sleep(host)) {
+        let mut results = findings.start_with(row!(MACHINES, "wake_proven/how", host));
         let record = ledger.host(host);
         for way in &settings.wake.by {
             match record.ways.get(way).map(|tried| tried.woke) {
@@ -188,7 +199,7 @@ fn wakes(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
                 }
             }
         }
-        if !visit.seen.is_machine(host) || !settings.wake.by.is_empty() {
+        if !doctor.seen.is_machine(host) || !settings.wake.by.is_empty() {
             continue;
         }
         match &record.proof {
@@ -196,7 +207,7 @@ fn wakes(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
                 results.record(FindingState::Fault, row!(BLOCKED, "no_mac", host));
                 results.covers((BlockCode::NoMac, host));
             }
-            Some(print) if *print == settings.wake_fingerprint() => {
+            Some(fingerprint) if *fingerprint == settings.wake_fingerprint() => {
                 results.record(FindingState::Good, row!(MACHINES, "wake_proven", host))
             }
             None if settings.wake.proven && record.unproven_because.is_none() => {

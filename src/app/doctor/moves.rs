@@ -9,23 +9,24 @@ use spot_planner::plan::{PlanContext, may_be_moved, plan_without_journal};
 use spot_planner::reasons::{Blocker, Guest};
 use spot_policy::Policy;
 
-use super::{ANSWER_TIMEOUT, CodedMessage, DoctorContext, DoctorFindings, FindingState};
+use super::{ANSWER_TIMEOUT, DoctorContext, DoctorFindings, FindingState};
+use crate::check::Diagnosis;
 use crate::connect;
 
 /// The number of guests whose configuration is read, with up to three requests each.
 const GUESTS_AT_MOST: usize = 200;
 
 pub(super) async fn moves(
-    visit: &DoctorContext<'_>,
-    checks: &mut DoctorFindings,
+    doctor: &DoctorContext<'_>,
+    findings: &mut DoctorFindings,
 ) -> anyhow::Result<()> {
-    let is_cluster = visit.seen.standalone.is_none() && visit.seen.quorate == Some(true);
+    let is_cluster = doctor.seen.standalone.is_none() && doctor.seen.quorate == Some(true);
     if !is_cluster {
         return Ok(());
     }
-    let Some(policy) = visit.policy else { return Ok(()) };
-    let seen = observe_guests(visit, policy).await?;
-    let mut results = checks.start(
+    let Some(policy) = doctor.policy else { return Ok(()) };
+    let seen = observe_guests(doctor, policy).await?;
+    let mut results = findings.start(
         "moves",
         "the configuration of each guest that may be moved, against its rule and hosts",
     );
@@ -33,36 +34,36 @@ pub(super) async fn moves(
     let unread: Vec<_> = unread.collect();
     if let Some(gap) = unread.first() {
         results.unknown(
-            "moves",
             format!("{} guests could not be checked: {}", unread.len(), gap.why),
             "try again",
         );
     }
     let warnings =
-        plan_without_journal(policy, &seen, |ctx| warnings(ctx, &visit.config.access.token));
+        plan_without_journal(policy, &seen, |ctx| warnings(ctx, &doctor.config.access.token));
     if warnings.is_empty() && unread.is_empty() {
-        results.good(
-            "moves",
-            "spot found nothing on the target hosts that would prevent a guest's migration",
-        );
+        results
+            .good("spot found nothing on the target hosts that would prevent a guest's migration");
     }
     for warning in warnings {
-        results.record(FindingState::Warning, warning);
+        results.add(FindingState::Warning, warning);
     }
     Ok(())
 }
 
 /// The cluster with the configurations of its guests. A stopped guest is judged as it will be when
 /// it runs.
-async fn observe_guests(visit: &DoctorContext<'_>, policy: &Policy) -> anyhow::Result<Observation> {
-    let backend = connect::backend(visit.config, Some(policy), RealClock::new(true))?;
+async fn observe_guests(
+    doctor: &DoctorContext<'_>,
+    policy: &Policy,
+) -> anyhow::Result<Observation> {
+    let backend = connect::backend(doctor.config, Some(policy), RealClock::new(true))?;
     let is_readable = |guest: &ObservedGuest| {
-        !guest.template && guest.lock.is_none() && visit.seen.is_member(&guest.host)
+        !guest.template && guest.lock.is_none() && doctor.seen.is_member(&guest.host)
     };
-    let readable = visit.seen.guests.iter().filter(|(_, guest)| is_readable(guest));
+    let readable = doctor.seen.guests.iter().filter(|(_, guest)| is_readable(guest));
     let guests: Vec<_> = readable.take(GUESTS_AT_MOST).map(|(vmid, _)| *vmid).collect();
     let questions = guests.iter().map(|vmid| Question::Guest(*vmid)).chain([Question::HaStatus]);
-    let questions = questions.chain(visit.seen.members().into_iter().map(Question::QemuMachines));
+    let questions = questions.chain(doctor.seen.members().into_iter().map(Question::QemuMachines));
     let mut seen =
         backend.only_reading().observe_once(&Vec::from_iter(questions), ANSWER_TIMEOUT).await;
     for vmid in &guests {
@@ -70,7 +71,7 @@ async fn observe_guests(visit: &DoctorContext<'_>, policy: &Policy) -> anyhow::R
             guest.status = RunState::Running;
         }
     }
-    for (host, report) in &visit.reports {
+    for (host, report) in &doctor.reports {
         if let (Some(observed), Ok(report)) = (seen.equipment.get_mut(host), report) {
             observed.equipment = observed.equipment.updated_by(&report.equipment);
         }
@@ -78,81 +79,79 @@ async fn observe_guests(visit: &DoctorContext<'_>, policy: &Policy) -> anyhow::R
     Ok(seen)
 }
 
-fn warnings(ctx: &PlanContext<'_>, token: &str) -> Vec<CodedMessage> {
+fn warnings(ctx: &PlanContext<'_>, token: &str) -> Vec<Diagnosis> {
     let moved: Vec<Guest<'_>> = ctx.guests().filter(|guest| may_be_moved(ctx, *guest)).collect();
     let mut warnings = Vec::new();
     for guest in &moved {
         let unfit = unfit_preferred_hosts(ctx, *guest);
         warnings.extend(unfit.iter().map(|blocker| unfit_host(*guest, blocker)));
         let facts = guest.facts(ctx.seen);
-        warnings.extend(facts.into_iter().flat_map(|facts| unchecked(*guest, facts, token)));
+        warnings.extend(facts.into_iter().flat_map(|facts| migration_risks(*guest, facts, token)));
     }
     let by_ha: Vec<_> =
         moved.iter().filter(|guest| guest.ha.is_some()).map(|guest| guest.vmid).collect();
     if ctx.policy.migrations().bandwidth.is_some() && !by_ha.is_empty() {
-        warnings.push((
-            "moves",
-            format!(
+        warnings.push(Diagnosis {
+            sentence: format!(
                 "the HA manager ignores the `bandwidth` of your policy when it migrates {}",
                 list(by_ha)
             ),
-            "set a limit for migrations in Datacenter → Options → Bandwidth Limits".to_owned(),
-        ));
+            remedy: "set a limit for migrations in Datacenter → Options → Bandwidth Limits"
+                .to_owned(),
+        });
     }
     warnings
 }
 
-fn unfit_host(guest: Guest<'_>, why: &Blocker) -> CodedMessage {
+fn unfit_host(guest: Guest<'_>, why: &Blocker) -> Diagnosis {
     let remedy = why.blocked().map(|blocked| blocked.remedy.to_string()).unwrap_or_default();
-    (
-        "moves",
-        format!("guest {} prefers a host that it cannot move to: {why}", guest.vmid),
-        remedy.to_string(),
-    )
+    Diagnosis {
+        sentence: format!("guest {} prefers a host that it cannot move to: {why}", guest.vmid),
+        remedy,
+    }
 }
 
-/// What may go wrong in a move of a guest, and what `spot` cannot check beforehand.
-fn unchecked(owner: Guest<'_>, facts: &GuestFacts, token: &str) -> Vec<CodedMessage> {
-    let guest = owner.vmid;
+/// What may go wrong in a move of a guest that `spot` cannot check beforehand.
+fn migration_risks(moved: Guest<'_>, facts: &GuestFacts, token: &str) -> Vec<Diagnosis> {
+    let guest = moved.vmid;
     let mut warnings = Vec::new();
     if !facts.optional_mounts.is_empty() {
-        warnings.push((
-            "moves",
-            format!(
+        warnings.push(Diagnosis {
+            sentence: format!(
                 "container {guest} mounts {} as optional, so it may move to a host that lacks it",
                 list(&facts.optional_mounts)
             ),
-            format!(
+            remedy: format!(
                 "if it needs that, remove `optional` from its `lxc.mount.entry` in \
                  /etc/pve/lxc/{guest}.conf, and it stays on its host; if not, delete the line"
             ),
-        ));
+        });
     }
     if let Some(script) = facts.hook_script.as_ref().filter(|script| script.is_on.is_empty()) {
         let volume = &script.volume;
         let storage = script.storage();
         let user = token.split('!').next().unwrap_or(token);
-        warnings.push((
-            "moves",
-            format!("spot cannot see which hosts have {volume}, the hook script of guest {guest}"),
-            format!(
+        warnings.push(Diagnosis {
+            sentence: format!(
+                "spot cannot see which hosts have {volume}, the hook script of guest {guest}"
+            ),
+            remedy: format!(
                 "keep the script on a shared storage, or on every host. PVE lists scripts only to \
                  a token that may also delete the volumes of {storage}; to allow that:\n    pveum \
                  role add SpotSnippets --privs Datastore.Audit,Datastore.Allocate\n    pveum acl \
                  modify /storage/{storage} --roles SpotSnippets --tokens '{token}'\n    pveum acl \
                  modify /storage/{storage} --roles SpotSnippets --users '{user}'"
             ),
-        ));
+        });
     }
-    if owner.kind == GuestKind::Ct && owner.ha.is_some() {
-        warnings.push((
-            "moves",
-            format!(
+    if moved.kind == GuestKind::Ct && moved.ha.is_some() {
+        warnings.push(Diagnosis {
+            sentence: format!(
                 "the HA manager stops container {guest} hard if it takes over 60 s to shut down \
                  for a move"
             ),
-            format!("if it needs longer: `ha-manager set ct:{guest} --state ignored`"),
-        ));
+            remedy: format!("if it needs longer: `ha-manager set ct:{guest} --state ignored`"),
+        });
     }
     warnings
 }

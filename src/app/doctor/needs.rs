@@ -16,34 +16,36 @@ const MOST_GUESTS_READ: usize = 1_000;
 
 /// The configurations that show who has a disk on a guest's storage, and who starts at boot.
 pub(super) fn questions(policy: &Policy, seen: &Observation) -> Vec<Question> {
-    let readable =
-        seen.guests.iter().filter(|(_, look)| !look.template && seen.is_member(&look.host));
+    let readable = seen
+        .guests
+        .iter()
+        .filter(|(_, observed)| !observed.template && seen.is_member(&observed.host));
     let most = if are_declared(policy) { MOST_GUESTS_READ } else { 0 };
     readable.take(most).map(|(vmid, _)| Question::Guest(*vmid)).collect()
 }
 
-pub(super) fn needs(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    let policy = visit.policy.filter(|policy| are_declared(policy) && visit.seen.is_complete());
+pub(super) fn needs(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
+    let policy = doctor.policy.filter(|policy| are_declared(policy) && doctor.seen.is_complete());
     let Some(policy) = policy else { return };
     let how = "the guests' configurations, against `needs` and `serves` of their rules";
-    let findings_before = checks.0.len();
-    plan_without_journal(policy, &visit.seen, |ctx| {
-        let mut results = checks.start("needs", how);
+    let findings_before = findings.0.len();
+    plan_without_journal(policy, &doctor.seen, |ctx| {
+        let mut results = findings.start("needs", how);
         report_faults(ctx, &mut results);
         for finding in mismatched_needs(ctx) {
             results.add_block(FindingState::Warning, finding);
         }
     });
-    if checks.0.len() == findings_before {
-        checks.start("needs", how).good(
-            "needs",
+    if findings.0.len() == findings_before {
+        findings.start("needs", how).good(
             "PVE's start order and storages agree with `needs` and `serves` in the guest rules",
         );
     }
 }
 
 fn report_faults(ctx: &PlanContext<'_>, results: &mut CheckRecorder<'_>) {
-    // The name that is missing may be that of a guest whose host is off.
+    // PVE shows no names for the guests of a host that is off, so a needed name may only seem to be
+    // missing.
     let all_are_named = ctx.guests().all(|guest| guest.name.is_some());
     let mut reported = Vec::new();
     for guest in ctx.guests() {
@@ -55,7 +57,6 @@ fn report_faults(ctx: &PlanContext<'_>, results: &mut CheckRecorder<'_>) {
             let name = &need.needed;
             let guests = list(&need.candidates);
             results.warning(
-                "needs",
                 format!("guest {} needs {name}, but guests {guests} have that name", guest.vmid),
                 "write the VMID of the right guest in the policy instead of its name, or rename \
                  the others",

@@ -8,62 +8,61 @@ use spot_io::machines::{ProbeResult, RealLink, probe_machine};
 use spot_model::HostName;
 use spot_remote::control::{Admin, ControlError};
 
-use super::{
-    CheckRecorder, CodedMessage, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState,
-};
+use super::{CheckRecorder, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState};
+use crate::check::Diagnosis;
 use crate::terminal::hints;
 
-pub(super) async fn own_checks(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    let machines = visit.seen.machines.keys().filter(|name| visit.sleeps(name));
-    for name in visit.may_power_off().into_iter().chain(machines) {
-        let Some(host) = visit.policy.and_then(|policy| policy.host(name)) else { continue };
-        for word in &host.busy_while {
-            let mut results = checks
-                .start("busy_while", format!("asking check `{word}` of spot.yaml about {name}"));
-            let Some(check) = visit.config.checks.get(word) else {
+pub(super) async fn own_checks(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
+    let machines = doctor.seen.machines.keys().filter(|name| doctor.may_sleep(name));
+    for name in doctor.hosts_that_may_sleep().into_iter().chain(machines) {
+        let Some(host) = doctor.policy.and_then(|policy| policy.host(name)) else { continue };
+        for check_name in &host.busy_while {
+            let mut results = findings.start(
+                "busy_while",
+                format!("asking check `{check_name}` of spot.yaml about {name}"),
+            );
+            let Some(check) = doctor.config.checks.get(check_name) else {
                 results.fault(
-                    "busy_while",
                     format!(
-                        "the policy of {name} names the check `{word}`, but spot.yaml has no such \
-                         check"
+                        "the policy of {name} names the check `{check_name}`, but spot.yaml has \
+                         no such check"
                     ),
                     format!(
-                        "add `{word}` under `checks:` in spot.yaml, or {name} is never powered off"
+                        "add `{check_name}` under `checks:` in spot.yaml, or {name} is never \
+                         powered off"
                     ),
                 );
                 continue;
             };
-            if !visit.awake.contains_key(name) && !serves(visit, name).await {
-                results.record(FindingState::Unknown, not_run(visit, name, word));
+            if !doctor.awake.contains_key(name) && !is_running_machine(doctor, name).await {
+                results.add(FindingState::Unknown, not_run(doctor, name, check_name));
                 continue;
             }
-            try_check(visit, name, word, check, &mut results).await;
+            try_check(doctor, name, check_name, check, &mut results).await;
         }
     }
 }
 
-/// Why the check called `word` was not run for the host `name`, which does not answer.
-fn not_run(visit: &DoctorContext<'_>, name: &HostName, word: &str) -> CodedMessage {
-    if visit.is_off(name) {
-        (
-            "busy_while",
-            format!("{name} is off, so `{word}` was not run for it"),
-            "try again while it is on".to_owned(),
-        )
+/// Why a check was not run for the host `name`, which does not answer.
+fn not_run(doctor: &DoctorContext<'_>, name: &HostName, check_name: &str) -> Diagnosis {
+    if doctor.is_off(name) {
+        Diagnosis {
+            sentence: format!("{name} is off, so `{check_name}` was not run for it"),
+            remedy: "try again while it is on".to_owned(),
+        }
     } else {
-        (
-            "busy_while",
-            format!("{name} could not be asked, so `{word}` was not run for it"),
-            FIX_EARLIER_PROBLEM.to_owned(),
-        )
+        Diagnosis {
+            sentence: format!("{name} could not be asked, so `{check_name}` was not run for it"),
+            remedy: FIX_EARLIER_PROBLEM.to_owned(),
+        }
     }
 }
 
-/// Runs the check called `word` for the host `name`, through the service if that runs.
+/// Runs a check for the host `name`, through the service if that runs.
 async fn try_check(
-    visit: &DoctorContext<'_>,
+    doctor: &DoctorContext<'_>,
     name: &HostName,
-    word: &str,
+    check_name: &str,
     check: &BusyCheck,
     results: &mut CheckRecorder<'_>,
 ) {
@@ -71,50 +70,45 @@ async fn try_check(
         && hints::uses_systemd()
     {
         results.warning(
-            "busy_while",
             format!(
-                "`{word}` runs {program}, which fails in the service's sandbox; that counts as not \
-                 in use"
+                "`{check_name}` runs {program}, which fails in the service's sandbox; that counts \
+                 as not in use"
             ),
             "use a command that the user spot may run itself, such as ssh with a key of its own",
         );
     }
-    let asked = Admin::Check { host: name.clone(), check: word.to_owned() };
-    let result: Result<bool, String> = match visit.ask_service(asked).await {
+    let asked = Admin::Check { host: name.clone(), check: check_name.to_owned() };
+    let result: Result<bool, String> = match doctor.ask_service(asked).await {
         Ok(result) => result,
         Err(ControlError::NotRunning { .. }) => {
             results.unknown(
-                "busy_while",
                 format!(
-                    "no service runs, so `{word}` is tried as your user, without the service's \
-                     sandbox"
+                    "no service runs, so `{check_name}` is tried as your user, without the \
+                     service's sandbox"
                 ),
                 "run spot doctor again while the service runs",
             );
             checks::busy(check, name).await
         }
         Err(why) => {
-            results.unknown(
-                "busy_while",
-                format!("the service could not try `{word}`: {why}"),
-                why.remedy(),
-            );
+            results
+                .unknown(format!("the service could not try `{check_name}`: {why}"), why.remedy());
             return;
         }
     };
     match result {
-        Ok(true) => results.good("busy_while", format!("`{word}` reports {name} as in use")),
-        Ok(false) => results.good("busy_while", format!("`{word}` reports {name} as idle")),
+        Ok(true) => results.good(format!("`{check_name}` reports {name} as in use")),
+        Ok(false) => results.good(format!("`{check_name}` reports {name} as idle")),
         Err(why) => results.fault(
-            "busy_while",
-            format!("`{word}` gives no clear answer, so {name} is never powered off: {why}"),
+            format!("`{check_name}` gives no clear answer, so {name} is never powered off: {why}"),
             "a command exits with 0 for in use and with 1 for idle; a URL answers 200, or 204 for \
              idle",
         ),
     }
 }
 
-/// The sandbox forbids these programs, and their exit code 1 then reads as "not in use".
+/// The program of a check, if it is one like sudo. The service's sandbox forbids these, and their
+/// exit code 1 then reads as "not in use".
 fn gains_privileges(check: &BusyCheck) -> Option<&str> {
     let CheckMethod::Run(words) = &check.method else { return None };
     let program = words.first()?.rsplit('/').next()?;
@@ -122,8 +116,8 @@ fn gains_privileges(check: &BusyCheck) -> Option<&str> {
 }
 
 /// Whether `name` is a machine that is on.
-async fn serves(visit: &DoctorContext<'_>, name: &HostName) -> bool {
-    let setup = &visit.config.machines;
+async fn is_running_machine(doctor: &DoctorContext<'_>, name: &HostName) -> bool {
+    let setup = &doctor.config.machines;
     let Some(machine) = setup.machines.get(name) else { return false };
     let Ok(link) = RealLink::new(setup) else { return false };
     matches!(probe_machine(&link, name, machine).await, ProbeResult::Serves(_))

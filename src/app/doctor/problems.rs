@@ -51,38 +51,34 @@ impl From<&Blocked> for ProblemPattern {
     }
 }
 
-/// They count as warnings, because the exit code speaks of the installation as it is now.
-pub(super) async fn problems(config: &Config, checks: &mut DoctorFindings) {
-    let Some(mut problems) = listed(config).await else { return };
+/// Adds the service's open problems that no earlier check has reported. They are only warnings,
+/// because the exit code is about the installation as it is now.
+pub(super) async fn problems(config: &Config, findings: &mut DoctorFindings) {
+    let Some(mut problems) = open_problems(config).await else { return };
     let how = "the service's list of problems, or its journal if it does not run";
     if problems.is_empty() {
-        return checks
-            .start("problems", how)
-            .good("problems", "the service knows of no open problem");
+        return findings.start("problems", how).good("the service knows of no open problem");
     }
-    // A check has read more than the service, so it can print the exact lines that help.
-    let reported = || checks.0.iter().flat_map(|finding| &finding.covers);
+    // Where a check has found the same problem, its finding is kept: the check has read more than
+    // the service, so its remedy is more exact.
+    let reported = || findings.0.iter().flat_map(|finding| &finding.covers);
     problems.retain(|problem| !reported().any(|pattern| pattern.matches(problem)));
     let clock = LocalClock { now: crate::now(), zone: jiff::tz::TimeZone::system() };
-    let mut results = checks.start("problems", how);
+    let mut results = findings.start("problems", how);
     for problem in problems {
         let since = clock.when(problem.since);
         let sentence = clock.localised(&problem.sentence);
         if problem.accepted {
-            results.good("problems", format!("the policy accepts this problem: {sentence}"));
+            results.good(format!("the policy accepts this problem: {sentence}"));
         } else {
             let remedy = clock.localised(&problem.remedy);
-            results.warning(
-                "problems",
-                format!("open since {since}: {sentence}"),
-                remedy.to_string(),
-            );
+            results.warning(format!("open since {since}: {sentence}"), remedy.to_string());
         }
     }
 }
 
 /// `None` if no service has run yet. Other checks report a service or journal that cannot be read.
-async fn listed(config: &Config) -> Option<Vec<Problem>> {
+async fn open_problems(config: &Config) -> Option<Vec<Problem>> {
     if let Ok(Some(status)) = query_service::<Status>(config, Query::Status).await {
         return Some(status.problems);
     }

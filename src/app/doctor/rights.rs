@@ -12,23 +12,23 @@ use spot_model::rights::{MissingPrivilege, ROLES, RightsScope, Role, is_read_onl
 use spot_model::{Answer, HostName, Mode, Permissions, Question, Tier};
 
 use super::{
-    DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState, answer, hosts_kept_on,
+    DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState, answer_to, hosts_kept_on,
 };
 
 const HOW: &str = "GET /access/permissions, against what the policies need";
 
-pub(super) async fn rights(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    let why = match answer(&visit.seen, &Question::Permissions) {
+pub(super) async fn rights(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
+    let why = match answer_to(&doctor.seen, &Question::Permissions) {
         Some(Ok(Answer::Permissions(permissions))) => {
-            let account = Account::of(visit).await;
-            missing(visit, permissions, &account, checks).await;
-            return too_many(visit, permissions, &account, checks);
+            let account = Account::of(doctor).await;
+            report_missing(doctor, permissions, &account, findings).await;
+            return report_excess(doctor, permissions, &account, findings);
         }
-        Some(Err(why)) => visit.because(&why),
+        Some(Err(why)) => doctor.cause_suffix(&why),
         Some(Ok(_)) | None => String::new(),
     };
     let sentence = format!("the rights of the API token are not known{why}");
-    checks.start("rights", HOW).unknown("rights", sentence, FIX_EARLIER_PROBLEM);
+    findings.start("rights", HOW).unknown(sentence, FIX_EARLIER_PROBLEM);
 }
 
 /// The token and its user.
@@ -36,35 +36,36 @@ struct Account<'a> {
     token: &'a str,
     user: &'a str,
     /// The rights of the user itself; `None` if PVE does not report them.
-    may: Option<Permissions>,
+    user_rights: Option<Permissions>,
 }
 
 impl<'a> Account<'a> {
-    async fn of(visit: &'a DoctorContext<'_>) -> Account<'a> {
-        let token = visit.config.access.token.as_str();
+    async fn of(doctor: &'a DoctorContext<'_>) -> Account<'a> {
+        let token = doctor.config.access.token.as_str();
         let user = token.split('!').next().unwrap_or(token);
-        let may = match visit.any_host() {
-            Some(to) => visit.survey.rights_of(to, user).await.ok(),
+        let user_rights = match doctor.any_host() {
+            Some(to) => doctor.survey.rights_of(to, user).await.ok(),
             None => None,
         };
-        Account { token, user, may }
+        Account { token, user, user_rights }
     }
 
     /// Whether the user has rights that `spot` never uses. Then it is also used for other purposes,
     /// and a new entry on a path would remove the rights it inherits there.
     fn has_other_uses(&self) -> bool {
-        let Some(may) = &self.may else { return false };
-        !unused(may).is_empty()
+        let Some(rights) = &self.user_rights else { return false };
+        !unused(rights).is_empty()
     }
 
     /// The commands that grant `role` on `path`, because of `missing`.
-    fn lines(&self, role: &Role, path: &str, missing: &[&str]) -> String {
+    fn grant_commands(&self, role: &Role, path: &str, missing: &[&str]) -> String {
         let name = role.name;
         let Account { token, user, .. } = self;
         let mut out = ensure_role(role);
         out += &format!("\n    pveum acl modify {path} --roles {name} --tokens '{token}'");
-        let lacks =
-            |privilege: &&str| !self.may.as_ref().is_some_and(|may| may.allow(path, privilege));
+        let lacks = |privilege: &&str| {
+            !self.user_rights.as_ref().is_some_and(|rights| rights.allow(path, privilege))
+        };
         let lacking: Vec<&str> = missing.iter().copied().filter(lacks).collect();
         match (lacking.as_slice(), self.has_other_uses()) {
             ([], _) => {}
@@ -99,32 +100,32 @@ fn ensure_role(role: &Role) -> String {
 }
 
 /// Each missing right by path, with its purpose and the commands that grant it.
-async fn missing(
-    visit: &DoctorContext<'_>,
+async fn report_missing(
+    doctor: &DoctorContext<'_>,
     permissions: &Permissions,
     account: &Account<'_>,
-    checks: &mut DoctorFindings,
+    findings: &mut DoctorFindings,
 ) {
     // A read-only token is intended in a dry run, so only the privileges for reading are required
     // then.
-    let looks = permissions.read_only() && visit.config.mode == Mode::DryRun;
-    let kept_on = if looks { Vec::new() } else { kept_on_without_right(visit, permissions).await };
-    let home = home(visit, &kept_on);
-    let by_path = missing_by_path(&home, permissions, looks);
-    let mut results = checks.start("rights", HOW);
-    if looks {
+    let only_reading = permissions.read_only() && doctor.config.mode == Mode::DryRun;
+    let kept_on =
+        if only_reading { Vec::new() } else { kept_on_without_right(doctor, permissions).await };
+    let scope = needed_scope(doctor, &kept_on);
+    let by_path = missing_by_path(&scope, permissions, only_reading);
+    let mut results = findings.start("rights", HOW);
+    if only_reading {
         results.record(
             FindingState::Good,
-            row!(COMMANDS, "rights/read_only", hosts = home.sleepers.join(" ")),
+            row!(COMMANDS, "rights/read_only", hosts = scope.sleepers.join(" ")),
         );
     } else if by_path.is_empty() {
-        results.good("rights", "the API token has all rights that spot needs");
+        results.good("the API token has all rights that spot needs");
     }
     if !kept_on.is_empty() {
-        results.record(
+        results.add(
             FindingState::Good,
             (
-                "rights",
                 format!(
                     "the API token may not power off {}, which cannot sleep at present anyway",
                     list(&kept_on)
@@ -138,30 +139,29 @@ async fn missing(
         let names: Vec<&str> = missing.iter().map(|right| right.privilege).collect();
         let mut uses: Vec<&str> = missing.iter().map(|right| right.what_for).collect();
         uses.dedup();
-        let all = |role: &&Role| names.iter().all(|name| role.holds(name));
-        let role = missing.iter().map(|right| right.role).find(all).unwrap_or(missing[0].role);
+        let has_all = |role: &&Role| names.iter().all(|name| role.holds(name));
+        let role = missing.iter().map(|right| right.role).find(has_all).unwrap_or(missing[0].role);
         results.fault(
-            "rights",
             format!("the API token lacks {} on {path} ({})", names.join(" "), uses.join("; ")),
             format!(
                 "on any host (`spot rights {}` prints the commands for all rights):{}",
-                home.sleepers.join(" "),
-                account.lines(role, &path, &names)
+                scope.sleepers.join(" "),
+                account.grant_commands(role, &path, &names)
             ),
         );
         results.covers(BlockCode::RightMissing);
     }
 }
 
-/// The rights that `home` needs and the token lacks. With `only_reading`, only the rights to read
+/// The rights that `scope` needs and the token lacks. With `only_reading`, only the rights to read
 /// are needed.
 fn missing_by_path(
-    home: &RightsScope,
+    scope: &RightsScope,
     permissions: &Permissions,
     only_reading: bool,
 ) -> BTreeMap<String, Vec<MissingPrivilege>> {
     let mut by_path: BTreeMap<String, Vec<MissingPrivilege>> = BTreeMap::new();
-    for right in home.missing(permissions) {
+    for right in scope.missing(permissions) {
         if !only_reading || is_read_only(right.privilege) {
             by_path.entry(right.path.clone()).or_default().push(right);
         }
@@ -176,44 +176,46 @@ fn missing_by_path(
     by_path
 }
 
-/// The hosts that the token may not power off, and need not although their tier lets them sleep.
+/// The hosts that the token may not power off, but which a guest or the votes keep on anyway. The
+/// missing right is no fault for them.
 async fn kept_on_without_right(
-    visit: &DoctorContext<'_>,
+    doctor: &DoctorContext<'_>,
     permissions: &Permissions,
 ) -> Vec<HostName> {
     let lacks_right = |host: &&HostName| {
-        let path = visit.seen.hosts.get(*host).map(|look| format!("/nodes/{}", look.node));
+        let path = doctor.seen.hosts.get(*host).map(|observed| format!("/nodes/{}", observed.node));
         path.is_some_and(|path| !permissions.allow(&path, "Sys.PowerMgmt"))
     };
-    let mut hosts = Vec::from_iter(visit.may_power_off().into_iter().filter(lacks_right).cloned());
+    let mut hosts =
+        Vec::from_iter(doctor.hosts_that_may_sleep().into_iter().filter(lacks_right).cloned());
     if !hosts.is_empty() {
         // If that cannot be found out, the right counts as missing.
-        let kept_on = hosts_kept_on(visit.config).await.unwrap_or_default();
+        let kept_on = hosts_kept_on(doctor.config).await.unwrap_or_default();
         hosts.retain(|host| kept_on.contains(host));
     }
     hosts
 }
 
-/// The features in use that need rights.
-fn home(visit: &DoctorContext<'_>, kept_on: &[HostName]) -> RightsScope {
-    let mut home = RightsScope::default();
-    for (name, look) in visit.seen.hosts.iter().filter(|(_, look)| look.listed) {
-        let sleeps = matches!(visit.tier(name), Some(Tier::Medium | Tier::High));
+/// What the token needs rights for: the hosts that sleep or stay on, and hibernation.
+fn needed_scope(doctor: &DoctorContext<'_>, kept_on: &[HostName]) -> RightsScope {
+    let mut scope = RightsScope::default();
+    for (name, observed) in doctor.seen.hosts.iter().filter(|(_, observed)| observed.listed) {
+        let sleeps = matches!(doctor.tier(name), Some(Tier::Medium | Tier::High));
         if sleeps && !kept_on.contains(name) {
-            home.sleepers.push(look.node.clone());
+            scope.sleepers.push(observed.node.clone());
         } else {
-            home.always_on.push(look.node.clone());
+            scope.always_on.push(observed.node.clone());
         }
     }
-    let hibernates = visit
+    let hibernates = doctor
         .policy
         .into_iter()
         .flat_map(|policy| policy.guest_rules())
         .any(|rule| rule.otherwise.hibernates());
     // Any visible storage may be the one for the memory of hibernated guests.
-    let stores: BTreeSet<&String> = visit.seen.storages.iter().map(|store| &store.name).collect();
-    home.states = hibernates.then(|| stores.into_iter().cloned().collect());
-    home
+    let stores: BTreeSet<&String> = doctor.seen.storages.iter().map(|store| &store.name).collect();
+    scope.states = hibernates.then(|| stores.into_iter().cloned().collect());
+    scope
 }
 
 /// Privileges that `spot` never uses.
@@ -230,40 +232,43 @@ fn unused(permissions: &Permissions) -> BTreeSet<&str> {
 
 /// Unused rights, and rights to power off hosts that must stay on. PVE's own refusal is the last
 /// line of defence, so these rights are better removed.
-fn too_many(
-    visit: &DoctorContext<'_>,
+fn report_excess(
+    doctor: &DoctorContext<'_>,
     permissions: &Permissions,
     account: &Account<'_>,
-    checks: &mut DoctorFindings,
+    findings: &mut DoctorFindings,
 ) {
     let mut results =
-        checks.start("rights_unused", "GET /access/permissions, against all that spot ever uses");
+        findings.start("rights_unused", "GET /access/permissions, against all that spot ever uses");
     let unused = unused(permissions);
     let Account { token, user, .. } = account;
     if !unused.is_empty() {
-        let some: Vec<&str> = unused.iter().take(4).copied().collect();
-        let more = match unused.len().saturating_sub(some.len()) {
+        let examples: Vec<&str> = unused.iter().take(4).copied().collect();
+        let more = match unused.len().saturating_sub(examples.len()) {
             0 => String::new(),
             many => format!(" and {many} more"),
         };
         results.warning(
-            "rights_unused",
-            format!("the API token has rights that spot never uses: {}", some.join(", ") + &more),
+            format!(
+                "the API token has rights that spot never uses: {}",
+                examples.join(", ") + &more
+            ),
             format!(
                 "`spot rights` prints the commands that create a user with only the rights that \
                  spot needs; the present user is {user}"
             ),
         );
     }
-    let mut low = Vec::new();
-    for (name, look) in visit.seen.hosts.iter().filter(|(_, look)| look.listed) {
-        let may = permissions.allow(&format!("/nodes/{}", look.node), "Sys.PowerMgmt");
-        if may && visit.tier(name) == Some(Tier::Low) {
-            low.push((name, &look.node));
+    let mut always_on = Vec::new();
+    for (name, observed) in doctor.seen.hosts.iter().filter(|(_, observed)| observed.listed) {
+        let may_power_off =
+            permissions.allow(&format!("/nodes/{}", observed.node), "Sys.PowerMgmt");
+        if may_power_off && doctor.tier(name) == Some(Tier::Low) {
+            always_on.push((name, &observed.node));
         }
     }
-    if !low.is_empty() {
-        let names = low.iter().map(|(name, _)| name);
+    if !always_on.is_empty() {
+        let names = always_on.iter().map(|(name, _)| name);
         let audit = Role::of("/", "Sys.Audit");
         let whom = if account.has_other_uses() {
             format!("--tokens '{token}'")
@@ -271,16 +276,15 @@ fn too_many(
             format!("--users '{user}'")
         };
         let mut lines = ensure_role(audit);
-        for (_, node) in &low {
+        for (_, node) in &always_on {
             lines += &format!("\n    pveum acl modify /nodes/{node} --roles {} {whom}", audit.name);
         }
         results.warning(
-            "rights_unused",
             format!("the API token may power off {}, which spot never does", list(names)),
             format!("make the token read-only on those hosts:{lines}"),
         );
     }
-    if unused.is_empty() && low.is_empty() {
-        results.good("rights_unused", "the API token has no right that spot does not use");
+    if unused.is_empty() && always_on.is_empty() {
+        results.good("the API token has no right that spot does not use");
     }
 }

@@ -6,33 +6,30 @@ use spot_planner::reasons::signal::of_stopped_guests;
 use spot_policy::{Condition, Policy};
 
 use super::{CheckRecorder, DoctorContext, DoctorFindings, FindingState};
-use crate::check::signals::{mismatch, no_list};
+use crate::check::signals::{mismatch, missing_price_list};
 use crate::terminal::output::Console;
 
-pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    let not_provided = visit.policy.map(|policy| of_stopped_guests(policy, &visit.seen));
-    for (name, source) in &visit.config.signals {
+pub(super) async fn signals(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
+    let not_provided = doctor.policy.map(|policy| of_stopped_guests(policy, &doctor.seen));
+    for (name, source) in &doctor.config.signals {
         let mut results =
-            checks.start("signal", format!("reading signal `{name}` of spot.yaml once"));
+            findings.start("signal", format!("reading signal `{name}` of spot.yaml once"));
         if not_provided.as_ref().is_some_and(|names| names.contains(name)) {
-            results.good(
-                "signal",
-                format!("{name} is not read now, because no guest that provides it runs"),
-            );
+            results.good(format!("{name} is not read now, because no guest that provides it runs"));
             continue;
         }
-        read_once(visit, name, source, &mut results).await;
+        read_once(doctor, name, source, &mut results).await;
     }
-    for condition in all_conditions(visit.policy) {
+    for condition in all_conditions(doctor.policy) {
         let mut results =
-            checks.start("signal", format!("`{condition}` of the policies, and spot.yaml"));
-        if let Some(finding) = mismatch(condition, &visit.config.signals) {
+            findings.start("signal", format!("`{condition}` of the policies, and spot.yaml"));
+        if let Some(finding) = mismatch(condition, &doctor.config.signals) {
             results.add(FindingState::Fault, finding);
         }
     }
-    for rule in visit.policy.into_iter().flat_map(Policy::rules) {
-        if let Some(finding) = no_list(rule, &visit.config.signals) {
-            checks
+    for rule in doctor.policy.into_iter().flat_map(Policy::rules) {
+        if let Some(finding) = missing_price_list(rule, &doctor.config.signals) {
+            findings
                 .start("signal", "`cheapest` of the policies, and spot.yaml")
                 .add(FindingState::Fault, finding);
         }
@@ -41,17 +38,16 @@ pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindin
 
 /// Reads a signal, and compares its value with the conditions that name it.
 async fn read_once(
-    visit: &DoctorContext<'_>,
+    doctor: &DoctorContext<'_>,
     name: &str,
     source: &SignalSource,
     results: &mut CheckRecorder<'_>,
 ) {
-    let now = visit.seen.at.civil;
+    let now = doctor.seen.at.civil;
     let mut signal = Signal::default();
     signal.take(SignalReading { at: now, value: signals::read(source, now).await });
     if let Some((why, _)) = &signal.fault {
         results.fault(
-            "signal",
             format!("signal {name} cannot be read: {why}"),
             format!("correct `{name}` under `signals:` in spot.yaml, or start its source"),
         );
@@ -59,27 +55,23 @@ async fn read_once(
     }
     let list = summary(&signal.list).map(|list| Console::stdout(now).localised(&list));
     let Some((value, _)) = &signal.last else {
-        results.good(
-            "signal",
-            format!("signal {name} has no value yet; {}", list.unwrap_or_default()),
-        );
+        results.good(format!("signal {name} has no value yet; {}", list.unwrap_or_default()));
         return;
     };
-    let mut conditions = all_conditions(visit.policy);
+    let mut conditions = all_conditions(doctor.policy);
     // A condition that can never hold is left out here, because it is reported below.
-    let odd = |condition: &&Condition| {
+    let is_incomparable = |condition: &&Condition| {
         condition.signal == name
             && condition.holds(value).is_none()
-            && mismatch(condition, &visit.config.signals).is_none()
+            && mismatch(condition, &doctor.config.signals).is_none()
     };
-    match (conditions.find(odd), list) {
+    match (conditions.find(is_incomparable), list) {
         (Some(condition), _) => results.fault(
-            "signal",
             format!("signal {name} is {value}, which cannot be compared by `{condition}`"),
             format!("correct the policy, or `{name}` under `signals:` in spot.yaml"),
         ),
-        (None, Some(list)) => results.good("signal", format!("signal {name} is {value}; {list}")),
-        (None, None) => results.good("signal", format!("signal {name} is {value}")),
+        (None, Some(list)) => results.good(format!("signal {name} is {value}; {list}")),
+        (None, None) => results.good(format!("signal {name} is {value}")),
     }
 }
 
@@ -87,7 +79,8 @@ fn all_conditions(policy: Option<&Policy>) -> impl Iterator<Item = &Condition> {
     policy.into_iter().flat_map(|policy| policy.conditions().chain(policy.guest_conditions()))
 }
 
-/// Enough of a list to see a wrong field, factor or time.
+/// Describes a signal's list in enough detail for the owner to notice a wrong field, factor or
+/// time.
 fn summary(list: &[Period]) -> Option<String> {
     let by_value = |left: &&Period, right: &&Period| left.value.total_cmp(&right.value);
     let lowest = list.iter().min_by(by_value)?;

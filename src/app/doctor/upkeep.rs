@@ -10,26 +10,26 @@ use super::{ANSWER_TIMEOUT, CheckRecorder, DoctorContext, DoctorFindings, Findin
 use crate::connect;
 
 pub(super) async fn upkeep(
-    visit: &DoctorContext<'_>,
-    checks: &mut DoctorFindings,
+    doctor: &DoctorContext<'_>,
+    findings: &mut DoctorFindings,
 ) -> anyhow::Result<()> {
-    let Some(policy) = visit.policy else { return Ok(()) };
-    let hosts = visit.may_power_off();
-    let awake = visit.awake.keys().filter(|host| hosts.contains(host)).cloned();
+    let Some(policy) = doctor.policy else { return Ok(()) };
+    let hosts = doctor.hosts_that_may_sleep();
+    let awake = doctor.awake.keys().filter(|host| hosts.contains(host)).cloned();
     let questions = Vec::from_iter(
         awake.flat_map(|host| [Question::Pools(host.clone()), Question::Certificates(host)]),
     );
     let seen = if questions.is_empty() {
-        visit.seen.clone()
+        doctor.seen.clone()
     } else {
         let mut backend =
-            connect::backend(visit.config, Some(policy), spot_backend::RealClock::new(true))?;
+            connect::backend(doctor.config, Some(policy), spot_backend::RealClock::new(true))?;
         backend.observe_once(&questions, ANSWER_TIMEOUT).await
     };
-    let journal = Journal::read_only(&connect::journal_path(visit.config));
+    let journal = Journal::read_only(&connect::journal_path(doctor.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
     for (host, settings) in policy.hosts().iter().filter(|(host, _)| hosts.contains(host)) {
-        let mut results = checks.start(
+        let mut results = findings.start(
             "upkeep",
             format!(
                 "the ZFS pools and certificates of {host}, or spot's last reading while it is off"
@@ -40,13 +40,10 @@ pub(super) async fn upkeep(
         record.update(record.health.updated_by(&seen, host));
         let overdue = warnings(host, settings, &record, seen.at.civil);
         if overdue.is_empty() && !record.health.pools.is_empty() {
-            results.good(
-                "upkeep",
-                format!(
-                    "no scrub of the ZFS pools of {host} is overdue: {}",
-                    list(record.health.pools.keys())
-                ),
-            );
+            results.good(format!(
+                "no scrub of the ZFS pools of {host} is overdue: {}",
+                list(record.health.pools.keys())
+            ));
         }
         for warning in overdue {
             results.add_block(FindingState::Warning, warning);
@@ -59,7 +56,6 @@ fn report_unread_pools(seen: &Observation, host: &HostName, results: &mut CheckR
     let pools = Question::Pools(host.clone());
     if seen.last_answer(&pools) == Some(&Answer::Pools(ObservedPools::Forbidden)) {
         results.warning(
-            "upkeep",
             format!(
                 "the API token may not read the ZFS pools of {host}, so no scrub or resilver keeps \
                  it on"
@@ -68,7 +64,6 @@ fn report_unread_pools(seen: &Observation, host: &HostName, results: &mut CheckR
         );
     } else if let Some(gap) = seen.gap(&pools) {
         results.unknown(
-            "upkeep",
             format!("{host} stays on as long as its ZFS pools cannot be read: {}", gap.why),
             format!("check `zpool status` on {host}, or set `inhibit: {{zfs: false}}` for it"),
         );

@@ -13,70 +13,63 @@ use spot_policy::Host;
 use spot_pve::{Nic, nics_behind};
 use spot_service::journal::Journal;
 
-use super::{
-    CheckRecorder, CodedMessage, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState,
-};
+use super::{CheckRecorder, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState};
+use crate::check::Diagnosis;
 use crate::check::warnings::false_broadcasts;
 use crate::connect;
 
-pub(super) async fn waking(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    interfaces(visit, checks);
-    broadcasts(visit, checks);
-    let ledger = Journal::read_only(&connect::journal_path(visit.config))
+pub(super) async fn waking(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
+    interfaces(doctor, findings);
+    broadcasts(doctor, findings);
+    let ledger = Journal::read_only(&connect::journal_path(doctor.config))
         .and_then(|journal| journal.replay())
         .ok();
-    for name in visit.may_power_off() {
-        let Some(host) = visit.policy.and_then(|policy| policy.host(name)) else { continue };
-        if !visit.seen.hosts.get(name).is_none_or(|look| look.listed) {
+    for name in doctor.hosts_that_may_sleep() {
+        let Some(host) = doctor.policy.and_then(|policy| policy.host(name)) else { continue };
+        if doctor.seen.hosts.get(name).is_some_and(|observed| !observed.listed) {
             continue;
         }
-        address(visit, name, host, checks).await;
+        check_mac(doctor, name, host, findings).await;
         let record = ledger.as_ref().and_then(|ledger| ledger.hosts.get(name));
-        card(visit, name, host, record, checks);
-        proof(visit, name, host, record, checks);
+        check_card(doctor, name, host, record, findings);
+        check_test_wake(doctor, name, host, record, findings);
     }
 }
 
-fn broadcasts(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    let Some(policy) = visit.policy else { return };
-    for warning in false_broadcasts(policy, &visit.seen) {
+fn broadcasts(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
+    let Some(policy) = doctor.policy else { return };
+    for warning in false_broadcasts(policy, &doctor.seen) {
         let how = "`wake.broadcast` of the policies, against the addresses in GET /cluster/status";
-        checks.start("wake_interface", how).warning(
-            "wake_interface",
-            warning.sentence,
-            warning.remedy,
-        );
+        findings.start("wake_interface", how).warning(warning.sentence, warning.remedy);
     }
 }
 
 /// The interfaces of this machine that send packets.
-fn interfaces(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    let mut results = checks.start("wake_interface", "the network interfaces of this machine");
-    if !visit.config.wake_only.is_empty() {
+fn interfaces(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
+    let mut results = findings.start("wake_interface", "the network interfaces of this machine");
+    if !doctor.config.wake_only.is_empty() {
         return results.warning(
-            "wake_interface",
-            format!("wake-up packets go to {} and nowhere else", list(&visit.config.wake_only)),
+            format!("wake-up packets go to {} and nowhere else", list(&doctor.config.wake_only)),
             "remove `wake_only` from spot.yaml to wake real hosts",
         );
     }
     let names_interface = |name: &HostName| {
-        let host = visit.policy.and_then(|policy| policy.host(name));
+        let host = doctor.policy.and_then(|policy| policy.host(name));
         host.is_some_and(|host| host.wake.interface.is_some())
     };
-    let sleepers = visit.may_power_off();
+    let sleepers = doctor.hosts_that_may_sleep();
     let all_are_named = !sleepers.is_empty() && sleepers.into_iter().all(names_interface);
     match wol::interfaces() {
         Ok(names) => report_senders(&mut results, &names, all_are_named),
-        Err(why) => results.unknown("wake_interface", why, "ip address"),
+        Err(why) => results.unknown(why, "ip address"),
     }
-    for name in visit.may_power_off() {
-        let Some(host) = visit.policy.and_then(|policy| policy.host(name)) else { continue };
+    for name in doctor.hosts_that_may_sleep() {
+        let Some(host) = doctor.policy.and_then(|policy| policy.host(name)) else { continue };
         if let (Some(wanted), Ok(names)) = (&host.wake.interface, wol::interfaces())
             && !names.contains(wanted)
         {
             if wol::takes_frames(wanted) {
                 results.warning(
-                    "wake_interface",
                     format!("{name} is woken through {wanted}, which has no IPv4 address here"),
                     "only raw frames leave through it; they need CAP_NET_RAW: see \
                      deploy/raw-frames.conf",
@@ -84,7 +77,6 @@ fn interfaces(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
                 continue;
             }
             results.fault(
-                "wake_interface",
                 format!("{name} is woken through {wanted}, which does not exist or is not up"),
                 format!("correct `wake.interface` of {name} in its policy: {}", names.join(", ")),
             );
@@ -96,10 +88,9 @@ fn interfaces(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
 /// them, because raw frames can wake these.
 fn report_senders(results: &mut CheckRecorder<'_>, names: &[String], all_are_named: bool) {
     if !names.is_empty() {
-        results.good("wake_interface", format!("wake-up packets are sent through {}", list(names)));
+        results.good(format!("wake-up packets are sent through {}", list(names)));
     } else if !all_are_named {
         results.fault(
-            "wake_interface",
             "no network interface is up and has an IPv4 address, so no wake-up packet can be sent",
             "run spot in the same network segment as the hosts (in a container: host networking); \
              with IPv6 only, name the interface in each host's `wake.interface`",
@@ -108,49 +99,43 @@ fn report_senders(results: &mut CheckRecorder<'_>, names: &[String], all_are_nam
 }
 
 /// Compares the hardware address with those that PVE and the host itself report.
-async fn address(
-    visit: &DoctorContext<'_>,
+async fn check_mac(
+    doctor: &DoctorContext<'_>,
     name: &HostName,
     host: &Host,
-    checks: &mut DoctorFindings,
+    findings: &mut DoctorFindings,
 ) {
     let mut results =
-        checks.start("wake_mac", format!("`mac` of {name}, its node config and its report"));
+        findings.start("wake_mac", format!("`mac` of {name}, its node config and its report"));
     if host.macs.is_empty() && host.can_wake() {
         return;
     }
     if host.macs.is_empty() {
         results.fault(
-            "wake_mac",
             format!("{name} has no `mac` in its policy, so it can never be woken"),
             format!("add `mac:` to {name}; while it is on: ssh root@{name} ip -br link"),
         );
         return results.covers((BlockCode::NoMac, name));
     }
-    let Some(node) = visit.awake.get(name) else {
-        return results.record(FindingState::Unknown, unchecked_address(visit, name, host));
+    let Some(node) = doctor.awake.get(name) else {
+        return results.add(FindingState::Unknown, unchecked_address(doctor, name, host));
     };
-    let report = visit.reports.get(name).and_then(|report| report.as_ref().ok());
+    let report = doctor.reports.get(name).and_then(|report| report.as_ref().ok());
     let nics = report.map(|report| report.nics.as_slice()).filter(|nics| !nics.is_empty());
-    compare_with_pve(visit, name, node, host, nics, &mut results).await;
+    compare_with_pve(doctor, name, node, host, nics, &mut results).await;
     let wrong = host.macs.iter().find(|mac| !may_have(nics, **mac));
     match (nics, wrong) {
-        (None, _) => results.unknown(
-            "wake_mac",
-            format!("the network cards of {name} are not known"),
-            "try again",
-        ),
-        (Some(_), None) => results.good(
-            "wake_mac",
-            format!("{name} has the MAC address {} that its policy names", list(&host.macs)),
-        ),
+        (None, _) => {
+            results.unknown(format!("the network cards of {name} are not known"), "try again")
+        }
+        (Some(_), None) => results
+            .good(format!("{name} has the MAC address {} that its policy names", list(&host.macs))),
         (Some(nics), Some(mac)) => {
             results.fault(
-                "wake_mac",
                 format!("{name} has no network card {mac}"),
                 format!(
                     "correct `mac:` of {name} in its policy; its network cards: {}",
-                    own_cards(visit, name, nics)
+                    list_cards(doctor, name, nics)
                 ),
             );
         }
@@ -158,20 +143,20 @@ async fn address(
 }
 
 /// Why the address of a host that does not answer cannot be checked.
-fn unchecked_address(visit: &DoctorContext<'_>, name: &HostName, host: &Host) -> CodedMessage {
+fn unchecked_address(doctor: &DoctorContext<'_>, name: &HostName, host: &Host) -> Diagnosis {
     let macs = list(&host.macs);
-    if visit.is_off(name) {
-        (
-            "wake_mac",
-            format!("{name} is off, so its MAC address {macs} cannot be checked"),
-            "try again while it is on".to_owned(),
-        )
+    if doctor.is_off(name) {
+        Diagnosis {
+            sentence: format!("{name} is off, so its MAC address {macs} cannot be checked"),
+            remedy: "try again while it is on".to_owned(),
+        }
     } else {
-        (
-            "wake_mac",
-            format!("{name} could not be asked, so its MAC address {macs} cannot be checked"),
-            FIX_EARLIER_PROBLEM.to_owned(),
-        )
+        Diagnosis {
+            sentence: format!(
+                "{name} could not be asked, so its MAC address {macs} cannot be checked"
+            ),
+            remedy: FIX_EARLIER_PROBLEM.to_owned(),
+        }
     }
 }
 
@@ -182,7 +167,7 @@ fn may_have(nics: Option<&[Nic]>, mac: Mac) -> bool {
 
 /// Compares the addresses in the policy of a host with the one at which PVE would wake it.
 async fn compare_with_pve(
-    visit: &DoctorContext<'_>,
+    doctor: &DoctorContext<'_>,
     name: &HostName,
     node: &str,
     host: &Host,
@@ -190,10 +175,9 @@ async fn compare_with_pve(
     results: &mut CheckRecorder<'_>,
 ) {
     let is_policy_plausible = host.macs.iter().all(|mac| may_have(nics, *mac));
-    let property = visit.survey.wake_property(name, node).await;
-    if property == Ok(None) && is_policy_plausible && !visit.config.standalone {
+    let property = doctor.survey.wake_property(name, node).await;
+    if property == Ok(None) && is_policy_plausible && !doctor.config.standalone {
         results.warning(
-            "wake_mac",
             format!(
                 "PVE has no MAC address for {name}, so `pvenode wakeonlan` cannot wake it without \
                  spot"
@@ -202,23 +186,23 @@ async fn compare_with_pve(
         );
     }
     let property = property.ok().flatten();
-    let theirs = property.map(|property| property.mac).filter(|mac| !host.macs.contains(mac));
+    let pve_mac = property.map(|property| property.mac).filter(|mac| !host.macs.contains(mac));
     // The policy and PVE each name a MAC address. One that belongs to none of the host's network
     // cards must not be recommended as a replacement for the other.
-    match (theirs, nics) {
-        (Some(theirs), Some(nics)) if !may_have(Some(nics), theirs) => {
+    match (pve_mac, nics) {
+        (Some(pve_mac), Some(nics)) if !may_have(Some(nics), pve_mac) => {
             results.warning(
-                "wake_mac",
-                format!("PVE would wake {name} at {theirs}, which is not one of its network cards"),
+                format!(
+                    "PVE would wake {name} at {pve_mac}, which is not one of its network cards"
+                ),
                 format!(
                     "`pvenode config set --wakeonlan MAC` on {name}, with one of its own: {}",
-                    own_cards(visit, name, nics)
+                    list_cards(doctor, name, nics)
                 ),
             );
         }
-        (Some(theirs), _) if is_policy_plausible => results.warning(
-            "wake_mac",
-            format!("PVE would wake {name} at {theirs}, and the policy at {}", list(&host.macs)),
+        (Some(pve_mac), _) if is_policy_plausible => results.warning(
+            format!("PVE would wake {name} at {pve_mac}, and the policy at {}", list(&host.macs)),
             format!(
                 "`ip -br link` on {name} shows which is right; then correct the policy, or there: \
                  pvenode config set --wakeonlan {}",
@@ -230,35 +214,38 @@ async fn compare_with_pve(
 }
 
 /// The hosts that only a packet can wake, and whose card is not set to do so.
-pub(super) fn disarmed(visit: &DoctorContext<'_>) -> Vec<HostName> {
-    let is_disarmed = |name: &&HostName| {
-        let host = visit.policy.and_then(|policy| policy.host(name));
-        let host = host.filter(|host| host.wake.by.iter().all(|way| way == PACKET));
-        let card = host.and_then(|host| reported_card(visit, name, host));
-        card.is_some_and(|card| card.wol < WolState::Unknown)
-    };
-    visit.may_power_off().into_iter().filter(is_disarmed).cloned().collect()
+pub(super) fn disarmed(doctor: &DoctorContext<'_>) -> Vec<HostName> {
+    let hosts = doctor.hosts_that_may_sleep().into_iter();
+    hosts.filter(|name| is_disarmed(doctor, name)).cloned().collect()
 }
 
-fn reported_card(visit: &DoctorContext<'_>, name: &HostName, host: &Host) -> Option<WakeCard> {
-    WakeCard::best_for(&visit.reports.get(name)?.as_ref().ok()?.cards, &host.macs)
+fn is_disarmed(doctor: &DoctorContext<'_>, name: &HostName) -> bool {
+    let Some(host) = doctor.policy.and_then(|policy| policy.host(name)) else { return false };
+    if host.wake.by.iter().any(|way| way != PACKET) {
+        return false;
+    }
+    // The states in which a card would not wake its host sort before `Unknown`.
+    reported_card(doctor, name, host).is_some_and(|card| card.wol < WolState::Unknown)
+}
+
+fn reported_card(doctor: &DoctorContext<'_>, name: &HostName, host: &Host) -> Option<WakeCard> {
+    WakeCard::best_for(&doctor.reports.get(name)?.as_ref().ok()?.cards, &host.macs)
 }
 
 /// What `ethtool` shows in the host's report. A finding is a fault only if it is new since the
 /// last wake, because some firmware wakes a host whatever Linux shows.
-fn card(
-    visit: &DoctorContext<'_>,
+fn check_card(
+    doctor: &DoctorContext<'_>,
     name: &HostName,
     host: &Host,
     record: Option<&HostRecord>,
-    checks: &mut DoctorFindings,
+    findings: &mut DoctorFindings,
 ) {
     let mut results =
-        checks.start("wake_card", format!("the output of `ethtool` in the report of {name}"));
-    let Some(reported) = reported_card(visit, name, host) else {
-        if !host.macs.is_empty() && visit.reports.get(name).is_some_and(Result::is_ok) {
+        findings.start("wake_card", format!("the output of `ethtool` in the report of {name}"));
+    let Some(reported) = reported_card(doctor, name, host) else {
+        if !host.macs.is_empty() && doctor.reports.get(name).is_some_and(Result::is_ok) {
             results.unknown(
-                "wake_card",
                 format!(
                     "the report of {name} has no physical card with its MAC address, so none was \
                      checked"
@@ -271,7 +258,6 @@ fn card(
     let card = &reported.name;
     if let Some(mac) = reported.unnamed_mac(&host.macs) {
         results.warning(
-            "wake_card",
             format!(
                 "card {card} of {name} is in a bond, and may listen only for its own address when \
                  off"
@@ -279,15 +265,15 @@ fn card(
             format!("add {mac} to the list under `mac:` of {name} in its policy"),
         );
     }
-    let Some((finding, remedy)) = card_fault(visit, name, &reported) else {
+    let Some(Diagnosis { sentence, remedy }) = card_fault(doctor, name, &reported) else {
         return report_faultless_card(name, &reported, &mut results);
     };
     if record.is_some_and(|record| endangers_wake(record, reported.wol, &host.wake.by)) {
-        let finding =
-            format!("{finding}. This has changed since its last wake, so {name} stays on");
-        results.record(FindingState::Fault, ("wake_card", finding, remedy));
+        let sentence =
+            format!("{sentence}. This has changed since its last wake, so {name} stays on");
+        results.fault(sentence, remedy);
     } else {
-        results.record(FindingState::Warning, ("wake_card", finding, remedy));
+        results.warning(sentence, remedy);
     }
 }
 
@@ -296,7 +282,6 @@ fn report_faultless_card(name: &HostName, reported: &WakeCard, results: &mut Che
     let card = &reported.name;
     if reported.wol == WolState::Unknown {
         results.unknown(
-            "wake_card",
             format!(
                 "the report of {name} does not say whether Wake-on-LAN is enabled on its card \
                  {card}"
@@ -307,7 +292,6 @@ fn report_faultless_card(name: &HostName, reported: &WakeCard, results: &mut Che
         );
     } else if reported.wakes_on_traffic {
         results.warning(
-            "wake_card",
             format!(
                 "card {card} also wakes {name} on ordinary network activity, so {name} may not \
                  stay off"
@@ -318,18 +302,18 @@ fn report_faultless_card(name: &HostName, reported: &WakeCard, results: &mut Che
             ),
         );
     } else {
-        results.good("wake_card", format!("Wake-on-LAN is enabled on card {card} of {name}"));
+        results.good(format!("Wake-on-LAN is enabled on card {card} of {name}"));
     }
 }
 
 /// Why a card would not wake its host, and the remedy.
 fn card_fault(
-    visit: &DoctorContext<'_>,
+    doctor: &DoctorContext<'_>,
     name: &HostName,
     reported: &WakeCard,
-) -> Option<(String, String)> {
+) -> Option<Diagnosis> {
     let card = &reported.name;
-    let (finding, mut remedy) = match reported.wol {
+    let (sentence, mut remedy) = match reported.wol {
         WolState::Armed | WolState::Unknown => return None,
         WolState::Disarmed => (
             format!("Wake-on-LAN is disabled on card {card} of {name}"),
@@ -353,13 +337,13 @@ fn card_fault(
                 .to_owned(),
         ),
         WolState::Missing => {
-            let report = visit.reports.get(name).and_then(|report| report.as_ref().ok());
-            let own = own_cards(visit, name, report.map_or(&[], |report| &report.nics));
+            let report = doctor.reports.get(name).and_then(|report| report.as_ref().ok());
+            let cards = list_cards(doctor, name, report.map_or(&[], |report| &report.nics));
             (
                 format!("no physical card of {name} has the MAC address of its policy"),
                 format!(
                     "write a card's address as `mac:` of {name}, not that of a bridge; its cards: \
-                     {own}"
+                     {cards}"
                 ),
             )
         }
@@ -372,12 +356,13 @@ fn card_fault(
             /etc/network/interfaces."
         );
     }
-    Some((finding, remedy))
+    Some(Diagnosis { sentence, remedy })
 }
 
-fn own_cards(visit: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> String {
+/// The network cards behind the addresses of a host, each as `MAC (name)`.
+fn list_cards(doctor: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> String {
     let evidence =
-        visit.reports.get(name).and_then(|report| report.as_ref().ok()?.evidence.as_ref().ok());
+        doctor.reports.get(name).and_then(|report| report.as_ref().ok()?.evidence.as_ref().ok());
     let addresses = evidence.map_or(&[][..], |evidence| &evidence.addresses);
     let behind = addresses.iter().flat_map(|address| nics_behind(nics, address));
     let mut descriptions: Vec<String> =
@@ -387,56 +372,50 @@ fn own_cards(visit: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> String
     if descriptions.is_empty() { "not seen".into() } else { descriptions.join(", ") }
 }
 
-fn proof(
-    visit: &DoctorContext<'_>,
+/// Reports whether the host has passed a test wake with its present wake settings.
+fn check_test_wake(
+    doctor: &DoctorContext<'_>,
     name: &HostName,
     host: &Host,
     record: Option<&HostRecord>,
-    checks: &mut DoctorFindings,
+    findings: &mut DoctorFindings,
 ) {
     if host.macs.is_empty() {
         return;
     }
-    let card = reported_card(visit, name, host);
+    let card = reported_card(doctor, name, host);
     let card = card.as_ref().filter(|card| card.wol != WolState::Missing);
     let interface = card.map_or("IFACE", |card| card.name.as_str());
     let is_card_known = card.is_some_and(|card| card.wol != WolState::Unknown);
     let mut results =
-        checks.start("wake_proven", format!("the entries about {name} in spot's history"));
-    let proven = record.and_then(|record| record.proof.as_ref());
+        findings.start("wake_proven", format!("the entries about {name} in spot's history"));
+    let tested_settings = record.and_then(|record| record.proof.as_ref());
     // A failed wake or a new address invalidates `proven: true`.
     let revoked = record.is_some_and(|record| record.unproven_because.is_some());
-    let vouched = host.wake.proven
-        && match proven {
-            Some(print) => *print == host.wake_fingerprint(),
+    let is_declared_proven = host.wake.proven
+        && match tested_settings {
+            Some(fingerprint) => *fingerprint == host.wake_fingerprint(),
             None => !revoked,
         };
     let test = format!("spot test-wake {name}");
     let enable_and_test = how_to_enable_and_test(name, interface, &test);
-    match (proven, record) {
-        // It is not recorded whether a test wake or `proven: true` counts, so the weaker statement
-        // is shown.
-        (_, _) if vouched => results.good(
-            "wake_proven",
-            format!("{name} can be woken, according to its policy (`wake: {{ proven: true }}`)"),
-        ),
-        (Some(print), _) if *print == host.wake_fingerprint() => {
-            results.good("wake_proven", format!("spot has woken {name} by Wake-on-LAN before"))
+    match (tested_settings, record) {
+        // The journal does not say whether its record comes from a test wake or from `proven: true`
+        // in the policy, so only the latter is claimed.
+        (_, _) if is_declared_proven => results.good(format!(
+            "{name} can be woken, according to its policy (`wake: {{ proven: true }}`)"
+        )),
+        (Some(fingerprint), _) if *fingerprint == host.wake_fingerprint() => {
+            results.good(format!("spot has woken {name} by Wake-on-LAN before"))
         }
         (Some(_), _) => results.warning(
-            "wake_proven",
             format!("{name} has woken by packet, but `mac:` or `wake:` has changed since"),
             test,
         ),
         (None, Some(HostRecord { unproven_because: Some(why), .. })) => {
-            results.warning(
-                "wake_proven",
-                format!("{name} may no longer wake by packet: {why}"),
-                enable_and_test,
-            );
+            results.warning(format!("{name} may no longer wake by packet: {why}"), enable_and_test);
         }
         (None, _) => results.warning(
-            "wake_proven",
             format!("{name} has not passed a test wake, so spot does not power it off by itself"),
             if is_card_known { test } else { enable_and_test },
         ),
@@ -460,9 +439,9 @@ mod tests {
     #[test]
     fn a_machine_without_ipv4_is_at_fault_only_until_each_host_names_its_interface() {
         let findings = |all_are_named| {
-            let mut checks = DoctorFindings::default();
-            report_senders(&mut checks.start("wake_interface", ""), &[], all_are_named);
-            checks.0
+            let mut findings = DoctorFindings::default();
+            report_senders(&mut findings.start("wake_interface", ""), &[], all_are_named);
+            findings.0
         };
         let finding = findings(false).remove(0);
         assert_eq!(finding.state, FindingState::Fault);
