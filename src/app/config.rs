@@ -27,8 +27,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 pub use page::*;
-use reading::ConfigReader;
 pub use reading::LONGEST_CURRENCY;
+use reading::{ConfigReader, Secrets};
 use redactor::Redactor;
 use spot_io::checks::{BusyCheck, CheckMethod};
 use spot_io::hooks::HostHook;
@@ -131,26 +131,27 @@ impl AsRef<Access> for Config {
 impl Config {
     /// Reads `path` and the files it refers to. Every fault is one sentence with its place.
     pub fn read(path: impl AsRef<Path>) -> Result<Config, Vec<String>> {
-        Config::read_by(path.as_ref(), false)
+        Config::read_with(path.as_ref(), Secrets::Read)
     }
 
     /// Reads only `path`, without secrets, so the result cannot be used to access the cluster.
     pub fn read_without_secrets(path: impl AsRef<Path>) -> Result<Config, Vec<String>> {
-        Config::read_by(path.as_ref(), true)
+        Config::read_with(path.as_ref(), Secrets::Skip)
     }
 
     /// Reads `path` for the log or the status: a fault quotes nothing of it but known keys.
     pub fn read_redacted(path: &Path, secretless: bool) -> Result<Config, Vec<String>> {
         let text = text_of(path).map_err(|why| vec![why])?;
-        Config::parse(path, &text, secretless).map_err(|faults| {
+        let secrets = if secretless { Secrets::Skip } else { Secrets::Read };
+        Config::parse(path, &text, secrets).map_err(|faults| {
             let redactor = Redactor::of(path, &text);
             faults.into_iter().map(|fault| describe(path, &redactor.fault(fault))).collect()
         })
     }
 
-    fn read_by(path: &Path, secretless: bool) -> Result<Config, Vec<String>> {
+    fn read_with(path: &Path, secrets: Secrets) -> Result<Config, Vec<String>> {
         let text = text_of(path).map_err(|why| vec![why])?;
-        Config::parse(path, &text, secretless)
+        Config::parse(path, &text, secrets)
             .map_err(|faults| faults.iter().map(|fault| describe(path, fault)).collect())
     }
 
@@ -169,15 +170,15 @@ impl Config {
             help: redacted(&fault.help),
             ..fault
         };
-        Ok(match Config::parse(path, &text_of(path)?, true) {
+        Ok(match Config::parse(path, &text_of(path)?, Secrets::Skip) {
             Ok(config) => config.warnings.into_iter().map(warning).collect(),
             Err(faults) => faults.into_iter().map(fault).collect(),
         })
     }
 
-    fn parse(path: &Path, text: &str, secretless: bool) -> Result<Config, Vec<Diagnostic>> {
+    fn parse(path: &Path, text: &str, secrets: Secrets) -> Result<Config, Vec<Diagnostic>> {
         let folder = path.parent().unwrap_or(Path::new("")).to_owned();
-        let mut reader = ConfigReader::new(text, folder, secretless);
+        let mut reader = ConfigReader::new(text, folder, secrets);
         let config = reader.config();
         let faults = reader.faults();
         match config {
@@ -189,12 +190,12 @@ impl Config {
     /// The addresses of every host for the live site. `nodes` are the policy's hosts with their
     /// node names; a host named only in a policy has no address.
     pub fn endpoints(&self, nodes: &BTreeMap<HostName, String>) -> Endpoints {
-        let own = |(host, node): &(HostName, Option<String>)| {
+        let with_endpoint = |(host, node): &(HostName, Option<String>)| {
             let fixed = node.is_some();
             let node = node.clone().unwrap_or_else(|| host.to_string());
             (host.clone(), Endpoint { node, has_url: true, fixed })
         };
-        let hosts: BTreeMap<HostName, Endpoint> = self.hosts.iter().map(own).collect();
+        let hosts: BTreeMap<HostName, Endpoint> = self.hosts.iter().map(with_endpoint).collect();
         let mut prefer: Vec<HostName> = self.hosts.iter().map(|(host, _)| host.clone()).collect();
         if let Here::Host(here) = &self.here {
             // The host on which `spot` runs is reachable without the network, so it comes first.
@@ -220,23 +221,23 @@ pub fn bare_token<'t>(text: &'t str, id: &str) -> &'t str {
 
 /// `spot.yaml:4: mode: `on` is not known here; write `rehearse` or `act``
 fn describe(path: &Path, Diagnostic { line, path: key, message, help, .. }: &Diagnostic) -> String {
-    let said = match (key.as_str(), help.as_str()) {
+    let sentence = match (key.as_str(), help.as_str()) {
         (_, "") => message.clone(),
         ("", help) => format!("{message}; {help}"),
         (key, help) => format!("{key}: {message}; {help}"),
     };
-    format!("{}:{line}: {}", path.display(), redacted(&said))
+    format!("{}:{line}: {}", path.display(), redacted(&sentence))
 }
 
 /// A systemd credential (`LoadCredential=`), otherwise `credentials/NAME` beside `spot.yaml`.
 fn credential(name: &str, folder: &Path) -> Result<Secret, String> {
     let path = credential_file(name, folder)?;
-    if path.starts_with(folder) { secret_of(&path) } else { guarded(&path, OTHERS) }
+    if path.starts_with(folder) { secret_of(&path) } else { read_secret(&path, OTHERS) }
 }
 
 /// The ID that the systemd unit gives to the credentials folder; systemd adds it as a prefix to
 /// each name.
-const WHOLE_FOLDER: &str = "credentials";
+const SYSTEMD_FOLDER_ID: &str = "credentials";
 
 /// The path of a credential.
 fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
@@ -246,18 +247,19 @@ fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
             "`{name}` is not a valid credential name: use letters, digits, `-`, `_` and `.`"
         ));
     }
-    let given = std::env::var_os("CREDENTIALS_DIRECTORY");
-    let names = [name.to_owned(), format!("{WHOLE_FOLDER}_{name}")];
-    let handed =
-        given.iter().flat_map(|given| names.iter().map(|name| Path::new(given).join(name)));
-    if let Some(path) = handed.into_iter().find(|path| path.exists()) {
-        return Ok(path);
+    let systemd_folder = std::env::var_os("CREDENTIALS_DIRECTORY");
+    let names = [name.to_owned(), format!("{SYSTEMD_FOLDER_ID}_{name}")];
+    if let Some(systemd_folder) = &systemd_folder {
+        let mut paths = names.iter().map(|name| Path::new(systemd_folder).join(name));
+        if let Some(path) = paths.find(|path| path.exists()) {
+            return Ok(path);
+        }
     }
     let path = folder.join(name);
     match path.try_exists() {
         Ok(true) => Ok(path),
         // systemd runs this process, and has not passed the folder on as the unit says.
-        Err(_) if given.is_none() && std::env::var_os("INVOCATION_ID").is_some() => {
+        Err(_) if systemd_folder.is_none() && std::env::var_os("INVOCATION_ID").is_some() => {
             let folder = folder.display();
             let why = format!(
                 "systemd gave the service no credentials, so `{name}` is missing. The LXC images \
@@ -271,7 +273,7 @@ fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
             Err(format!("{why}; {remedy}"))
         }
         // Without access to the folder, it is unknown whether the credential exists.
-        Err(_) if given.is_none() => Err(format!(
+        Err(_) if systemd_folder.is_none() => Err(format!(
             "the credential `{name}` cannot be read, because only root may enter {}: run this as \
              root, or give it to the service with systemd's `LoadCredential={name}:{}`",
             folder.display(),
@@ -343,29 +345,31 @@ fn text_of(path: &Path) -> Result<String, String> {
 
 /// Reads a secret from a file that only its owner can read.
 pub fn secret_of(path: &Path) -> Result<Secret, String> {
-    guarded(path, GROUP_AND_OTHERS)
+    read_secret(path, GROUP_AND_OTHERS)
 }
 
 const GROUP_AND_OTHERS: u32 = 0o077;
 const GROUP_READS: u32 = 0o040;
-/// systemd gives the service's user access to a credential by an ACL, whose mask appears in the
-/// place of the group's permissions. The folder is closed to all other users.
+/// The permissions that a systemd credential must not have. Those of the group are allowed: systemd
+/// gives the service's user access by an ACL, whose mask appears in their place. The folder is
+/// closed to all other users.
 const OTHERS: u32 = 0o007;
 
-/// The permission bits that give others access. If root owns the file and the group is another one
-/// (`root:spot`, 0640), the group's access is intentional.
+/// The permission bits of a file with this owner that count as access for others. If root owns the
+/// file and the group is another one (`root:spot`, 0640), the group is meant to read it, so that
+/// bit is cleared.
 fn open_to((user, group): (u32, u32), mode: u32) -> u32 {
     let shared = user == 0 && group != 0;
     if shared { mode & !GROUP_READS } else { mode }
 }
 
 /// Reads a secret from a file without any of the permissions in `closed_to`.
-fn guarded(path: &Path, closed_to: u32) -> Result<Secret, String> {
+fn read_secret(path: &Path, closed_to: u32) -> Result<Secret, String> {
     let text = text_of(path)?;
     let shown = path.display();
-    let open_to =
+    let permissions =
         std::fs::metadata(path).map_or(0, |file| open_to((file.uid(), file.gid()), file.mode()));
-    if open_to & closed_to != 0 {
+    if permissions & closed_to != 0 {
         return Err(format!(
             "{shown} contains a secret and others may read it; protect it with `chmod 600 {shown}`"
         ));

@@ -27,6 +27,7 @@ pub use handover::restore_state_ownership;
 use jiff::Timestamp;
 use log::ServiceLog;
 use parts::{Links, Parts};
+use policies::FirstRead;
 use reload::{Reloader, RunningConfig};
 use spot_backend::{AnyClock, Backend, RealClock};
 use spot_io::address::Address;
@@ -63,27 +64,27 @@ const BACKUP_LOOKBACK: Duration = Duration::from_secs(7 * 24 * 3600);
 /// The cluster's name until it is known.
 const NAMELESS: &str = "cluster";
 
-pub async fn run(place: &Path, config: &Config, args: &RunArgs) -> anyhow::Result<Exit> {
+pub async fn run(config_file: &Path, config: &Config, args: &RunArgs) -> anyhow::Result<Exit> {
     let log = ServiceLog::begin();
-    let ended = async {
+    let exit = async {
         match args.clock {
             None => {
                 let clock = RealClock::new(config.clock_trusted);
                 clock.ask_state().await;
-                serve(place, config, AnyClock::new(clock), |_| Ok(()), &log).await
+                serve(config_file, config, AnyClock::new(clock), |_| Ok(()), &log).await
             }
             Some(clock) => {
                 only_loopback(config)?;
                 let clock =
                     ScaledClock::new(clock.start, clock.speed).map_err(anyhow::Error::msg)?;
                 let clock = AnyClock::new(clock.vouched(config.clock_trusted));
-                serve(place, config, clock, only_loopback, &log).await
+                serve(config_file, config, clock, only_loopback, &log).await
             }
         }
     };
-    let ended = ended.await;
+    let exit = exit.await;
     log.end();
-    ended
+    exit
 }
 
 /// On a real cluster, a clock other than the real one would do harm.
@@ -134,9 +135,10 @@ pub fn build_service<S: Backend>(
     Ok(service)
 }
 
-/// `allowed` judges each `spot.yaml` that is reloaded later.
+/// Starts the service and all tasks beside it, and runs until a stop signal. `allowed` can refuse a
+/// `spot.yaml` that is reloaded later.
 async fn serve(
-    place: &Path,
+    config_file: &Path,
     config: &Config,
     clock: AnyClock,
     allowed: fn(&Config) -> anyhow::Result<()>,
@@ -146,11 +148,11 @@ async fn serve(
         tracing::warn!("{}; {}", output::plain(sentence), output::plain(remedy));
     }
     let Started { listener, calls, cluster, mut service } = start(config, clock.clone()).await?;
-    let running = RunningConfig::new(place, config, calls);
+    let running = RunningConfig::new(config_file, config, calls);
     let visits = spot_service::DoorVisits::default();
 
-    let (mailbox, asks) = mpsc::channel(MAILBOX);
-    let (news, policies) = mpsc::channel(1);
+    let (mailbox, commands) = mpsc::channel(MAILBOX);
+    let (updates, policies) = mpsc::channel(1);
     let (admin, admin_requests) = mpsc::channel(1);
     let control = control_server(config, &service, &running, mailbox.clone(), admin);
     let notice_counts = notify::NoticeCounts::default();
@@ -158,11 +160,11 @@ async fn serve(
     let reload = Arc::new(Notify::new());
     tokio::task::spawn_local(control.clone().serve(listener));
     let mut source = PolicySource::new(&config.policies, &config.state);
-    let (reach, reached) = watch::channel(Reachability::default());
-    service.watch_policy_source(reached);
-    let (first, looked) = policies_on_disk(&mut source, &config.policies).await;
-    if let Some(first) = first {
-        news.send(policies::policy_news(first)).await?;
+    let (reachability, reachability_updates) = watch::channel(Reachability::default());
+    service.watch_policy_source(reachability_updates);
+    let (first_update, first_read) = policies_on_disk(&mut source, &config.policies).await;
+    if let Some(update) = first_update {
+        updates.send(policies::log_and_convert(update)).await?;
     }
     tokio::task::spawn_local(spot_service::hangups(reload.clone()));
     let links = Links {
@@ -174,14 +176,14 @@ async fn serve(
         visits: visits.clone(),
         task_faults: service.task_faults(),
         signals: service.signals(),
-        policies: policies::PolicyFeed { news, reach, reload },
+        policies: policies::PolicyFeed { updates, reachability, reload },
         page_url: watch::Sender::default(),
     };
-    let parts = Parts::start(config, links, source, looked);
+    let parts = Parts::start(config, links, source, first_read);
     let reloader = Reloader { running, parts, service: service.reloads(), allowed };
     tokio::task::spawn_local(reloader.follow(admin_requests));
     let knocks = spawn_listeners(&service, clock, visits.clone());
-    service.run(InboxReceivers { commands: asks, policies, visits, knocks }, stop_signal()).await;
+    service.run(InboxReceivers { commands, policies, visits, knocks }, stop_signal()).await;
     // Later clients are told at once that no service runs.
     let _ = std::fs::remove_file(&config.socket);
     restore_state_ownership(&config.state);
@@ -221,7 +223,7 @@ async fn start(config: &Config, clock: AnyClock) -> anyhow::Result<Started> {
     started
 }
 
-/// What answers the command line.
+/// The server that answers the command line at the socket.
 fn control_server(
     config: &Config,
     service: &Service<impl Backend>,
@@ -230,14 +232,14 @@ fn control_server(
     admin: mpsc::Sender<AdminRequest>,
 ) -> ControlServer {
     let journal = connect::journal_path(config);
-    let recall = move |host: Option<&HostName>, since, limit| {
+    let read_history = move |host: Option<&HostName>, since, limit| {
         spot_service::history(&journal, host, since, limit)
     };
     ControlServer {
         mailbox,
         published: service.published(),
         entries: service.entries(),
-        read_history: Arc::new(recall),
+        read_history: Arc::new(read_history),
         read_past: {
             let journal = connect::journal_path(config);
             Arc::new(move |from| spot_service::timeline(&journal, from))
@@ -269,16 +271,16 @@ fn counters(
     })
 }
 
-/// Policies on this disk are in force from the first turn on. Returns them, and whether their
-/// source has been read for that.
+/// The policies that are available without the network, so that they are in force from the first
+/// turn on; and whether the source itself was read for that.
 async fn policies_on_disk(
     source: &mut PolicySource,
     origin: &PolicyOrigin,
-) -> (Option<SourceUpdate>, bool) {
+) -> (Option<SourceUpdate>, FirstRead) {
     match (source.remembered(), origin) {
-        (Some(remembered), _) => (Some(remembered), false),
-        (None, PolicyOrigin::Folder(_)) => (source.reload().await, true),
-        (None, PolicyOrigin::Branch(_)) => (None, false),
+        (Some(remembered), _) => (Some(remembered), FirstRead::Pending),
+        (None, PolicyOrigin::Folder(_)) => (source.reload().await, FirstRead::Done),
+        (None, PolicyOrigin::Branch(_)) => (None, FirstRead::Pending),
     }
 }
 
@@ -288,12 +290,12 @@ fn spawn_listeners(
     clock: AnyClock,
     visits: spot_service::DoorVisits,
 ) -> mpsc::Receiver<Knock> {
-    let (heard, knocks) = mpsc::channel(MAILBOX);
+    let (knock_sender, knocks) = mpsc::channel(MAILBOX);
     tokio::task::spawn_local(knocks::listen(
         service.watched_macs(),
         service.listen_error(),
         clock,
-        heard,
+        knock_sender,
     ));
     let orders = service.arp_proxy_orders();
     let reports = service.arp_proxy_reports();
@@ -326,8 +328,8 @@ pub fn open_journal(config: &Config, cluster: &str) -> anyhow::Result<JournalSto
     let known = Journal::read_only(&journal).ok();
     let known = known.as_ref().and_then(|journal| journal.cluster());
     // Frozen hosts and stopped guests of one cluster mean nothing in another.
-    if let Some(other) = known.filter(|known| ![cluster, NAMELESS].contains(known))
-        && cluster != NAMELESS
+    if let Some(other) = known
+        && are_different_clusters(other, cluster)
     {
         anyhow::bail!(
             "the journal {} is that of the cluster `{other}`, and this one is called `{cluster}`; \
@@ -338,6 +340,11 @@ pub fn open_journal(config: &Config, cluster: &str) -> anyhow::Result<JournalSto
     let store = Journal::open(&journal, cluster, &holder).map_err(connect::journal_error)?;
     restore_state_ownership(&config.state);
     Ok(store)
+}
+
+/// A name that is not known yet may be that of any cluster.
+fn are_different_clusters(first: &str, second: &str) -> bool {
+    first != second && first != NAMELESS && second != NAMELESS
 }
 
 fn listen(config: &Config) -> anyhow::Result<tokio::net::UnixListener> {

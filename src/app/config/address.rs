@@ -13,47 +13,47 @@ pub fn api(text: &str) -> Result<String, String> {
     let text = text.trim();
     // In `https://root:password@…` only the address is quoted.
     let shown = text.rsplit_once('@').map_or(text, |(_, address)| address);
-    let wrong = |why: &str| Err(format!("{why}, not `{shown}`"));
+    let refuse = |why: &str| Err(format!("{why}, not `{shown}`"));
     if shown != text {
-        return wrong("the address must be https://ADDRESS:8006 without a user or a password");
+        return refuse("the address must be https://ADDRESS:8006 without a user or a password");
     }
     let (scheme, rest) = text.split_once("://").unwrap_or(("https", text));
     if !scheme.eq_ignore_ascii_case("https") {
-        return wrong("the address must be https://ADDRESS:8006, because PVE uses only https");
+        return refuse("the address must be https://ADDRESS:8006, because PVE uses only https");
     }
     let end = rest.find(['/', '?', '#']).unwrap_or(rest.len());
-    let (place, behind) = rest.split_at(end);
+    let (authority, suffix) = rest.split_at(end);
     // PVE's web interface adds `#…` to its URL, and its consoles add `?…`.
-    let path = behind.split(['?', '#']).next().unwrap_or_default().trim_end_matches('/');
+    let path = suffix.split(['?', '#']).next().unwrap_or_default().trim_end_matches('/');
     if !["", "/api2", "/api2/json"].contains(&path) {
-        return wrong("the address must be https://ADDRESS:8006 without a path");
+        return refuse("the address must be https://ADDRESS:8006 without a path");
     }
-    let place = bracketed(place)?;
-    match Address::parse(&place) {
+    let authority = bracketed(authority)?;
+    match Address::parse(&authority) {
         Some(Address { host, port }) => {
             Ok(format!("https://{}", Address { host, port: port.or(Some(PVE_PORT)) }))
         }
         None => {
-            wrong("the address must be https://ADDRESS:8006, such as https://192.168.1.11:8006")
+            refuse("the address must be https://ADDRESS:8006, such as https://192.168.1.11:8006")
         }
     }
 }
 
 /// Adds the brackets that an IPv6 address needs before a port.
-fn bracketed(place: &str) -> Result<String, String> {
-    match (place.parse::<Ipv6Addr>(), unbracketed(place)) {
+fn bracketed(authority: &str) -> Result<String, String> {
+    match (authority.parse::<Ipv6Addr>(), split_bare_ipv6(authority)) {
         (Ok(_), Some((address, PVE_PORT))) => {
-            Err(format!("`{place}` may end in a port: write https://[{address}]:{PVE_PORT}"))
+            Err(format!("`{authority}` may end in a port: write https://[{address}]:{PVE_PORT}"))
         }
         (Ok(address), _) => Ok(format!("[{address}]")),
         (Err(_), Some((address, port))) => Ok(format!("[{address}]:{port}")),
-        (Err(_), None) => Ok(place.to_owned()),
+        (Err(_), None) => Ok(authority.to_owned()),
     }
 }
 
 /// An IPv6 address and a port without the brackets between them, which no URL may have.
-fn unbracketed(place: &str) -> Option<(Ipv6Addr, u16)> {
-    let (address, port) = place.rsplit_once(':')?;
+fn split_bare_ipv6(authority: &str) -> Option<(Ipv6Addr, u16)> {
+    let (address, port) = authority.rsplit_once(':')?;
     Some((address.parse().ok()?, port.parse().ok()?))
 }
 
@@ -61,11 +61,11 @@ fn unbracketed(place: &str) -> Option<(Ipv6Addr, u16)> {
 pub fn server(text: &str, usual: Option<u16>) -> Option<(String, u16)> {
     match Address::parse(text) {
         Some(Address { host, port }) => Some((host, port.or(usual)?)),
-        None => unbracketed(text).map(|(address, port)| (address.to_string(), port)),
+        None => split_bare_ipv6(text).map(|(address, port)| (address.to_string(), port)),
     }
 }
 
-/// The URL with its scheme in small letters, because `HTTPS://` means the same.
+/// The URL with its scheme in lower case, because `HTTPS://` means the same.
 pub fn small_scheme(url: &str) -> String {
     match url.split_once("://") {
         Some((scheme, rest)) if scheme.eq_ignore_ascii_case("https") => format!("https://{rest}"),
@@ -82,8 +82,8 @@ pub fn with_brackets(text: &str) -> String {
 /// Parses `ADDRESS:PORT`; `localhost` is accepted as an address.
 pub fn socket(text: &str) -> Option<SocketAddr> {
     let text = text.trim();
-    let here = text.strip_prefix("localhost:").map(|port| format!("127.0.0.1:{port}"));
-    here.as_deref().unwrap_or(text).parse().ok()
+    let on_loopback = text.strip_prefix("localhost:").map(|port| format!("127.0.0.1:{port}"));
+    on_loopback.as_deref().unwrap_or(text).parse().ok()
 }
 
 #[cfg(test)]

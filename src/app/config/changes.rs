@@ -7,29 +7,32 @@ use super::keys::FILE;
 pub struct ConfigChanges {
     /// The settings after a reload.
     pub next: Config,
-    /// The keys that it changes.
-    pub taken: Vec<&'static str>,
+    /// The changed keys that a reload applies.
+    pub reloaded: Vec<&'static str>,
     /// The keys that have changed in the file, and stay as they are until a restart.
     pub restart: Vec<&'static str>,
 }
 
 impl ConfigChanges {
-    /// A setting that is not listed here needs a restart, so it is never ignored silently.
-    pub fn of(running: &Config, read: &Config) -> ConfigChanges {
+    /// A field that the table below lacks is reported as "other keys" that need a restart, so that
+    /// no change is ignored silently.
+    pub fn of(running: &Config, from_file: &Config) -> ConfigChanges {
         let mut next = running.clone();
-        let mut restarted = running.clone();
-        let mut taken = Vec::new();
+        let mut after_restart = running.clone();
+        let mut reloaded = Vec::new();
         let mut restart = Vec::new();
         let needing_restart = FILE.needing_restart();
+        // For each key with a changed field, this copies the key's fields into `after_restart`,
+        // and also into `next` unless the key needs a restart.
         macro_rules! compare {
             ($($key:literal: $($($field:ident).+),+;)+) => {
-                $(if $(running.$($field).+ != read.$($field).+)||+ {
-                    $(restarted.$($field).+.clone_from(&read.$($field).+);)+
+                $(if $(running.$($field).+ != from_file.$($field).+)||+ {
+                    $(after_restart.$($field).+.clone_from(&from_file.$($field).+);)+
                     if needing_restart.contains(&$key) {
                         restart.push($key);
                     } else {
-                        taken.push($key);
-                        $(next.$($field).+.clone_from(&read.$($field).+);)+
+                        reloaded.push($key);
+                        $(next.$($field).+.clone_from(&from_file.$($field).+);)+
                     }
                 })+
             };
@@ -57,11 +60,11 @@ impl ConfigChanges {
             "clock": clock_trusted;
             "standalone": standalone;
         }
-        next.warnings.clone_from(&read.warnings);
-        restarted.warnings.clone_from(&read.warnings);
-        if restarted != *read {
+        next.warnings.clone_from(&from_file.warnings);
+        after_restart.warnings.clone_from(&from_file.warnings);
+        if after_restart != *from_file {
             restart.push("other keys");
         }
-        ConfigChanges { next, taken, restart }
+        ConfigChanges { next, reloaded, restart }
     }
 }

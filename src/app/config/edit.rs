@@ -5,7 +5,7 @@ use std::path::Path;
 use anyhow::Context;
 use spot_yaml::yaml::{Entry, Node, Value, tree};
 
-use super::{Config, describe};
+use super::{Config, Secrets, describe};
 
 /// `text` with `value`, which is YAML on one line, at `path`. Missing keys are added.
 pub fn set(text: &str, path: &[&str], value: &str) -> anyhow::Result<String> {
@@ -56,7 +56,7 @@ pub fn push(text: &str, key: &str, item: &str) -> anyhow::Result<String> {
 
 /// Refuses a `text` with which the service could not run in place of the file at `path`.
 pub fn validate(path: &Path, text: &str) -> anyhow::Result<()> {
-    Config::parse(path, text, true).map(drop).map_err(|faults| {
+    Config::parse(path, text, Secrets::Skip).map(drop).map_err(|faults| {
         let faults: Vec<String> = faults.iter().map(|fault| describe(path, fault)).collect();
         anyhow::anyhow!(
             "the change is not made, because it would be a fault: {}",
@@ -133,7 +133,7 @@ fn end_of(text: &str, node: &Node) -> usize {
     }
 }
 
-/// The end of the next closing bracket from `from` on that stands in no comment.
+/// The position after the first closing bracket at or after `from`, outside comments.
 fn end_of_brackets(text: &str, from: usize) -> usize {
     let mut in_comment = false;
     let closing = text[from..].find(|c| {
@@ -148,7 +148,9 @@ fn end_of_quotes(text: &str, start: usize, quote: char) -> usize {
     let mut chars = text[start..].char_indices().skip(1).peekable();
     while let Some((at, c)) = chars.next() {
         let is_doubled = c == '\'' && chars.peek().is_some_and(|(_, next)| *next == '\'');
-        if (quote == '"' && c == '\\') || (quote == '\'' && is_doubled) {
+        // Double quotes escape by a backslash, single quotes by doubling the quote.
+        let is_escape = if quote == '"' { c == '\\' } else { is_doubled };
+        if is_escape {
             chars.next();
         } else if c == quote {
             return start + at + 1;

@@ -34,7 +34,7 @@ impl Key {
     /// Its meaning and its conditions, for the reference and for editors.
     pub fn description(&self) -> String {
         let mut text = self.meaning.to_owned();
-        // A key that names itself may also be alone.
+        // A key that is in its own `only_with` needs no other key.
         if !self.only_with.is_empty() && !self.only_with.contains(&self.name) {
             text += &format!(" Only with {}.", either(self.only_with));
         }
@@ -45,7 +45,7 @@ impl Key {
     }
 }
 
-/// In place of a default.
+/// The `default` of a key that must be given.
 pub const REQUIRED: &str = "required";
 
 /// How a value is written.
@@ -65,7 +65,7 @@ pub enum Form {
 
 /// A mapping with fixed keys.
 pub struct Section {
-    /// No two have the same.
+    /// Unique among all sections.
     pub title: &'static str,
     pub about: &'static str,
     pub keys: &'static [Key],

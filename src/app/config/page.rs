@@ -38,14 +38,15 @@ impl PageConfig {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DoorConfig {
     pub door: Door,
-    /// Empty for a door that only listens itself.
+    /// The token for requests through the web page. It is empty for a door that only listens at a
+    /// port or address of its own.
     pub token: Secret,
     pub forward: Option<DoorForward>,
     pub answers: Option<DoorCheck>,
 }
 
 impl DoorConfig {
-    /// The token of its route; without one it has no route.
+    /// The token of the door's URL on the web page; `None` if the door has no such URL.
     pub fn route_token(&self) -> Option<&str> {
         Some(self.token.reveal()).filter(|token| !token.is_empty())
     }

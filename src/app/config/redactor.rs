@@ -13,7 +13,8 @@ use super::keys::{FILE, Form};
 
 /// Words that stand in most files and in many sentences.
 const COMMON_WORDS: &str = "spot pve http https org com net credentials";
-/// A longer word may be the beginning of a value that a sentence has shortened.
+/// A word longer than this counts as quoted even if it is only a part of a word in the file,
+/// because a sentence may shorten a value.
 const LONGEST_CHANCE_MATCH: usize = 7;
 
 pub(super) struct Redactor<'a> {
@@ -48,24 +49,26 @@ impl<'a> Redactor<'a> {
         Diagnostic { path, message, help: self.sentence(&fault.help), ..fault }
     }
 
+    /// `sentence` with `…` in place of every part that may come from the file.
     fn sentence(&self, sentence: &str) -> String {
-        let mut said = String::new();
+        let mut redacted = String::new();
         let mut rest = sentence;
         while !rest.is_empty() {
             let part;
             (part, rest) = rest.split_at(part_length(rest));
-            if is_figure(part) || !self.is_from_file(part) {
-                said += part;
+            if is_small_number(part) || !self.is_from_file(part) {
+                redacted += part;
             } else if part.starts_with(['`', '"']) {
-                said += "`…`";
+                redacted += "`…`";
             } else {
-                said += "…";
-                said.extend(part.chars().last().filter(|last| ",;:".contains(*last)));
+                redacted += "…";
+                redacted.extend(part.chars().last().filter(|last| ",;:".contains(*last)));
             }
         }
-        said
+        redacted
     }
 
+    /// Whether a part of a sentence may quote the file, and so may be a secret.
     fn is_from_file(&self, part: &str) -> bool {
         let unquoted = part.trim_matches(['`', '"']);
         if unquoted != part && words(part).next().is_none() {
@@ -82,9 +85,9 @@ impl<'a> Redactor<'a> {
 
 /// Whether this is a small number outside quotes, such as a limit (`16`, `30s`) or the highest
 /// port. Every file has such numbers by chance, in its addresses.
-fn is_figure(part: &str) -> bool {
-    let figure = part.trim_end_matches([',', ';', ':']);
-    let number = figure.strip_suffix(['s', 'm', 'h']).unwrap_or(figure);
+fn is_small_number(part: &str) -> bool {
+    let value_with_unit = part.trim_end_matches([',', ';', ':']);
+    let number = value_with_unit.strip_suffix(['s', 'm', 'h']).unwrap_or(value_with_unit);
     number.parse::<u16>().is_ok_and(|value| number.len() <= 3 || value == u16::MAX)
 }
 
@@ -92,7 +95,7 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty())
 }
 
-/// A `#` after an open quote belongs to a value.
+/// `line` without its comment. A `#` after an open quote belongs to a value.
 fn without_comment(line: &str) -> &str {
     let has_open_quote =
         |text: &str| ['"', '\''].iter().any(|quote| text.matches(*quote).count() % 2 == 1);
@@ -103,7 +106,7 @@ fn without_comment(line: &str) -> &str {
     }
 }
 
-/// One step of a path, such as `notices[0]`, unless the owner has chosen its name.
+/// One step of a key's path, such as `notices[0]`; `…` if it is a name that the owner has chosen.
 fn known_key(step: &str) -> &str {
     let (name, index) = step.split_at(step.find('[').unwrap_or(step.len()));
     let is_known =
@@ -175,7 +178,7 @@ page:
 
     #[test]
     fn the_line_the_known_keys_and_the_cause_remain() {
-        for (right, wrong, said) in [
+        for (right, wrong, redacted) in [
             ("X-Api-Key: abc", "X-Api-Key:abc", "spot.yaml:5: "),
             (
                 "token: { env: CARGO_PKG_NAME },",
@@ -187,7 +190,7 @@ page:
             ("env: CARGO_PKG_NAME }\ns", "file: abc }\ns", "3: `token.file`: … does not exist"),
         ] {
             let faults = faults(&VALID.replace(right, wrong));
-            assert!(faults.contains(said) && !faults.contains("abc"), "{faults}");
+            assert!(faults.contains(redacted) && !faults.contains("abc"), "{faults}");
         }
     }
 }

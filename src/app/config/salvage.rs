@@ -1,39 +1,43 @@
-//! Finds the way to the running service in a `spot.yaml` that has faults.
+//! Reads from a faulty `spot.yaml` just enough to reach the running service.
 
 use std::path::Path;
 
 use spot_yaml::yaml::{self, Value};
 
-use super::{Config, DEFAULT_FILE, text_of};
+use super::{Config, DEFAULT_FILE, Secrets, text_of};
 
 impl Config {
     /// The file's `socket`, `state` and `policies`, with placeholders for the cluster. `None` if
     /// the socket is in doubt, because a command must never reach the service of another file.
     pub fn salvage(path: &Path) -> Option<Config> {
         let text = text_of(path).ok()?;
+        // Start from the smallest valid file, and add each key that keeps it valid.
         let pin = ["00"; 32].join(":");
-        let mut kept = format!(
+        let mut valid_text = format!(
             "hosts: {{ unread: {{ url: unread.invalid, pins: '{pin}' }} }}\n\
              token: {{ id: 'unread@pve!unread', env: UNREAD }}\n"
         );
         for key in ["socket", "state", "policies"] {
-            let longer = section(&text, key).map(|section| format!("{kept}{section}\n"));
-            match longer.filter(|longer| Config::parse(path, longer, true).is_ok()) {
-                Some(longer) => kept = longer,
+            let extended = section(&text, key).map(|section| format!("{valid_text}{section}\n"));
+            match extended.filter(|extended| Config::parse(path, extended, Secrets::Skip).is_ok()) {
+                Some(extended) => valid_text = extended,
                 None if key == "socket" && !has_default_socket(path, &text) => return None,
                 None => {}
             }
         }
-        Config::parse(path, &kept, true).ok()
+        Config::parse(path, &valid_text, Secrets::Skip).ok()
     }
 }
 
+/// Whether the file surely means the default socket: it is the default file, and has no key that
+/// even resembles `socket`.
 fn has_default_socket(path: &Path, text: &str) -> bool {
     let mut settings = text.lines().filter_map(|line| line.split('#').next());
     path == Path::new(DEFAULT_FILE) && !settings.any(|line| line.contains("sock"))
 }
 
-/// A top-level key with its value, also behind a syntax error.
+/// The text of a top-level key with its value. It is searched line by line, so that a syntax error
+/// elsewhere does not hide it.
 fn section(text: &str, key: &str) -> Option<String> {
     let begins = format!("{key}:");
     let mut lines = text.lines().skip_while(|line| !line.starts_with(&begins));

@@ -24,7 +24,7 @@ fn id(section: &Section) -> String {
 
 fn mapping(section: &Section) -> Value {
     let described = |key: &Key| {
-        let mut schema = of(&key.form);
+        let mut schema = schema_of(&key.form);
         let help = key.description();
         schema["description"] = match key.default {
             "" | REQUIRED => json!(help),
@@ -41,19 +41,20 @@ fn mapping(section: &Section) -> Value {
     })
 }
 
-fn of(form: &Form) -> Value {
+fn schema_of(form: &Form) -> Value {
     match form {
-        // The reader takes a number for its text: a port, a user, a name.
+        // Where the reader expects a text it also accepts a number, such as a port.
         Form::Text(_) => json!({"type": ["string", "number"], "minLength": 1}),
         Form::Duration => json!({"type": "string", "pattern": r"^\s*[0-9P]"}),
         Form::Flag => json!({"type": "boolean"}),
         Form::Words(words) => json!({"enum": words}),
         Form::Keys(section) => json!({"$ref": format!("#/$defs/{}", id(section))}),
-        Form::List(item) => json!({"type": "array", "items": of(item)}),
+        Form::List(item) => json!({"type": "array", "items": schema_of(item)}),
         Form::OneOrMore(item) => {
-            json!({"anyOf": [of(item), {"type": "array", "minItems": 1, "items": of(item)}]})
+            let list = json!({"type": "array", "minItems": 1, "items": schema_of(item)});
+            json!({"anyOf": [schema_of(item), list]})
         }
-        Form::Named(each) => json!({"type": "object", "additionalProperties": of(each)}),
-        Form::Either(forms) => json!({"anyOf": forms.iter().map(of).collect::<Vec<_>>()}),
+        Form::Named(each) => json!({"type": "object", "additionalProperties": schema_of(each)}),
+        Form::Either(forms) => json!({"anyOf": forms.iter().map(schema_of).collect::<Vec<_>>()}),
     }
 }

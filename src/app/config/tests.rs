@@ -411,7 +411,7 @@ fn a_systemd_credential_may_have_an_acl_and_other_secret_files_may_not() {
     {
         std::fs::set_permissions(&path, std::fs::Permissions::from_mode(mode)).unwrap();
         assert_eq!(secret_of(&path).is_ok(), ours, "{mode:o}");
-        assert_eq!(guarded(&path, OTHERS).is_ok(), systemds, "{mode:o}");
+        assert_eq!(read_secret(&path, OTHERS).is_ok(), systemds, "{mode:o}");
     }
 }
 

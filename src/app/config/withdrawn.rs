@@ -7,14 +7,16 @@ use std::path::Path;
 
 use spot_pve::Secret;
 
-use super::{Config, ConfigReader, text_of};
+use super::{Config, ConfigReader, Secrets, text_of};
 
 impl Config {
-    /// These settings without each such secret that the file at `path` no longer leads to.
+    /// These settings without the page's password, API tokens, door tokens and webhook secret that
+    /// the file at `path` names, but which are now unreadable or different.
     pub fn without_withdrawn_secrets(&self, path: &Path) -> Config {
         let text = text_of(path).unwrap_or_default();
         let folder = path.parent().unwrap_or(Path::new("")).to_owned();
-        let mut reader = ConfigReader::new(&text, folder, false);
+        let mut reader = ConfigReader::new(&text, folder, Secrets::Read);
+        // The result is not needed: parsing fills `reader.secrets`, also if the file has faults.
         reader.config();
         let is_withdrawn = |key: &str, secret: &Secret| {
             reader.secrets.get(key).is_some_and(|now| now.as_ref() != Some(secret))

@@ -52,27 +52,27 @@ pub(super) async fn call(
             continue;
         }
         let began = clock.now().monotonic;
-        let now = match client.get(dead_man.url.reveal()).send().await {
+        let outcome = match client.get(dead_man.url.reveal()).send().await {
             Ok(answer) if answer.status().is_success() => Ok(()),
             Ok(answer) => Err(format!("it answers {}", answer.status())),
             Err(why) => Err(cause(why)),
         };
-        match (&now, fault.is_none()) {
-            (Err(why), true) => {
+        match &outcome {
+            Err(why) if fault.is_none() => {
                 tracing::warn!("the URL of the dead man's switch cannot be reached: {why}")
             }
-            (Ok(()), false) => {
+            Ok(()) if fault.is_some() => {
                 tracing::info!("the URL of the dead man's switch can be reached again")
             }
-            (Ok(()), true) | (Err(_), false) => {}
+            Ok(()) | Err(_) => {}
         }
-        fault = now.err().map(|why| faults.add(blocked!("dead_man_failing", why)));
-        // A failed call is repeated after the next turn: the monitor would take one missed call of
-        // an hourly one for a dead service.
+        fault = outcome.err().map(|why| faults.add(blocked!("dead_man_failing", why)));
+        // After a failure `every` is not waited for, and the next turn repeats the call. Otherwise
+        // one lost call would make the monitor report a dead service.
         if fault.is_none()
             && let Some(every) = dead_man.every
         {
-            let _rested = clock.rest_until(began + every, WorkGuard::untracked()).await;
+            let _guard = clock.rest_until(began + every, WorkGuard::untracked()).await;
         }
     }
 }

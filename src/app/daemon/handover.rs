@@ -6,7 +6,7 @@
 //! The folder's owner could replace a folder by a link in the meantime. So every folder is kept
 //! open while the owner of its entries is changed, and no link is followed.
 
-use std::fs::{File, OpenOptions};
+use std::fs::{File, Metadata, OpenOptions};
 use std::os::fd::AsRawFd;
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt, lchown};
 use std::path::{Path, PathBuf};
@@ -25,7 +25,7 @@ pub fn restore_state_ownership(state: &Path) {
     let Ok(folder) = open(state) else { return };
     let Ok(owner) = folder.metadata() else { return };
     if owner.uid() != 0 {
-        entries(&folder, (owner.uid(), owner.gid()), DEEPEST);
+        chown_entries(&folder, &owner, DEEPEST);
     }
 }
 
@@ -34,21 +34,21 @@ fn open(folder: &Path) -> std::io::Result<File> {
     OpenOptions::new().read(true).custom_flags(flags.bits()).open(folder)
 }
 
-/// Changes the owner of root's files in `folder`, the innermost first: until then no other user can
-/// change them.
-fn entries(folder: &File, owner: (u32, u32), deeper: u32) {
-    let held = PathBuf::from(format!("/proc/self/fd/{}", folder.as_raw_fd()));
-    for entry in std::fs::read_dir(&held).into_iter().flatten().flatten() {
-        let place = held.join(entry.file_name());
-        let Ok(about) = std::fs::symlink_metadata(&place) else { continue };
-        if about.uid() != 0 {
+/// Gives root's files in `folder` to the user and group of `owner`. A subfolder is handed over
+/// after its contents, so that the new owner cannot swap them meanwhile.
+fn chown_entries(folder: &File, owner: &Metadata, levels_left: u32) {
+    let open_folder = PathBuf::from(format!("/proc/self/fd/{}", folder.as_raw_fd()));
+    for entry in std::fs::read_dir(&open_folder).into_iter().flatten().flatten() {
+        let path = open_folder.join(entry.file_name());
+        let Ok(metadata) = std::fs::symlink_metadata(&path) else { continue };
+        if metadata.uid() != 0 {
             continue;
         }
-        if about.is_dir() && deeper > 0 {
-            let Ok(inner) = open(&place) else { continue };
-            entries(&inner, owner, deeper - 1);
+        if metadata.is_dir() && levels_left > 0 {
+            let Ok(inner) = open(&path) else { continue };
+            chown_entries(&inner, owner, levels_left - 1);
         }
-        if let Err(why) = lchown(&place, Some(owner.0), Some(owner.1)) {
+        if let Err(why) = lchown(&path, Some(owner.uid()), Some(owner.gid())) {
             tracing::warn!("{} stays root's: {why}", entry.file_name().display());
         }
     }

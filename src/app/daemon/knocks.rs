@@ -17,7 +17,7 @@ pub async fn listen(
     mut watched_macs: watch::Receiver<BTreeMap<Mac, KnockTarget>>,
     listen_error: watch::Sender<Option<String>>,
     clock: impl Clock,
-    heard: mpsc::Sender<Knock>,
+    knocks: mpsc::Sender<Knock>,
 ) {
     while watched_macs.wait_for(|watched_macs| !watched_macs.is_empty()).await.is_ok() {
         let mut listener = KnockListener::open().await;
@@ -30,22 +30,23 @@ pub async fn listen(
                 tracing::info!("listening for magic packets at UDP ports {}", shown.join(", "));
                 reported = ports;
             }
-            let missing = !faults.is_empty();
-            listen_error.send_replace(missing.then(|| faults.join("; ")));
+            let has_faults = !faults.is_empty();
+            listen_error.send_replace(has_faults.then(|| faults.join("; ")));
             let waited_for = watched_macs.clone();
             let listening = async {
                 let waited_for = |mac: Mac| waited_for.borrow().contains_key(&mac);
                 // If the queue is full the service is busy, and the sender repeats its packets
                 // anyway.
-                listener.listen(&clock, waited_for, |knock| drop(heard.try_send(knock))).await;
-                // This machine cannot receive magic packets at all.
+                listener.listen(&clock, waited_for, |knock| drop(knocks.try_send(knock))).await;
+                // `listen` returns only if this machine cannot receive magic packets at all. Then
+                // only the other branches of the `select!` end the wait.
                 std::future::pending::<()>().await;
             };
-            let again = clock.now().monotonic + BIND_RETRY_DELAY;
+            let retry_at = clock.now().monotonic + BIND_RETRY_DELAY;
             tokio::select! {
                 () = listening => {}
                 _unused = watched_macs.wait_for(BTreeMap::is_empty) => break,
-                _rested = clock.rest_until(again, WorkGuard::untracked()), if missing => {}
+                _guard = clock.rest_until(retry_at, WorkGuard::untracked()), if has_faults => {}
             }
             listener.retry().await;
         }

@@ -2,8 +2,8 @@
 //!
 //! Ctrl-S in a terminal, a hanging SSH session and a full pipe block whoever writes there. So lines
 //! are queued, and written by a thread that lives only as long as there are any. While
-//! [`WAITING`] lines wait, further ones are dropped; the log says how many once it is read again,
-//! and the metrics at once.
+//! [`QUEUE_LIMIT`] lines wait, further ones are dropped; the log says how many once it is read
+//! again, and the metrics at once.
 
 use std::collections::VecDeque;
 use std::fs::File;
@@ -13,9 +13,9 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use std::time::Duration;
 
 /// More lines than an hour of a busy day has.
-const WAITING: usize = 1_000;
+const QUEUE_LIMIT: usize = 1_000;
 /// The end of the service waits this long for its last lines to be written.
-const LAST_LINES: Duration = Duration::from_secs(1);
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Clone)]
 pub(super) struct ServiceLog(Arc<LogState>);
@@ -32,7 +32,7 @@ struct LogQueue {
     /// Whether a thread is writing them.
     writing: bool,
     dropped: u64,
-    /// How many of those the log has reported.
+    /// How many of the dropped lines the log has mentioned already.
     reported: u64,
 }
 
@@ -75,7 +75,7 @@ impl ServiceLog {
     /// Waits for the last lines, unless nobody reads them.
     pub(super) fn end(&self) {
         let writing = |queue: &mut LogQueue| queue.writing;
-        let _late = self.0.written.wait_timeout_while(self.queue(), LAST_LINES, writing);
+        let _late = self.0.written.wait_timeout_while(self.queue(), FLUSH_TIMEOUT, writing);
     }
 
     fn queue(&self) -> MutexGuard<'_, LogQueue> {
@@ -110,7 +110,7 @@ impl ServiceLog {
 impl Write for ServiceLog {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
         let mut queue = self.queue();
-        if queue.lines.len() < WAITING {
+        if queue.lines.len() < QUEUE_LIMIT {
             queue.lines.push_back(line.to_owned());
         } else {
             queue.dropped += 1;
@@ -144,12 +144,12 @@ mod tests {
         while !log.queue().lines.is_empty() {
             std::thread::yield_now();
         }
-        for _ in 0..WAITING + 7 {
+        for _ in 0..QUEUE_LIMIT + 7 {
             log.write_all(b"line\n").unwrap();
         }
         assert_eq!(log.dropped(), 7);
         let read = std::thread::spawn(move || {
-            let mut all = vec![0; LONG + 5 * WAITING];
+            let mut all = vec![0; LONG + 5 * QUEUE_LIMIT];
             io::Read::read_exact(&mut reader, &mut all).map(|()| all)
         });
         let all = read.join().unwrap().unwrap();

@@ -14,7 +14,8 @@ use crate::config::{Config, PageConfig};
 use crate::connect;
 use crate::terminal::parse;
 
-/// The addresses that are served. Connections do not belong to it, and outlast it.
+/// The listeners of the web page and of the doors. Open connections are tasks of their own, and go
+/// on when the listeners are replaced.
 pub struct ServedPage {
     listeners: JoinSet<()>,
     web: Option<web::Web>,
@@ -46,11 +47,16 @@ pub fn serve(
     let pushes = config.hook.as_ref().map(|hook| web::PushHook::new(hook.reveal(), reload.clone()));
     let url = config.page.as_ref().and_then(|page| page.url.clone());
     let mut doors = web::Doors::new(visits.clone(), faults.clone(), control.published.clone(), url);
-    for (name, way) in &config.doors {
-        doors.add(name, way.route_token().map(Secret::new), way.answers.clone(), &way.door.ignored);
+    for (name, door) in &config.doors {
+        doors.add(
+            name,
+            door.route_token().map(Secret::new),
+            door.answers.clone(),
+            &door.door.ignored,
+        );
     }
     let all = config.doors.iter();
-    let listening = all.filter_map(|(name, way)| Some((name.clone(), way.forward.clone()?)));
+    let listening = all.filter_map(|(name, door)| Some((name.clone(), door.forward.clone()?)));
     let listeners = web::listen_at_doors(&doors, listening);
     let mut served = ServedPage { listeners, web: None, tokens: tokens.clone() };
     tokens.replace(config.page.as_ref().map(|page| page.tokens.clone()).unwrap_or_default());

@@ -16,7 +16,7 @@ use tokio::task::{JoinHandle, LocalSet};
 
 use super::dead_man;
 use super::page::{self, ServedPage};
-use super::policies::{self, PolicyFeed};
+use super::policies::{self, FirstRead, PolicyFeed};
 use crate::config::{Config, PageConfig};
 
 /// Work that ends when this is dropped, with all tasks that it has started.
@@ -76,8 +76,8 @@ impl<C: Clock> Links<C> {
         })
     }
 
-    fn policies(&self, source: PolicySource, looked: bool) -> Part {
-        Part::start(policies::follow(source, looked, self.policies.clone()))
+    fn policies(&self, source: PolicySource, first_read: FirstRead) -> Part {
+        Part::start(policies::follow(source, first_read, self.policies.clone()))
     }
 
     fn dead_man(&self, config: &Config) -> Option<Part> {
@@ -123,13 +123,17 @@ pub struct Parts<C> {
 }
 
 impl<C: Clock> Parts<C> {
-    /// `looked`: the source of policies was polled a moment ago.
-    pub fn start(config: &Config, links: Links<C>, source: PolicySource, looked: bool) -> Parts<C> {
+    pub fn start(
+        config: &Config,
+        links: Links<C>,
+        source: PolicySource,
+        first_read: FirstRead,
+    ) -> Parts<C> {
         look_up_names(config);
         Parts {
             page: links.page(config, web::ApiTokens::default()),
             signals: links.signals(config),
-            policies: links.policies(source, looked),
+            policies: links.policies(source, first_read),
             dead_man: links.dead_man(config),
             home_assistant: links.home_assistant(config),
             notices: config.notices.iter().map(|channel| links.notices(config, channel)).collect(),
@@ -137,6 +141,7 @@ impl<C: Clock> Parts<C> {
         }
     }
 
+    /// Restarts the parts whose settings differ between `old` and `new`.
     pub async fn renew(&mut self, old: &Config, new: &Config) {
         look_up_names(new);
         let links = &self.links;
@@ -145,16 +150,16 @@ impl<C: Clock> Parts<C> {
         }
         if old.signals != new.signals {
             let differs = |name: &String| old.signals.get(name) != new.signals.get(name);
-            old.signals
-                .keys()
-                .filter(|name| differs(name))
-                .for_each(|name| links.signals.forget(name));
+            for name in old.signals.keys().filter(|name| differs(name)) {
+                links.signals.forget(name);
+            }
             name_signals(&links.signals, new.signals.iter().filter(|(name, _)| differs(name)));
             self.signals = links.signals(new);
         }
         if old.policies != new.policies {
-            links.policies.reach.send_replace(Reachability::default());
-            self.policies = links.policies(PolicySource::new(&new.policies, &new.state), false);
+            links.policies.reachability.send_replace(Reachability::default());
+            self.policies =
+                links.policies(PolicySource::new(&new.policies, &new.state), FirstRead::Pending);
         }
         if old.dead_man != new.dead_man {
             self.dead_man = links.dead_man(new);

@@ -1,4 +1,4 @@
-//! Brings the news of the source of policies to the service.
+//! Polls the source of the policies, and sends its updates to the service.
 
 use std::sync::Arc;
 
@@ -12,41 +12,47 @@ use crate::terminal::output;
 /// The channels between a source of policies and the service.
 #[derive(Clone)]
 pub struct PolicyFeed {
-    pub news: mpsc::Sender<PolicyUpdate>,
-    pub reach: watch::Sender<Reachability>,
-    /// Makes it read the source at once.
+    pub updates: mpsc::Sender<PolicyUpdate>,
+    pub reachability: watch::Sender<Reachability>,
+    /// Asks [`follow`] to read the source at once.
     pub reload: Arc<Notify>,
 }
 
-/// Polls the source of policies and forwards its news; never ends by itself. `looked`: the source
-/// was polled a moment ago.
-pub async fn follow(mut source: PolicySource, looked: bool, feed: PolicyFeed) {
-    let PolicyFeed { news, reach, reload } = feed;
-    let mut found = None;
-    let mut begun = looked;
+/// Whether the source was read just before [`follow`] starts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum FirstRead {
+    Done,
+    Pending,
+}
+
+/// Polls the source and forwards its updates, until the service no longer receives them.
+pub async fn follow(mut source: PolicySource, mut first_read: FirstRead, feed: PolicyFeed) {
+    let PolicyFeed { updates, reachability, reload } = feed;
     loop {
-        if let Some(found) = found.take()
-            && news.send(policy_news(found)).await.is_err()
-        {
-            return;
-        }
-        let asked = !begun || tokio::time::timeout(source.pause(), reload.notified()).await.is_ok();
-        begun = true;
-        found = if asked { source.reload().await } else { source.poll().await };
+        // Except before the first read, this waits for the next poll or for a request to reload.
+        let must_reload = first_read == FirstRead::Pending
+            || tokio::time::timeout(source.pause(), reload.notified()).await.is_ok();
+        first_read = FirstRead::Done;
+        let update = if must_reload { source.reload().await } else { source.poll().await };
         if let Some(now) = source.reach() {
-            // Only a change that is displayed is worth a turn of its own.
-            reach.send_if_modified(|before| {
+            // Wake the service only if the source has become reachable or unreachable.
+            reachability.send_if_modified(|before| {
                 let trouble_changed = before.trouble.is_some() != now.trouble.is_some();
                 *before = now.clone();
                 trouble_changed
             });
         }
+        if let Some(update) = update
+            && updates.send(log_and_convert(update)).await.is_err()
+        {
+            return;
+        }
     }
 }
 
-/// The source's news for the service; the log has all errors.
-pub fn policy_news(news: SourceUpdate) -> PolicyUpdate {
-    match news {
+/// Logs the warnings and errors of an update, and converts it for the service.
+pub fn log_and_convert(update: SourceUpdate) -> PolicyUpdate {
+    match update {
         SourceUpdate::Valid { policy, commit, warnings } => {
             for Diagnostic { file, line, message, .. } in warnings {
                 tracing::warn!("{}", output::plain(&format!("{file}:{line}: {message}")));

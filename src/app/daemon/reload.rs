@@ -35,7 +35,7 @@ type LiveBackend = Equipped<PveBackend>;
 /// The settings with which the service runs, and the file that they came from.
 #[derive(Clone)]
 pub struct RunningConfig {
-    place: PathBuf,
+    config_file: PathBuf,
     state: Arc<Mutex<RunningState>>,
 }
 
@@ -47,10 +47,42 @@ struct RunningState {
     refused: Option<(Config, String)>,
 }
 
+/// Why the running settings are not those of `spot.yaml`.
+enum Outdated {
+    /// The first fault of the file.
+    Faulty(String),
+    /// Why the last reload refused the file.
+    Refused(String),
+    NeedsRestart(Vec<&'static str>),
+    NeedsReload(Vec<&'static str>),
+}
+
+impl RunningState {
+    fn difference_from(&self, config_file: &Path) -> Option<Outdated> {
+        let from_file = match Config::read_redacted(config_file, false) {
+            Ok(config) => config,
+            Err(faults) => return faults.into_iter().next().map(Outdated::Faulty),
+        };
+        if let Some((refused, why)) = &self.refused
+            && from_file == *refused
+        {
+            return Some(Outdated::Refused(why.clone()));
+        }
+        let ConfigChanges { reloaded, restart, .. } = ConfigChanges::of(&self.config, &from_file);
+        if !restart.is_empty() {
+            Some(Outdated::NeedsRestart(restart))
+        } else if !reloaded.is_empty() {
+            Some(Outdated::NeedsReload(reloaded))
+        } else {
+            None
+        }
+    }
+}
+
 impl RunningConfig {
-    pub fn new(place: &Path, config: &Config, calls: CallCounts) -> RunningConfig {
+    pub fn new(config_file: &Path, config: &Config, calls: CallCounts) -> RunningConfig {
         let state = RunningState { config: config.clone(), calls, refused: None };
-        RunningConfig { place: place.to_owned(), state: Arc::new(Mutex::new(state)) }
+        RunningConfig { config_file: config_file.to_owned(), state: Arc::new(Mutex::new(state)) }
     }
 
     fn state(&self) -> MutexGuard<'_, RunningState> {
@@ -63,48 +95,37 @@ impl RunningConfig {
 
     /// Why the service does not run with the file as it is now, if so.
     pub fn outdated(&self) -> Option<ServiceTrouble> {
-        let place = self.place.display();
+        let config_file = self.config_file.display();
         let state = self.state();
-        let (sentence, remedy) = match (Config::read_redacted(&self.place, false), &state.refused) {
-            (Err(faults), _) => (
+        let (sentence, remedy) = match state.difference_from(&self.config_file)? {
+            Outdated::Faulty(fault) => (
                 format!(
-                    "the service still runs on the old {place}, because the new one has a fault: \
-                     {}",
-                    faults.first()?
+                    "the service still runs on the old {config_file}, because the new one has a \
+                     fault: {fault}"
                 ),
                 format!(
-                    "correct it before the next restart; `spot check {place}` shows every fault"
+                    "correct it before the next restart; `spot check {config_file}` shows every \
+                     fault"
                 ),
             ),
-            (Ok(read), Some((refused, why))) if read == *refused => (
+            Outdated::Refused(why) => (
                 format!(
-                    "the service still runs on the old {place}, because it refused the new one: \
-                     {why}"
+                    "the service still runs on the old {config_file}, because it refused the new \
+                     one: {why}"
                 ),
                 "correct it, and then: systemctl reload spot".to_owned(),
             ),
-            (Ok(read), _) => {
-                let ConfigChanges { taken, restart, .. } = ConfigChanges::of(&state.config, &read);
-                if !restart.is_empty() {
-                    (
-                        format!(
-                            "{place} has a change that needs a restart ({})",
-                            restart.join(", ")
-                        ),
-                        "systemctl restart spot".to_owned(),
-                    )
-                } else if !taken.is_empty() {
-                    (
-                        format!(
-                            "{place} has changed ({}), and the service still runs on the old one",
-                            taken.join(", ")
-                        ),
-                        "systemctl reload spot".to_owned(),
-                    )
-                } else {
-                    return None;
-                }
-            }
+            Outdated::NeedsRestart(keys) => (
+                format!("{config_file} has a change that needs a restart ({})", keys.join(", ")),
+                "systemctl restart spot".to_owned(),
+            ),
+            Outdated::NeedsReload(keys) => (
+                format!(
+                    "{config_file} has changed ({}), and the service still runs on the old one",
+                    keys.join(", ")
+                ),
+                "systemctl reload spot".to_owned(),
+            ),
         };
         Some(ServiceTrouble { sentence, remedy: hints::adapt_commands(&remedy) })
     }
@@ -119,7 +140,7 @@ pub struct Reloader<C> {
 }
 
 impl<C: Clock> Reloader<C> {
-    /// Never ends by itself.
+    /// Handles SIGHUP and the administrative requests of clients; never ends by itself.
     pub fn follow(
         mut self,
         mut requests: mpsc::Receiver<AdminRequest>,
@@ -161,32 +182,33 @@ impl<C: Clock> Reloader<C> {
 
     /// Returns the warnings and what still needs a restart, or why the file was not taken.
     async fn reload(&mut self) -> Result<Vec<ServiceTrouble>, ServiceTrouble> {
-        let is_taken = match Config::read_redacted(&self.running.place, false) {
-            Ok(read) => {
-                let refused = self.take(&read).await.err();
-                let is_taken = refused.is_none();
-                self.running.state().refused = refused.map(|why| (read, format!("{why:#}")));
-                is_taken
+        let is_applied = match Config::read_redacted(&self.running.config_file, false) {
+            Ok(from_file) => {
+                let refused = self.apply(&from_file).await.err();
+                let is_applied = refused.is_none();
+                self.running.state().refused = refused.map(|why| (from_file, format!("{why:#}")));
+                is_applied
             }
             Err(faults) => {
                 faults.iter().for_each(|fault| tracing::error!("{}", output::plain(fault)));
                 false
             }
         };
-        if !is_taken {
+        if !is_applied {
             self.drop_withdrawn_secrets().await;
         }
         let warnings = self.running.state().config.warnings.clone().into_iter();
         let warnings = warnings.map(|(sentence, remedy)| ServiceTrouble { sentence, remedy });
         let Some(trouble) = self.running.outdated() else { return Ok(warnings.collect()) };
         tracing::warn!("{}", output::plain(&format!("{}; {}", trouble.sentence, trouble.remedy)));
-        if is_taken { Ok(warnings.chain([trouble]).collect()) } else { Err(trouble) }
+        if is_applied { Ok(warnings.chain([trouble]).collect()) } else { Err(trouble) }
     }
 
-    /// Only the page and its doors use these secrets, so nothing here can fail.
+    /// After a refused reload, stops accepting the secrets whose files were deleted or changed.
+    /// This restarts only the page and its doors, which cannot fail.
     async fn drop_withdrawn_secrets(&mut self) {
         let old = self.running.state().config.clone();
-        let next = old.without_withdrawn_secrets(&self.running.place);
+        let next = old.without_withdrawn_secrets(&self.running.config_file);
         if next != old {
             self.parts.renew(&old, &next).await;
             self.running.state().config = next;
@@ -197,15 +219,16 @@ impl<C: Clock> Reloader<C> {
         }
     }
 
-    async fn take(&mut self, read: &Config) -> anyhow::Result<()> {
+    /// Applies all changes in `from_file` that need no restart, or none of them.
+    async fn apply(&mut self, from_file: &Config) -> anyhow::Result<()> {
         let old = self.running.state().config.clone();
-        let ConfigChanges { next, taken, .. } = ConfigChanges::of(&old, read);
+        let ConfigChanges { next, reloaded, .. } = ConfigChanges::of(&old, from_file);
         for (sentence, remedy) in
             next.warnings.iter().filter(|warning| !old.warnings.contains(warning))
         {
             tracing::warn!("{}; {}", output::plain(sentence), output::plain(remedy));
         }
-        if taken.is_empty() {
+        if reloaded.is_empty() {
             self.running.state().config = next;
             return Ok(());
         }
@@ -221,7 +244,7 @@ impl<C: Clock> Reloader<C> {
         };
         let config = next.clone();
         let reload = Reload {
-            changes: taken.iter().map(with_value).collect(),
+            changes: reloaded.iter().map(with_value).collect(),
             settings: ServiceSettings {
                 cluster: self.parts.links.cluster.clone(),
                 mode: next.mode,
@@ -297,13 +320,13 @@ impl<C: Clock> Reloader<C> {
 
 /// Fails if the web UI or a door could not listen at its new address, so that the old one is kept.
 fn try_new_addresses(old: &Config, next: &Config) -> anyhow::Result<()> {
-    let own = Vec::from_iter(listeners(old).map(|(_, address)| address));
-    for (key, address) in listeners(next).filter(|(_, address)| !own.contains(address)) {
+    let in_use = Vec::from_iter(listeners(old).map(|(_, address)| address));
+    for (key, address) in listeners(next).filter(|(_, address)| !in_use.contains(address)) {
         let Err(fault) = TcpListener::bind(address) else { continue };
         // The service itself may have the port, and gives it up for the new listener.
-        let is_own = fault.kind() == ErrorKind::AddrInUse
-            && own.iter().any(|present| overlaps(*present, address));
-        anyhow::ensure!(is_own, "spot cannot listen at {address} (`{key}`): {fault}");
+        let is_own_port = fault.kind() == ErrorKind::AddrInUse
+            && in_use.iter().any(|present| overlaps(*present, address));
+        anyhow::ensure!(is_own_port, "spot cannot listen at {address} (`{key}`): {fault}");
     }
     Ok(())
 }

@@ -27,8 +27,8 @@ impl ConfigReader<'_> {
         at: &Located<'_>,
         hosts: &[&HostName],
         machines: &[&HostName],
-        page: bool,
-        page_listens: Option<SocketAddr>,
+        has_page: bool,
+        page_address: Option<SocketAddr>,
     ) -> BTreeMap<String, DoorConfig> {
         let mut doors: BTreeMap<String, DoorConfig> = BTreeMap::new();
         let Some(fields) = self.read.open_fields(at) else { return doors };
@@ -41,14 +41,12 @@ impl ConfigReader<'_> {
                 continue;
             }
             let Some(door) = self.door(name, &at, hosts) else { continue };
-            let listen = |door: &DoorConfig| door.forward.as_ref().map(|forward| forward.listen);
-            let same = |other: &DoorConfig| listen(other).zip(listen(&door)).is_some_and(overlap);
-            if let Some((other, _)) = doors.iter().find(|(_, other)| same(other)) {
+            if let Some((other, _)) = doors.iter().find(|(_, other)| share_port(other, &door)) {
                 let why =
                     format!("doors `{other}` and `{name}` listen at the same port: change one");
                 self.fault::<()>(&at, why);
             }
-            if page_listens.zip(listen(&door)).is_some_and(overlap) {
+            if page_address.zip(listen_address(&door)).is_some_and(overlap) {
                 let why = format!("door `{name}` and the page listen at the same port: change one");
                 self.fault::<()>(&at, why);
             }
@@ -72,7 +70,7 @@ impl ConfigReader<'_> {
             }
             doors.insert(name.to_owned(), door);
         }
-        if !page && doors.values().any(|door| door.route_token().is_some()) {
+        if !has_page && doors.values().any(|door| door.route_token().is_some()) {
             let why = "a door with a `token` is reached through the page, but there is no \
                        `page`: add `page: { listen: \"127.0.0.1:8010\" }`";
             self.fault::<()>(at, why);
@@ -83,7 +81,7 @@ impl ConfigReader<'_> {
     fn door(&mut self, name: &str, at: &Located<'_>, hosts: &[&HostName]) -> Option<DoorConfig> {
         let what = format!("door `{name}`");
         let entries = self.entries(at, &keys::DOOR)?;
-        let behind = self.behind(&entries, at, &what, hosts);
+        let behind = self.door_target(&entries, at, &what, hosts);
         let idle = entries.get("idle").map_or(Some(Door::USUAL_IDLE), |at| {
             let idle = self.duration(at)?;
             if (IDLE_AT_LEAST..=IDLE_AT_MOST).contains(&idle) {
@@ -135,7 +133,7 @@ impl ConfigReader<'_> {
         }
     }
 
-    /// `Some(None)`: the door does not listen itself.
+    /// The keys `listen` and `to`; `Some(None)` if the door has neither.
     fn forward(
         &mut self,
         entries: &MappingEntries<'_>,
@@ -158,11 +156,7 @@ impl ConfigReader<'_> {
         let target = self.value(to, "write HOST:PORT such as 192.168.1.13:22", host_and_port);
         let listen = listen?;
         let target = target?;
-        let is_itself = |to: SocketAddr| {
-            let here = to.ip().is_loopback() || to.ip().is_unspecified();
-            to == listen || here && overlap((to, listen))
-        };
-        if address::socket(&target).is_some_and(is_itself) {
+        if address::socket(&target).is_some_and(|target| is_loop(listen, target)) {
             return self.fault(
                 to,
                 format!("{what} leads to itself: `to` must be the address behind the door"),
@@ -190,7 +184,7 @@ impl ConfigReader<'_> {
         })
     }
 
-    fn behind(
+    fn door_target(
         &mut self,
         entries: &MappingEntries<'_>,
         at: &Located<'_>,
@@ -257,18 +251,27 @@ impl ConfigReader<'_> {
     }
 }
 
-/// Tells the doors at the addresses of guests where the hosts with these URLs are.
+/// Tells every door that listens at the address of its guest or machine the IP addresses in the
+/// hosts' API `urls`, so that packets from the hosts wake nothing.
 pub(super) fn ignore_hosts<'u>(
     doors: &mut BTreeMap<String, DoorConfig>,
     urls: impl Iterator<Item = &'u str>,
 ) {
     let addresses: Vec<IpAddr> = urls.filter_map(|url| host_of(url).parse().ok()).collect();
-    for own in doors.values_mut().filter_map(|way| way.door.own_address.as_mut()) {
-        own.api_addresses.clone_from(&addresses);
+    for own_address in doors.values_mut().filter_map(|config| config.door.own_address.as_mut()) {
+        own_address.api_addresses.clone_from(&addresses);
     }
 }
 
-/// Whether both would stand in at the same address.
+fn listen_address(door: &DoorConfig) -> Option<SocketAddr> {
+    door.forward.as_ref().map(|forward| forward.listen)
+}
+
+fn share_port(door: &DoorConfig, other: &DoorConfig) -> bool {
+    listen_address(door).zip(listen_address(other)).is_some_and(overlap)
+}
+
+/// Whether both doors would answer at the same guest's or machine's address.
 fn share_address(door: &Door, other: &Door) -> bool {
     let Some(first) = &door.own_address else { return false };
     let Some(second) = &other.own_address else { return false };
@@ -278,12 +281,21 @@ fn share_address(door: &Door, other: &Door) -> bool {
     }
 }
 
+/// Whether a door that listens at `listen` would forward its connections to itself.
+fn is_loop(listen: SocketAddr, target: SocketAddr) -> bool {
+    if target == listen {
+        return true;
+    }
+    let is_local = target.ip().is_loopback() || target.ip().is_unspecified();
+    is_local && overlap((target, listen))
+}
+
 /// A name or an address, with a port.
 fn host_and_port(text: &str) -> Option<String> {
     (Address::parse(text)?.port? != 0).then(|| text.to_owned())
 }
 
-/// Whether both cannot be listened at together.
+/// Whether two listeners at these addresses would conflict.
 fn overlap((first, second): (SocketAddr, SocketAddr)) -> bool {
     let any = first.ip().is_unspecified() || second.ip().is_unspecified();
     first.port() == second.port() && first.port() != 0 && (any || first.ip() == second.ip())

@@ -19,7 +19,7 @@ use super::{ConfigReader, Located, MappingEntries, UNREAD_URL, plain_name};
 use crate::config::address;
 use crate::config::keys::{self, Section};
 
-/// Each is asked in every turn.
+/// A limit, because every machine is probed in every turn of the service.
 const MACHINES_AT_MOST: usize = 32;
 const PBS_PORT: u16 = 8007;
 const IPMI_PORT: u16 = 623;
@@ -31,9 +31,21 @@ impl ConfigReader<'_> {
         root: &MappingEntries<'_>,
         hosts: &[(&HostName, &ApiAddress)],
     ) -> MachinesConfig {
-        let mut setup = MachinesConfig::default();
-        for (name, at) in self.named(root.get("machines"), "a machine") {
-            let Some(machine) = self.machine(name, &at, &mut setup) else { continue };
+        let mut config = MachinesConfig::default();
+        // The machines come first, because a way may not have the name of one.
+        self.add_machines(root, hosts, &mut config);
+        self.add_ways(root, &mut config);
+        config
+    }
+
+    fn add_machines(
+        &mut self,
+        root: &MappingEntries<'_>,
+        hosts: &[(&HostName, &ApiAddress)],
+        config: &mut MachinesConfig,
+    ) {
+        for (name, at) in self.named_entries(root.get("machines"), "a machine") {
+            let Some(machine) = self.machine(name, &at, config) else { continue };
             // Simulated hosts and machines share the loopback address.
             let address = Some(machine.seen().address).filter(|address| !is_loopback(address));
             let same = |(host, api): &&(&HostName, &ApiAddress)| {
@@ -46,48 +58,59 @@ impl ConfigReader<'_> {
                 );
                 self.fault::<()>(&at, why);
             }
-            if setup.machines.len() == MACHINES_AT_MOST {
+            if config.machines.len() == MACHINES_AT_MOST {
                 self.fault::<()>(&at, format!("there are more than {MACHINES_AT_MOST} machines"));
             }
-            setup.machines.insert(name.into(), machine);
+            config.machines.insert(name.into(), machine);
         }
-        let ways = self.named(root.get("ways"), "a way");
+    }
+
+    fn add_ways(&mut self, root: &MappingEntries<'_>, config: &mut MachinesConfig) {
+        let ways = self.named_entries(root.get("ways"), "a way");
         for (name, at) in &ways {
-            if *name == PACKET || setup.machines.contains_key(&HostName::from(*name)) {
+            if *name == PACKET || config.machines.contains_key(&HostName::from(*name)) {
                 self.fault::<()>(at, format!("`{name}` is taken; give this way another name"));
-            } else if let Some(way) = self.way(name, at, &mut setup) {
-                let same = |(_, other): &(&String, &PowerDevice)| outlet(other) == outlet(&way);
-                if let Some((other, _)) = outlet(&way).and_then(|_| setup.ways.iter().find(same)) {
+            } else if let Some(way) = self.way(name, at, config) {
+                if let Some(other) = way_with_same_outlet(&way, config) {
                     let why = format!(
                         "ways `{other}` and `{name}` switch the same outlet; correct the address \
                          or the `outlet` of one of them"
                     );
                     self.fault::<()>(at, why);
                 }
-                setup.ways.insert((*name).to_owned(), way);
+                config.ways.insert((*name).to_owned(), way);
             }
         }
+        // A `bmc` may name a way further down, so it is checked once all ways are read.
         for (name, at) in &ways {
-            let Some(PowerDevice::Urls(switch)) = setup.ways.get(*name) else { continue };
+            let Some(PowerDevice::Urls(switch)) = config.ways.get(*name) else { continue };
             let Some(bmc) = &switch.bmc else { continue };
             let named = ways.iter().any(|(name, _)| name == bmc);
-            if !named || matches!(setup.ways.get(bmc), Some(PowerDevice::Urls(_))) {
+            if !named || matches!(config.ways.get(bmc), Some(PowerDevice::Urls(_))) {
                 self.fault::<()>(
                     at,
                     format!("`bmc` of way `{name}` must name a way with `redfish` or `ipmi`"),
                 );
             }
         }
-        setup
     }
 
-    fn named<'n>(&mut self, at: Option<&Located<'n>>, what: &str) -> Vec<(&'n str, Located<'n>)> {
+    /// The entries of `machines` or `ways`. Those with an invalid name are reported and left out.
+    fn named_entries<'n>(
+        &mut self,
+        at: Option<&Located<'n>>,
+        what: &str,
+    ) -> Vec<(&'n str, Located<'n>)> {
         let fields = at.and_then(|at| self.read.open_fields(at));
         let mut all: Vec<_> = fields.iter().flat_map(|fields| fields.all()).collect();
         all.retain(|(name, at)| {
-            let why =
-                || format!("`{name}` is not a valid name for {what}: use letters, digits and `-`");
-            plain_name(name) || self.fault::<()>(at, why()).is_some()
+            let is_valid = plain_name(name);
+            if !is_valid {
+                let why =
+                    format!("`{name}` is not a valid name for {what}: use letters, digits and `-`");
+                self.fault::<()>(at, why);
+            }
+            is_valid
         });
         all
     }
@@ -95,9 +118,10 @@ impl ConfigReader<'_> {
     /// The entries of a machine or way, and the key that says what it is.
     fn kind<'n>(
         &mut self,
-        (name, at): (&str, &Located<'n>),
+        name: &str,
+        at: &Located<'n>,
         section: &Section,
-        setup: &mut MachinesConfig,
+        config: &mut MachinesConfig,
     ) -> Option<(&'static str, MappingEntries<'n>)> {
         let entries = self.entries(at, section)?;
         let kinds = section.kinds();
@@ -118,7 +142,7 @@ impl ConfigReader<'_> {
             return self.fault(at, why);
         }
         if let Some(at) = entries.get("pins") {
-            setup.pins.insert(name.to_owned(), self.pins(at, name)?);
+            config.pins.insert(name.to_owned(), self.pins(at, name)?);
         }
         Some((kind, entries))
     }
@@ -127,14 +151,14 @@ impl ConfigReader<'_> {
         &mut self,
         name: &str,
         at: &Located<'_>,
-        setup: &mut MachinesConfig,
+        config: &mut MachinesConfig,
     ) -> Option<MachineConfig> {
         if has_key(at, "ping") {
             let why = "spot does not ping, because a machine answers pings before it serves; write \
                        `tcp: ADDRESS:PORT` with a port that it serves, such as 22";
             return self.fault(at, why);
         }
-        let (kind, entries) = self.kind((name, at), &keys::MACHINE, setup)?;
+        let (kind, entries) = self.kind(name, at, &keys::MACHINE, config)?;
         let login = if kind == "pbs" { HttpAuth::None } else { self.login(&entries, at)? };
         let probe = match kind {
             "pbs" => MachineProbe::Pbs(self.pbs(&entries, at)?),
@@ -193,9 +217,9 @@ impl ConfigReader<'_> {
         &mut self,
         name: &str,
         at: &Located<'_>,
-        setup: &mut MachinesConfig,
+        config: &mut MachinesConfig,
     ) -> Option<PowerDevice> {
-        let (kind, entries) = self.kind((name, at), &keys::WAY, setup)?;
+        let (kind, entries) = self.kind(name, at, &keys::WAY, config)?;
         let login = self.login(&entries, at)?;
         let control = match (kind, login) {
             ("ipmi", HttpAuth::Basic(user, password)) => {
@@ -271,8 +295,9 @@ impl ConfigReader<'_> {
         Some(SwitchControl::Plug(SmartPlug { firmware, url, outlet }))
     }
 
-    /// The address of a device whose requests `spot` makes itself. Anything else in it would
-    /// be dropped. It is not quoted, because it may contain a password.
+    /// The base URL of a device for which `spot` builds the requests itself. A query, a fragment or
+    /// a path that `fits` rejects is a fault, because it would be dropped. Faults do not quote the
+    /// URL, which may contain a password.
     fn device_url(
         &mut self,
         at: &Located<'_>,
@@ -303,7 +328,8 @@ impl ConfigReader<'_> {
             if word.starts_with("-P") {
                 return self.fault(at, "`-P` shows the password to every user; write `password`");
             }
-            if !word.starts_with('-') && words.last().is_none_or(|last| !last.starts_with('-')) {
+            let follows_option = words.last().is_some_and(|last| last.starts_with('-'));
+            if !word.starts_with('-') && !follows_option {
                 return self
                     .fault(at, format!("`{}` has a word without an option; {FORM}", at.path));
             }
@@ -358,7 +384,7 @@ impl ConfigReader<'_> {
             ));
         }
         let entries = self.entries(at, section)?;
-        let mut url = HttpEndpoint::get(self.web_address(&entries, at)?, login.clone());
+        let mut url = HttpEndpoint::get(self.url_entry(&entries, at)?, login.clone());
         if let Some(at) = entries.get("body") {
             url.body = Some(self.text(at)?.to_owned());
             url.method = Method::Post;
@@ -374,7 +400,7 @@ impl ConfigReader<'_> {
     }
 
     fn any_url(&mut self, at: &Located<'_>) -> Option<String> {
-        let text = self.address(at)?;
+        let text = self.url_or_secret(at)?;
         if text.starts_with("https://") || text.starts_with("http://") {
             return Some(text);
         }
@@ -384,16 +410,16 @@ impl ConfigReader<'_> {
     fn login(&mut self, entries: &MappingEntries<'_>, at: &Located<'_>) -> Option<HttpAuth> {
         match (entries.get("token"), entries.get("user"), entries.get("password")) {
             (None, None, None) => Some(HttpAuth::None),
-            (Some(token), None, None) => self.stored(token).map(HttpAuth::Bearer),
+            (Some(token), None, None) => self.stored_secret(token).map(HttpAuth::Bearer),
             (None, Some(user), Some(password)) => {
-                Some(HttpAuth::Basic(self.text(user)?.to_owned(), self.stored(password)?))
+                Some(HttpAuth::Basic(self.text(user)?.to_owned(), self.stored_secret(password)?))
             }
             _ => self.fault(at, "write either `token`, or both `user` and `password`"),
         }
     }
 
     /// A secret, by the place where it is stored.
-    fn stored(&mut self, at: &Located<'_>) -> Option<Secret> {
+    fn stored_secret(&mut self, at: &Located<'_>) -> Option<Secret> {
         if !matches!(at.node.value, Value::Map(_)) {
             let why =
                 format!("`{}` must say where its secret is: `{{ credential: NAME }}`", at.path);
@@ -407,7 +433,8 @@ fn has_key(at: &Located<'_>, key: &str) -> bool {
     matches!(&at.node.value, Value::Map(entries) if entries.iter().any(|entry| entry.key == key))
 }
 
-/// `NAME:PORT`, or a name alone. No name can be taken for an option of a program.
+/// Parses `NAME:PORT`, or a name alone. A name cannot begin with `-`, so a program such as ipmitool
+/// cannot mistake it for an option.
 fn named_address(text: &str) -> Option<Address> {
     let fits = |host: &str| host.parse::<IpAddr>().is_ok() || host.split('.').all(plain_name);
     Address::parse(&address::with_brackets(text)).filter(|address| fits(&address.host))
@@ -425,6 +452,12 @@ fn is_loopback(address: &str) -> bool {
 fn milliwatts(text: &str) -> Option<u64> {
     let watts = scalars::watts(text).ok().filter(|watts| *watts > 0.0)?;
     Some((watts * 1_000.0) as u64).filter(|milliwatts| *milliwatts <= OFF_AT_MOST_MILLIWATTS)
+}
+
+/// The name of a way in `config` that switches the same outlet as `way`.
+fn way_with_same_outlet<'s>(way: &PowerDevice, config: &'s MachinesConfig) -> Option<&'s String> {
+    let wanted = outlet(way)?;
+    config.ways.iter().find(|(_, other)| outlet(other) == Some(wanted)).map(|(name, _)| name)
 }
 
 /// The address and the number of the outlet that a way switches, if it names one.

@@ -18,7 +18,7 @@ enum ChannelKey {
     Mail,
 }
 
-const WAYS: [(&str, ChannelKey); 4] = [
+const CHANNEL_KEYS: [(&str, ChannelKey); 4] = [
     ("ntfy", ChannelKey::Ntfy),
     ("gotify", ChannelKey::Gotify),
     ("webhook", ChannelKey::Webhook),
@@ -28,25 +28,26 @@ const WAYS: [(&str, ChannelKey); 4] = [
 const TEMPLATE: &str = r#"{"cluster": "{cluster}", "severity": "{severity}", "state": "{state}", "at": "{at}", "title": "{title}", "text": "{text}"}"#;
 const MAILBOX: &str = "write a mail address such as me@example.org";
 /// More than any real configuration needs.
-const WAYS_AT_MOST: usize = 16;
+const CHANNELS_AT_MOST: usize = 16;
 
 impl ConfigReader<'_> {
     pub(super) fn notices(&mut self, at: &Located<'_>) -> Vec<Channel> {
         let items =
             self.read.list(at, "write a list: each channel begins with `- `").unwrap_or_default();
-        if items.len() > WAYS_AT_MOST {
+        if items.len() > CHANNELS_AT_MOST {
             let why =
-                format!("`notices` has {} channels; the limit is {WAYS_AT_MOST}", items.len());
+                format!("`notices` has {} channels; the limit is {CHANNELS_AT_MOST}", items.len());
             self.fault::<()>(at, why);
             return Vec::new();
         }
-        items.iter().flat_map(|item| self.ways(item).unwrap_or_default()).collect()
+        items.iter().flat_map(|item| self.channels(item).unwrap_or_default()).collect()
     }
 
     /// Parses one entry: a single channel, or for mail one for each recipient.
-    fn ways(&mut self, at: &Located<'_>) -> Option<Vec<Channel>> {
+    fn channels(&mut self, at: &Located<'_>) -> Option<Vec<Channel>> {
         let entries = self.entries(at, &keys::NOTICE)?;
-        let named: Vec<_> = WAYS.into_iter().filter(|(way, _)| entries.contains_key(way)).collect();
+        let named: Vec<_> =
+            CHANNEL_KEYS.into_iter().filter(|(name, _)| entries.contains_key(name)).collect();
         let [(name, key)] = named.as_slice() else {
             return self.fault(
                 at,
@@ -63,10 +64,10 @@ impl ConfigReader<'_> {
             self.warnings.push((why, "remove it".to_owned()));
         }
         let place = &entries[name];
-        let hows = match key {
-            ChannelKey::Ntfy => self.ntfy(place, &entries).map(|how| vec![how]),
-            ChannelKey::Gotify => self.gotify(place, &entries).map(|how| vec![how]),
-            ChannelKey::Webhook => self.webhook(place, &entries).map(|how| vec![how]),
+        let providers = match key {
+            ChannelKey::Ntfy => self.ntfy(place, &entries).map(|provider| vec![provider]),
+            ChannelKey::Gotify => self.gotify(place, &entries).map(|provider| vec![provider]),
+            ChannelKey::Webhook => self.webhook(place, &entries).map(|provider| vec![provider]),
             ChannelKey::Mail => self.mail(place, &entries),
         };
         let severity = match entries.get("severity") {
@@ -84,12 +85,12 @@ impl ConfigReader<'_> {
         let severity = severity?;
         let only = only?;
         let quiet = quiet?;
-        let way = |how| Channel { provider: how, severity, only: only.clone(), quiet };
-        Some(hows?.into_iter().map(way).collect())
+        let channel = |provider| Channel { provider, severity, only: only.clone(), quiet };
+        Some(providers?.into_iter().map(channel).collect())
     }
 
     fn ntfy(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Provider> {
-        let url = self.http(at, "ntfy")?;
+        let url = self.http_url(at, "ntfy")?;
         let token = self.optional_token(entries)?;
         let (server, topic) = url.rsplit_once('/').unwrap_or((&url, ""));
         let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
@@ -101,7 +102,7 @@ impl ConfigReader<'_> {
     }
 
     fn gotify(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Provider> {
-        let server = self.http(at, "gotify")?.trim_end_matches('/').to_owned();
+        let server = self.http_url(at, "gotify")?.trim_end_matches('/').to_owned();
         match self.optional_token(entries)? {
             Some(token) => Some(Provider::Gotify { server: Secret::new(server), token }),
             None => self.fault(at, "`gotify` needs the `token` of a Gotify application"),
@@ -109,7 +110,7 @@ impl ConfigReader<'_> {
     }
 
     fn webhook(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Provider> {
-        let url = self.http(at, "webhook")?;
+        let url = self.http_url(at, "webhook")?;
         let token = self.optional_token(entries)?;
         let template = match entries.get("template") {
             Some(at) => {
@@ -141,13 +142,13 @@ impl ConfigReader<'_> {
                  spot@example.org, to: [me@example.org] }`",
             );
         };
-        let ways = [
+        let tls_modes = [
             ("wrapped", MailTls::Wrapped),
             ("starttls", MailTls::StartTls),
             ("none", MailTls::None),
         ];
         let tls = match mail_keys.get("tls") {
-            Some(at) => Some(self.read.one_of(at, &ways)?),
+            Some(at) => Some(self.read.one_of(at, &tls_modes)?),
             None => None,
         };
         let form = "it must be NAME:PORT such as smtp.example.org:587";
@@ -170,8 +171,8 @@ impl ConfigReader<'_> {
                 return self.fault(at, "`mail` needs both `user` and `password`, or neither");
             }
         };
-        let here = ["localhost", "127.0.0.1", "::1"].contains(&server.as_str());
-        if login.is_some() && tls == MailTls::None && !here {
+        let is_local = ["localhost", "127.0.0.1", "::1"].contains(&server.as_str());
+        if login.is_some() && tls == MailTls::None && !is_local {
             let why = "the password would be sent unencrypted: change `tls`, or remove `password`";
             return self.fault(at, why);
         }
@@ -192,8 +193,8 @@ impl ConfigReader<'_> {
         self.value(at, MAILBOX, |text| text.parse().ok())
     }
 
-    fn http(&mut self, at: &Located<'_>, what: &str) -> Option<String> {
-        let text = self.address(at)?;
+    fn http_url(&mut self, at: &Located<'_>, what: &str) -> Option<String> {
+        let text = self.url_or_secret(at)?;
         let known = text.starts_with("https://") || text.starts_with("http://");
         if known && text.parse::<http::Uri>().is_ok_and(|uri| uri.host().is_some()) {
             Some(text)
@@ -203,7 +204,7 @@ impl ConfigReader<'_> {
         }
     }
 
-    /// `Some(None)` without one.
+    /// The `token` of a channel; `Some(None)` if it has none.
     fn optional_token(&mut self, entries: &MappingEntries<'_>) -> Option<Option<Secret>> {
         match entries.get("token") {
             Some(at) => self.token_at(at).map(Some),

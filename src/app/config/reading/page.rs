@@ -55,7 +55,7 @@ impl ConfigReader<'_> {
             None => Some(format!("http://{listen}")),
         };
         let url_is_written = entries.contains_key("url");
-        // A name that the owner has given as the page's own needs no second entry.
+        // The host name in `url` is allowed without being repeated in `names`.
         if url_is_written && let Some(uri) = url.as_deref().and_then(web_address) {
             names.extend(uri.host().map(str::to_ascii_lowercase));
         }

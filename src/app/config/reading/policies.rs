@@ -50,7 +50,7 @@ impl ConfigReader<'_> {
         &mut self,
         entries: &MappingEntries<'_>,
         git: &Located<'_>,
-        whole: &Located<'_>,
+        section: &Located<'_>,
     ) -> Option<Branch> {
         let url = self.text(git)?;
         let text = |reader: &mut Self, key: &str, usual: &str| match entries.get(key) {
@@ -65,14 +65,14 @@ impl ConfigReader<'_> {
         };
         if every < EVERY_AT_LEAST {
             let least = EVERY_AT_LEAST.as_secs();
-            return self.fault(whole, format!("`policies.every` must be at least {least}s"));
+            return self.fault(section, format!("`policies.every` must be at least {least}s"));
         }
         let key = match entries.get("key") {
             Some(at) => Some(self.key(at)?),
             None => None,
         };
         let known_hosts = self.optional_path(entries, "known_hosts")?;
-        let signers = self.signers(entries, whole)?;
+        let signers = self.signers(entries, section)?;
         match Branch::new(url, &name, &path, every) {
             Ok(mut branch) => {
                 branch.signers = signers;
@@ -100,7 +100,7 @@ impl ConfigReader<'_> {
     fn signers(
         &mut self,
         entries: &MappingEntries<'_>,
-        whole: &Located<'_>,
+        section: &Located<'_>,
     ) -> Option<Option<Signers>> {
         let ssh = self.optional_path(entries, "signers")?;
         let gpg = self.optional_path(entries, "keyring")?;
@@ -110,7 +110,7 @@ impl ConfigReader<'_> {
             (None, None) => None,
             (Some(_), Some(_)) => {
                 let why = "`policies` has both `signers` (ssh) and a `keyring` (gpg); keep one";
-                return self.fault(whole, why);
+                return self.fault(section, why);
             }
         };
         let verify = match entries.get("verify") {
@@ -121,13 +121,13 @@ impl ConfigReader<'_> {
             (true, Some(signers)) => Some(Some(signers)),
             (false, None) => Some(None),
             (true, None) => self.fault(
-                whole,
+                section,
                 "`verify: signed` needs a list of trusted signers: `signers: FILE` (ssh's allowed \
                  signers) or `keyring: FILE` (public keys by gpg --export)",
             ),
             // An owner who lists signers relies on signatures being checked.
             (false, Some(_)) => self.fault(
-                whole,
+                section,
                 "`policies` lists trusted signers, but signatures are not checked: add `verify: \
                  signed`",
             ),
@@ -144,11 +144,11 @@ impl ConfigReader<'_> {
             return self.fault(at, "`policies.key` must be a file or `{ credential: NAME }`");
         };
         let name = self.text(at)?;
-        let kept = self.folder.join("credentials");
-        if self.secretless {
-            return Some(kept.join(name));
+        let folder = self.folder.join("credentials");
+        if self.skips_secrets() {
+            return Some(folder.join(name));
         }
-        match credential_file(name, &kept) {
+        match credential_file(name, &folder) {
             Ok(path) => Some(path),
             Err(why) => self.fault(at, format!("`policies.key`: {why}")),
         }

@@ -46,7 +46,7 @@ impl ConfigReader<'_> {
             }
             self.fault(at, format!("`every` of {what} must be between 5s and 1h"))
         });
-        let asks = match (entries.contains_key("url"), entries.get("nut")) {
+        let protocol = match (entries.contains_key("url"), entries.get("nut")) {
             (true, None) => self.http_source(&entries, at, &what),
             (false, Some(ups)) => self.nut_source(&entries, ups, &what),
             (true, Some(at)) => {
@@ -60,7 +60,7 @@ impl ConfigReader<'_> {
                 ),
             },
         };
-        Some(SignalSource { protocol: asks?, every: every? })
+        Some(SignalSource { protocol: protocol?, every: every? })
     }
 
     /// Reports the keys that belong to another kind of source.
@@ -91,14 +91,19 @@ impl ConfigReader<'_> {
         });
         let token = entries.get("token").map(|at| self.secret_at(at).map(|(secret, _)| secret));
         let headers = entries.get("headers").map(|at| self.headers(at, token.is_some(), what));
-        let url = Secret::new(self.web_address(entries, at)?);
-        let headers = sound(headers)?.unwrap_or_default();
-        let request = SignalRequest { url, headers, token: sound(token)?, post: sound(post)? };
-        let dated = request.post.iter().any(|post| post.contains(DATE))
+        let url = Secret::new(self.url_entry(entries, at)?);
+        let headers = unless_faulty(headers)?.unwrap_or_default();
+        let request = SignalRequest {
+            url,
+            headers,
+            token: unless_faulty(token)?,
+            post: unless_faulty(post)?,
+        };
+        let uses_date = request.post.iter().any(|post| post.contains(DATE))
             || request.url.reveal().contains(DATE);
-        let json = sound(json)?;
-        let list = sound(list)?;
-        let count = sound(count)?;
+        let json = unless_faulty(json)?;
+        let list = unless_faulty(list)?;
+        let count = unless_faulty(count)?;
         if count.is_some() && (json.is_some() || list.is_some()) {
             let other = if json.is_some() { "json" } else { "list" };
             return self.fault(at, format!("{what} has both `count` and `{other}`; keep one"));
@@ -108,7 +113,7 @@ impl ConfigReader<'_> {
                 at,
                 format!("{what} has both `json` and `list`; write the path of a list as `list.at`"),
             ),
-            (_, None) if dated => {
+            (_, None) if uses_date => {
                 self.fault(at, format!("`{DATE}` in {what} works only with `list`"))
             }
             (json, None) => Some(match count {
@@ -128,7 +133,7 @@ impl ConfigReader<'_> {
     ) -> Option<BTreeMap<String, Secret>> {
         let mut headers = BTreeMap::new();
         for (name, at) in self.read.open_fields(at)?.all() {
-            let value = self.address(&at)?;
+            let value = self.url_or_secret(&at)?;
             let why = match HeaderName::try_from(name) {
                 Err(_) => "is not a valid header name: write one such as `X-Api-Key`",
                 Ok(name) if name == CONTENT_LENGTH || name == TRANSFER_ENCODING => {
@@ -188,14 +193,15 @@ impl ConfigReader<'_> {
         });
         let [start, end, value] = ["start", "end", "value"].map(|key| {
             let field = entries.get(key).map(|at| self.text(at));
-            sound(field).map(|name| name.map(|name| name.trim_start_matches('/').to_owned()))
+            unless_faulty(field)
+                .map(|name| name.map(|name| name.trim_start_matches('/').to_owned()))
         });
         let factor = entries.get("factor").map_or(Some(1.0), |at| {
             let number = |text: &str| text.parse().ok().filter(|factor: &f64| factor.is_normal());
             self.value(at, "write a number other than 0, such as 0.001", number)
         });
         // The empty pointer is the whole answer.
-        let at = sound(places)?.unwrap_or_else(|| vec![String::new()]);
+        let at = unless_faulty(places)?.unwrap_or_else(|| vec![String::new()]);
         Some(ListFormat { at, start: start?, end: end?, value: value?, factor: factor? })
     }
 
@@ -236,7 +242,8 @@ impl ConfigReader<'_> {
     }
 }
 
-/// The value of a key that may be left out; `None` if it is given and faulty.
-fn sound<T>(given: Option<Option<T>>) -> Option<Option<T>> {
+/// Turns the result of an optional key inside out, so that `?` stops at a fault: `None` if the key
+/// is faulty, `Some(None)` if it is left out.
+fn unless_faulty<T>(given: Option<Option<T>>) -> Option<Option<T>> {
     given.map_or(Some(None), |value| value.map(Some))
 }

@@ -19,9 +19,9 @@ impl ConfigReader<'_> {
         let Some(fields) = self.read.open_fields(at) else { return tokens };
         for (name, at) in fields.all() {
             let Some(token) = self.api_token(name, &at) else { continue };
-            // Secrets that were not read are all alike.
+            // Skipped secrets all have the same placeholder, so they cannot be compared.
             let same = tokens.iter().find(|(_, other)| other.secret == token.secret);
-            if !self.secretless
+            if !self.skips_secrets()
                 && let Some((other, _)) = same
             {
                 let why = format!(
@@ -47,7 +47,7 @@ impl ConfigReader<'_> {
         let entries = self.entries(at, &keys::API_TOKEN)?;
         let read_only = entries.get("read_only").map_or(Some(false), |at| self.read.yes_or_no(at));
         // Deleting its file is how a token is withdrawn, so that must not stop the service.
-        if !self.secretless && self.file_is_gone(&entries) {
+        if !self.skips_secrets() && self.file_is_gone(&entries) {
             self.secrets.insert(at.path.clone(), None);
             self.warnings.push((
                 format!(
