@@ -24,7 +24,7 @@ pub use options::AdviseAnswers;
 use report::{NextStep, PolicyPart, Report};
 use review::Review;
 use saving::ConfigAdditions;
-use screen::AdviceScreen;
+use screen::{AdviceScreen, LineNumbers};
 use spot_advise::answers::Answers;
 use spot_advise::reading::{self, ReadingStep};
 use spot_advise::{Home, Setting, WholeAdvice, time_zone};
@@ -58,11 +58,11 @@ pub struct AdviseArgs {
     pub look: OutputArgs,
 }
 
-/// What the advice for a real cluster and that for the demo's differ in.
+/// The circumstances of an advice, which differ between a real cluster and the demo.
 pub struct Occasion {
-    /// That of `spot.yaml`.
+    /// The fixed price in `spot.yaml`, if it has one.
     pub price: Option<Price>,
-    /// Then a price that the owner types is not saved.
+    /// `spot.yaml` takes the price from a signal, so a price that the owner types is not saved.
     pub price_follows_signal: bool,
     pub mode: Mode,
     /// Where the policy would be written.
@@ -90,13 +90,32 @@ pub enum AdviceScope {
 struct Consultation {
     answers: Answers,
     review: Review,
-    /// `None` if nobody was asked.
-    is_accepted: Option<bool>,
+    verdict: Verdict,
+}
+
+/// What the owner has said to the proposal.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Verdict {
+    Accepted,
+    /// The owner has quit, or the proposal cannot be saved.
+    Declined,
+    NotAsked,
+}
+
+impl Verdict {
+    fn is_accepted_or(self, if_not_asked: bool) -> bool {
+        match self {
+            Verdict::Accepted => true,
+            Verdict::Declined => false,
+            Verdict::NotAsked => if_not_asked,
+        }
+    }
 }
 
 /// What was saved.
 struct SavedAdvice {
-    kept: Option<PathBuf>,
+    /// The copy of the policy file that was replaced.
+    backup: Option<PathBuf>,
     changed_config: bool,
     /// What the owner must write into `spot.yaml` by hand.
     left_to_do: Option<NextStep>,
@@ -138,15 +157,16 @@ pub async fn agree(
     }
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());
     show(drawing::gaps(&console, &home.findings.gaps))?;
-    let Consultation { mut answers, review, is_accepted } =
+    let Consultation { mut answers, review, verdict } =
         consult(&console, &home, &args, &occasion).await?;
-    if is_accepted.is_none() {
-        show(AdviceScreen::of(&console, &home, &review, &answers.tariff).drawn(&console, false))?;
+    if verdict == Verdict::NotAsked {
+        let screen = AdviceScreen::of(&console, &home, &review, &answers.tariff);
+        show(screen.draw(&console, LineNumbers::Hidden))?;
     }
     if answers.takes_proposal && !review.lets_a_host_sleep() {
         return Ok(Agreement::NoHostCanSleep);
     }
-    if !is_accepted.unwrap_or(yes) {
+    if !verdict.is_accepted_or(yes) {
         return Ok(Agreement::Declined);
     }
     let Some(file) = &occasion.file else { return Ok(Agreement::Declined) };
@@ -202,7 +222,7 @@ async fn read_home(
         reading::read(&mut backend, &survey, policy.as_ref(), &progress_of_reading()).await;
     let mut findings = findings.map_err(|seen| anyhow!(check::why_no_answer(&seen)))?;
     config.machines.describe(&mut findings.seen);
-    // It knows the boot times, and where guests belong; the advice works without it.
+    // The journal knows the boot times, and where guests belong. The advice also works without it.
     let journal = Journal::read_only(&connect::journal_path(config));
     let setting = Setting {
         here: config.here.clone(),
@@ -217,7 +237,7 @@ async fn read_home(
     let home = Home::new(findings, &revision.files, setting).map_err(anyhow::Error::msg)?;
     let is_in_force = file == usual_file(&config.policies, &revision).ok();
     let occasion = Occasion {
-        // A price that follows a signal has no figure here.
+        // A price that follows a signal has no fixed amount.
         price: if config.price_signal.is_none() { config.price.clone() } else { None },
         price_follows_signal: config.price_signal.is_some(),
         mode: config.mode,
@@ -229,7 +249,7 @@ async fn read_home(
     Ok((home, occasion))
 }
 
-/// Shows each step of the reading, until it is dropped.
+/// A callback that shows the progress of reading the cluster. Dropping it removes the display.
 pub fn progress_of_reading() -> impl Fn(ReadingStep<'_>) {
     let shown: RefCell<Option<Progress>> = RefCell::default();
     move |step| match step {
@@ -254,9 +274,8 @@ pub fn progress_of_reading() -> impl Fn(ReadingStep<'_>) {
 fn named_file(file: &Path, revision: &PolicyRevision) -> anyhow::Result<PathBuf> {
     let folder = |path: &Path| std::path::absolute(path).ok()?.parent()?.canonicalize().ok();
     let is_beside = |other: &Path| {
-        other.file_name() != file.file_name()
-            && folder(other).is_some()
-            && folder(other) == folder(file)
+        let is_in_same_folder = folder(other).is_some() && folder(other) == folder(file);
+        is_in_same_folder && other.file_name() != file.file_name()
     };
     if let Some(other) = revision.files.iter().find(|other| is_beside(Path::new(&other.name))) {
         let why = format!(
@@ -306,11 +325,12 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());
     let show = |text: String| if args.look.json { Ok(()) } else { show(text) };
     show(drawing::gaps(&console, &home.findings.gaps))?;
-    let Consultation { answers, review, is_accepted } =
+    let Consultation { answers, review, verdict } =
         consult(&console, &home, args, &occasion).await?;
-    if is_accepted.is_none() {
+    if verdict == Verdict::NotAsked {
         show(drawing::details(&console, &home, &review))?;
-        show(AdviceScreen::of(&console, &home, &review, &answers.tariff).drawn(&console, false))?;
+        let screen = AdviceScreen::of(&console, &home, &review, &answers.tariff);
+        show(screen.draw(&console, LineNumbers::Hidden))?;
     }
     let mut policy = None;
     let mut next_steps = Vec::new();
@@ -318,13 +338,13 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
         let text = proposal.text.clone();
         let notes = proposal.notes.clone();
         let part = policy.insert(PolicyPart { text, notes, written: None, kept: None });
-        let saves = is_accepted.unwrap_or(args.write.is_some());
+        let saves = verdict.is_accepted_or(args.write.is_some());
         match &occasion.file {
             Some(file) if saves => {
                 let saved = save(&home, &review, &answers, &occasion, file)?;
                 show(drawing::written(&console, file, &saved, &occasion))?;
                 part.written = Some(file.clone());
-                part.kept = saved.kept;
+                part.kept = saved.backup;
                 next_steps.extend(saved.left_to_do);
             }
             _ if review.advice.votes.may_sleep.is_empty() => {}
@@ -333,30 +353,39 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
         if !answers.takes_proposal && review.advice.has_open_guests() {
             next_steps.insert(0, step_that_proposes());
         }
-        if is_accepted != Some(false) {
+        if verdict != Verdict::Declined {
             next_steps.extend(report::next_steps(&home, &review, answers.mover, occasion.mode));
         }
     }
     show(drawing::next_steps(&console, &next_steps))?;
     if args.look.json {
-        let Review { advice, summary, groups, savings, assumed } = review;
-        output::json(&Report {
-            version: 1,
-            cluster: home.findings.seen.cluster.clone(),
-            at: home.now(),
-            timezone: home.zone.iana_name().map(str::to_owned),
-            summary,
-            hosts: advice.needs,
-            votes: advice.votes,
-            guests: groups,
-            policy,
-            savings,
-            assumed,
-            next_steps,
-            gaps: home.findings.gaps.clone(),
-        })?;
+        output::json(&json_report(&home, review, policy, next_steps))?;
     }
     Ok(Exit::Success)
+}
+
+fn json_report(
+    home: &Home,
+    review: Review,
+    policy: Option<PolicyPart>,
+    next_steps: Vec<NextStep>,
+) -> Report {
+    let Review { advice, summary, groups, savings, assumed } = review;
+    Report {
+        version: 1,
+        cluster: home.findings.seen.cluster.clone(),
+        at: home.now(),
+        timezone: home.zone.iana_name().map(str::to_owned),
+        summary,
+        hosts: advice.needs,
+        votes: advice.votes,
+        guests: groups,
+        policy,
+        savings,
+        assumed,
+        next_steps,
+        gaps: home.findings.gaps.clone(),
+    }
 }
 
 fn step_that_proposes() -> NextStep {
@@ -391,11 +420,11 @@ async fn consult(
     };
     let mut review = Review::of(home, &answers, advice).await?;
     if !asks {
-        return Ok(Consultation { answers, review, is_accepted: None });
+        return Ok(Consultation { answers, review, verdict: Verdict::NotAsked });
     }
     loop {
         let screen = AdviceScreen::of(console, home, &review, &answers.tariff);
-        show(screen.drawn(console, true))?;
+        show(screen.draw(console, LineNumbers::Shown))?;
         let may_save = review.lets_a_host_sleep() && home.may_save().is_ok();
         let question = match &occasion.file {
             Some(file) if may_save => format!(
@@ -411,10 +440,11 @@ async fn consult(
         let mut interview = Interview { ask: &mut ask, home, answers: &mut changed };
         match interview.reply(&format!("\n{question}"), &screen.lines())? {
             ScreenReply::Accept => {
-                return Ok(Consultation { answers, review, is_accepted: Some(may_save) });
+                let verdict = if may_save { Verdict::Accepted } else { Verdict::Declined };
+                return Ok(Consultation { answers, review, verdict });
             }
             ScreenReply::Quit => {
-                return Ok(Consultation { answers, review, is_accepted: Some(false) });
+                return Ok(Consultation { answers, review, verdict: Verdict::Declined });
             }
             ScreenReply::Details => show(drawing::details(console, home, &review))?,
             ScreenReply::Change(line) => {
@@ -440,17 +470,17 @@ fn save(
 ) -> anyhow::Result<SavedAdvice> {
     home.may_save().map_err(anyhow::Error::msg)?;
     let proposal = review.advice.proposal.as_ref().expect("only a proposal is saved");
-    let kept = saving::write_policy(file, &proposal.text)?;
+    let backup = saving::write_policy(file, &proposal.text)?;
     let has_new_price = answers.tariff.price != occasion.price && !occasion.price_follows_signal;
     let price = has_new_price.then(|| answers.tariff.price_text());
     let additions = ConfigAdditions { price, doors: &review.advice.doors };
     let commands = additions.lines();
     let sentence = match occasion.config_file.as_ref() {
         _ if commands.is_empty() => {
-            return Ok(SavedAdvice { kept, changed_config: false, left_to_do: None });
+            return Ok(SavedAdvice { backup, changed_config: false, left_to_do: None });
         }
         Some(config_file) => match additions.write(config_file) {
-            Ok(()) => return Ok(SavedAdvice { kept, changed_config: true, left_to_do: None }),
+            Ok(()) => return Ok(SavedAdvice { backup, changed_config: true, left_to_do: None }),
             Err(why) => {
                 format!("spot.yaml is unchanged ({why:#}). Add this to it, and reload the service:")
             }
@@ -458,7 +488,7 @@ fn save(
         None => "Add this to spot.yaml, and reload the service:".to_owned(),
     };
     Ok(SavedAdvice {
-        kept,
+        backup,
         changed_config: false,
         left_to_do: Some(NextStep { sentence, commands }),
     })

@@ -1,4 +1,4 @@
-//! What came of the advice, for the command that goes on from there.
+//! The outcome of the advice, with which `spot setup` continues.
 
 use std::path::{Path, PathBuf};
 
@@ -52,7 +52,8 @@ pub struct MoveOnce {
     pub label: String,
     pub from: HostName,
     pub to: HostName,
-    /// Otherwise its command is among the `commands`.
+    /// Whether `spot` migrates the guest. If not, the command for it is in
+    /// [`AcceptedAdvice::commands`].
     pub by_spot: bool,
 }
 

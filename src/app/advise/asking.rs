@@ -35,12 +35,17 @@ impl Interview<'_> {
     pub fn before_the_proposal(&mut self) -> anyhow::Result<()> {
         let home = self.home;
         let may_sleep = votes::of(self.home).may_sleep;
-        let all = needs::of(home, self.answers, &Default::default()).into_iter();
-        let unknown = all
-            .filter(|host| !host.enough_history && may_sleep.contains(&host.name))
-            .map(|host| host.name);
-        let unknown = unknown.filter(|host| !self.answers.hours.contains_key(host));
-        let hosts = Vec::from_iter(unknown.filter(|host| !needs::has_own_hours(home, host)));
+        let mut hosts = Vec::new();
+        for host in needs::of(home, self.answers, &Default::default()) {
+            if host.enough_history || !may_sleep.contains(&host.name) {
+                continue;
+            }
+            let has_hours = self.answers.hours.contains_key(&host.name)
+                || needs::has_own_hours(home, &host.name);
+            if !has_hours {
+                hosts.push(host.name);
+            }
+        }
         if !hosts.is_empty() {
             let text = format!(
                 "PVE has less than a week of history. In which hours may {} be off?",
@@ -62,7 +67,8 @@ impl Interview<'_> {
         Ok(())
     }
 
-    /// `question` says what Enter does.
+    /// Asks what to do with the screen, whose changeable `lines` are chosen by number. Enter
+    /// accepts.
     pub fn reply(&mut self, question: &str, lines: &[ScreenLine]) -> anyhow::Result<ScreenReply> {
         let reply = self.ask.optional(question, |text| match text.to_lowercase().as_str() {
             "y" | "yes" => Ok(ScreenReply::Accept),
@@ -94,9 +100,9 @@ impl Interview<'_> {
                 Ok(())
             }
             ScreenLine::Price => {
-                let present = self.answers.tariff.price_text();
+                let current = self.answers.tariff.price_text();
                 let price = self.ask.optional(
-                    &format!("What does a kWh cost, such as 0.32 EUR? Enter assumes {present}"),
+                    &format!("What does a kWh cost, such as 0.32 EUR? Enter assumes {current}"),
                     options::price,
                 )?;
                 if let Some(price) = price {
@@ -118,15 +124,15 @@ impl Interview<'_> {
     }
 
     fn change_host(&mut self, host: &HostName, review: &Review) -> anyhow::Result<()> {
-        let present =
+        let current =
             review.advice.needs.iter().find(|needs| needs.name == *host).map(|needs| needs.hours);
-        let present = present.unwrap_or(HostHours::History).to_string();
+        let current = current.unwrap_or(HostHours::History).to_string();
         let hours = self.text(
             &format!(
                 "When is {host} off? Type hours such as 01:00-07:00 or Mon-Fri 18:00-08:00, \
                  `history`, or `unchanged`"
             ),
-            &present,
+            &current,
             str::parse,
         )?;
         self.answers.hours.insert(host.clone(), hours);
@@ -143,13 +149,13 @@ impl Interview<'_> {
         let home = self.home;
         let server = dependencies::storages(home).into_iter().find(|remote| remote.name == storage);
         let server = server.map(|remote| remote.server.as_str()).unwrap_or_default();
-        let present = DeclaredNeeds::of(home, self.answers).server_of(storage);
+        let current = DeclaredNeeds::of(home, self.answers).server_of(storage);
         let text = format!(
             "Which guest serves the storage {storage} at {server}? Type its name or number, or \
              `none`"
         );
-        let present = or_none(present.map(|vmid| home.short_name(vmid)));
-        let guest = self.text(&text, &present, |text| options::guest_or_none(home, text))?;
+        let current = or_none(current.map(|vmid| home.short_name(vmid)));
+        let guest = self.text(&text, &current, |text| options::guest_or_none(home, text))?;
         self.answers.servers.insert(storage.into(), guest);
         Ok(())
     }
@@ -172,10 +178,10 @@ impl Interview<'_> {
         let items = Vec::from_iter(
             group.choices.iter().map(|choice| format!("{}: {}", choice.kind, choice.sentence)),
         );
-        let present =
+        let current =
             group.choices.iter().position(|choice| choice.kind == guest.chosen).unwrap_or_default();
         let choice =
-            group.choices[self.ask.menu("What should happen to it?", &items, present)?].kind;
+            group.choices[self.ask.menu("What should happen to it?", &items, current)?].kind;
         self.answers.choices.insert(vmid, choice);
         match choice {
             ChoiceKind::MoveOnce if guest.present != ChoiceKind::MoveOnce => self.choose_mover(),
@@ -199,13 +205,10 @@ impl Interview<'_> {
         let home = self.home;
         let vmid = guest.vmid;
         if guest.care.and_then(Care::role) == Some(EssentialRole::Nas) {
-            let stopped = spot_advise::WholeAdvice::proposing(home, self.answers)
+            let advice = spot_advise::WholeAdvice::proposing(home, self.answers)
                 .map_err(anyhow::Error::msg)?;
-            let users = stopped
-                .dependencies
-                .named_users(vmid)
-                .into_iter()
-                .map(|user| home.short_name(user));
+            let users =
+                advice.dependencies.named_users(vmid).into_iter().map(|user| home.short_name(user));
             let text = format!(
                 "spot keeps {} running while guests use its shares. Which guests mount these \
                  shares in their own system",
@@ -217,14 +220,14 @@ impl Interview<'_> {
         if review.advice.needs.iter().any(|host| host.irregular.contains(&vmid))
             && !doors::has_door_or_knock(home, vmid)
         {
-            let present = doors::possible(home, self.answers, vmid);
-            let present = present
+            let current = doors::possible(home, self.answers, vmid);
+            let current = current
                 .map_or(NONE.into(), |door| format!("{}:{}", door.address, door.ports.join(",")));
             let text = format!(
                 "A door starts {} when somebody connects to it. Type its ADDRESS:PORTS, or `none`",
                 home.label(vmid)
             );
-            let door = self.text(&text, &present, options::door)?;
+            let door = self.text(&text, &current, options::door)?;
             self.answers.doors.insert(vmid, door);
         }
         Ok(())

@@ -40,7 +40,7 @@ pub(super) fn gaps(console: &Console, gaps: &[String]) -> String {
         + &items(console, gaps)
 }
 
-/// All that stands behind the one screen.
+/// The details behind the summary screen: needs, votes, guests, the policy and the savings.
 pub(super) fn details(console: &Console, home: &Home, review: &Review) -> String {
     let advice = &review.advice;
     let mut out = needs(console, &advice.needs) + &votes(console, &advice.votes);
@@ -152,8 +152,9 @@ fn policy(console: &Console, policy: &str) -> String {
     title(console, "The policy") + &lines.collect::<String>()
 }
 
+/// Why a host was on in the simulated week, with the hours for each cause.
 fn on_for(host: &PlayedHost) -> String {
-    let said = |(cause, hours): (&OnFor, &f64)| {
+    let describe_cause = |(cause, hours): (&OnFor, &f64)| {
         let cause = match cause {
             OnFor::Windows => "its windows".to_owned(),
             OnFor::Use => "use".to_owned(),
@@ -164,7 +165,8 @@ fn on_for(host: &PlayedHost) -> String {
         };
         format!("{cause} {hours:.0} h")
     };
-    Vec::from_iter(host.hours_on_for.iter().filter(|(_, hours)| **hours > 0.5).map(said)).join(", ")
+    Vec::from_iter(host.hours_on_for.iter().filter(|(_, hours)| **hours > 0.5).map(describe_cause))
+        .join(", ")
 }
 
 fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[String]) -> String {
@@ -223,7 +225,7 @@ pub(super) fn written(
     let mut sentences = vec![format!("The policy is written to {}.", file.display())];
     sentences.extend(
         saved
-            .kept
+            .backup
             .iter()
             .map(|file| format!("The file that it replaces is kept as {}.", file.display())),
     );

@@ -69,7 +69,8 @@ impl FromStr for Preference {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Preference, String> {
-        let (guests, choice) = text.rsplit_once('=').map_or((None, text), |(a, b)| (Some(a), b));
+        let (guests, choice) =
+            text.rsplit_once('=').map_or((None, text), |(guests, choice)| (Some(guests), choice));
         let guests = guests
             .into_iter()
             .flat_map(|list| list.split(','))
@@ -86,7 +87,8 @@ impl AdviseAnswers {
         takes_proposal: bool,
         price: Option<&Price>,
     ) -> anyhow::Result<Answers> {
-        // Whoever names a move-once in a script also runs its command, unless they say otherwise.
+        // With an explicit `--choose move-once`, the owner runs the migration by default. `spot`
+        // does so only for moves that it has proposed itself.
         let names_a_move =
             self.choose.iter().any(|preference| preference.choice == ChoiceKind::MoveOnce);
         let usual_mover = if takes_proposal && !names_a_move { Mover::Spot } else { Mover::Hand };
@@ -97,10 +99,13 @@ impl AdviseAnswers {
             ..Answers::default()
         };
         for Preference { guests: names, choice } in &self.choose {
-            answers.choices_for_all.extend(names.is_empty().then_some(*choice));
-            let named = guests(home, &names.join(",")).map_err(about("--choose"))?;
+            if names.is_empty() {
+                answers.choices_for_all.push(*choice);
+            }
+            let named = guests(home, &names.join(",")).map_err(error_of_option("--choose"))?;
             answers.choices.extend(named.into_iter().map(|vmid| (vmid, *choice)));
         }
+        // Hours for all hosts come first, so that those for a named host replace them.
         for (_, hours) in self.off.iter().filter(|(host, _)| host.is_none()) {
             answers.hours.extend(home.sleepers().into_iter().map(|host| (host.clone(), *hours)));
         }
@@ -109,25 +114,7 @@ impl AdviseAnswers {
         {
             answers.hours.insert(sleeper(home, "--off", host)?, *hours);
         }
-        let storages =
-            Vec::from_iter(dependencies::storages(home).into_iter().map(|storage| &storage.name));
-        for (storage, server) in &self.serves {
-            anyhow::ensure!(
-                storages.contains(&storage),
-                "--serves: `{storage}` is not an NFS, SMB or PBS storage whose server is unknown"
-            );
-            answers
-                .servers
-                .insert(storage.clone(), guest_or_none(home, server).map_err(about("--serves"))?);
-        }
-        for (server, users) in &self.needed_by {
-            let found = guest(home, server).and_then(|server| Ok((server, guests(home, users)?)));
-            answers.users.extend([found.map_err(about("--needed-by"))?]);
-        }
-        for (name, text) in &self.door {
-            let found = guest(home, name).and_then(|vmid| Ok((vmid, door(text)?)));
-            answers.doors.extend([found.map_err(about("--door"))?]);
-        }
+        self.resolve_dependencies(home, &mut answers)?;
         let watts =
             self.watts.iter().map(|(host, watts)| Ok((sleeper(home, "--watts", host)?, *watts)));
         let watts = watts.collect::<anyhow::Result<_>>()?;
@@ -136,6 +123,33 @@ impl AdviseAnswers {
             answers.tariff.set_price(price.clone());
         }
         Ok(answers)
+    }
+
+    /// Adds the answers of `--serves`, `--needed-by` and `--door`.
+    fn resolve_dependencies(&self, home: &Home, answers: &mut Answers) -> anyhow::Result<()> {
+        let storages =
+            Vec::from_iter(dependencies::storages(home).into_iter().map(|storage| &storage.name));
+        for (storage, server) in &self.serves {
+            anyhow::ensure!(
+                storages.contains(&storage),
+                "--serves: `{storage}` is not an NFS, SMB or PBS storage whose server is unknown"
+            );
+            answers.servers.insert(
+                storage.clone(),
+                guest_or_none(home, server).map_err(error_of_option("--serves"))?,
+            );
+        }
+        for (server, users) in &self.needed_by {
+            let found = guest(home, server).and_then(|server| Ok((server, guests(home, users)?)));
+            let (server, users) = found.map_err(error_of_option("--needed-by"))?;
+            answers.users.insert(server, users);
+        }
+        for (name, text) in &self.door {
+            let found = guest(home, name).and_then(|vmid| Ok((vmid, door(text)?)));
+            let (vmid, door) = found.map_err(error_of_option("--door"))?;
+            answers.doors.insert(vmid, door);
+        }
+        Ok(())
     }
 }
 
@@ -182,7 +196,7 @@ pub fn or_none(items: impl IntoIterator<Item = impl ToString>) -> String {
     if items.is_empty() { NONE.into() } else { items.join(",") }
 }
 
-fn about(option: &str) -> impl Fn(String) -> anyhow::Error {
+fn error_of_option(option: &str) -> impl Fn(String) -> anyhow::Error {
     move |why| anyhow!("{option}: {why}")
 }
 
@@ -255,8 +269,8 @@ fn host_hours(text: &str) -> Result<(Option<HostName>, HostHours), String> {
 
 /// `host2=45`
 fn host_watts(text: &str) -> Result<(HostName, f64), String> {
-    let (host, figure) = text.split_once('=').ok_or("it must be HOST=WATTS")?;
-    Ok((parse::host(host)?, watts(figure)?))
+    let (host, amount) = text.split_once('=').ok_or("it must be HOST=WATTS")?;
+    Ok((parse::host(host)?, watts(amount)?))
 }
 
 pub fn watts(text: &str) -> Result<f64, String> {

@@ -1,4 +1,5 @@
-//! One advice with its trial: all that is shown for one set of answers.
+//! An advice together with the week that was simulated for it: all that is shown for one set of
+//! answers.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -12,9 +12,9 @@ pub fn write_policy(file: &Path, text: &str) -> anyhow::Result<Option<PathBuf>> 
     if let Some(folder) = file.parent().filter(|folder| !folder.as_os_str().is_empty()) {
         files::folder(folder, 0o755)?;
     }
-    let kept = file.is_file().then(|| files::keep(file)).transpose()?;
+    let backup = file.is_file().then(|| files::keep(file)).transpose()?;
     files::put(file, text, 0o644)?;
-    Ok(kept)
+    Ok(backup)
 }
 
 /// What `spot.yaml` is to get.
@@ -25,7 +25,7 @@ pub struct ConfigAdditions<'a> {
 }
 
 impl ConfigAdditions<'_> {
-    /// The same as lines, for an owner who has to write them.
+    /// The additions as lines of YAML, for an owner who has to add them by hand.
     pub fn lines(&self) -> Vec<String> {
         let mut lines =
             Vec::from_iter(self.price.iter().map(|price| format!("price: {}", scalar(price))));

@@ -20,13 +20,25 @@ pub enum ScreenLine {
     Upkeep,
 }
 
-/// What a change of the line is about, its subject, and its text.
-type Row = (Option<ScreenLine>, String, String);
+/// One line of the screen.
+struct Row {
+    /// What the owner changes by choosing this line; `None` if it only informs.
+    line: Option<ScreenLine>,
+    subject: String,
+    sentence: String,
+}
+
+/// Whether the lines that can be changed get numbers, by which the owner chooses one.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum LineNumbers {
+    Shown,
+    Hidden,
+}
 
 pub struct AdviceScreen {
     rows: Vec<Row>,
-    /// What stands below the lines.
-    result: String,
+    /// The sentence about the saving, below the rows.
+    saving: String,
     remarks: Vec<String>,
 }
 
@@ -39,26 +51,31 @@ impl AdviceScreen {
             Some(_) => format!("A kWh costs {}.", tariff.price_text()),
             None => format!("A kWh is assumed to cost {}.", tariff.price_text()),
         };
-        rows.push((Some(ScreenLine::Price), "price".to_owned(), price));
+        rows.push(Row {
+            line: Some(ScreenLine::Price),
+            subject: "price".to_owned(),
+            sentence: price,
+        });
         if review.lets_a_host_sleep() && spot_advise::upkeep::matters(home) {
             rows.push(upkeep_row(review));
         }
-        rows.push((None, "time zone".into(), describe_zone(home)));
+        rows.push(Row { line: None, subject: "time zone".into(), sentence: describe_zone(home) });
         AdviceScreen {
             rows,
-            result: saving_sentence(review),
+            saving: saving_sentence(review),
             remarks: remarks(console, home, review),
         }
     }
 
     /// The lines that can be changed, in the order of their numbers.
     pub fn lines(&self) -> Vec<ScreenLine> {
-        self.rows.iter().filter_map(|(line, ..)| line.clone()).collect()
+        self.rows.iter().filter_map(|row| row.line.clone()).collect()
     }
 
-    pub fn drawn(&self, console: &Console, with_numbers: bool) -> String {
+    pub fn draw(&self, console: &Console, line_numbers: LineNumbers) -> String {
+        let with_numbers = line_numbers == LineNumbers::Shown;
         let mut numbers = 1..;
-        let rows = self.rows.iter().map(|(line, subject, sentence)| {
+        let rows = self.rows.iter().map(|Row { line, subject, sentence }| {
             let number = if with_numbers && line.is_some() { numbers.next() } else { None };
             let number = number.map(|number: usize| number.to_string()).unwrap_or_default();
             let lead = if with_numbers { format!("{number:>3} ") } else { " ".into() };
@@ -67,7 +84,7 @@ impl AdviceScreen {
         title(console, "What will happen")
             + &table(console, &Vec::from_iter(rows))
             + "\n"
-            + &text(console, "  ", &self.result)
+            + &text(console, "  ", &self.saving)
             + &items(console, &self.remarks)
     }
 }
@@ -91,14 +108,18 @@ fn host_and_guest_rows(review: &Review, tariff: &Tariff) -> Vec<Row> {
             }
             _ => format!("It is {}.", host.hours),
         };
-        rows.push((
-            may_sleep.then(|| ScreenLine::Host(host.name.clone())),
-            host.name.to_string(),
+        rows.push(Row {
+            line: may_sleep.then(|| ScreenLine::Host(host.name.clone())),
+            subject: host.name.to_string(),
             sentence,
-        ));
+        });
         for guest in summary.guests.iter().filter(|guest| guest.host == host.name) {
             let line = advice.guest(guest.vmid).map(|stuck| ScreenLine::Guest(stuck.vmid));
-            rows.push((line, format!("  {}", guest.label), guest.sentence.clone()));
+            rows.push(Row {
+                line,
+                subject: format!("  {}", guest.label),
+                sentence: guest.sentence.clone(),
+            });
         }
     }
     rows
@@ -116,11 +137,11 @@ fn storage_rows(home: &Home, review: &Review) -> Vec<Row> {
                 storage.server
             ),
         };
-        rows.push((
-            Some(ScreenLine::Storage(storage.name.clone())),
-            storage.name.clone(),
+        rows.push(Row {
+            line: Some(ScreenLine::Storage(storage.name.clone())),
+            subject: storage.name.clone(),
             sentence,
-        ));
+        });
     }
     rows
 }
@@ -136,7 +157,7 @@ fn backup_row(review: &Review) -> Option<Row> {
         return None;
     }
     let sentence = format!("spot also wakes {woken} for the backup jobs of PVE.");
-    Some((None, "backups".into(), sentence))
+    Some(Row { line: None, subject: "backups".into(), sentence })
 }
 
 fn upkeep_row(review: &Review) -> Row {
@@ -150,7 +171,7 @@ fn upkeep_row(review: &Review) -> Row {
              certificates."
         )
     };
-    (Some(ScreenLine::Upkeep), "upkeep".to_owned(), sentence)
+    Row { line: Some(ScreenLine::Upkeep), subject: "upkeep".to_owned(), sentence }
 }
 
 fn saving_sentence(review: &Review) -> String {

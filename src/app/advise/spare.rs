@@ -1,5 +1,5 @@
-//! Proposes a spare vote for a cluster with HA guests. It decides which hosts may sleep at all, so
-//! it is settled before the rest of the advice.
+//! Proposes a spare vote for a cluster with HA guests. The number of spare votes decides which
+//! hosts may sleep at all, so it is settled before the rest of the advice.
 
 use spot_advise::{Home, votes};
 use spot_messages::phrase;
@@ -15,8 +15,8 @@ pub(super) fn choose(
     occasion: &Occasion,
 ) -> anyhow::Result<()> {
     let mut ask = Prompter::new(occasion.yes || args.look.json);
-    let is_open = occasion.is_starter || !home.names_spare();
-    let proposed = if is_open { votes::spare_for_ha(home) } else { None };
+    let is_undecided = occasion.is_starter || !home.names_spare();
+    let proposed = if is_undecided { votes::spare_for_ha(home) } else { None };
     let spare = match (args.answers.spare, proposed) {
         (Some(given), _) => given,
         (None, Some(proposed)) if occasion.yes || ask.is_interactive() => {
@@ -25,11 +25,11 @@ pub(super) fn choose(
                 "A spare vote prevents such a reset, but fewer hosts can sleep. In a cluster of \
                  three hosts with one vote each, none can.",
             );
-            let keeps = ask.accept(
+            let keeps_spare = ask.accept(
                 "--spare",
                 "Keep a spare vote? If you answer no, you accept the risk of a reset by HA.",
             )? == Some(true);
-            if keeps { proposed } else { 0 }
+            if keeps_spare { proposed } else { 0 }
         }
         (None, _) => return Ok(()),
     };
