@@ -10,6 +10,7 @@
 mod access;
 mod discovery;
 mod joined;
+mod starter;
 mod writing;
 
 use std::collections::BTreeMap;
@@ -21,14 +22,12 @@ use anyhow::Context;
 use clap::Args;
 use discovery::{DiscoveredCluster, SpotLocation};
 pub use joined::KnownCluster;
-use spot_advise::time_zone;
 use spot_backend::RealClock;
-use spot_messages::list;
-use spot_model::{ClockState, Mac, Tier};
+use spot_model::{ClockState, Tier};
 use spot_policy::votes::{Votes, never_off};
-use spot_policy::zones;
 use spot_pve::{Fingerprint, Secret, SurveyedNode};
-use writing::{HostAnswers, InitAnswers, InitPaths};
+use starter::{ask_enforce, ask_macs, ask_tiers, timezone};
+use writing::{HostAnswers, InitAnswers, InitPaths, StarterPolicy};
 
 use crate::advise::{AdviseArgs, advise};
 use crate::config::{Config, address};
@@ -115,33 +114,34 @@ fn pair(text: &str) -> Result<(String, String), String> {
     Ok((host.to_owned(), value.to_owned()))
 }
 
-fn of_host<'a>(given: &'a [(String, String)], host: &str) -> Option<&'a str> {
+fn value_for_host<'a>(given: &'a [(String, String)], host: &str) -> Option<&'a str> {
     given.iter().find(|(name, _)| name == host).map(|(_, value)| value.as_str())
 }
 
 pub async fn init(file: &Path, args: &InitArgs, yes: bool) -> anyhow::Result<Exit> {
     let mut ask = Prompter::new(yes);
-    let places = InitPaths::of(file, args.access.state.clone(), args.access.socket.clone());
-    places.writable()?;
-    say(&format!("This writes {}.", places.config.display()));
-    let keep_policies = may_write(&places, args, &mut ask)?;
+    let paths = InitPaths::of(file, args.access.state.clone(), args.access.socket.clone());
+    paths.writable()?;
+    say(&format!("This writes {}.", paths.config.display()));
+    confirm_overwrites(&paths, args, &mut ask)?;
+    let starter = decide_on_starter(&paths);
 
-    let endpoint = first_endpoint(&args.access, &mut ask).await?;
-    let token = token(&args.access, endpoint.as_ref(), &mut ask).await?;
+    let endpoint = ask_first_endpoint(&args.access, &mut ask).await?;
+    let token = ask_token(&args.access, endpoint.as_ref(), &mut ask).await?;
     ask.all_answered()?;
     let ((url, pin), (token, secret)) = endpoint.zip(token).expect("answered");
 
     let mut found = DiscoveredCluster::of(&url, pin, &token, &secret).await?;
     let by_host = [("--host", &args.access.hosts), ("--tier", &args.tiers), ("--mac", &args.macs)];
-    known_names(&found, &by_host)?;
+    check_host_names(&found, &by_host)?;
     describe_cluster(&found);
-    let urls = urls(&found, &args.access, &mut ask).await?;
-    found.reach(&urls)?;
-    let here = here(&found, &args.access, &mut ask).await?;
-    let tiers = tiers(&found, here.as_ref(), args, &mut ask)?;
-    let macs = macs(&found, &tiers, args, &mut ask).await?;
-    let enforce = rest_now(&found, &tiers, args, &mut ask)?;
-    let wake_only = wake_only(&found, &args.access, &mut ask)?;
+    let urls = ask_urls(&found, &args.access, &mut ask).await?;
+    found.use_own_addresses(&urls)?;
+    let here = ask_location(&found, &args.access, &mut ask).await?;
+    let tiers = ask_tiers(&found, here.as_ref(), args, &mut ask)?;
+    let macs = ask_macs(&found, &tiers, args, &mut ask).await?;
+    let enforce = ask_enforce(&found, &tiers, args, &mut ask)?;
+    let wake_only = ask_wake_only(&found, &args.access, &mut ask)?;
     ask.all_answered()?;
     let here = here.expect("answered");
     let mut draft = access_answers(&found, &args.access, &urls, token, here, wake_only).await?;
@@ -150,38 +150,40 @@ pub async fn init(file: &Path, args: &InitArgs, yes: bool) -> anyhow::Result<Exi
         host.macs = macs.get(&host.name).cloned().unwrap_or_default();
         host.enforce = enforce && host.online;
     }
-    // A cluster of one whose host stays on may get further hosts.
-    draft.standalone &=
-        found.cluster.name.is_none() || tiers.values().all(|tier| *tier != Tier::Low);
+    // A one-node cluster whose host stays on may get further hosts, so it is not written as
+    // standalone.
+    if found.cluster.name.is_some() && tiers.values().any(|tier| *tier == Tier::Low) {
+        draft.standalone = false;
+    }
     draft.timezone = timezone(args, &found).await?;
-    if !keep_policies {
+    if starter == StarterPolicy::Write {
         say(&format!("The hours of the first policy are in the time zone {}.", draft.timezone));
     }
-    for line in places.write(&draft, &secret, keep_policies)? {
+    for line in paths.write(&draft, &secret, starter)? {
         say(&line);
     }
-    let config = connect::read_config(&places.config)?;
+    let config = connect::read_config(&paths.config)?;
     say("This is what spot doctor reports:\n");
     let exit = doctor::faults(&config).await?;
     if !found.has_qdevice().await {
-        votes(&config, &draft, args, &mut ask).await?;
+        offer_quorum_advice(&config, &draft, args, &mut ask).await?;
     }
     // The files are written, so nothing from here on is a failure of the command.
-    if let Err(why) = offer_advice(&config, &places.config, &mut ask).await {
+    if let Err(why) = offer_advice(&config, &paths.config, &mut ask).await {
         say(&format!("The advice could not be finished: {why:#}. `spot advise` tries again."));
     }
-    say_next_steps(&places);
+    say_next_steps(&paths);
     Ok(exit)
 }
 
-fn say_next_steps(places: &InitPaths) {
-    let start = match hints::unit(&places.config) {
+fn say_next_steps(paths: &InitPaths) {
+    let start = match hints::unit(&paths.config) {
         Some(unit) if hints::uses_systemd() => {
             format!("start the service (`systemctl enable --now {unit}`)")
         }
         Some(_) | None => "start the service (`spot run`)".to_owned(),
     };
-    let policy = places.policy.display();
+    let policy = paths.policy.display();
     say(&format!(
         "\nNext: review {policy}, then {start} and see `spot plan`. `spot setup` leads through the \
          remaining steps."
@@ -205,17 +207,21 @@ async fn access_answers(
     wake_only: Option<SocketAddr>,
 ) -> anyhow::Result<InitAnswers> {
     let served = found.served().await;
-    let (authority, vouched) = found.authority().await.unzip();
-    let vouched = vouched.unwrap_or_default();
+    let (authority, signed_by_ca) = found.authority().await.unzip();
+    let signed_by_ca = signed_by_ca.unwrap_or_default();
     let public_names = found.public_names().await;
 
     let host = |node: &SurveyedNode| {
-        let is_vouched = vouched.contains(&node.node);
+        let is_signed_by_ca = signed_by_ca.contains(&node.node);
         HostAnswers {
             name: node.node.clone(),
             url: urls.get(&node.node).cloned().unwrap_or_default(),
-            pin: if is_vouched { None } else { node.fingerprint },
-            certificate_name: if is_vouched { None } else { public_names.get(&node.node).cloned() },
+            pin: if is_signed_by_ca { None } else { node.fingerprint },
+            certificate_name: if is_signed_by_ca {
+                None
+            } else {
+                public_names.get(&node.node).cloned()
+            },
             tier: Tier::Low,
             macs: Vec::new(),
             enforce: false,
@@ -232,12 +238,13 @@ async fn access_answers(
         token,
         here,
         wake_only,
-        clock_trusted: clock(args, found).await?,
+        clock_trusted: trusts_clock(args, found).await?,
         timezone: String::new(),
     })
 }
 
-/// The first policy only guesses the hours, and lets no guest with a local disk leave.
+/// Offers `spot advise`, because the starter policy only guesses the hours, and lets no guest with
+/// a local disk leave its host.
 async fn offer_advice(config: &Config, file: &Path, ask: &mut Prompter) -> anyhow::Result<()> {
     let question =
         "\nFind out now when the hosts could sleep, and what that would save?".to_owned();
@@ -249,8 +256,9 @@ async fn offer_advice(config: &Config, file: &Path, ask: &mut Prompter) -> anyho
     Ok(())
 }
 
-/// With PVE's default votes fewer hosts may sleep than their owner expects.
-async fn votes(
+/// Offers `spot quorum --advise` if PVE's default votes let fewer hosts sleep than the policy
+/// wants.
+async fn offer_quorum_advice(
     config: &Config,
     draft: &InitAnswers,
     args: &InitArgs,
@@ -259,8 +267,11 @@ async fn votes(
     // Doctor has reported an invalid policy.
     let Ok(policy) = check::current_policy(config) else { return Ok(()) };
     let hosts = draft.hosts.iter().map(|host| (host.name.as_str().into(), 1)).collect();
-    let default = !draft.standalone && draft.hosts.iter().all(|host| host.votes == Some(1));
-    if !default || never_off(&policy, &Votes { hosts, device: 0 }, crate::now()).is_empty() {
+    let has_default_votes =
+        !draft.standalone && draft.hosts.iter().all(|host| host.votes == Some(1));
+    if !has_default_votes
+        || never_off(&policy, &Votes { hosts, device: 0 }, crate::now()).is_empty()
+    {
         return Ok(());
     }
     let all = draft.hosts.len();
@@ -274,9 +285,11 @@ async fn votes(
     ));
     let question =
         "Show how to change the votes so that more hosts may sleep? Nothing is changed.".to_owned();
-    if !(args.advise
-        || ask.is_interactive() && ask.decide("--advise", &question, None)? == Some(true))
-    {
+    let mut wants_advice = args.advise;
+    if !wants_advice && ask.is_interactive() {
+        wants_advice = ask.decide("--advise", &question, None)? == Some(true);
+    }
+    if !wants_advice {
         say("`spot quorum --advise` shows how to change the votes so that more hosts may sleep.");
         return Ok(());
     }
@@ -295,10 +308,13 @@ fn say(text: &str) {
 }
 
 /// Existing files are overwritten only after an explicit confirmation, for which `--yes` is not
-/// enough: a script that runs twice must not undo changes made in between. Returns whether the
-/// existing policies stay.
-fn may_write(places: &InitPaths, args: &InitArgs, ask: &mut Prompter) -> anyhow::Result<bool> {
-    for path in places.existing_files() {
+/// enough: a script that runs twice must not undo changes made in between.
+fn confirm_overwrites(
+    paths: &InitPaths,
+    args: &InitArgs,
+    ask: &mut Prompter,
+) -> anyhow::Result<()> {
+    for path in paths.existing_files() {
         let file = path.display();
         let question = format!("{file} exists. Overwrite it?");
         if args.overwrite || ask.confirm_in_person("--overwrite", &question)? == Some(true) {
@@ -311,19 +327,23 @@ fn may_write(places: &InitPaths, args: &InitArgs, ask: &mut Prompter) -> anyhow:
         }
         anyhow::bail!("{file} stays as it is, and nothing was done");
     }
-    let others = places.other_policies();
-    if let Some(other) = others.first() {
-        let folder = places.policies.display();
-        let file = other.display();
-        say(&format!(
-            "There are policies in {folder} already ({file}), so no starter policy is written."
-        ));
-    }
-    Ok(!others.is_empty())
+    Ok(())
+}
+
+/// Tells the owner if policies of their own leave no room for a starter policy.
+fn decide_on_starter(paths: &InitPaths) -> StarterPolicy {
+    let others = paths.other_policies();
+    let Some(other) = others.first() else { return StarterPolicy::Write };
+    let folder = paths.policies.display();
+    let file = other.display();
+    say(&format!(
+        "There are policies in {folder} already ({file}), so no starter policy is written."
+    ));
+    StarterPolicy::Skip
 }
 
 /// The first address, and its certificate once a person has confirmed it.
-async fn first_endpoint(
+async fn ask_first_endpoint(
     args: &AccessArgs,
     ask: &mut Prompter,
 ) -> anyhow::Result<Option<(String, Fingerprint)>> {
@@ -372,7 +392,7 @@ async fn first_endpoint(
 }
 
 /// The token's name and secret, once the host behind `endpoint` has accepted them.
-async fn token(
+async fn ask_token(
     args: &AccessArgs,
     endpoint: Option<&(String, Fingerprint)>,
     ask: &mut Prompter,
@@ -412,8 +432,8 @@ async fn token(
     }
 }
 
-/// A flag for an unknown host is probably a typing error.
-fn known_names(
+/// Refuses a `HOST=VALUE` option that is given twice for a host, or names an unknown one.
+fn check_host_names(
     found: &DiscoveredCluster,
     by_host: &[(&str, &Vec<(String, String)>)],
 ) -> anyhow::Result<()> {
@@ -434,7 +454,7 @@ fn known_names(
 }
 
 /// The API address of each host; asked only if no proposed address shows the right certificate.
-async fn urls(
+async fn ask_urls(
     found: &DiscoveredCluster,
     args: &AccessArgs,
     ask: &mut Prompter,
@@ -457,7 +477,7 @@ async fn url_of(
     if node.local {
         return Ok(Some(found.url.clone()));
     }
-    let given = of_host(&args.hosts, name);
+    let given = value_for_host(&args.hosts, name);
     let proposal = found.proposed_api_url(node);
     if given.is_none()
         && let Some(url) = &proposal
@@ -484,7 +504,7 @@ async fn url_of(
     Ok(None)
 }
 
-async fn here(
+async fn ask_location(
     found: &DiscoveredCluster,
     args: &AccessArgs,
     ask: &mut Prompter,
@@ -501,115 +521,8 @@ async fn here(
     ask.text(question, |text| found.read_location(text))
 }
 
-fn tiers(
-    found: &DiscoveredCluster,
-    here: Option<&SpotLocation>,
-    args: &InitArgs,
-    ask: &mut Prompter,
-) -> anyhow::Result<BTreeMap<String, Tier>> {
-    let mut tiers = BTreeMap::new();
-    for node in &found.cluster.nodes {
-        let name = &node.node;
-        let (proposal, why) = found.proposed_tier(node, here);
-        let question = Prompt {
-            flag: &format!("--tier {name}=TIER"),
-            text: &format!(
-                "Tier of {name} ({why}): low (always on), medium (sometimes on), high (usually \
-                 off)"
-            ),
-            given: of_host(&args.tiers, name),
-            proposal: Some(&proposal.to_string()),
-        };
-        // Without an answer the proposal is used, so that the questions that depend on it are
-        // reported in the same run.
-        let tier = ask.text(question, discovery::tier)?.unwrap_or(proposal);
-        tiers.insert(name.clone(), tier);
-    }
-    let one_stays_on = tiers.values().any(|tier| *tier == Tier::Low);
-    if ask.unanswered() || one_stays_on || found.alone && here == Some(&SpotLocation::Outside) {
-        return Ok(tiers);
-    }
-    let host = found.names();
-    let why = format!("spot cannot wake {host} while it runs on it; run it on another machine");
-    let remedy = format!("or give --tier {host}=low to keep {host} on");
-    anyhow::ensure!(!found.alone, "{why}, {remedy}");
-    anyhow::bail!(
-        "no host is of tier low, so none would stay on; give --tier HOST=low to the always-on one"
-            .to_owned()
-    )
-}
-
-async fn macs(
-    found: &DiscoveredCluster,
-    tiers: &BTreeMap<String, Tier>,
-    args: &InitArgs,
-    ask: &mut Prompter,
-) -> anyhow::Result<BTreeMap<String, Vec<Mac>>> {
-    let mut macs = BTreeMap::new();
-    for node in &found.cluster.nodes {
-        let name = &node.node;
-        if tiers.get(name).is_none_or(|tier| *tier == Tier::Low) {
-            continue;
-        }
-        let given = of_host(&args.macs, name);
-        let (macs_found, why) = match given {
-            Some(_) => (Vec::new(), String::new()),
-            None => found.macs(node).await,
-        };
-        let proposal: Vec<String> = macs_found.iter().map(ToString::to_string).collect();
-        let proposal = Some(proposal.join(", ")).filter(|proposal| !proposal.is_empty());
-        let question = Prompt {
-            flag: &format!("--mac {name}=MAC"),
-            text: &format!("MAC address of {name} for Wake-on-LAN ({why}), or {NONE}"),
-            given,
-            proposal: proposal.as_deref(),
-        };
-        let read = |text: &str| match text {
-            NONE => Ok(Vec::new()),
-            text => text.split(',').map(|mac| mac.trim().parse()).collect(),
-        };
-        if let Some(found) = ask.text(question, read)? {
-            macs.insert(name.clone(), found);
-        }
-    }
-    Ok(macs)
-}
-
-/// Whether hosts that are on now, and that `spot` did not wake, may be powered off too.
-fn rest_now(
-    found: &DiscoveredCluster,
-    tiers: &BTreeMap<String, Tier>,
-    args: &InitArgs,
-    ask: &mut Prompter,
-) -> anyhow::Result<bool> {
-    let rests = |node: &&SurveyedNode| tiers.get(&node.node).is_some_and(|tier| *tier != Tier::Low);
-    let on: Vec<&str> = found
-        .cluster
-        .nodes
-        .iter()
-        .filter(|node| node.online)
-        .filter(rests)
-        .map(|node| node.node.as_str())
-        .collect();
-    let given = match args.rest_now.as_deref() {
-        Some(text) => {
-            Some(questions::yes_or_no(text).map_err(anyhow::Error::msg).context("--rest-now")?)
-        }
-        None => None,
-    };
-    if on.is_empty() {
-        return Ok(given.unwrap_or(false));
-    }
-    let hosts = format!("{} {}", list(&on), if on.len() == 1 { "is" } else { "are" });
-    let question = format!(
-        "{hosts} on now. Usually a host that you switch on by its button stays on for four hours. \
-         Should spot instead power such a host off whenever it is outside its schedule?"
-    );
-    Ok(ask.decide("--rest-now", &question, given)?.unwrap_or(false))
-}
-
-/// A simulated cluster receives magic packets at an address of its own.
-fn wake_only(
+/// Asks for the address at which a simulated cluster receives magic packets; `None` for a real one.
+fn ask_wake_only(
     found: &DiscoveredCluster,
     args: &AccessArgs,
     ask: &mut Prompter,
@@ -633,7 +546,7 @@ fn wake_only(
     Ok(ask.text(question, read)?.flatten())
 }
 
-async fn clock(args: &AccessArgs, found: &DiscoveredCluster) -> anyhow::Result<bool> {
+async fn trusts_clock(args: &AccessArgs, found: &DiscoveredCluster) -> anyhow::Result<bool> {
     match args.clock.as_deref() {
         Some("trust") => Ok(true),
         Some("check") => Ok(false),
@@ -641,21 +554,5 @@ async fn clock(args: &AccessArgs, found: &DiscoveredCluster) -> anyhow::Result<b
         // On a simulated cluster a wrong clock does no harm.
         None => Ok(found.on_loopback()
             && RealClock::new(false).ask_state().await != ClockState::Synchronised),
-    }
-}
-
-async fn timezone(args: &InitArgs, found: &DiscoveredCluster) -> anyhow::Result<String> {
-    match &args.timezone {
-        Some(name) => {
-            let zone = zones::zone(name).and_then(|zone| zone.iana_name().map(str::to_owned));
-            zone.with_context(|| {
-                let meant = zones::likely_zone(name).unwrap_or_else(|| "Europe/Berlin".into());
-                format!("--timezone: there is no zone `{name}`; write one like {meant}")
-            })
-        }
-        None => {
-            let zone = found.time_zone().await.unwrap_or_else(time_zone::of_this_machine);
-            Ok(time_zone::name(&zone).to_owned())
-        }
     }
 }

@@ -131,9 +131,9 @@ struct Setup<'a, S> {
     advice: Option<AcceptedAdvice>,
 }
 
-pub async fn setup(place: &ConfigPath, args: &SetupArgs, yes: bool) -> anyhow::Result<Exit> {
-    let file = &place.path;
-    place.print_if_unusual();
+pub async fn setup(config_path: &ConfigPath, args: &SetupArgs, yes: bool) -> anyhow::Result<Exit> {
+    let file = &config_path.path;
+    config_path.print_if_unusual();
     on_interrupt(|| {
         output::remark(
             "Cancelled. If a test wake has begun, the service finishes it. Run `spot setup` again \
@@ -165,7 +165,7 @@ pub async fn run(
         password: None,
         advice: None,
     };
-    match setup.take_steps().await {
+    match setup.run_steps().await {
         Ok(exit) => Ok(exit),
         Err(error) if error.is::<questions::Interrupted>() => stop_now(),
         Err(error) if error.is::<Unfinished>() => {
@@ -178,7 +178,7 @@ pub async fn run(
 }
 
 impl<S: LocalSystem> Setup<'_, S> {
-    async fn take_steps(&mut self) -> anyhow::Result<Exit> {
+    async fn run_steps(&mut self) -> anyhow::Result<Exit> {
         if self.file.exists() {
             let AccessArgs { url, here, wake_only, clock, .. } = &self.args.access;
             if [url, here, wake_only, clock].iter().any(|option| option.is_some()) {
@@ -201,11 +201,11 @@ impl<S: LocalSystem> Setup<'_, S> {
         } else {
             self.find_sleepers().await?;
             // Until its lines are deleted, a retired host would only fail the later checks.
-            if !self.retired.is_empty() && !self.args.answers_any() {
+            if !self.retired.is_empty() && !self.args.has_step_options() {
                 self.match_rights().await?;
                 return Ok(Exit::Success);
             }
-            if self.ask.is_interactive() && !self.args.answers_any() {
+            if self.ask.is_interactive() && !self.args.has_step_options() {
                 self.revisit().await?;
             } else {
                 self.finish().await?;
@@ -216,16 +216,17 @@ impl<S: LocalSystem> Setup<'_, S> {
         Ok(if is_complete { Exit::Success } else { Exit::Failure })
     }
 
-    /// `None` if this run leaves the policy as it is.
+    /// How much of the policy the advice may change; `None` if this run leaves the policy as it is.
+    /// Hosts that have joined the cluster are first offered for `spot.yaml`.
     async fn scope_of_advice(&mut self) -> anyhow::Result<Option<AdviceScope>> {
         let completes_policy = self.follow_members().await?;
         let config = self.config()?;
-        Ok(if !has_policy(&config) || has_unseen_policy(&config) {
+        Ok(if !has_policy(&config) || has_unarmed_starter_policy(&config) {
             Some(AdviceScope::Everything)
         } else if completes_policy {
             Some(AdviceScope::NewHosts)
         } else {
-            self.args.answers_advice().then_some(AdviceScope::OpenChoices)
+            self.args.has_advice_options().then_some(AdviceScope::OpenChoices)
         })
     }
 
@@ -291,7 +292,7 @@ impl<S: LocalSystem> Setup<'_, S> {
 
     /// The owner may have edited the policy of `spot init`, and prefer it to the advice.
     fn keeps_starter_policy(&mut self) -> anyhow::Result<bool> {
-        if !self.ask.is_interactive() || !has_unseen_policy(&self.config()?) {
+        if !self.ask.is_interactive() || !has_unarmed_starter_policy(&self.config()?) {
             return Ok(false);
         }
         Ok(self.ask.decide(
@@ -311,13 +312,13 @@ impl<S: LocalSystem> Setup<'_, S> {
         Ok(config)
     }
 
-    /// Judges the policy in force, as the advice would.
+    /// Finds out which hosts can sleep under the policy in force, by the same rules as the advice.
     async fn find_sleepers(&mut self) -> anyhow::Result<()> {
         let kept_on = doctor::hosts_kept_on(&self.config()?).await?;
         self.set_sleepers(|host| !kept_on.contains(host))
     }
 
-    /// Divides the hosts of the cluster that the policy allows to be off.
+    /// Sorts the hosts whose tier lets them sleep into `sleepers`, `without_mac` and `kept_on`.
     fn set_sleepers(&mut self, can_sleep: impl Fn(&HostName) -> bool) -> anyhow::Result<()> {
         let config = self.config()?;
         let policy = check::current_policy(&config)?;
@@ -355,7 +356,8 @@ impl<S: LocalSystem> Setup<'_, S> {
         self.consent("", given.or(unasked), text)
     }
 
-    /// Waits until the owner has done something elsewhere; a script must come back instead.
+    /// Waits for Enter, while the owner does something elsewhere. Without a terminal the setup ends
+    /// as unfinished.
     fn wait_for_owner(&mut self, text: &str) -> anyhow::Result<()> {
         if !self.ask.has_terminal() {
             return Err(Unfinished.into());
@@ -371,7 +373,8 @@ impl<S: LocalSystem> Setup<'_, S> {
 }
 
 impl SetupArgs {
-    fn answers_advice(&self) -> bool {
+    /// Whether an option of `spot advise`, such as `--choose`, is given.
+    fn has_advice_options(&self) -> bool {
         let AdviseAnswers { choose, off, move_by, serves, needed_by, door, watts, price, spare } =
             &self.advice;
         let counts =
@@ -382,8 +385,8 @@ impl SetupArgs {
             || spare.is_some()
     }
 
-    /// Whether an option says what to do after the advice.
-    fn answers_any(&self) -> bool {
+    /// Whether an option answers a step from the advice onwards, such as `--accept` or `--arm`.
+    fn has_step_options(&self) -> bool {
         let consents =
             [self.accept, self.grant, self.pve_macs, self.raw_frames, self.test_wake, self.arm];
         consents.iter().any(Option::is_some) || self.changes_page() || self.ntfy.is_some()
@@ -400,7 +403,7 @@ fn has_policy(config: &Config) -> bool {
 }
 
 /// Whether the policy is the guess of `spot init`, which the owner has not armed.
-fn has_unseen_policy(config: &Config) -> bool {
+fn has_unarmed_starter_policy(config: &Config) -> bool {
     let files = config.policies.in_force(&config.state).files;
     let is_starter = matches!(files.as_slice(), [only] if is_starter_policy(&only.text));
     is_starter && config.mode == Mode::DryRun && matches!(config.policies, PolicyOrigin::Folder(_))

@@ -6,10 +6,10 @@ use std::path::Path;
 use spot_pve::{Fingerprint, Secret};
 
 use super::discovery::{self, DiscoveredCluster, SpotLocation};
-use super::writing::{InitAnswers, InitPaths};
+use super::writing::{InitAnswers, InitPaths, StarterPolicy};
 use super::{
-    AccessArgs, access_answers, describe_cluster, first_endpoint, here, known_names, token, urls,
-    wake_only,
+    AccessArgs, access_answers, ask_first_endpoint, ask_location, ask_token, ask_urls,
+    ask_wake_only, check_host_names, describe_cluster,
 };
 use crate::files;
 use crate::terminal::questions::Prompter;
@@ -33,17 +33,17 @@ pub struct AccessFiles(InitPaths);
 
 impl FoundAccess {
     pub async fn find(args: &AccessArgs, ask: &mut Prompter) -> anyhow::Result<FoundAccess> {
-        let endpoint = first_endpoint(args, ask).await?;
-        let token = token(args, endpoint.as_ref(), ask).await?;
+        let endpoint = ask_first_endpoint(args, ask).await?;
+        let token = ask_token(args, endpoint.as_ref(), ask).await?;
         ask.all_answered()?;
         let ((url, pin), (token, secret)) = endpoint.zip(token).expect("answered");
         let found = DiscoveredCluster::of(&url, pin, &token, &secret).await?;
-        known_names(&found, &[("--host", &args.hosts)])?;
+        check_host_names(&found, &[("--host", &args.hosts)])?;
         describe_cluster(&found);
         Ok(FoundAccess { found, pin, token, secret })
     }
 
-    pub async fn look_again(&mut self) -> anyhow::Result<()> {
+    pub async fn refresh(&mut self) -> anyhow::Result<()> {
         let FoundAccess { found, pin, token, secret } = &*self;
         self.found = DiscoveredCluster::of(&found.url, *pin, token, secret).await?;
         Ok(())
@@ -58,14 +58,15 @@ impl FoundAccess {
         off.map(|node| node.node.as_str()).collect()
     }
 
-    /// `None` if this machine is the only host, or one of its guests.
+    /// Asks the remaining questions. `None` if `spot` would run on a standalone host or in one of
+    /// its guests, and so could never power that host off.
     pub async fn complete(
         &mut self,
         args: &AccessArgs,
         ask: &mut Prompter,
     ) -> anyhow::Result<Option<AccessAnswers>> {
-        let urls = urls(&self.found, args, ask).await?;
-        self.found.reach(&urls)?;
+        let urls = ask_urls(&self.found, args, ask).await?;
+        self.found.use_own_addresses(&urls)?;
         let found = &self.found;
         let location = match &args.here {
             Some(text) => {
@@ -76,10 +77,10 @@ impl FoundAccess {
                     super::say(&why);
                     Some(location)
                 }
-                (None, _) => here(found, args, ask).await?,
+                (None, _) => ask_location(found, args, ask).await?,
             },
         };
-        let wake_only = wake_only(found, args, ask)?;
+        let wake_only = ask_wake_only(found, args, ask)?;
         ask.all_answered()?;
         let location = location.expect("answered");
         if found.alone && location != SpotLocation::Outside {
@@ -94,9 +95,9 @@ impl FoundAccess {
 impl AccessFiles {
     /// An error if the files cannot be written.
     pub fn of(config: &Path, args: &AccessArgs) -> anyhow::Result<AccessFiles> {
-        let places = InitPaths::of(config, args.state.clone(), args.socket.clone());
-        places.writable()?;
-        Ok(AccessFiles(places))
+        let paths = InitPaths::of(config, args.state.clone(), args.socket.clone());
+        paths.writable()?;
+        Ok(AccessFiles(paths))
     }
 
     pub fn secret(&self) -> &Path {
@@ -124,7 +125,7 @@ impl AccessFiles {
     }
 
     pub fn write(&self, AccessAnswers { answers, secret }: &AccessAnswers) -> anyhow::Result<()> {
-        self.0.write(answers, secret, true)?;
+        self.0.write(answers, secret, StarterPolicy::Skip)?;
         files::folder(&self.0.policies, 0o755)
     }
 }

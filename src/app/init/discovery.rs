@@ -113,9 +113,10 @@ impl DiscoveredCluster {
         let survey = Survey::new(TlsTransport::new(config).ok()?, access.token.clone());
         for (host, api) in &config.access.addresses {
             let Ok(cluster) = survey.cluster(host).await else { continue };
-            // A retired host may be quorate by itself, so it must know another one.
-            let is_ours = cluster.nodes.len() > 1 || config.hosts.len() <= 2;
-            if cluster.quorate && is_ours {
+            // A host that has left the cluster may be quorate by itself. So a one-node cluster is
+            // believed only if spot.yaml has at most two hosts.
+            let is_current_cluster = cluster.nodes.len() > 1 || config.hosts.len() <= 2;
+            if cluster.quorate && is_current_cluster {
                 return Some(DiscoveredCluster {
                     url: api.url.clone(),
                     cluster,
@@ -136,7 +137,10 @@ impl DiscoveredCluster {
 
     /// From now on each host is asked at its own address, because a report takes 6 to 11 s and PVE
     /// forwards with a time limit.
-    pub(super) fn reach(&mut self, urls: &BTreeMap<String, String>) -> anyhow::Result<()> {
+    pub(super) fn use_own_addresses(
+        &mut self,
+        urls: &BTreeMap<String, String>,
+    ) -> anyhow::Result<()> {
         for node in &self.cluster.nodes {
             if let (Some(url), Some(pin)) = (urls.get(&node.node), node.fingerprint) {
                 let endpoint = ApiAddress { url: url.clone(), trust: Trust::Pins(vec![pin]) };
@@ -155,7 +159,7 @@ impl DiscoveredCluster {
         let local = self.cluster.nodes.iter().find(|node| node.local)?;
         let pem = self.survey.authority(&self.first, &local.node).await.ok()??;
         let trust = Trust::Authority(pem.clone().into_bytes());
-        let mut vouched = BTreeSet::new();
+        let mut signed = BTreeSet::new();
         for node in self.cluster.nodes.iter().filter(|node| node.online) {
             let Some(endpoint) = self.access.addresses.get(&HostName::from(node.node.as_str()))
             else {
@@ -165,10 +169,10 @@ impl DiscoveredCluster {
             if shown.is_some_and(|shown| {
                 trust.trusts(&endpoint.url, &shown.certificate, &shown.issuers)
             }) {
-                vouched.insert(node.node.clone());
+                signed.insert(node.node.clone());
             }
         }
-        (!vouched.is_empty()).then_some((pem, vouched))
+        (!signed.is_empty()).then_some((pem, signed))
     }
 
     /// The hosts whose confirmed certificate is a public one, each with the name in it. Such a
@@ -278,8 +282,8 @@ impl DiscoveredCluster {
 
     /// The hardware addresses that wake `node`, and how they were found.
     pub(super) async fn macs(&self, node: &SurveyedNode) -> (Vec<Mac>, String) {
-        let own = HostName::from(node.node.as_str());
-        let to = if self.access.addresses.contains_key(&own) { &own } else { &self.first };
+        let host = HostName::from(node.node.as_str());
+        let to = if self.access.addresses.contains_key(&host) { &host } else { &self.first };
         hosts::wake_addresses(&self.survey, to, node, &output::remark).await
     }
 
@@ -300,13 +304,13 @@ impl DiscoveredCluster {
             let why = format!("This machine has the address {address}, so it is {}.", node.node);
             return (Some(SpotLocation::Host(node.node.clone())), why);
         }
-        let mut whole = true;
+        let mut has_checked_all = true;
         for node in self.cluster.nodes.iter().filter(|node| node.online) {
             let Ok(guests) = self.survey.guests(&self.first, &node.node).await else {
-                whole = false;
+                has_checked_all = false;
                 continue;
             };
-            whole &= guests.len() <= GUESTS_AT_MOST;
+            has_checked_all &= guests.len() <= GUESTS_AT_MOST;
             for (vmid, path, runs) in guests.into_iter().take(GUESTS_AT_MOST) {
                 if !runs {
                     continue;
@@ -319,11 +323,11 @@ impl DiscoveredCluster {
                             return (Some(SpotLocation::Guest(vmid)), why);
                         }
                     }
-                    Err(_) => whole = false,
+                    Err(_) => has_checked_all = false,
                 }
             }
         }
-        if whole {
+        if has_checked_all {
             (
                 Some(SpotLocation::Outside),
                 "This machine's addresses and network cards match no host and no guest.".to_owned(),
@@ -353,7 +357,7 @@ impl DiscoveredCluster {
     }
 }
 
-/// Whether the name in an address is known: a host that is off shows no certificate.
+/// Checks that the host name in `url` resolves. Nothing more can be checked for a host that is off.
 pub(super) async fn resolves(url: &str) -> Result<(), String> {
     let place = url.trim_start_matches("https://").trim_end_matches('/');
     let found = tokio::net::lookup_host(place).await;
@@ -396,20 +400,17 @@ pub(super) async fn accepted(
 }
 
 pub(super) fn token_id(text: &str) -> Result<String, String> {
-    let parts = text.split_once('!').and_then(|(user, name)| Some((user.split_once('@')?, name)));
-    match parts {
-        Some(((user, realm), name))
-            if !user.is_empty()
-                && !realm.is_empty()
-                && !name.is_empty()
-                && !text.contains(['=', ' ', '"']) =>
-        {
-            Ok(text.to_owned())
-        }
-        Some(_) | None => {
-            Err(format!("`{text}` is not a token ID; write USER@REALM!NAME, such as spot@pve!spot"))
-        }
+    if is_token_id(text) {
+        return Ok(text.to_owned());
     }
+    Err(format!("`{text}` is not a token ID; write USER@REALM!NAME, such as spot@pve!spot"))
+}
+
+fn is_token_id(text: &str) -> bool {
+    let Some((account, name)) = text.split_once('!') else { return false };
+    let Some((user, realm)) = account.split_once('@') else { return false };
+    let has_empty_part = user.is_empty() || realm.is_empty() || name.is_empty();
+    !has_empty_part && !text.contains(['=', ' ', '"'])
 }
 
 pub(super) fn tier(text: &str) -> Result<Tier, String> {

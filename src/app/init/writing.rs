@@ -77,6 +77,13 @@ pub(super) struct HostAnswers {
     pub serves: Vec<ServedStorage>,
 }
 
+/// Whether a first policy is written beside `spot.yaml`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum StarterPolicy {
+    Write,
+    Skip,
+}
+
 /// The paths of the files.
 pub(super) struct InitPaths {
     pub config: PathBuf,
@@ -115,12 +122,13 @@ impl InitPaths {
 
     /// Checks that the files can be written, before the first question.
     pub(super) fn writable(&self) -> anyhow::Result<()> {
-        let there = self.folder.ancestors().find(|folder| folder.exists());
-        let there = there.filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        access(there, AccessFlags::W_OK).map_err(|why| {
+        let existing = self.folder.ancestors().find(|folder| folder.exists());
+        let existing =
+            existing.filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+        access(existing, AccessFlags::W_OK).map_err(|why| {
             anyhow::anyhow!(
                 "{} cannot be written in ({}); run it as root, or name another file with --config",
-                there.display(),
+                existing.display(),
                 why.desc()
             )
         })
@@ -148,12 +156,12 @@ impl InitPaths {
         found
     }
 
-    /// Writes all files, and prints a line for each.
+    /// Writes all files, and returns a line for the owner about each.
     pub(super) fn write(
         &self,
         draft: &InitAnswers,
         secret: &Secret,
-        keep_policies: bool,
+        starter: StarterPolicy,
     ) -> anyhow::Result<Vec<String>> {
         let mut messages = Vec::new();
         for path in self.existing_files().into_iter().filter(|path| *path != self.secret) {
@@ -175,7 +183,7 @@ impl InitPaths {
         }
         put(&self.config, &self.spot_yaml(draft), 0o644)?;
         messages.push(format!("wrote {} (how to reach the cluster)", self.config.display()));
-        if !keep_policies {
+        if starter == StarterPolicy::Write {
             folder(&self.policies, 0o755)?;
             put(&self.policy, &policy(draft), 0o644)?;
             messages.push(format!("wrote {} (when its hosts are on)", self.policy.display()));
@@ -183,15 +191,15 @@ impl InitPaths {
         Ok(messages)
     }
 
-    /// Returns where another secret that it replaces is kept.
+    /// Writes the token's secret. If that replaces a different one, returns the path of its copy.
     pub(super) fn write_secret(&self, secret: &Secret) -> anyhow::Result<Option<PathBuf>> {
         folder(&self.folder, 0o755)?;
         folder(&self.folder.join("credentials"), 0o700)?;
         let text = format!("{}\n", secret.reveal());
         let is_other = std::fs::read(&self.secret).is_ok_and(|old| old != text.as_bytes());
-        let kept = is_other.then(|| keep(&self.secret)).transpose()?;
+        let backup = is_other.then(|| keep(&self.secret)).transpose()?;
         put(&self.secret, &text, 0o600)?;
-        Ok(kept)
+        Ok(backup)
     }
 
     fn spot_yaml(&self, draft: &InitAnswers) -> String {
@@ -260,7 +268,7 @@ fn policy(draft: &InitAnswers) -> String {
         draft.timezone
     );
     for host in &draft.hosts {
-        out += &of_host(host);
+        out += &host_section(host);
     }
     out += if draft.standalone { GUESTS_ALONE } else { GUESTS_IN_A_CLUSTER };
     let by_day: Vec<&str> = draft
@@ -285,7 +293,7 @@ fn policy(draft: &InitAnswers) -> String {
     out
 }
 
-fn of_host(host: &HostAnswers) -> String {
+fn host_section(host: &HostAnswers) -> String {
     let votes = match host.votes {
         Some(1) => " (1 vote)".to_owned(),
         Some(votes) => format!(" ({votes} votes)"),

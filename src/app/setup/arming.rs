@@ -10,7 +10,7 @@ use spot_messages::{list, phrase};
 use spot_model::Mode;
 use spot_pve::Secret;
 
-use super::interrupt::whole_change;
+use super::interrupt::defer_interrupts;
 use super::service::ServiceAction;
 use super::{LocalSystem, Setup, heading, say, show};
 use crate::config::{Config, edit};
@@ -18,7 +18,8 @@ use crate::terminal::output;
 use crate::{files, notify};
 
 pub const PASSWORD_CREDENTIAL: &str = "page-password";
-/// Whoever knows a topic can read it, and everybody can read `spot.yaml`.
+/// The ntfy URL is stored as a credential: whoever knows a topic can read it, and every user can
+/// read `spot.yaml`.
 const NTFY_CREDENTIAL: &str = "ntfy-url";
 /// The first free one is proposed for the web UI.
 const PAGE_PORTS: std::ops::Range<u16> = 8010..8030;
@@ -42,21 +43,22 @@ pub fn web_address(text: &str) -> Result<String, String> {
 }
 
 impl ConfigEdit {
-    /// A web UI at `listen`. One that exists keeps its password, and a `url` of the owner's.
+    /// The edit that puts the web UI at `listen`. An existing web UI keeps its password, and a
+    /// `url` that the owner has chosen.
     pub fn of_page(config: &Config, listen: SocketAddr) -> anyhow::Result<ConfigEdit> {
         let page = config.page.as_ref();
-        let own_url = |listen: SocketAddr| -> anyhow::Result<String> {
+        let default_url = |listen: SocketAddr| -> anyhow::Result<String> {
             let host =
-                if listen.ip().is_unspecified() { own_address(config)? } else { listen.ip() };
+                if listen.ip().is_unspecified() { local_address(config)? } else { listen.ip() };
             Ok(format!("http://{}", SocketAddr::new(host, listen.port())))
         };
-        let has_other_url = match page.and_then(|page| Some((page.url.as_ref()?, page.listen))) {
-            Some((url, before)) => *url != own_url(before)?,
+        let has_custom_url = match page.and_then(|page| Some((page.url.as_ref()?, page.listen))) {
+            Some((url, before)) => *url != default_url(before)?,
             None => false,
         };
         Ok(ConfigEdit {
             listen: Some(listen),
-            url: if has_other_url { None } else { Some(own_url(listen)?) },
+            url: if has_custom_url { None } else { Some(default_url(listen)?) },
             new_password: page.is_none(),
             ..ConfigEdit::default()
         })
@@ -120,7 +122,7 @@ impl ConfigEdit {
             text.lines().any(|line| !line.trim_start().starts_with('#') && line.contains(&ntfy))
         };
         if self.ntfy.is_some() && !has_channel(&text) {
-            // A coming sleep is mostly a remark.
+            // Most notifications that a host is about to sleep have only the severity `remark`.
             text = edit::push(&text, "notices", &format!("{{ {ntfy}, severity: remark }}"))?;
         }
         Ok(text)
@@ -217,7 +219,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         let after = change.applied_to(&before)?;
         edit::validate(self.file, &after)?;
         {
-            let _whole = whole_change().await;
+            let _uninterrupted = defer_interrupts().await;
             if change.new_password {
                 let password = new_password()?;
                 save_credential(&config.credentials, PASSWORD_CREDENTIAL, password.reveal())?;
@@ -257,7 +259,7 @@ pub fn proposed_address(config: &Config) -> anyhow::Result<SocketAddr> {
     if let Some(page) = &config.page {
         return Ok(page.listen);
     }
-    let host = own_address(config)?;
+    let host = local_address(config)?;
     let mut addresses = PAGE_PORTS.map(|port| SocketAddr::new(host, port));
     addresses
         .find(|address| TcpListener::bind(address).is_ok())
@@ -275,7 +277,7 @@ pub fn usable_address(config: &Config, listen: SocketAddr) -> Result<SocketAddr,
 }
 
 /// The address from which this machine reaches the hosts. No packet is sent to find it.
-fn own_address(config: &Config) -> anyhow::Result<IpAddr> {
+fn local_address(config: &Config) -> anyhow::Result<IpAddr> {
     let source = |url: &str| {
         let place = url.trim_start_matches("https://").trim_end_matches('/');
         let host = place.to_socket_addrs().ok()?.next()?;

@@ -6,14 +6,15 @@
 use spot_messages::{list, phrase};
 use spot_pve::Fingerprint;
 
-use super::interrupt::whole_change;
+use super::interrupt::defer_interrupts;
 use super::service::ServiceAction;
 use super::{LocalPve, LocalSystem, PveAccounts, Setup, Unfinished, say, show, token};
 use crate::init::{AccessFiles, FoundAccess};
 use crate::terminal::Exit;
 
 impl<S: LocalSystem> Setup<'_, S> {
-    /// Fails without any change on a host that `spot` could never power off.
+    /// Runs step 1. Returns a failure without any change if `spot` would run on a standalone host,
+    /// which it could never power off.
     pub(super) async fn connect(&mut self) -> anyhow::Result<Exit> {
         let mut access = self.args.access.clone();
         let brings_token = access.token_file.is_some() || access.token_env.is_some();
@@ -57,7 +58,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             self.ask_to_connect("Go on?")?;
         }
         {
-            let _whole = whole_change().await;
+            let _uninterrupted = defer_interrupts().await;
             files.write(&answers)?;
         }
         say(&format!("Wrote {}.", self.file.display()))?;
@@ -74,9 +75,10 @@ impl<S: LocalSystem> Setup<'_, S> {
         url: &str,
         certificate: Fingerprint,
     ) -> anyhow::Result<String> {
-        let own = accounts.tokens.iter().filter(|id| id.split('!').next() == Some(token::USER));
-        let saved = files.token_of_secret(url, certificate, own.clone()).await;
-        if let (None, Some(other)) = (&saved, own.clone().next()) {
+        let spot_tokens =
+            accounts.tokens.iter().filter(|id| id.split('!').next() == Some(token::USER));
+        let saved = files.token_of_secret(url, certificate, spot_tokens.clone()).await;
+        if let (None, Some(other)) = (&saved, spot_tokens.clone().next()) {
             say(&format!(
                 "The token {other} exists, but its secret is not on this machine, so spot leaves \
                  it alone. If another spot uses it, stop that one: a cluster must have only one \
@@ -88,7 +90,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         say("These commands create an API token that can only read:")?;
         show(&commands)?;
         self.ask_to_connect("Run these commands?")?;
-        let _whole = whole_change().await;
+        let _uninterrupted = defer_interrupts().await;
         let _progress = crate::terminal::questions::Progress::start("Creating the token.");
         for command in &commands {
             // PVE shows the secret only once.
@@ -137,7 +139,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             if self.ask.menu("How do you want to go on?", &choices, 0)? != 0 {
                 return Ok(());
             }
-            found.look_again().await?;
+            found.refresh().await?;
         }
     }
 }

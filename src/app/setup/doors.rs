@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use spot_messages::list;
 
-use super::interrupt::whole_change;
+use super::interrupt::defer_interrupts;
 use super::service::ServiceAction;
 use super::{LocalSystem, Setup, ShownCommand, say, show};
 use crate::config::Config;
@@ -32,7 +32,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         if [unit, template].into_iter().any(|unit| grants_capability(&self.drop_ins_of(unit))) {
             return Vec::new();
         }
-        let doors = config.doors.iter().filter(|(_, way)| way.door.own_address.is_some());
+        let doors = config.doors.iter().filter(|(_, config)| config.door.own_address.is_some());
         doors.map(|(name, _)| name.clone()).collect()
     }
 
@@ -66,7 +66,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                  to grant the capability."
             ));
         }
-        let whole = whole_change().await;
+        let uninterrupted = defer_interrupts().await;
         if let Some(folder) = file.parent() {
             files::folder(folder, 0o755)?;
         }
@@ -82,7 +82,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 return Err(why);
             }
         }
-        drop(whole);
+        drop(uninterrupted);
         self.wait_for_service().await
     }
 }

@@ -16,12 +16,12 @@ const EXIT_INTERRUPTED: i32 = 130;
 const TIDY_TERMINAL: &[u8] = b"\r\x1b[K\x1b[?25h";
 
 static CHANGE: Mutex<()> = Mutex::const_new(());
-static LAST_ACT: OnceLock<Box<dyn Fn() + Send + Sync>> = OnceLock::new();
+static CLEANUP: OnceLock<Box<dyn Fn() + Send + Sync>> = OnceLock::new();
 
-/// From now on SIGINT, SIGTERM and SIGHUP call `last_act`, and end the program.
-pub fn on_interrupt(last_act: impl Fn() + Send + Sync + 'static) -> anyhow::Result<()> {
+/// From now on SIGINT, SIGTERM and SIGHUP call `cleanup`, and end the program.
+pub fn on_interrupt(cleanup: impl Fn() + Send + Sync + 'static) -> anyhow::Result<()> {
     let settings = termios::tcgetattr(std::io::stdin()).ok().map(std::sync::Mutex::new);
-    let restore_and_act = move || {
+    let restore_and_clean_up = move || {
         // A terminal that cannot be restored is gone.
         if let Some(Ok(settings)) = settings.as_ref().map(std::sync::Mutex::lock) {
             let _ = termios::tcsetattr(std::io::stdin(), SetArg::TCSANOW, &settings);
@@ -29,9 +29,12 @@ pub fn on_interrupt(last_act: impl Fn() + Send + Sync + 'static) -> anyhow::Resu
         if std::io::stderr().is_terminal() {
             let _ = std::io::stderr().write_all(TIDY_TERMINAL);
         }
-        last_act();
+        cleanup();
     };
-    anyhow::ensure!(LAST_ACT.set(Box::new(restore_and_act)).is_ok(), "signals are handled already");
+    anyhow::ensure!(
+        CLEANUP.set(Box::new(restore_and_clean_up)).is_ok(),
+        "signals are handled already"
+    );
     let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;
     let (mut interrupt, mut terminate, mut hangup) = {
         let _inside = runtime.enter();
@@ -60,14 +63,15 @@ pub fn on_interrupt(last_act: impl Fn() + Send + Sync + 'static) -> anyhow::Resu
 pub fn stop_now() -> ! {
     static STOPPING: Once = Once::new();
     STOPPING.call_once(|| {
-        if let Some(last_act) = LAST_ACT.get() {
-            last_act();
+        if let Some(cleanup) = CLEANUP.get() {
+            cleanup();
         }
     });
     std::process::exit(EXIT_INTERRUPTED)
 }
 
-/// Ctrl-C waits until the result is dropped.
-pub async fn whole_change() -> MutexGuard<'static, ()> {
+/// Until the returned guard is dropped, Ctrl-C does not end the program, so that a change is never
+/// left half done.
+pub async fn defer_interrupts() -> MutexGuard<'static, ()> {
     CHANGE.lock().await
 }

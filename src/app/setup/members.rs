@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use spot_io::policy_source::PolicyOrigin;
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Tier};
+use spot_policy::Policy;
 use spot_pve::SurveyedNode;
 
 use super::service::ServiceAction;
@@ -42,6 +43,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         self.offer_to_complete_policy(cluster.as_ref(), has_added).await
     }
 
+    /// Offers to add a new host to `spot.yaml`. Returns whether it was added.
     async fn add_to_config(
         &mut self,
         cluster: &KnownCluster,
@@ -83,12 +85,8 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
         let policy = check::current_policy(&config)?;
         let mut incomplete = nodes_by_host(&config);
-        incomplete.retain(|host, _| {
-            !self.retired.contains(host)
-                && policy
-                    .host(host)
-                    .is_none_or(|known| known.tier != Tier::Low && !known.can_wake())
-        });
+        incomplete
+            .retain(|host, _| !self.retired.contains(host) && lacks_wake_settings(&policy, host));
         if incomplete.is_empty() {
             return Ok(false);
         }
@@ -101,12 +99,15 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
         // The owner may have left a host out on purpose, so `--yes` alone adds only a new one.
         let is_left_out = !has_added && incomplete.keys().any(|host| policy.host(host).is_none());
-        let given = self.args.accept.or((is_left_out && self.yes).then_some(false));
+        let given = match self.args.accept {
+            None if is_left_out && self.yes => Some(false),
+            given => given,
+        };
         let completes = self.offer(
             given,
             "Should spot propose the missing wake settings? Your hours and rules stay as they are.",
         )?;
-        if !completes && !self.args.answers_advice() {
+        if !completes && !self.args.has_advice_options() {
             say("`spot setup --accept yes` adds the missing wake settings.")?;
         }
         Ok(completes)
@@ -131,6 +132,12 @@ impl<S: LocalSystem> Setup<'_, S> {
              `spot reload`."
         ))
     }
+}
+
+/// Whether the policy omits `host`, or lets it sleep without saying how to wake it.
+fn lacks_wake_settings(policy: &Policy, host: &HostName) -> bool {
+    let Some(settings) = policy.host(host) else { return true };
+    settings.tier != Tier::Low && !settings.can_wake()
 }
 
 /// PVE's name of each host that `spot.yaml` or the policy has, without the machines beside them.
@@ -178,17 +185,22 @@ struct Line<'a> {
 fn lines_about<'a>(file: &'a str, host: &HostName) -> Vec<Line<'a>> {
     let mut lines = Vec::new();
     let mut in_hosts = false;
-    let mut entry_indent = None;
+    let mut entry_indent: Option<usize> = None;
     for (text, number) in file.lines().zip(1..) {
         let content = text.trim_start();
         if content.is_empty() || content.starts_with('#') {
             continue;
         }
         let indent = text.len() - content.len();
-        in_hosts = if indent == 0 { content.starts_with("hosts:") } else { in_hosts };
+        if indent == 0 {
+            in_hosts = content.starts_with("hosts:");
+        }
         let begins_entry = in_hosts && content.starts_with(&format!("{host}:"));
-        entry_indent =
-            entry_indent.filter(|entry| indent > *entry).or(begins_entry.then_some(indent));
+        // The host's entry goes on as long as lines are indented further than its first one.
+        let continues_entry = entry_indent.is_some_and(|first| indent > first);
+        if !continues_entry {
+            entry_indent = begins_entry.then_some(indent);
+        }
         let mut words = content.split(|c: char| !c.is_alphanumeric() && !"-_.".contains(c));
         if entry_indent.is_some() || words.any(|word| word == host.as_str()) {
             lines.push(Line { number, text, is_its_entry: entry_indent.is_some() });

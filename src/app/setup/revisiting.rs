@@ -27,11 +27,9 @@ impl<S: LocalSystem> Setup<'_, S> {
         let config = self.config()?;
         let (choices, lines): (Vec<Choice>, Vec<String>) =
             self.choices(&config).await?.into_iter().unzip();
-        let change = match choices[self.ask.menu(
-            "These are your earlier choices. Which one do you want to change?",
-            &lines,
-            0,
-        )?] {
+        let question = "These are your earlier choices. Which one do you want to change?";
+        let chosen = self.ask.menu(question, &lines, 0)?;
+        let change = match choices[chosen] {
             Choice::Nothing => return Ok(()),
             Choice::GoOn => return self.finish().await,
             Choice::Advice => {
@@ -62,9 +60,10 @@ impl<S: LocalSystem> Setup<'_, S> {
     async fn choices(&self, config: &Config) -> anyhow::Result<Vec<(Choice, String)>> {
         let status = self.status().await?;
         let sleepers = Vec::from_iter(self.sleepers.iter().map(|(host, _)| host));
-        let is_proven =
+        let has_passed_test =
             |name: &&_| status.hosts.iter().any(|host| host.name == **name && host.proven);
-        let (passed, untested): (Vec<_>, Vec<_>) = sleepers.iter().copied().partition(is_proven);
+        let (passed, untested): (Vec<_>, Vec<_>) =
+            sleepers.iter().copied().partition(has_passed_test);
         let or_none = |names: String| if names.is_empty() { "none".to_owned() } else { names };
         let is_finished = config.mode == Mode::Act
             && untested.is_empty()

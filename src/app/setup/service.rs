@@ -22,6 +22,14 @@ pub enum ServiceAction {
     Restart,
 }
 
+enum ServiceState {
+    Stopped,
+    /// The service runs with `spot.yaml` as it is now.
+    Current,
+    /// The service runs with other settings, for this reason.
+    Outdated(ServiceTrouble),
+}
+
 impl<S: LocalSystem> Setup<'_, S> {
     /// `None` without systemd.
     pub(super) fn service_command(&self, action: ServiceAction) -> Option<ShownCommand> {
@@ -33,12 +41,15 @@ impl<S: LocalSystem> Setup<'_, S> {
         })
     }
 
-    /// An earlier run may have ended between writing `spot.yaml` and telling the service.
+    /// Starts or restarts the service unless it runs with the present `spot.yaml`. An earlier run
+    /// may have ended between writing that file and telling the service.
     pub(super) async fn ensure_service(&mut self) -> anyhow::Result<()> {
-        let (action, why) = match self.outdated_settings().await? {
-            Some(None) => return Ok(()),
-            Some(Some(trouble)) => (ServiceAction::Restart, format!("{}.", trouble.sentence)),
-            None => (ServiceAction::Start, "The service does not run.".to_owned()),
+        let (action, why) = match self.service_state().await? {
+            ServiceState::Current => return Ok(()),
+            ServiceState::Outdated(trouble) => {
+                (ServiceAction::Restart, format!("{}.", trouble.sentence))
+            }
+            ServiceState::Stopped => (ServiceAction::Start, "The service does not run.".to_owned()),
         };
         say(&why)?;
         if let Some(command) = self.service_command(action) {
@@ -81,7 +92,7 @@ impl<S: LocalSystem> Setup<'_, S> {
     pub(super) async fn wait_for_service(&self) -> anyhow::Result<()> {
         // A service that stops or starts just now may drop the connection.
         let is_current =
-            async || matches!(self.outdated_settings().await, Ok(Some(None))).then_some(());
+            async || matches!(self.service_state().await, Ok(ServiceState::Current)).then_some(());
         poll(is_current).await.ok_or_else(|| anyhow::anyhow!(phrase!(SETUP, "service/silent")))
     }
 
@@ -102,9 +113,14 @@ impl<S: LocalSystem> Setup<'_, S> {
         })
     }
 
-    /// `None` if no service runs; otherwise why it does not run with `spot.yaml` as it is, if so.
-    async fn outdated_settings(&self) -> anyhow::Result<Option<Option<ServiceTrouble>>> {
-        query_service(&self.config()?, Query::Settings).await
+    async fn service_state(&self) -> anyhow::Result<ServiceState> {
+        let reply: Option<Option<ServiceTrouble>> =
+            query_service(&self.config()?, Query::Settings).await?;
+        Ok(match reply {
+            None => ServiceState::Stopped,
+            Some(None) => ServiceState::Current,
+            Some(Some(trouble)) => ServiceState::Outdated(trouble),
+        })
     }
 }
 
@@ -112,9 +128,9 @@ impl<S: LocalSystem> Setup<'_, S> {
     clippy::disallowed_methods,
     reason = "a real process starts, whatever a site's clock says"
 )]
-async fn poll<T>(look: impl AsyncFn() -> Option<T>) -> Option<T> {
+async fn poll<T>(attempt: impl AsyncFn() -> Option<T>) -> Option<T> {
     for _ in 0..POLLS {
-        if let Some(found) = look().await {
+        if let Some(found) = attempt().await {
             return Some(found);
         }
         tokio::time::sleep(POLL_EVERY).await;

@@ -53,7 +53,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             ))?;
         }
         if let Some(advice) = &self.advice {
-            of_advice(advice).iter().try_for_each(|line| say(line))?;
+            advice_lines(advice).iter().try_for_each(|line| say(line))?;
             say(&saving(advice, config.mode, &status))?;
         }
         self.missing_macs().iter().try_for_each(|line| say(line))?;
@@ -106,7 +106,7 @@ impl<S: LocalSystem> Setup<'_, S> {
 }
 
 /// What follows from an advice, and what it leaves for the owner to do.
-fn of_advice(advice: &AcceptedAdvice) -> Vec<String> {
+fn advice_lines(advice: &AcceptedAdvice) -> Vec<String> {
     let mut lines = Vec::new();
     for (host, hours) in &advice.sleepers {
         let guests = advice.guests_off.iter().filter(|guest| guest.host == *host);
@@ -153,11 +153,11 @@ fn outlook(view: &HostView, status: &Status, agenda: Option<&Agenda>) -> String 
     let (off_at, on_at) = agenda
         .and_then(|agenda| Some(agenda.hours_of(host)?.next_sleep(earliest.max(agenda.at))))
         .unwrap_or((earliest, None));
-    // The hours say when a vote ends, if it does.
-    let sleeps = agenda.is_some_and(|agenda| off_at < agenda.end());
-    let open_ended = view.reasons.iter().find(|reason| {
+    let sleeps_within_agenda = agenda.is_some_and(|agenda| off_at < agenda.end());
+    let open_ended = view.reasons.iter().filter(|reason| !reason.keeps_off()).find(|reason| {
+        // If the host is on for its vote, the agenda shows when that ends.
         let has_end = reason.until.is_some() || reason.code == ReasonCode::Votes;
-        !(reason.keeps_off() || (has_end && sleeps))
+        !has_end || !sleeps_within_agenda
     });
     let block = view.holds.iter().find(|block| block.code.keeps_on());
     if !view.proven && !is_off {

@@ -11,7 +11,7 @@ use spot_model::rights::{RightsScope, Role};
 use spot_model::{Permissions, Question};
 use spot_pve::Secret;
 
-use super::interrupt::whole_change;
+use super::interrupt::defer_interrupts;
 use super::{LocalPve, LocalSystem, PveAccounts, Setup, ShownCommand, Unfinished, say, show};
 use crate::{check, connect};
 
@@ -31,10 +31,10 @@ pub fn unused_id(accounts: &PveAccounts) -> String {
 /// The commands that are still needed for `token` to exist and to read.
 pub fn read_only_commands(accounts: &PveAccounts, token: &str) -> Vec<ShownCommand> {
     let audit = Role::of("/", "Sys.Audit");
-    let (look, privilege) = LOOK_AT_GUESTS;
+    let (guest_role, privilege) = LOOK_AT_GUESTS;
     let mut commands = Vec::new();
     commands.extend(role_command(accounts, audit.name, &audit.list()));
-    commands.extend(role_command(accounts, look, privilege));
+    commands.extend(role_command(accounts, guest_role, privilege));
     if !accounts.users.contains(USER) {
         commands.push(ShownCommand::of(&["pveum", "user", "add", USER]));
     }
@@ -44,7 +44,7 @@ pub fn read_only_commands(accounts: &PveAccounts, token: &str) -> Vec<ShownComma
         commands.push(ShownCommand::of(&[&add[..], &["--output-format", "json"]].concat()));
     }
     commands.push(acl_command("modify", "/", audit.name, token));
-    commands.push(acl_command("modify", "/vms", look, token));
+    commands.push(acl_command("modify", "/vms", guest_role, token));
     commands
 }
 
@@ -82,7 +82,7 @@ fn acl_command(verb: &str, path: &str, role: &str, token: &str) -> ShownCommand 
 #[derive(Debug, Default)]
 struct RightsChange {
     grants: Vec<(String, &'static Role)>,
-    /// The nodes that it may power off, although they are not to sleep.
+    /// The nodes that the token may power off, although they are not to sleep.
     revocations: Vec<String>,
 }
 
@@ -157,15 +157,15 @@ impl<S: LocalSystem> Setup<'_, S> {
                 }
             }
         }
-        let left = self.rights_change().await?;
-        if !left.revocations.is_empty() {
+        let remaining = self.rights_change().await?;
+        if !remaining.revocations.is_empty() {
             say(&format!(
                 "The token may still power off {}; `spot doctor` shows how to remove that right.",
-                list(&left.revocations)
+                list(&remaining.revocations)
             ))?;
         }
-        if !left.grants.is_empty() {
-            let paths = list(left.grants.iter().map(|(path, _)| path));
+        if !remaining.grants.is_empty() {
+            let paths = list(remaining.grants.iter().map(|(path, _)| path));
             say(&format!("The token still lacks rights on {paths}, so no wake can be tested."))?;
             return Err(Unfinished.into());
         }
@@ -175,7 +175,7 @@ impl<S: LocalSystem> Setup<'_, S> {
     async fn run_with_consent(&mut self, commands: &[ShownCommand]) -> anyhow::Result<()> {
         show(commands)?;
         if self.consent("--grant", self.args.grant, "Run these commands?")? {
-            let _whole = whole_change().await;
+            let _uninterrupted = defer_interrupts().await;
             for command in commands {
                 self.execute(command).await?;
             }
@@ -183,8 +183,9 @@ impl<S: LocalSystem> Setup<'_, S> {
         Ok(())
     }
 
-    /// The rights of another user are left to its owner, because a new entry on a path would
-    /// replace those that it inherits. The checks of the next step say what is missing.
+    /// How the token's rights must change. Nothing is proposed unless its user is [`USER`]: for
+    /// another user, a new entry on a path would replace the rights inherited there. The checks of
+    /// the next step then say what is missing.
     async fn rights_change(&self) -> anyhow::Result<RightsChange> {
         let config = self.config()?;
         if config.access.token.split('!').next() != Some(USER) {

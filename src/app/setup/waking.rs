@@ -25,6 +25,13 @@ pub enum Tested {
     TestAgain,
 }
 
+/// Whether the owner has confirmed a command that is sent to the service.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Confirmed {
+    Yes,
+    No,
+}
+
 impl<S: LocalSystem> Setup<'_, S> {
     pub(super) async fn check_and_test(&mut self, tested: Tested) -> anyhow::Result<()> {
         heading(3, "check Wake-on-LAN")?;
@@ -34,8 +41,8 @@ impl<S: LocalSystem> Setup<'_, S> {
         let config = self.config()?;
         let mut tests = Vec::new();
         for (host, _) in self.sleepers.clone() {
-            let is_proven = status.hosts.iter().any(|view| view.name == host && view.proven);
-            if is_proven && tested == Tested::Skip {
+            let has_passed = status.hosts.iter().any(|view| view.name == host && view.proven);
+            if has_passed && tested == Tested::Skip {
                 say(&format!("spot already knows that it can wake {host}."))?;
             } else if disarmed.contains(&host) && !self.tests_disarmed(&host)? {
                 say(&format!(
@@ -78,7 +85,8 @@ impl<S: LocalSystem> Setup<'_, S> {
             output::raw(found.text.as_bytes())?;
             self.power_cut_warnings = found.power_cut_warnings;
             let are_armed = self.sleepers.iter().all(|(host, _)| !found.disarmed.contains(host));
-            if (are_armed && !found.has_faults) || !self.ask.is_interactive() {
+            let is_fine = are_armed && !found.has_faults;
+            if is_fine || !self.ask.is_interactive() {
                 return Ok(found.disarmed);
             }
             let choices =
@@ -103,19 +111,25 @@ impl<S: LocalSystem> Setup<'_, S> {
         let is_in_service =
             status.hosts.iter().any(|view| view.name == *host && !view.draining && !view.frozen);
         let test = Command::Preview { of: Box::new(Command::TestWake { host: host.clone() }) };
-        let CommandReply::Refused { sentence, .. } = submit(config, test, false).await? else {
+        let CommandReply::Refused { sentence, .. } = submit(config, test, Confirmed::No).await?
+        else {
             return Ok(true);
         };
         let release = Command::Release { host: host.clone() };
         let preview = Command::Preview { of: Box::new(release.clone()) };
         let has_leases =
-            matches!(submit(config, preview, false).await?, CommandReply::Preview { .. });
+            matches!(submit(config, preview, Confirmed::No).await?, CommandReply::Preview { .. });
         if !is_in_service || !has_leases {
             return Ok(true);
         }
         say(&format!("{sentence}."))?;
-        let given =
-            self.args.test_in_use.then_some(true).or((!self.ask.is_interactive()).then_some(false));
+        let given = if self.args.test_in_use {
+            Some(true)
+        } else if self.ask.is_interactive() {
+            None
+        } else {
+            Some(false)
+        };
         if self.ask.decide(
             "--test-in-use",
             &format!("End the leases that keep {host} on, and go on with its test wake?"),
@@ -125,10 +139,11 @@ impl<S: LocalSystem> Setup<'_, S> {
             say(&format!("`spot setup --test-in-use` tests {host} although it is in use."))?;
             return Ok(false);
         }
-        Ok(command::print_reply(&submit(config, release, true).await?)? == Exit::Success)
+        Ok(command::print_reply(&submit(config, release, Confirmed::Yes).await?)? == Exit::Success)
     }
 
-    /// `--yes` is not enough, because such a host may have to be switched on by hand.
+    /// Whether to test a host whose card has Wake-on-LAN disabled. `--yes` is not enough, because
+    /// such a host may have to be switched on by hand.
     fn tests_disarmed(&mut self, host: &HostName) -> anyhow::Result<bool> {
         if self.args.test_disarmed || !self.ask.is_interactive() {
             return Ok(self.args.test_disarmed);
@@ -150,8 +165,8 @@ impl<S: LocalSystem> Setup<'_, S> {
             list(tests.iter().map(|test| &test.effect.host))
         ))?;
         for TestWakePreview { effect, warnings } in tests {
-            let empty = || format!("no guest runs on {}", effect.host);
-            say(&format!("  {}", effect.of_guests().unwrap_or_else(empty)))?;
+            let no_guests = || format!("no guest runs on {}", effect.host);
+            say(&format!("  {}", effect.of_guests().unwrap_or_else(no_guests)))?;
             warnings.iter().try_for_each(|warning| say(&format!("  {warning}")))?;
         }
         self.consent(
@@ -165,10 +180,13 @@ impl<S: LocalSystem> Setup<'_, S> {
 /// What a test wake would do; `None`, with the reason printed, if it cannot succeed.
 async fn preview(config: &Config, host: &HostName) -> anyhow::Result<Option<TestWakePreview>> {
     let test = Command::TestWake { host: host.clone() };
-    let submit = async |command: Command, confirmed: bool| submit(config, command, confirmed).await;
-    let Some(shown) = command::preview_test_wake(host, &submit).await? else {
+    let send = async |command: Command, is_confirmed: bool| {
+        let confirmed = if is_confirmed { Confirmed::Yes } else { Confirmed::No };
+        submit(config, command, confirmed).await
+    };
+    let Some(shown) = command::preview_test_wake(host, &send).await? else {
         if let CommandReply::Refused { sentence, remedy } =
-            submit(Command::Preview { of: Box::new(test) }, false).await?
+            submit(config, Command::Preview { of: Box::new(test) }, Confirmed::No).await?
         {
             say(&format!("{host} cannot be tested now: {sentence}; {remedy}."))?;
         }
@@ -189,20 +207,22 @@ fn interrupted(test: &TestWakePreview) -> impl Iterator<Item = Vmid> {
 async fn submit(
     config: &Config,
     command: Command,
-    confirmed: bool,
+    confirmed: Confirmed,
 ) -> anyhow::Result<CommandReply> {
     let client = connect_service(config).await?;
     let mut client = client.ok_or_else(|| anyhow::anyhow!(phrase!(SETUP, "service/silent")))?;
-    client.submit(command, confirmed).await.map_err(with_remedy)
+    client.submit(command, confirmed == Confirmed::Yes).await.map_err(with_remedy)
 }
 
-/// After a failure no other host is tested, because this one may still be off.
+/// Runs the test wake of `host`. A failure ends the setup, so that no other host is tested while
+/// this one may still be off.
 async fn test_wake(config: &Config, host: &HostName) -> anyhow::Result<()> {
     say(&format!("\nTesting {host}."))?;
-    let exit = match submit(config, Command::TestWake { host: host.clone() }, true).await? {
-        CommandReply::Accepted { follow, .. } => follow_test(config, host, follow).await?,
-        refusal => command::print_reply(&refusal)?,
-    };
+    let exit =
+        match submit(config, Command::TestWake { host: host.clone() }, Confirmed::Yes).await? {
+            CommandReply::Accepted { follow, .. } => follow_test(config, host, follow).await?,
+            refusal => command::print_reply(&refusal)?,
+        };
     if exit == Exit::Failure {
         say(&format!(
             "{host} has not passed the test. If it is off, switch it on; `spot doctor` lists what \
@@ -230,7 +250,9 @@ async fn follow_test(config: &Config, host: &HostName, ids: Vec<String>) -> anyh
                 continue;
             }
         }
-        command::print_reply(&submit(config, Command::Undo { host: host.clone() }, false).await?)?;
+        command::print_reply(
+            &submit(config, Command::Undo { host: host.clone() }, Confirmed::No).await?,
+        )?;
         say(&format!("{host} was not tested. Run `spot setup` again when nothing keeps it on."))?;
         return Err(Unfinished.into());
     }

@@ -8,7 +8,8 @@ use crate::check;
 use crate::init::KnownCluster;
 
 impl<S: LocalSystem> Setup<'_, S> {
-    /// `spot` works without it, so neither a no nor a failure ends the setup.
+    /// Offers to set `wakeonlan` in PVE. `spot` does not need that setting, so neither a no nor a
+    /// failed command ends the setup.
     pub(super) async fn give_pve_the_macs(&mut self) -> anyhow::Result<()> {
         let commands = self.commands_for_macs().await?;
         if commands.is_empty() {
