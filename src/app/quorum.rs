@@ -57,7 +57,8 @@ pub struct QuorumArgs {
     pub look: OutputArgs,
 }
 
-/// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
+/// A request to a host that is off takes seconds to fail, and several such hosts may be tried
+/// before one answers.
 const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(12);
 /// A report may take 45 s; after this time it counts as missing.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(50);
@@ -161,7 +162,7 @@ pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> 
     // A host that is given twice counts once.
     let off: Vec<HostName> =
         args.off.iter().collect::<BTreeSet<_>>().into_iter().cloned().collect();
-    let document = view.document(&off)?;
+    let document = view.report(&off)?;
     let keeps = document.off.as_ref().is_none_or(|off| off.keeps);
     if args.look.json {
         output::json(&document)?
@@ -181,6 +182,14 @@ async fn reports(config: &Config, policy: &Policy) -> anyhow::Result<Observation
     output::remark(&phrase!(COMMANDS, "reports"));
     let reports: Vec<Question> = seen.members().into_iter().map(Question::Evidence).collect();
     Ok(backend.observe_once(&reports, REPORT_TIMEOUT).await)
+}
+
+/// The votes of the whole cluster; each is `None` if it is not known.
+#[derive(Default)]
+struct VoteTotals {
+    expected: Option<u32>,
+    present: Option<u32>,
+    needed: Option<u32>,
 }
 
 /// The members' reports, and the bounds of the gate.
@@ -219,7 +228,7 @@ impl<'a> QuorumContext<'a> {
                     None
                 }
             };
-        let ledger = remembered(config).unwrap_or_else(|fault| {
+        let ledger = replay_journal(config).unwrap_or_else(|fault| {
             gaps.push(format!(
                 "it is not known whether an absent host is off: {}",
                 fault.sentence()
@@ -237,58 +246,45 @@ impl<'a> QuorumContext<'a> {
         let by_report = evidence.values().next().map(|report| written_device_votes(&report.conf));
         bounds.device_votes = by_report.or(bounds.device_votes);
         let rings: BTreeSet<&str> = evidence.values().map(|report| report.ring.as_str()).collect();
-        let all = evidence.len() == seen.members().len() && rings.len() == 1;
+        let reports_agree = evidence.len() == seen.members().len() && rings.len() == 1;
         let named = |node: &HostName| {
-            let known = seen.hosts.iter().find(|(_, look)| look.node == node.as_str());
+            let known = seen.hosts.iter().find(|(_, observed)| observed.node == node.as_str());
             known.map_or_else(|| node.clone(), |(host, _)| host.clone())
         };
-        let foresight = if all { CalibratedModel::of(&evidence, named) } else { None };
+        let foresight = if reports_agree { CalibratedModel::of(&evidence, named) } else { None };
         let under_way = ledger.operations.values().cloned().collect();
         QuorumContext { policy, seen, bounds, under_way, evidence, configured, foresight, gaps }
     }
 
     /// Whether every member has sent its report and they agree.
-    fn runtime(&self) -> bool {
+    fn reports_agree(&self) -> bool {
         let rings: BTreeSet<&str> =
             self.evidence.values().map(|report| report.ring.as_str()).collect();
         rings.len() == 1 && self.evidence.len() == self.seen.members().len()
     }
 
-    fn document(self, off: &[HostName]) -> anyhow::Result<QuorumReport> {
-        let counted = if self.runtime() { self.evidence.values().next() } else { None };
+    fn report(self, off: &[HostName]) -> anyhow::Result<QuorumReport> {
+        let counted = if self.reports_agree() { self.evidence.values().next() } else { None };
         let runtime = if self.bounds.evidence == EvidenceKind::Runtime { counted } else { None };
         let source =
             if runtime.is_some() { EvidenceCode::Runtime } else { EvidenceCode::Configured };
         let members = self.seen.members();
-        let sum = |only: &dyn Fn(&HostName) -> bool| {
-            let votes = self.configured?;
-            Some(votes.iter().filter(|(host, _)| only(host)).map(|(_, votes)| votes).sum::<u32>())
-        };
-        let expected = runtime.map(|report| report.expected).or_else(|| sum(&|_| true));
-        let present =
-            runtime.map(|report| report.total).or_else(|| sum(&|host| members.contains(host)));
-        // The needed votes include those of a QDevice, whether it votes or not.
-        let with_device = expected.zip(self.bounds.device_votes).map(|(sum, device)| sum + device);
-        let needed =
-            runtime.map(|report| report.quorum).or(with_device.map(|expected| expected / 2 + 1));
+        let VoteTotals { expected, present, needed } = self.totals(runtime.copied());
         let spare = present.zip(needed).map(|(has, needs)| i64::from(has) - i64::from(needs));
         let off = match off {
             [] => None,
-            hosts => Some(self.without(hosts)?),
+            hosts => Some(self.outcome_without(hosts)?),
         };
-        let stoppable: Vec<HostName> = if self.evidence.is_empty() && self.configured.is_none() {
-            Vec::new()
-        } else {
-            members.iter().cloned().collect()
-        };
+        let stoppable: Vec<HostName> =
+            if self.anything_known() { members.iter().cloned().collect() } else { Vec::new() };
         let every_set = sets::every(&stoppable).unwrap_or_default();
         let listed = self.outcomes(every_set.into_iter().map(Vec::from_iter))?;
         let (forbidden, forbidden_all) = self.forbidden(&stoppable);
-        let host = |(name, look): (&HostName, &spot_model::ObservedHost)| HostVotes {
+        let host = |(name, observed): (&HostName, &spot_model::ObservedHost)| HostVotes {
             name: name.clone(),
             votes: counted.and_then(|report| Some(report.members.get(name)?.votes)),
             configured: self.configured.and_then(|votes| votes.get(name)).copied(),
-            member: look.member,
+            member: observed.member,
         };
         Ok(QuorumReport {
             version: 1,
@@ -304,7 +300,7 @@ impl<'a> QuorumContext<'a> {
             has_two_node: counted.is_some_and(|report| two_node_remark(report).is_some()),
             device: counted.and_then(|report| device(report)),
             hosts: self.seen.hosts.iter().map(host).collect(),
-            without: self.outcomes(self.sets())?,
+            without: self.outcomes(self.typical_sets())?,
             sets: listed,
             forbidden: forbidden.into_iter().map(|set| set.into_iter().collect()).collect(),
             forbidden_all,
@@ -315,18 +311,40 @@ impl<'a> QuorumContext<'a> {
         })
     }
 
+    /// The votes by the `runtime` report of a member, or else by corosync.conf.
+    fn totals(&self, runtime: Option<&Evidence>) -> VoteTotals {
+        if let Some(report) = runtime {
+            return VoteTotals {
+                expected: Some(report.expected),
+                present: Some(report.total),
+                needed: Some(report.quorum),
+            };
+        }
+        let Some(configured) = self.configured else { return VoteTotals::default() };
+        let members = self.seen.members();
+        let of_members = configured.iter().filter(|(host, _)| members.contains(*host));
+        let present: u32 = of_members.map(|(_, votes)| votes).sum();
+        let expected: u32 = configured.values().sum();
+        // The majority is counted with the votes of a QDevice, whether it votes or not.
+        let needed = self.bounds.device_votes.map(|device| (expected + device) / 2 + 1);
+        VoteTotals { expected: Some(expected), present: Some(present), needed }
+    }
+
     /// The result of powering off each of these sets of hosts.
     fn outcomes(
         &self,
         sets: impl IntoIterator<Item = Vec<HostName>>,
     ) -> anyhow::Result<Vec<PowerOffOutcome>> {
-        sets.into_iter().map(|hosts| self.without(&hosts)).collect()
+        sets.into_iter().map(|hosts| self.outcome_without(&hosts)).collect()
     }
 
     fn disorders(&self) -> Vec<DisorderView> {
         let views = self.evidence.iter().map(|(host, report)| (host.clone(), *report)).collect();
         let node = |host: &HostName| {
-            self.seen.hosts.get(host).map_or_else(|| host.to_string(), |look| look.node.clone())
+            self.seen
+                .hosts
+                .get(host)
+                .map_or_else(|| host.to_string(), |observed| observed.node.clone())
         };
         let shown = |problem: &VoteProblem| DisorderView {
             code: problem.code(),
@@ -338,26 +356,27 @@ impl<'a> QuorumContext<'a> {
         recognise(&views, &node).iter().map(shown).chain(remark).collect()
     }
 
-    /// Each host that is on and may be powered off by itself, then all of them together.
-    fn sets(&self) -> Vec<Vec<HostName>> {
-        let low = |host: &HostName| {
+    /// The power-offs that the report always lists: each member that may sleep by itself, and then
+    /// all of them together.
+    fn typical_sets(&self) -> Vec<Vec<HostName>> {
+        let is_always_on = |host: &HostName| {
             self.policy.host(host).is_some_and(|settings| settings.tier == Tier::Low)
         };
-        if self.evidence.is_empty() && self.configured.is_none() {
+        if !self.anything_known() {
             return Vec::new();
         }
-        let may: Vec<HostName> =
-            self.seen.members().into_iter().filter(|host| !low(host)).collect();
-        let mut sets: Vec<Vec<HostName>> = may.iter().map(|host| vec![host.clone()]).collect();
-        if may.len() > 1 {
-            sets.push(may);
+        let sleepers: Vec<HostName> =
+            self.seen.members().into_iter().filter(|host| !is_always_on(host)).collect();
+        let mut sets: Vec<Vec<HostName>> = sleepers.iter().map(|host| vec![host.clone()]).collect();
+        if sleepers.len() > 1 {
+            sets.push(sleepers);
         }
         sets
     }
 
-    fn without(&self, hosts: &[HostName]) -> anyhow::Result<PowerOffOutcome> {
-        let stops: BTreeSet<HostName> = hosts.iter().cloned().collect();
-        let outlook = if self.anything_known() { self.outlook(&stops) } else { None };
+    fn outcome_without(&self, hosts: &[HostName]) -> anyhow::Result<PowerOffOutcome> {
+        let off_hosts: BTreeSet<HostName> = hosts.iter().cloned().collect();
+        let outlook = if self.anything_known() { self.outlook(&off_hosts) } else { None };
         let Some(outlook) = outlook else {
             anyhow::bail!(
                 "spot can read the votes neither from corosync nor from corosync.conf: {}",
@@ -365,10 +384,11 @@ impl<'a> QuorumContext<'a> {
             );
         };
         let leaving = self.bounds.drained.iter().chain(&self.seen.in_maintenance);
-        let leaving: BTreeSet<&HostName> =
-            leaving.filter(|host| self.seen.is_member(host) && !stops.contains(*host)).collect();
+        let leaving: BTreeSet<&HostName> = leaving
+            .filter(|host| self.seen.is_member(host) && !off_hosts.contains(*host))
+            .collect();
         let mut off = describe(hosts, &leaving, outlook, self.bounds.spare);
-        off.lost_with = self.foresight.as_ref().map(|now| failures(&now.without(&stops)));
+        off.lost_with = self.foresight.as_ref().map(|now| failures(&now.without(&off_hosts)));
         Ok(off)
     }
 
@@ -378,10 +398,11 @@ impl<'a> QuorumContext<'a> {
     fn forbidden(&self, stoppable: &[HostName]) -> (Vec<BTreeSet<HostName>>, bool) {
         let under_way: Vec<&Operation> = self.under_way.iter().collect();
         let against = |host| spot_gate::against_all(host, &under_way, self.seen, &self.bounds);
-        let in_order = stoppable.first().is_some_and(|host| against(host).is_none());
+        let has_no_objection = stoppable.first().is_some_and(|host| against(host).is_none());
         let remaining_votes = spot_gate::remaining_votes(&under_way, self.seen, &self.bounds);
         sets::smallest_forbidden(stoppable, &mut |set| {
-            in_order && remaining_votes(set).is_some_and(|tally| tally.keeps(self.bounds.spare))
+            has_no_objection
+                && remaining_votes(set).is_some_and(|tally| tally.keeps(self.bounds.spare))
         })
     }
 
@@ -389,16 +410,16 @@ impl<'a> QuorumContext<'a> {
         !self.evidence.is_empty() || self.configured.is_some()
     }
 
-    /// The gate's decision. If evidence is missing the configured votes are counted, because
-    /// nothing else is known; a refusal of the gate remains one.
-    fn outlook(&self, stops: &BTreeSet<HostName>) -> Option<QuorumOutlook> {
+    /// The gate's decision on powering off `off_hosts`. If the gate cannot count the votes for lack
+    /// of reports, the configured votes are filled in for display; its refusal still stands.
+    fn outlook(&self, off_hosts: &BTreeSet<HostName>) -> Option<QuorumOutlook> {
         let under_way: Vec<&Operation> = self.under_way.iter().collect();
-        let outlook = spot_gate::outlook(stops, &under_way, self.seen, &self.bounds)?;
+        let outlook = spot_gate::outlook(off_hosts, &under_way, self.seen, &self.bounds)?;
         if outlook.tally.is_some() {
             return Some(outlook);
         }
         let weaker = Bounds { evidence: EvidenceKind::Configured, ..self.bounds.clone() };
-        let counted = spot_gate::outlook(stops, &under_way, self.seen, &weaker)?;
+        let counted = spot_gate::outlook(off_hosts, &under_way, self.seen, &weaker)?;
         Some(QuorumOutlook { tally: counted.tally, ..outlook })
     }
 }
@@ -414,7 +435,7 @@ pub fn two_node_remark(evidence: &Evidence) -> Option<(&'static str, String, Str
 }
 
 /// The journal's data about absent hosts; without a journal nothing is known about them.
-fn remembered(config: &Config) -> Result<Ledger, JournalError> {
+fn replay_journal(config: &Config) -> Result<Ledger, JournalError> {
     match Journal::read_only(&connect::journal_path(config)).and_then(|journal| journal.replay()) {
         Err(JournalError::Absent { .. }) => Ok(Ledger::default()),
         other => other,
@@ -440,8 +461,8 @@ fn device(evidence: &Evidence) -> Option<String> {
     })
 }
 
-/// The remaining votes. `leaving` has the drained hosts and those in maintenance, which count as
-/// off too.
+/// Words the outcome of powering off `hosts`. `leaving` has the drained hosts and those in
+/// maintenance, which count as off too.
 fn describe(
     hosts: &[HostName],
     leaving: &BTreeSet<&HostName>,
@@ -485,7 +506,7 @@ fn describe(
             }
         }
     };
-    let of_tally = |figure: fn(&VoteTally) -> u32| tally.as_ref().map(figure);
+    let of_tally = |count: fn(&VoteTally) -> u32| tally.as_ref().map(count);
     PowerOffOutcome {
         hosts: hosts.to_vec(),
         remaining: of_tally(|tally| tally.remaining),

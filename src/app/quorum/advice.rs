@@ -103,8 +103,8 @@ pub(super) fn from_file(
     let conf = whatif.conf;
     let policy = check::find_policy(config, args.policies.as_deref())?;
     let text = text.unwrap_or_else(|| diff::sketch(&conf));
-    let home = home(&policy, conf, false, None);
-    tell(args, None, &home, &text)
+    let input = advice_input(&policy, conf);
+    print_advice(args, None, &input, &text)
 }
 
 /// Advice for the present cluster.
@@ -115,40 +115,37 @@ pub(super) async fn live(config: &Config, args: &QuorumArgs) -> anyhow::Result<E
     };
     let seen = super::reports(config, &policy).await?;
     let view = super::QuorumContext::new(config, &policy, &seen);
-    let Some((_, any)) = view.evidence.first_key_value() else {
+    let Some((_, report)) = view.evidence.first_key_value() else {
         anyhow::bail!(
             "spot reads corosync.conf from a host's system report, and no host has sent one: {}",
             view.gaps.join("; ")
         );
     };
-    let Some(conf) = foresight::conf(&any.conf) else {
+    let Some(conf) = foresight::conf(&report.conf) else {
         anyhow::bail!(phrase!(QUORUM, "unknown_option"));
     };
-    let shared = seen.shares_disks();
-    let inside = server_inside(any, &view);
-    let mut home = home(&policy, conf, shared, inside);
-    home.server = any.conf.device.as_ref().and_then(|device| device.server.clone());
-    tell(args, seen.cluster.clone(), &home, &any.conf.text)
+    let mut input = advice_input(&policy, conf);
+    input.shared_storage = seen.shares_disks();
+    input.server_inside = server_inside(report, &view);
+    input.server = report.conf.device.as_ref().and_then(|device| device.server.clone());
+    print_advice(args, seen.cluster.clone(), &input, &report.conf.text)
 }
 
 /// Where the QDevice's server runs, if that is inside the cluster.
-fn server_inside(any: &Evidence, view: &super::QuorumContext) -> Option<String> {
-    let device = any.conf.device.as_ref()?;
+fn server_inside(report: &Evidence, view: &super::QuorumContext) -> Option<String> {
+    let device = report.conf.device.as_ref()?;
     if let Some(host) = view.bounds.qnetd_on.first() {
         return Some(host.to_string());
     }
     let server = device.server.as_ref()?;
     let reported = view.evidence.iter().find(|(_, report)| report.addresses.contains(server));
-    let named = any.conf.addresses.iter().find(|(_, addresses)| addresses.contains(server));
+    let named = report.conf.addresses.iter().find(|(_, addresses)| addresses.contains(server));
     reported.map(|(host, _)| host.to_string()).or_else(|| named.map(|(node, _)| node.clone()))
 }
 
-fn home(
-    policy: &Policy,
-    conf: Conf,
-    shared_storage: bool,
-    server_inside: Option<String>,
-) -> AdviceInput {
+/// What the advice needs from the policy and corosync.conf. The fields that only a live cluster can
+/// tell are left blank.
+fn advice_input(policy: &Policy, conf: Conf) -> AdviceInput {
     let all: BTreeSet<HostName> = conf.nodes.values().map(|node| node.name.clone()).collect();
     // corosync.conf contains PVE's names.
     let node = |host: &HostName| {
@@ -165,20 +162,20 @@ fn home(
         conf,
         awake,
         spare: policy.quorum().spare,
-        shared_storage,
-        server_inside,
+        shared_storage: false,
+        server_inside: None,
         server: None,
     }
 }
 
-fn tell(
+fn print_advice(
     args: &QuorumArgs,
     cluster: Option<String>,
-    home: &AdviceInput,
-    text: &str,
+    input: &AdviceInput,
+    conf_text: &str,
 ) -> anyhow::Result<Exit> {
-    let advice = advise(home);
-    let document = document(cluster, home, &advice, text);
+    let advice = advise(input);
+    let document = document(cluster, input, &advice, conf_text);
     if args.look.json {
         output::json(&document)?
     } else {
@@ -189,34 +186,34 @@ fn tell(
 
 fn document(
     cluster: Option<String>,
-    home: &AdviceInput,
+    input: &AdviceInput,
     advice: &Advice,
     text: &str,
 ) -> AdviceReport {
     let lists = |sets: &[BTreeSet<HostName>]| -> Vec<Vec<HostName>> {
         sets.iter().map(|set| set.iter().cloned().collect()).collect()
     };
-    let with_reserve = describe(&home.conf, &advice.with_spare, text);
-    let without_reserve = describe(&home.conf, &advice.without_spare, text);
-    let other = advice.other.as_ref().map(|change| changed(&home.conf, change, text));
-    let apply = apply([&with_reserve, &without_reserve].into_iter().chain(&other));
-    let warned = |warning: &spot_model::quorum::advise::Warning| AdviceWarningView {
+    let with_reserve = describe(&input.conf, &advice.with_spare, text);
+    let without_reserve = describe(&input.conf, &advice.without_spare, text);
+    let other = advice.other.as_ref().map(|change| describe_change(&input.conf, change, text));
+    let apply = instructions([&with_reserve, &without_reserve].into_iter().chain(&other));
+    let warning_view = |warning: &spot_model::quorum::advise::Warning| AdviceWarningView {
         code: warning.code,
         sentence: warning.sentence.clone(),
     };
     AdviceReport {
         version: 1,
         cluster,
-        hosts: hosts(&home.conf),
+        hosts: hosts(&input.conf),
         awake: lists(&advice.awake),
-        reserve: home.spare,
+        reserve: input.spare,
         failing: lists(&advice.failing),
         failing_with_reserve: lists(&advice.failing_with_spare),
         without_reserve,
         with_reserve,
         other,
         apply,
-        warnings: advice.warnings.iter().map(warned).collect(),
+        warnings: advice.warnings.iter().map(warning_view).collect(),
     }
 }
 
@@ -240,11 +237,11 @@ fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> AdviceView {
     match remedy {
         Remedy::Nothing => plain(AdviceKind::Nothing, "nothing needs to change"),
         Remedy::Impossible(why) => plain(AdviceKind::Impossible, why),
-        Remedy::Change(change) => changed(conf, change, text),
+        Remedy::Change(change) => describe_change(conf, change, text),
     }
 }
 
-fn changed(from: &Conf, change: &Change, text: &str) -> AdviceView {
+fn describe_change(from: &Conf, change: &Change, text: &str) -> AdviceView {
     let (steps, sentence) = match steps(from, change, text) {
         Ok(steps) => (steps, change.sentence.clone()),
         Err(why) => (Vec::new(), format!("{} (no diff can be shown: {why})", change.sentence)),
@@ -324,48 +321,48 @@ fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>
 
 /// Instructions for every step: the procedure of PVE's manual for changes of corosync.conf, and
 /// known pitfalls.
-fn apply<'t>(advised: impl Iterator<Item = &'t AdviceView>) -> Vec<String> {
+fn instructions<'t>(advised: impl Iterator<Item = &'t AdviceView>) -> Vec<String> {
     let steps: Vec<&AdviceStepView> = advised.flat_map(|advice_view| &advice_view.steps).collect();
     if steps.is_empty() {
         return Vec::new();
     }
-    let mut said = vec![
+    let mut lines = vec![
         "Switch every host on and keep them on until the last step: one that is off cannot rejoin."
             .to_owned(),
     ];
     if steps.iter().any(|step| step.command.is_some()) {
-        said.push(
+        lines.push(
             "A QDevice needs corosync-qnetd outside the cluster, and corosync-qdevice on every \
              host."
                 .to_owned(),
         );
     }
     if steps.iter().any(|step| step.command.is_none()) {
-        said.push(
+        lines.push(
             "Edit corosync.conf on one host only, and in a copy: `cp /etc/pve/corosync.conf \
              /etc/pve/corosync.conf.new`"
                 .to_owned(),
         );
-        said.push(
+        lines.push(
             "`diff -u /etc/pve/corosync.conf /etc/pve/corosync.conf.new` must show the diff \
              above, with a higher config_version"
                 .to_owned(),
         );
-        said.push(
+        lines.push(
             "`cp /etc/pve/corosync.conf /root/corosync.conf.bak`, then `mv \
              /etc/pve/corosync.conf.new /etc/pve/corosync.conf`"
                 .to_owned(),
         );
     }
-    said.push(
+    lines.push(
         "After each step: `pvecm status` on every host, then `spot quorum`; all are quorate and \
          expect the same votes."
             .to_owned(),
     );
-    said
+    lines
 }
 
-fn named(sets: &[Vec<HostName>]) -> String {
+fn list_sets(sets: &[Vec<HostName>]) -> String {
     let joined = |set: &Vec<HostName>| match set.as_slice() {
         [] => "none".to_owned(),
         hosts => hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join(" + "),
@@ -379,12 +376,12 @@ fn draw(console: &Console, document: &AdviceReport) -> String {
     let mut say = |text: String| {
         out += &format!("{}\n", console.wrapped("", "", &plain(&text)));
     };
-    say(format!("Hosts that the policies leave on: {}.", named(&document.awake)));
+    say(format!("Hosts that the policies leave on: {}.", list_sets(&document.awake)));
     match document.failing.as_slice() {
         [] => say("With the current votes, each of these sets of hosts has quorum.".to_owned()),
         failing => say(format!(
             "The cluster would have no quorum with only these hosts on: {}.",
-            named(failing)
+            list_sets(failing)
         )),
     }
     if document.reserve > 0 {
@@ -395,7 +392,7 @@ fn draw(console: &Console, document: &AdviceReport) -> String {
             failing => say(format!(
                 "With only these hosts on, there are fewer spare votes than quorum.spare \
                  ({spare}): {}.",
-                named(failing)
+                list_sets(failing)
             )),
         }
     }

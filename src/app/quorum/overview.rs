@@ -40,7 +40,7 @@ pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
     }
     out += &table(console, &rows);
     match &document.off {
-        Some(off) => out += &format!("\n{}{}", sentence(console, off), then(console, off)),
+        Some(off) => out += &format!("\n{}{}", sentence(console, off), next_failure(console, off)),
         None => out += &table_of_sets(console, document),
     }
     for disorder in &document.disorders {
@@ -59,8 +59,8 @@ fn sentence(console: &Console, off: &PowerOffOutcome) -> String {
     format!("{}\n", console.wrapped(&format!("{mark}  "), "     ", &plain(&off.sentence)))
 }
 
-/// The effect of one more failure after that.
-fn then(console: &Console, off: &PowerOffOutcome) -> String {
+/// Says which further failure would end the quorum while these hosts are off.
+fn next_failure(console: &Console, off: &PowerOffOutcome) -> String {
     if !off.keeps {
         return String::new();
     }
@@ -100,23 +100,30 @@ fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
         let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
         for off in &document.sets {
             let names: Vec<&str> = off.hosts.iter().map(HostName::as_str).collect();
-            let may = if off.keeps {
+            let quorate = if off.keeps {
                 console.style(Style::Green, "yes")
             } else {
                 console.style(Style::Red, "no")
             };
-            let ends = match off.lost_with.as_deref() {
+            let must_not_fail = match off.lost_with.as_deref() {
                 Some([]) if off.keeps => "any one may fail".to_owned(),
                 Some(lost) if off.keeps => plain(&lost.join(" or ")),
                 Some(_) | None => "-".to_owned(),
             };
-            let stay = off.remaining.zip(off.credit).map(|(votes, device)| votes + device);
-            let row = [plain(&names.join(", ")), may, number(stay), number(off.needed), ends];
+            let votes_left = off.remaining.zip(off.credit).map(|(votes, device)| votes + device);
+            let row = [
+                plain(&names.join(", ")),
+                quorate,
+                number(votes_left),
+                number(off.needed),
+                must_not_fail,
+            ];
             rows.push(row.to_vec());
         }
         return out + "\n" + &table(console, &rows);
     }
-    if !document.hosts.is_empty() && (!document.forbidden.is_empty() || !document.sets.is_empty()) {
+    let has_sets = !document.forbidden.is_empty() || !document.sets.is_empty();
+    if has_sets && !document.hosts.is_empty() {
         out += "\nThese hosts may not be off together, even if all others are on:\n";
         for set in &document.forbidden {
             let names: Vec<&str> = set.iter().map(HostName::as_str).collect();

@@ -99,8 +99,8 @@ fn draw(console: &Console, what_if: &WhatIf, answers: &[StepAnswer]) -> String {
             out += &table(console, &rows(console, answer));
         }
         for (host, why) in &answer.refused {
-            let said = format!("{host} would not start corosync: {why}");
-            out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(&said)));
+            let sentence = format!("{host} would not start corosync: {why}");
+            out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(&sentence)));
         }
         out.push('\n');
     }
@@ -116,8 +116,8 @@ fn rows(console: &Console, answer: &StepAnswer) -> Vec<Vec<String>> {
         } else {
             console.style(Style::Red, "no")
         };
-        let figures = [view.total, view.expected, view.quorum].map(|figure| figure.to_string());
-        [vec![plain(host.as_str())], figures.to_vec(), vec![quorate]].concat()
+        let counts = [view.total, view.expected, view.quorum].map(|count| count.to_string());
+        [vec![plain(host.as_str())], counts.to_vec(), vec![quorate]].concat()
     };
     rows.extend(answer.views.iter().map(row));
     rows
@@ -132,7 +132,7 @@ mod tests {
         let (_, file) = LANGUAGE.split_once("their order.").expect("the file comes last");
         let what_if = WhatIf::read(file).expect("it reads well");
         let answers = answer(&what_if);
-        assert!(answers.len() == 9 && answers.iter().all(|one| one.refused.is_empty()));
+        assert!(answers.len() == 9 && answers.iter().all(|answer| answer.refused.is_empty()));
         for key in ["up", "crash", "partition", "heal", "qdevice", "daemon", "expected", "reload"] {
             assert!(file.contains(&format!("- {{{key}: ")), "{key}");
         }
