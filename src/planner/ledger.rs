@@ -104,7 +104,7 @@ pub use voters::Voters;
 /// The number of measured durations kept per host and kind.
 pub const SAMPLES: usize = 20;
 
-/// Votes by the configuration: for planning and display.
+/// Votes according to corosync.conf. They are used only for planning and display.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct VoteCount {
     pub expected: u32,
@@ -169,7 +169,7 @@ pub struct Ledger {
     pub test_wakes: BTreeMap<HostName, Timestamp>,
     /// When the power last returned after an outage.
     pub power_back: Option<Timestamp>,
-    /// The safety check's own count of leases.
+    /// The leases as the safety check counts them, independently of the hosts' records.
     pub claims: LeaseTally,
     pub in_use: DoorsInUse,
     #[serde(default, skip_serializing_if = "DoorClients::is_empty")]
@@ -225,7 +225,7 @@ pub struct Ledger {
     /// Reported blocks that still apply.
     #[serde(with = "pairs")]
     pub blocked: CowArc<BTreeMap<BlockKey, BlockRecord>>,
-    /// From when until when the cluster was last reported as not seen.
+    /// The beginning and the end of the last period in which the cluster could not be observed.
     pub was_unseen: Option<(Timestamp, Timestamp)>,
     /// The commit of the policy in force.
     pub policy: Option<String>,
@@ -352,7 +352,7 @@ impl Ledger {
         self.started.is_none_or(|started| started <= since || was_quick_restart(started))
     }
 
-    /// Since when the cluster has been reported as not seen.
+    /// Since when the cluster could not be observed, if that is so now.
     pub fn unseen_since(&self) -> Option<Timestamp> {
         let unseen = self.blocked.iter().find(|(key, _)| key.code == BlockCode::Unseen);
         unseen.map(|(_, block)| block.since)

@@ -1,7 +1,7 @@
-//! The fold: the only place where the ledger changes. It writes what entries and effects name.
+//! Applies entries and their effects to the ledger. The ledger changes nowhere else.
 //!
-//! The state results from one entry after the other, so that the fold of a snapshot and the entries
-//! after it equals the fold of all entries.
+//! Each step depends only on the ledger and one entry. So a snapshot and the entries after it give
+//! the same state as all entries.
 
 use jiff::Timestamp;
 use spot_messages::BlockCode;
@@ -46,7 +46,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Passes an entry to the parts of the ledger that pick their entries themselves.
+    /// Passes every entry to the parts of the ledger that have their own `apply`. Each ignores the
+    /// entries that do not concern it.
     fn apply_to_parts(&mut self, at: Timestamp, entry: &Entry) {
         self.claims.apply(entry);
         self.in_use.apply(at, entry);
@@ -76,6 +77,7 @@ impl Ledger {
             }
             Entry::Stopped => self.watched = false,
             Entry::LeaseOrPause { host, guest, origin, .. } => {
+                // A new request for a guest overrules a `spot down --guest`.
                 if let Some(guest) = guest
                     && origin.is_requested()
                 {
@@ -443,7 +445,8 @@ impl Ledger {
         self.forget_replaced_leases(guest);
     }
 
-    /// No undo brings back a lease for a guest that was deleted, or stopped on request.
+    /// Removes the leases for `guest` from the undo logs, so that no undo brings back a lease for a
+    /// guest that was deleted or stopped on request.
     fn forget_replaced_leases(&mut self, guest: Vmid) {
         for replaced in self.hosts.values_mut().flat_map(|record| record.undo_log.records_mut()) {
             replaced.leases.retain(|lease| lease.guest != Some(guest));

@@ -12,7 +12,8 @@ pub struct JobResult {
     /// The hosts that had guests to back up. Empty if the job involves nothing that `spot`
     /// switches.
     pub hosts: BTreeMap<HostName, HostResult>,
-    /// The one loss that is reported. That of an earlier run stays while this run may mend it.
+    /// The one failure that is reported. That of an earlier run stays here for as long as the
+    /// present run may still succeed.
     pub problem: Option<Loss>,
 }
 

@@ -19,7 +19,7 @@ use super::backup_results::JobResult;
 
 /// How long after its due time a backup may begin and still belong to that run. PVE's scheduler
 /// runs once a minute and staggers jobs with the same start time.
-const LATE_AT_MOST: Duration = Duration::from_secs(10 * 60);
+const MAX_START_DELAY: Duration = Duration::from_secs(10 * 60);
 /// After one host has begun a job, the others follow within this time: each runs the job for its
 /// own guests with its own scheduler.
 pub(crate) const ALL_BEGUN_WITHIN: Duration = Duration::from_secs(3 * 60);
@@ -27,7 +27,7 @@ pub(crate) const ALL_BEGUN_WITHIN: Duration = Duration::from_secs(3 * 60);
 /// longest backups take a day or two.
 const SLOTS_KEPT_FOR: Duration = Duration::from_secs(3 * 24 * 3600);
 /// More than any cluster announces in that time; the oldest are dropped first.
-const SLOTS_AT_MOST: usize = 2_000;
+const MAX_SLOTS: usize = 2_000;
 
 /// PVE's backups since the service has been watching.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,7 +53,7 @@ struct BackupSlot {
     storage: String,
     node: Option<HostName>,
     at: Timestamp,
-    /// A backup has begun for it.
+    /// A backup task has begun for this run.
     begun: bool,
 }
 
@@ -75,7 +75,7 @@ impl BackupSlot {
     /// Whether a backup that `started` on `host` may be this run.
     fn fits(&self, host: &HostName, started: Timestamp) -> bool {
         let is_for_host = self.node.as_ref().is_none_or(|node| node == host);
-        is_for_host && self.at <= started + CLOCK_SKEW && started <= self.at + LATE_AT_MOST
+        is_for_host && self.at <= started + CLOCK_SKEW && started <= self.at + MAX_START_DELAY
     }
 }
 
@@ -85,7 +85,7 @@ impl Backups {
         self.watched = None;
     }
 
-    /// Takes PVE's job list, as read at `now`.
+    /// Updates the jobs and their announced runs from PVE's job list, as read at `now`.
     pub(super) fn update_jobs(&mut self, now: Timestamp, jobs: &[BackupJob]) {
         self.watched.get_or_insert(now);
         for old in std::mem::replace(&mut self.jobs, jobs.to_vec()) {
@@ -109,7 +109,7 @@ impl Backups {
             }
         }
         self.slots.sort_by_key(|slot| slot.at);
-        let excess = self.slots.len().saturating_sub(SLOTS_AT_MOST);
+        let excess = self.slots.len().saturating_sub(MAX_SLOTS);
         self.slots.drain(..excess);
     }
 
@@ -155,7 +155,8 @@ impl Backups {
         slots.map(|slot| slot.storage.clone()).collect()
     }
 
-    /// Whether a finished backup is the first sign of its run.
+    /// Whether a finished backup belongs to a run that was not seen to begin, because the whole
+    /// backup lay between two observations.
     pub fn unseen(&self, task: &ObservedTask) -> bool {
         let watched = self.watched.is_some_and(|watched| task.started >= watched);
         let fits = |slot: &BackupSlot| !slot.begun && slot.fits(&task.host, task.started);

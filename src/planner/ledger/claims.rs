@@ -16,7 +16,8 @@ use spot_model::{HostName, Vmid};
 use super::entry::{Entry, LeaveCause, Wants};
 use super::lease::BY_HAND;
 
-/// By host and holder: until when the host must stay on. (`None`: until the holder ends it.)
+/// For each host and each holder of a lease: until when the host must stay on. `None` means until
+/// the holder ends the lease.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct LeaseTally(BTreeMap<HostName, BTreeMap<String, Option<Timestamp>>>);
@@ -45,7 +46,8 @@ impl LeaseTally {
         })
     }
 
-    /// Follows the end of a lease that has moved with a correction of the clock.
+    /// Changes the claims on `host` that end at `from` to end at `to`, after a correction of the
+    /// clock has shifted their lease.
     pub(super) fn move_end(
         &mut self,
         host: &HostName,
@@ -97,8 +99,8 @@ impl LeaseTally {
                 }
             }
             Entry::PowerWasOut { until, .. } => self.power_returned(*until),
-            // Each claim that a manual shutdown ends has an entry of its own. If a UPS shut the
-            // host down, the claims stand.
+            // The claims are only suspended here; each one that the manual shutdown ends gets a
+            // `LeaseEnded` entry. If a UPS shut the host down, the claims stay in force.
             Entry::HostLeft { host, leaving: LeaveCause::ByOthers, .. } => {
                 self.claims_mut(host)
                     .insert(SHUT_DOWN_MARKER.to_owned(), Some(Timestamp::UNIX_EPOCH));
@@ -142,7 +144,8 @@ impl LeaseTally {
         }
     }
 
-    /// A host that came up when the power returned was not switched on manually.
+    /// Drops the claim for being switched on manually of each host that booted when the power
+    /// returned. Shutdowns before the outage no longer count as manual either.
     fn power_returned(&mut self, at: Timestamp) {
         for claims in self.0.values_mut() {
             let booted = claims.get(SWITCHED_ON_MARKER).copied().flatten();

@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use super::Ledger;
 
 /// Crashes are reported from this number on, because fewer may have been power cuts.
-const REPORTED_FROM: u32 = 3;
+const MIN_REPORTED_CRASHES: u32 = 3;
 /// A run of this length ends a series of crashes.
 const STABLE_AFTER: Duration = Duration::from_hours(1);
 
@@ -15,7 +15,7 @@ impl Ledger {
     /// How often the service has crashed in a row, if that is worth a warning.
     pub fn repeated_crashes(&self, now: Timestamp) -> Option<u32> {
         let crashes = self.recent_crashes(now);
-        (crashes >= REPORTED_FROM).then_some(crashes)
+        (crashes >= MIN_REPORTED_CRASHES).then_some(crashes)
     }
 
     pub(super) fn recent_crashes(&self, now: Timestamp) -> u32 {

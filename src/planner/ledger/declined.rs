@@ -10,8 +10,9 @@ use super::failure::{AttemptKind, Failure};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeclinedPowerOff {
     pub since: Timestamp,
+    /// When the next try begins.
     pub again: Timestamp,
-    /// How often in a row.
+    /// How many power-offs in a row were declined.
     pub times: u32,
     pub code: BlockCode,
     pub why: String,

@@ -11,11 +11,13 @@ use spot_model::door::Caller;
 
 use super::entry::Entry;
 
-/// Wakes in vain are counted for this many clients of a door; the oldest count is forgotten.
+/// Wakes after which the guest was not used are counted for this many clients of a door. The oldest
+/// count is forgotten.
 const COUNTED_CLIENTS: usize = 8;
 /// A client counts as a mounted share for this long after it last reconnected.
 const SHARE_KNOWN_FOR: Duration = Duration::from_hours(30 * 24);
-/// Of more shares than this, the one that has been silent for longest is forgotten.
+/// The most clients that are remembered as mounted shares. Beyond that, the one that has been
+/// silent for longest is forgotten.
 const SHARES_AT_MOST: usize = 32;
 /// Use of the guest normally shows that the client that woke it is no mounted share. But a guest
 /// that is busy after every start seems to be used each time, so after this many wakes in a row by
@@ -36,7 +38,7 @@ pub struct ClientsOfDoor {
     pub opened_by: Option<Caller>,
     /// The clients whose wakes were not followed by any use, the oldest first.
     pub in_vain: Vec<WakesInVain>,
-    /// The clients that called right after a shutdown, and have not been silent since.
+    /// The clients that connected right after a shutdown, and have kept trying since.
     pub reconnecting: BTreeSet<IpAddr>,
     /// The clients that woke the guest by reconnecting and have not used it, each with the time at
     /// which it last reconnected.
@@ -56,6 +58,13 @@ pub struct WakesInVain {
     pub client: IpAddr,
     pub count: u32,
     pub last: Timestamp,
+}
+
+/// A wake whose guest has since been used, or has stopped unused.
+struct EndedWake {
+    client: IpAddr,
+    /// How many wakes of this client in a row were not followed by use, before this one.
+    unused_before: u32,
 }
 
 impl DoorClients {
@@ -95,7 +104,7 @@ impl DoorClients {
             }
             Entry::GuestStopped { guest, .. } => {
                 for clients in self.0.values_mut() {
-                    clients.count_in_vain(*guest, at);
+                    clients.count_unused_wake(*guest, at);
                 }
             }
             _others => {}
@@ -151,22 +160,23 @@ impl ClientsOfDoor {
     }
 
     fn note_use(&mut self, guest: Vmid) {
-        let Some((client, _)) = self.end_wake(guest) else { return };
+        let Some(EndedWake { client, .. }) = self.end_wake(guest) else { return };
         if self.reconnect_wakes.is_none_or(|(_, count)| count < RECONNECT_WAKES_IN_A_ROW) {
             self.shares.remove(&client);
         }
     }
 
-    /// Forgets the client that woke `guest`; returns it with its wakes in vain before this one.
-    fn end_wake(&mut self, guest: Vmid) -> Option<(IpAddr, u32)> {
+    /// Forgets which client woke `guest`, and removes that client's count of unused wakes.
+    fn end_wake(&mut self, guest: Vmid) -> Option<EndedWake> {
         let (client, _) = self.unproven_wake.take_if(|(_, woken)| *woken == guest)?;
         let earlier = self.in_vain.extract_if(.., |wakes| wakes.client == client);
-        Some((client, earlier.map(|wakes| wakes.count).sum()))
+        Some(EndedWake { client, unused_before: earlier.map(|wakes| wakes.count).sum() })
     }
 
-    fn count_in_vain(&mut self, guest: Vmid, last: Timestamp) {
-        let Some((client, earlier)) = self.end_wake(guest) else { return };
-        self.in_vain.push(WakesInVain { client, count: earlier.saturating_add(1), last });
+    /// Counts it against the client that woke `guest` that the guest has stopped without any use.
+    fn count_unused_wake(&mut self, guest: Vmid, last: Timestamp) {
+        let Some(EndedWake { client, unused_before }) = self.end_wake(guest) else { return };
+        self.in_vain.push(WakesInVain { client, count: unused_before.saturating_add(1), last });
         if self.in_vain.len() > COUNTED_CLIENTS {
             self.in_vain.remove(0);
         }

@@ -28,7 +28,7 @@ pub enum Effect {
     LeftWith(HostName, Option<u64>),
     /// By how many seconds a wake counts as longer than estimated; negative if shorter.
     Late(HostName, i64),
-    /// The speed of its migrations, in bytes per second.
+    /// The speed of a host's migrations, in bytes per second.
     #[serde(rename = "pace")]
     LinkSpeed(HostName, u64),
     /// These guests stopped with their host.
@@ -36,7 +36,8 @@ pub enum Effect {
     BroughtUp(Vmid, Option<BroughtUp>),
     StartedOnRequest(Vmid, bool),
     RunOrigin(Vmid, Option<RunOrigin>),
-    /// This guest is not due back with the host that has gone off.
+    /// This guest ran only for a request and its host is now off, so it is not started when the
+    /// host returns.
     OffAfterRequest(Vmid),
     /// The host for whose test wake a guest was moved or stopped.
     LeftForTest(Vmid, Option<HostName>),
@@ -48,7 +49,7 @@ pub enum Effect {
     Succeeded(Vmid, AttemptKind),
     /// A guest has moved to this host without harm.
     MovedUnharmed(Vmid, HostName),
-    /// The run of a backup job that was due then has begun.
+    /// The run of this backup job that was due at this time has begun.
     Begun(String, Timestamp),
     /// Until when earlier services have watched the cluster.
     Watched(Option<Timestamp>),

@@ -26,10 +26,11 @@ pub struct EnergyAmount {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct EnergyUse {
-    /// Measured while it was on, and while it was off.
+    /// Measured while the host was on.
     pub on: EnergyAmount,
+    /// Measured while the host was off.
     pub off: EnergyAmount,
-    /// Measured on its way between the two, or while it was lost; in neither average.
+    /// Measured while the host was booting, shutting down or lost. This counts in neither average.
     pub between: EnergyAmount,
     /// Not measured: estimated from the `watts` of its policy, or from its averages while its meter
     /// did not answer.

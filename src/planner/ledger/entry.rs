@@ -79,7 +79,7 @@ pub enum BootCause {
     Reboot,
     /// It vanished and booted while the cluster had HA guests and no quorum.
     Watchdog,
-    /// With an always-on host, after an outage.
+    /// It booted when the power returned after an outage.
     PowerBack,
     ByHand,
     /// Within ten minutes of a power-off by `spot`, and without a wake-up packet.
@@ -106,7 +106,7 @@ impl StopCause {
     }
 }
 
-/// What follows from the data that a guest sends over the network.
+/// How the outgoing network traffic of a guest counts towards its being in use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Sending {
@@ -126,7 +126,7 @@ impl Sending {
     }
 }
 
-/// A sleep that waits for the end of a use.
+/// A power-off that is put off because a guest is in use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Postponement {
     pub due: Timestamp,
@@ -244,7 +244,7 @@ pub enum Entry {
         /// Who ended it, if not its holder.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         ended_by: Option<String>,
-        /// The command that took it has been undone.
+        /// The command that granted the lease has been undone.
         #[serde(default, skip_serializing_if = "is_default")]
         undone: bool,
     },
@@ -269,7 +269,7 @@ pub enum Entry {
         door: String,
         clients: BTreeSet<IpAddr>,
     },
-    /// A notification gets a link for another hour.
+    /// A notification gets a link that keeps its host on for another hour.
     LinkMade {
         #[serde(flatten)]
         link: HourLink,
@@ -281,7 +281,7 @@ pub enum Entry {
     /// A door had no request for its `idle`, which ends its lease.
     DoorQuiet {
         door: String,
-        /// Its `idle`; `None`: spot.yaml no longer has such a door.
+        /// The door's `idle` in seconds; `None` if spot.yaml no longer has such a door.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         seconds: Option<u64>,
         /// The host that the door kept on until then.
@@ -428,7 +428,7 @@ pub enum Entry {
         host: HostName,
         processor: CpuModel,
     },
-    /// Its architecture, its version of PVE or its bridges were first seen, or have changed.
+    /// The architecture, PVE version or bridges of a host were first seen, or have changed.
     HostEquipped {
         host: HostName,
         equipment: Equipment,
@@ -502,7 +502,7 @@ pub enum Entry {
         host: HostName,
         print: String,
     },
-    /// Its ZFS pools or its certificates have changed.
+    /// The ZFS pools or the certificates of a host have changed.
     HealthSeen {
         host: HostName,
         health: super::upkeep::HostHealth,
@@ -527,12 +527,13 @@ pub enum Entry {
         guest: Vmid,
         from: HostName,
         to: HostName,
-        /// The bytes its task transferred, its duration by its own log, and the number of
-        /// concurrent migrations.
+        /// The bytes that the migration transferred.
         #[serde(default)]
         bytes: Option<u64>,
+        /// The duration of its task.
         #[serde(default)]
         seconds: Option<u64>,
+        /// How many other migrations from or to either host ran at the same time.
         #[serde(default)]
         beside: u32,
     },
@@ -564,7 +565,7 @@ pub enum Entry {
         guest: Vmid,
         to: HostName,
     },
-    /// A person, a program or the HA manager moved it.
+    /// A person, a program or the HA manager moved a guest.
     GuestMovedAway {
         guest: Vmid,
         from: HostName,
@@ -597,7 +598,8 @@ pub enum Entry {
         host: HostName,
         guest: Vmid,
     },
-    /// Its name `means` another guest with the same name, or else this guest again.
+    /// Several guests have the name of `guest`. `means` is the one that the name refers to from now
+    /// on, or `None` if that is `guest` itself.
     GuestNameDecided {
         guest: Vmid,
         means: Option<Vmid>,
@@ -611,7 +613,7 @@ pub enum Entry {
         /// A person or a program started it.
         #[serde(default, skip_serializing_if = "is_default")]
         by_others: bool,
-        /// Where; empty in journals of schema 1.
+        /// The host on which it runs; `None` in journals of schema 1.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         host: Option<HostName>,
     },
@@ -787,12 +789,13 @@ pub enum Entry {
     },
 
     // Hooks.
-    /// Written before the hook runs. One without an end was cut off with the service.
+    /// Written before the hook runs. If no `HookEnded` follows, the service stopped while the hook
+    /// ran.
     HookStarted {
         host: HostName,
         hook: String,
         point: HookPoint,
-        /// With a hook of `before_off`: those that the policy names to undo it.
+        /// For a hook of `before_off`: the hooks of `after_on` that the policy names to undo it.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         after_on: Vec<String>,
     },
@@ -802,8 +805,8 @@ pub enum Entry {
         /// Why it failed, with the end of its output.
         failure: Option<String>,
     },
-    /// The hooks of `after_on` are to run: the host is ready, its sleep was `given_up`, or a user
-    /// has failed ones tried again.
+    /// The hooks of `after_on` are to run: the host is ready, its power-off was `given_up`, or a
+    /// user has asked to retry the failed ones.
     HooksDue {
         host: HostName,
         hooks: Vec<String>,
@@ -895,7 +898,7 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 }
 
 impl Entry {
-    /// The lease that it grants, if it is written `at` that time.
+    /// The lease that this entry grants, if it is written `at` that time.
     pub fn lease(&self, at: Timestamp) -> Option<Lease> {
         let Entry::LeaseOrPause {
             until,
@@ -915,7 +918,7 @@ impl Entry {
         Some(Lease { by, origin, since, until, because, guest, alone, tag })
     }
 
-    /// The number of the command that it carries out.
+    /// The number of the command that this entry records.
     #[expect(clippy::wildcard_enum_match_arm, reason = "no other command can be undone")]
     pub fn command(&self) -> Option<CommandNumber> {
         match self {

@@ -51,7 +51,7 @@ impl Lease {
         }
     }
 
-    /// The entry that ends it as a booking.
+    /// The entry that removes this lease from the bookings of `host`.
     pub fn unbooked(&self, host: &HostName, why: String) -> Entry {
         Entry::BookingEnded {
             host: host.clone(),

@@ -36,19 +36,32 @@ pub enum AttemptKind {
     Restart,
 }
 
-/// For each kind of attempt: the pause after the first failure, the factor by which each further
-/// failure lengthens it, and the longest pause.
-const PAUSES: [(AttemptKind, Duration, u32, Duration); 9] = [
-    (AttemptKind::Wake, MINUTE.saturating_mul(5), 2, MINUTE.saturating_mul(30)),
-    (AttemptKind::PowerOff, MINUTE.saturating_mul(10), 1, MINUTE.saturating_mul(10)),
-    (AttemptKind::Drain, MINUTE.saturating_mul(5), 2, MINUTE.saturating_mul(30)),
-    (AttemptKind::DrainWithStops, HOUR, 2, HOUR.saturating_mul(4)),
-    (AttemptKind::Arrival, HOUR, 24, DAY.saturating_mul(28)),
-    (AttemptKind::Guest, MINUTE, 4, HOUR),
-    (AttemptKind::Stop, DAY, 1, DAY),
-    (AttemptKind::Hibernate, MINUTE.saturating_mul(30), 2, HOUR),
-    (AttemptKind::Restart, DAY, 1, DAY),
-];
+/// How long the next try waits after a failure.
+struct Backoff {
+    /// The pause after the first failure.
+    first: Duration,
+    /// Each further failure lengthens the pause by this factor.
+    factor: u32,
+    longest: Duration,
+}
+
+impl AttemptKind {
+    fn backoff(self) -> Backoff {
+        match self {
+            AttemptKind::Wake => Backoff { first: 5 * MINUTE, factor: 2, longest: 30 * MINUTE },
+            AttemptKind::PowerOff => {
+                Backoff { first: 10 * MINUTE, factor: 1, longest: 10 * MINUTE }
+            }
+            AttemptKind::Drain => Backoff { first: 5 * MINUTE, factor: 2, longest: 30 * MINUTE },
+            AttemptKind::DrainWithStops => Backoff { first: HOUR, factor: 2, longest: 4 * HOUR },
+            AttemptKind::Arrival => Backoff { first: HOUR, factor: 24, longest: 28 * DAY },
+            AttemptKind::Guest => Backoff { first: MINUTE, factor: 4, longest: HOUR },
+            AttemptKind::Stop => Backoff { first: DAY, factor: 1, longest: DAY },
+            AttemptKind::Hibernate => Backoff { first: 30 * MINUTE, factor: 2, longest: HOUR },
+            AttemptKind::Restart => Backoff { first: DAY, factor: 1, longest: DAY },
+        }
+    }
+}
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Failure {
@@ -62,17 +75,16 @@ pub struct Failure {
 }
 
 impl Failure {
-    /// The first failure, or one more.
+    /// A failure `at` this time, which continues the count of the failure `before` it.
     pub fn again(before: Option<&Failure>, at: Timestamp, because: Option<String>) -> Failure {
         let times = before.map_or(0, |before| before.times).saturating_add(1);
         Failure { times, at, because, to: None }
     }
 
     pub fn pause(&self, tried: AttemptKind) -> Duration {
-        let row = PAUSES.iter().find(|(kind, ..)| *kind == tried);
-        let (_, first, factor, longest) = row.expect("every try has its row");
+        let Backoff { first, factor, longest } = tried.backoff();
         let repeats = self.times.saturating_sub(1);
-        first.saturating_mul(factor.saturating_pow(repeats)).min(*longest)
+        first.saturating_mul(factor.saturating_pow(repeats)).min(longest)
     }
 
     /// When the next try may begin.

@@ -27,7 +27,7 @@ impl PowerOffProgress {
         self != PowerOffProgress::NotBegun
     }
 
-    /// Whether `spot` is at work on it.
+    /// Whether `spot` is running hooks, moving guests or waiting for the host to go off.
     pub fn is_active(self) -> bool {
         self >= PowerOffProgress::Leaving
     }

@@ -48,7 +48,8 @@ pub enum GuestState {
     OffAfterRequest,
 }
 
-/// How the last run of a guest relates to its usual hours, which a request must not change.
+/// Why a guest ran last. This decides whether it is started again with its host: a request must not
+/// make a guest come back that would otherwise have stayed off.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RunOrigin {
@@ -78,7 +79,8 @@ pub struct BroughtUp {
     pub used: bool,
 }
 
-/// The last run of a guest that a person has ended. A restart continues it.
+/// The last run of a guest, if a person ended it. If they start the guest again soon, that counts
+/// as the same run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EarlierRun {
     pub began: Timestamp,
@@ -167,7 +169,8 @@ impl GuestRecord {
         self.stopped().is_some()
     }
 
-    /// Whether it would be off without a request, and is not due back after that.
+    /// Whether the guest runs or ran only because of a request, and so does not come back with its
+    /// host.
     pub fn is_only_requested(&self) -> bool {
         matches!(self.run_origin, Some(RunOrigin::Request | RunOrigin::EndedRequest))
     }
@@ -176,7 +179,7 @@ impl GuestRecord {
         self.last.as_ref().is_some_and(|last| last.what == GuestState::OffAfterRequest)
     }
 
-    /// The `spot down --guest` that has stopped it until its usual hours.
+    /// The `spot down --guest` that has stopped the guest until the next window of its host.
     pub fn stopped_by_command(&self) -> Option<&StopRequest> {
         self.stop_request.as_ref().filter(|stop| stop.returns && self.should_run())
     }
@@ -209,12 +212,14 @@ impl GuestRecord {
         moved.max(self.home.as_ref().and_then(|home| home.since))
     }
 
-    /// When it was shut down manually, if that was the last thing and not before `since`.
+    /// When the guest was shut down manually, if that happened at or after `since` and it is still
+    /// off.
     pub fn shut_since(&self, since: Timestamp) -> Option<Timestamp> {
         let last = self.last.as_ref().filter(|last| last.what == GuestState::Off)?;
         (last.at >= since).then_some(last.at)
     }
 
+    /// The last start of the guest, if it has not stopped since.
     pub fn runs(&self) -> Option<&LastGuestEvent> {
         self.last.as_ref().filter(|last| last.what == GuestState::Runs)
     }
@@ -246,7 +251,7 @@ impl GuestRecord {
             .filter(move |(_, harm)| self.runs().is_none() && Some(harm.at) >= stopped_at)
     }
 
-    /// The harm of its move to `host`, if it has not run since.
+    /// The record of the guest's harmful move to `host`, if the guest has not run since.
     pub fn stranded_on(&self, host: &HostName) -> Option<&Harm> {
         self.harms_since_it_ran().find(|(target, _)| *target == host).map(|(_, harm)| harm)
     }
@@ -273,7 +278,8 @@ impl GuestRecord {
         }
     }
 
-    /// It was seen to run. Entries of schema 1 name no `host`; then it is still on its last one.
+    /// Records that the guest was seen to run. Entries of schema 1 name no `host`; then it is still
+    /// on its last one.
     pub(super) fn started(&mut self, at: Timestamp, host: Option<&HostName>, by_others: bool) {
         self.started_manually = by_others;
         let last_host = self.last.as_ref().map(|last| &last.host);

@@ -54,7 +54,8 @@ impl Harm {
         self.at.checked_add(pause).ok()
     }
 
-    /// Whether only the transfer of a running VM failed, so that the stopped VM may still move.
+    /// Whether only the live migration failed, so that the VM may still be moved while it is
+    /// stopped.
     pub fn is_of_live_state(&self) -> bool {
         self.how == Migration::Live && !self.start_failed
     }

@@ -114,7 +114,7 @@ pub struct HostRecord {
     /// skipped, so it does not count as the next window that ends a pause.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_booked_off: Option<Timestamp>,
-    /// Leases that others ended, as of the last time that happened.
+    /// The leases that somebody other than their holder ended most recently.
     pub ended: Vec<EndedLease>,
     /// The pauses of its schedule: one for each author, the newest last.
     #[serde(alias = "pause", deserialize_with = "one_or_many")]
@@ -127,7 +127,7 @@ pub struct HostRecord {
     /// The commands behind its drain. Read them through [`HostRecord::drain_commands`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub drains: Vec<DrainCommand>,
-    /// The manual shutdown in `off` no longer keeps it off.
+    /// Set once the manual shutdown that is recorded in `off` no longer keeps the host off.
     pub shutdown_ended: bool,
     /// Its freeze, or else its drain.
     #[serde(rename = "mark")]
@@ -141,8 +141,9 @@ pub struct HostRecord {
     /// Who asked for the test wake that is under way.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tested_by: Option<String>,
-    /// Whether it is a member of the cluster, and since when that has been so.
+    /// Whether it is a member of the cluster.
     pub member: bool,
+    /// When `member` last changed; `None` if the host was never seen.
     pub since: Option<Timestamp>,
     /// When its API first answered with quorum after it joined the cluster.
     pub answering: Option<Timestamp>,
@@ -178,9 +179,9 @@ pub struct HostRecord {
     pub hooks: HookRecord,
     /// corosync's config_version when it left.
     pub config_version_at_leave: Option<u64>,
-    /// Seconds from the first wake-up packet to ready, and from the power-off by `spot` to leaving;
-    /// the newest last.
+    /// Seconds from the first wake-up packet until it was ready; the newest last.
     pub boots: VecDeque<u64>,
+    /// Seconds from a power-off by `spot` until it had left the cluster; the newest last.
     pub shutdowns: VecDeque<u64>,
     /// Seconds from ready until PVE had started the "Start at boot" guests, at its last wake.
     pub startup_seconds: u64,
@@ -195,7 +196,7 @@ pub struct HostRecord {
     /// The storages for guests that were not active when it last became ready.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub missing_storages: BTreeSet<String>,
-    /// When the pool needed it.
+    /// The periods in which it was on because guests had no room elsewhere.
     #[serde(rename = "spells")]
     pub on_periods: OnPeriods,
     /// The measured speed of its migrations, in bytes per second.
@@ -267,7 +268,8 @@ impl HostRecord {
         Some(self.booked_off_until(end).unwrap_or(end))
     }
 
-    /// The `end` of a window that is open `at` that time, or the booking that cuts it short.
+    /// The `end` of a window that is open `at` that time, or the beginning of a booking to be off
+    /// if that comes first.
     pub fn end_before_booking(&self, at: Timestamp, end: Timestamp) -> Timestamp {
         let beginnings = self.off_bookings.iter().map(|booking| booking.from);
         beginnings.filter(|from| *from > at).fold(end, Timestamp::min)
@@ -322,7 +324,7 @@ impl HostRecord {
         }
     }
 
-    /// The expected boot time, on the safe side: the longest of the kept samples.
+    /// The boot time to plan with: the longest of the recent boots.
     pub fn boot_seconds(&self) -> Option<u64> {
         self.boots.iter().copied().max()
     }

@@ -23,7 +23,8 @@ const RETENTION: Duration = Duration::from_secs(7200);
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KnownTasks {
     by_upid: BTreeMap<String, Timestamp>,
-    /// Guests with a request whose answer is missing or unclear, by number.
+    /// The guests with a request whose answer is missing or unclear, by VMID, each with the time of
+    /// that request.
     unclear: BTreeMap<String, Timestamp>,
     /// Guests whose request was settled without a clear answer, each with the period in which its
     /// task may have begun.

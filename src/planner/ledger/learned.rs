@@ -11,8 +11,8 @@ use spot_model::HostName;
 
 use super::SAMPLES;
 
-/// The time a migration takes in addition to its transfer: the target process starts, locks are
-/// taken and released (recorded).
+/// The time a migration takes in addition to its transfer, as measured on a real cluster: the
+/// target process starts, and locks are taken and released.
 pub const OVERHEAD_SECONDS: u64 = 6;
 
 /// The last migration of a guest by `spot`.

@@ -73,7 +73,7 @@ pub struct Lease {
     pub tag: CommandTag,
 }
 
-/// What stands between the user and the number in the name of a job.
+/// The text between the user and the number in the name of a job: `anna (job 7)`.
 const JOB_MARK: &str = " (job ";
 
 /// The name under which a job of this user holds its leases. A job is one run of `spot up` or `spot
@@ -93,8 +93,8 @@ impl Lease {
         self.by.rsplit_once(JOB_MARK).map(|(user, _)| user)
     }
 
-    /// Whether the guests that wait on the host are started. Others migrate there only if it stays
-    /// on for long enough.
+    /// Whether this lease also starts the guests that are stopped on its host. Guests on other
+    /// hosts migrate there only if the host stays on for long enough.
     pub fn brings_guests(&self) -> bool {
         self.origin.is_requested() && self.guest.is_none() && !self.alone
     }

@@ -21,7 +21,7 @@ const SHORTEST_TIME_ON: Duration = Duration::from_mins(30);
 pub(super) const RECENT: Duration = Duration::from_secs(7 * 24 * 3600);
 /// With a `min_on` of 15 minutes, a host cannot be off more often than this in a week. Beyond it,
 /// the oldest periods drop out of the week's sum, but not out of the total.
-const PERIODS_AT_MOST: usize = 672;
+const MAX_PERIODS: usize = 672;
 
 /// The time one host was off.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -51,8 +51,8 @@ impl OffTimes {
         periods.map(|(from, to)| seconds_between(from.max(begin), to.min(now))).sum()
     }
 
-    /// When it came on again, as far back as single periods are kept. A host that is off on both
-    /// sides of a short gap did not come on: `spot` was restarted.
+    /// The times at which the host came on, within the last [`RECENT`]. A short gap between two
+    /// periods off does not count: it comes from a restart of `spot`.
     pub fn ends(&self) -> impl Iterator<Item = Timestamp> {
         self.recent.iter().enumerate().filter_map(|(index, &(_, end))| {
             let next_begins = self.recent.get(index + 1).map(|(from, _)| *from).or(self.since);
@@ -66,9 +66,10 @@ impl OffTimes {
         self.seconds += seconds_between(since, at);
         self.recent.push_back((since, at));
         let old = at.checked_sub(RECENT).unwrap_or(Timestamp::MIN);
-        while self.recent.front().is_some_and(|(_, to)| *to < old)
-            || self.recent.len() > PERIODS_AT_MOST
-        {
+        while self.recent.front().is_some_and(|(_, to)| *to < old) {
+            self.recent.pop_front();
+        }
+        while self.recent.len() > MAX_PERIODS {
             self.recent.pop_front();
         }
     }

@@ -61,6 +61,7 @@ impl CutPlugs {
                     plug.on_by = Some(*request_id);
                 }
             }
+            // A plug is dropped once it was switched on, or if switching it off did not happen.
             OperationEvent::Answered { request_id, answer } => match answer {
                 RequestResult::Sent { .. } | RequestResult::Accepted { .. } => {
                     self.0.retain(|_, plug| plug.on_by != Some(*request_id));

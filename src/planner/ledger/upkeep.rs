@@ -22,7 +22,7 @@ pub struct UpkeepRecord {
     pub tries: BTreeMap<Chore, Tries>,
 }
 
-/// How often the host was on for a chore since that was last seen to be done.
+/// How many windows the host was on for a chore since that chore was last seen to be completed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tries {
     pub count: u32,
@@ -56,7 +56,7 @@ impl UpkeepRecord {
 
     pub fn update(&mut self, health: HostHealth) {
         for (chore, tries) in &mut self.tries {
-            if health.shows_done(*chore, &self.health) {
+            if health.shows_completed(*chore, &self.health) {
                 tries.count = 0;
             }
         }
@@ -70,7 +70,8 @@ impl UpkeepRecord {
 }
 
 impl HostHealth {
-    /// What is known with the last answers about `host`. What could not be read stays as it was.
+    /// This record, updated from the last answers about `host`. What could not be read stays as it
+    /// was.
     #[must_use]
     pub fn updated_by(&self, seen: &Observation, host: &HostName) -> HostHealth {
         let mut health = self.clone();
@@ -106,7 +107,7 @@ impl HostHealth {
         })
     }
 
-    fn shows_done(&self, chore: Chore, before: &HostHealth) -> bool {
+    fn shows_completed(&self, chore: Chore, before: &HostHealth) -> bool {
         let last_scrub =
             |health: &HostHealth| health.pools.values().filter_map(|pool| pool.scrubbed).max();
         let is_new = |new: &Certificate| before.certificates.iter().all(|old| old.ends != new.ends);

@@ -1,5 +1,5 @@
-//! The voters as last chosen: the hosts that are on for their votes, and those that are called to
-//! take a vote over.
+//! The last choice of voters: the hosts that are kept on for the quorum, and those that are being
+//! woken to replace one of them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -17,7 +17,7 @@ pub struct Voters {
     pub hosts: BTreeSet<HostName>,
     /// The hosts that are to take a vote over as soon as they are ready, and since when.
     pub called: BTreeMap<HostName, Timestamp>,
-    /// When each former voter passed its vote on.
+    /// When each former voter was replaced.
     pub passed: BTreeMap<HostName, Timestamp>,
     /// Each host that came up because it was called to take a vote over, and when it came up.
     starts: Vec<(HostName, Timestamp)>,

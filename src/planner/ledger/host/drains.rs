@@ -10,7 +10,7 @@ use super::HostRecord;
 use crate::ledger::lease::CommandNumber;
 use crate::ledger::undo_log::UNDO_STEPS;
 
-/// A host that its owner has set aside.
+/// A drain or a freeze: who asked for it, and when.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HoldRecord {
     pub what: HostHold,
