@@ -1,4 +1,5 @@
-//! Judges what happened, with the policy in hand: the only way from an observation to memory.
+//! Compares each observation with the ledger and the policy, and returns the journal entries for
+//! what has changed. Observations reach the ledger only in this way.
 //!
 //! Pure: policy, ledger and one observation in, entries out. Each entry is applied to a copy of the
 //! ledger before the next change is examined, so a second call with the same observation returns
@@ -61,8 +62,9 @@ const REPORT_KEPT_FOR: Duration = Duration::from_mins(5);
 /// Uptimes are in whole seconds, and slightly older than the time they are compared with.
 const BOOT_MARGIN: Duration = Duration::from_secs(5);
 
-/// Everything that has happened since the last observation, with what follows from it. A host that
-/// has become idle sleeps without the half hour of notice, so its entry in `ends` is set to now.
+/// The entries for everything that has happened since the last observation, and for what follows
+/// from it. `ends` has the announced power-off time of each host. For a host that has become idle
+/// it is set to now, so that this host sleeps without the half hour of notice.
 pub fn changes(
     policy: Option<&Policy>,
     ledger: &Ledger,
@@ -198,8 +200,9 @@ fn task_questions(pending: PendingRequest<'_>, runs_on: &HostName) -> Vec<Questi
     questions
 }
 
-/// The questions for the first observation of a service. PVE's report may not show the latest
-/// starts, stops and moves in the journal yet, and the answers that did show them are lost.
+/// The questions for the first observation after the service has started. PVE's report lags, so it
+/// may not show the latest starts, stops and moves in the journal yet. The previous service had
+/// asked the hosts directly, but its answers are lost, so those hosts are asked again.
 pub fn questions_after_restart(ledger: &Ledger, now: Timestamp) -> BTreeSet<Question> {
     let hosts = ledger.guests.values().filter_map(|record| {
         let host = &record.last.as_ref()?.host;
@@ -209,7 +212,8 @@ pub fn questions_after_restart(ledger: &Ledger, now: Timestamp) -> BTreeSet<Ques
     hosts.cloned().map(Question::LiveGuests).collect()
 }
 
-/// Asks the host of a guest itself where PVE's report cannot show the outcome of a request yet.
+/// The question that asks a guest's host directly for its guests, if PVE's cluster-wide report
+/// cannot show the outcome of the request yet.
 fn live_guests_question(pending: PendingRequest<'_>, runs_on: &HostName) -> Option<Question> {
     let request = &pending.sent.request;
     let guest = pending.seen.guests.get(&request.guest()?)?;
@@ -275,9 +279,10 @@ impl ChangeDetector<'_> {
         }
     }
 
-    /// The little that can be concluded without the cluster's status: a machine that is being woken
-    /// answers for itself, and neither a packet nor a refused request has an outcome to wait for.
-    /// Why any other machine came or went depends on what happened to the cluster.
+    /// Notes the little that can be concluded without the cluster's status. A machine outside the
+    /// cluster is observed directly, so its wake can be followed. Wake-up packets and refused
+    /// requests have no outcome to wait for, so they are settled. Everything else waits, because
+    /// its cause depends on what happened to the cluster.
     fn note_without_cluster_status(&mut self) {
         let seen = self.seen;
         for (host, observed) in &seen.hosts {

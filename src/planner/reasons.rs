@@ -74,8 +74,9 @@ const SOURCES: &[Reasons] = &[
     upkeep::reasons,
 ];
 
-/// The state of every host in the policy and in the cluster. `before` holds the last known ends of
-/// their reasons; the updated ends are returned.
+/// The desired state of every host in the policy or in the cluster, the announced end of each
+/// host's reasons, and the hosts that are on for the quorum. `before` has the announced ends of the
+/// last turn.
 pub fn desires(
     facts: &Facts<'_>,
     before: &BTreeMap<HostName, AnnouncedEnd>,
@@ -109,15 +110,16 @@ pub fn desires(
     (desired, ends, quorum_hosts)
 }
 
-/// The last announced end of a host. If its sleep has been put off for a guest in use, the time at
-/// which that sleep was due counts as announced, so that no half hour of notice follows the use.
+/// The power-off time that was last announced for a host. If its sleep has been put off for a guest
+/// in use, the time at which that sleep was due counts as announced, so that no half hour of notice
+/// follows the use.
 fn last_announced_end(
     facts: &Facts<'_>,
     host: &HostName,
     before: Option<AnnouncedEnd>,
 ) -> Option<AnnouncedEnd> {
     let Some(postponed) = facts.ledger.uses.postponed.get(host) else {
-        return before.map(|end| renewed_by_a_late_stop(facts, host, end));
+        return before.map(|end| restart_notice_after_manual_stop(facts, host, end));
     };
     let before = before.unwrap_or_default();
     Some(AnnouncedEnd { at: before.at.or(Some(postponed.due)), ..before })
@@ -125,7 +127,11 @@ fn last_announced_end(
 
 /// A guest that may not be stopped can keep its host on long past the announced `end`. When a person
 /// stops it, perhaps only to give it more memory, the half hour of notice begins.
-fn renewed_by_a_late_stop(facts: &Facts<'_>, host: &HostName, end: AnnouncedEnd) -> AnnouncedEnd {
+fn restart_notice_after_manual_stop(
+    facts: &Facts<'_>,
+    host: &HostName,
+    end: AnnouncedEnd,
+) -> AnnouncedEnd {
     let Some(due) = end.notice.map(|since| since + NOTICE_BEFORE_SLEEP).or(end.at) else {
         return end;
     };

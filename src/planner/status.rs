@@ -15,16 +15,19 @@ mod counters;
 mod doors;
 mod energy;
 mod guests;
+mod history;
 mod hosts;
 mod local;
 mod night;
 mod plain;
+mod plan_view;
 mod problems;
 mod savings;
 mod under_way;
 mod usage;
 mod votes;
 pub mod week;
+mod why;
 
 use std::collections::BTreeSet;
 
@@ -43,20 +46,20 @@ pub use guests::{
     ForecastView, GuestLeaseView, GuestRuleView, GuestView, OtherwiseCode, RunCode,
     StoppedBySpotView, stopped_guests, templates,
 };
+pub use history::{EntryView, History};
 use hosts::StatusInputs;
 pub use hosts::{HostView, LeaseView, WakeAheadView, WakeView};
 use jiff::Timestamp;
 pub use local::{GuestNames, LocalClock, guest_names};
 pub use night::CarrierView;
 pub use plain::{needs_escape, plain};
+pub use plan_view::{MoveView, PlanView};
 pub use problems::{AlertKind, Problem, Severity};
 pub use savings::{PeriodSavings, Price, Savings, Thousandths};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, ReasonCode, Text, codes, remedy_for_reason, text};
 pub use spot_messages::{EntryKind, ModeCode, Purpose, PurposeCode, StageCode, StateCode, about};
-use spot_model::operation::OperationId;
-use spot_model::request::Move;
 use spot_model::{BackupRun, Here, HostName, Mode, Moment, Observation, ObservationPart, Vmid};
 use spot_policy::Policy;
 pub use spot_policy::preview::NOTHING;
@@ -65,6 +68,7 @@ pub use under_way::{MigrationProgressView, OperationView};
 pub use usage::{PowerDraw, Usage, power_draw};
 pub use votes::{EvidenceCode, VoterView, VotesView};
 use votes::{evidence_weakness, evidence_word, votes};
+pub use why::WhyView;
 
 use crate::ledger::Ledger;
 use crate::plan::Plan;
@@ -237,65 +241,6 @@ pub struct BlockView {
     pub until: Option<Timestamp>,
 }
 
-/// `spot plan`: the moves of the last turn, and what blocks the others.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "Plan")]
-pub struct PlanView {
-    pub version: u32,
-    pub cluster: Option<String>,
-    pub at: Timestamp,
-    pub mode: ModeCode,
-    pub moves: Vec<MoveView>,
-    /// Wakes planned for the next windows.
-    pub ahead: Vec<WakeAheadView>,
-    pub holds: Vec<BlockView>,
-    #[serde(default)]
-    pub forecasts: Vec<ForecastView>,
-    /// The hosts that stay on for guests when all windows and leases have ended.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub night: Vec<CarrierView>,
-    pub revisit_at: Option<Timestamp>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct MoveView {
-    pub purpose: Purpose,
-    pub host: HostName,
-    pub because: String,
-    /// The next requests, one sentence each; empty while requests are in progress.
-    pub requests: Vec<String>,
-}
-
-/// `spot why HOST`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "Why")]
-pub struct WhyView {
-    pub version: u32,
-    pub cluster: Option<String>,
-    pub at: Timestamp,
-    pub mode: ModeCode,
-    pub host: HostView,
-    /// What is in progress for it.
-    #[serde(rename = "undertakings")]
-    pub operations: Vec<OperationView>,
-    /// What is blocked in the whole cluster, which affects this host too.
-    pub holds: Vec<BlockView>,
-    /// Its problems, and those of the whole cluster.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub problems: Vec<Problem>,
-    /// The times in which it is booked to be on or off.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub bookings: Vec<BookingView>,
-    /// What would change its state, one sentence each.
-    pub changes: Vec<Text>,
-    /// The next window for it; `null` if there is none or no policy is known.
-    #[serde(default)]
-    pub next_window: Option<WindowView>,
-    /// Set if it stays on for guests when all windows and leases have ended.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub night: Option<CarrierView>,
-}
-
 /// The service's own state, which observation, ledger and plan do not contain.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ServiceState {
@@ -318,7 +263,8 @@ impl Status {
         self.problems.iter().any(|problem| problem.code == code)
     }
 
-    /// The blocks that are news: neither a limit that never changes, nor listed as a problem.
+    /// The blocks to show beside the problems: all except permanent limits of the cluster, and
+    /// those that are already listed as a problem.
     ///
     /// The aim is to show no sentence twice, so the sentences are compared. Code and subject would
     /// not do: several blocks can share them, and a problem may word its block differently.
@@ -363,7 +309,7 @@ impl Status {
             evidence_weaker: policy.and_then(|policy| evidence_weakness(policy.quorum().evidence)),
             here: here_word(&service_state.here),
             hosts,
-            guests: guests(policy, seen, (ledger, plan)),
+            guests: guests(policy, seen, ledger, plan),
             doors: doors(seen, ledger, plan),
             booked: booked(ledger),
             bookings: BookingView::all(ledger),
@@ -395,61 +341,6 @@ impl Status {
         let host = |name: &HostName| self.hosts.iter().find(|host| host.name == *name);
         self.energy.rows(|name| host(name).map(|host| &host.usage), before)
     }
-
-    /// The details of one host; `None` if it is unknown.
-    pub fn why(&self, host: &HostName) -> Option<WhyView> {
-        let shown = self.hosts.iter().find(|shown| shown.name == *host)?;
-        let concerns_host = |operation: &&OperationView| operation.host == *host;
-        let is_cluster_wide = |hold: &&BlockView| hold.host.is_none() && hold.guest.is_none();
-        let remedies = shown.holds.iter().map(|hold| hold.remedy.clone());
-        Some(WhyView {
-            version: VERSION,
-            cluster: self.cluster.clone(),
-            at: self.at,
-            mode: self.mode.clone(),
-            host: shown.clone(),
-            operations: self.operations.iter().filter(concerns_host).cloned().collect(),
-            holds: self.holds.iter().filter(is_cluster_wide).cloned().collect(),
-            problems: self
-                .problems
-                .iter()
-                .filter(|problem| problem.host.as_ref().is_none_or(|about| about == host))
-                .cloned()
-                .collect(),
-            bookings: self
-                .bookings
-                .iter()
-                .filter(|booking| booking.host == *host)
-                .cloned()
-                .collect(),
-            changes: remedies.chain(shown.ends()).collect(),
-            next_window: None,
-            night: self.night.iter().find(|carrier| carrier.host == *host).cloned(),
-        })
-    }
-}
-
-impl PlanView {
-    pub fn of(plan: &Plan, status: &Status) -> PlanView {
-        let moves = plan.moves.iter().map(|planned| MoveView {
-            purpose: Purpose(planned.purpose.to_string()),
-            host: planned.purpose.host().clone(),
-            because: planned.because.clone(),
-            requests: planned.requests.iter().map(ToString::to_string).collect(),
-        });
-        PlanView {
-            version: VERSION,
-            cluster: status.cluster.clone(),
-            at: status.at,
-            mode: status.mode.clone(),
-            moves: moves.collect(),
-            ahead: status.hosts.iter().filter_map(|host| host.ahead.clone()).collect(),
-            holds: status.holds.clone(),
-            forecasts: status.forecasts.clone(),
-            night: status.night.clone(),
-            revisit_at: plan.revisit_at,
-        }
-    }
 }
 
 impl ReasonView {
@@ -457,12 +348,12 @@ impl ReasonView {
         ReasonView { remedy: remedy_for_reason(&code, host), code, sentence, since, until }
     }
 
-    /// Whether it speaks for the host being off.
+    /// Whether this is a reason for the host to be off, such as `spot down`.
     pub fn keeps_off(&self) -> bool {
         self.code.keeps_off()
     }
 
-    /// When it ends by itself, and what ends it sooner.
+    /// The sentence that says when this reason ends by itself, and what would end it sooner.
     fn end(&self) -> Option<Text> {
         let ReasonView { sentence: why, remedy, .. } = self;
         match (self.until, remedy.is_empty()) {
@@ -540,8 +431,8 @@ pub struct Published {
     pub templates: Vec<GuestView>,
     /// Counts since the service started.
     pub tally: Counters,
-    /// The valid links for another hour, so that a wrong one is refused without a turn. They appear
-    /// in no document.
+    /// The valid notification links that keep a host on for another hour. With them, the web server
+    /// can refuse a wrong link without waiting for a turn. They appear in no document.
     pub links: crate::ledger::HourLinks,
     pub vote_outlook: crate::plan::VoteOutlook,
     /// When hosts are next on for a scrub or a renewal.
@@ -565,72 +456,6 @@ impl Published {
             upkeep: Vec::new(),
         }
     }
-
-    /// The details of one host, including its next window; `None` if it is unknown.
-    pub fn why(&self, host: &HostName) -> Option<WhyView> {
-        let now = self.status.at;
-        let policy = self.policy.as_deref();
-        let scheduled =
-            policy.and_then(|policy| WindowView::next(policy, host, now, &self.backups));
-        let booked = self.status.booked.iter().find(|window| window.host == *host).cloned();
-        let upkeep = self.upkeep.iter().filter(|window| window.host == *host && window.opens > now);
-        let candidates = scheduled.into_iter().chain(booked).chain(upkeep.cloned());
-        let next_window = candidates
-            .min_by_key(|window| window.opens)
-            .map(|window| WindowView { paused: week::is_paused(&window, self), ..window });
-        Some(WhyView { next_window, ..self.status.why(host)? })
-    }
-}
-
-/// One journal entry as it is shown and streamed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct EntryView {
-    pub seq: u64,
-    pub at: Timestamp,
-    pub who: Who,
-    pub kind: EntryKind,
-    pub sentence: String,
-    pub host: Option<HostName>,
-    pub guest: Option<Vmid>,
-    /// The host that its guest has left, and the one it has reached.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub moved: Option<[HostName; 2]>,
-    /// The operation that it belongs to.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "undertaking")]
-    pub operation: Option<OperationId>,
-    /// The entry says only that a request was accepted, or that it is done.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_receipt: bool,
-    /// The move that begins with it. Like `packets`, it is known only in the service's process.
-    #[serde(skip)]
-    pub begins: Option<Move>,
-    /// The entry is a round of wake-up packets, or the answer to one.
-    #[serde(skip)]
-    pub packets: bool,
-    /// The entry names a limit of the cluster, and nothing that has happened.
-    #[serde(skip)]
-    pub is_limit: bool,
-    /// The entry itself, for an interface that needs more than its sentence.
-    #[serde(skip)]
-    pub source: Option<Box<crate::ledger::Entry>>,
-}
-
-impl EntryView {
-    /// One line: the sentence, preceded by its subject if the sentence does not name it.
-    pub fn describe(&self) -> String {
-        let EntryView { who, sentence, .. } = self;
-        let named = *who == Who::Spot || Text::from(sentence.as_str()).names(who.as_str());
-        if named { sentence.clone() } else { format!("{who}: {sentence}") }
-    }
-}
-
-/// `spot history`, oldest entry first.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct History {
-    pub version: u32,
-    pub cluster: Option<String>,
-    pub entries: Vec<EntryView>,
 }
 
 #[cfg(any(test, feature = "test-support"))]

@@ -1,5 +1,5 @@
-//! How a host came up, and so whether that is a reason to stay on: decided once, when it has
-//! reported its boot time.
+//! Decides why a host came up, and whether it therefore gets a lease to stay on. This is decided
+//! once for each boot, as soon as the host has reported its boot time.
 //!
 //! The first that applies: the watchdog of the HA manager reset it; `spot` woke it; it was off for
 //! ten minutes or its `boot_within` at most, which is a reboot or a short interruption; the power
@@ -17,7 +17,7 @@ use super::effects::{SAME_OUTAGE_WITHIN, in_same_outage};
 use super::{BOOT_MARGIN, proofs, watchdog};
 use crate::ledger::{
     BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, NOTICE_BEFORE_SLEEP,
-    OffRecord, RESTART_WITHIN,
+    OffRecord, Pause, RESTART_WITHIN,
 };
 use crate::reasons::votes::{QUORUM_FORMS_WITHIN, quorum_hosts};
 use crate::reasons::{
@@ -36,9 +36,9 @@ pub(super) fn consequences(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {
     let (witnesses, others): (Vec<&HostName>, Vec<&HostName>) =
         undecided_hosts(facts).partition(|host| should_never_have_left(facts, host));
     let mut entries: Vec<Entry> =
-        witnesses.into_iter().flat_map(|host| witness_is_back(facts, host)).collect();
+        witnesses.into_iter().flat_map(|host| entries_for_returned_witness(facts, host)).collect();
     if entries.is_empty() {
-        entries.extend(others.into_iter().flat_map(|host| host_came_up(facts, host)));
+        entries.extend(others.into_iter().flat_map(|host| entries_for_boot(facts, host)));
     }
     entries.extend(noticed.iter().filter_map(|entry| lease_of_started_guest(facts, entry)));
     entries
@@ -69,7 +69,7 @@ fn boot_time(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
 }
 
 /// A host is back that should never have left: after an outage, or after a reboot or crash.
-fn witness_is_back(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
+fn entries_for_returned_witness(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let Some(booted) = boot_time(facts, host) else { return Vec::new() };
     let off = facts.ledger.host(host).off.filter(|off| off.by != LeaveCause::BeforeFirstLook);
     match off {
@@ -86,7 +86,9 @@ fn witness_is_back(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     }
 }
 
-/// Whether another member, which seems to have run on, has yet to report if it has booted too.
+/// Whether to wait for the uptime of another member. The ledger has that member as running without
+/// a break, but PVE shows no uptime for it yet, so it may have booted too. That would mean an
+/// outage.
 fn awaits_an_uptime(facts: &Facts<'_>, host: &HostName) -> bool {
     let joined = facts.ledger.host(host).since;
     joined.is_some_and(|joined| facts.now < joined + UPTIME_REPORTED_WITHIN)
@@ -97,14 +99,21 @@ fn awaits_an_uptime(facts: &Facts<'_>, host: &HostName) -> bool {
         })
 }
 
+/// Whether a power outage explains why `host` went `off` and has `booted` again.
 fn was_an_outage(facts: &Facts<'_>, host: &HostName, off: OffRecord, booted: Timestamp) -> bool {
-    let went_down = off.is_unwanted() && booted + BOOT_MARGIN >= off.at;
-    let was_long = !was_a_short_break(facts, host, off, booted);
     // A machine also falls silent when only its service or its cable fails.
-    (went_down || was_long || outage::fell_silent_on_battery(facts))
-        && !facts.seen.is_machine(host)
-        && !failed_alone(facts, host, off)
-        && !led_to_a_reset(facts, off)
+    if facts.seen.is_machine(host) {
+        return false;
+    }
+    let booted_after_loss = off.is_unwanted() && booted + BOOT_MARGIN >= off.at;
+    let was_off_for_long = !booted_within_reboot_time(facts, host, off, booted);
+    let looks_like_outage =
+        booted_after_loss || was_off_for_long || outage::fell_silent_on_battery(facts);
+    if !looks_like_outage {
+        return false;
+    }
+    let others_had_power = failed_alone(facts, host, off) || led_to_a_reset(facts, off);
+    !others_had_power
 }
 
 /// Whether the watchdog reset another host after this one went `off`. Then the other host still
@@ -159,7 +168,8 @@ enum Arrival {
     SwitchedOn(BootCause),
 }
 
-fn host_came_up(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
+/// The entries for the boot of a host that may sleep; none while its cause is still open.
+fn entries_for_boot(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let Some(booted) = boot_time(facts, host) else { return Vec::new() };
     let Some(settings) = facts.policy.host(host) else {
         return vec![host_up(host, booted, BootCause::Found, None)];
@@ -193,10 +203,8 @@ fn host_came_up(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
             // The power button ends the pause of a `spot down` that named no end.
             if cause == BootCause::ByHand && lease.is_some() {
                 let why = "it was switched on manually";
-                entries
-                    .extend(record.end_pauses(host, why, |pause| {
-                        pause.is_command() && pause.until.is_none()
-                    }));
+                let is_open_ended = |pause: &Pause| pause.is_command() && pause.until.is_none();
+                entries.extend(record.end_pauses(host, why, is_open_ended));
             }
             entries
         }
@@ -217,20 +225,20 @@ fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Optio
         Arrival::Resumed(BootCause::Watchdog)
     } else if was_woken(record, off, booted) {
         Arrival::Woken
-    } else if left_by_itself && was_a_short_break(facts, host, off, booted) {
+    } else if left_by_itself && booted_within_reboot_time(facts, host, off, booted) {
         Arrival::Resumed(BootCause::Reboot)
     } else if off.by == LeaveCause::OnBattery || power_came_back {
         Arrival::Resumed(BootCause::PowerBack)
     } else if facts.now < booted + SAME_OUTAGE_WITHIN && outage_may_be_reported(facts, off) {
         return None;
-    } else if off.by == LeaveCause::BySpot && was_a_short_break(facts, host, off, booted) {
+    } else if off.by == LeaveCause::BySpot && booted_within_reboot_time(facts, host, off, booted) {
         Arrival::SwitchedOn(BootCause::CameBack)
     } else {
         Arrival::SwitchedOn(BootCause::ByHand)
     })
 }
 
-fn was_a_short_break(
+fn booted_within_reboot_time(
     facts: &Facts<'_>,
     host: &HostName,
     off: OffRecord,
@@ -239,6 +247,8 @@ fn was_a_short_break(
     booted <= off.gone(booted) + facts.reboots_within(host)
 }
 
+/// Whether `spot` sent a wake-up packet, or restored the host's plug, after the host went `off` and
+/// shortly before it `booted`.
 fn was_woken(record: &HostRecord, off: OffRecord, booted: Timestamp) -> bool {
     // A host that booted before its plug was restored was given its power by somebody else.
     let restored = record.plug_restored.filter(|at| *at <= booted + BOOT_MARGIN);
@@ -291,12 +301,14 @@ fn end_earlier_leases(
     ends: impl Fn(&Lease) -> bool,
 ) -> Vec<Entry> {
     let leases = facts.ledger.host(host).leases.iter();
-    let over = leases.filter(|lease| lease::is_shut(facts, host, lease) && ends(lease));
+    let over =
+        leases.filter(|lease| lease::ended_by_manual_shutdown(facts, host, lease) && ends(lease));
     let why = || phrase!(REASONS, "over/shut", host);
     over.map(|lease| lease.ended(host, why(), Some(BY_HAND.to_owned()))).collect()
 }
 
-/// Whether a guest was off so briefly that whatever kept its host on for it still does.
+/// Whether a person has only restarted a guest: its previous run ended so recently that the host
+/// would still be staying on for that run.
 fn was_restarted(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let earlier = guest.record.continued_run();
     earlier.is_some_and(|run| facts.now < run.ended + lease::stays_after(facts, guest.vmid))

@@ -7,7 +7,8 @@ use spot_model::{Answer, ObservationPart, ObservedTask, Question, TaskKind};
 use super::{ChangeDetector, whole_seconds};
 use crate::ledger::Entry;
 
-/// A bulk start that begins later than this after a host is ready is a person's.
+/// A `startall` task that begins within this time after its host became ready is PVE's own
+/// start-up. A later one was started by a person.
 const STARTUP_BEGINS_WITHIN: Duration = Duration::from_mins(6);
 
 impl ChangeDetector<'_> {

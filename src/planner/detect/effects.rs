@@ -1,7 +1,9 @@
-//! What follows from an entry for hosts, leases and guests, judged once as it is written.
+//! The side effects of an entry on hosts, leases and guests. They are worked out once, when the
+//! entry is written, and are stored with it.
 //!
-//! Entries of versions that stored no effects are judged here, too. A rule that changes must keep
-//! what they meant; the journals in `tests/` check that.
+//! Old journals have entries without stored effects, and those get their effects here when they are
+//! read. So a changed rule must still give the same result for them; the journals in `tests/` check
+//! that.
 //!
 //! **Does not know:** the observation; the entry already says who did what.
 
@@ -9,7 +11,9 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::phrase;
-use spot_model::operation::{InFlight, OperationEvent, OutOfOrder, Outcome};
+use spot_model::operation::{
+    InFlight, OperationEvent, OperationId, OutOfOrder, Outcome, RequestId,
+};
 use spot_model::request::{Migration, Move, Request, RequestResult};
 use spot_model::{HostName, Vmid};
 
@@ -20,8 +24,9 @@ use crate::ledger::{
     Ledger, OffRecord, RunningBackup, StopCause, Wants,
 };
 
-/// A shutdown this close to the beginning of an outage, or a boot this close to its end, is put
-/// down to the outage. So for this long, one that seemed manual may still be judged otherwise.
+/// A shutdown this close to the beginning of an outage, or a boot this close to its end, counts as
+/// caused by the outage. So a shutdown or boot that seemed manual may be reclassified for this
+/// long.
 pub(crate) const SAME_OUTAGE_WITHIN: Duration = Duration::from_mins(10);
 /// A service that ran for less has observed almost nothing.
 const MIN_OBSERVATION_TIME: Duration = Duration::from_secs(60);
@@ -48,12 +53,13 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             let off = OffRecord {
                 at: began.or(*gone).unwrap_or(at),
                 by: *leaving,
-                // If the host left unobserved, the time of this entry says nothing about it.
+                // The entry's `gone` is set if nobody saw the host leave. Only otherwise is the
+                // time of this entry the time at which it left.
                 gone: gone.is_none().then_some(at),
                 in_order: *leaving == LeaveCause::Vanished && began.is_some(),
             };
             let mut effects = effects_of_leave(ledger, host, off, *config_version);
-            effects.extend(end_of_returns(ledger, host));
+            effects.extend(forget_guests_that_left_for_test(ledger, host));
             effects
         }
         Entry::HostUp { host, booted, how, until } => {
@@ -77,11 +83,7 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
         // A restored lease replaces no other, and is no new request.
         Entry::LeaseOrPause { restored_since: Some(_), .. } => Vec::new(),
         Entry::LeaseOrPause { host, wants: Wants::On, .. } => {
-            let Some(lease) = entry.lease(at) else { return Vec::new() };
-            let brought_up = brought_up_by_lease(ledger, &lease);
-            let mut effects = vec![leases_with(ledger, host, lease)];
-            effects.extend(brought_up);
-            effects
+            entry.lease(at).map_or_else(Vec::new, |lease| effects_of_new_lease(ledger, host, lease))
         }
         Entry::GuestRunning { guest, by_others, host: Some(host), .. } => {
             effects_of_guest_start(ledger, at, *guest, host, *by_others)
@@ -110,17 +112,31 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             vec![Effect::MigrationKilledGuest(host.clone()), failed]
         }
         Entry::Progress { id, event: OperationEvent::Settled { request_id, outcome } } => {
-            let operation = ledger.operations.get(id);
-            let Some(sent) = operation.and_then(|operation| operation.in_flight.get(request_id))
-            else {
-                return Vec::new();
-            };
-            let mut effects = effects_of_outcome(at, sent, outcome);
-            effects.extend(moved_unharmed(ledger, &sent.request, outcome));
-            effects
+            effects_of_settled_request(ledger, at, *id, *request_id, outcome)
         }
         _others => Vec::new(),
     }
+}
+
+fn effects_of_new_lease(ledger: &Ledger, host: &HostName, lease: Lease) -> Vec<Effect> {
+    let brought_up = brought_up_by_lease(ledger, &lease);
+    let mut effects = vec![leases_with(ledger, host, lease)];
+    effects.extend(brought_up);
+    effects
+}
+
+fn effects_of_settled_request(
+    ledger: &Ledger,
+    at: Timestamp,
+    operation_id: OperationId,
+    request_id: RequestId,
+    outcome: &Outcome,
+) -> Vec<Effect> {
+    let Some(operation) = ledger.operations.get(&operation_id) else { return Vec::new() };
+    let Some(sent) = operation.in_flight.get(&request_id) else { return Vec::new() };
+    let mut effects = effects_of_outcome(at, sent, outcome);
+    effects.extend(moved_unharmed(ledger, &sent.request, outcome));
+    effects
 }
 
 /// Notes until when the previous service has watched the cluster, unless it hardly ran.
@@ -143,7 +159,8 @@ fn error_of_estimate(
         return None;
     }
     let error = took_seconds.cast_signed().saturating_sub_unsigned(expected_seconds);
-    // A guest that was delayed for hours says nothing about the next wake.
+    // The error is capped, because a guest that was delayed for hours says nothing about the next
+    // wake.
     Some(Effect::Late(host.clone(), error.min(expected_seconds.cast_signed())))
 }
 
@@ -174,12 +191,14 @@ fn effects_of_leave(
     let ran = guests.filter(|(_, guest)| guest.runs().is_some_and(|run| run.host == *host));
     let ran = ran.map(|(vmid, _)| *vmid).collect();
     let mut effects = vec![Effect::WentDown(host.clone(), off.at, ran)];
-    // A host rejected for an old corosync.conf still has that version.
+    // A host that never became ready may have been rejected for its old corosync.conf. It then
+    // still has the old version, so the recorded one is kept.
     if record.ready.is_some() || record.config_version_at_leave.is_none() {
         effects.push(Effect::LeftWith(host.clone(), version));
     }
     let off = match record.off {
-        // Until the host has reported how it came up, it counts as still off.
+        // The host vanished again before its boot was classified, so the record of its earlier
+        // leave still applies.
         Some(_) if record.member && off.by == LeaveCause::Vanished => return effects,
         // This leave is already recorded, and a quorate cluster has now shown its cause. The
         // original time is kept.
@@ -198,13 +217,16 @@ fn effect_of_boot(
     booted: Timestamp,
 ) -> Option<Effect> {
     let record = ledger.host(host);
-    let is_new_period =
-        !matches!(how, BootCause::Reboot | BootCause::Watchdog) || record.came_up.is_none();
+    let is_reboot = matches!(how, BootCause::Reboot | BootCause::Watchdog);
+    if is_reboot && record.came_up.is_some() {
+        return None;
+    }
     // If the returning mains start a host that was asleep before the outage, or that `spot` had
     // woken, no person is behind that start either.
-    let slept = record.off.is_some_and(|off| !off.is_unwanted());
-    let woken = how == BootCause::Woken || (how == BootCause::PowerBack && (slept || record.woken));
-    is_new_period.then(|| Effect::CameUp(host.clone(), booted, woken))
+    let was_asleep = record.off.is_some_and(|off| !off.is_unwanted());
+    let is_started_by_mains = how == BootCause::PowerBack && (was_asleep || record.woken);
+    let is_automatic = how == BootCause::Woken || is_started_by_mains;
+    Some(Effect::CameUp(host.clone(), booted, is_automatic))
 }
 
 /// A host that was switched on manually has one lease for that, which a reboot prolongs.
@@ -258,8 +280,9 @@ fn effects_of_outage(ledger: &Ledger, from: Timestamp, until: Timestamp) -> Vec<
     effects
 }
 
-/// The leases of `host` with a `new` one, which shortens no other. Of the holder's earlier leases,
-/// the longest is kept if it outlasts the new one and no manual shutdown has ended it.
+/// The leases of `host` after a `new` one is granted. It replaces the earlier leases of the same
+/// holder, but must not shorten them: the longest is kept if it outlasts the new one and no manual
+/// shutdown has ended it.
 fn leases_with(ledger: &Ledger, host: &HostName, mut new: Lease) -> Effect {
     let record = ledger.host(host);
     if new.origin.is_manual() {
@@ -271,7 +294,8 @@ fn leases_with(ledger: &Ledger, host: &HostName, mut new: Lease) -> Effect {
     let longest = same_holder
         .filter(|lease| Some(lease.since) > shut_at && end_of(lease) > end_of(&new))
         .max_by_key(|lease| end_of(lease));
-    // One entry ends all leases of a holder, so a booking that is over may still be here.
+    // An expired booking of this holder may still be listed: its end is journaled only when all
+    // leases of the holder have ended. It is dropped here.
     let is_spent_booking = |lease: &Lease| {
         lease.tag.booked_from.is_some()
             && (&lease.by, lease.guest) == (&new.by, new.guest)
@@ -306,9 +330,9 @@ fn brought_up_by_lease(ledger: &Ledger, lease: &Lease) -> Option<Effect> {
     Some(Effect::BroughtUp(guest, Some(BroughtUp { at: lease.since, used })))
 }
 
-/// Whether a person is behind the start of a guest: they started it, or it came up during a lease
-/// for it or its host whose end nobody named. One that stopped with its host, or was only
-/// restarted, stays what it was.
+/// Records whether a person is behind the start of a guest. That is so if they started it, or if it
+/// started during a lease without a named end, for it or for its host. A guest that was only
+/// restarted, or that had stopped with its host, keeps its earlier record.
 fn brought_up_by_start(
     ledger: &Ledger,
     at: Timestamp,
@@ -369,8 +393,9 @@ fn left_for_test(ledger: &Ledger, guest: Vmid, host: Option<&HostName>) -> Optio
     changes_record.then(|| Effect::LeftForTest(guest, tested_host.cloned()))
 }
 
-/// Once a host goes off again, the guests that left for its test wake no longer return for that.
-fn end_of_returns(ledger: &Ledger, host: &HostName) -> Vec<Effect> {
+/// Guests that left `host` for its test wake are brought back afterwards. If the host goes off
+/// again after the test, that no longer applies.
+fn forget_guests_that_left_for_test(ledger: &Ledger, host: &HostName) -> Vec<Effect> {
     if ledger.test_wakes.contains_key(host) {
         return Vec::new();
     }
@@ -381,7 +406,7 @@ fn end_of_returns(ledger: &Ledger, host: &HostName) -> Vec<Effect> {
     absent.map(|(guest, _)| Effect::LeftForTest(*guest, None)).collect()
 }
 
-/// A guest that was started manually keeps the host on to which it has moved.
+/// When a manually started guest moves, its lease moves with it and keeps the new host on.
 fn leases_following_guest(
     ledger: &Ledger,
     guest: Vmid,
@@ -398,7 +423,7 @@ fn leases_following_guest(
     vec![Effect::Leases(from.clone(), staying), Effect::Leases(to.clone(), on_target)]
 }
 
-/// A guest that ran before and after its migration starts the count of harms anew.
+/// A successful migration of a running guest resets the count of its harmful moves to that target.
 fn moved_unharmed(ledger: &Ledger, request: &Request, outcome: &Outcome) -> Option<Effect> {
     let Request::Migrate { guest, to, how, .. } = request else { return None };
     let runs_on = *outcome == Outcome::Effective && *how != Migration::Offline;

@@ -7,7 +7,7 @@ use spot_messages::{about, phrase};
 use spot_model::{HostName, Tier};
 
 use crate::ledger::{BY_HAND, Entry, Lease, LeaseOrigin, Pause};
-use crate::reasons::lease::{ended, is_over, is_shut, stays_after};
+use crate::reasons::lease::{ended, ended_by_manual_shutdown, is_over, stays_after};
 use crate::reasons::{Facts, door, outage, pause, ways};
 
 pub(super) fn endings(facts: &Facts<'_>) -> Vec<Entry> {
@@ -39,21 +39,23 @@ fn ended_leases(facts: &Facts<'_>, host: &HostName, quiet_doors: &[String]) -> V
     let is_off_on_purpose = is_off && !facts.may_be_rebooting(host) && !may_be_an_outage(facts);
     let has_ended = |lease: &Lease| {
         // Whether a manually started guest continues is decided when its host is back.
-        let ends_with_host =
-            is_off_on_purpose && lease.origin != LeaseOrigin::Start && is_shut(facts, host, lease);
+        let ends_with_host = is_off_on_purpose
+            && lease.origin != LeaseOrigin::Start
+            && ended_by_manual_shutdown(facts, host, lease);
         (is_over(facts, lease) || ends_with_host) && !quiet_doors.contains(&lease.by)
     };
     let leases = Vec::from_iter(&record.leases);
     ended(&leases, &has_ended).map(|lease| end_of_lease(facts, host, lease)).collect()
 }
 
-/// An always-on host that is off may still report an outage, and then no shutdown was intended.
+/// Whether an outage may yet be reported, which would show that a shutdown was not intended. An
+/// always-on host that is off reports an outage only when it is back.
 fn may_be_an_outage(facts: &Facts<'_>) -> bool {
     let mut always_on = facts.policy.hosts().iter().filter(|(_, host)| host.tier == Tier::Low);
     // The first complete observation after a gap does not show yet which hosts were off in the
     // meantime.
-    let is_blind = facts.ledger.unseen_since().is_some() || !facts.seen.is_complete();
-    is_blind || always_on.any(|(host, _)| facts.ledger.host(host).off.is_some())
+    let hosts_are_unknown = facts.ledger.unseen_since().is_some() || !facts.seen.is_complete();
+    hosts_are_unknown || always_on.any(|(host, _)| facts.ledger.host(host).off.is_some())
 }
 
 /// The entry that ends a lease, and says why.
@@ -96,8 +98,8 @@ fn ended_bookings(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
 fn ended_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
     facts.ledger.host(host).manual_shutdown()?;
     // With `enforce`, a manual shutdown does not keep its host off, so it has no end to report.
-    let is_heeded = facts.policy.host(host).is_some_and(|settings| !settings.enforce);
-    (is_heeded && pause::manual_shutdown(facts, host).is_none())
+    let respects_shutdowns = facts.policy.host(host).is_some_and(|settings| !settings.enforce);
+    (respects_shutdowns && pause::manual_shutdown(facts, host).is_none())
         .then(|| Entry::ShutdownEnded { host: host.clone(), why: "its time is over".to_owned() })
 }
 
@@ -105,10 +107,10 @@ fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Opti
     let record = facts.ledger.host(host);
     let is_proven = record.proven_at.is_some_and(|proven| proven >= since)
         && record.ready.is_some()
-        && !ways::test_goes_on(facts, host);
+        && !ways::test_tries_another_way(facts, host);
     let why = if is_proven {
         "the host woke".to_owned()
-    } else if ways::test_is_through(facts, host, since) {
+    } else if ways::test_has_finished(facts, host, since) {
         "the host is back, but its uptime does not show that spot woke it; if it is slow to start, \
          raise its `boot_within`"
             .to_owned()

@@ -53,8 +53,9 @@ impl ChangeDetector<'_> {
         }
     }
 
-    /// A container that was stopped by a migration of `spot` and not started again is left to
-    /// `spot` to start. So is a VM that died on arrival, as its task shows.
+    /// Notes a guest that a failed migration has left on its target without running: a container
+    /// that was not started again, or a VM that died or stayed paused on arrival. A stopped guest
+    /// is recorded so that `spot` starts it.
     pub(super) fn note_stopped_on_target(&mut self, sent: &InFlight) {
         let Request::Migrate { guest, kind, from, to, how, .. } = &sent.request else { return };
         let Some(observed) = self.seen.guests.get(guest) else { return };
@@ -94,10 +95,13 @@ impl ChangeDetector<'_> {
         let Some(observed) = self.seen.guests.get(guest) else { return };
         let task_has_vanished = *outcome == Outcome::Overdue;
         let is_by_ha_manager = observed.ha.is_some() && sent.upid().is_some();
-        if (task_has_vanished || is_by_ha_manager)
-            && observed.host == *from
-            && observed.status == RunState::Stopped
-            && self.ledger.guest(*guest).runs().is_some()
+        if !task_has_vanished && !is_by_ha_manager {
+            return;
+        }
+        let is_stopped_on_source = observed.host == *from && observed.status == RunState::Stopped;
+        let stop_is_new = self.ledger.guest(*guest).runs().is_some();
+        if is_stopped_on_source
+            && stop_is_new
             && !self.was_just_stopped_manually(*guest, sent.requested_at)
         {
             self.note_stopped(*guest, *kind, from.clone(), StopCause::ShutDown);

@@ -4,31 +4,60 @@
 //! person, or of a host that shuts down. A guest that stopped without a task was shut down from
 //! inside, or died. One that PVE will start again has not stopped (`interruptions`).
 
-use std::collections::BTreeSet;
+mod stops;
+
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::request::{Move, Request};
+use spot_model::request::Request;
 use spot_model::{
     Answer, CLOCK_SKEW, GuestKind, HostName, Observation, ObservedGuest, ObservedTask, Question,
-    REPORTED_WITHIN, RunState, TaskKind, TaskStarter, Vmid, shutting_down,
+    REPORTED_WITHIN, RunState, TaskKind, TaskStarter, Vmid,
 };
 
+use super::ChangeDetector;
 use super::hosts::LONG_UP;
-use super::interruptions::EXPLAINS_STOP_FOR;
-use super::{ChangeDetector, REPORT_KEPT_FOR, usual_hours};
 use crate::ledger::{
-    AttemptKind, Entry, GuestRecord, GuestState, HA_FOLLOW_TIMEOUT, LATE_STOP_WITHIN,
-    LastGuestEvent, LeaveCause, Ledger, StopCause,
+    AttemptKind, Entry, GuestRecord, HA_FOLLOW_TIMEOUT, LastGuestEvent, LeaveCause, Ledger,
+    StopCause,
 };
-use crate::reasons::{Facts, timed};
 
 /// A guest that was just started or stopped may show its old state for this long.
 const OLD_STATE_SHOWN_FOR: Duration = Duration::from_secs(30);
-/// A host that came up has reported its guests by then.
-const FIRST_REPORT: Duration = Duration::from_secs(60);
+/// A host reports the state of its guests within this time after it has joined the cluster.
+const FIRST_REPORT_WITHIN: Duration = Duration::from_secs(60);
 /// A failed start at boot that is older than this when it is first seen is left to the owner.
 const MAX_FAILED_START_AGE: Duration = Duration::from_secs(3600);
+
+/// Who or what has started a guest.
+enum StartCause<'a> {
+    Spot,
+    /// A person or another program.
+    Person {
+        task: &'a ObservedTask,
+        /// A `spot down` came after the start. The start was noticed late, and must not undo it.
+        is_overruled: bool,
+    },
+    /// PVE's "Start at boot", whoever switched the host on.
+    HostBoot,
+    Unknown,
+}
+
+impl StartCause<'_> {
+    fn counts_as_manual(&self) -> bool {
+        matches!(self, StartCause::Person { is_overruled: false, .. })
+    }
+
+    /// The cause as the journal has it, where an unknown one is empty.
+    fn describe(&self) -> String {
+        match self {
+            StartCause::Spot => "started by spot".to_owned(),
+            StartCause::Person { task, .. } => format!("started manually ({})", task.label),
+            StartCause::HostBoot => "started with its host".to_owned(),
+            StartCause::Unknown => String::new(),
+        }
+    }
+}
 
 impl ChangeDetector<'_> {
     pub(super) fn note_guests(&mut self) {
@@ -109,7 +138,7 @@ impl ChangeDetector<'_> {
             }
             RunState::Stopped => self
                 .stopped_manually_meanwhile(guest, &observed.host)
-                .or_else(|| self.missed_storage(guest, &observed.host)),
+                .or_else(|| self.start_failed_for_storage(guest, &observed.host)),
             RunState::Unknown | RunState::Other(_) => None,
         }
     }
@@ -132,8 +161,13 @@ impl ChangeDetector<'_> {
         if !self.report_is_current(guest) && !uptime_shows_new_start {
             return None;
         }
-        let (by_others, why) = self.start_cause(guest, observed, last);
-        Some(Entry::GuestRunning { guest, why, by_others, host: Some(observed.host.clone()) })
+        let cause = self.start_cause(guest, observed, last);
+        Some(Entry::GuestRunning {
+            guest,
+            why: cause.describe(),
+            by_others: cause.counts_as_manual(),
+            host: Some(observed.host.clone()),
+        })
     }
 
     /// Whether a guest that shows as stopped ran until now, and nothing known explains its stop.
@@ -206,13 +240,15 @@ impl ChangeDetector<'_> {
     /// migrations of `spot`; only their tasks show those of a person.
     fn stopped_by_migration(&self, guest: Vmid, observed: &ObservedGuest) -> bool {
         let is_recent = |ended: Timestamp| self.at < ended + OLD_STATE_SHOWN_FOR;
-        let placed = self.ledger.guest(guest).placed.as_ref();
+        let last_move_by_spot = self.ledger.guest(guest).placed.as_ref();
+        if last_move_by_spot.is_some_and(|moved| is_recent(moved.at)) {
+            return true;
+        }
         let mut migrations = self.tasks_of(guest, |kind| kind == TaskKind::Migrate);
         let is_current_manual_move = |task: &ObservedTask| {
             self.by_person(task) && (task.running() || task.ended_at.is_some_and(is_recent))
         };
-        placed.is_some_and(|placed| is_recent(placed.at))
-            || (observed.kind == GuestKind::Ct && migrations.any(is_current_manual_move))
+        observed.kind == GuestKind::Ct && migrations.any(is_current_manual_move)
     }
 
     /// Whether it is decided how this host came up; who started its guests depends on that.
@@ -228,18 +264,16 @@ impl ChangeDetector<'_> {
         task.by_others() && !self.ledger.tasks.may_be_ours(task)
     }
 
-    /// Whether the start of `guest` counts as manual, and the sentence that reports it. The
-    /// sentence is empty if the cause is unknown.
+    /// Who or what has started `guest` since its `last` start or stop.
     fn start_cause(
         &self,
         guest: Vmid,
         observed: &ObservedGuest,
         last: Option<&LastGuestEvent>,
-    ) -> (bool, String) {
+    ) -> StartCause<'_> {
         if self.ledger.has_request_for(guest) {
             // A guest that is seen for the first time may have run before.
-            let why = if last.is_some() { "started by spot" } else { "" };
-            return (false, why.to_owned());
+            return if last.is_some() { StartCause::Spot } else { StartCause::Unknown };
         }
         // The HA manager restarts a guest that went down with its host, in a task that seems to be
         // root's. A person who starts such a guest also leaves an HA task, which passes the request
@@ -253,127 +287,17 @@ impl ChangeDetector<'_> {
             .max_by_key(|task| task.started);
         match task {
             Some(task) if self.by_person(task) => {
-                // A start that is noticed late does not undo a `spot down` that came after it.
                 let down_since = self.ledger.host(&observed.host).down_since();
                 let started = observed.up_since(self.at).unwrap_or(self.at).max(task.started);
-                let is_last_word = down_since <= Some(started);
-                (is_last_word, format!("started manually ({})", task.label))
+                StartCause::Person { task, is_overruled: down_since > Some(started) }
             }
-            // PVE starts it at boot, whoever switched the host on.
-            Some(task) if task.starter == TaskStarter::System => {
-                (false, "started with its host".to_owned())
-            }
-            Some(_) | None => (false, String::new()),
+            Some(task) if task.starter == TaskStarter::System => StartCause::HostBoot,
+            Some(_) | None => StartCause::Unknown,
         }
-    }
-
-    /// The entry for a guest that has stopped. The cause decides whether it is started again;
-    /// `None` until the cause can be told.
-    fn judge_stop(&self, guest: Vmid, observed: &ObservedGuest) -> Option<Entry> {
-        let last = self.ledger.guest(guest).last.as_ref()?;
-        let host = &observed.host;
-        let stays_off = |why: String| Some(Entry::GuestLeftAlone { guest, why });
-        let starts_again =
-            |how: StopCause| Some(self.stop_entry(guest, observed.kind, host.clone(), how));
-        let with_host = self.stopped_with_host(guest, host, last);
-        if let Some(task) = self.stopping_task(guest, last) {
-            if task.starter == TaskStarter::System {
-                return starts_again(StopCause::WithHost);
-            }
-            if self.ledger.tasks.may_be_ours(task) {
-                return starts_again(self.cause_of_requested_stop(guest, host, None));
-            }
-            if task.starter != TaskStarter::Us && !with_host {
-                return stays_off(format!("it was shut down ({})", task.label));
-            }
-        }
-        if with_host {
-            return starts_again(StopCause::WithHost);
-        }
-        if observed.locked_by_migration() {
-            let migrations = self.tasks_of(guest, |kind| kind == TaskKind::Migrate);
-            let moved_at = migrations.map(|task| task.started).max().unwrap_or(last.at);
-            return starts_again(self.cause_of_stop_on_arrival(host, moved_at));
-        }
-        if self.may_be_a_late_stop(guest) {
-            return starts_again(self.cause_of_requested_stop(guest, host, None));
-        }
-        // A host without a report may have lost power and booted between two observations.
-        let host_has_reported =
-            self.seen.hosts.get(host).is_some_and(|observed| observed.uptime_seconds.is_some());
-        if !host_has_reported {
-            return None;
-        }
-        stays_off("it was shut down from inside, or died".to_owned())
-    }
-
-    /// Whether a guest may only now have obeyed a shutdown of `spot` that had timed out.
-    fn may_be_a_late_stop(&self, guest: Vmid) -> bool {
-        let failures = &self.ledger.guest(guest).failures;
-        [AttemptKind::Stop, AttemptKind::Restart]
-            .iter()
-            .filter_map(|kind| failures.get(kind))
-            .any(|failure| self.at < failure.at + LATE_STOP_WITHIN)
-    }
-
-    /// The task that has stopped a guest since `last`, if one has.
-    fn stopping_task(&self, guest: Vmid, last: &LastGuestEvent) -> Option<&ObservedTask> {
-        let stops = |kind| matches!(kind, TaskKind::Stop | TaskKind::Hibernate | TaskKind::Restart);
-        // PVE starts a guest again after a reboot or a backup, perhaps without a task for that. So
-        // such a task explains a stop only for a few minutes.
-        let is_outdated = |task: &ObservedTask| {
-            (task.kind == TaskKind::Restart || task.starter == TaskStarter::Backup)
-                && task.ended_at.is_some_and(|ended| ended + EXPLAINS_STOP_FOR <= self.at)
-        };
-        // A task that failed, such as a shutdown that the guest ignored, stopped nothing.
-        self.tasks_of(guest, stops)
-            .filter(|task| task.started + REPORTED_WITHIN >= last.at)
-            .filter(|task| task.succeeded() != Some(false) && !is_outdated(task))
-            .max_by_key(|task| task.started)
-    }
-
-    /// Whether its host is shutting down, or has stopped all guests and rebooted since `last`.
-    fn stopped_with_host(&self, guest: Vmid, host: &HostName, last: &LastGuestEvent) -> bool {
-        let since = self.ledger.guest(guest).arrived().map_or(last.at, |at| at.max(last.at));
-        let stopall = self.bulk_stop(host, since..=self.at);
-        shutting_down(&self.seen.tasks, host, self.ledger.host(host).booted, self.at)
-            || stopall.is_some_and(|stopall| self.rebooted_after(stopall))
-    }
-
-    /// What became of a VM that stopped as it arrived on `host`: it died of that only if the host
-    /// has stayed up since.
-    pub(super) fn cause_of_stop_on_arrival(&self, host: &HostName, since: Timestamp) -> StopCause {
-        let host_went_down = self.ledger.host(host).since > Some(since);
-        if host_went_down { StopCause::WithHost } else { StopCause::Died }
-    }
-
-    /// The entry that leaves a guest off although `spot` was going to start it again. Either a
-    /// person has started and stopped it between two observations, or it was stopped by a bulk
-    /// shutdown on a host that stayed on.
-    fn stopped_manually_meanwhile(&self, guest: Vmid, host: &HostName) -> Option<Entry> {
-        let (last, how) = self.ledger.guest(guest).stopped()?;
-        if how == StopCause::WithHost
-            && let Some(label) = self.stopped_in_bulk(host, last.at)
-        {
-            return Some(Entry::GuestLeftAlone {
-                guest,
-                why: format!("it was shut down ({label})"),
-            });
-        }
-        let task = self
-            .tasks_of(guest, |kind| matches!(kind, TaskKind::Start | TaskKind::Stop))
-            .find(|task| {
-                let is_reported =
-                    task.ended_at.is_some_and(|ended| ended + OLD_STATE_SHOWN_FOR < self.at);
-                let has_succeeded = task.succeeded() == Some(true);
-                has_succeeded && is_reported && task.started > last.at && self.by_person(task)
-            })?;
-        let why = format!("it was started and stopped manually ({})", task.label);
-        Some(Entry::GuestLeftAlone { guest, why })
     }
 
     /// A guest whose "Start at boot" has just failed, because a storage was not there yet.
-    fn missed_storage(&self, guest: Vmid, host: &HostName) -> Option<Entry> {
+    fn start_failed_for_storage(&self, guest: Vmid, host: &HostName) -> Option<Entry> {
         let starts = self.tasks_of(guest, |kind| kind == TaskKind::Start);
         let task = starts.max_by_key(|task| task.started)?;
         let why = task.exit_status.as_ref()?;
@@ -391,82 +315,6 @@ impl ChangeDetector<'_> {
         Some(Entry::GuestStartFailed { guest, host: host.clone(), why: why.clone() })
     }
 
-    /// The label of the task that stopped all guests of `host` by then, if the host stayed on.
-    fn stopped_in_bulk(&self, host: &HostName, by: Timestamp) -> Option<&String> {
-        let up_since = self.ledger.host(host).booted.filter(|booted| *booted < by)?;
-        let host_stays_on = self.seen.is_member(host)
-            && self.boot_is_decided(host)
-            && !shutting_down(&self.seen.tasks, host, Some(up_since), self.at);
-        let stopall = self.bulk_stop(host, up_since..=by)?;
-        (host_stays_on && !self.rebooted_after(stopall)).then_some(&stopall.label)
-    }
-
-    fn bulk_stop(
-        &self,
-        host: &HostName,
-        within: std::ops::RangeInclusive<Timestamp>,
-    ) -> Option<&ObservedTask> {
-        let is_bulk_stop =
-            |task: &&ObservedTask| task.host == *host && task.kind == TaskKind::StopAll;
-        self.seen.tasks.iter().filter(is_bulk_stop).find(|task| within.contains(&task.started))
-    }
-
-    /// Whether a host has rebooted since it stopped all its guests. The reboot may lie between two
-    /// observations, so the uptime and the tasks are asked.
-    fn rebooted_after(&self, stopall: &ObservedTask) -> bool {
-        let observed = self.seen.hosts.get(&stopall.host);
-        let booted = observed.and_then(|observed| observed.up_since(self.at));
-        let is_later_bulk_start = |task: &ObservedTask| {
-            task.host == stopall.host
-                && task.kind == TaskKind::StartAll
-                && task.started > stopall.started
-        };
-        booted > Some(stopall.started) || self.seen.tasks.iter().any(is_later_bulk_start)
-    }
-
-    /// Guests that were stopped manually before their host went down: they did not stop with it.
-    /// `spot` saw the host until `last_seen`.
-    pub(super) fn note_stopped_before(&mut self, host: &HostName, last_seen: Timestamp) {
-        let mut entries = Vec::new();
-        for (&guest, record) in &self.ledger.guests {
-            if let Some(start) = record.runs()
-                && start.host == *host
-                && let Some(task) = self.unnoticed_manual_stop(guest, start, last_seen)
-            {
-                let why = format!("it was shut down ({})", task.label);
-                entries.push(Entry::GuestLeftAlone { guest, why });
-            }
-        }
-        for entry in entries {
-            self.note(entry);
-        }
-    }
-
-    /// The task with which a person has stopped a guest since its `start`, if PVE did not show that
-    /// stop before the host went down.
-    fn unnoticed_manual_stop(
-        &self,
-        guest: Vmid,
-        start: &LastGuestEvent,
-        last_seen: Timestamp,
-    ) -> Option<&ObservedTask> {
-        let task = self
-            .tasks_of(guest, |kind| matches!(kind, TaskKind::Start | TaskKind::Stop))
-            .filter(|task| task.started > start.at && task.succeeded() == Some(true))
-            .max_by_key(|task| task.started)?;
-        if task.kind != TaskKind::Stop || !self.by_person(task) {
-            return None;
-        }
-        // The guest was seen to run long after that stop, so something started it again without a
-        // task of its own, such as a backup that is no longer listed.
-        if task.ended_at.is_some_and(|ended| ended + REPORT_KEPT_FOR < last_seen) {
-            return None;
-        }
-        let has_moved =
-            self.seen.guests.get(&guest).is_some_and(|observed| observed.host != start.host);
-        (!has_moved).then_some(task)
-    }
-
     pub(super) fn tasks_of(
         &self,
         guest: Vmid,
@@ -478,49 +326,13 @@ impl ChangeDetector<'_> {
             .filter(move |task| task.guest == Some(guest) && is_selected(task.kind))
     }
 
-    /// The guests that ran on `host` together with this one.
-    fn ran_beside(&self, guest: Vmid, host: &HostName) -> BTreeSet<Vmid> {
-        let running = self.seen.guests_on(host).filter(|(_, observed)| observed.status.may_run());
-        let mut running: BTreeSet<Vmid> = running.map(|(vmid, _)| *vmid).collect();
-        running.insert(guest);
-        let mut group = match self.group_at_first_stop(host, &running) {
-            Some(group) => group,
-            None => {
-                // Guests with a request in flight may have stopped a moment ago.
-                let requests =
-                    self.ledger.requested().filter(|request| request.hosts().contains(&host));
-                running.extend(requests.filter_map(Request::guest));
-                running
-            }
-        };
-        group.remove(&guest);
-        group
-    }
-
-    /// The guests that ran on `host` when the first guest stopped that had run there with all of
-    /// the `remaining` ones.
-    fn group_at_first_stop(
-        &self,
-        host: &HostName,
-        remaining: &BTreeSet<Vmid>,
-    ) -> Option<BTreeSet<Vmid>> {
-        let stops = self.ledger.guests.iter().filter_map(|(stopped, record)| {
-            let last = record.last.as_ref().filter(|last| last.host == *host)?;
-            let GuestState::Stopped { beside, .. } = &last.what else { return None };
-            let ran_with_all =
-                remaining.iter().all(|vmid| vmid == stopped || beside.contains(vmid));
-            ran_with_all.then_some((*stopped, last.at, beside))
-        });
-        let (first, _, beside) = stops.min_by_key(|(_, at, _)| *at)?;
-        Some(beside.iter().copied().chain([first]).collect())
-    }
-
     /// The entry for a guest that shows on another host, although `spot` did not move it.
     fn moved_away(&self, guest: Vmid, observed: &ObservedGuest) -> Option<Entry> {
         let record = self.ledger.guest(guest);
         let last = record.last.as_ref().map(|last| &last.host);
         let known_host = last.or(record.home.as_ref().map(|home| &home.host))?;
-        // A guest that was just created has no name yet, and may be another one of that number.
+        // PVE lists a guest that was just created without a name. So this may be a new guest that
+        // reuses the VMID, and not the known one on another host.
         let is_unnamed = observed.name.is_none() && record.name.is_some();
         let has_stayed = observed.host == *known_host;
         if has_stayed || is_unnamed || observed.lock.is_some() || self.ledger.has_request_for(guest)
@@ -571,63 +383,13 @@ impl ChangeDetector<'_> {
             })
         })
     }
-
-    /// The entry for a guest that is to be started again, unless `spot down --guest` keeps it off.
-    pub(super) fn stop_entry(
-        &self,
-        guest: Vmid,
-        kind: GuestKind,
-        host: HostName,
-        how: StopCause,
-    ) -> Entry {
-        let command = self.ledger.guest(guest).stop_request.as_ref();
-        let how = match command.filter(|stop| stop.explains_stop(self.at)) {
-            Some(stop) if !stop.returns => {
-                return Entry::GuestLeftAlone { guest, why: format!("{} stopped it", stop.by) };
-            }
-            // The guest was due back with its host before somebody asked for it, so it is recorded
-            // like one that was shut down for a sleep, and returns with the next window.
-            Some(_) if how == StopCause::ByPolicy => StopCause::ShutDown,
-            Some(_) | None => how,
-        };
-        let stays_off = how.is_for_drain()
-            && self.policy.is_some_and(|policy| {
-                let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
-                usual_hours::stays_off_after_sleep(&facts, guest, &host)
-            });
-        let beside = self.ran_beside(guest, &host);
-        let not_moved =
-            if how.is_for_drain() { self.ledger.guest(guest).not_moved.clone() } else { None };
-        Entry::GuestStopped { guest, kind, host, how, beside, not_moved, stays_off }
-    }
-
-    /// Whether `spot` stopped a guest for the power-off of its host, or for its policy. The
-    /// `purpose` is unknown if the request was not seen to succeed.
-    pub(super) fn cause_of_requested_stop(
-        &self,
-        guest: Vmid,
-        host: &HostName,
-        purpose: Option<&Move>,
-    ) -> StopCause {
-        let is_for_drain = match purpose {
-            Some(purpose) => matches!(purpose, Move::Drain(drained) if drained == host),
-            None => !self.policy_may_stop(guest),
-        };
-        if is_for_drain { StopCause::ShutDown } else { StopCause::ByPolicy }
-    }
-
-    fn policy_may_stop(&self, vmid: Vmid) -> bool {
-        let Some(policy) = self.policy else { return false };
-        let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
-        facts
-            .guest(vmid)
-            .is_some_and(|guest| guest.preemptible() || timed::why_down(&facts, guest).is_some())
-    }
 }
 
 fn has_new_name_or_size(record: &GuestRecord, observed: &ObservedGuest) -> bool {
-    (observed.name.is_some() && observed.name != record.name)
-        || (observed.memory_bytes.is_some() && observed.memory_bytes != record.memory_bytes)
+    let has_new_name = observed.name.is_some() && observed.name != record.name;
+    let has_new_size =
+        observed.memory_bytes.is_some() && observed.memory_bytes != record.memory_bytes;
+    has_new_name || has_new_size
 }
 
 /// Whether the number belongs to another guest now. (A new name alone is a rename.)
@@ -636,7 +398,10 @@ fn is_another_guest(record: &GuestRecord, observed: &ObservedGuest) -> bool {
     let size = observed.memory_bytes.zip(record.memory_bytes);
     let resized = size.is_some_and(|(observed_size, known_size)| observed_size != known_size);
     let moved = record.stopped().is_some_and(|(last, _)| last.host != observed.host);
-    record.kind.is_some_and(|kind| kind != observed.kind) || (renamed && (resized || moved))
+    if record.kind.is_some_and(|kind| kind != observed.kind) {
+        return true;
+    }
+    renamed && (resized || moved)
 }
 
 /// Whether a guest that PVE shows as running does run. PVE shows the last report of a lost host for
@@ -651,7 +416,7 @@ fn really_runs(ledger: &Ledger, seen: &Observation, guest: Vmid, observed: &Obse
     // A host that `spot` finds running at its first start has not come back.
     let was_found_running =
         ledger.guest(guest).last.is_none() && host.booted.is_some_and(|at| at + LONG_UP <= joined);
-    if was_found_running || seen.at.civil >= joined + FIRST_REPORT {
+    if was_found_running || seen.at.civil >= joined + FIRST_REPORT_WITHIN {
         return true;
     }
     let proves_start = |task: &ObservedTask| {

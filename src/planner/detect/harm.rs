@@ -1,4 +1,5 @@
-//! Which failed requests did harm to a guest that `spot` moved, and when that counts no longer.
+//! Detects failed moves that crashed or interrupted their guest, and forgets such a harm once the
+//! circumstances have changed.
 
 use std::time::Duration;
 
@@ -51,8 +52,8 @@ impl ChangeDetector<'_> {
             Migration::Restart if arrived => !runs,
             Migration::Restart => {
                 let up_since = observed.up_since(self.at);
-                let ran_on = runs && up_since.is_some_and(|since| since < sent.requested_at);
-                observed.host == *from && (!ran_on || self.ignored_its_shutdown(sent))
+                let kept_running = runs && up_since.is_some_and(|since| since < sent.requested_at);
+                observed.host == *from && (!kept_running || self.ignored_its_shutdown(sent))
             }
         }
     }
@@ -82,7 +83,7 @@ impl ChangeDetector<'_> {
         Some(Harm { start_failed: true, ..harm })
     }
 
-    /// The first harm of a move to `to`, or one more.
+    /// The record of a harmful move to `to`, with the count of such moves raised by one.
     fn next_harm(
         &self,
         guest: Vmid,

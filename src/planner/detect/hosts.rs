@@ -64,8 +64,8 @@ impl ChangeDetector<'_> {
         }
     }
 
-    /// Whether this view is one of the majority. A host that is cut off sees all others gone,
-    /// although they may well be up.
+    /// Whether the cluster is observed through a host that has quorum. A host that is cut off sees
+    /// all others gone, although they may well be up.
     fn sees_majority(&self) -> bool {
         self.seen.quorate == Some(true)
     }
@@ -95,12 +95,13 @@ impl ChangeDetector<'_> {
         });
     }
 
-    /// Notes that a host has left. If that is noticed only after its return, `back` is its boot.
-    fn note_leave(&mut self, host: &HostName, back: Option<Timestamp>) {
+    /// Notes that a host has left. `returned_at` is its boot time, if the leave is noticed only
+    /// after the host has come back.
+    fn note_leave(&mut self, host: &HostName, returned_at: Option<Timestamp>) {
         let shutdown_began = if self.seen.is_machine(host) {
-            self.machine_shut_down(host)
+            self.assumed_machine_shutdown(host)
         } else {
-            self.stopped_in_order(host, self.ledger.host(host), back)
+            self.orderly_shutdown_began(host, self.ledger.host(host), returned_at)
         };
         let requested = self.power_off_requested_at(host);
         let leaving = self.leave_cause(host, requested.is_some(), shutdown_began);
@@ -110,20 +111,27 @@ impl ChangeDetector<'_> {
         } else {
             None
         };
+        let unobserved_since = self.unobserved_since(returned_at);
+        let gone = if leaving == LeaveCause::Vanished {
+            unobserved_since
+        } else {
+            self.unobserved_shutdown_since(returned_at)
+        };
         let left = Entry::HostLeft {
             host: host.clone(),
             leaving,
             config_version: self.seen.config_version,
             seconds,
             began: if by_others { shutdown_began } else { None },
-            gone: self.unobserved_since(leaving, back),
+            gone,
         };
-        let last_seen = self.unobserved_since(LeaveCause::Vanished, back).unwrap_or(self.at);
-        self.note_stopped_before(host, last_seen);
+        // Manual stops are noted first, because the host's entry marks every guest that still runs
+        // as stopped with its host.
+        self.note_stopped_before(host, unobserved_since.unwrap_or(self.at));
         self.note(left);
     }
 
-    /// The first case that applies.
+    /// Why `host` has left the cluster. The cases are checked in this order.
     fn leave_cause(
         &self,
         host: &HostName,
@@ -174,40 +182,46 @@ impl ChangeDetector<'_> {
         });
     }
 
-    /// The earliest time at which a host may have left, if nobody saw it leave.
-    fn unobserved_since(&self, cause: LeaveCause, back: Option<Timestamp>) -> Option<Timestamp> {
-        if cause != LeaveCause::Vanished {
-            let back = back?;
-            let previous_service = self.end_of_previous_service(self.at, Some(back));
-            return Some(previous_service.map_or(back, |ended| ended.min(back)));
-        }
+    /// The earliest time at which a host may have left in order, if that is noticed only after its
+    /// return.
+    fn unobserved_shutdown_since(&self, returned_at: Option<Timestamp>) -> Option<Timestamp> {
+        let booted = returned_at?;
+        let previous_service = self.end_of_previous_service(self.at, returned_at);
+        Some(previous_service.map_or(booted, |ended| ended.min(booted)))
+    }
+
+    /// When a host was last known to be up, if it left while `spot` was not watching.
+    fn unobserved_since(&self, returned_at: Option<Timestamp>) -> Option<Timestamp> {
         let blind_since = self.ledger.unseen_since();
-        let previous_service = self.end_of_previous_service(blind_since.unwrap_or(self.at), back);
+        let previous_service =
+            self.end_of_previous_service(blind_since.unwrap_or(self.at), returned_at);
         // While the cluster could not be seen, the host may have left at any time. A reboot in that
         // time may show only with a later report.
         let last_gap = self.ledger.was_unseen;
-        let gap_with_boot = last_gap
-            .filter(|(from, until)| back.is_some_and(|back| (*from..=*until).contains(&back)));
+        let gap_with_boot = last_gap.filter(|(from, until)| {
+            returned_at.is_some_and(|booted| (*from..=*until).contains(&booted))
+        });
         let gap_began = blind_since.or(gap_with_boot.map(|(from, _)| from));
-        [back, previous_service, gap_began].into_iter().flatten().min()
+        [returned_at, previous_service, gap_began].into_iter().flatten().min()
     }
 
     /// When the previous run of the service last wrote to the journal. `None` unless this run had
-    /// only just started at `last_observed`, or when the host came `back`.
+    /// only just started at `last_observed`, or at `returned_at`.
     fn end_of_previous_service(
         &self,
         last_observed: Timestamp,
-        back: Option<Timestamp>,
+        returned_at: Option<Timestamp>,
     ) -> Option<Timestamp> {
         // PVE may report a boot from before the service's start only after its first minute.
         let has_seen_nothing = self.had_just_started_at(last_observed)
-            || back.is_some_and(|back| self.had_just_started_at(back));
+            || returned_at.is_some_and(|booted| self.had_just_started_at(booted));
         if has_seen_nothing { self.ledger.noted_before } else { None }
     }
 
-    /// A machine does not tell how it went off. It counts as shut down manually, unless it is
-    /// always on or the cluster was using it.
-    fn machine_shut_down(&self, host: &HostName) -> Option<Timestamp> {
+    /// When a machine outside the cluster is assumed to have been shut down, for it does not tell
+    /// how it went off. `None` if it counts as lost instead: it is always on or the cluster was
+    /// using it, and no UPS was on battery.
+    fn assumed_machine_shutdown(&self, host: &HostName) -> Option<Timestamp> {
         let needed = self.policy.is_some_and(|policy| {
             let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
             facts.is_always_on(host) || storage::in_use(&facts, host)
@@ -231,19 +245,19 @@ impl ChangeDetector<'_> {
 
     /// When the orderly stop of its guests began, if that was the last thing the host did before it
     /// left.
-    fn stopped_in_order(
+    fn orderly_shutdown_began(
         &self,
         host: &HostName,
         record: &HostRecord,
-        back: Option<Timestamp>,
+        returned_at: Option<Timestamp>,
     ) -> Option<Timestamp> {
         // Nothing was observed until now, so it may have left long ago.
-        let unwatched = self.has_just_started() || back.is_some();
+        let unwatched = self.has_just_started() || returned_at.is_some();
         let age = if unwatched { UNWATCHED_AT_MOST } else { SHUTDOWN_AT_MOST };
         let up_since = record.booted.or(record.since);
         // Tasks that started after the host came back say nothing about how it left.
         let mut tasks = self.seen.tasks.to_vec();
-        tasks.retain(|task| back.is_none_or(|back| task.started + BOOT_MARGIN < back));
+        tasks.retain(|task| returned_at.is_none_or(|booted| task.started + BOOT_MARGIN < booted));
         shutdown_began(&tasks, host, up_since, self.at, age)
     }
 
@@ -265,7 +279,8 @@ impl ChangeDetector<'_> {
             self.note_processor(host, readiness);
             return;
         }
-        // A missing storage holds back only the guests that need it.
+        // Storages are awaited only for a while. After that the host becomes ready without them,
+        // and only the guests that need them wait.
         let since = record.since.unwrap_or(asked);
         let awaits_storage = asked < since + STORAGE_TIMEOUT
             && readiness.storages_missing.iter().any(|name| self.is_awaited(record, name));

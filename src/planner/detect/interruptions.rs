@@ -20,7 +20,7 @@ const RUNS_AGAIN_WITHIN: Duration = Duration::from_secs(60);
 /// How long after its end a task may be the reason why a guest shows as stopped.
 pub(super) const EXPLAINS_STOP_FOR: Duration = Duration::from_mins(3);
 
-/// What one observation passes on to the next.
+/// The state that is kept between observations, to limit how long a guest counts as interrupted.
 #[derive(Debug, Default)]
 pub struct Interruptions {
     /// Since when each interrupted guest should have been running again.

@@ -1,7 +1,8 @@
 //! What a migration says about the speed of its hosts' links.
 //!
 //! A faster result replaces the known speed at once; a slower one lowers it gradually, because
-//! other traffic may have slowed a single migration. Of two hosts, the slower one gets the result.
+//! other traffic may have slowed a single migration. A slow result is blamed only on the host whose
+//! link is already known to be the slower of the two.
 
 use spot_model::HostName;
 

@@ -31,13 +31,14 @@ impl ChangeDetector<'_> {
     }
 }
 
-/// Each of the guests with one name, and the other guest that its name means.
+/// For each of the guests that share a name: the other guest that this name refers to, or `None`
+/// for the guest that owns the name.
 fn meanings(bearers: &[Bearer]) -> Vec<(Vmid, Option<Vmid>)> {
     if let Some(meant) = meant_among(bearers) {
         let guests = bearers.iter().map(|bearer| bearer.vmid);
         return guests.map(|guest| (guest, (guest != meant).then_some(meant))).collect();
     }
-    // Whichever of the older guests is meant, a new one is not.
+    // It is unclear which of the older guests owns the name, but a new guest certainly does not.
     let (new, older): (Vec<&Bearer>, Vec<&Bearer>) =
         bearers.iter().partition(|bearer| bearer.claim == Claim::New);
     new.iter().map(|bearer| (bearer.vmid, older.first().map(|older| older.vmid))).collect()

@@ -24,7 +24,7 @@ const LOOK_UP_AFTER: Duration = Duration::from_secs(35);
 /// How long the effect of a successful task may take: the HA manager works in rounds of 10 s and
 /// starts the real migration only then.
 const EFFECT_WITHIN: Duration = Duration::from_secs(600);
-/// A migration's lock is released with its task (recorded: within 0.1 s).
+/// A migration's lock is released with its task; on a real cluster that took less than 0.1 s.
 const LOCK_RELEASE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The HA manager's task only passes the request on; its migration begins and ends later.
 const RELEASED_BY_HA_WITHIN: Duration = Duration::from_secs(300);
@@ -106,7 +106,8 @@ fn power_off_outcome(pending: PendingRequest<'_>, host: &HostName) -> Option<Out
     if !readiness.api {
         return None;
     }
-    // A program that ends with an error may have shut its machine down, but this one has not.
+    // The shutdown program of a machine ended with an error. That alone proves nothing, but the
+    // machine still answers, so the error is reported as the cause.
     if let Some(RequestResult::Ambiguous { sentence }) = &sent.result
         && seen.is_machine(host)
     {
@@ -114,11 +115,11 @@ fn power_off_outcome(pending: PendingRequest<'_>, host: &HostName) -> Option<Out
     }
     let sentence =
         format!("{host} accepted the request but did not begin to shut down within 10 min");
-    Some(without_effect(sent, sentence))
+    Some(outcome_without_effect(sent, sentence))
 }
 
 /// A request without an effect has failed if PVE accepted it. Otherwise it never began.
-fn without_effect(sent: &InFlight, sentence: String) -> Outcome {
+fn outcome_without_effect(sent: &InFlight, sentence: String) -> Outcome {
     if matches!(&sent.result, Some(RequestResult::Accepted { .. })) {
         Outcome::Failed { sentence }
     } else {
@@ -131,7 +132,7 @@ fn without_effect(sent: &InFlight, sentence: String) -> Outcome {
 fn without_task(pending: PendingRequest<'_>) -> Option<Outcome> {
     let PendingRequest { sent, seen, .. } = pending;
     if sent.upid().is_none() {
-        return Some(without_effect(sent, phrase!(CAUSES, "outcome/task_gone")));
+        return Some(outcome_without_effect(sent, phrase!(CAUSES, "outcome/task_gone")));
     }
     let mut allowed = EFFECT_WITHIN;
     if let Request::ShutDownGuest { timeout_seconds, .. } = &sent.request {
@@ -165,13 +166,14 @@ enum TaskState {
 fn task_of(pending: PendingRequest<'_>, host: &HostName) -> TaskState {
     let PendingRequest { sent, seen, .. } = pending;
     match ha_managers_migration(pending).map(|task| &task.upid).or(sent.upid()) {
-        Some(upid) => task_named(seen, upid),
+        Some(upid) => task_by_upid(seen, upid),
         None => lost_task(sent, host, seen),
     }
 }
 
-/// The migration that the HA manager has begun for a request. The task of the request only passes
-/// it on, so this one has the outcome and the cause of a failure. Both run on the same host.
+/// The migration that the HA manager has begun for a request. For an HA guest, the task of the
+/// request only passes it on to the manager. So it is this later task, on the same host, that has
+/// the outcome and the cause of a failure.
 pub(super) fn ha_managers_migration<'a>(pending: PendingRequest<'a>) -> Option<&'a ObservedTask> {
     let PendingRequest { sent, seen, .. } = pending;
     let upid = sent.upid()?;
@@ -186,7 +188,7 @@ pub(super) fn ha_managers_migration<'a>(pending: PendingRequest<'a>) -> Option<&
         .min_by_key(|task| task.started)
 }
 
-fn task_named(seen: &Observation, upid: &String) -> TaskState {
+fn task_by_upid(seen: &Observation, upid: &String) -> TaskState {
     let listed = seen.tasks.iter().find(|task| task.upid == *upid);
     if let Some(task) = listed
         && !task.running()
@@ -275,8 +277,8 @@ fn migrate_outcome(
     outcome_without_arrival(pending, guest, to, observed, task)
 }
 
-/// The outcome of a migration whose guest PVE shows on the target. It counts as arrived only when
-/// it is unlocked and its task has ended: PVE shows the new node seconds before that (recorded).
+/// The outcome of a migration whose guest PVE shows on the target. The guest counts as arrived only
+/// when it is unlocked and its task has ended, because PVE shows the new node seconds before that.
 fn outcome_on_target(
     pending: PendingRequest<'_>,
     guest: Vmid,
@@ -284,7 +286,7 @@ fn outcome_on_target(
     task: &TaskState,
     source_is_gone: bool,
 ) -> Option<Outcome> {
-    if let Some(sentence) = left_locked(pending, guest, observed, task) {
+    if let Some(sentence) = describe_leftover_lock(pending, guest, observed, task) {
         return failed(sentence);
     }
     let task_is_over = match task {
@@ -312,7 +314,7 @@ fn outcome_without_arrival(
     let PendingRequest { sent, seen, .. } = pending;
     // While it is locked the migration is not over, unless the lock was left behind.
     if observed.locked_by_migration() {
-        return failed(left_locked(pending, guest, observed, task)?);
+        return failed(describe_leftover_lock(pending, guest, observed, task)?);
     }
     match task {
         TaskState::Ended { ok: false, exit_status, ended_at, .. } => {
@@ -322,7 +324,7 @@ fn outcome_without_arrival(
             failed(result_with_cause(pending, exit_status, *ended_at)?)
         }
         TaskState::Ended { ok: true, ended_at, .. } => {
-            if moved_on(pending, guest, to) {
+            if arrived_and_moved_on(pending, guest, to) {
                 Some(Outcome::Effective)
             } else if seen.at.civil < task_end(sent, *ended_at) + EFFECT_WITHIN {
                 None
@@ -362,7 +364,7 @@ fn task_end(sent: &InFlight, ended_at: Option<Timestamp>) -> Timestamp {
 }
 
 /// Whether `guest` did arrive on `target` and was moved on at once, for example by the HA manager.
-fn moved_on(pending: PendingRequest<'_>, guest: Vmid, target: &HostName) -> bool {
+fn arrived_and_moved_on(pending: PendingRequest<'_>, guest: Vmid, target: &HostName) -> bool {
     let PendingRequest { sent, seen, .. } = pending;
     seen.tasks.iter().any(|task| {
         task.host == *target
@@ -407,7 +409,7 @@ fn result_with_cause(
 
 /// The sentence for a migration that has ended and left its guest locked, which only the owner can
 /// mend. The guest's own host is asked, because PVE's report of the lock may be old.
-fn left_locked(
+fn describe_leftover_lock(
     pending: PendingRequest<'_>,
     guest: Vmid,
     observed: &ObservedGuest,
@@ -486,14 +488,17 @@ fn arrival_outcome(
     observed: &ObservedGuest,
 ) -> Option<Outcome> {
     let PendingRequest { sent, seen, .. } = pending;
-    let ran = matches!(&sent.request, Request::Migrate { how, .. } if *how != Migration::Offline);
+    let should_run =
+        matches!(&sent.request, Request::Migrate { how, .. } if *how != Migration::Offline);
     let seems_to_run = observed.status.may_run() && observed.status != RunState::Unknown;
-    if !only_target_can_tell(pending) && (!ran || seems_to_run) {
+    let report_shows_success = seems_to_run || !should_run;
+    if report_shows_success && !only_target_can_tell(pending) {
         return Some(Outcome::Effective);
     }
-    // Answers from before the end of its task may describe the guest on its way.
+    // Wait for the target's guest list of this very turn. An older one may be from before the end
+    // of the task, and describe the guest on its way.
     seen.answer(&Question::LiveGuests(to.clone()), Duration::ZERO)?;
-    if !ran {
+    if !should_run {
         return Some(Outcome::Effective);
     }
     // If PVE could not resume the guest there, it is paused. The host's list calls that running;

@@ -1,4 +1,5 @@
-//! Whether a host is known to wake: what proves it, and what voids the proof.
+//! Whether `spot` is known to be able to wake a host. A wake that was seen to work is recorded as a
+//! proof, which a failed wake or a change of the wake settings voids.
 
 use std::time::Duration;
 
@@ -27,7 +28,8 @@ fn kernel_starts_within(settings: &Host) -> Duration {
 
 /// The entries that record what is proven by a host that `booted` after a wake by `spot`.
 pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec<Entry> {
-    // A host that was lost unseen may have had a power cut, and have started with the power.
+    // A host that was lost while `spot` was not watching may have had a power cut, and have started
+    // when the power returned. That proves nothing.
     let off = facts.ledger.host(host).off;
     if off.is_some_and(|off| off.by == LeaveCause::Vanished && off.gone.is_none()) {
         return Vec::new();
@@ -43,8 +45,9 @@ pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec
     entries
 }
 
-/// A wake has caused a boot if the host was silent before it, and booted soon after the first
-/// packet or command of its last way. After that it may have been the power button.
+/// Whether `wake` has caused the boot: the host was silent before it, and booted soon after the
+/// first packet or command of the wake method that was tried last. A later boot may have been the
+/// power button.
 fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Operation, booted: Timestamp) -> bool {
     let was_silent =
         facts.ledger.host(host).off.is_none_or(|off| off.at + SILENT_FOR <= wake.since);
@@ -63,7 +66,8 @@ fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Operation, booted: Ti
     was_silent && booted_in_time && !wake.settings_changed
 }
 
-/// The last way of a wake has woken the host, and those before it have not.
+/// One entry for each method that a wake has tried. The last one has woken the host, and those
+/// before it have not.
 fn ways_tried(host: &HostName, wake: &Operation) -> Vec<Entry> {
     let entries = wake.ways.iter().enumerate().map(|(index, attempt)| Entry::WayTried {
         host: host.clone(),

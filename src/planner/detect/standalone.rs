@@ -16,7 +16,7 @@ use super::ChangeDetector;
 use crate::ledger::{Entry, Inventory, Ledger, ListedGuest, ListedStorage, Presence};
 
 /// A host that falls silent without a known cause counts as lost after this time. Until then its
-/// API may only be restarting, which is a gap.
+/// API may only be restarting, so the observation merely counts as incomplete.
 pub const LOST_AFTER: Duration = Duration::from_secs(60);
 /// The lock of a hibernated guest.
 const SUSPENDED: &str = "suspended";
@@ -29,9 +29,9 @@ pub fn complete_standalone(seen: &mut Observation, ledger: &Ledger, zone: Option
         return;
     };
     let record = ledger.host(&host);
-    let goes_off = ledger.power_off_progress(&host).is_requested()
+    let is_shutting_down = ledger.power_off_progress(&host).is_requested()
         || ledger.shows_shutdown(&host, &seen.tasks, seen.at.civil);
-    if record.member && !goes_off && silent_for < LOST_AFTER {
+    if record.member && !is_shutting_down && silent_for < LOST_AFTER {
         return;
     }
     let Some(observed) = seen.hosts.get_mut(&host) else { return };
@@ -43,7 +43,7 @@ pub fn complete_standalone(seen: &mut Observation, ledger: &Ledger, zone: Option
     seen.gaps.retain(|gap| parts.iter().all(|part| gap.what != part.name()));
     let Some(inventory) = &ledger.inventory else { return };
     // The guests of a lost host may still be running.
-    let left_in_order = goes_off || record.presence() == Presence::Off;
+    let left_in_order = is_shutting_down || record.presence() == Presence::Off;
     let status = if left_in_order { RunState::Stopped } else { RunState::Unknown };
     for guest in &inventory.guests {
         seen.guests.insert(guest.vmid, recall_guest(guest, &host, status.clone()));

@@ -14,8 +14,9 @@ use spot_model::{HostName, Vmid};
 use crate::ledger::{Effect, Entry, Lease, LeaseOrigin, Ledger, RunOrigin, StopCause, Wants};
 use crate::reasons::{Facts, lease, outage};
 
-/// Whether a guest that `spot` stops now for the power-off of `host` is not due back. A drain, an
-/// outage and a test wake restore all that ran.
+/// Whether a guest that `spot` stops now for the power-off of `host` stays off when the host is
+/// back. It does if it ran only for a request that has ended. After a drain, an outage or a test
+/// wake, every guest that ran is started again.
 pub(super) fn stays_off_after_sleep(facts: &Facts<'_>, guest: Vmid, host: &HostName) -> bool {
     facts.ledger.guest(guest).is_only_requested()
         && lease::for_guest(facts, guest).next().is_none()

@@ -15,7 +15,7 @@ const SPECIAL_FLAGS: [&str; 5] =
     ["WaitForAll", "2Node", "LastManStanding", "AutoTieBreaker", "AllowDownscale"];
 
 /// The reports of all members for one safety check are read within this time.
-const ROUND_TAKES: Duration = Duration::from_mins(1);
+const MAX_QUORUM_ROUND_TIME: Duration = Duration::from_mins(1);
 
 impl ChangeDetector<'_> {
     /// Notes the version of corosync.conf and its votes, which are used for planning.
@@ -46,11 +46,14 @@ impl ChangeDetector<'_> {
         // version of corosync.conf is known, the plan goes by the host from which the cluster is
         // seen. The gate still asks every host before a power-off.
         let is_known = self.ledger.device.is_some_and(|(known, ..)| known == version);
-        let evidence =
-            if is_known { watched_evidence(self.seen) } else { newest_evidence(self.seen) };
+        let evidence = if is_known {
+            evidence_of_observing_host(self.seen)
+        } else {
+            newest_evidence(self.seen)
+        };
         // The loss of the QDevice's server changes neither members nor quorum, but each host's own
         // daemon notices it.
-        let link_is_lost = watched_device_link(self.seen).is_some_and(|(asked, link)| {
+        let link_is_lost = device_link_of_observing_host(self.seen).is_some_and(|(asked, link)| {
             *link != DeviceLink::Connected && evidence.is_none_or(|(at, _)| at < asked)
         });
         if link_is_lost {
@@ -121,15 +124,16 @@ fn newest_evidence(seen: &Observation) -> Option<(Moment, &Evidence)> {
 
 /// The last report of the host from which the cluster is seen, unless it is older than another
 /// host's by more than a round of questions takes.
-fn watched_evidence(seen: &Observation) -> Option<(Moment, &Evidence)> {
+fn evidence_of_observing_host(seen: &Observation) -> Option<(Moment, &Evidence)> {
     let stamped = seen.answers.get(&Question::Evidence(seen.seen_from.clone()?))?;
     let Ok(Answer::Evidence(evidence)) = &stamped.answer else { return None };
     let (newest, _) = newest_evidence(seen)?;
-    (newest.since(stamped.asked) <= ROUND_TAKES).then_some((stamped.asked, &**evidence))
+    (newest.since(stamped.asked) <= MAX_QUORUM_ROUND_TIME).then_some((stamped.asked, &**evidence))
 }
 
-/// The last report of that host on its link to the QDevice, and when it was asked for.
-fn watched_device_link(seen: &Observation) -> Option<(Moment, &DeviceLink)> {
+/// The last report on its link to the QDevice of the host from which the cluster is seen, and when
+/// it was asked for.
+fn device_link_of_observing_host(seen: &Observation) -> Option<(Moment, &DeviceLink)> {
     let stamped = seen.answers.get(&Question::Device(seen.seen_from.clone()?))?;
     let Ok(Answer::Device(link)) = &stamped.answer else { return None };
     Some((stamped.asked, link))

@@ -26,9 +26,9 @@ pub(super) fn has_reset(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -
     if !has_crashed || facts.seen.is_machine(host) || !has_ha_guests(facts) {
         return false;
     }
-    let down_by = off.gone.map_or(booted, |gone| gone.min(booted));
+    let down_at_latest = off.gone.map_or(booted, |gone| gone.min(booted));
     // A failure that is seen only after the boot proves nothing: a power cut takes the QDevice too.
-    let device_failed = facts.ledger.device_failed.filter(|at| *at <= down_by);
+    let device_failed = facts.ledger.device_failed.filter(|at| *at <= down_at_latest);
     if let Some(at) = device_failed
         && booted <= at + MAX_RESET_TIME
         && needed_the_device(facts, at, host)
@@ -38,7 +38,7 @@ pub(super) fn has_reset(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -
     departures(facts, off).any(|(other, left)| {
         other != host
             && !facts.seen.is_machine(other)
-            && left + WATCHDOG_DELAY <= down_by
+            && left + WATCHDOG_DELAY <= down_at_latest
             && booted <= left + MAX_RESET_TIME
             && took_the_quorum(facts, other, left, host)
     })
@@ -55,7 +55,8 @@ fn departures<'a>(
         let failed_first = off.by == LeaveCause::Vanished && off.at + WATCHDOG_DELAY <= crash.at;
         (off.is_manual() || failed_first).then_some((host, off.at))
     });
-    // Of a host that is back already, only the task that stopped its guests is left.
+    // A host that is back already has no record of being off. Only the task that stopped its guests
+    // still shows its shutdown.
     let tasks = facts.seen.tasks.iter();
     let shutdowns =
         tasks.filter(|task| task.kind == TaskKind::StopAll && task.starter == TaskStarter::System);

@@ -1,9 +1,11 @@
 //! Whether each guest is in use. At every observation, its load and its signal are compared with
-//! the measures that its rule and its host set. The same is done for a host with `idle:`.
+//! the thresholds and the condition that its rule and its host set. The same is done for a host
+//! with `idle:`.
 //!
 //! The beginning and the end of each use are journaled, so that a restart of the service neither
-//! ends nor prolongs it. A burst that is not yet use is known only to the service that saw it, so a
-//! new service first watches for the next one. So does every service after a backup of the guest.
+//! ends nor prolongs it. A single burst of load does not count as use yet, and is not journaled. So
+//! after a restart, and after a backup has hidden a guest's load, the service waits long enough to
+//! see the next burst before it takes the guest for unused.
 
 use std::time::Duration;
 
@@ -33,20 +35,20 @@ const RATE_LAGS_BY: Duration = Duration::from_secs(40);
 /// them run.
 const REPLICATIONS_KNOWN_FOR: Duration = Duration::from_mins(1);
 
-/// What `in_use: wait` means.
+/// The settings of `in_use: wait`: all defaults.
 static WAIT: UseSettings =
     UseSettings { cpu_percent: None, traffic: None, when: None, quiet_for: None, at_most: None };
 
 /// What counts as use of one guest, and when it is over.
-struct Measures<'a> {
+struct UseCriteria<'a> {
     /// `None` if only its signal counts.
     thresholds: Option<Thresholds>,
     condition: Option<&'a Condition>,
     quiet_for: Duration,
 }
 
-impl<'a> Measures<'a> {
-    fn of(facts: &Facts<'_>, guest: Guest<'a>) -> Measures<'a> {
+impl<'a> UseCriteria<'a> {
+    fn of(facts: &Facts<'_>, guest: Guest<'a>) -> UseCriteria<'a> {
         let idle = idle_rule(facts, &guest.host);
         let settings = use_settings(guest);
         let thresholds = match settings.filter(|settings| settings.names_signs()) {
@@ -59,7 +61,7 @@ impl<'a> Measures<'a> {
         };
         let quiet_for =
             settings.and_then(|settings| settings.quiet_for).or(idle.map(|idle| idle.lasts));
-        Measures {
+        UseCriteria {
             thresholds,
             condition: settings.and_then(|settings| settings.when.as_ref()),
             quiet_for: quiet_for.unwrap_or(USUAL_QUIET_FOR),
@@ -79,12 +81,13 @@ pub fn use_settings(guest: Guest<'_>) -> Option<&UseSettings> {
     rule.use_settings().or(is_implied.then_some(&WAIT))
 }
 
-/// Whether a guest serves clients, and its rule has no measure for their use.
+/// Whether a low rate of outgoing traffic counts as load for a guest. That is so if the guest has a
+/// door or `in_use`, and its rule sets no thresholds or condition of its own.
 pub(super) fn is_sending_watched(guest: Guest<'_>) -> bool {
     use_settings(guest).map_or(guest.door.is_some(), |settings| !settings.names_signs())
 }
 
-/// What the journal knows of the sending of a guest.
+/// How the outgoing traffic of a guest counts, according to the journal.
 pub(super) fn sending(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Sending> {
     if !is_sending_watched(guest) {
         return None;
@@ -92,7 +95,8 @@ pub(super) fn sending(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Sending> {
     facts.ledger.uses.sending.get(&guest.vmid).copied()
 }
 
-/// From how many sent bytes per second a guest has load, if that counts.
+/// The outgoing bytes per second from which a guest has load; `None` if its outgoing traffic does
+/// not count.
 pub fn sending_threshold(facts: &Facts<'_>, guest: Guest<'_>) -> Option<u64> {
     let counts = is_sending_watched(guest) && sending(facts, guest) != Some(Sending::Constant);
     counts.then_some(load::SENT_BYTES_PER_SECOND)
@@ -108,12 +112,12 @@ pub(super) fn idle_rule(facts: &Facts<'_>, host: &HostName) -> Option<Idle> {
 
 /// How long a guest must be quiet until its use is over.
 pub fn quiet_for(facts: &Facts<'_>, guest: Guest<'_>) -> Duration {
-    Measures::of(facts, guest).quiet_for
+    UseCriteria::of(facts, guest).quiet_for
 }
 
 /// The thresholds from which a guest has load; `None` if only its signal counts.
 pub fn thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Thresholds> {
-    Measures::of(facts, guest).thresholds
+    UseCriteria::of(facts, guest).thresholds
 }
 
 /// The load of a guest as far as it has been watched.
@@ -140,7 +144,8 @@ pub(super) fn is_in_use_only_by_sending(facts: &Facts<'_>, guest: Guest<'_>) -> 
     use_state(facts, guest).is_in_use() && !use_state_from(facts, guest, other_load).is_in_use()
 }
 
-/// Whether a guest runs, and is in use according to one of its records.
+/// The state of use of a guest according to `record`, which may be that with or that without its
+/// outgoing traffic.
 pub(super) fn use_state_from(
     facts: &Facts<'_>,
     guest: Guest<'_>,
@@ -154,21 +159,24 @@ pub(super) fn use_state_from(
     // While measurements are missing, the guest counts as possibly in use, so that its host does
     // not begin to sleep. A drain or power-off that has begun is not called off for that.
     let is_awaited = record.sample == LoadSample::Awaited && use_settings(guest).is_some();
-    let is_unknown =
-        (is_awaited || is_unwatched(facts, guest, record)) && !facts.is_leaving(&guest.host);
-    if is_unknown { state.max(UseState::Uncertain) } else { state }
+    let lacks_measurements = is_awaited || may_have_missed_a_burst(facts, guest, record);
+    if lacks_measurements && !facts.is_leaving(&guest.host) {
+        return state.max(UseState::Uncertain);
+    }
+    state
 }
 
 /// Whether a guest may be between two bursts, of which this service could not see the first.
-fn is_unwatched(facts: &Facts<'_>, guest: Guest<'_>, record: &LoadRecord) -> bool {
+fn may_have_missed_a_burst(facts: &Facts<'_>, guest: Guest<'_>, record: &LoadRecord) -> bool {
     burst_watch(facts, guest, Some(record)).is_some_and(|(until, _)| facts.now < until)
 }
 
 /// Whether a guest runs, and a backup or a restart of the service may hide that it is in use.
 pub(super) fn may_hide_a_use(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     guest.record.runs().is_some()
-        && load_record(facts, guest)
-            .is_some_and(|record| record.is_backed_up || is_unwatched(facts, guest, record))
+        && load_record(facts, guest).is_some_and(|record| {
+            record.is_backed_up || may_have_missed_a_burst(facts, guest, record)
+        })
 }
 
 /// Why the service may have missed a burst.
@@ -178,8 +186,8 @@ pub enum Unwatched {
     BackedUp,
 }
 
-/// Until when and why the service watches a guest for a burst, if its load can delay a scheduled
-/// end.
+/// Until when the service waits for a burst of load that it may have missed, and why. `None` if the
+/// load of this guest cannot delay a scheduled stop anyway.
 pub fn burst_watch(
     facts: &Facts<'_>,
     guest: Guest<'_>,
@@ -202,9 +210,9 @@ pub fn burst_watch(
     after_start.max(after_backup)
 }
 
-/// From when the few minutes are counted for which spikes may delay an interruption that is `due`.
-/// They begin only after the guest's start and after the watch for bursts, because until then no
-/// load could turn out to be use.
+/// Spikes of load may delay an interruption that is `due` by a few minutes. This returns when those
+/// minutes begin: not before the guest has finished starting and the wait for a missed burst is
+/// over, because until then no load could turn out to be use.
 pub fn spikes_count_from(facts: &Facts<'_>, guest: Guest<'_>, due: Timestamp) -> Timestamp {
     let watched_until =
         burst_watch(facts, guest, load_record(facts, guest)).map(|(until, _)| until);
@@ -214,7 +222,8 @@ pub fn spikes_count_from(facts: &Facts<'_>, guest: Guest<'_>, due: Timestamp) ->
     }
 }
 
-/// From when the load of a guest counts, if no person started it.
+/// When a guest has finished starting, so that its load counts. `None` if it does not run, or if a
+/// person started it: then its load counts at once.
 pub(super) fn measured_from(record: &GuestRecord) -> Option<Timestamp> {
     if record.started_manually {
         return None;
@@ -271,21 +280,22 @@ fn observe_guests(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Gues
     for guest in facts.guests().filter(|guest| use_matters(facts, *guest)) {
         let previous = match before.guests.get(&guest.vmid) {
             Some(record) => *record,
-            None => restored_guest(facts.ledger, guest, facts.now),
+            None => guest_record_from_journal(facts.ledger, guest, facts.now),
         };
-        let least_sent = is_sending_watched(guest).then_some(load::SENT_BYTES_PER_SECOND);
-        let record = next_guest_record(facts, guest, previous, least_sent);
+        let min_sent_rate = is_sending_watched(guest).then_some(load::SENT_BYTES_PER_SECOND);
+        let record = next_guest_record(facts, guest, previous, min_sent_rate);
         // Most guests never have load, and there may be thousands of them.
         let is_quiet = record.stretch.is_none() && record.sample == LoadSample::Quiet;
-        if is_quiet && !is_unwatched(facts, guest, &record) {
+        if is_quiet && !may_have_missed_a_burst(facts, guest, &record) {
             continue;
         }
         activity.guests.insert(guest.vmid, record);
-        if least_sent.is_some() {
+        // A second record ignores the outgoing traffic, to show whether that is the only load.
+        if min_sent_rate.is_some() {
             let only_sends = sending(facts, guest).and_then(Sending::alone_since).is_some();
             let previous = match before.without_sending.get(&guest.vmid) {
                 Some(record) => *record,
-                None if only_sends => restored(None, facts.now),
+                None if only_sends => record_from_journal(None, facts.now),
                 None => previous,
             };
             activity
@@ -301,22 +311,22 @@ fn observe_hosts(facts: &Facts<'_>, before: &GuestActivity, activity: &mut Guest
         let Some(idle) = idle_rule(facts, host) else { continue };
         let previous = match before.hosts.get(host) {
             Some(record) => *record,
-            None => restored(facts.ledger.uses.hosts.get(host).copied(), facts.now),
+            None => record_from_journal(facts.ledger.uses.hosts.get(host).copied(), facts.now),
         };
         let sample = host_sample(facts, activity, host, idle);
         activity.hosts.insert(host.clone(), load::after_sample(previous, sample, facts.now));
     }
 }
 
-/// The record of a guest after this observation. From `least_sent` bytes per second, sending is
+/// The record of a guest after this observation. From `min_sent_rate` bytes per second, sending is
 /// load.
 fn next_guest_record(
     facts: &Facts<'_>,
     guest: Guest<'_>,
     previous: LoadRecord,
-    least_sent: Option<u64>,
+    min_sent_rate: Option<u64>,
 ) -> LoadRecord {
-    let sample = guest_sample(facts, guest, &previous, least_sent);
+    let sample = guest_sample(facts, guest, &previous, min_sent_rate);
     let record = if sample == LoadSample::Load && is_starting(facts, guest) {
         load::after_load_at_start(previous, facts.now)
     } else {
@@ -332,12 +342,13 @@ fn with_backup(record: LoadRecord, guest: Guest<'_>) -> LoadRecord {
     LoadRecord { is_backed_up, backup_ended: ended.or(record.backup_ended), ..record }
 }
 
-/// Whether anything may wait for the guests of a rule.
+/// Whether a stop or a restart of this rule's guests may have to wait because they are in use.
 fn may_wait(rule: &GuestRule) -> bool {
     rule.in_use.is_some() || rule.otherwise.interrupts() || rule.restart || !rule.run.is_empty()
 }
 
-/// Whether `spot` may interrupt a guest, or its host sleeps when it is idle.
+/// Whether the use of a guest must be tracked: `spot` may interrupt the guest, or its host sleeps
+/// when it is idle.
 pub(super) fn use_matters(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     // `spot down --guest` asks before it stops a guest in use.
     let is_watched = idle_rule(facts, &guest.host).is_some() || guest.record.started_on_request;
@@ -345,16 +356,19 @@ pub(super) fn use_matters(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let sleeps_with_host = rule.otherwise.interrupts() && !facts.is_always_on(&guest.host);
     let restarts = rule.restart && guest.kind == GuestKind::Ct;
     let may_be_interrupted = sleeps_with_host || restarts || guest.has_schedule();
-    !rule.ignores_load() && (is_watched || may_be_interrupted || rule.in_use.is_some())
+    if rule.ignores_load() {
+        return false;
+    }
+    is_watched || may_be_interrupted || rule.in_use.is_some()
 }
 
 /// The record of a guest as the journal has it, including a spike for which a sleep still waits.
-fn restored_guest(ledger: &Ledger, guest: Guest<'_>, now: Timestamp) -> LoadRecord {
+fn guest_record_from_journal(ledger: &Ledger, guest: Guest<'_>, now: Timestamp) -> LoadRecord {
     // An older journal may have only the first use of a guest.
     let was_used = guest.record.runs().is_some()
         && guest.record.brought_up.is_some_and(|brought| brought.used);
     let last_use = ledger.uses.guests.get(&guest.vmid).copied();
-    let mut record = restored(last_use.or(was_used.then_some(LastUse::Ongoing)), now);
+    let mut record = record_from_journal(last_use.or(was_used.then_some(LastUse::Ongoing)), now);
     // Since its own start, the service has seen for itself whether there was a spike.
     if let Some(&spike) = ledger.uses.spikes.get(&guest.vmid)
         && Some(spike) < ledger.started
@@ -366,7 +380,7 @@ fn restored_guest(ledger: &Ledger, guest: Guest<'_>, now: Timestamp) -> LoadReco
 }
 
 /// The record at the first observation. A use that was going on counts as such until now.
-fn restored(last: Option<LastUse>, now: Timestamp) -> LoadRecord {
+fn record_from_journal(last: Option<LastUse>, now: Timestamp) -> LoadRecord {
     let stretch = last.map(|last| match last {
         LastUse::Ongoing => LoadStretch { since: now, until: None, is_use: true },
         LastUse::Ended(at) => LoadStretch { since: at, until: Some(at), is_use: true },
@@ -380,7 +394,7 @@ fn guest_sample(
     facts: &Facts<'_>,
     guest: Guest<'_>,
     previous: &LoadRecord,
-    least_sent: Option<u64>,
+    min_sent_rate: Option<u64>,
 ) -> LoadSample {
     let is_off = guest.record.runs().is_none() || guest.status == RunState::Stopped;
     // A shutdown loads the processors, too.
@@ -391,11 +405,11 @@ fn guest_sample(
     if is_off || is_stopping || guest.status.is_suspended() {
         return LoadSample::Quiet;
     }
-    let measures = Measures::of(facts, guest);
-    let by_signal = measures.condition.map(|condition| signal_sample(facts, condition));
-    let by_load = measures
+    let criteria = UseCriteria::of(facts, guest);
+    let by_signal = criteria.condition.map(|condition| signal_sample(facts, condition));
+    let by_load = criteria
         .thresholds
-        .map(|thresholds| load_sample(facts, guest, thresholds, previous, least_sent));
+        .map(|thresholds| load_sample(facts, guest, thresholds, previous, min_sent_rate));
     // Right after a start, PVE does not report all measurements of a guest yet. So during that time
     // only a sample that shows load is kept.
     let by_load =
@@ -429,7 +443,7 @@ fn load_sample(
     guest: Guest<'_>,
     thresholds: Thresholds,
     previous: &LoadRecord,
-    least_sent: Option<u64>,
+    min_sent_rate: Option<u64>,
 ) -> LoadSample {
     if guest.status == RunState::Unknown || is_being_copied(facts, guest) {
         return LoadSample::Unmeasured;
@@ -440,7 +454,7 @@ fn load_sample(
     let traffic = if may_include_a_copy { None } else { guest.traffic };
     let rate = traffic.and_then(|traffic| traffic.bytes_per_second);
     let sent = traffic.and_then(|traffic| traffic.sent_per_second);
-    let sends = sent.zip(least_sent).is_some_and(|(sent, least)| sent >= least);
+    let sends = sent.zip(min_sent_rate).is_some_and(|(sent, least)| sent >= least);
     if sends || thresholds.is_load(load::share(cpu), rate.unwrap_or(0) as f64) {
         return LoadSample::Load;
     }
@@ -474,20 +488,20 @@ fn host_sample(
     let Some(cpu) = facts.seen.hosts.get(host).and_then(|host| host.cpu) else {
         return LoadSample::Use;
     };
-    let millicores_judged_apart: u64 = facts
+    let guest_millicores: u64 = facts
         .guests_on(host)
-        .filter(|guest| is_judged_apart(activity, *guest))
+        .filter(|guest| is_measured_separately(activity, *guest))
         .filter_map(|guest| guest.cpu)
         .map(|cpu| cpu.used_millicores)
         .sum();
-    let used_millicores = cpu.used_millicores.saturating_sub(millicores_judged_apart);
+    let used_millicores = cpu.used_millicores.saturating_sub(guest_millicores);
     let share = load::share(Cpu { used_millicores, ..cpu });
     if idle_thresholds(idle).is_load(share, 0.0) { LoadSample::Use } else { LoadSample::Quiet }
 }
 
-/// Whether the load of a guest does not count as that of its host: its rule has measures of its
-/// own, or its own record shows whether this load is use.
-fn is_judged_apart(activity: &GuestActivity, guest: Guest<'_>) -> bool {
+/// Whether the load of a guest is subtracted from that of its host. It is if the guest's rule
+/// ignores load or has its own thresholds, or if the guest's own record already judges this load.
+fn is_measured_separately(activity: &GuestActivity, guest: Guest<'_>) -> bool {
     let sample = without_sending(activity, guest.vmid).map(|record| record.sample);
     guest.rule.is_some_and(GuestRule::ignores_load)
         || use_settings(guest).is_some_and(UseSettings::names_signs)

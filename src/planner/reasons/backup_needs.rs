@@ -18,7 +18,8 @@ const STARTUP_MARGIN: Duration = Duration::from_mins(3);
 pub fn servers_for<'a>(facts: &Facts<'a>, job: &BackupJob) -> Vec<Guest<'a>> {
     let servers = facts.dependencies.servers().filter_map(|(storage, vmid)| {
         let server = facts.guest(vmid)?;
-        let is_used = job.storage.as_ref() == Some(storage) || reads(facts, job, server, storage);
+        let is_used =
+            job.storage.as_ref() == Some(storage) || backs_up_disk_on(facts, job, server, storage);
         is_used.then_some(server)
     });
     servers.collect()
@@ -26,7 +27,7 @@ pub fn servers_for<'a>(facts: &Facts<'a>, job: &BackupJob) -> Vec<Guest<'a>> {
 
 /// Whether `job` backs up a guest with a disk on this storage of `server`. The configurations on a
 /// sleeping host cannot be read, so any guest that went to sleep beside the server may have one.
-fn reads(facts: &Facts<'_>, job: &BackupJob, server: Guest<'_>, storage: &str) -> bool {
+fn backs_up_disk_on(facts: &Facts<'_>, job: &BackupJob, server: Guest<'_>, storage: &str) -> bool {
     let is_covered = |guest: &Guest<'_>| {
         guest.vmid != server.vmid && job.covers(&guest.host, guest.vmid, guest.pool.as_deref())
     };
@@ -86,24 +87,28 @@ pub fn time_after_a_sleep(facts: &Facts<'_>, host: &HostName, policy: &str) -> D
 
 /// The time from the boot of `host` until PVE's scheduler runs and these `guests` serve.
 fn until_jobs_can_run(facts: &Facts<'_>, host: &HostName, guests: &BTreeSet<Vmid>) -> Duration {
-    let servers = starts_take(facts, guests);
-    startup_takes(facts, host).map_or(servers, |startup| startup + servers.max(STARTUP_MARGIN))
+    let servers = time_to_start(facts, guests);
+    pve_startup_time(facts, host).map_or(servers, |startup| startup + servers.max(STARTUP_MARGIN))
 }
 
 /// How long PVE takes for the "Start at boot" guests of `host` and their delays; `None` if it has
 /// no guests. Its scheduler starts only then, and drops the jobs that were due earlier.
-fn startup_takes(facts: &Facts<'_>, host: &HostName) -> Option<Duration> {
-    let _any_guest = facts.guests_on(host).next()?;
+fn pve_startup_time(facts: &Facts<'_>, host: &HostName) -> Option<Duration> {
+    let has_guests = facts.guests_on(host).next().is_some();
+    if !has_guests {
+        return None;
+    }
     let configs = facts.guests_on(host).filter_map(|guest| facts.seen.guest_facts(guest.vmid));
     let delays = configs.filter(|config| config.onboot).filter_map(|config| config.startup_seconds);
     let configured: u64 = delays.map(u64::from).sum();
     Some(Duration::from_secs(configured.max(facts.ledger.host(host).startup_seconds)))
 }
 
-/// How long the servers of one policy take if none of the guests that they need runs yet. It does
-/// not shrink while those are being started.
+/// How long it takes to start the backup servers of one policy and all guests that they need.
+/// Needed guests that already run are included, so that the time does not shrink while they are
+/// being started.
 pub fn all_starts_take(facts: &Facts<'_>, host: &HostName, policy: &str) -> Duration {
-    starts_take(facts, &guests_to_start(facts, host, policy))
+    time_to_start(facts, &guests_to_start(facts, host, policy))
 }
 
 /// The servers of a policy that are to be started, and the guests that they need.
@@ -118,7 +123,7 @@ fn guests_to_start(facts: &Facts<'_>, host: &HostName, policy: &str) -> BTreeSet
 }
 
 /// How long it takes to start these guests, one after the other.
-fn starts_take(facts: &Facts<'_>, guests: &BTreeSet<Vmid>) -> Duration {
+fn time_to_start(facts: &Facts<'_>, guests: &BTreeSet<Vmid>) -> Duration {
     let delays = guests.iter().map(|vmid| facts.seen.guest_facts(*vmid)?.startup_seconds);
     delays.map(|delay| Duration::from_secs(delay.unwrap_or(0).into()).max(GUEST_STARTS_IN)).sum()
 }

@@ -1,4 +1,5 @@
-//! Why a wanted action is blocked, and the answer to "may I?".
+//! Why a wanted action is blocked, and the result type of the checks that decide whether it may go
+//! ahead.
 
 use jiff::Timestamp;
 use spot_messages::{BlockCode, Text};
@@ -65,7 +66,7 @@ pub enum Blocker {
     AwaitingData,
     /// Not now; it is expected to end by itself.
     Temporary(Blocked),
-    /// Not as long as the cause in the block is there.
+    /// Blocked until somebody removes the cause; waiting does not help.
     Lasting(Blocked),
     /// Like `Lasting`, but the obstacle lies in the guest itself. The sentence of the block has no
     /// subject: `has a disk`.
@@ -73,7 +74,7 @@ pub enum Blocker {
 }
 
 impl Blocker {
-    /// What is reported of it.
+    /// The block to report; there is none while an answer is awaited.
     pub fn blocked(&self) -> Option<&Blocked> {
         match self {
             Blocker::AwaitingData => None,
@@ -88,12 +89,12 @@ impl Blocker {
         matches!(self, Blocker::Lasting(_) | Blocker::Intrinsic(_))
     }
 
-    /// [`Blocker::Temporary`], with a cause that others quote.
+    /// A [`Blocker::Temporary`] with only a cause, which the caller includes in a block of its own.
     pub fn temporary(cause: String) -> Blocker {
         Blocker::Temporary(Blocked::bare_cause(cause))
     }
 
-    /// [`Blocker::Lasting`], with a cause that others quote.
+    /// A [`Blocker::Lasting`] with only a cause, which the caller includes in a block of its own.
     pub fn lasting(cause: String) -> Blocker {
         Blocker::Lasting(Blocked::bare_cause(cause))
     }

@@ -44,14 +44,14 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
     let mut entries = Vec::new();
     for (host, record) in &facts.ledger.hosts {
         for booked in record.bookings.iter().filter(|booking| booking.since <= facts.now) {
-            let lasts = booked.until.is_none_or(|until| facts.now < until);
+            let is_unexpired = booked.until.is_none_or(|until| facts.now < until);
             // A drained host that is off may be open for repair. Like an outage, that makes the
             // booking wait: its lease would count as a new command, and wake the host.
-            let is_set_aside = record.drained().is_some() && !record.member;
-            if lasts && (is_set_aside || outage::keeps_off(facts, host)) {
+            let is_drained_and_off = record.drained().is_some() && !record.member;
+            if is_unexpired && (is_drained_and_off || outage::keeps_off(facts, host)) {
                 continue;
             }
-            if lasts {
+            if is_unexpired {
                 let tag = CommandTag { booked_from: Some(booked.since), ..booked.tag };
                 entries.push(booked.unbooked(host, "the lease begins".to_owned()));
                 entries.push(Lease { tag, ..booked.clone() }.granted(host));

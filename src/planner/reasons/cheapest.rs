@@ -49,7 +49,7 @@ pub fn unpriced(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
         let hours = windows(facts, rule)
             .filter_map(|window| rule.chosen(window))
             .find(|hours| hours.from <= facts.now + REPORTED_BEFORE && facts.now < hours.until)?;
-        if hours.price.is_some() || begins_quietly(facts, rule, hours.from) {
+        if hours.price.is_some() || begins_in_quiet_hours(facts, rule, hours.from) {
             return None;
         }
         let from = format!("{:.0}", hours.from);
@@ -75,7 +75,7 @@ fn lost_hours(facts: &Facts<'_>, rule: &Rule, host: &HostName) -> Option<Blocked
     let policy = &rule.name;
     let (open, _) = rule.open_at(facts.now);
     let Some(hours) = open else {
-        return passed_unwatched(facts, rule, host)
+        return passed_while_service_was_down(facts, rule, host)
             .then(|| blocked!("hours_lost/down", host, policy));
     };
     if let Some(outage) = outage::against_use(facts, host, None) {
@@ -83,24 +83,28 @@ fn lost_hours(facts: &Facts<'_>, rule: &Rule, host: &HostName) -> Option<Blocked
         return Some(blocked!("hours_lost", host, policy, condition).until(hours.closes));
     }
     let is_kept_quiet = facts.policy.quiet_now(host, facts.now).is_some()
-        && begins_quietly(facts, rule, hours.opens);
+        && begins_in_quiet_hours(facts, rule, hours.opens);
     is_kept_quiet.then(|| blocked!("hours_lost/quiet", host, policy).until(hours.closes))
 }
 
 /// Whether the hours of `rule` passed just before this service started, with `host` off.
-fn passed_unwatched(facts: &Facts<'_>, rule: &Rule, host: &HostName) -> bool {
+fn passed_while_service_was_down(facts: &Facts<'_>, rule: &Rule, host: &HostName) -> bool {
     let (Some(stopped), Some(started)) = (facts.ledger.noted_before, facts.ledger.started) else {
         return false;
     };
-    facts.now < started + MISSED_HOURS_RETENTION
-        && facts.ledger.host(host).since <= Some(stopped)
-        && facts.ledger.policy_in_force_since() <= Some(stopped)
-        && rule.open_at(stopped).1.and_then(|hours| hours.closes).is_some_and(|end| end <= started)
+    let has_just_started = facts.now < started + MISSED_HOURS_RETENTION;
+    let host_was_already_off = facts.ledger.host(host).since <= Some(stopped);
+    let policy_was_in_force = facts.ledger.policy_in_force_since() <= Some(stopped);
+    if !(has_just_started && host_was_already_off && policy_was_in_force) {
+        return false;
+    }
+    let (_, next_hours) = rule.open_at(stopped);
+    next_hours.and_then(|hours| hours.closes).is_some_and(|end| end <= started)
 }
 
 /// Whether `from` lies in the quiet hours of a host of `rule`. Hours are chosen to begin there only
 /// if their window has no other time for them.
-fn begins_quietly(facts: &Facts<'_>, rule: &Rule, from: Timestamp) -> bool {
+fn begins_in_quiet_hours(facts: &Facts<'_>, rule: &Rule, from: Timestamp) -> bool {
     rule.hosts.iter().any(|host| facts.policy.quiet_now(host, from).is_some())
 }
 

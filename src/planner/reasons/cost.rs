@@ -35,7 +35,8 @@ pub fn saves_enough(new: u64, old: u64) -> bool {
     old > 0 && new * 100 <= old * (100 - SAVES_PERCENT)
 }
 
-/// A cost for sorting, by which a host that is on comes first unless another one saves enough.
+/// A cost for sorting. A host that is on gets a discount, so that it comes first unless another one
+/// saves enough.
 pub fn weighted(cost: u64, is_on: bool) -> u64 {
     if is_on { cost * (100 - SAVES_PERCENT) } else { cost * 100 }
 }

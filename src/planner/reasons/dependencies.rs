@@ -3,8 +3,9 @@
 //! A guest needs the guests of its `needs:`, and those that serve a storage on which it has a disk
 //! or a mount point. No guest needs itself, so one rule may cover a server together with its users.
 //!
-//! If several guests have the name, `identity` says which one is needed. The others are never
-//! started for a user. But while they run it may be using them, so they are not stopped under it.
+//! If several guests have the needed name, `identity` says which one is meant. The others are never
+//! started for the guest that needs that name. But that guest may be using one that runs, so a
+//! running one is not stopped while it is needed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -46,7 +47,7 @@ pub struct UnknownNeed {
 #[derive(Default)]
 struct Providers {
     meant: Vec<Vmid>,
-    /// Those that run, whether they are meant or not.
+    /// The guests of that name or storage that run, whether they are meant or not.
     running: Vec<Vmid>,
     unknown: Option<UnknownNeed>,
 }
@@ -69,7 +70,7 @@ impl Providers {
     fn of_storage(servers: &[GuestSetup<'_>]) -> Providers {
         let names = servers.iter().filter_map(|server| match server.name {
             Some(name) if !server.rule.is_some_and(is_by_vmid) => {
-                (!is_idle_twin(server, servers)).then(|| NeededGuest::Name(name.to_owned()))
+                (!is_unused_copy(server, servers)).then(|| NeededGuest::Name(name.to_owned()))
             }
             Some(_) | None => Some(NeededGuest::Number(server.vmid)),
         });
@@ -85,7 +86,7 @@ impl Providers {
 }
 
 /// Whether a server is out of service, while another one with its MAC address is in service.
-fn is_idle_twin(server: &GuestSetup<'_>, servers: &[GuestSetup<'_>]) -> bool {
+fn is_unused_copy(server: &GuestSetup<'_>, servers: &[GuestSetup<'_>]) -> bool {
     let mut in_service = servers.iter().filter(|other| other.bearer.service != Service::Off);
     server.bearer.service == Service::Off
         && in_service.any(|other| !other.macs.is_disjoint(server.macs))
@@ -97,7 +98,7 @@ pub fn are_declared(policy: &Policy) -> bool {
 }
 
 impl Dependencies {
-    /// Those in the observed cluster.
+    /// The dependencies between the guests of the observed cluster.
     pub fn of(policy: &Policy, seen: &Observation, ledger: &Ledger) -> Dependencies {
         if !are_declared(policy) {
             return Dependencies::default();

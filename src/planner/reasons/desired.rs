@@ -67,14 +67,16 @@ impl From<&Reason> for ReasonText {
 #[serde(default)]
 pub struct AnnouncedEnd {
     pub at: Option<Timestamp>,
-    /// Since when it has been on only because its end had not been announced.
+    /// When the half hour of notice began, if the host is on only because its power-off had not
+    /// been announced.
     pub notice: Option<Timestamp>,
     /// The host's last reason was its vote. This is kept here because a stand-in may hand the vote
     /// back before the journal has named it as a voter.
     pub had_vote: bool,
 }
 
-/// Reasons that a command has just ended get no half-hour notice.
+/// Updates the announced `ends` for these new `entries`. When a command ends the reasons of a host,
+/// its end counts as announced for `now`, so that the host gets no half hour of notice.
 pub fn end_now(ends: &mut BTreeMap<HostName, AnnouncedEnd>, entries: &[Entry], now: Timestamp) {
     for entry in entries {
         if let Entry::OffBooked { host, booking } = entry
@@ -98,7 +100,8 @@ pub fn end_now(ends: &mut BTreeMap<HostName, AnnouncedEnd>, entries: &[Entry], n
 }
 
 impl DesiredState {
-    /// What people and signals have said about a host. The caller adds its reasons and leases.
+    /// The state of a host by its freeze, drain, pauses and test wake alone. The caller adds its
+    /// reasons and leases.
     pub(super) fn without_reasons(facts: &Facts<'_>, host: &HostName) -> DesiredState {
         let drained = facts.ledger.host(host).drained();
         let pauses = pauses(facts, host);
@@ -107,7 +110,7 @@ impl DesiredState {
             reasons: Vec::new(),
             leases: Vec::new(),
             left_alone: why_left_alone(facts, host).map(ReasonText::new),
-            drained: drained.map(|mark| ReasonText::new(coded!(REASONS, "emptying", by = mark.by))),
+            drained: drained.map(|hold| ReasonText::new(coded!(REASONS, "emptying", by = hold.by))),
             delayed_window: timed.and_then(|pause| delayed_window(facts, host, pause.until?)),
             pauses,
             may_be_rebooting: facts.shut_down_manually(host).is_some()
@@ -151,7 +154,8 @@ impl DesiredState {
         self.off_for_test_wake || is_sent_off || self.reasons.iter().any(Reason::commanded)
     }
 
-    /// Whether a person wants it off now. A `down` from before it came up was not meant for that.
+    /// Whether a person wants the host off now. A `spot down` from before its last boot does not
+    /// count.
     pub fn commanded_off(&self, record: &HostRecord) -> bool {
         let sent_off_since_boot = record.down_since() >= record.booted.max(record.came_up);
         self.off_for_test_wake || (self.commanded() && sent_off_since_boot)
@@ -245,8 +249,8 @@ impl DesiredState {
 }
 
 fn why_left_alone(facts: &Facts<'_>, host: &HostName) -> Option<(&'static str, String)> {
-    if let Some(mark) = facts.ledger.host(host).frozen() {
-        Some(coded!(REASONS, "frozen", by = mark.by))
+    if let Some(hold) = facts.ledger.host(host).frozen() {
+        Some(coded!(REASONS, "frozen", by = hold.by))
     } else if facts.seen.in_maintenance.contains(host) {
         Some(coded!(REASONS, "maintenance"))
     } else if facts.policy.host(host).is_none() {

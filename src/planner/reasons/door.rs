@@ -1,8 +1,8 @@
 //! Doors: hosts that are on because of HTTP requests for them or for one of their guests.
 //!
-//! Each request renews the lease of its door without an entry in the journal. So the lease has no
-//! end there. It ends when there was no request for the door's `idle`, or when its guest has been
-//! shut down for that long.
+//! Each request renews the lease of its door without an entry in the journal, so the journaled
+//! lease has no end. The lease ends when there was no request for the door's `idle`, or when its
+//! guest has been shut down for that long.
 
 use std::time::Duration;
 
@@ -42,8 +42,8 @@ pub(super) fn coded(facts: &Facts<'_>, lease: &Lease) -> (&'static str, String) 
     }
 }
 
-/// Doors that were in use and have had no request for long enough, or lead elsewhere by now, or
-/// whose host would empty the battery of the UPS.
+/// The entries that end the use of doors. A use ends when the door has had no request for its
+/// `idle`, when it leads to another guest or host by now, or when an outage affects its host.
 pub fn ended_uses(facts: &Facts<'_>) -> Vec<Entry> {
     facts.ledger.in_use.doors().filter_map(|name| end_of_use(facts, name)).collect()
 }

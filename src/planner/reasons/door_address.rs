@@ -18,9 +18,9 @@ use super::{Blocked, Facts};
 use crate::blocked;
 use crate::ledger::{Ledger, Presence, WakesInVain};
 
-/// The owner is told of a client after this many wakes in vain …
-const WAKES_IN_VAIN: u32 = 3;
-/// … until it has woken nothing for this long.
+/// A client is reported after this many of its wakes in a row were not followed by any use.
+const MIN_REPORTED_UNUSED_WAKES: u32 = 3;
+/// Such a client is no longer reported once it has woken nothing for this long.
 const NEEDLESS_WAKE_RETENTION: Duration = Duration::from_hours(7 * 24);
 
 /// A door at the address of its guest or machine, as all interfaces show it.
@@ -110,8 +110,8 @@ pub fn sleeper(
     Ok(Some(Sleeper { address, mac, cards }))
 }
 
-/// What speaks against the address of a door. It listens all the same, because a guest can have
-/// further addresses that PVE does not know.
+/// A warning if the address of a door seems not to be that of its guest. The door listens all the
+/// same, because a guest can have further addresses that PVE does not know.
 pub fn wrong_address(
     name: &str,
     door: &Door,
@@ -167,7 +167,8 @@ fn guest_network(
         }));
     }
     let record = ledger.guest(guest);
-    if !record.macs.is_empty() || (configured.mac.is_some() && configured.address.is_some()) {
+    let is_fully_configured = configured.mac.is_some() && configured.address.is_some();
+    if !record.macs.is_empty() || is_fully_configured {
         let addresses = record.addresses.clone();
         return Ok(Some(Network { cards: record.macs.clone(), addresses }));
     }
@@ -220,7 +221,9 @@ pub fn woken_in_vain(
     };
     let is_worth_reporting = |wakes: &&WakesInVain| {
         let is_recent = now < wakes.last + NEEDLESS_WAKE_RETENTION;
-        wakes.count >= WAKES_IN_VAIN && is_recent && !door.ignored.has_client(wakes.client)
+        wakes.count >= MIN_REPORTED_UNUSED_WAKES
+            && is_recent
+            && !door.ignored.has_client(wakes.client)
     };
     let reported: Vec<&WakesInVain> = clients.in_vain.iter().filter(is_worth_reporting).collect();
     // `Facts` are costly to build, and most doors have nothing to report.

@@ -1,5 +1,5 @@
-//! Why the guest or machine behind a door is off. That decides what becomes of the clients that
-//! call at its address right afterwards.
+//! Why the guest or machine behind a door is off. That decides whether clients that connect to its
+//! address right after the stop wake it again.
 
 use std::time::Duration;
 
@@ -58,7 +58,7 @@ impl DoorStop {
         } else if commanded_at > record.came_up {
             (DoorStopKind::Ordered, use_ends)
         } else if paused_by_signal_at > record.came_up
-            || guest.is_some_and(|guest| is_kept_down(facts, guest, at))
+            || guest.is_some_and(|guest| is_stopped_by_policy(facts, guest, at))
         {
             (DoorStopKind::Ordered, None)
         } else {
@@ -108,7 +108,7 @@ fn last_load_before(facts: &Facts<'_>, vmid: Vmid, stopped: Timestamp) -> Option
 }
 
 /// Whether a `rest_when` holds for a guest, or it was stopped at the end of its own window.
-fn is_kept_down(facts: &Facts<'_>, guest: Guest<'_>, stopped: Timestamp) -> bool {
+fn is_stopped_by_policy(facts: &Facts<'_>, guest: Guest<'_>, stopped: Timestamp) -> bool {
     let window = guest.own_window_open_at(stopped - MAX_STOP_TIME);
     window.and_then(|window| window.closes).is_some_and(|closes| closes <= stopped)
         || timed::why_rested(facts, guest).is_some()

@@ -49,9 +49,9 @@ pub struct Guest<'a> {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum DoorKind {
-    /// An HTTP route or a TCP port of `spot`, which hears every request.
+    /// An HTTP route or a TCP port of `spot`, which receives every request.
     OfSpot,
-    /// A door at the guest's own address, which hears nothing while the guest runs.
+    /// A door at the guest's own address, which receives nothing while the guest runs.
     OwnAddress,
 }
 
@@ -79,7 +79,7 @@ impl<'a> Guest<'a> {
         }
     }
 
-    /// What rules match.
+    /// The properties of the guest that rules can match.
     pub fn traits(self) -> GuestTraits<'a> {
         GuestTraits::of(self.vmid, self.seen, || self.record.name.as_deref())
     }
@@ -120,13 +120,14 @@ impl<'a> Guest<'a> {
         self.rule.is_some_and(|rule| rule.pinned)
     }
 
-    /// The group whose guests run on different hosts.
+    /// The `apart:` group of its rule. The guests of one group run on different hosts.
     pub fn apart(self) -> Option<&'a String> {
         self.rule.and_then(|rule| rule.apart.as_ref())
     }
 
-    /// Whether it runs and needs room for that. A preemptible guest is asked to finish instead. If
-    /// PVE reports nothing of it, its last start or stop counts.
+    /// Whether the guest runs and needs room on some host. A preemptible guest needs none, because
+    /// it is shut down instead. If PVE reports no status for the guest, its last start or stop in
+    /// the ledger counts.
     pub fn needs_room(self) -> bool {
         let known = self.status != RunState::Unknown || self.record.runs().is_some();
         known && self.status.may_run() && !self.preemptible()
@@ -259,8 +260,9 @@ impl<'a> Facts<'a> {
         self.rest_conditions(host).find_map(counting)
     }
 
-    /// The `rest_when:` conditions that apply to `host`. One that has ceased to hold still counts
-    /// for a while. It then keeps a host off, but does not apply to a host that is up.
+    /// The `rest_when:` conditions that apply to `host`. A condition that is no longer fulfilled
+    /// still counts for a grace period. In that time it keeps a host off, but does not switch off a
+    /// host that is up.
     pub(super) fn rest_conditions(
         &self,
         host: &HostName,
@@ -272,7 +274,7 @@ impl<'a> Facts<'a> {
             .filter(move |(_, rest)| !(self.has_ceased(&rest.is) && is_up()))
     }
 
-    /// Whether a condition still counts, although the last reading no longer fulfils it.
+    /// Whether a condition counts only for its grace period: the last reading no longer fulfils it.
     pub(super) fn has_ceased(&self, condition: &Condition) -> bool {
         let last = self.seen.signals.get(&condition.signal).and_then(|signal| signal.last.as_ref());
         last.is_some_and(|(reading, _)| condition.holds(reading) == Some(false))
@@ -296,7 +298,8 @@ impl<'a> Facts<'a> {
         self.tier(host) == Some(Tier::Low)
     }
 
-    /// Whether `host` is a machine that shows no use, and that `spot` did not wake.
+    /// Whether `host` is a machine that somebody may be using without `spot` being able to tell: it
+    /// lists no tasks, has no `busy_while`, and was not woken by `spot`.
     pub fn may_be_in_use_unnoticed(&self, host: &HostName) -> bool {
         self.seen.machines.get(host).is_some_and(|machine| !machine.lists_tasks)
             && self.policy.host(host).is_some_and(|settings| settings.busy_while.is_empty())

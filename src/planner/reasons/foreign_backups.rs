@@ -26,6 +26,8 @@ impl ForeignBackups<'_> {
         self.ledger.backups.runs(now, |job| self.spared_by(job))
     }
 
+    /// The hosts that may sleep through `job`, although their policy wakes them for backups to its
+    /// storage.
     pub fn spared_by(self, job: &BackupJob) -> BTreeSet<HostName> {
         let (Some(node), Some(storage)) = (&job.node, &job.storage) else { return BTreeSet::new() };
         let others = self.policy.hosts().iter().filter(|(host, settings)| {
@@ -71,11 +73,15 @@ impl ForeignBackups<'_> {
             .iter()
             .any(|listed| listed.host == *node && listed.name == storage && !listed.shared);
         let serves_storage = |(host, settings): (&HostName, &Host)| {
-            settings
+            let is_declared = settings
                 .serves
                 .iter()
-                .any(|served| matches!(served, Serves::Storage { name, .. } if name == storage))
-                || (self.seen.is_machine(host) && self.policy.is_on_for_backups(host, storage))
+                .any(|served| matches!(served, Serves::Storage { name, .. } if name == storage));
+            if is_declared {
+                return true;
+            }
+            // A machine that is woken for backups to a storage is taken to be its server.
+            self.seen.is_machine(host) && self.policy.is_on_for_backups(host, storage)
         };
         is_local
             || self.policy.hosts().iter().any(serves_storage)

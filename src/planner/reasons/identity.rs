@@ -22,6 +22,7 @@ pub enum Claim {
     New,
 }
 
+/// Whether a guest is in service: it runs, or is only interrupted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Service {
     Running,
@@ -60,7 +61,8 @@ impl Bearer {
     }
 }
 
-/// Which of the guests with one name is meant by it; `None` if that cannot be decided.
+/// Which of the guests with one name is meant by it; `None` if that cannot be decided. Guests in
+/// service go before those that are off, and among those the one that had the name first.
 pub fn meant_among(bearers: &[Bearer]) -> Option<Vmid> {
     let established = bearers.iter().filter(|bearer| bearer.claim == Claim::Established);
     let in_service = bearers.iter().filter(|bearer| bearer.service != Service::Off);

@@ -23,7 +23,7 @@ use crate::ledger::{Entry, Lease, PausedBy};
 /// The use of a host and its guests together, since the host became ready.
 struct HostUse {
     is_active: bool,
-    /// When the last use is over, or was.
+    /// When the quiet time after the last use ends, or has ended.
     over_at: Option<Timestamp>,
 }
 
@@ -49,7 +49,7 @@ impl HostUse {
 
 /// The host stays on while it is in use, and until it counts as idle.
 pub(super) fn reason(facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
-    let host_use = HostUse::of(facts, host, rule_in_force(facts, host)?);
+    let host_use = HostUse::of(facts, host, idle_rule_of_member(facts, host)?);
     let until = if host_use.is_active { None } else { Some(host_use.over_at?) };
     // `spot down` switches the host off even while it is in use.
     let is_sent_off =
@@ -62,12 +62,12 @@ pub(super) fn reason(facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
 
 /// The leases and windows that end because their host is idle.
 pub fn over(facts: &Facts<'_>) -> Vec<Entry> {
-    facts.policy.hosts().keys().flat_map(|host| over_on(facts, host)).collect()
+    facts.policy.hosts().keys().flat_map(|host| ended_by_idleness(facts, host)).collect()
 }
 
-fn over_on(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
+fn ended_by_idleness(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let record = facts.ledger.host(host);
-    let (Some(idle), Some(ready)) = (rule_in_force(facts, host), record.ready) else {
+    let (Some(idle), Some(ready)) = (idle_rule_of_member(facts, host), record.ready) else {
         return Vec::new();
     };
     let host_use = HostUse::of(facts, host, idle);
@@ -111,7 +111,7 @@ fn idleness_counts_from(facts: &Facts<'_>, host: &HostName, ready: Timestamp) ->
 }
 
 /// The `idle:` of a host that is on.
-fn rule_in_force(facts: &Facts<'_>, host: &HostName) -> Option<Idle> {
+fn idle_rule_of_member(facts: &Facts<'_>, host: &HostName) -> Option<Idle> {
     let idle = idle_rule(facts, host)?;
     facts.seen.is_member(host).then_some(idle)
 }

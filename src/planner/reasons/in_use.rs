@@ -33,9 +33,10 @@ pub const USUAL_WAIT_AT_MOST: Duration = Duration::from_hours(6);
 /// What the plan remembers of a host from turn to turn, to know when and why its sleep is due.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SleepWatch {
-    /// The last turn in which it had a reason of its own.
+    /// The last turn in which the host had a reason of its own to be on.
     pub own_reason_at: Option<Timestamp>,
-    /// The last turn in which no other host was woken in its place, because of a guest in use.
+    /// The last turn in which a guest in use kept `spot` from waking another host to replace this
+    /// one.
     pub kept_at: Option<Timestamp>,
     /// The last turn in which its sleep was due while a guest had load.
     pub contested_at: Option<Timestamp>,
@@ -52,15 +53,20 @@ pub fn may_be_waited_for(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     use_settings(guest).is_some() && use_state(facts, guest) != UseState::Unused
 }
 
-/// Until when at the latest the sleep of its host waits for a guest, if it does at all.
+/// The latest time until which the power-off of its host waits for a guest; `None` if it does not
+/// wait for this guest.
 pub fn limit(facts: &Facts<'_>, guest: Guest<'_>, sleep: Postponement) -> Option<Timestamp> {
     let settings = use_settings(guest);
     if let Some(at_most) = settings.and_then(|settings| settings.at_most) {
         return Some(sleep.due + at_most);
     }
     let only_sends_since = only_sends_since(facts, guest);
-    let host_waits = idle_rule(facts, &guest.host).is_some() && only_sends_since.is_none();
-    let waits = settings.is_some() || sleep.is_saving || host_waits || was_restarted(facts, guest);
+    let host_waits_for_idleness =
+        idle_rule(facts, &guest.host).is_some() && only_sends_since.is_none();
+    let waits = settings.is_some()
+        || sleep.is_saving
+        || host_waits_for_idleness
+        || was_restarted(facts, guest);
     let usual_limit = waits.then(|| sleep.due + USUAL_WAIT_AT_MOST);
     let limit_if_brought_up =
         brought_up(facts, guest).map(|brought| brought.at + BROUGHT_UP_AT_MOST);
@@ -187,7 +193,8 @@ pub fn while_in_use(
     (facts.now < limit).then(|| Reason { until, ..Reason::new(ReasonSource::Use, text, since) })
 }
 
-/// As after a lease for a guest, its host stays on for a while after its user has shut it down.
+/// The reason that keeps a host on for a while after a user has shut down the guest that they were
+/// using. A lease for a guest does the same.
 fn after_shutdown(
     facts: &Facts<'_>,
     guest: Guest<'_>,

@@ -31,7 +31,8 @@ pub fn watched_macs(facts: &Facts<'_>) -> BTreeMap<Mac, KnockTarget> {
     let mut guests = Vec::from_iter(
         guests_with_knock(facts).filter(|guest| original_of(facts, *guest).is_none()),
     );
-    // Of several guests with one address the last one gets it, so those in service come last.
+    // If several guests have the same MAC address, the last one inserted below gets it. So those in
+    // service are sorted last.
     guests.sort_by_key(|guest| Reverse(Bearer::of(guest.vmid, guest.seen, guest.record).service));
     let mut targets = BTreeMap::new();
     for guest in guests {
@@ -53,7 +54,8 @@ pub fn watched_macs(facts: &Facts<'_>) -> BTreeMap<Mac, KnockTarget> {
 pub fn unread(facts: &Facts<'_>) -> Vec<Vmid> {
     let is_outdated =
         |guest: &Vmid| facts.seen.age(&Question::Guest(*guest)).is_none_or(|age| age >= READ_AGAIN);
-    let readable = with_needed_cards(facts).filter(|guest| facts.seen.is_member(&guest.host));
+    let readable =
+        guests_whose_macs_are_needed(facts).filter(|guest| facts.seen.is_member(&guest.host));
     readable.map(|guest| guest.vmid).filter(is_outdated).collect()
 }
 
@@ -86,7 +88,7 @@ fn changed_cards(facts: &Facts<'_>, guest: Vmid) -> Option<Entry> {
 }
 
 /// Guests that a packet may start, and those that have a door at their own address.
-fn with_needed_cards<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Guest<'a>> {
+fn guests_whose_macs_are_needed<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Guest<'a>> {
     let doors = facts.seen.doors.values().filter(|door| door.own_address.is_some());
     let behind_doors: BTreeSet<Vmid> = doors.filter_map(Door::guest).collect();
     let behind_doors = behind_doors.into_iter().filter_map(|guest| facts.guest(guest));

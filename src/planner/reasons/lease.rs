@@ -35,7 +35,9 @@ pub(crate) fn unsuspended<'a>(
 
 /// The leases of `host` that are in force.
 pub fn active<'a>(facts: &'a Facts<'_>, host: &HostName) -> impl Iterator<Item = &'a Lease> {
-    let is_in_force = move |lease: &&Lease| !is_over(facts, lease) && !is_shut(facts, host, lease);
+    let is_in_force = move |lease: &&Lease| {
+        !is_over(facts, lease) && !ended_by_manual_shutdown(facts, host, lease)
+    };
     facts.ledger.host(host).leases.iter().filter(is_in_force)
 }
 
@@ -71,7 +73,7 @@ pub(crate) fn is_over(facts: &Facts<'_>, lease: &Lease) -> bool {
 }
 
 /// Whether `host` was shut down manually after `lease` began, which ends the lease.
-pub(crate) fn is_shut(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> bool {
+pub(crate) fn ended_by_manual_shutdown(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> bool {
     facts.shut_down_manually(host).is_some_and(|shut| lease.since <= shut)
 }
 

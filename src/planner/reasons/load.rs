@@ -11,16 +11,17 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::{Cpu, LoadRecord, LoadSample, LoadStretch};
 
-/// Unless the policy says otherwise, a guest has load from this share of its processors …
+/// Unless the policy says otherwise, a guest has load from this share of its processors.
 pub const USUAL_PERCENT: u32 = 10;
-/// … or from this much traffic over its network cards and disks. An idle one only writes its logs.
+/// A guest also has load from this much traffic over its network cards and disks. An idle one only
+/// writes its logs.
 pub const USUAL_BYTES_PER_SECOND: u64 = 1_000_000;
 /// A guest that serves clients also has load while it sends this much over the network. Music takes
 /// about 40 kB/s, and a film 250 kB/s or more.
 pub const SENT_BYTES_PER_SECOND: u64 = 30_000;
-/// Load that lasts longer than this is use …
+/// Load that lasts longer than this counts as use.
 pub const LONGEST_SPIKE: Duration = Duration::from_mins(2);
-/// … and so is load that returns within this time.
+/// Load that returns within this time counts as use, however short it is.
 pub const BURST_RETURNS_WITHIN: Duration = Duration::from_mins(5);
 /// Load that is not yet use delays a sleep by this much in all.
 pub const SPIKES_DELAY_AT_MOST: Duration = Duration::from_mins(6);
@@ -87,7 +88,7 @@ pub fn after_sample(before: LoadRecord, sample: LoadSample, now: Timestamp) -> L
     LoadRecord { looked: now, sample, stretch, last_use: use_until.or(before.last_use), ..before }
 }
 
-/// The record after an observation at a guest that has load while it may still be starting. Such
+/// The record after an observation of a guest that has load while it may still be starting. Such
 /// load does not count as use, however long it lasts. But it may be the first burst of a use.
 pub fn after_load_at_start(before: LoadRecord, now: Timestamp) -> LoadRecord {
     let stretch = Some(LoadStretch { since: now, until: None, is_use: false });

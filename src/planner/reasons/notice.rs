@@ -10,8 +10,9 @@ use super::facts::Facts;
 use super::reason::{Reason, ReasonSource};
 use crate::ledger::{NOTICE_BEFORE_SLEEP, PausedBy};
 
-/// The end that is announced for a host from now on; `before` is that of the last turn. If the
-/// host would go off without having been announced, the notice is added to its reasons.
+/// The power-off time that is announced for a host from now on; `before` is that of the last turn.
+/// If the host would go off earlier than was announced, a reason for the half hour of notice is
+/// added to `desired`.
 pub(super) fn announce_end(
     facts: &Facts<'_>,
     host: &HostName,
@@ -28,10 +29,11 @@ pub(super) fn announce_end(
     let announced_end_has_come = announced.at.is_some_and(|at| at <= facts.now);
     // No notice is given once a power-off has begun. Nor is it for a host that is left alone, such
     // as a frozen one, whose announced end has passed: it may go off as soon as it is released.
-    if facts.is_leaving(host) || (announced_end_has_come && desired.left_alone.is_some()) {
+    let is_held_past_its_end = announced_end_has_come && desired.left_alone.is_some();
+    if facts.is_leaving(host) || is_held_past_its_end {
         return ends_at(Some(facts.now));
     }
-    if let Some(ended) = end_of_late_task(facts, host, desired, announced) {
+    if let Some(ended) = end_of_overrunning_task(facts, host, desired, announced) {
         desired.reasons.push(notice(ended, coded!(REASONS, "notice")));
         return announced;
     }
@@ -43,7 +45,8 @@ pub(super) fn announce_end(
         let passed = facts.ledger.voters.passed.get(host);
         let had_vote =
             announced.had_vote || passed.is_some_and(|at| since < *at + NOTICE_BEFORE_SLEEP);
-        // The end of a turn with the vote is as ordinary as that of a window, so nobody is warned.
+        // Being replaced as a voter is as ordinary as the end of a window, so it gets a reason that
+        // triggers no warning.
         let text =
             if had_vote { coded!(REASONS, "vote_passed") } else { coded!(REASONS, "notice") };
         desired.reasons.push(notice(since, text));
@@ -53,7 +56,7 @@ pub(super) fn announce_end(
 
 /// When the last task of a person ended for which the sleep of `host` has waited, if that was less
 /// than half an hour ago. They may want to go on, for example by starting a restored guest.
-fn end_of_late_task(
+fn end_of_overrunning_task(
     facts: &Facts<'_>,
     host: &HostName,
     desired: &DesiredState,
@@ -67,6 +70,7 @@ fn end_of_late_task(
     let tasks = facts.seen.tasks.iter().filter(|task| task.host == *host && is_manual_work(task));
     let mut tasks = Vec::from_iter(tasks.filter_map(|task| Some((task.started, task.ended_at?))));
     tasks.sort();
+    // Each task that runs when the power-off is due moves it to half an hour after that task.
     let mut last_end = None;
     for (started, ended) in tasks {
         if (started..ended).contains(&due) {
@@ -77,7 +81,8 @@ fn end_of_late_task(
     if facts.now < due { last_end } else { None }
 }
 
-/// Backup jobs and the HA manager also act as root, so their kinds of task do not count.
+/// Whether a task shows that a person is working on the host. Backup jobs and the HA manager also
+/// act as root, so their kinds of task do not count.
 fn is_manual_work(task: &ObservedTask) -> bool {
     task.starter == TaskStarter::Person
         && matches!(

@@ -1,6 +1,7 @@
 //! The obstacles that keep a guest on its host by its own rule and configuration.
 //!
-//! Every obstacle is a predicate of its guest: `has a PCI device (hostpci0)`.
+//! The sentence of each obstacle lacks its subject, which is the guest: `has a PCI device
+//! (hostpci0)`.
 
 use spot_messages::{list, phrase};
 use spot_model::request::Migration;
@@ -20,8 +21,8 @@ const TYPES_THAT_COPY_SNAPSHOTS: [&str; 2] = ["btrfs", "zfspool"];
 /// and then stops it hard.
 const HA_SHUTDOWN_SECONDS: u32 = 60;
 
-/// What keeps a guest in place. Each is named once, with the first device or volume that it is
-/// true of.
+/// The kinds of obstacle, in the order in which they are reported. Each kind is reported once, with
+/// the first device or volume that causes it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Obstacle {
     Container,
@@ -71,15 +72,15 @@ pub fn migration_method(
         found.push((Obstacle::Device, blocked));
     }
     if runs {
-        found.extend(cut_off_by_ha(guest, facts));
+        found.extend(ha_shutdown_obstacle(guest, facts));
     }
     for volume in &facts.local {
-        found.extend(kept_by_rule(guest, facts, volume));
-        found.extend(kept_by_pve(seen, guest, facts, volume));
+        found.extend(volume_obstacle_by_rule(guest, facts, volume));
+        found.extend(volume_obstacle_by_pve(seen, guest, facts, volume));
     }
     found.sort_by_key(|(obstacle, _)| *obstacle);
     found.dedup_by_key(|(obstacle, _)| *obstacle);
-    if let Some(obstacles) = in_one_sentence(guest, &found) {
+    if let Some(obstacles) = combine_obstacles(guest, &found) {
         return obstacles.intrinsic();
     }
     let method = match (runs, guest.kind) {
@@ -91,7 +92,7 @@ pub fn migration_method(
 }
 
 /// A container of the HA manager that needs more time for its shutdown, by its `startup: down=`.
-fn cut_off_by_ha(guest: Guest<'_>, facts: &GuestFacts) -> Option<(Obstacle, Blocked)> {
+fn ha_shutdown_obstacle(guest: Guest<'_>, facts: &GuestFacts) -> Option<(Obstacle, Blocked)> {
     let seconds = facts.shutdown_seconds.filter(|seconds| *seconds > HA_SHUTDOWN_SECONDS)?;
     (guest.kind == GuestKind::Ct && guest.ha.is_some()).then(|| {
         (Obstacle::SlowShutdown, blocked!("obstacle/ha_timeout", guest = guest.vmid, seconds))
@@ -104,12 +105,16 @@ fn is_always_copied(volume: &LocalVolume) -> bool {
 }
 
 /// All obstacles in one sentence, with the one rule that removes them all.
-fn in_one_sentence(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> Option<Blocked> {
+fn combine_obstacles(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> Option<Blocked> {
     let ((kind, first), more) = found.split_first()?;
     if more.is_empty() {
-        let is_bound =
+        let is_tied_to_host =
             matches!(kind, Obstacle::Device | Obstacle::Mount | Obstacle::Disk | Obstacle::Storage);
-        return Some(if is_bound { or_shut_down(guest, first.clone()) } else { first.clone() });
+        return Some(if is_tied_to_host {
+            or_shut_down(guest, first.clone())
+        } else {
+            first.clone()
+        });
     }
     let more = list(more.iter().map(|(_, blocked)| &blocked.sentence));
     let sentence = format!("{}; it also {more}", first.sentence);
@@ -174,7 +179,7 @@ fn is_replicated(facts: &GuestFacts, local: &LocalVolume) -> bool {
 }
 
 /// A volume that `local_disks:` does not let go along.
-fn kept_by_rule(
+fn volume_obstacle_by_rule(
     owner: Guest<'_>,
     facts: &GuestFacts,
     local: &LocalVolume,
@@ -211,7 +216,7 @@ fn kept_by_rule(
 }
 
 /// A volume that PVE does not take along, whatever the rule says.
-fn kept_by_pve(
+fn volume_obstacle_by_pve(
     seen: &Observation,
     owner: Guest<'_>,
     facts: &GuestFacts,

@@ -1,7 +1,8 @@
-//! An outage: a `rest_when` holds on a UPS's signal, or overrides leases.
+//! Outages. A `rest_when` that holds counts as an outage if its signal comes from a UPS, or if it
+//! overrides leases.
 //!
-//! Other conditions, such as a high price, only pause schedules. In an outage, doors, knocks and
-//! batch work wake nothing either, and a person is asked first.
+//! Other conditions, such as a high price, only pause schedules. In an outage, doors, magic packets
+//! and preemptible guests wake no host either, and a person's request needs a confirmation.
 
 use std::time::Duration;
 
@@ -17,10 +18,10 @@ use crate::ledger::{Lease, LeaseOrigin, LeaveCause, Ledger};
 const READINGS_DIFFER_BY: Duration = Duration::from_mins(1);
 /// The service starts within this time after its machine has booted.
 const SERVICE_STARTS_WITHIN: Duration = Duration::from_mins(10);
-/// A service has had its first observation at the cluster within this time.
+/// The service first observes the cluster within this time after its start.
 const FIRST_OBSERVED_WITHIN: Duration = Duration::from_mins(1);
 
-/// The gravest outage that holds for a host or a guest.
+/// An outage that holds for a host or a guest. Of several, one that overrides leases counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outage<'a> {
     pub policy: &'a str,
@@ -69,10 +70,12 @@ fn is_from_ups(seen: &Observation, condition: &Condition, reading: &str) -> bool
 pub(super) fn shut_down(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     let off = facts.ledger.host(host).off.filter(|off| off.by == LeaveCause::OnBattery)?;
     // After a restart, the service has no last reading to go by.
-    let mut units = facts.seen.signals.values().filter(|signal| signal.ups).peekable();
-    let is_unread = units.peek().is_some() && units.all(|signal| signal.last.is_none());
-    let lasts = is_on_battery(facts, host) || (is_unread && !power_returned_after(facts, off.at));
-    lasts.then_some(off.at)
+    let mut upses = facts.seen.signals.values().filter(|signal| signal.ups).peekable();
+    let is_unread = upses.peek().is_some() && upses.all(|signal| signal.last.is_none());
+    if is_on_battery(facts, host) {
+        return Some(off.at);
+    }
+    (is_unread && !power_returned_after(facts, off.at)).then_some(off.at)
 }
 
 /// Whether the last reading of a UPS says that `host` has no mains power. A UPS that cannot be read
@@ -97,8 +100,11 @@ pub(crate) fn was_on_battery(
         time.from.is_none_or(|from| from <= at + READINGS_DIFFER_BY)
             && time.until.is_none_or(|until| at <= until + READINGS_DIFFER_BY)
     };
-    let has_ended = times.iter().all(|time| time.until.is_some());
-    times.iter().any(covers) || (has_ended && mains_fail(policy, ledger, seen, host))
+    if times.iter().any(covers) {
+        return true;
+    }
+    let all_have_ended = times.iter().all(|time| time.until.is_some());
+    all_have_ended && mains_fail(policy, ledger, seen, host)
 }
 
 /// The times on battery of every UPS in `spot.yaml` or in a `rest_when`. Any of them may feed a host
@@ -223,8 +229,10 @@ pub fn against_use<'a>(
 
 /// Whether `host` is off, and only a command given now may wake it before the mains are back.
 pub fn keeps_off(facts: &Facts<'_>, host: &HostName) -> bool {
-    shut_down(facts, host).is_some()
-        || (is_off(facts, host) && reported(facts, host, None).is_some())
+    if shut_down(facts, host).is_some() {
+        return true;
+    }
+    is_off(facts, host) && reported(facts, host, None).is_some()
 }
 
 fn is_off(facts: &Facts<'_>, host: &HostName) -> bool {

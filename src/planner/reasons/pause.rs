@@ -14,7 +14,7 @@ use crate::ledger::{Pause, PausedBy, WINDOW_COUNTS_AS_OPEN};
 
 /// For this long after a manual shutdown, a host may be open for repair. A `spot down` of a
 /// `when_full` host without windows lasts just as long.
-const LEFT_OFF: Duration = Duration::from_hours(12);
+const STAYS_OFF_FOR: Duration = Duration::from_hours(12);
 
 /// A pause: the schedule of a host does not apply now.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,11 +44,12 @@ impl ActivePause {
     /// When a manual shutdown loses its high rank and counts only like a plain `spot down`. `None`
     /// for other pauses, and if the pause ends before that.
     pub fn drops_at(&self) -> Option<Timestamp> {
-        let at = self.since + LEFT_OFF;
+        let at = self.since + STAYS_OFF_FOR;
         (self.rank == Rank::Shutdown && at < self.end()).then_some(at)
     }
 
-    /// This pause, cut to the time for which it wins against `wish`.
+    /// This pause, shortened to the time for which it wins against `wish`; `None` if the wish wins
+    /// at once.
     fn against(self, wish: Wish) -> Option<ActivePause> {
         let loses_as = |rank| wins(wish, Wish { rank, since: self.since });
         if loses_as(self.rank) {
@@ -100,7 +101,7 @@ pub(crate) fn manual_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<Acti
     if facts.enforced(host) {
         return None;
     }
-    let drops_at = since + LEFT_OFF;
+    let drops_at = since + STAYS_OFF_FOR;
     // A booking and `tier: low` have the host on again at a time that is known now.
     let booked = record.bookings.iter().filter_map(|booked| wake_for(facts, host, booked.since));
     let on_again = booked.chain(facts.is_always_on(host).then_some(drops_at));
@@ -123,13 +124,14 @@ pub fn down_or_idle(facts: &Facts<'_>, host: &HostName, pause: &Pause) -> Option
     };
     let since = pause.since;
     let signalled = condition_counts_since(facts, host).filter(|at| *at > since);
-    // A host that is on only to help others has no next window.
-    let end_for_helper = facts.policy.when_full_rules(host).next().map(|_| since + LEFT_OFF);
+    // A host that is on only when others are full (`when_full`) has no next window.
+    let end_for_overflow_host =
+        facts.policy.when_full_rules(host).next().map(|_| since + STAYS_OFF_FOR);
     let until = pause
         .until
         .or(signalled)
         .or_else(|| wake_for_next_window(facts, host, since))
-        .or(end_for_helper);
+        .or(end_for_overflow_host);
     let pause = ActivePause { by: pause.by.clone(), rank, since, until };
     (!facts.has_expired(pause.end())).then_some(pause)
 }
@@ -165,7 +167,8 @@ fn wake_for(facts: &Facts<'_>, host: &HostName, opens: Timestamp) -> Option<Time
     opens.checked_sub(facts.lead(host)).ok()
 }
 
-/// When a `when:` last became a reason for `host`, if one is.
+/// Since when a `when:` condition has been a reason for `host` to be on. Of several, the latest
+/// counts.
 pub(super) fn condition_counts_since(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     let counts_since = |rule: &Rule| {
         let since = facts.ledger.conditions.counting(rule.when.as_ref()?)?.since;

@@ -71,11 +71,11 @@ pub enum ReasonSource {
     Lease {
         by: String,
     },
-    /// It helps these hosts, which are full.
+    /// The host takes over guests from these hosts, which are full.
     Pressure {
         hosts: Vec<HostName>,
     },
-    /// It carries guests that have no room elsewhere.
+    /// The host runs guests that have no room elsewhere.
     Pool,
     /// A guest is to run that lies on this host, or needs a storage that this host serves.
     Fetch,
@@ -92,23 +92,24 @@ pub enum ReasonSource {
     Votes,
     /// It is to take the vote over from a more expensive host.
     NextVoter,
-    /// Half an hour, because the end was not announced.
+    /// The host stays on for half an hour, because its power-off was not announced.
     Notice,
     TestWake,
 }
 
-/// How a host is woken for a reason.
+/// How urgently a host is woken for a reason. Each level overrides more than the one before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Urgency {
-    /// After its `min_off`, and not in quiet hours.
+    /// The wake waits for the end of the host's `min_off` and of its quiet hours.
     Early,
-    /// Not in quiet hours.
+    /// The wake waits for the end of quiet hours.
     Scheduled,
+    /// The host is woken in quiet hours too.
     Needed,
-    /// Also in a dry run, and while it is drained.
+    /// The host is woken even in a dry run, and while it is drained.
     Commanded,
-    /// Without waiting for the machines that serve the host's storages. Such a reason never counts
-    /// as new, so it does not cut short the wait after a failed wake.
+    /// The wake does not wait for the machines that serve the host's storages. Such a reason never
+    /// counts as new, so it does not cut short the wait after a failed wake.
     Vital,
 }
 

@@ -16,8 +16,8 @@ use super::reason::{GuestScope, Reason, ReasonSource};
 use crate::ledger::{HostRecord, SHORTEST_SLEEP};
 
 /// The assumed duration of a shutdown and of a boot until they have been measured.
-const STOP_TAKES: u64 = 120;
-const BOOT_TAKES: u64 = 180;
+const DEFAULT_SHUTDOWN_SECONDS: u64 = 120;
+const DEFAULT_BOOT_SECONDS: u64 = 180;
 /// On a host that is on already, a backup server gets at least this long to start.
 const SERVERS_START_AHEAD: Duration = Duration::from_mins(15);
 
@@ -43,7 +43,8 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
         let reason = window_reason(facts, host, window.policy, window.opening);
         reasons.extend(scopes.into_iter().map(|guests| Reason { guests, ..reason.clone() }));
     }
-    // A window whose `when:` holds already is prepared like any other.
+    // If the `when:` of a rule already holds, the host is woken ahead of that rule's next window as
+    // for any other window.
     for (rule, next) in signalled(facts, host) {
         if let Some(next) = next
             && next.opens <= horizon
@@ -55,13 +56,16 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
 }
 
 /// Whether so little of a window is left after a time off that the host is not woken for it.
-pub fn is_too_short_a_rest(off_until: Timestamp, closes: Timestamp, min_on: Duration) -> bool {
+pub fn is_remainder_too_short(off_until: Timestamp, closes: Timestamp, min_on: Duration) -> bool {
     closes < off_until + min_on
 }
 
 /// Whether a time off has left too little of `window` to wake `host` for it.
 fn skips_remainder_of(facts: &Facts<'_>, host: &HostName, window: &ScheduledWindow<'_>) -> bool {
     let record = facts.ledger.host(host);
+    if record.member {
+        return false;
+    }
     let (Some(settings), Some(closes)) = (facts.policy.host(host), window.opening.closes) else {
         return false;
     };
@@ -69,13 +73,10 @@ fn skips_remainder_of(facts: &Facts<'_>, host: &HostName, window: &ScheduledWind
     let pauses = record.pauses.iter().filter_map(|pause| pause.until);
     let mut ends =
         bookings.chain(pauses).chain(record.last_booked_off).chain(record.last_timed_pause);
-    if record.member {
-        return false;
-    }
     ends.any(|end| {
         window.opening.opens < end
             && end <= facts.now
-            && is_too_short_a_rest(end, closes, settings.min_on)
+            && is_remainder_too_short(end, closes, settings.min_on)
     })
 }
 
@@ -121,7 +122,8 @@ pub fn lead_of_servers(facts: &Facts<'_>, host: &HostName, policy: &str) -> Dura
     facts.lead(host).max(starts).max(SERVERS_START_AHEAD)
 }
 
-/// The guests that are started for the backups of this window by now.
+/// The backup servers that are due to be started for this window, one scope each. If there are
+/// none, a single `GuestScope::None` is returned, so that the window still gives the host a reason.
 fn backup_servers(
     facts: &Facts<'_>,
     host: &HostName,
@@ -147,7 +149,7 @@ pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Durat
     }
     let has_stopped_guests = facts.ledger.stopped_for_power_off(host).is_some();
     let sleep = if has_stopped_guests {
-        off_and_on(record, settings)
+        power_cycle_time(record, settings)
     } else {
         shortest_sleep(record, settings)
     };
@@ -160,22 +162,22 @@ pub(crate) fn sleep_before_backups(
     host: &HostName,
     settings: &Host,
 ) -> Duration {
-    off_and_on(facts.ledger.host(host), settings) + backup_needs::time_for_starts(facts, host)
+    power_cycle_time(facts.ledger.host(host), settings) + backup_needs::time_for_starts(facts, host)
 }
 
 /// A host does not begin to go off for less than this time.
 pub(crate) fn shortest_sleep(record: &HostRecord, settings: &Host) -> Duration {
-    off_and_on(record, settings).max(SHORTEST_SLEEP)
+    power_cycle_time(record, settings).max(SHORTEST_SLEEP)
 }
 
 /// The time that a shutdown, `min_off` and a boot take.
-fn off_and_on(record: &HostRecord, settings: &Host) -> Duration {
-    let stop = record.shutdowns.iter().max().copied().unwrap_or(STOP_TAKES);
+fn power_cycle_time(record: &HostRecord, settings: &Host) -> Duration {
+    let stop = record.shutdowns.iter().max().copied().unwrap_or(DEFAULT_SHUTDOWN_SECONDS);
     Duration::from_secs(stop) + boot_time(record) + settings.min_off
 }
 
 pub(super) fn boot_time(record: &HostRecord) -> Duration {
-    Duration::from_secs(record.boot_seconds().unwrap_or(BOOT_TAKES))
+    Duration::from_secs(record.boot_seconds().unwrap_or(DEFAULT_BOOT_SECONDS))
 }
 
 /// Whether a person or a signal keeps `host` off against routine, such as making room for guests.

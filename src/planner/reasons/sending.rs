@@ -1,7 +1,8 @@
 //! Guests that are in use only by what they send over the network.
 //!
-//! A film and a NAS that always syncs look alike, until the use outlasts its limit. From then on
-//! the sending of that guest does not count, until it has been seen to stop.
+//! A guest that streams a film and a NAS that always syncs look alike at first. If the traffic goes
+//! on for longer than a use may delay a power-off, it is taken to be constant. From then on it does
+//! not count as use, until it has been seen to stop.
 
 use std::collections::BTreeSet;
 

@@ -27,7 +27,7 @@ use crate::ledger::{ConditionRecord, Entry};
 /// A source may be restarted; after this long without a reading it is reported.
 const REPORTED_UNREAD_AFTER: Duration = Duration::from_secs(300);
 /// A UPS that tests itself is on battery for up to a minute, and no host goes off because of that.
-const SELF_TEST: Duration = Duration::from_secs(90);
+const UPS_SELF_TEST_TIME: Duration = Duration::from_secs(90);
 
 pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let wish = condition_counts_since(facts, host).map_or(Wish::ROUTINE, Wish::demand);
@@ -138,8 +138,11 @@ fn next_change(facts: &Facts<'_>, condition: &Condition) -> Option<(Timestamp, E
     let (reading, _) = signal.last.as_ref()?;
     let holds = condition.holds(reading)?;
     let counts = facts.ledger.conditions.counting(condition).is_some();
+    if holds == counts {
+        return None;
+    }
     // No condition begins to count while its signal cannot be read.
-    if holds == counts || (holds && signal.fault.is_some()) {
+    if holds && signal.fault.is_some() {
         return None;
     }
     let delay = if !holds {
@@ -147,7 +150,7 @@ fn next_change(facts: &Facts<'_>, condition: &Condition) -> Option<(Timestamp, E
     } else if let Some(lasts) = condition.lasts {
         lasts
     } else if on_battery(reading) {
-        SELF_TEST
+        UPS_SELF_TEST_TIME
     } else {
         Duration::ZERO
     };

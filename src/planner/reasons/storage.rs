@@ -1,4 +1,5 @@
-//! Storages that a machine or a host serves: what needs one is a reason for its server.
+//! Storages that a machine or a host serves. A host or guest that needs such a storage gives its
+//! server a reason to be on.
 //!
 //! PVE mounts a network file system on every host that has it enabled, and such a host hangs while
 //! the server is off. So a machine that serves one must be on while any of those hosts is on, or
@@ -70,8 +71,8 @@ pub fn configured_at<'a>(
         return Vec::new();
     };
     let addresses = further.iter().chain(&observed.address).chain([&observed.node]);
-    let is_there = |server: &String| addresses.clone().any(|address| address == server);
-    storages.iter().filter(|(_, config)| config.server.as_ref().is_some_and(is_there)).collect()
+    let is_this_host = |server: &String| addresses.clone().any(|address| address == server);
+    storages.iter().filter(|(_, config)| config.server.as_ref().is_some_and(is_this_host)).collect()
 }
 
 /// The machines that serve a storage of `host`.

@@ -1,7 +1,8 @@
 //! The end of a time in which a person keeps a host off: `spot down` with an end, or a booking.
 //!
-//! An end at a clock time holds, because somebody may rely on it, for example an electrician. The
-//! end of whole days is fitted to the schedule once, when they are booked.
+//! An end at a clock time is kept exactly, because somebody may rely on it, for example an
+//! electrician. The end of a booking of whole days is adjusted to the schedule once, when it is
+//! booked.
 
 use std::time::Duration;
 
@@ -87,7 +88,7 @@ pub fn end_of_whole_days(
     if facts.ledger.host(host).booked_off_until(midnight).is_some() {
         return midnight;
     }
-    let needed_from = first_need(facts, host, midnight, backups).unwrap_or(Timestamp::MAX);
+    let needed_from = first_wake_of_day(facts, host, midnight, backups).unwrap_or(Timestamp::MAX);
     if needed_from < midnight {
         return needed_from;
     }
@@ -100,7 +101,7 @@ pub fn end_of_whole_days(
 }
 
 /// When `host` must be woken for the first window or backup of the day that begins at `midnight`.
-fn first_need(
+fn first_wake_of_day(
     facts: &Facts<'_>,
     host: &HostName,
     midnight: Timestamp,

@@ -1,7 +1,8 @@
 //! Guests that a policy stops and starts itself: by the clock (`run:` of their rule), or while a
 //! `rest_when` holds for them. `spot down --guest` stops a guest in the same way.
 //!
-//! What a person starts meanwhile goes on: until the next window ends, or through the outage.
+//! A guest that a person starts in such a time keeps running: until its next window ends, or
+//! through the outage.
 
 use std::time::Duration;
 
@@ -38,11 +39,13 @@ fn why_kept_down_with_host(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String
     let (stopped, _) = guest.record.stopped()?;
     let host = facts.ledger.host(&guest.host);
     let has_stayed_on = host.member && host.since <= Some(stopped.at);
+    if !has_stayed_on || !guest.may_sleep_with_host() {
+        return None;
+    }
     facts.policy.rest_conditions(&guest.host).find_map(|(rule, rest)| {
         let since = facts.ledger.conditions.counting(&rest.is)?.since;
-        let waits = has_stayed_on && since <= stopped.at && facts.has_ceased(&rest.is);
-        (waits && guest.may_sleep_with_host() && !has_lease(facts, guest))
-            .then(|| format!("{} (policy {})", rest.is, rule.name))
+        let waits = since <= stopped.at && facts.has_ceased(&rest.is);
+        (waits && !has_lease(facts, guest)).then(|| format!("{} (policy {})", rest.is, rule.name))
     })
 }
 
@@ -71,6 +74,7 @@ fn awaits_next_window(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let record = facts.ledger.host(host);
     match beginnings.max() {
         Some(newest) => newest <= stop.since,
+        // Without any of those, the guest waits for the next boot of its host.
         None => record.member && record.came_up <= Some(stop.since),
     }
 }

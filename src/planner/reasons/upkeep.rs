@@ -21,24 +21,25 @@ use super::{outage, schedule};
 use crate::ledger::upkeep::{Chore, PoolRecord, UpkeepRecord};
 use crate::ledger::{Entry, HostRecord, Presence};
 
-/// Debian's cron job starts the scrub at this time on the second Sunday of a month …
+/// Debian's cron job starts the scrub at this time on the second Sunday of a month.
 const SCRUB_AT: Time = time(0, 24, 0, 0);
-/// … and it has been seen to run within this time.
+/// `spot` sees a scrub run within this time after `SCRUB_AT`.
 const SCRUB_SEEN_WITHIN: Duration = Duration::from_mins(20);
 /// A pool with a more recent scrub needs no wake.
-const SCRUB_LASTS: Duration = Duration::from_hours(21 * 24);
-/// PVE's daily update renews certificates at this time …
+const SCRUB_DUE_AFTER: Duration = Duration::from_hours(21 * 24);
+/// The timer of PVE's daily update, which renews certificates, fires at this time.
 const RENEWAL_AT: Time = time(1, 0, 0, 0);
-/// … after a random delay of up to five hours, and takes some minutes. A run that was missed comes
-/// within the same time after any boot.
+/// The update begins after a random delay of up to five hours, and takes some minutes. A run that
+/// was missed comes within the same time after any boot.
 const MAX_RENEWAL_TIME: Duration = Duration::from_mins(5 * 60 + 15);
-/// PVE would have renewed a certificate some days before this.
+/// The owner is warned this long before a certificate expires. PVE would normally have renewed it
+/// some days earlier.
 pub(crate) const EXPIRY_WARNED_BEFORE: Duration = Duration::from_hours(10 * 24);
 /// So many windows of a host are searched for one that is long enough for a renewal.
 const WINDOWS_SEARCHED: usize = 32;
 const DAY: Duration = Duration::from_hours(24);
 /// After this many windows in which a chore was not done, the host is no longer woken for it.
-const TRIES_AT_MOST: u32 = 3;
+const MAX_TRIES: u32 = 3;
 /// How many dates of a timer are tried, from today or this month on. The first may have passed.
 const DATES_SEARCHED: usize = 2;
 
@@ -227,8 +228,9 @@ fn due_from(record: &HostRecord, chore: Chore, now: Timestamp) -> Option<Timesta
     let health = &record.upkeep.health;
     match chore {
         Chore::Scrub => {
-            let due =
-                |pool: &PoolRecord| pool.scrubbed.map_or(pool.first_seen, |at| at + SCRUB_LASTS);
+            let due = |pool: &PoolRecord| {
+                pool.scrubbed.map_or(pool.first_seen, |at| at + SCRUB_DUE_AFTER)
+            };
             health.pools.values().filter(|pool| pool.healthy).map(due).min()
         }
         Chore::Renewal => {
@@ -237,7 +239,8 @@ fn due_from(record: &HostRecord, chore: Chore, now: Timestamp) -> Option<Timesta
                 .iter()
                 .filter(|certificate| can_be_renewed(record, certificate, now));
             let due = renewable.filter_map(Certificate::renewed_from).min()?;
-            // The timer renews all that are due, and the renewal of a pinned one locks `spot` out.
+            // PVE renews all certificates that are due at once. A new one in place of a pinned one
+            // would lock `spot` out, so the host is not woken if a pinned one is due too.
             let pinned = health.certificates.iter().filter(|certificate| certificate.pinned);
             let mut lockouts = pinned.filter_map(Certificate::renewed_from);
             lockouts.all(|from| due.max(now) + MAX_RENEWAL_TIME < from).then_some(due)
@@ -272,7 +275,7 @@ fn next_timer(chore: Chore, after: Timestamp, zone: &TimeZone) -> Option<Timesta
 }
 
 pub fn is_given_up(record: &UpkeepRecord, chore: Chore, now: Timestamp) -> bool {
-    record.tries.get(&chore).is_some_and(|tries| tries.count >= TRIES_AT_MOST && tries.until <= now)
+    record.tries.get(&chore).is_some_and(|tries| tries.count >= MAX_TRIES && tries.until <= now)
 }
 
 /// What is new of pools and certificates, and the windows in which a host has been woken or is on.

@@ -24,7 +24,7 @@ use super::order::Wish;
 use super::pause::{pause_against, pauses};
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::kept_off;
-use super::wake_blocks::is_set_aside_against;
+use super::wake_blocks::is_frozen_or_drained_against;
 use crate::ledger::{AttemptKind, LeaveCause, SHORT_STAY};
 
 /// Hosts that come up together reach quorum within this time.
@@ -48,7 +48,7 @@ pub struct QuorumHosts {
     pub in_vain: bool,
 }
 
-/// The order in which hosts are taken for their votes.
+/// The order in which hosts are selected for their votes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Preference {
     /// It is always on, or `quorum.voters` names it.
@@ -71,12 +71,12 @@ impl QuorumHosts {
         self.hosts.contains(host)
     }
 
-    /// Whether it is among the cheapest hosts that have the votes.
+    /// Whether `host` is among the cheapest hosts that have enough votes for the quorum together.
     pub fn is_usual(&self, host: &HostName) -> bool {
         self.usual.contains(host)
     }
 
-    /// The reason of a host that is on for its vote, or is called to take one over.
+    /// The reason of a host that is on for its vote, or is to be woken to replace another voter.
     pub(super) fn reason(&self, facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
         if !self.keeps_on(host) {
             self.reason_of_called_host(facts, host)
@@ -104,7 +104,7 @@ impl QuorumHosts {
         // merely be the first host that is back.
         let is_explained = facts.ledger.host(host).off.is_none();
         let gets_guests =
-            self.is_usual(host) && is_explained && is_there_to_stay(facts, host, since);
+            self.is_usual(host) && is_explained && is_lasting_voter(facts, host, since);
         let guests = if gets_guests { GuestScope::All } else { GuestScope::None };
         Reason { guests, ..Reason::new(ReasonSource::Votes, coded!(REASONS, "votes"), since) }
     }
@@ -116,14 +116,15 @@ fn needed_since(facts: &Facts<'_>, host: &HostName) -> Timestamp {
     let cheaper = by_cost(facts).into_iter().take_while(|other| *other != host);
     let departures = cheaper.filter_map(|other| {
         let record = facts.ledger.host(other);
-        record.off.map(|off| off.at).max(record.drained().map(|mark| mark.since))
+        record.off.map(|off| off.at).max(record.drained().map(|drain| drain.since))
     });
     let last_loss = departures.max().max(facts.ledger.device_failed);
     facts.ledger.host(host).came_up.max(last_loss).unwrap_or(facts.now)
 }
 
-/// Whether a voter was called to take the vote, or has stood in for long enough.
-fn is_there_to_stay(facts: &Facts<'_>, host: &HostName, needed_since: Timestamp) -> bool {
+/// Whether a voter will probably stay one, so that guests may move to it: it was woken to replace
+/// another voter, or has been needed for longer than a short stay.
+fn is_lasting_voter(facts: &Facts<'_>, host: &HostName, needed_since: Timestamp) -> bool {
     let joined = facts.ledger.host(host).since;
     let was_called = joined.is_some_and(|at| facts.ledger.voters.starts_since(host, at) > 0);
     // Until it is known whether a QDevice votes, no guest moves for a vote.
@@ -147,10 +148,10 @@ pub(crate) fn quorum_hosts(facts: &Facts<'_>) -> QuorumHosts {
         available.iter().partition(|host| is_fixed(facts, host));
     let reliable = fixed.into_iter().filter(|host| vote_is_expected(facts, host));
     let open_votes = needed.saturating_sub(total_votes(facts, reliable));
-    let usual = take_until_quorate(facts, &available, needed);
+    let usual = select_until_quorate(facts, &available, needed);
     available.sort_by_cached_key(|host| preference(facts, host));
     let may_wake = facts.policy.quorum().rescue == Rescue::Wake;
-    let (hosts, reported_only) = take_until_quorate(facts, &available, needed)
+    let (hosts, reported_only) = select_until_quorate(facts, &available, needed)
         .into_iter()
         .partition(|host| may_wake || facts.ledger.host(host).member);
     let candidates = candidates.into_iter().cloned().collect();
@@ -280,18 +281,18 @@ fn preference(facts: &Facts<'_>, host: &HostName) -> Preference {
 }
 
 /// The first of `hosts` that have the `needed` votes together, and all that `quorum.voters` names.
-fn take_until_quorate(facts: &Facts<'_>, hosts: &[&HostName], needed: u32) -> BTreeSet<HostName> {
-    let mut taken = BTreeSet::new();
+fn select_until_quorate(facts: &Facts<'_>, hosts: &[&HostName], needed: u32) -> BTreeSet<HostName> {
+    let mut selected = BTreeSet::new();
     let mut reached = 0;
     for &host in hosts {
         if reached < needed || facts.policy.quorum().voters.contains(host) {
             if vote_is_expected(facts, host) {
                 reached += votes_of(facts, host);
             }
-            taken.insert(host.clone());
+            selected.insert(host.clone());
         }
     }
-    taken
+    selected
 }
 
 /// Whether the votes of a voter can be expected. A lost host may have no power, one that does not
@@ -320,7 +321,7 @@ fn is_available(facts: &Facts<'_>, host: &HostName) -> bool {
 
 fn may_be_woken_for_votes(facts: &Facts<'_>, host: &HostName) -> bool {
     let can_wake = facts.policy.host(host).is_some_and(|settings| settings.can_wake());
-    let is_left_off = is_set_aside_against(facts, host, Wish::QUORUM)
+    let is_left_off = is_frozen_or_drained_against(facts, host, Wish::QUORUM)
         || pause_against(facts, host, Wish::QUORUM).is_some();
     // Whether a QDevice votes is read after the first observation.
     let need_is_known = facts.ledger.device.is_some() || facts.seen.quorate == Some(false);

@@ -50,7 +50,8 @@ pub fn setback(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
     (!is_on_battery).then_some(blocked)
 }
 
-/// The doubts about hosts that are on and used to wake. They are reported before a sleep is due.
+/// The blocks of hosts that are on and once woke, but are no longer expected to. They are reported
+/// before a power-off is due.
 pub fn obstacles_of_tested_hosts(facts: &Facts<'_>) -> Vec<Blocked> {
     let hosts = facts.policy.hosts().keys().filter(|host| {
         let is_managed = !facts.is_always_on(host) && facts.ledger.host(host).hold.is_none();

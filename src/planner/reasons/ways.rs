@@ -29,9 +29,10 @@ pub fn untested(facts: &Facts<'_>, host: &HostName, way: &str) -> bool {
     facts.ledger.host(host).ways.get(way).is_none_or(|tried| tried.at < *asked)
 }
 
-/// Whether a test wake goes on with another way. Each of its power-offs must have led to the trial
-/// of a way, so there is at most one for each way, whatever the host reports of its boots.
-pub(crate) fn test_goes_on(facts: &Facts<'_>, host: &HostName) -> bool {
+/// Whether a test wake continues with another way to wake the host. It does only if its last round
+/// really tried a way, and it has had fewer power-offs than there are ways. So it ends whatever the
+/// host reports of its boots.
+pub(crate) fn test_tries_another_way(facts: &Facts<'_>, host: &HostName) -> bool {
     let Some(asked) = facts.ledger.test_wakes.get(host) else { return false };
     let record = facts.ledger.host(host);
     // A machine without an uptime counts as booted when it answers, which is slightly after the
@@ -52,13 +53,13 @@ pub(super) fn test_wants_it_off(facts: &Facts<'_>, host: &HostName) -> bool {
     let record = facts.ledger.host(host);
     let begins = record.came_up.is_none_or(|came_up| came_up <= *asked)
         && record.power_offs_since(*asked) == 0;
-    let tries_next_way = record.ready.is_some() && test_goes_on(facts, host);
+    let tries_next_way = record.ready.is_some() && test_tries_another_way(facts, host);
     record.off.is_none() && (begins || tries_next_way)
 }
 
 /// Whether the host of a test wake is back from a power-off, and no further one follows.
-pub(crate) fn test_is_through(facts: &Facts<'_>, host: &HostName, asked: Timestamp) -> bool {
+pub(crate) fn test_has_finished(facts: &Facts<'_>, host: &HostName, asked: Timestamp) -> bool {
     let record = facts.ledger.host(host);
     let is_back = record.ready.is_some() && !record.is_boot_undecided();
-    is_back && record.power_offs_since(asked) > 0 && !test_goes_on(facts, host)
+    is_back && record.power_offs_since(asked) > 0 && !test_tries_another_way(facts, host)
 }

@@ -159,7 +159,8 @@ const LONGEST_BACKUP: Duration = Duration::from_hours(24);
 const A_DAY: Duration = Duration::from_secs(24 * 3600);
 
 impl WindowView {
-    /// What opens it, with the price of its hours.
+    /// The name of the window's policy, followed by the price of its hours and by whether it is
+    /// skipped.
     pub fn named(&self) -> String {
         let price = self.cheapest.as_ref().map_or(String::new(), |price| format!(" ({price})"));
         format!("{}{price}{}", self.policy, if self.paused { " (skipped)" } else { "" })
@@ -305,7 +306,7 @@ impl Agenda {
                 let runs = BackupRun::needing(host, &backups);
                 let jobs =
                     rule.for_backups.iter().flat_map(|jobs| for_backups(jobs, &runs, from, end));
-                for opening in joined(run.clone(), jobs.collect()) {
+                for opening in merge_with_backups(run.clone(), jobs.collect()) {
                     let window = window_of_rule(rule, host, opening);
                     if window.closes.is_none_or(|closes| from < closes) {
                         list.windows.push(window);
@@ -338,6 +339,7 @@ struct WindowList {
     windows: Vec<WindowView>,
     /// Windows that open from then on are left out.
     end: Timestamp,
+    /// The longest that the list may get.
     most: usize,
 }
 
@@ -366,12 +368,12 @@ fn window_of_rule(rule: &Rule, host: &HostName, window: Opening) -> WindowView {
 
 /// Merges the windows and backup runs of one policy that overlap or touch. A run with an unknown
 /// end does not extend to a later window.
-fn joined(mut windows: Vec<Opening>, backups: Vec<Opening>) -> Vec<Opening> {
+fn merge_with_backups(mut windows: Vec<Opening>, backups: Vec<Opening>) -> Vec<Opening> {
     // Backups are compared with the windows as they were before any merge. Otherwise a run with an
     // unknown end would swallow all later ones.
     let scheduled = windows.clone();
     for backup in backups {
-        match scheduled.iter().position(|window| meets(window, &backup)) {
+        match scheduled.iter().position(|window| overlaps_or_touches(window, &backup)) {
             Some(index) => {
                 let window = &mut windows[index];
                 window.opens = window.opens.min(backup.opens);
@@ -385,7 +387,7 @@ fn joined(mut windows: Vec<Opening>, backups: Vec<Opening>) -> Vec<Opening> {
 }
 
 /// Whether a scheduled window and the window of a backup overlap or touch.
-fn meets(window: &Opening, backup: &Opening) -> bool {
+fn overlaps_or_touches(window: &Opening, backup: &Opening) -> bool {
     // The backup opens during the window.
     if window.opens <= backup.opens && window.closes.is_none_or(|closes| backup.opens <= closes) {
         return true;

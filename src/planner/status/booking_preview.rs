@@ -45,7 +45,8 @@ pub fn settled_end(
     if from < end { end } else { midnight.timestamp() }
 }
 
-/// One sentence for each effect. `facts` and `plan` must already include the booking.
+/// One sentence for each effect of a booking to be off. `facts` and `plan` must already include the
+/// booking.
 pub fn booking_effects(
     facts: &Facts<'_>,
     plan: &Plan,
@@ -69,6 +70,8 @@ pub fn booking_effects(
     .concat()
 }
 
+/// A booking to have `host` off `from` one time `until` another, and what is needed to foresee its
+/// effects.
 struct Preview<'a> {
     facts: &'a Facts<'a>,
     plan: &'a Plan,
@@ -95,7 +98,8 @@ impl Preview<'_> {
         of_host.map(|(_, begins, ends)| begins.max(from)..ends).collect()
     }
 
-    /// The other hosts that have the vote for longer than they would without this booking.
+    /// One sentence for each other host that must be on for the quorum for longer than it would
+    /// without this booking.
     fn replacements(&self) -> Vec<String> {
         let Preview { plan, host, from, until, .. } = *self;
         let mut unbooked = plan.vote_outlook.clone();

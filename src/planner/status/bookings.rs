@@ -74,7 +74,8 @@ impl BookingView {
         format!("{}-{}-{}", self.state(), self.guest.map_or(0, |guest| guest.0), self.by)
     }
 
-    /// Its beginning as `spot undo --from` takes it, in the zone of the policies if they have one.
+    /// The beginning of the booking in the form that `spot undo --from` accepts. It is local time
+    /// if the policies have a `zone` and the time is unambiguous there, and UTC otherwise.
     pub fn typed_beginning(&self, zone: Option<&TimeZone>) -> String {
         let unambiguous = zone.filter(|zone| {
             zone.to_timestamp(zone.to_datetime(self.from)).is_ok_and(|at| at == self.from)

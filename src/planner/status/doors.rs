@@ -91,7 +91,7 @@ impl DoorView {
         }
     }
 
-    /// Its description in the agenda.
+    /// The sentence about this door in the agenda.
     pub fn describe(&self) -> String {
         let host = self.host.as_ref().map_or(String::new(), |host| host.to_string());
         let door = &self.name;
@@ -107,7 +107,8 @@ impl DoorView {
         }
     }
 
-    /// Where it listens while its guest is off, and which clients it ignores for now.
+    /// Sentences that say where the door listens while its guest is off, and which clients it
+    /// ignores for now.
     pub fn describe_address(&self) -> Vec<String> {
         let mut sentences = Vec::new();
         let Some(own_address) = &self.own_address else { return sentences };

@@ -195,7 +195,8 @@ impl From<&Forecast> for ForecastView {
 pub(super) fn guests(
     policy: Option<&Policy>,
     seen: &Observation,
-    (ledger, plan): (&Ledger, &Plan),
+    ledger: &Ledger,
+    plan: &Plan,
 ) -> Vec<GuestView> {
     let mut leases: Vec<(&HostName, &Lease)> = Vec::new();
     for (host, desired) in &plan.desired {
@@ -238,16 +239,17 @@ pub(super) fn guests(
     with_needs(views, policy, seen, ledger)
 }
 
-/// The lease that asks for a guest to run. It no longer does once a person has stopped the guest.
+/// The lease that asks for a guest to run. A lease does not count if a person has stopped the guest
+/// since it began.
 fn lease_to_start(
     leases: &[(&HostName, &Lease)],
     ledger: &Ledger,
     vmid: Vmid,
 ) -> Option<GuestLeaseView> {
-    let unspent = leases.iter().copied().filter(|(_, lease)| {
+    let still_asking = leases.iter().copied().filter(|(_, lease)| {
         lease.guest == Some(vmid) && ledger.guest(vmid).shut_since(lease.since).is_none()
     });
-    GuestLeaseView::of(unspent, vmid)
+    GuestLeaseView::of(still_asking, vmid)
 }
 
 /// The guests that `listed` leaves out, except templates. `spot` has never seen them running.
@@ -290,7 +292,8 @@ fn with_needs(
 }
 
 impl GuestView {
-    /// The sentence that says by which measures it is in use, if it is.
+    /// The sentence that names the thresholds and the condition by which this guest counts as in
+    /// use. `None` if it is not in use.
     pub fn use_signs(&self) -> Option<String> {
         let GuestUse { cpu_percent, bytes_per_second, sent_bytes_per_second, .. } = self.in_use?;
         let when = self.rule.as_ref().and_then(|rule| rule.in_use_when.as_ref());
@@ -369,7 +372,7 @@ mod tests {
     /// Takes `seen` into the ledger, and returns how the guest is shown then.
     fn poll(ledger: &mut Ledger, seen: &Observation) -> GuestView {
         *ledger = notice(None, ledger, seen).1.into_owned();
-        guests(None, seen, (ledger, &Plan::default())).remove(0)
+        guests(None, seen, ledger, &Plan::default()).remove(0)
     }
 
     #[test]

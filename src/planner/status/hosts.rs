@@ -91,7 +91,7 @@ pub struct WakeAheadView {
 }
 
 impl HostView {
-    /// Whether `spot` never switches it on or off.
+    /// Whether the host has `tier: low`, and so is meant to be on all the time.
     pub fn always_on(&self) -> bool {
         self.tier == Some(Tier::Low)
     }
@@ -116,7 +116,7 @@ impl HostView {
         self.main_reason.as_ref().or(self.reasons.first())
     }
 
-    /// Its main reason, if it stays on only because of a block or a dry run.
+    /// The main reason of the host, if that is a block or a dry run and not one of its `reasons`.
     pub fn kept_on_by(&self) -> Option<&ReasonView> {
         self.main_reason.as_ref().filter(|main| !self.reasons.contains(main))
     }
@@ -147,7 +147,8 @@ impl HostView {
         ends?.into_iter().max()
     }
 
-    /// How each reason ends. For a frozen host, only the end of its freeze has an effect.
+    /// One sentence for each reason that says how it ends. For a frozen host only the freeze is
+    /// named, because the end of another reason changes nothing.
     pub fn ends(&self) -> impl Iterator<Item = Text> {
         let counts = |reason: &&ReasonView| !self.frozen || reason.code == ReasonCode::Frozen;
         self.reasons.iter().filter(counts).filter_map(ReasonView::end)

@@ -101,7 +101,7 @@ impl Week {
         let hosts: Vec<HostWeek> = shown
             .map(|host| {
                 let times = times.hosts.get(&host.name).map_or(&[][..], Vec::as_slice);
-                let (past, causes) = past_of(times, from, status.at);
+                let (past, causes) = past_periods_and_totals(times, from, status.at);
                 let planned =
                     outlook.as_ref().map(|outlook| outlook.hours(host).periods).unwrap_or_default();
                 HostWeek { host: host.name.clone(), past, planned, causes }
@@ -121,14 +121,14 @@ impl Week {
 
 /// The time and the energy that one cause has taken so far.
 struct CauseSum<'a> {
-    /// The cause in its newest words.
+    /// The latest record of this cause, whose sentence is shown.
     cause: &'a OnCause,
     seconds: u64,
     watt_seconds: Option<u64>,
 }
 
 /// The periods between `from` and `now`, and their sums.
-fn past_of(
+fn past_periods_and_totals(
     times: &[OnTime],
     from: Timestamp,
     now: Timestamp,
@@ -175,9 +175,10 @@ fn best_change(hosts: &[HostWeek]) -> Option<BestChange> {
         .collect();
     let by_energy = changeable.iter().all(|(_, total)| total.watt_hours.is_some());
     let (host, total) = changeable.into_iter().max_by_key(|(_, total)| {
-        let unasked = !matches!(total.kind, OnKind::Schedule | OnKind::Person | OnKind::InUse);
+        let is_unrequested =
+            !matches!(total.kind, OnKind::Schedule | OnKind::Person | OnKind::InUse);
         let watt_hours = if by_energy { total.watt_hours } else { None };
-        (unasked, watt_hours, total.seconds)
+        (is_unrequested, watt_hours, total.seconds)
     })?;
     let energy = total.energy().map_or(String::new(), |energy| format!(" ({energy})"));
     let sentence = format!("{host} was on for {}{energy}: {}", total.hours(), total.sentence);
@@ -185,7 +186,7 @@ fn best_change(hosts: &[HostWeek]) -> Option<BestChange> {
 }
 
 impl WeekPeriod {
-    /// Adds it to a list, as part of the last period if it continues that one.
+    /// Appends this period to `periods`, or extends the last one if this continues it.
     fn append_to(self, periods: &mut Vec<WeekPeriod>) {
         if let Some(last) = periods.last_mut()
             && last.until == self.from

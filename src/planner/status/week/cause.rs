@@ -11,7 +11,8 @@ use crate::reasons::{DesiredState, Reason, ReasonText};
 pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
     match plan.main_reason(host, mode) {
         MainReason::SetAside(ReasonText { code, sentence, .. }) => {
-            // To end that would save nothing while the host has reasons to be on.
+            // Ending the freeze or the drain would save nothing while the host has reasons to be
+            // on.
             let is_needed = plan.desired.get(host).is_some_and(DesiredState::wanted);
             let remedy = if is_needed { Text::default() } else { remedy_for_reason(code, host) };
             cause(OnKind::LeftAlone, code.as_str(), sentence.clone(), remedy)
@@ -23,7 +24,7 @@ pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
         {
             OnCause { remedy: Text::default(), ..vote() }
         }
-        MainReason::Needed(reason) => of_reason(host, reason),
+        MainReason::Needed(reason) => cause_for_reason(host, reason),
         MainReason::DryRun => {
             let remedy = text!(WEEK, "change/dry_run");
             cause(OnKind::LeftAlone, "dry_run", "spot is in a dry run".to_owned(), remedy)
@@ -43,8 +44,9 @@ pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
     }
 }
 
-/// Sentences that change from minute to minute are replaced, so that their hours add up.
-fn of_reason(host: &HostName, reason: &Reason) -> OnCause {
+/// The cause for a `reason`. A sentence that changes from minute to minute is replaced by a fixed
+/// one, so that the hours of the reason add up.
+fn cause_for_reason(host: &HostName, reason: &Reason) -> OnCause {
     let kind = if reason.code == ReasonCode::Ahead { OnKind::Switching } else { reason.kind() };
     let (sentence, remedy) = match (kind, &reason.code) {
         (OnKind::Vote, _) => return vote(),

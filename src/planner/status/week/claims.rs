@@ -1,4 +1,5 @@
-//! Turns all that may keep one host on into the periods in which it is on.
+//! Combines the claims on one host, such as windows, leases and its vote, into the periods in which
+//! it is on.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -83,8 +84,9 @@ pub(super) fn prolong(periods: &mut [WeekPeriod], within: &Range<Timestamp>, min
     }
 }
 
-/// Merges the periods for an early and for a late ending into one list. A time that only one of
-/// them covers is marked as `open`, which means uncertain.
+/// Merges two forecasts into one list: that in which everything uncertain ends `early`, and that in
+/// which it ends `late`. A time that only one of them covers is marked as `open`, which means
+/// uncertain.
 pub(super) fn merged(early: &[WeekPeriod], late: &[WeekPeriod]) -> Vec<WeekPeriod> {
     let mut periods = Vec::new();
     let edges = early.iter().chain(late).flat_map(|period| [period.from, period.until]);

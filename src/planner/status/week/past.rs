@@ -25,7 +25,7 @@ pub(super) struct OnTime {
 }
 
 impl OnTimes {
-    /// Takes the next entry of the journal.
+    /// Updates the periods with the next entry of the journal.
     pub fn take(&mut self, at: Timestamp, entry: &Entry) {
         match entry {
             Entry::OnFor { host, cause, watts } => {

@@ -17,7 +17,7 @@ use super::claims::{self, OnClaim, Wakes};
 use super::{WeekPeriod, cause};
 use crate::ledger::{NOTICE_BEFORE_SLEEP, OnKind};
 use crate::plan::{Ending, ForeseenStay, HostOutlook, TURN_LASTS, Trust, VoteOutlook};
-use crate::reasons::schedule::is_too_short_a_rest;
+use crate::reasons::schedule::is_remainder_too_short;
 use crate::status::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
 use crate::status::{Agenda, HostView, Published, StateCode, Status, WindowView};
 
@@ -42,14 +42,15 @@ impl HostHours {
         unbroken.map(|periods| (periods[0].from, periods[periods.len() - 1].until)).collect()
     }
 
-    /// When it is off next, but not before `earliest`, and when it is on again.
+    /// When the host is next off, but not before `earliest`, and when it is on again after that.
     pub fn next_sleep(&self, earliest: Timestamp) -> (Timestamp, Option<Timestamp>) {
         let mut spans = self.spans().into_iter().filter(|(_, until)| earliest < *until).peekable();
         let present = spans.next_if(|(from, _)| *from <= earliest);
         (present.map_or(earliest, |(_, until)| until), spans.next().map(|(from, _)| from))
     }
 
-    /// When it is next switched, and whether it is on afterwards; `None` if nobody can know.
+    /// When the host is next switched, and whether it is on afterwards; `None` if that is
+    /// uncertain.
     pub fn next_change(&self, now: Timestamp) -> Option<(Timestamp, bool)> {
         let (off_at, _) = self.next_sleep(now);
         let mut certain = self.periods.iter().filter(|period| !period.open);
@@ -60,7 +61,8 @@ impl HostHours {
     }
 }
 
-/// What the policy, the votes and the present state of the hosts result in between two times.
+/// The forecast of when hosts are on within a range of time, from the policy, the votes and the
+/// present state of the hosts.
 pub struct Outlook<'p> {
     policy: &'p Policy,
     times: Range<Timestamp>,
@@ -68,11 +70,12 @@ pub struct Outlook<'p> {
     hosts: BTreeMap<HostName, HostOutlook>,
     /// When hosts are on for their votes, for each way in which things may end.
     voters: Vec<VotingTime>,
-    /// The hosts that have the vote only in place of a cheaper one.
+    /// The hosts that are on for the quorum only in place of a cheaper host.
     stand_ins: Vec<HostName>,
 }
 
-/// A time in which a host is on for its vote, if things end in this way.
+/// A time in which a host is on for its vote, if everything whose end is uncertain has this
+/// `ending`.
 struct VotingTime {
     ending: Ending,
     host: HostName,
@@ -160,7 +163,7 @@ impl<'p> Outlook<'p> {
         if outlook.never_returns_if(ending) {
             return Vec::new();
         }
-        let mut claims = self.own_claims(&host.name, outlook, ending);
+        let mut claims = self.direct_claims(&host.name, outlook, ending);
         claims.extend(self.claims_of_users(outlook, ending));
         // A host that is in no policy stays as it is.
         if host.tier.is_none()
@@ -185,7 +188,14 @@ impl<'p> Outlook<'p> {
         periods
     }
 
-    fn own_claims(&self, host: &HostName, outlook: &HostOutlook, ending: Ending) -> Vec<OnClaim> {
+    /// The claims on `host` for its own sake, without those of other hosts that need its storage or
+    /// its guests.
+    fn direct_claims(
+        &self,
+        host: &HostName,
+        outlook: &HostOutlook,
+        ending: Ending,
+    ) -> Vec<OnClaim> {
         let throughout =
             |kind, why: &str, wakes| OnClaim::new(self.times.clone(), kind, why, wakes);
         if self.policy.host(host).is_some_and(|settings| settings.tier == Tier::Low) {
@@ -201,7 +211,7 @@ impl<'p> Outlook<'p> {
         for stay in &outlook.stays {
             let wakes = if stay.is_routine { Wakes::OutsideQuietHours } else { Wakes::Always };
             let claim = OnClaim::new(stay.from..stay.end(ending), stay.kind, &stay.sentence, wakes);
-            claims.extend(as_carried_out(
+            claims.extend(effective_claims(
                 &claim,
                 stay.lead.unwrap_or(outlook.lead),
                 outlook,
@@ -237,12 +247,13 @@ impl<'p> Outlook<'p> {
             let times = window.opens..ends.min().unwrap_or(Timestamp::MAX);
             let sentence = phrase!(REASONS, "window", policy = window.policy);
             let claim = OnClaim::new(times, OnKind::Schedule, &sentence, Wakes::OutsideQuietHours);
-            for mut part in as_carried_out(&claim, outlook.lead, outlook, ending) {
+            for mut part in effective_claims(&claim, outlook.lead, outlook, ending) {
                 let is_remainder =
                     claim.times.start < part.times.start && part.times.end == claim.times.end;
                 // A pause has covered the beginning of the window. What is left is too short to
                 // wake the host for.
-                if is_remainder && is_too_short_a_rest(part.times.start, part.times.end, min_on) {
+                if is_remainder && is_remainder_too_short(part.times.start, part.times.end, min_on)
+                {
                     part.wakes = Wakes::Never;
                 }
                 claims.push(part);
@@ -251,20 +262,20 @@ impl<'p> Outlook<'p> {
         claims
     }
 
-    /// The times in which `host` has the vote beyond its `own_claims`, and the notice after each.
+    /// The times in which `host` has the vote beyond its `direct_claims`, and the notice after each.
     fn vote_claims(
         &self,
         host: &HostName,
         outlook: &HostOutlook,
         ending: Ending,
-        own_claims: &[OnClaim],
+        direct_claims: &[OnClaim],
     ) -> Vec<OnClaim> {
         let mut claims = Vec::new();
         let voting =
             self.voters.iter().filter(|voter| voter.ending == ending && voter.host == *host);
         for VotingTime { times, .. } in voting {
             let vote = cause::vote().sentence;
-            if self.leaves_without_notice(host, times.end, own_claims) {
+            if self.leaves_without_notice(host, times.end, direct_claims) {
                 // The successor is ready just before its window opens.
                 let until_relieved = times.start..times.end - Duration::from_secs(1);
                 claims.push(OnClaim::new(until_relieved, OnKind::Vote, &vote, Wakes::Always));
@@ -287,7 +298,7 @@ impl<'p> Outlook<'p> {
         &self,
         host: &HostName,
         vote_end: Timestamp,
-        own_claims: &[OnClaim],
+        direct_claims: &[OnClaim],
     ) -> bool {
         // Only a host that has the vote in place of a cheaper one leaves at once.
         if !self.stand_ins.contains(host) {
@@ -298,12 +309,12 @@ impl<'p> Outlook<'p> {
             return false;
         }
         // The host gets no further notice if its own reasons to be on have only just ended.
-        let own_end = own_claims
+        let direct_end = direct_claims
             .iter()
             .filter(|claim| claim.wakes != Wakes::Never && claim.times.start <= vote_end)
             .map(|claim| claim.times.end)
             .max();
-        own_end.is_some_and(|end| end < vote_end && vote_end <= end + NOTICE_BEFORE_SLEEP)
+        direct_end.is_some_and(|end| end < vote_end && vote_end <= end + NOTICE_BEFORE_SLEEP)
     }
 
     /// The times in which `server` is on because another host that needs its storage or one of its
@@ -312,7 +323,7 @@ impl<'p> Outlook<'p> {
         let mut claims = Vec::new();
         for (user, outlook) in self.hosts.iter().filter(|(host, _)| server.users.contains(host)) {
             let sentence = format!("{user} needs its storage or one of its guests");
-            let periods = self.periods(user, outlook, self.own_claims(user, outlook, ending));
+            let periods = self.periods(user, outlook, self.direct_claims(user, outlook, ending));
             let hours = HostHours { host: user.clone(), periods };
             let (next_sleep, _) = hours.next_sleep(self.times.start);
             for period in hours.periods {
@@ -343,14 +354,17 @@ pub(in crate::status) fn is_paused(window: &WindowView, published: &Published) -
         return outlook.stays.iter().all(|stay| stay.from != window.opens);
     }
     let left = window.opens.max(status.at)..window.drawn_until(None, status.at);
-    let can_pause = !left.is_empty() && outlook.set_aside.is_none() && !upkeep.contains(window);
-    can_pause && claims::without(left, outlook.pauses_if(Ending::Early)).is_empty()
+    // No pause applies to a host that is left alone, or to a window for upkeep.
+    if left.is_empty() || outlook.set_aside.is_some() || upkeep.contains(window) {
+        return false;
+    }
+    claims::without(left, outlook.pauses_if(Ending::Early)).is_empty()
 }
 
 /// The parts of a claim that no pause covers; a claim that always wakes its host is kept whole. If
 /// the claim begins on time, the time before it is claimed too: the host is woken `lead` ahead,
 /// and a host that is still on does not go off for less than its shortest sleep.
-fn as_carried_out(
+fn effective_claims(
     claim: &OnClaim,
     lead: Duration,
     outlook: &HostOutlook,

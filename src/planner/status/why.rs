@@ -1,0 +1,93 @@
+//! The document of `spot why HOST`: the parts of the status that concern one host.
+
+use jiff::Timestamp;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use spot_messages::{ModeCode, Text};
+use spot_model::HostName;
+
+use super::{
+    BlockView, BookingView, CarrierView, HostView, OperationView, Problem, Published, Status,
+    VERSION, WindowView, week,
+};
+
+/// `spot why HOST`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Why")]
+pub struct WhyView {
+    pub version: u32,
+    pub cluster: Option<String>,
+    pub at: Timestamp,
+    pub mode: ModeCode,
+    pub host: HostView,
+    /// What is in progress for it.
+    #[serde(rename = "undertakings")]
+    pub operations: Vec<OperationView>,
+    /// What is blocked in the whole cluster, which affects this host too.
+    pub holds: Vec<BlockView>,
+    /// Its problems, and those of the whole cluster.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub problems: Vec<Problem>,
+    /// The times in which it is booked to be on or off.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub bookings: Vec<BookingView>,
+    /// What would change its state, one sentence each.
+    pub changes: Vec<Text>,
+    /// The next window for it; `null` if there is none or no policy is known.
+    #[serde(default)]
+    pub next_window: Option<WindowView>,
+    /// Set if it stays on for guests when all windows and leases have ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub night: Option<CarrierView>,
+}
+
+impl Status {
+    /// The details of one host; `None` if it is unknown.
+    pub fn why(&self, host: &HostName) -> Option<WhyView> {
+        let shown = self.hosts.iter().find(|shown| shown.name == *host)?;
+        let concerns_host = |operation: &&OperationView| operation.host == *host;
+        let is_cluster_wide = |hold: &&BlockView| hold.host.is_none() && hold.guest.is_none();
+        let remedies = shown.holds.iter().map(|hold| hold.remedy.clone());
+        Some(WhyView {
+            version: VERSION,
+            cluster: self.cluster.clone(),
+            at: self.at,
+            mode: self.mode.clone(),
+            host: shown.clone(),
+            operations: self.operations.iter().filter(concerns_host).cloned().collect(),
+            holds: self.holds.iter().filter(is_cluster_wide).cloned().collect(),
+            problems: self
+                .problems
+                .iter()
+                .filter(|problem| problem.host.as_ref().is_none_or(|about| about == host))
+                .cloned()
+                .collect(),
+            bookings: self
+                .bookings
+                .iter()
+                .filter(|booking| booking.host == *host)
+                .cloned()
+                .collect(),
+            changes: remedies.chain(shown.ends()).collect(),
+            next_window: None,
+            night: self.night.iter().find(|carrier| carrier.host == *host).cloned(),
+        })
+    }
+}
+
+impl Published {
+    /// The details of one host, including its next window; `None` if it is unknown.
+    pub fn why(&self, host: &HostName) -> Option<WhyView> {
+        let now = self.status.at;
+        let policy = self.policy.as_deref();
+        let scheduled =
+            policy.and_then(|policy| WindowView::next(policy, host, now, &self.backups));
+        let booked = self.status.booked.iter().find(|window| window.host == *host).cloned();
+        let upkeep = self.upkeep.iter().filter(|window| window.host == *host && window.opens > now);
+        let candidates = scheduled.into_iter().chain(booked).chain(upkeep.cloned());
+        let next_window = candidates
+            .min_by_key(|window| window.opens)
+            .map(|window| WindowView { paused: week::is_paused(&window, self), ..window });
+        Some(WhyView { next_window, ..self.status.why(host)? })
+    }
+}
