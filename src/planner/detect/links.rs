@@ -55,7 +55,8 @@ mod tests {
 
     fn migrated(ledger: &mut Ledger, (from, to): (&str, &str), bytes: u64, beside: u32) {
         let (guest, from, to) = (spot_model::Vmid(100), from.into(), to.into());
-        let (bytes, seconds) = (Some(bytes), Some(100 + OVERHEAD_SECONDS));
+        let bytes = Some(bytes);
+        let seconds = Some(100 + OVERHEAD_SECONDS);
         let entry = crate::ledger::Entry::GuestMoved { guest, from, to, bytes, seconds, beside };
         crate::detect::apply(ledger, jiff::Timestamp::UNIX_EPOCH, &entry).unwrap();
     }

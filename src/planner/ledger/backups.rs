@@ -289,7 +289,8 @@ mod tests {
         let mut backups = watched();
         assert_eq!(describe(&backups, "01:00"), ["pbs due 02:00", "nas due 04:00"]);
         let task = backup("02:01");
-        let (host, storages) = (task.host.clone(), backups.storages_of(&task));
+        let host = task.host.clone();
+        let storages = backups.storages_of(&task);
         let running = RunningBackup { host, started: task.started, storages };
         backups.runs_of(&running).iter().for_each(|(job, at)| backups.mark_begun(job, *at));
         backups.running.insert(task.upid.clone(), running);

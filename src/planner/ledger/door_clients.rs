@@ -200,9 +200,11 @@ mod tests {
     fn is_share_after(events: &str, days_later: u64) -> bool {
         let mut clients = DoorClients::default();
         let port = Some(Port { protocol: Protocol::Tcp, number: 445 });
-        let (caller, guest) = (Caller { client: CLIENT, port }, Some(Vmid(200)));
+        let caller = Caller { client: CLIENT, port };
+        let guest = Some(Vmid(200));
         for (event, number) in events.chars().zip(1..) {
-            let (door, host) = ("files".to_owned(), "host3".into());
+            let door = "files".to_owned();
+            let host = "host3".into();
             let entry = match event {
                 '(' => Entry::DoorReconnecting { door, clients: [CLIENT].into() },
                 ')' => Entry::DoorReconnecting { door, clients: [].into() },

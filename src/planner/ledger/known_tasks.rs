@@ -178,7 +178,8 @@ mod tests {
         let guest = Vmid(100);
         let request = Request::StartGuest { guest, kind: GuestKind::Vm, host: "host2".into() };
         let intended = |request_id| {
-            let (request, at) = (request.clone(), at(0));
+            let request = request.clone();
+            let at = at(0);
             OperationEvent::Intended { request_id, request, at, by_configured_votes: false }
         };
         let outcome = spot_model::operation::Outcome::Effective;

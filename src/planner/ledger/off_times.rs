@@ -146,12 +146,14 @@ mod tests {
     }
 
     fn unseen() -> Entry {
-        let (code, sentence) = (BlockCode::Unseen, String::new());
+        let code = BlockCode::Unseen;
+        let sentence = String::new();
         Entry::Blocked { code, host: None, guest: None, sentence, for_seconds: None }
     }
 
     fn seen() -> Entry {
-        let (code, sentence) = (BlockCode::Unseen, String::new());
+        let code = BlockCode::Unseen;
+        let sentence = String::new();
         Entry::BlockLifted { code, host: None, guest: None, sentence }
     }
 

@@ -100,7 +100,8 @@ mod tests {
                 spells.begin(at(day, from));
                 spells.end(at(day, until));
             }
-            let hours = |hour| spells.usual_break(at(day + 1, hour)).map(|it| it.as_secs() / 3600);
+            let hours =
+                |hour| spells.usual_break(at(day + 1, hour)).map(|length| length.as_secs() / 3600);
             expected.push([hours(11), hours(19), hours(3)]);
         }
         let lunch = [Some(1), None, None];

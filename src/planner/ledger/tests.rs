@@ -77,7 +77,7 @@ fn leases_are_counted_by_holder_and_end_separately() {
         let ledger = after(entries);
         let leases = ledger.host(&host3()).leases.iter();
         let mut held: Vec<(String, Option<u32>)> =
-            leases.map(|one| (one.by.clone(), one.guest.map(|guest| guest.0))).collect();
+            leases.map(|lease| (lease.by.clone(), lease.guest.map(|guest| guest.0))).collect();
         held.sort();
         // The independent count of the safety check agrees.
         assert_eq!(ledger.claims.any_in_force(&host3(), at(50), &[]), !held.is_empty());
@@ -115,7 +115,7 @@ fn leases_are_counted_by_holder_and_end_separately() {
 #[test]
 fn a_new_lease_never_shortens_an_earlier_one_of_the_same_holder() {
     let ledger = after(&[(1, lease("anna", None, 900)), (2, lease("anna", None, 100))]);
-    let longest = ledger.host(&host3()).leases.iter().filter_map(|one| one.until).max();
+    let longest = ledger.host(&host3()).leases.iter().filter_map(|lease| lease.until).max();
     assert_eq!(longest, Some(at(900)));
     assert!(ledger.claims.any_in_force(&host3(), at(800), &[]));
 }
@@ -137,7 +137,8 @@ fn the_independent_count_keeps_leases_after_a_power_cut_and_drops_them_after_a_s
 #[test]
 fn an_outage_ends_only_the_leases_of_hosts_that_came_up_with_it() {
     for (booted, stands) in [(100, true), (4_900, false)] {
-        let (how, until) = (BootCause::ByHand, Some(at(9_000)));
+        let how = BootCause::ByHand;
+        let until = Some(at(9_000));
         let up = Entry::HostUp { host: host3(), booted: at(booted), how, until };
         let outage = Entry::PowerWasOut { from: at(4_000), until: at(5_000) };
         let ledger = after(&[(booted, came()), (booted + 1, up), (5_100, outage)]);
@@ -256,7 +257,7 @@ fn votes_answered_in_the_same_turn_are_stored() {
     // After a change of the file, that answer is outdated.
     (seen.at, seen.config_version) = (moment(60_000), Some(5));
     let noticed = notice(&Ledger::default(), &seen).0;
-    assert!(!noticed.iter().any(|one| matches!(one, Entry::VotesSeen { .. })), "{noticed:?}");
+    assert!(!noticed.iter().any(|entry| matches!(entry, Entry::VotesSeen { .. })), "{noticed:?}");
 }
 
 /// A look in which host3 is absent.
@@ -323,7 +324,8 @@ fn only_packets_and_unsent_requests_are_settled_while_the_cluster_cannot_be_seen
 
     // The answer was never stored, because the service stopped or its disk was full.
     let request = Request::Wake { host: host3(), targets: Vec::new(), step: None };
-    let (request_id, by_configured_votes) = (1, false);
+    let request_id = 1;
+    let by_configured_votes = false;
     let event = OperationEvent::Intended { request_id, request, at: at(10), by_configured_votes };
     let begun = Entry::Begun { id: 1, purpose: Move::Wake(host3()), because: String::new() };
     let waking = after(&[(10, begun), (10, Entry::Progress { id: 1, event })]);
@@ -536,7 +538,8 @@ fn failed_migration(
     lock: Option<&str>,
     more: Vec<(u64, Entry)>,
 ) -> (Ledger, Observation) {
-    let (why, on) = (String::new(), Some("host1".into()));
+    let why = String::new();
+    let on = Some("host1".into());
     let runs = Entry::GuestRunning { guest: GUEST, why, by_others: false, host: on };
     let request = Request::Migrate {
         guest: GUEST,
@@ -570,7 +573,8 @@ fn failed_migration(
     seen.tasks.push(migration);
     let lock = lock.map(str::to_owned);
     let look = ObservedGuest { host: host.into(), lock: lock.clone(), ..vm(RunState::Stopped) };
-    let (kind, status) = (look.kind, look.status.clone());
+    let kind = look.kind;
+    let status = look.status.clone();
     let live = LiveGuest { kind, status, memory_bytes: None, lock, template: false };
     let answer = Ok(Answer::LiveGuests([(GUEST, live)].into()));
     seen.answers

@@ -292,6 +292,9 @@ mod tests {
             ("web", "needs: dns", "local"),
         ]);
         assert_eq!(numbers(found.circle_of(Vmid(101))), [100, 101]);
-        assert_eq!(numbers((100..104).map(Vmid).filter(|it| found.is_in_circle(*it))), [100, 101]);
+        assert_eq!(
+            numbers((100..104).map(Vmid).filter(|vmid| found.is_in_circle(*vmid))),
+            [100, 101]
+        );
     }
 }

@@ -106,7 +106,8 @@ mod tests {
         let now = Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
         let text = "timezone: UTC\nhosts:\n  host1: { tier: low }\n".to_owned();
         let policy = read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap();
-        let (by, origin) = (Door::holder("games"), LeaseOrigin::Door);
+        let by = Door::holder("games");
+        let origin = LeaseOrigin::Door;
         let lease = Lease { by: by.clone(), origin, guest: Some(Vmid(200)), ..Lease::default() };
         let mut ledger = Ledger::default();
         crate::detect::apply(&mut ledger, now.civil, &lease.granted(&"host1".into())).unwrap();

@@ -414,7 +414,7 @@ mod tests {
             format!("{}-{closes}", one.opens.strftime("%dT%H:%M"))
         };
         let found = stretches::between(&windows, from, from + SignedDuration::from_hours(hours));
-        found.map(|one| tell(&one)).collect::<Vec<_>>().join(" ")
+        found.map(|window| tell(&window)).collect::<Vec<_>>().join(" ")
     }
 
     #[test]
@@ -486,7 +486,7 @@ policies:
         let end = window("z", 60).opens;
         let minutes = |list: &WindowList| -> Vec<i64> {
             let begin = window("z", 0).opens;
-            list.windows.iter().map(|one| one.opens.duration_since(begin).as_mins()).collect()
+            list.windows.iter().map(|window| window.opens.duration_since(begin).as_mins()).collect()
         };
         let windows = [4, 0, 2].map(|minute| window("a", minute)).to_vec();
         let mut list = WindowList { windows, end, most: 3 };
@@ -506,7 +506,7 @@ policies:
         let agenda = Agenda::of(&policy, &[], None, from, 7);
         assert!(agenda.windows.len() <= WINDOWS_AT_MOST);
         let cut = agenda.cut_at.expect("seven days have 151,200 of them");
-        assert!(agenda.windows.iter().all(|one| one.opens < cut));
+        assert!(agenda.windows.iter().all(|window| window.opens < cut));
         assert!(cut.duration_since(from) > SignedDuration::from_hours(24 * 4), "{cut}");
     }
 
@@ -537,7 +537,7 @@ policies:
     fn a_backup_opens_a_window_with_an_unknown_end() {
         let nightly = |backups: &[BackupRun]| -> Vec<String> {
             let shown = shown_windows(backups, "2026-11-23T21:00:00Z", 1);
-            shown.into_iter().filter(|one| one.contains("nightly")).collect()
+            shown.into_iter().filter(|line| line.contains("nightly")).collect()
         };
         let apart = [due("pbs", "2026-11-24T01:30:00Z"), due("nas", "2026-11-24T05:00:00Z")];
         assert_eq!(
@@ -551,7 +551,7 @@ policies:
         let daily =
             BackupRun { schedule: Some("05:00".into()), ..due("pbs", "2026-11-24T05:00:00Z") };
         let fortnight = shown_windows(&[daily], "2026-11-23T21:00:00Z", 14);
-        assert_eq!(fortnight.iter().filter(|one| one.ends_with("T04:50-?")).count(), 14);
+        assert_eq!(fortnight.iter().filter(|line| line.ends_with("T04:50-?")).count(), 14);
         let beyond = [due("pbs", "2026-11-25T05:00:00Z")];
         assert_eq!(nightly(&beyond), ["host2 nightly 24T02:00-24T03:00"]);
     }

@@ -203,7 +203,8 @@ mod tests {
 
     #[test]
     fn a_door_is_not_open_while_its_host_shuts_down() {
-        let (host, now) = (HostName::from("host3"), Timestamp::UNIX_EPOCH);
+        let host = HostName::from("host3");
+        let now = Timestamp::UNIX_EPOCH;
         let mut seen = Observation::blank(Moment { civil: now, monotonic: Duration::ZERO });
         seen.hosts.insert(host.clone(), ObservedHost::plain("host3", Some(true)));
         let mut ledger = Ledger::default();
