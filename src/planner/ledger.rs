@@ -43,6 +43,7 @@ mod on_cause;
 mod on_periods;
 mod pause;
 mod plugs;
+mod qdevice;
 mod sentences;
 #[cfg(test)]
 mod tests;
@@ -92,6 +93,7 @@ pub use off_times::OffTimes;
 pub use on_cause::{OnCause, OnKind};
 pub use pause::{Pause, PausedBy};
 pub use plugs::{CutPlug, CutPlugs};
+pub use qdevice::{CountQDevice, QDevice};
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, Text};
 use spot_model::operation::{InFlight, Operation, OperationId, RequestId};
@@ -200,9 +202,8 @@ pub struct Ledger {
     pub config_changed: Option<Timestamp>,
     /// Configured votes by host, with the config_version they were read at.
     pub votes: Option<(u64, BTreeMap<HostName, u32>)>,
-    /// The votes of the QDevice and whether it casts them, with the config_version they were read
-    /// at.
-    pub device: Option<(u64, u32, bool)>,
+    /// `None` until the cluster has been asked for its QDevice.
+    pub device: Option<QDevice>,
     /// When the QDevice was last seen to stop voting.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub device_failed: Option<Timestamp>,
@@ -387,15 +388,20 @@ impl Ledger {
         self.in_flight().map(|(_, _, sent)| &sent.request)
     }
 
-    /// Votes as far as known for planning; the gate does not use them. With `hopeful`, the QDevice
-    /// counts as voting, whatever was last seen of it.
-    pub fn vote_count(&self, members: &BTreeSet<HostName>, hopeful: bool) -> Option<VoteCount> {
+    /// The votes of `members` as far as they are known for planning; the gate does not use them.
+    pub fn vote_count(
+        &self,
+        members: &BTreeSet<HostName>,
+        qdevice: CountQDevice,
+    ) -> Option<VoteCount> {
         let (_, votes) = self.votes.as_ref()?;
-        let (device_votes, cast) = self.device.map_or((0, false), |(_, votes, cast)| (votes, cast));
+        let device_votes = self.device.map_or(0, |device| device.votes);
+        let counts_device =
+            qdevice == CountQDevice::Always || self.device.is_some_and(|device| device.is_voting);
         let expected = votes.values().sum::<u32>() + device_votes;
         let member_votes: u32 =
             votes.iter().filter(|(host, _)| members.contains(*host)).map(|(_, votes)| votes).sum();
-        let present = member_votes + if cast || hopeful { device_votes } else { 0 };
+        let present = member_votes + if counts_device { device_votes } else { 0 };
         Some(VoteCount { expected, present, needed: expected / 2 + 1 })
     }
 

@@ -255,7 +255,7 @@ pub fn bounds(
         qnetd_in: services::qnetd_in(policy, seen, ledger),
         known_off: known_off.map(|(host, _)| host.clone()).collect(),
         last_left: ledger.last_left(),
-        device_votes: ledger.device.map(|(_, votes, _)| votes),
+        device_votes: ledger.device.map(|device| device.votes),
         config_changed_at: ledger.config_changed,
         clock_sound: seen.clock_is_trusted(),
         machines: seen

@@ -231,10 +231,10 @@ impl<S: Backend> Service<S> {
     fn never_off_together(&mut self, policy: &Arc<Policy>, now: Moment) -> Vec<Blocked> {
         let ledger = self.store.ledger();
         // If the QDevice was never checked it may exist, and nothing is reported on a guess.
-        let (Some((_, hosts)), Some((_, device, _))) = (&ledger.votes, ledger.device) else {
+        let (Some((_, hosts)), Some(device)) = (&ledger.votes, ledger.device) else {
             return Vec::new();
         };
-        let votes = Votes { hosts: hosts.clone(), device };
+        let votes = Votes { hosts: hosts.clone(), device: device.votes };
         let is_cached = self
             .never_off_together
             .as_ref()

@@ -8,7 +8,7 @@ use spot_model::quorum::disorder::written_device_votes;
 use spot_model::{Answer, DeviceLink, HostName, Moment, Observation, Question};
 
 use super::ChangeDetector;
-use crate::ledger::{Entry, Ledger};
+use crate::ledger::{Entry, Ledger, QDevice};
 
 /// The flags of votequorum with which the quorum depends on more than the votes present.
 const SPECIAL_FLAGS: [&str; 5] =
@@ -45,7 +45,7 @@ impl ChangeDetector<'_> {
         // Hosts disagree about the QDevice while the qdevice daemon of one is stopped. So once this
         // version of corosync.conf is known, the plan goes by the host from which the cluster is
         // seen. The gate still asks every host before a power-off.
-        let is_known = self.ledger.device.is_some_and(|(known, ..)| known == version);
+        let is_known = self.ledger.device.is_some_and(|device| device.version == version);
         let evidence = if is_known {
             evidence_of_observing_host(self.seen)
         } else {
@@ -57,7 +57,8 @@ impl ChangeDetector<'_> {
             *link != DeviceLink::Connected && evidence.is_none_or(|(at, _)| at < asked)
         });
         if link_is_lost {
-            if let Some((known_version, votes, true)) = self.ledger.device
+            if let Some(QDevice { version: known_version, votes, is_voting: true }) =
+                self.ledger.device
                 && known_version == version
             {
                 self.note(Entry::DeviceSeen { version, votes, cast: false, plain_majority: None });
@@ -67,7 +68,7 @@ impl ChangeDetector<'_> {
         {
             let (votes, cast) = device_votes(evidence);
             let plain_majority = Some(is_plain_majority(evidence));
-            if self.ledger.device != Some((version, votes, cast))
+            if self.ledger.device != Some(QDevice { version, votes, is_voting: cast })
                 || self.ledger.plain_majority != plain_majority
             {
                 self.note(Entry::DeviceSeen { version, votes, cast, plain_majority });
@@ -103,7 +104,7 @@ pub(crate) fn ledger_with_votes(
     let (qdevice_votes, cast) = device_votes(evidence);
     let mut ledger = Ledger {
         votes: Some((version, votes)),
-        device: Some((version, qdevice_votes, cast)),
+        device: Some(QDevice { version, votes: qdevice_votes, is_voting: cast }),
         plain_majority: Some(is_plain_majority(evidence)),
         ..Ledger::default()
     };

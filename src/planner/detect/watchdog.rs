@@ -10,7 +10,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::{HostName, TaskKind, TaskStarter};
 
-use crate::ledger::{LeaveCause, OffRecord};
+use crate::ledger::{CountQDevice, LeaveCause, OffRecord};
 use crate::reasons::Facts;
 use crate::reasons::votes::has_ha_guests;
 
@@ -72,14 +72,17 @@ fn took_the_quorum(
 ) -> bool {
     let mut remaining = hosts_on_at(facts, left, host);
     remaining.remove(departed);
-    facts.ledger.vote_count(&remaining, false).is_some_and(|count| count.present < count.needed)
+    facts
+        .ledger
+        .vote_count(&remaining, CountQDevice::IfVoting)
+        .is_some_and(|count| count.present < count.needed)
 }
 
 /// Whether `host` and the others that were on `at` that time had no quorum without the QDevice.
 fn needed_the_device(facts: &Facts<'_>, at: Timestamp, host: &HostName) -> bool {
-    let Some((_, device_votes, _)) = facts.ledger.device else { return false };
-    let with_device = facts.ledger.vote_count(&hosts_on_at(facts, at, host), true);
-    with_device.is_some_and(|count| count.present < count.needed + device_votes)
+    let Some(device) = facts.ledger.device else { return false };
+    let with_device = facts.ledger.vote_count(&hosts_on_at(facts, at, host), CountQDevice::Always);
+    with_device.is_some_and(|count| count.present < count.needed + device.votes)
 }
 
 /// `host`, and the others that were on `at` that time.

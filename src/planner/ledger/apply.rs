@@ -17,7 +17,7 @@ use super::host::HostRecord;
 use super::learned::{LastMigration, keep_sample};
 use super::lease::{Lease, LeaseOrigin};
 use super::off_times::RECENT;
-use super::{BlockKey, BlockRecord, Ledger, PolicyRecord, QUICK_RESTART, RunningBackup};
+use super::{BlockKey, BlockRecord, Ledger, PolicyRecord, QDevice, QUICK_RESTART, RunningBackup};
 
 impl Ledger {
     pub(super) fn host_mut(&mut self, host: &HostName) -> &mut HostRecord {
@@ -244,11 +244,11 @@ impl Ledger {
             }
             Entry::VotesSeen { version, votes } => self.votes = Some((*version, votes.clone())),
             Entry::DeviceSeen { version, votes, cast, plain_majority } => {
-                let was_casting = self.device.is_some_and(|(_, _, cast)| cast);
+                let was_casting = self.device.is_some_and(|device| device.is_voting);
                 if was_casting && !cast && *votes > 0 {
                     self.device_failed = Some(at);
                 }
-                self.device = Some((*version, *votes, *cast));
+                self.device = Some(QDevice { version: *version, votes: *votes, is_voting: *cast });
                 self.plain_majority = plain_majority.or(self.plain_majority);
             }
             Entry::VotersChosen { hosts, called } => {

@@ -25,7 +25,7 @@ use super::pause::{pause_against, pauses};
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::kept_off;
 use super::wake_blocks::is_frozen_or_drained_against;
-use crate::ledger::{AttemptKind, LeaveCause, SHORT_STAY};
+use crate::ledger::{AttemptKind, CountQDevice, LeaveCause, SHORT_STAY};
 
 /// Hosts that come up together reach quorum within this time.
 pub(crate) const QUORUM_FORMS_WITHIN: Duration = Duration::from_secs(120);
@@ -181,7 +181,7 @@ pub(crate) fn on_when_the_rest_sleeps(facts: &Facts<'_>) -> BTreeSet<HostName> {
         voting.filter(|host| !sleepers.contains(host)).cloned().collect();
     let spare = facts.policy.quorum().spare;
     for host in sleepers {
-        let count = facts.ledger.vote_count(&on, true);
+        let count = facts.ledger.vote_count(&on, CountQDevice::Always);
         if count.is_some_and(|count| count.present < count.needed.saturating_add(spare)) {
             on.insert(host.clone());
         }
@@ -192,7 +192,7 @@ pub(crate) fn on_when_the_rest_sleeps(facts: &Facts<'_>) -> BTreeSet<HostName> {
 /// The votes that the hosts of the policy must have together.
 fn needed_votes(facts: &Facts<'_>) -> Option<u32> {
     // Without any host, the votes present are those of the QDevice.
-    let count = facts.ledger.vote_count(&BTreeSet::new(), false)?;
+    let count = facts.ledger.vote_count(&BTreeSet::new(), CountQDevice::IfVoting)?;
     let members = facts.seen.members();
     let needed = if corosync_waits_for_all(facts, &members, count.expected) {
         count.expected

@@ -61,7 +61,7 @@ fn remedy(host: &HostName, carries: &CarriedGuests, inputs: &StatusInputs<'_>) -
     }
     // Unless the policy says where the QDevice runs, any guest may be running it, so even a guest
     // whose rule allows a stop is kept on.
-    let has_voting_qdevice = matches!(ledger.device, Some((_, 1.., _)));
+    let has_voting_qdevice = ledger.device.is_some_and(|device| device.votes > 0);
     if any_may_be_stopped
         && has_voting_qdevice
         && policy.is_some_and(|policy| !policy.locates_qnetd())

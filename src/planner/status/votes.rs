@@ -11,7 +11,7 @@ use spot_model::{Answer, EvidenceKind, HostName, Observation, Question};
 use spot_policy::EvidencePolicy;
 
 use super::hosts::HostView;
-use crate::ledger::{Ledger, VoteCount};
+use crate::ledger::{CountQDevice, Ledger, VoteCount};
 
 /// Older runtime votes are ignored; the configured ones are then shown and marked as such.
 const RUNTIME_VOTES_WITHIN: Duration = Duration::from_secs(60);
@@ -89,7 +89,8 @@ fn runtime_votes(seen: &Observation) -> Option<VotesView> {
 /// Computed from corosync.conf and the members, as recorded in the ledger.
 fn configured_votes(seen: &Observation, ledger: &Ledger) -> Option<VotesView> {
     seen.quorate?;
-    let VoteCount { expected, present, needed } = ledger.vote_count(&seen.members(), false)?;
+    let VoteCount { expected, present, needed } =
+        ledger.vote_count(&seen.members(), CountQDevice::IfVoting)?;
     Some(VotesView {
         expected: Some(expected),
         present: Some(present),

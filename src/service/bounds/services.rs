@@ -47,17 +47,16 @@ pub(super) fn qnetd_in(policy: &Policy, seen: &Observation, ledger: &Ledger) -> 
         return QnetdIn::None;
     }
     // The policy does not say where qnetd runs. That matters only while a QDevice casts its votes.
-    let (Some((_, votes)), Some((_, device_votes, is_cast))) = (&ledger.votes, ledger.device)
-    else {
+    let (Some((_, votes)), Some(device)) = (&ledger.votes, ledger.device) else {
         return QnetdIn::None;
     };
-    if !is_cast {
+    if !device.is_voting {
         return QnetdIn::None;
     }
     let members = seen.members();
     let stopping = ledger.stopping();
     let stays = |host: &HostName| members.contains(host) && !stopping.contains(host);
     let present: u32 = votes.iter().filter(|(host, _)| stays(host)).map(|(_, votes)| votes).sum();
-    let needed = (votes.values().sum::<u32>() + device_votes) / 2 + 1;
+    let needed = (votes.values().sum::<u32>() + device.votes) / 2 + 1;
     if present < needed { QnetdIn::Any } else { QnetdIn::Undeclared }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use spot_messages::{Text, text};
 use spot_model::quorum::votes;
 use spot_model::{Here, HostName};
-use spot_planner::ledger::{DrainCommand, Entry, LeaseOrigin, Pause, Presence};
+use spot_planner::ledger::{CountQDevice, DrainCommand, Entry, LeaseOrigin, Pause, Presence};
 use spot_planner::status::CommandWant;
 
 use super::instructions::{describe_drain, describe_leases, still_applies};
@@ -13,7 +13,7 @@ use super::progress::host_id;
 use super::{Accepted, CommandContext, CommandReply, Requester};
 
 /// The warning about the quorum assumes that the QDevice votes, whatever was last seen of it.
-const QDEVICE_VOTES: bool = true;
+const QDEVICE_VOTES: CountQDevice = CountQDevice::Always;
 
 impl CommandContext<'_> {
     pub(super) fn drain(

@@ -29,7 +29,7 @@ pub(super) fn world(
         policy,
         versions,
         votes: ledger.votes.as_ref().map(|(_, votes)| votes.clone()).unwrap_or_default(),
-        device_votes: ledger.device.map_or(0, |(_, votes, _)| votes),
+        device_votes: ledger.device.map_or(0, |device| device.votes),
         backups: &ledger.backups.jobs,
         at: input.at(),
     };

@@ -19,7 +19,7 @@ use super::harm::harm_allows_move;
 use super::processor;
 use super::rules::{asked_since, guest_waits_block};
 use super::target::{has_bridges, has_hook_script, has_machine_version, has_same_architecture};
-use crate::ledger::AttemptKind;
+use crate::ledger::{AttemptKind, CountQDevice};
 use crate::plan::context::PlanContext;
 use crate::reasons::obstacle::{may_restart, migration_method, needs_replica, or_shut_down};
 use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};
@@ -76,10 +76,10 @@ pub fn device_allows_stop(
     }
     // If the policy does not say where the QDevice's server runs, it may be in any guest.
     if qnetd.is_none()
-        && let Some((_, votes, is_voting)) = ctx.ledger.device
-        && is_voting
+        && let Some(device) = ctx.ledger.device
+        && device.is_voting
         && !a_host_serves_qnetd(ctx)
-        && device_votes_are_needed(ctx, votes, leaving)
+        && device_votes_are_needed(ctx, device.votes, leaving)
     {
         return blocked!("obstacle/qnetd_maybe").guest(guest).intrinsic();
     }
@@ -94,8 +94,7 @@ fn a_host_serves_qnetd(ctx: &PlanContext<'_>) -> bool {
 fn device_votes_are_needed(ctx: &PlanContext<'_>, votes: u32, leaving: Option<&HostName>) -> bool {
     let mut remaining = &ctx.seen.members() - &ctx.ledger.stopping();
     remaining.retain(|host| Some(host) != leaving);
-    let assume_qdevice_votes = false;
-    let count = ctx.ledger.vote_count(&remaining, assume_qdevice_votes);
+    let count = ctx.ledger.vote_count(&remaining, CountQDevice::IfVoting);
     count.is_some_and(|count| count.present.saturating_sub(votes) < count.needed)
 }
 

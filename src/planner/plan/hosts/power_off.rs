@@ -24,7 +24,7 @@ use super::hourly_limit::below_hourly_limit;
 use super::questions::backups_unseen;
 use super::refusal_facts::fingerprint;
 use super::undone::may_evict_again;
-use crate::ledger::{AttemptKind, StopCause, Wants};
+use crate::ledger::{AttemptKind, CountQDevice, StopCause, Wants};
 use crate::plan::constraints::inhibit::answers::ALL_CLEAR_VALID_FOR;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::constraints::machines;
@@ -526,8 +526,7 @@ fn votes_suffice(ctx: &PlanContext<'_>, host: &HostName, going: &BTreeSet<HostNa
     staying.retain(|other| {
         other != host && !ctx.drained_by_command(other) && !ctx.seen.in_maintenance.contains(other)
     });
-    let assume_qdevice_votes = true;
-    let Some(count) = ctx.ledger.vote_count(&staying, assume_qdevice_votes) else { return Ok(()) };
+    let Some(count) = ctx.ledger.vote_count(&staying, CountQDevice::Always) else { return Ok(()) };
     let needed = count.needed.saturating_add(ctx.policy.quorum().spare);
     if count.present >= needed || voteless || ctx.seen.is_machine(host) {
         return Ok(());

@@ -9,7 +9,7 @@ use spot_policy::{EvidencePolicy, Host};
 
 use super::ways;
 use crate::detect::READY_TWICE_APART;
-use crate::ledger::Presence;
+use crate::ledger::{Presence, QDevice};
 use crate::plan::constraints::{machines, rights};
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::plan::placement::pool::VoteOutlook;
@@ -92,7 +92,7 @@ fn ask_about_votes(ctx: &PlanContext<'_>) {
 /// known for this `version` of corosync.conf that the QDevice votes, or that there is none.
 fn ask_about_qdevice(ctx: &PlanContext<'_>, host: &HostName, version: u64) {
     let link = Question::Device(host.clone());
-    if let Some((_, votes, is_voting)) = ctx.ledger.device
+    if let Some(QDevice { votes, is_voting, .. }) = ctx.ledger.device
         && votes > 0
     {
         // Without quorum the HA watchdog may reset the host within a minute.
@@ -101,9 +101,10 @@ fn ask_about_qdevice(ctx: &PlanContext<'_>, host: &HostName, version: u64) {
         ctx.ask_every(link.clone(), every);
     }
     // A QDevice that did not vote may have recovered, so it is asked about again.
-    let is_device_known = ctx.ledger.device.is_some_and(|(read_at_version, votes, is_voting)| {
-        read_at_version == version && (votes == 0 || is_voting)
-    });
+    let is_device_known = ctx
+        .ledger
+        .device
+        .is_some_and(|device| device.version == version && (device.votes == 0 || device.is_voting));
     if is_device_known {
         return;
     }

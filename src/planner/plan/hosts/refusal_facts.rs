@@ -42,7 +42,7 @@ pub fn fingerprint(host: &HostName, seen: &Observation, ledger: &Ledger) -> u64 
         set_aside: ledger.drained().chain(&seen.in_maintenance).chain(leaving).collect(),
         quorate: seen.quorate,
         config_version: seen.config_version,
-        device: ledger.device,
+        device: ledger.device.map(Into::into),
         guests: guests
             .map(|(vmid, guest)| (*vmid, guest.status.word(), guest.lock.as_ref()))
             .collect(),

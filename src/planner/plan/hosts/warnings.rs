@@ -358,7 +358,7 @@ fn vote_warnings(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     }
     // The loss of the QDevice changes neither members nor quorum until a host leaves.
     let is_device_silent =
-        ctx.ledger.device.is_some_and(|(_, votes, is_voting)| votes > 0 && !is_voting);
+        ctx.ledger.device.is_some_and(|device| device.votes > 0 && !device.is_voting);
     if is_device_silent {
         // The block keeps the host that first reported it, so that it does not count as a new
         // problem when the cluster is read from another host.

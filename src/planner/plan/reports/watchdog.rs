@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::ledger::CountQDevice;
 use crate::plan::context::PlanContext;
 use crate::reasons::votes::{has_ha_guests, on_when_the_rest_sleeps, votes_of};
 use crate::reasons::{Blocked, blocked};
@@ -21,13 +22,12 @@ pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
 /// The warning if one failure costs the quorum while hosts sleep, and would not with all hosts on.
 /// It follows from the policy and not from the time of day, so it is sent once, and in advance.
 fn no_spare_vote(ctx: &PlanContext<'_>) -> Option<Blocked> {
-    let (_, device_votes, _) = ctx.ledger.device?;
+    let device_votes = ctx.ledger.device?.votes;
     if !has_ha_guests(ctx) {
         return None;
     }
     let on = on_when_the_rest_sleeps(ctx);
-    let assume_qdevice_votes = true;
-    let count = ctx.ledger.vote_count(&on, assume_qdevice_votes)?;
+    let count = ctx.ledger.vote_count(&on, CountQDevice::Always)?;
     let spare_with_all_on = count.expected.checked_sub(count.needed)?;
     let spare_while_hosts_sleep = count.present.saturating_sub(count.needed);
     // The numbers of votes whose loss ends the quorum while hosts sleep, but not with all on.

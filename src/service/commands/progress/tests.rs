@@ -4,7 +4,7 @@ use spot_messages::BlockCode;
 use spot_model::operation::OperationEvent;
 use spot_model::request::{Migration, Request};
 use spot_model::{Answer, GuestKind, Moment, ObservedHost, RunState, StampedAnswer};
-use spot_planner::ledger::{AttemptKind, Failure, Lease, LeaveCause};
+use spot_planner::ledger::{AttemptKind, Failure, Lease, LeaveCause, QDevice};
 use spot_planner::plan::{HostState, PowerOffStage, WakeStage};
 use spot_planner::reasons::{ActivePause, blocked};
 
@@ -130,7 +130,7 @@ fn a_drain_is_not_refused_for_its_votes_before_the_service_has_counted_them() {
     let short = blocked!("votes_short", hosts = "host3", remaining = 1, needed = 2);
     home.plan.add_refusals(vec![short.host(&host3())]);
     assert_eq!(home.one(5, HostState::On).state, CommandState::UnderWay);
-    home.ledger.device = Some((1, 0, false));
+    home.ledger.device = Some(QDevice { version: 1, votes: 0, is_voting: false });
     assert_eq!(home.one(10, HostState::On).state, CommandState::Refused);
 }
 
@@ -262,7 +262,7 @@ fn down_ends_at_once_or_says_when_or_why_not() {
         (HostState::On, None, None, 5 * 3600, CommandState::Late, "longer than 4 h"),
     ] {
         let mut home = Home::paused();
-        home.ledger.device = Some((1, 0, false));
+        home.ledger.device = Some(QDevice { version: 1, votes: 0, is_voting: false });
         home.desired().reasons.extend(reason);
         home.one(0, HostState::Unknown);
         if let Some((blocked, until)) = blocked {

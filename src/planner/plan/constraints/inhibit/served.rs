@@ -28,7 +28,7 @@ pub(super) fn served_verdicts(
     for served in &settings.serves {
         match served {
             // A QDevice without votes means that the cluster has none.
-            Serves::Qnetd if ctx.ledger.device.is_some_and(|(_, votes, _)| votes == 0) => {}
+            Serves::Qnetd if ctx.ledger.device.is_some_and(|device| device.votes == 0) => {}
             Serves::Qnetd => verdicts.push(blocked!("serves_qnetd", host).lasting()),
             Serves::Storage { name, busy_when } => {
                 verdicts.push(match busy_when {
