@@ -14,7 +14,7 @@ pub(super) const GIB: u64 = 1 << 30;
 
 /// Why a guest is stopped only if its owner says so.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Care {
+pub enum StopRisk {
     Essential(EssentialRole),
     TooLittleHistory,
     AlwaysBusy,
@@ -22,23 +22,23 @@ pub enum Care {
     Quiet,
 }
 
-impl Care {
-    fn of(home: &Home, vmid: Vmid, servers: &BTreeSet<Vmid>) -> Option<Care> {
+impl StopRisk {
+    fn of(home: &Home, vmid: Vmid, servers: &BTreeSet<Vmid>) -> Option<StopRisk> {
         let usage = &home.uses[&vmid];
         let role = EssentialRole::of(&home.findings.seen.guests[&vmid]);
         match role.or(servers.contains(&vmid).then_some(EssentialRole::Nas)) {
-            Some(role) => Some(Care::Essential(role)),
+            Some(role) => Some(StopRisk::Essential(role)),
             None if home.is_usually_stopped(vmid) => None,
-            None if !home.has_history(vmid) => Some(Care::TooLittleHistory),
-            None if usage.is_always_busy() => Some(Care::AlwaysBusy),
-            None => (!usage.is_used_at_times()).then_some(Care::Quiet),
+            None if !home.has_history(vmid) => Some(StopRisk::TooLittleHistory),
+            None if usage.is_always_busy() => Some(StopRisk::AlwaysBusy),
+            None => (!usage.is_used_at_times()).then_some(StopRisk::Quiet),
         }
     }
 
     pub fn role(self) -> Option<EssentialRole> {
         match self {
-            Care::Essential(role) => Some(role),
-            Care::TooLittleHistory | Care::AlwaysBusy | Care::Quiet => None,
+            StopRisk::Essential(role) => Some(role),
+            StopRisk::TooLittleHistory | StopRisk::AlwaysBusy | StopRisk::Quiet => None,
         }
     }
 }
@@ -50,7 +50,7 @@ pub struct StuckGuest {
     pub host: HostName,
     /// Why it cannot migrate as it is, as a predicate: `has a PCI device (hostpci0)`.
     pub why: Option<String>,
-    pub care: Option<Care>,
+    pub care: Option<StopRisk>,
     pub possible: Vec<ChoiceKind>,
     /// What the present policy does with it.
     pub present: ChoiceKind,
@@ -87,10 +87,12 @@ impl StuckGuest {
 pub(super) fn stuck(home: &Home, hosts: &[HostName], servers: &BTreeSet<Vmid>) -> Vec<StuckGuest> {
     let guests =
         home.uses.keys().filter(|vmid| hosts.contains(&home.findings.seen.guests[vmid].host));
-    guests.map(|vmid| under_present_policy(home, *vmid, Care::of(home, *vmid, servers))).collect()
+    guests
+        .map(|vmid| under_present_policy(home, *vmid, StopRisk::of(home, *vmid, servers)))
+        .collect()
 }
 
-fn under_present_policy(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
+fn under_present_policy(home: &Home, vmid: Vmid, care: Option<StopRisk>) -> StuckGuest {
     let present = present_choice(home, vmid);
     let obstacle = home.obstacles.get(&vmid).or(home.immobile.get(&vmid));
     let why = obstacle.map(|forecast| match home.findings.seen.guest_facts(vmid) {
@@ -115,7 +117,7 @@ fn under_present_policy(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGue
 
 /// Whether what the present policy does with a guest is only a default, and not the owner's
 /// decision.
-fn is_undecided(home: &Home, vmid: Vmid, present: ChoiceKind, care: Option<Care>) -> bool {
+fn is_undecided(home: &Home, vmid: Vmid, present: ChoiceKind, care: Option<StopRisk>) -> bool {
     let rule = home.rule(vmid);
     match present {
         _ if home.leaves_alone(&home.findings.seen.guests[&vmid].host) => false,
@@ -160,7 +162,7 @@ pub(super) fn must_be_named(
         ChoiceKind::Keep => false,
         _ if rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake) => true,
         ChoiceKind::Stop => {
-            !runs_again || matches!(guest.care, Some(Care::Essential(_) | Care::AlwaysBusy))
+            !runs_again || matches!(guest.care, Some(StopRisk::Essential(_) | StopRisk::AlwaysBusy))
         }
         ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart | ChoiceKind::MoveOnce => {
             rule.is_some_and(forbids_moving)

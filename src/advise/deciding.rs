@@ -10,7 +10,7 @@ use spot_model::{HostName, Vmid};
 use spot_planner::plan::Forecast;
 
 use super::answers::{Answers, ChoiceKind, Mover};
-use super::choices::{self, Care, StuckGuest};
+use super::choices::{self, StopRisk, StuckGuest};
 use super::dependencies::DeclaredNeeds;
 use super::home::{Home, forecasts};
 use super::needs::HostNeeds;
@@ -201,11 +201,11 @@ impl Deciding<'_> {
         let wakes_on_use = is_irregular && doors::wakes_on_use(self.home, self.answers, guest.vmid);
         let by_preference: &[ChoiceKind] = match guest.care {
             // Its cables, or its disks, are on this host.
-            Some(Care::Essential(
+            Some(StopRisk::Essential(
                 EssentialRole::Router | EssentialRole::Nas | EssentialRole::BackupServer,
             )) => &[],
             // Its radio stick would stay behind.
-            Some(Care::Essential(EssentialRole::HomeAutomation))
+            Some(StopRisk::Essential(EssentialRole::HomeAutomation))
                 if self.home.devices_left_behind(guest.vmid).is_some() =>
             {
                 &[]

@@ -6,7 +6,7 @@ use spot_model::{HostName, Vmid};
 use spot_policy::Serves;
 
 use super::answers::{Answers, ChoiceKind};
-use super::choices::{Care, StuckGuest};
+use super::choices::{StopRisk, StuckGuest};
 use super::home::Home;
 use super::reading::RemoteStorage;
 use super::roles::EssentialRole;
@@ -99,15 +99,15 @@ impl DeclaredNeeds {
         guests: &[StuckGuest],
     ) {
         let stopped = || guests.iter().filter(|guest| guest.chosen == ChoiceKind::Stop);
-        for nas in
-            stopped().filter(|guest| guest.care.and_then(Care::role) == Some(EssentialRole::Nas))
+        for nas in stopped()
+            .filter(|guest| guest.care.and_then(StopRisk::role) == Some(EssentialRole::Nas))
         {
             let is_known =
                 answers.users.contains_key(&nas.vmid) || !self.named_users(nas.vmid).is_empty();
             let is_newly_stopped = nas.present != ChoiceKind::Stop || nas.is_open;
             if is_newly_stopped && !is_known {
                 let beside = stopped().filter(|guest| {
-                    guest.host == nas.host && guest.care.and_then(Care::role).is_none()
+                    guest.host == nas.host && guest.care.and_then(StopRisk::role).is_none()
                 });
                 self.set_users(home, nas.vmid, &beside.map(|guest| guest.vmid).collect());
             }

@@ -77,7 +77,7 @@ pub(super) fn fixed_hours_policy_name(host: &HostName) -> String {
 }
 
 /// Whether the hours of a host stay unless the owner gives it others.
-pub fn has_own_hours(home: &Home, host: &HostName) -> bool {
+pub fn has_fixed_hours(home: &Home, host: &HostName) -> bool {
     home.settled_hosts.contains(host)
         || home.policy.rules().iter().any(|rule| rule.name == fixed_hours_policy_name(host))
 }
@@ -87,7 +87,7 @@ fn hours_of(home: &Home, answers: &Answers, host: &HostName, enough_history: boo
     let mut policies = home.policy.rules().iter().filter(|rule| rule.hosts.contains(host));
     match answers.hours.get(host) {
         Some(hours) => *hours,
-        None if has_own_hours(home, host) => HostHours::Unchanged,
+        None if has_fixed_hours(home, host) => HostHours::Unchanged,
         None if enough_history || !answers.takes_proposal => HostHours::History,
         None if policies.any(|rule| !rule.run.is_empty()) => HostHours::Unchanged,
         None => HostHours::AT_NIGHT,

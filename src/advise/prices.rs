@@ -9,7 +9,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 use spot_policy::Policy;
 
 use super::answers::ChoiceKind;
-use super::choices::{Care, GIB, StuckGuest, target};
+use super::choices::{GIB, StopRisk, StuckGuest, target};
 use super::home::Home;
 use super::needs::HostNeeds;
 use super::savings::Tariff;
@@ -99,7 +99,7 @@ fn describe_usage(home: &Home, guest: &StuckGuest) -> String {
     } else {
         "There is too little history to tell the hours of use."
     };
-    match guest.care.and_then(Care::role) {
+    match guest.care.and_then(StopRisk::role) {
         Some(role) => format!("{usage} It looks like {}.", role.described()),
         None => usage.to_owned(),
     }

@@ -13,7 +13,7 @@ use spot_planner::reasons::dependencies::Dependencies;
 use spot_policy::{GuestRule, GuestTraits, InUse, Policy};
 
 use super::answers::{ChoiceKind, HostHours, Mover};
-use super::choices::{self, Care, StuckGuest};
+use super::choices::{self, StopRisk, StuckGuest};
 use super::doors::{self, ProposedDoor};
 use super::home::{Home, forecasts};
 use super::proposal::after_choices;
@@ -275,10 +275,10 @@ impl Summariser<'_> {
             }
         };
         let care = guest.care.map(|care| match care {
-            Care::Essential(role) => format!("It looks like {}.", role.described()),
-            Care::TooLittleHistory => "Its use is not known yet.".to_owned(),
-            Care::AlwaysBusy => "It is always busy.".to_owned(),
-            Care::Quiet => "It shows no load, so its use is unknown.".to_owned(),
+            StopRisk::Essential(role) => format!("It looks like {}.", role.described()),
+            StopRisk::TooLittleHistory => "Its use is not known yet.".to_owned(),
+            StopRisk::AlwaysBusy => "It is always busy.".to_owned(),
+            StopRisk::Quiet => "It shows no load, so its use is unknown.".to_owned(),
         });
         (fate, Vec::from_iter([sentence].into_iter().chain(care)).join(" "))
     }

@@ -25,7 +25,7 @@ pub fn is_starter_policy(text: &str) -> bool {
 }
 
 /// Makes the folder and those above it. One that exists keeps its mode.
-pub fn folder(path: &Path, mode: u32) -> anyhow::Result<()> {
+pub fn create_folder(path: &Path, mode: u32) -> anyhow::Result<()> {
     create_folders(path, mode).with_context(|| format!("cannot make the folder {}", path.display()))
 }
 
@@ -45,7 +45,7 @@ fn create_folders(path: &Path, mode: u32) -> std::io::Result<()> {
 
 /// Keeps a file that will be overwritten under another name, with its permissions, and without
 /// overwriting earlier copies.
-pub fn keep(path: &Path) -> anyhow::Result<PathBuf> {
+pub fn back_up(path: &Path) -> anyhow::Result<PathBuf> {
     /// With this many copies, the owner has to clean up before another one is made.
     const KEPT_AT_MOST: u32 = 100;
     for nth in 1..=KEPT_AT_MOST {
@@ -70,14 +70,14 @@ pub fn replace(path: &Path, text: &str) -> anyhow::Result<()> {
     let file = path.canonicalize().with_context(cannot_write)?;
     let old = file.metadata().with_context(cannot_write)?;
     let temporary = file.with_extension("changed");
-    put(&temporary, text, old.mode() & 0o777)?;
+    write_file(&temporary, text, old.mode() & 0o777)?;
     chown(&temporary, Some(old.uid()), Some(old.gid())).with_context(cannot_write)?;
-    keep(&file)?;
+    back_up(&file)?;
     std::fs::rename(&temporary, &file).with_context(cannot_write)
 }
 
 /// Writes a temporary file and renames it, so that no reader gets half a file.
-pub fn put(path: &Path, text: &str, mode: u32) -> anyhow::Result<()> {
+pub fn write_file(path: &Path, text: &str, mode: u32) -> anyhow::Result<()> {
     let mut temporary = path.as_os_str().to_owned();
     temporary.push(".new");
     let temporary = PathBuf::from(temporary);
@@ -104,8 +104,8 @@ mod tests {
         let top = tempfile::tempdir().unwrap();
         let mode = |path: &Path| path.metadata().unwrap().permissions().mode() & 0o777;
         let (before, inner) = (mode(top.path()), top.path().join("spot/policies"));
-        folder(&inner, 0o777).unwrap();
-        put(&inner.join(FIRST_POLICY), "hosts: {}", 0o666).unwrap();
+        create_folder(&inner, 0o777).unwrap();
+        write_file(&inner.join(FIRST_POLICY), "hosts: {}", 0o666).unwrap();
         assert_eq!([mode(&top.path().join("spot")), mode(&inner)], [0o777; 2]);
         assert_eq!(mode(&inner.join(FIRST_POLICY)), 0o666);
         assert_eq!(mode(top.path()), before);

@@ -38,8 +38,8 @@ impl Clock for AnyClock {
         self.0.working()
     }
 
-    fn rest_until(&self, at: Duration, working: WorkGuard) -> impl Future<Output = WorkGuard> {
-        self.0.rest_until(at, working)
+    fn sleep_until(&self, at: Duration, working: WorkGuard) -> impl Future<Output = WorkGuard> {
+        self.0.sleep_until(at, working)
     }
 
     fn state(&self) -> ClockState {
@@ -58,7 +58,7 @@ impl Clock for AnyClock {
 trait DynClock {
     fn now(&self) -> Moment;
     fn working(&self) -> WorkGuard;
-    fn rest_until(&self, at: Duration, working: WorkGuard) -> BoxFuture<'_, WorkGuard>;
+    fn sleep_until(&self, at: Duration, working: WorkGuard) -> BoxFuture<'_, WorkGuard>;
     fn state(&self) -> ClockState;
     fn booted(&self) -> Option<Timestamp>;
     fn real_second(&self) -> Duration;
@@ -73,8 +73,8 @@ impl<T: Clock> DynClock for T {
         Clock::working(self)
     }
 
-    fn rest_until(&self, at: Duration, working: WorkGuard) -> BoxFuture<'_, WorkGuard> {
-        Box::pin(Clock::rest_until(self, at, working))
+    fn sleep_until(&self, at: Duration, working: WorkGuard) -> BoxFuture<'_, WorkGuard> {
+        Box::pin(Clock::sleep_until(self, at, working))
     }
 
     fn state(&self) -> ClockState {

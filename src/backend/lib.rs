@@ -59,7 +59,7 @@ pub trait Backend {
 ///
 /// In the demo and in tests time *jumps*: it stands still while any task works and jumps to the
 /// next deadline when all tasks wait. So a working task holds a [`WorkGuard`], and releases it only
-/// with [`Clock::rest_until`] or when it ends.
+/// with [`Clock::sleep_until`] or when it ends.
 pub trait Clock: Clone + 'static {
     fn now(&self) -> Moment;
 
@@ -67,7 +67,7 @@ pub trait Clock: Clone + 'static {
     fn working(&self) -> WorkGuard;
 
     /// Releases `working` until the monotonic time `at`, then takes it again.
-    fn rest_until(&self, at: Duration, working: WorkGuard) -> impl Future<Output = WorkGuard>;
+    fn sleep_until(&self, at: Duration, working: WorkGuard) -> impl Future<Output = WorkGuard>;
 
     /// Whether the wall clock is synchronised.
     fn state(&self) -> spot_model::ClockState;

@@ -94,7 +94,7 @@ impl Clock for RealClock {
         WorkGuard::untracked()
     }
 
-    async fn rest_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
+    async fn sleep_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
         tokio::time::sleep_until(self.began + at).await;
         working
     }

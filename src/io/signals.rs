@@ -133,13 +133,13 @@ pub fn follow<C: Clock>(
             let mut failures = 0;
             while paused.wait_for(|names| !names.contains(&name)).await.is_ok() {
                 let began = limits.reserve(source.request(), clock.now().monotonic);
-                let _rested = clock.rest_until(began, WorkGuard::untracked()).await;
+                let _rested = clock.sleep_until(began, WorkGuard::untracked()).await;
                 let value = read(&source, clock.now().civil).await;
                 failures = if value.is_ok() { 0 } else { failures + 1 };
                 note(&name, SignalReading { at: clock.now().civil, value });
                 let next = began + source.pause(failures);
                 tokio::select! {
-                    _rested = clock.rest_until(next, WorkGuard::untracked()) => {}
+                    _rested = clock.sleep_until(next, WorkGuard::untracked()) => {}
                     _paused = paused.wait_for(|names| names.contains(&name)) => failures = 0,
                 }
             }

@@ -134,7 +134,7 @@ impl VoteTally {
 }
 
 /// The message and the remedy for a `file` whose version corosync has not loaded.
-pub fn not_taken_over(file: &str, written: u64, runs: u64) -> (String, String) {
+pub fn conf_not_loaded(file: &str, written: u64, runs: u64) -> (String, String) {
     (
         format!("{file} has version {written}, and corosync still runs version {runs}"),
         "`journalctl -u pve-cluster -u corosync` shows why; `corosync-cfgtool -R` on one host \

@@ -36,7 +36,7 @@ pub use placement::evacuation::may_be_moved;
 use placement::pool;
 pub(crate) use placement::pool::outlook::{Ending, ForeseenStay, HostOutlook, Trust};
 pub use placement::pool::{
-    Carrier, NeedTimer, PoolState, SHORTEST_VOTE_TURN as TURN_LASTS, VoteOutlook, may_end_early,
+    Carrier, NeedTimer, PoolState, SHORTEST_VOTE_TURN, VoteOutlook, may_end_early,
 };
 pub use recent_objections::RecentObjections;
 pub use reports::forecast::Forecast;

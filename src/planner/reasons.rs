@@ -144,7 +144,7 @@ fn restart_notice_after_manual_stop(
     let stops = facts
         .guests_on(host)
         .filter(|guest| could_keep_host_on(guest) && guest.record.stop_request.is_none())
-        .filter_map(|guest| guest.record.shut_since(due));
+        .filter_map(|guest| guest.record.manual_stop_since(due));
     match stops.max() {
         Some(stopped) if stopped > due => AnnouncedEnd { at: None, notice: Some(stopped), ..end },
         Some(_) | None => end,

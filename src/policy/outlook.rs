@@ -129,7 +129,7 @@ fn clocks_change(window: &Window, now: Timestamp, report: &mut impl FnMut(Severi
 /// Why a window does not open, and when it will.
 fn never_opens(window: &Window, now: Timestamp, report: &mut impl FnMut(Severity, String, &str)) {
     let date = |at: Timestamp| at.to_zoned(window.zone().clone()).strftime("%Y-%m-%d").to_string();
-    let next = match window.next_at_last(now) {
+    let next = match window.next_beyond_horizon(now) {
         Some(next) => format!("before {}", date(next)),
         None => "for years".to_owned(),
     };

@@ -87,7 +87,7 @@ impl<'a> ApiJob<'a> {
     async fn sleep(&mut self, duration: Duration) {
         let until = self.now().monotonic + duration;
         let working = self.working.take().unwrap_or_default();
-        self.working = Some(self.context.clock.rest_until(until, working).await);
+        self.working = Some(self.context.clock.sleep_until(until, working).await);
     }
 
     /// Runs `call` as soon as the limit on concurrent reads at `host` allows it.

@@ -242,7 +242,7 @@ impl Clock for LeapClock {
         self.guard_for_counted_work()
     }
 
-    async fn rest_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
+    async fn sleep_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
         if at <= self.lock().now {
             return working;
         }
@@ -381,7 +381,7 @@ impl Clock for ScaledClock {
         WorkGuard::untracked()
     }
 
-    async fn rest_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
+    async fn sleep_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
         self.sleep_until(at).await;
         working
     }
@@ -429,7 +429,7 @@ mod tests {
                 tasks.push(tokio::task::spawn_local(async move {
                     let mut guard = guard;
                     for at in waits {
-                        guard = clock.rest_until(SECOND * at, guard).await;
+                        guard = clock.sleep_until(SECOND * at, guard).await;
                         order.borrow_mut().push((name, clock.now().monotonic.as_secs()));
                         // Work between the sleeps takes no simulated time, however long it is.
                         for _ in 0..5 {
@@ -463,8 +463,8 @@ mod tests {
             let both = clock.working();
             drop(both);
             tokio::select! {
-                _ = clock.rest_until(SECOND * 2, short) => {}
-                _ = clock.rest_until(SECOND * 50, long) => panic!("the shorter wait ends first"),
+                _ = clock.sleep_until(SECOND * 2, short) => {}
+                _ = clock.sleep_until(SECOND * 50, long) => panic!("the shorter wait ends first"),
             }
             assert_eq!(clock.now().monotonic, SECOND * 2);
             let inner = clock.lock();
@@ -482,7 +482,7 @@ mod tests {
             let answer = clock.pass_until(SECOND * 30);
             let timed_out = tokio::select! {
                 _ = answer => false,
-                _ = clock.rest_until(SECOND * 10, limit) => true,
+                _ = clock.sleep_until(SECOND * 10, limit) => true,
             };
             assert!(timed_out);
             assert_eq!(clock.now().monotonic, SECOND * 10);
@@ -521,7 +521,7 @@ mod tests {
             });
             let mut guard = clock.working();
             for at in [4, 9] {
-                guard = clock.rest_until(SECOND * at, guard).await;
+                guard = clock.sleep_until(SECOND * at, guard).await;
                 assert_eq!(seen.lock().unwrap().last(), Some(&i64::from(at)));
             }
             assert_eq!(clock.now().civil.as_second(), 9 - 3600);
@@ -549,7 +549,7 @@ mod tests {
             let mut guard = clock.working();
             for at in 1..=20u32 {
                 sender.send_to(b"wake", to).await.unwrap();
-                guard = clock.rest_until(SECOND * at, guard).await;
+                guard = clock.sleep_until(SECOND * at, guard).await;
             }
             drop(guard);
             assert_eq!(*read_at.borrow(), (0..20).collect::<Vec<u64>>());
@@ -570,14 +570,14 @@ mod tests {
             tokio::task::spawn_local(clock.clone().leap_at_pace(pause));
             let (one, guard) = (clock.clone(), clock.working());
             let resting = tokio::task::spawn_local(async move {
-                drop(one.rest_until(SECOND * 30, guard).await);
+                drop(one.sleep_until(SECOND * 30, guard).await);
             });
             told.notified().await;
             let visitor = clock.working();
             // In real time, longer than the pause: time does not leap past the visitor.
             let late = tokio::time::timeout(Duration::from_millis(60), resting).await;
             assert!(late.is_err() && clock.now().monotonic.is_zero());
-            let guard = clock.rest_until(SECOND * 2, visitor).await;
+            let guard = clock.sleep_until(SECOND * 2, visitor).await;
             assert_eq!(clock.now().monotonic, SECOND * 2);
             drop(guard);
             assert_eq!(*reached.borrow(), [30, 2]);
@@ -597,10 +597,10 @@ mod tests {
             tokio::task::spawn_local(clock.clone().leap_at_pace(pause));
             let (far, guard) = (clock.clone(), clock.working());
             tokio::task::spawn_local(async move {
-                drop(far.rest_until(SECOND * 86_400, guard).await);
+                drop(far.sleep_until(SECOND * 86_400, guard).await);
             });
             begun.notified().await;
-            let near = clock.rest_until(SECOND * 2, clock.working());
+            let near = clock.sleep_until(SECOND * 2, clock.working());
             let reached = tokio::time::timeout(SECOND * 60, near).await;
             assert!(reached.is_ok(), "it waited for tomorrow's pause");
         });

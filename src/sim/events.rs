@@ -419,11 +419,11 @@ guests:
                     !runs || host.phase.draws_power(),
                     "seed {seed}: {} runs on nothing:\n{}",
                     guest.vmid,
-                    world.story().iter().map(|line| format!("{line}\n")).collect::<String>()
+                    world.log().iter().map(|line| format!("{line}\n")).collect::<String>()
                 );
             }
         }
-        world.story().iter().map(ToString::to_string).collect()
+        world.log().iter().map(ToString::to_string).collect()
     }
 
     #[test]

@@ -347,7 +347,7 @@ mod tests {
                     seen.push(now);
                 }
                 let next = clock.now().monotonic + Duration::from_millis(100);
-                work = clock.rest_until(next, work).await;
+                work = clock.sleep_until(next, work).await;
             }
             let migrate = Some("migrate".to_owned());
             assert_eq!(

@@ -314,12 +314,12 @@ impl World {
     }
 
     /// The log so far, oldest line first.
-    pub fn story(&self) -> &[LoggedEvent] {
+    pub fn log(&self) -> &[LoggedEvent] {
         &self.story
     }
 
     /// Empties the log, so that a long run does not collect it.
-    pub fn take_story(&mut self) -> Vec<LoggedEvent> {
+    pub fn take_log(&mut self) -> Vec<LoggedEvent> {
         std::mem::take(&mut self.story)
     }
 

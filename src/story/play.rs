@@ -21,7 +21,7 @@ use spot_model::door::Caller;
 use spot_model::request::{Request, RequestResult};
 use spot_model::{Here, HostName, Knock, Mode, SignalReading, SignalValues};
 use spot_planner::ledger::{Entry, Ledger};
-use spot_planner::plan::{TURN_LASTS, may_end_early};
+use spot_planner::plan::{SHORTEST_VOTE_TURN, may_end_early};
 use spot_planner::status::Status;
 use spot_policy::Policy;
 use spot_pve::{Endpoint, Endpoints};
@@ -242,7 +242,7 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
     let mut store = hooks.journal(None);
     store.record(stage.clock.now(), &initial_entries).expect("the journal takes what stands");
     while let Some(restart) = played.run_service(&stage, hooks, store).await {
-        drop(stage.clock.rest_until(restart.at, stage.clock.working()).await);
+        drop(stage.clock.sleep_until(restart.at, stage.clock.working()).await);
         store = hooks.journal(Some(restart.store));
     }
     stage
@@ -290,7 +290,7 @@ struct ScenarioRun {
 fn trusted_from(status: &Status) -> impl Iterator<Item = Timestamp> {
     let reasons = status.hosts.iter().flat_map(|host| &host.reasons);
     let open = reasons.filter(|reason| may_end_early(&reason.code));
-    open.filter_map(|reason| Some(reason.since? + TURN_LASTS)).filter(|at| status.at < *at)
+    open.filter_map(|reason| Some(reason.since? + SHORTEST_VOTE_TURN)).filter(|at| status.at < *at)
 }
 
 /// Whether a turn shows a cause that the simulated cluster cannot see, for which a host may be

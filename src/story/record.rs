@@ -92,7 +92,7 @@ pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording
         who: event.who.clone(),
         what: event.what.clone(),
     };
-    let mut lines: Vec<LogLine> = stage.world().story().iter().map(to_line).collect();
+    let mut lines: Vec<LogLine> = stage.world().log().iter().map(to_line).collect();
     lines.extend(recorder.lines.take());
     lines.sort_by_key(|line| line.at);
     let truth = std::mem::take(&mut *truth.lock().expect("nothing is played any more"));

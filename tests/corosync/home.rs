@@ -275,8 +275,7 @@ impl Home {
             .map(|one| (one.at, format!("spot: {}: {}", one.who, one.sentence)))
             .collect();
         let world = self.world.lock().expect("no code panics while it holds the world");
-        lines
-            .extend(world.story().iter().map(|one| (one.at, format!("{}: {}", one.who, one.what))));
+        lines.extend(world.log().iter().map(|one| (one.at, format!("{}: {}", one.who, one.what))));
         lines.sort_by_key(|(at, _)| *at);
         let lines =
             lines.iter().map(|(at, line)| format!("{} {line}\n", at.strftime("%H:%M:%S%.3f")));
@@ -463,7 +462,7 @@ impl Living {
         };
         while !answers() && !self.over.load(Ordering::Relaxed) {
             let soon = clock.now().monotonic + Duration::from_millis(100);
-            drop(clock.rest_until(soon, clock.working()).await);
+            drop(clock.sleep_until(soon, clock.working()).await);
         }
     }
 

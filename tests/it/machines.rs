@@ -78,7 +78,7 @@ fn thirty_nights_miss_no_backup_and_waste_no_time() {
     assert_eq!((tally.backups, tally.backups_failed), (30, 0));
     assert_eq!(tally.promises_broken, [""; 0]);
     let edge = |what: &str| what.starts_with("is switched on") || what == "is off";
-    let edges = world.story().iter().filter(|one| one.who == backup.as_str() && edge(&one.what));
+    let edges = world.log().iter().filter(|one| one.who == backup.as_str() && edge(&one.what));
     let edges: Vec<_> = edges.map(|one| one.at).collect();
     let nights: Vec<i64> =
         edges.chunks(2).map(|on| on[1].duration_since(on[0]).as_secs()).collect();

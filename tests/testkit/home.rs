@@ -534,7 +534,7 @@ impl Recorder {
                 .map(|(after, what)| Line::events(*after, stage.start + *after, what))
                 .collect(),
             None => {
-                let told = world.story().iter().map(|told| {
+                let told = world.log().iter().map(|told| {
                     let after = Duration::try_from(told.at.duration_since(stage.start));
                     let after = after.unwrap_or_default();
                     Line::events(after, told.at, &format!("{}: {}", told.who, told.what))

@@ -2,7 +2,7 @@
 //! that change one of its lines.
 
 use spot_advise::answers::{Answers, ChoiceKind, HostHours, Mover};
-use spot_advise::choices::{Care, StuckGuest};
+use spot_advise::choices::{StopRisk, StuckGuest};
 use spot_advise::dependencies::{self, DeclaredNeeds};
 use spot_advise::roles::EssentialRole;
 use spot_advise::{Home, doors, needs, prices, votes};
@@ -41,7 +41,7 @@ impl Interview<'_> {
                 continue;
             }
             let has_hours = self.answers.hours.contains_key(&host.name)
-                || needs::has_own_hours(home, &host.name);
+                || needs::has_fixed_hours(home, &host.name);
             if !has_hours {
                 hosts.push(host.name);
             }
@@ -204,7 +204,7 @@ impl Interview<'_> {
     fn details_of_a_stop(&mut self, guest: &StuckGuest, review: &Review) -> anyhow::Result<()> {
         let home = self.home;
         let vmid = guest.vmid;
-        if guest.care.and_then(Care::role) == Some(EssentialRole::Nas) {
+        if guest.care.and_then(StopRisk::role) == Some(EssentialRole::Nas) {
             let advice = spot_advise::WholeAdvice::proposing(home, self.answers)
                 .map_err(anyhow::Error::msg)?;
             let users =

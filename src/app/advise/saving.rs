@@ -10,10 +10,10 @@ use crate::files;
 /// Writes the policy, and returns where the file that it replaces is kept.
 pub fn write_policy(file: &Path, text: &str) -> anyhow::Result<Option<PathBuf>> {
     if let Some(folder) = file.parent().filter(|folder| !folder.as_os_str().is_empty()) {
-        files::folder(folder, 0o755)?;
+        files::create_folder(folder, 0o755)?;
     }
-    let backup = file.is_file().then(|| files::keep(file)).transpose()?;
-    files::put(file, text, 0o644)?;
+    let backup = file.is_file().then(|| files::back_up(file)).transpose()?;
+    files::write_file(file, text, 0o644)?;
     Ok(backup)
 }
 

@@ -368,19 +368,19 @@ impl User {
         let start = self.clock.true_instant();
         for UserCommand { at, command, typed } in commands {
             let after = at.duration_since(start).unsigned_abs();
-            working = self.clock.rest_until(after, working).await;
+            working = self.clock.sleep_until(after, working).await;
             self.report(UserEvent::Typed(format!("{} runs `{typed}`", script::USER)));
             let by = script::USER.to_owned();
             let submission = Submission { command, by, confirmed: true, reply_to: None };
             if self.mailbox.send(submission).await.is_err() {
                 return;
             }
-            working = self.clock.rest_until(after + JUDGED_WITHIN, working).await;
+            working = self.clock.sleep_until(after + JUDGED_WITHIN, working).await;
             if let Some(why) = self.refusal_since(at) {
                 self.report(UserEvent::Refused(why));
             }
         }
-        let working = self.clock.rest_until(length, working).await;
+        let working = self.clock.sleep_until(length, working).await;
         // An error means that the service has ended already.
         let _ = end_sender.send(());
         drop(working);

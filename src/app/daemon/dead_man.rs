@@ -72,7 +72,7 @@ pub(super) async fn call(
         if fault.is_none()
             && let Some(every) = dead_man.every
         {
-            let _guard = clock.rest_until(began + every, WorkGuard::untracked()).await;
+            let _guard = clock.sleep_until(began + every, WorkGuard::untracked()).await;
         }
     }
 }

@@ -46,7 +46,7 @@ pub async fn listen(
             tokio::select! {
                 () = listening => {}
                 _unused = watched_macs.wait_for(BTreeMap::is_empty) => break,
-                _guard = clock.rest_until(retry_at, WorkGuard::untracked()), if has_faults => {}
+                _guard = clock.sleep_until(retry_at, WorkGuard::untracked()), if has_faults => {}
             }
             listener.retry().await;
         }

@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use spot_messages::{BlockCode, advice, list};
+use spot_model::quorum::conf_not_loaded;
 use spot_model::quorum::disorder::{OpenQuestion, recognise, written_device_votes};
-use spot_model::quorum::not_taken_over;
 use spot_model::{Answer, Evidence, Here, HostName, Question};
 use spot_policy::votes::{Votes, never_off};
 
@@ -177,7 +177,7 @@ fn votes(
     if let Some(running_version) =
         doctor.seen.config_version.filter(|running_version| *running_version < file.config_version)
     {
-        let (why, remedy) = not_taken_over("corosync.conf", file.config_version, running_version);
+        let (why, remedy) = conf_not_loaded("corosync.conf", file.config_version, running_version);
         return results.fault(format!("{why}, so no host is powered off"), remedy.to_string());
     }
     // A QDevice that does not vote now has been reported already. Here it counts as in the file, as

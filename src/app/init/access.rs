@@ -126,6 +126,6 @@ impl AccessFiles {
 
     pub fn write(&self, AccessAnswers { answers, secret }: &AccessAnswers) -> anyhow::Result<()> {
         self.0.write(answers, secret, StarterPolicy::Skip)?;
-        files::folder(&self.0.policies, 0o755)
+        files::create_folder(&self.0.policies, 0o755)
     }
 }

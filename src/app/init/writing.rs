@@ -11,7 +11,7 @@ use spot_model::{Mac, Tier};
 use spot_pve::{Fingerprint, Secret};
 
 use super::discovery::SpotLocation;
-use crate::files::{FIRST_POLICY, STARTER_MARK, folder, keep, put};
+use crate::files::{FIRST_POLICY, STARTER_MARK, back_up, create_folder, write_file};
 use crate::terminal::hints::instance;
 
 /// The folder that the package and systemd's unit use.
@@ -165,7 +165,11 @@ impl InitPaths {
     ) -> anyhow::Result<Vec<String>> {
         let mut messages = Vec::new();
         for path in self.existing_files().into_iter().filter(|path| *path != self.secret) {
-            messages.push(format!("kept the old {} as {}", path.display(), keep(path)?.display()));
+            messages.push(format!(
+                "kept the old {} as {}",
+                path.display(),
+                back_up(path)?.display()
+            ));
         }
         if let Some(old) = self.write_secret(secret)? {
             messages.push(format!("kept the old {} as {}", self.secret.display(), old.display()));
@@ -175,17 +179,17 @@ impl InitPaths {
         if let Some(authority) = &draft.authority {
             let place = self.folder.join(AUTHORITY);
             if place.exists() {
-                let old = keep(&place)?;
+                let old = back_up(&place)?;
                 messages.push(format!("kept the old {} as {}", place.display(), old.display()));
             }
-            put(&place, authority, 0o644)?;
+            write_file(&place, authority, 0o644)?;
             messages.push(format!("wrote {} (the cluster's own CA)", place.display()));
         }
-        put(&self.config, &self.spot_yaml(draft), 0o644)?;
+        write_file(&self.config, &self.spot_yaml(draft), 0o644)?;
         messages.push(format!("wrote {} (how to reach the cluster)", self.config.display()));
         if starter == StarterPolicy::Write {
-            folder(&self.policies, 0o755)?;
-            put(&self.policy, &policy(draft), 0o644)?;
+            create_folder(&self.policies, 0o755)?;
+            write_file(&self.policy, &policy(draft), 0o644)?;
             messages.push(format!("wrote {} (when its hosts are on)", self.policy.display()));
         }
         Ok(messages)
@@ -193,12 +197,12 @@ impl InitPaths {
 
     /// Writes the token's secret. If that replaces a different one, returns the path of its copy.
     pub(super) fn write_secret(&self, secret: &Secret) -> anyhow::Result<Option<PathBuf>> {
-        folder(&self.folder, 0o755)?;
-        folder(&self.folder.join("credentials"), 0o700)?;
+        create_folder(&self.folder, 0o755)?;
+        create_folder(&self.folder.join("credentials"), 0o700)?;
         let text = format!("{}\n", secret.reveal());
         let is_other = std::fs::read(&self.secret).is_ok_and(|old| old != text.as_bytes());
-        let backup = is_other.then(|| keep(&self.secret)).transpose()?;
-        put(&self.secret, &text, 0o600)?;
+        let backup = is_other.then(|| back_up(&self.secret)).transpose()?;
+        write_file(&self.secret, &text, 0o600)?;
         Ok(backup)
     }
 

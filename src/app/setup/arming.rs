@@ -240,8 +240,8 @@ impl<S: LocalSystem> Setup<'_, S> {
 }
 
 fn save_credential(folder: &Path, name: &str, secret: &str) -> anyhow::Result<()> {
-    files::folder(folder, 0o700)?;
-    files::put(&folder.join(name), &format!("{secret}\n"), 0o600)
+    files::create_folder(folder, 0o700)?;
+    files::write_file(&folder.join(name), &format!("{secret}\n"), 0o600)
 }
 
 /// `k7mq-2xfa-9dtw-hn4c`: 80 bits that can be typed on a phone.

@@ -68,13 +68,13 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
         let uninterrupted = defer_interrupts().await;
         if let Some(folder) = file.parent() {
-            files::folder(folder, 0o755)?;
+            files::create_folder(folder, 0o755)?;
         }
         let text = format!(
             "# Written by `spot setup` for doors at the addresses of guests.\n{}\n",
             settings.join("\n")
         );
-        files::put(&file, &text, 0o644)?;
+        files::write_file(&file, &text, 0o644)?;
         for command in &commands {
             if let Err(why) = self.execute(command).await {
                 // The next run would take the file for a finished step.

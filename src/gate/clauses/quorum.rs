@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use spot_messages::{Text, text};
 use spot_model::quorum::disorder::{OpenQuestion, VoteProblem, recognise, written_device_votes};
-use spot_model::quorum::{DeviceAlgorithm, VoteTally, not_taken_over, tally};
+use spot_model::quorum::{DeviceAlgorithm, VoteTally, conf_not_loaded, tally};
 use spot_model::request::Request;
 use spot_model::{
     Answer, DeviceLink, Evidence, EvidenceKind, HostName, Observation, Question, StampedAnswer,
@@ -82,7 +82,7 @@ pub(super) fn fresh_evidence<'a>(seen: &'a Observation, host: &HostName) -> Evid
     if let (Some(file), Some(runs)) = (evidence.conf.config_version, seen.config_version)
         && file > runs
     {
-        let (why, remedy) = not_taken_over(&format!("corosync.conf on {host}"), file, runs);
+        let (why, remedy) = conf_not_loaded(&format!("corosync.conf on {host}"), file, runs);
         return EvidenceState::ConfNotLoaded { why, remedy };
     }
     let age = seen.turn_began.since(stamped.asked);
@@ -139,7 +139,7 @@ fn configured_votes<'a>(
         Ok(Answer::ConfiguredVotes(file)) => match case.seen.config_version {
             Some(runs) if runs == file.config_version => Ok(&file.hosts),
             Some(runs) if runs < file.config_version => {
-                let (why, remedy) = not_taken_over("corosync.conf", file.config_version, runs);
+                let (why, remedy) = conf_not_loaded("corosync.conf", file.config_version, runs);
                 Err(refuse!("evidence", why, remedy))
             }
             Some(_) | None => Err(ask([question])),

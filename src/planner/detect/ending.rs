@@ -114,7 +114,7 @@ fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Opti
         "the host is back, but its uptime does not show that spot woke it; if it is slow to start, \
          raise its `boot_within`"
             .to_owned()
-    } else if since + ways::PROOF_WITHIN <= facts.now {
+    } else if since + ways::TEST_WAKE_TIMEOUT <= facts.now {
         "it did not start within 3 hours".to_owned()
     } else if outage::suspends(facts, host) {
         "an outage has begun that overrides leases".to_owned()

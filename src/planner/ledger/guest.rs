@@ -214,7 +214,7 @@ impl GuestRecord {
 
     /// When the guest was shut down manually, if that happened at or after `since` and it is still
     /// off.
-    pub fn shut_since(&self, since: Timestamp) -> Option<Timestamp> {
+    pub fn manual_stop_since(&self, since: Timestamp) -> Option<Timestamp> {
         let last = self.last.as_ref().filter(|last| last.what == GuestState::Off)?;
         (last.at >= since).then_some(last.at)
     }

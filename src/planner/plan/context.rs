@@ -16,7 +16,7 @@ use spot_model::{HostName, Question, Vmid};
 use super::state::{HostState, Transitions, is_outside};
 use crate::ledger::{Entry, NotMoved};
 use crate::reasons::in_use::SleepWatch;
-use crate::reasons::ways::PROOF_WITHIN;
+use crate::reasons::ways::TEST_WAKE_TIMEOUT;
 use crate::reasons::{
     AnnouncedEnd, Blocked, Blocker, DesiredState, Facts, Guest, GuestScope, PlanResult,
     QuorumHosts, Reason, ReasonSource, desires, timed,
@@ -400,7 +400,7 @@ impl<'a> PlanContext<'a> {
     /// host stays on.
     pub fn returns_after_test(&self, host: &HostName, guest: Vmid) -> bool {
         let left = self.ledger.guest(guest).left_for_test.as_ref();
-        left.is_some_and(|(from, at)| from == host && self.now < *at + PROOF_WITHIN)
+        left.is_some_and(|(from, at)| from == host && self.now < *at + TEST_WAKE_TIMEOUT)
             && !self.ledger.test_wakes.contains_key(host)
             && self.stays_on_after_test(host)
     }

@@ -22,7 +22,8 @@ const DOOR_TAKEOVER_TIME: Duration = Duration::from_secs(2);
 pub(super) fn end(facts: &Facts<'_>, lease: &Lease) -> Timestamp {
     let Some(door) = facts.seen.doors.get(&lease.by) else { return lease.since };
     let quiet_at = in_use_until(facts, &lease.by, door).unwrap_or(lease.since);
-    let shut = lease.guest.and_then(|guest| facts.ledger.guest(guest).shut_since(lease.since));
+    let shut =
+        lease.guest.and_then(|guest| facts.ledger.guest(guest).manual_stop_since(lease.since));
     shut.map_or(quiet_at, |shut| quiet_at.min(shut + door.idle))
 }
 

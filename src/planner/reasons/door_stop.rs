@@ -43,8 +43,9 @@ impl DoorStop {
         let Some((host, at)) = last_stop(facts, door) else { return DoorStop::default() };
         let record = facts.ledger.host(host);
         let guest = door.guest().and_then(|vmid| facts.guest(vmid));
-        let is_manual =
-            door.guest().is_some_and(|vmid| facts.ledger.guest(vmid).shut_since(at).is_some());
+        let is_manual = door
+            .guest()
+            .is_some_and(|vmid| facts.ledger.guest(vmid).manual_stop_since(at).is_some());
         let lost = record
             .off
             .filter(|off| off.by == LeaveCause::Vanished && facts.ledger.power_back < Some(off.at));
@@ -111,5 +112,5 @@ fn last_load_before(facts: &Facts<'_>, vmid: Vmid, stopped: Timestamp) -> Option
 fn is_stopped_by_policy(facts: &Facts<'_>, guest: Guest<'_>, stopped: Timestamp) -> bool {
     let window = guest.own_window_open_at(stopped - MAX_STOP_TIME);
     window.and_then(|window| window.closes).is_some_and(|closes| closes <= stopped)
-        || timed::why_rested(facts, guest).is_some()
+        || timed::why_stopped_by_signal(facts, guest).is_some()
 }

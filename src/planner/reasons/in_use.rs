@@ -164,7 +164,7 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
 
 fn reason(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Reason> {
     let brought = brought_up(facts, guest)?;
-    let reason = match guest.record.shut_since(brought.at) {
+    let reason = match guest.record.manual_stop_since(brought.at) {
         Some(shut) => after_shutdown(facts, guest, brought, shut)?,
         None if only_sends_since(facts, guest).is_some() => return None,
         None => while_in_use(facts, guest, brought.at, brought.at + BROUGHT_UP_AT_MOST)?,

@@ -131,7 +131,8 @@ pub fn end(facts: &Facts<'_>, lease: &Lease) -> Option<Timestamp> {
         let has_schedule = facts.guest(guest).is_some_and(Guest::has_schedule);
         *cause == StopCause::ByPolicy && stop.at >= lease.since && has_schedule
     });
-    let stopped_at = record.shut_since(lease.since).or(stop_by_schedule.map(|(stop, _)| stop.at));
+    let stopped_at =
+        record.manual_stop_since(lease.since).or(stop_by_schedule.map(|(stop, _)| stop.at));
     let Some(stopped_at) = stopped_at else { return lease.until };
     let end_after_stop = stopped_at + stays_after(facts, guest);
     Some(lease.until.map_or(end_after_stop, |until| until.min(end_after_stop)))

@@ -24,7 +24,7 @@ pub fn why_down(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     let command = guest.record.pending_stop(facts.now);
     let command = command.map(|stop| format!("{} asked for it", stop.by));
     command
-        .or_else(|| why_rested(facts, guest))
+        .or_else(|| why_stopped_by_signal(facts, guest))
         .or_else(|| why_kept_down_with_host(facts, guest))
         .or_else(|| outside_its_windows(facts, guest))
 }
@@ -104,7 +104,7 @@ pub fn edges<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Timestamp> + 'a {
 }
 
 /// Why a `rest_when` keeps a guest down, if one does.
-pub fn why_rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
+pub fn why_stopped_by_signal(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     facts.policy.guest_rest_conditions(guest.traits()).find_map(|(rule, rest)| {
         let since = facts.ledger.conditions.counting(&rest.is)?.since;
         let was_started_manually_since =

@@ -173,7 +173,7 @@ pub fn has_ha_guests(facts: &Facts<'_>) -> bool {
 }
 
 /// The hosts with votes that remain when as many sleep as the policy allows, and none has failed.
-pub(crate) fn on_when_the_rest_sleeps(facts: &Facts<'_>) -> BTreeSet<HostName> {
+pub(crate) fn voters_when_others_sleep(facts: &Facts<'_>) -> BTreeSet<HostName> {
     let mut sleepers = by_cost(facts);
     sleepers.retain(|host| !is_fixed(facts, host));
     let voting = facts.ledger.votes.iter().flat_map(|(_, votes)| votes.keys());

@@ -12,7 +12,7 @@ pub fn while_on(settings: &Host, record: &HostRecord) -> Option<f64> {
 }
 
 /// The best known watts, for estimates. A measured average has the host's usual load in it.
-pub fn figures(settings: &Host, record: &HostRecord) -> Option<Watts> {
+pub fn known_watts(settings: &Host, record: &HostRecord) -> Option<Watts> {
     let has_meter = settings.watts.from.is_some();
     let measured_off = if has_meter { record.energy.watts_off() } else { None };
     let measured_on = if has_meter { record.energy.watts_on() } else { None };

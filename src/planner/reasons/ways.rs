@@ -9,7 +9,7 @@ use super::facts::Facts;
 
 /// The longest duration of a test wake, which takes a drain, a shutdown and a boot; after this it
 /// has failed.
-pub(crate) const PROOF_WITHIN: Duration = Duration::from_hours(3);
+pub(crate) const TEST_WAKE_TIMEOUT: Duration = Duration::from_hours(3);
 /// How much later than the timestamp of a turn's entries an answer may arrive in that turn.
 const MAX_ANSWER_LAG: Duration = Duration::from_secs(30);
 

@@ -247,7 +247,7 @@ fn lease_to_start(
     vmid: Vmid,
 ) -> Option<GuestLeaseView> {
     let still_asking = leases.iter().copied().filter(|(_, lease)| {
-        lease.guest == Some(vmid) && ledger.guest(vmid).shut_since(lease.since).is_none()
+        lease.guest == Some(vmid) && ledger.guest(vmid).manual_stop_since(lease.since).is_none()
     });
     GuestLeaseView::of(still_asking, vmid)
 }

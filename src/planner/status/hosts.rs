@@ -291,7 +291,7 @@ impl StatusInputs<'_> {
         let leases = desired.map_or(&record.leases, |desired| &desired.leases);
         let leases = LeaseView::all(leases, record);
         let state = self.plan.state(name);
-        let watts = settings.and_then(|host| watts::figures(host, record));
+        let watts = settings.and_then(|host| watts::known_watts(host, record));
         let draw =
             settings.and_then(|host| power_draw(name, state, host, (self.seen, self.ledger)));
         let blocks = self.plan.blocked.iter().filter(|block| block.host.as_ref() == Some(name));

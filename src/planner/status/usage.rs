@@ -10,7 +10,7 @@ use spot_policy::{Host, Watts};
 
 use crate::ledger::Ledger;
 use crate::plan::{HostState, MAX_METER_READING_AGE};
-use crate::reasons::watts::figures;
+use crate::reasons::watts::known_watts;
 
 /// Unknown values are `null`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -50,7 +50,7 @@ pub fn power_draw(
         return Some(PowerDraw { watts: milliwatts as f64 / 1_000.0, measured: true });
     }
     let load = Usage::of(seen.hosts.get(host), None).cpu_percent.unwrap_or(0);
-    let watts = estimated_watts(state, &figures(settings, record)?, load)?;
+    let watts = estimated_watts(state, &known_watts(settings, record)?, load)?;
     Some(PowerDraw { watts, measured: false })
 }
 

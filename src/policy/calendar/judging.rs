@@ -289,7 +289,7 @@ impl Window {
     }
 
     /// Its next opening, even beyond the horizon.
-    pub fn next_at_last(&self, now: Timestamp) -> Option<Timestamp> {
+    pub fn next_beyond_horizon(&self, now: Timestamp) -> Option<Timestamp> {
         // Around 2100 there are eight years between two 29 Februaries; exceptions may last even
         // longer.
         const STRETCHES: i64 = 12;

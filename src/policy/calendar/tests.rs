@@ -386,6 +386,6 @@ fn a_window_on_29_february_is_valid() {
     let leap = window("0 8 29 2 *", "1h", "UTC");
     let now = at("2026-11-28T12:00", "UTC");
     assert!(!leap.opens_from(now) && !leap.is_excepted_from(now));
-    assert_eq!(leap.next_at_last(now), Some(at("2028-02-29T08:00", "UTC")));
+    assert_eq!(leap.next_beyond_horizon(now), Some(at("2028-02-29T08:00", "UTC")));
     assert!(leap.opens_from(at("2027-03-01T12:00", "UTC")));
 }

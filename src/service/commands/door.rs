@@ -156,7 +156,7 @@ impl CommandContext<'_> {
     /// When a user ended the lease or shut down the guest while the door was in use.
     fn cut_off_at(&self, holder: &str, door: &Door) -> Option<Timestamp> {
         match self.ledger.door_lease(holder) {
-            Some((_, lease)) => self.ledger.guest(door.guest()?).shut_since(lease.since),
+            Some((_, lease)) => self.ledger.guest(door.guest()?).manual_stop_since(lease.since),
             None => self.ledger.in_use.ended(holder),
         }
     }

@@ -138,7 +138,7 @@ fn a_sleeping_host_answers_after_a_real_magic_packet() {
         udp.send_to(wake_on_lan::MagicPacket::new(&mac).magic_bytes(), serving.magic)
             .await
             .unwrap();
-        work = clock.rest_until(Duration::from_secs(200), work).await;
+        work = clock.sleep_until(Duration::from_secs(200), work).await;
         assert_eq!(shared.lock().unwrap().tally().wakes, 1);
         for _ in 0..10 {
             tokio::task::yield_now().await;
@@ -151,7 +151,7 @@ fn a_sleeping_host_answers_after_a_real_magic_packet() {
         let mut chunk = [0; 4_096];
         let length = stream.read(&mut chunk).await.unwrap();
         assert!(String::from_utf8_lossy(&chunk[..length]).ends_with("{\"data\":null}"));
-        work = clock.rest_until(Duration::from_secs(300), work).await;
+        work = clock.sleep_until(Duration::from_secs(300), work).await;
         // The API has stopped: open connections have ended, and new ones are refused.
         assert_eq!(stream.read(&mut chunk).await.unwrap_or(0), 0);
         let refused = caller.connect(serving, "host3").await.unwrap_err();

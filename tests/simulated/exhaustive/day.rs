@@ -79,7 +79,7 @@ impl Clock for Still {
         WorkGuard::untracked()
     }
 
-    async fn rest_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
+    async fn sleep_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
         let reached = self.now.subscribe().wait_for(|now| *now >= at).await.is_ok();
         assert!(reached, "the clock is there as long as those who wait for it");
         working

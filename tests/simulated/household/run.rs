@@ -211,7 +211,7 @@ impl Run {
         if self.changes.replace(world.changes()) != world.changes() {
             diary.backups.extend(world.completed_backups().map(|(at, _)| since_start(at)));
         }
-        for event in world.take_story() {
+        for event in world.take_log() {
             self.log(since_start(event.at), format!("({}: {})", event.who, event.what));
             if event.what.starts_with("finished the scan of its pool") {
                 let end = since_start(event.at);

@@ -235,7 +235,7 @@ impl Narrator {
             let world = self.world.lock().expect("no code panics while it holds the world");
             // At the same time, a command comes before its effects.
             let is_due = |event: &&LoggedEvent| until.is_none_or(|until| event.at < until);
-            world.story()[self.narrated..].iter().take_while(is_due).cloned().collect()
+            world.log()[self.narrated..].iter().take_while(is_due).cloned().collect()
         };
         // Only the simulated owner creates and removes guests, so their names are refreshed after
         // the owner's events. JSON output does not use the names.

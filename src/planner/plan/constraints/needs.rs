@@ -117,7 +117,7 @@ pub fn left_stopped(
     } else if is_running(ctx, user) && is_running(ctx, needed) {
         None
     } else {
-        timed::why_rested(ctx, needed)
+        timed::why_stopped_by_signal(ctx, needed)
     };
     if let Some(because) = kept_down {
         let why = format!("it needs guest {vmid}, which is to be stopped: {because}");

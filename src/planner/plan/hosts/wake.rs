@@ -18,7 +18,7 @@ use crate::ledger::{AttemptKind, Failure, LeaveCause};
 use crate::plan::constraints::machines::storage_first;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::{HostState, is_outside};
-use crate::reasons::ways::PROOF_WITHIN;
+use crate::reasons::ways::TEST_WAKE_TIMEOUT;
 use crate::reasons::{
     Blocked, DesiredState, Facts, PlanResult, Reason, ReasonSource, Urgency, Wish, blocked,
     pause_against, wake_blocks,
@@ -378,7 +378,7 @@ fn lasts_until(ctx: &PlanContext<'_>, reason: &Reason, at: Timestamp) -> bool {
     }
     // A rescue may only replace the votes of a host that is off for a test wake, so it counts as
     // ended if a test wake has timed out by `at`.
-    let test_lapses = ctx.ledger.test_wakes.values().any(|since| *since + PROOF_WITHIN <= at);
+    let test_lapses = ctx.ledger.test_wakes.values().any(|since| *since + TEST_WAKE_TIMEOUT <= at);
     let ends_at_unknown_time = reason.for_backups()
         || matches!(
             reason.code,

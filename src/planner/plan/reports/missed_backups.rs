@@ -213,7 +213,7 @@ fn needed_guest_stopped(ctx: &PlanContext<'_>, job: &BackupJob, at: Timestamp) -
 
 /// Whether a person has stopped a guest, and nothing will have started it by `at`.
 fn is_left_off_until(ctx: &PlanContext<'_>, guest: Guest<'_>, at: Timestamp) -> bool {
-    let Some(stopped) = guest.record.shut_since(Timestamp::MIN) else { return false };
+    let Some(stopped) = guest.record.manual_stop_since(Timestamp::MIN) else { return false };
     let may_be_a_restart = ctx.now < stopped + RESTART_WITHIN && ctx.now + RESTART_WITHIN < at;
     let window = match guest.rule {
         Some(rule) if guest.has_schedule() => rule.window_at(at).0,

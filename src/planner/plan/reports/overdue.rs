@@ -53,7 +53,7 @@ pub fn missing_guests(ctx: &PlanContext<'_>) -> Vec<(Vmid, HostName)> {
     let is_due = |guest: &Guest<'_>| ctx.should_run(*guest) || ctx.asked_for(guest.vmid);
     let missing = ctx.guests().filter(is_due).filter_map(|guest| {
         let (host, since) = awaited_on(ctx, guest)?;
-        let is_left_off = !ctx.should_run(guest) && guest.record.shut_since(since).is_some();
+        let is_left_off = !ctx.should_run(guest) && guest.record.manual_stop_since(since).is_some();
         (!is_left_off).then_some((guest.vmid, host))
     });
     missing.collect()

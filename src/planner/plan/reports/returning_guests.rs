@@ -39,7 +39,7 @@ pub fn first_missing(
 fn why_not_back(ctx: &PlanContext<'_>, guest: Guest<'_>, undrained: Timestamp) -> Option<String> {
     let vmid = guest.vmid;
     let host = &guest.host;
-    if guest.record.shut_since(undrained).is_some() {
+    if guest.record.manual_stop_since(undrained).is_some() {
         return Some(format!("guest {vmid} has stopped again on {host}"));
     }
     let Some(run) = guest.record.runs() else {

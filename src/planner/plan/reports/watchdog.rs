@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::ledger::CountQDevice;
 use crate::plan::context::PlanContext;
-use crate::reasons::votes::{has_ha_guests, on_when_the_rest_sleeps, votes_of};
+use crate::reasons::votes::{has_ha_guests, voters_when_others_sleep, votes_of};
 use crate::reasons::{Blocked, blocked};
 
 /// A reset is reported for this long, and then stays on the list of problems for a week.
@@ -26,7 +26,7 @@ fn no_spare_vote(ctx: &PlanContext<'_>) -> Option<Blocked> {
     if !has_ha_guests(ctx) {
         return None;
     }
-    let on = on_when_the_rest_sleeps(ctx);
+    let on = voters_when_others_sleep(ctx);
     let count = ctx.ledger.vote_count(&on, CountQDevice::Always)?;
     let spare_with_all_on = count.expected.checked_sub(count.needed)?;
     let spare_while_hosts_sleep = count.present.saturating_sub(count.needed);

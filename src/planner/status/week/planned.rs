@@ -16,7 +16,7 @@ use spot_policy::{Policy, Rule, stretches};
 use super::claims::{self, OnClaim, Wakes};
 use super::{WeekPeriod, cause};
 use crate::ledger::{NOTICE_BEFORE_SLEEP, OnKind};
-use crate::plan::{Ending, ForeseenStay, HostOutlook, TURN_LASTS, Trust, VoteOutlook};
+use crate::plan::{Ending, ForeseenStay, HostOutlook, SHORTEST_VOTE_TURN, Trust, VoteOutlook};
 use crate::reasons::schedule::is_remainder_too_short;
 use crate::status::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
 use crate::status::{Agenda, HostView, Published, StateCode, Status, WindowView};
@@ -410,7 +410,8 @@ fn unpriced_windows(rule: &Rule, times: &Range<Timestamp>) -> Vec<ForeseenStay> 
         let latest_end = window.closes?;
         let is_priced = rule.chosen(window).is_some_and(|hours| hours.price.is_some());
         let has_begun = rule.within(window).opens <= times.start;
-        let trust = if needs < TURN_LASTS { Trust::KeepsVote } else { Trust::From(window.opens) };
+        let trust =
+            if needs < SHORTEST_VOTE_TURN { Trust::KeepsVote } else { Trust::From(window.opens) };
         (!is_priced && !has_begun).then(|| ForeseenStay {
             latest_end,
             trust,
@@ -434,7 +435,7 @@ fn uncertain_windows(
         let windows = stretches::between(&rule.run, times.start, times.end).take(STAYS_AT_MOST);
         let stay = |Opening { opens, closes }| ForeseenStay {
             latest_end: closes.unwrap_or(Timestamp::MAX),
-            trust: Trust::From(opens + TURN_LASTS),
+            trust: Trust::From(opens + SHORTEST_VOTE_TURN),
             ..open_window(rule, opens)
         };
         return windows.map(stay).collect();
