@@ -461,7 +461,7 @@ impl Hooks for CauseCounter {
         Pace::InHaste
     }
 
-    fn turned(
+    fn after_turn(
         &self,
         simulation: &Simulation,
         turn: &CompletedTurn<'_>,

@@ -132,10 +132,10 @@ pub trait Hooks: 'static {
     }
 
     /// Called before each API call.
-    fn sends(&self, _call: &Call) {}
+    fn before_call(&self, _call: &Call) {}
 
     /// Called for each request; `asked` sends it and returns the answer.
-    fn asks(
+    fn on_request(
         &self,
         _request: &Request,
         asked: impl Future<Output = RequestResult>,
@@ -168,21 +168,26 @@ pub trait Hooks: 'static {
     }
 
     /// Called with each event that affects the service.
-    fn happens(&self, _stage: &Simulation, _event: &ScenarioEvent) {}
+    fn on_event(&self, _stage: &Simulation, _event: &ScenarioEvent) {}
 
     /// Called before each turn, with the requests that it will handle.
-    fn begins(&self, _stage: &Simulation, _asks: &[Submission]) {}
+    fn before_turn(&self, _stage: &Simulation, _asks: &[Submission]) {}
 
     /// Called with the answer to each request.
-    fn says(&self, _stage: &Simulation, _by: &str, _ask: &Command, _said: &CommandReply) {}
+    fn on_reply(&self, _stage: &Simulation, _by: &str, _ask: &Command, _said: &CommandReply) {}
 
     /// Called after each turn. Returns when the run ends, which is `lasts` by default.
-    fn turned(&self, _stage: &Simulation, _turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        _stage: &Simulation,
+        _turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         lasts
     }
 }
 
-/// A completed turn, as [`Hooks::turned`] gets it.
+/// A completed turn, as [`Hooks::after_turn`] gets it.
 pub struct CompletedTurn<'t> {
     /// When the turn began.
     pub at: Duration,
@@ -329,7 +334,7 @@ struct PendingCommand {
 fn deliver_replies(stage: &Simulation, hooks: &impl Hooks, waiting: &mut Vec<PendingCommand>) {
     waiting.retain_mut(|pending| match pending.answer.try_recv() {
         Ok(reply) => {
-            hooks.says(stage, &pending.by, &pending.ask, &reply);
+            hooks.on_reply(stage, &pending.by, &pending.ask, &reply);
             false
         }
         Err(oneshot::error::TryRecvError::Empty) => true,
@@ -377,7 +382,7 @@ impl ScenarioRun {
                 return Some(Restart { at: at + lasting, store });
             }
             self.prepare_turn(stage, service.store().ledger(), &readings, &mut inbox);
-            hooks.begins(stage, &inbox.commands);
+            hooks.before_turn(stage, &inbox.commands);
             let report = tokio::select! {
                 biased;
                 () = hooks.stops() => None,
@@ -397,7 +402,7 @@ impl ScenarioRun {
             let store = service.store();
             let turn =
                 CompletedTurn { at, report: &report, store, more_to_come, is_idle, is_quiet };
-            self.lasts = hooks.turned(stage, &turn, self.lasts);
+            self.lasts = hooks.after_turn(stage, &turn, self.lasts);
             if at >= self.lasts {
                 return None;
             }
@@ -424,7 +429,7 @@ impl ScenarioRun {
         self.events.extend(hooks.reactions(stage).into_iter().rev().map(|event| (at, event)));
         let mut down_for = None;
         while let Some((_, event)) = self.events.pop_if(|(after, _)| *after <= at) {
-            hooks.happens(stage, &event);
+            hooks.on_event(stage, &event);
             match event {
                 ScenarioEvent::Command { ask, by, confirmed } => {
                     let (reply_to, answer) = oneshot::channel();

@@ -183,11 +183,11 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
         self.other.pace()
     }
 
-    fn sends(&self, call: &Call) {
-        self.other.sends(call);
+    fn before_call(&self, call: &Call) {
+        self.other.before_call(call);
     }
 
-    async fn asks(
+    async fn on_request(
         &self,
         request: &Request,
         asked: impl Future<Output = RequestResult>,
@@ -196,7 +196,7 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
             self.requests.borrow_mut().push((self.now.get(), request.clone()));
             asked.await
         };
-        self.other.asks(request, sending).await
+        self.other.on_request(request, sending).await
     }
 
     async fn stops(&self) {
@@ -204,17 +204,17 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
         self.interrupted.set(true);
     }
 
-    fn happens(&self, stage: &Simulation, event: &ScenarioEvent) {
-        self.other.happens(stage, event);
+    fn on_event(&self, stage: &Simulation, event: &ScenarioEvent) {
+        self.other.on_event(stage, event);
     }
 
-    fn begins(&self, stage: &Simulation, asks: &[Submission]) {
+    fn before_turn(&self, stage: &Simulation, asks: &[Submission]) {
         self.now.set(stage.clock.now().monotonic);
-        self.other.begins(stage, asks);
+        self.other.before_turn(stage, asks);
     }
 
-    fn says(&self, stage: &Simulation, by: &str, ask: &Command, reply: &CommandReply) {
-        self.other.says(stage, by, ask, reply);
+    fn on_reply(&self, stage: &Simulation, by: &str, ask: &Command, reply: &CommandReply) {
+        self.other.on_reply(stage, by, ask, reply);
         let reply = match reply {
             CommandReply::Accepted { .. } | CommandReply::Preview { .. } => return,
             CommandReply::Refused { sentence, remedy } => format!("refused: {sentence}; {remedy}"),
@@ -227,7 +227,12 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
         self.lines.borrow_mut().push(LogLine { at, entry: None, who: by.to_owned(), what });
     }
 
-    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         let line = |stored: &StoredEntry| {
             let entry = entry_view(stored);
             let who = entry.who.to_string();
@@ -258,7 +263,7 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
                 .borrow_mut()
                 .extend(notice.alerts.into_iter().map(|alert| (turn.at, alert)));
         }
-        self.other.turned(stage, turn, lasts)
+        self.other.after_turn(stage, turn, lasts)
     }
 }
 

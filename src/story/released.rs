@@ -71,7 +71,12 @@ impl Hooks for Reopened {
         Journal::open(&self.journal, "home", "outside").expect("the journal opens")
     }
 
-    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        _stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         let last = (turn.report.status().clone(), turn.store.ledger().clone());
         *self.last.borrow_mut() = Some(last);
         lasts

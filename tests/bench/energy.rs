@@ -116,7 +116,12 @@ impl Hooks for Meter {
         Some(Duration::from_secs(120))
     }
 
-    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         let mut figures = self.0.borrow_mut();
         let passed = turn.at.saturating_sub(figures.last).as_secs();
         for (host, it) in stage.world().hosts().enumerate() {

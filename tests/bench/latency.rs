@@ -77,11 +77,11 @@ impl Door {
 }
 
 impl Hooks for Door {
-    fn sends(&self, _call: &Call) {
+    fn before_call(&self, _call: &Call) {
         self.calls.set(self.calls.get() + 1);
     }
 
-    async fn asks(
+    async fn on_request(
         &self,
         request: &Request,
         asked: impl Future<Output = RequestResult>,
@@ -90,11 +90,16 @@ impl Hooks for Door {
         asked.await
     }
 
-    fn begins(&self, stage: &Simulation, _asks: &[Submission]) {
+    fn before_turn(&self, stage: &Simulation, _asks: &[Submission]) {
         let _known = self.clock.set(stage.clock.clone());
     }
 
-    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        _stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         // A plan that needs more data causes another turn at once.
         let rests = turn.report.revisit.monotonic.as_secs_f64() > self.now();
         if self.planned.get().is_none() && rests {

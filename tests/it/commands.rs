@@ -41,21 +41,26 @@ struct Heard {
 }
 
 impl Hooks for Heard {
-    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        _stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         let warnings = turn.report.status().warnings();
         self.warnings.replace(warnings.map(|warning| warning.sentence.clone()).collect());
         lasts
     }
 
-    fn begins(&self, stage: &Simulation, _asks: &[Submission]) {
+    fn before_turn(&self, stage: &Simulation, _asks: &[Submission]) {
         self.now.set(stage.clock.now().monotonic);
     }
 
-    fn sends(&self, call: &Call) {
+    fn before_call(&self, call: &Call) {
         self.reads.borrow_mut().push((self.now.get(), call.path.clone()));
     }
 
-    fn says(&self, _stage: &Simulation, _by: &str, _ask: &Command, said: &CommandReply) {
+    fn on_reply(&self, _stage: &Simulation, _by: &str, _ask: &Command, said: &CommandReply) {
         self.replies.borrow_mut().push(said.clone());
     }
 }

@@ -374,7 +374,12 @@ struct Waiting {
 }
 
 impl Hooks for Waiting {
-    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         let since = |asked: Duration| Some(stage.clock.now().monotonic.saturating_sub(asked));
         let door = &turn.report.status().doors[0];
         let first = |cell: &Cell<Option<Duration>>, now: bool| {

@@ -47,7 +47,12 @@ impl Hooks for Last {
         Some(STRIDE)
     }
 
-    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        _stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         self.status.replace(Some(turn.report.status().clone()));
         for kept in &turn.report.entries {
             if let Entry::WayTried { way, woke: true, .. } = &kept.entry {

@@ -36,13 +36,18 @@ impl Hooks for Said {
         Some(STRIDE)
     }
 
-    fn says(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
+    fn on_reply(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
         if let CommandReply::Accepted { sentences, .. } = reply {
             self.replies.borrow_mut().extend(sentences.iter().map(ToString::to_string));
         }
     }
 
-    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        _stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         let (published, status) = (&turn.report.published, turn.report.status());
         self.statuses.borrow_mut().push(status.clone());
         if let Some(policy) = published.policy.as_ref().filter(|_| turn.at >= lasts) {

@@ -23,7 +23,12 @@ impl Hooks for Reader {
         Some(STRIDE)
     }
 
-    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        _stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         for kept in &turn.report.entries {
             self.times.borrow_mut().take(kept.at, &kept.entry);
         }

@@ -191,7 +191,12 @@ impl Hooks for BlockLog {
         Some(STRIDE)
     }
 
-    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        _stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         self.turns.borrow_mut().push((turn.at, turn.report.status().holds.clone()));
         lasts
     }

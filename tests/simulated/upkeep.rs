@@ -61,11 +61,16 @@ impl Hooks for Owner {
         Some(if self.is_on.get() { Duration::from_mins(5) } else { Duration::from_hours(6) })
     }
 
-    fn says(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
+    fn on_reply(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
         self.replies.borrow_mut().push(format!("{reply:?}"));
     }
 
-    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         let world = stage.world();
         let ends = world.host(&host3()).unwrap().upkeep.certificate_ends();
         assert!(ends > Some(world.now()), "the certificate has expired");

@@ -597,7 +597,7 @@ impl Hooks for Recorder {
     }
 
     /// Records every call that changes something.
-    fn sends(&self, call: &Call) {
+    fn before_call(&self, call: &Call) {
         self.turns.borrow_mut().calls += 1;
         if call.method != Method::Get {
             let params: Vec<String> =
@@ -608,7 +608,7 @@ impl Hooks for Recorder {
         }
     }
 
-    async fn asks(
+    async fn on_request(
         &self,
         request: &Request,
         asked: impl Future<Output = RequestResult>,
@@ -643,13 +643,13 @@ impl Hooks for Recorder {
         self.stopped.notified().await;
     }
 
-    fn happens(&self, stage: &Simulation, event: &play::ScenarioEvent) {
+    fn on_event(&self, stage: &Simulation, event: &play::ScenarioEvent) {
         if let Some(statements) = &self.statements {
-            statements.happens(stage, event);
+            statements.on_event(stage, event);
         }
     }
 
-    fn begins(&self, stage: &Simulation, asks: &[Submission]) {
+    fn before_turn(&self, stage: &Simulation, asks: &[Submission]) {
         self.turns.borrow_mut().calls = 0;
         asks.iter().for_each(|asking| self.watch.asked(&asking.command));
         if asks.iter().any(|asking| matches!(asking.command, Command::Up { guest: Some(_), .. })) {
@@ -662,9 +662,14 @@ impl Hooks for Recorder {
         self.posted.set(self.posts.borrow().len());
     }
 
-    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         if let Some(statements) = &self.statements {
-            statements.turned(stage, turn, lasts);
+            statements.after_turn(stage, turn, lasts);
         }
         let turns = &mut *self.turns.borrow_mut();
         let (now, report) = (turn.at, turn.report);

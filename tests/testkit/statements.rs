@@ -103,7 +103,7 @@ impl Hooks for Statements {
         self.pace
     }
 
-    async fn asks(
+    async fn on_request(
         &self,
         request: &Request,
         asked: impl Future<Output = RequestResult>,
@@ -112,11 +112,16 @@ impl Hooks for Statements {
         asked.await
     }
 
-    fn happens(&self, _stage: &Simulation, event: &ScenarioEvent) {
+    fn on_event(&self, _stage: &Simulation, event: &ScenarioEvent) {
         self.checks.borrow_mut().inputs.extend(Input::all_of(event));
     }
 
-    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         let Checks { successes, times, monitors, requests, inputs, found } =
             &mut *self.checks.borrow_mut();
         let (mut world, published) = (stage.world(), &turn.report.published);

@@ -82,7 +82,7 @@ impl<K: Hooks> Backend for ObservedBackend<K> {
     }
 
     async fn perform(&self, request: &Request) -> RequestResult {
-        self.hooks.asks(request, self.inner.perform(request)).await
+        self.hooks.on_request(request, self.inner.perform(request)).await
     }
 }
 
@@ -103,7 +103,7 @@ impl<K: Hooks> Transport for ObservedTransport<K> {
     }
 
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
-        self.hooks.sends(&call);
+        self.hooks.before_call(&call);
         self.inner.send(call).await
     }
 }

@@ -232,7 +232,7 @@ impl HouseWatch {
 }
 
 impl Hooks for HouseWatch {
-    fn sends(&self, _call: &Call) {
+    fn before_call(&self, _call: &Call) {
         self.requests.set(self.requests.get() + 1);
     }
 
@@ -240,7 +240,12 @@ impl Hooks for HouseWatch {
         Some(spot_story::STRIDE)
     }
 
-    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         let (world, requests) = (stage.world(), self.requests.take());
         if turn.at <= WARM_UP {
             let rest = (WARM_UP - turn.at).as_secs();

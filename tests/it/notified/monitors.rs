@@ -22,7 +22,12 @@ impl Hooks for Monitor {
         Some(STRIDE)
     }
 
-    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        _stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         self.0.borrow_mut().push(turn.report.status().clone());
         lasts
     }

@@ -288,13 +288,13 @@ impl Hooks for Run {
         self.house().alarm.get()
     }
 
-    fn sends(&self, call: &Call) {
+    fn before_call(&self, call: &Call) {
         if let Some(meter) = &self.meter {
             meter.count_call(call);
         }
     }
 
-    async fn asks(
+    async fn on_request(
         &self,
         request: &Request,
         asked: impl Future<Output = RequestResult>,
@@ -310,23 +310,28 @@ impl Hooks for Run {
         asked.await
     }
 
-    fn happens(&self, stage: &Simulation, event: &ScenarioEvent) {
-        self.statements.happens(stage, event);
+    fn on_event(&self, stage: &Simulation, event: &ScenarioEvent) {
+        self.statements.on_event(stage, event);
     }
 
-    fn says(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
+    fn on_reply(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
         if let CommandReply::Refused { sentence, remedy } = reply {
             self.house().refusal.set(Some(remedy.to_string()));
             self.log(self.house().now(), format!("refused: {sentence} → {remedy}"));
         }
     }
 
-    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         self.outcome.borrow_mut().turns += 1;
         if turn.at >= self.left_alone + SETTLES_WITHIN {
             self.snapshot.get_or_init(|| (turn.at, turn.report.published.clone()));
         }
-        self.statements.turned(stage, turn, lasts);
+        self.statements.after_turn(stage, turn, lasts);
         for (at, what) in self.statements.take_false() {
             self.house().diary().promises_broken.push((at, format!("false statement: {what}")));
         }

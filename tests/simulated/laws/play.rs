@@ -93,12 +93,17 @@ impl Hooks for Person {
         if self.log.borrow().due.is_some() { Duration::ZERO } else { Duration::MAX }
     }
 
-    fn says(&self, _stage: &Simulation, _by: &str, ask: &Command, said: &CommandReply) {
+    fn on_reply(&self, _stage: &Simulation, _by: &str, ask: &Command, said: &CommandReply) {
         let earlier = self.log.borrow_mut().answered.replace((ask.clone(), said.clone()));
         assert!(earlier.is_none(), "each command has a turn of its own");
     }
 
-    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        _stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         let mut log = self.log.borrow_mut();
         let Some((command, reply)) = log.answered.take() else { return lasts };
         let standing = Standing::read(turn.report.status(), self.host);

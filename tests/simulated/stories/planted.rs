@@ -206,22 +206,27 @@ impl Hooks for Planter {
         Pace::OnChange
     }
 
-    async fn asks(
+    async fn on_request(
         &self,
         request: &Request,
         asked: impl Future<Output = RequestResult>,
     ) -> RequestResult {
-        self.statements.asks(request, asked).await
+        self.statements.on_request(request, asked).await
     }
 
-    fn happens(&self, stage: &Simulation, event: &ScenarioEvent) {
-        self.statements.happens(stage, event);
+    fn on_event(&self, stage: &Simulation, event: &ScenarioEvent) {
+        self.statements.on_event(stage, event);
     }
 
-    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         let mut report = TurnReport::clone(turn.report);
         (self.plant)(Arc::make_mut(&mut report.published), stage.start);
-        self.statements.turned(stage, &CompletedTurn { report: &report, ..*turn }, lasts)
+        self.statements.after_turn(stage, &CompletedTurn { report: &report, ..*turn }, lasts)
     }
 }
 

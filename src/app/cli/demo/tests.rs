@@ -32,7 +32,12 @@ impl Hooks for Day {
         Some(spot_story::STRIDE)
     }
 
-    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn after_turn(
+        &self,
+        _stage: &Simulation,
+        turn: &CompletedTurn<'_>,
+        lasts: Duration,
+    ) -> Duration {
         for stored in &turn.report.entries {
             self.times.borrow_mut().take(stored.at, &stored.entry);
             if let Entry::OnFor { host, cause, .. } = &stored.entry {
