@@ -20,6 +20,9 @@ pub(super) use values::{flow, items, name};
 const ONLY_WINDOWS: [&str; 5] = ["name", "hosts", "run", "timezone", "except"];
 /// A longer entry is written with one key a line.
 const WIDTH: usize = 100;
+/// The indentation of an entry, and that of its keys.
+const ENTRY_INDENT: &str = "  ";
+const KEY_INDENT: &str = "    ";
 
 /// One host, rule or policy.
 #[derive(Clone, Debug, Default)]
@@ -60,17 +63,20 @@ impl DraftEntry {
         let keys = value.as_mapping().cloned().unwrap_or_default();
         let mut entry_comments =
             comments.remove(&CommentedPart::Entry(section.into(), number)).unwrap_or_default();
-        let key_comments = keys.keys().map(name).filter_map(|key| {
-            let found =
-                comments.remove(&CommentedPart::Key(section.into(), number, key.clone()))?;
-            Some((key, found))
-        });
-        let mut key_comments: BTreeMap<String, Comments> = key_comments.collect();
-        let assumed_keys = key_comments.iter_mut().filter_map(|(key, comments)| {
-            comments.beside.take_if(|comment| *comment == assumed_comment()).map(|_| key.clone())
-        });
-        let assumed_keys = assumed_keys.collect();
-        key_comments.retain(|_, comments| comments.lines().next().is_some());
+        let mut key_comments = BTreeMap::new();
+        let mut assumed_keys = BTreeSet::new();
+        for key in keys.keys().map(name) {
+            let part = CommentedPart::Key(section.into(), number, key.clone());
+            let Some(mut found) = comments.remove(&part) else { continue };
+            // This comment is from an earlier advice, not from the owner.
+            if found.beside == Some(assumed_comment()) {
+                found.beside = None;
+                assumed_keys.insert(key.clone());
+            }
+            if found.lines().next().is_some() {
+                key_comments.insert(key, found);
+            }
+        }
         let comment = entry_comments.take_generated().unwrap_or_default();
         DraftEntry { keys, comment, assumed_keys, entry_comments, key_comments }
     }
@@ -92,6 +98,16 @@ impl DraftEntry {
 
 fn assumed_comment() -> String {
     "# This is assumed. Write the true figure if you know it.".to_owned()
+}
+
+/// The entries of the list `section` of a file, `top`. Their comments are taken out of `comments`.
+fn list_entries(
+    top: &Value,
+    section: &str,
+    comments: &mut BTreeMap<CommentedPart, Comments>,
+) -> Vec<DraftEntry> {
+    let values = top[section].as_sequence().into_iter().flatten();
+    values.enumerate().map(|(at, value)| DraftEntry::of((section, at), value, comments)).collect()
 }
 
 /// A mapping with one key.
@@ -116,18 +132,13 @@ impl Draft {
             };
             let top = values::as_written(&root);
             let mut comments = comments::by_part(text, &root);
-            let mut list = |section: &str| {
-                let items = top[section].as_sequence().into_iter().flatten().zip(0..);
-                Vec::from_iter(
-                    items.map(|(value, at)| DraftEntry::of((section, at), value, &mut comments)),
-                )
-            };
-            let guests = list("guests");
-            let policies = list("policies");
+            let guests = list_entries(&top, "guests", &mut comments);
+            let policies = list_entries(&top, "policies", &mut comments);
             draft.add_settings(&top, files.len() == 1);
             for ((host, keys), at) in top["hosts"].as_mapping().into_iter().flatten().zip(0..) {
                 draft.hosts.push((name(host), DraftEntry::of(("hosts", at), keys, &mut comments)));
             }
+            // The entries have taken their comments out, so those outside the entries are left.
             for (part, mut found) in comments {
                 // The title is written anew.
                 found.take_generated();
@@ -156,8 +167,12 @@ impl Draft {
 
     /// Takes over the settings of a file. The first file that has one counts, but `accept` adds up.
     fn add_settings(&mut self, top: &Value, is_only_file: bool) {
-        let keys = ["timezone", "quorum", "migrations"].into_iter();
-        for key in keys.chain(is_only_file.then_some("except")) {
+        let mut keys = vec!["timezone", "quorum", "migrations"];
+        // With several files, each file's `except` goes to its own policies instead.
+        if is_only_file {
+            keys.push("except");
+        }
+        for key in keys {
             if !top[key].is_null() && !self.settings.contains_key(key) {
                 self.settings.insert(key.into(), top[key].clone());
             }
@@ -276,15 +291,15 @@ fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
     let mut comments = entry.entry_comments.clone();
     comments.above.extend(wrapped_comment(&entry.comment));
     let whole = format!("{lead} {}", flow(&entry.keys.clone().into()));
-    if whole.len() + 2 <= WIDTH && entry.key_comments.is_empty() && entry.assumed_keys.is_empty() {
-        return write_line(out, "  ", &whole, &comments);
+    let fits_one_line = ENTRY_INDENT.len() + whole.len() <= WIDTH;
+    if fits_one_line && entry.key_comments.is_empty() && entry.assumed_keys.is_empty() {
+        return write_line(out, ENTRY_INDENT, &whole, &comments);
     }
-    // The first key of a list's item stands on the line of its dash.
-    let mut dash_comments = (lead == "-").then(|| comments.clone());
-    if dash_comments.is_none() {
-        write_line(out, "  ", lead, &comments);
+    let is_list_item = lead == "-";
+    if !is_list_item {
+        write_line(out, ENTRY_INDENT, lead, &comments);
     }
-    for (key, value) in &entry.keys {
+    for (index, (key, value)) in entry.keys.iter().enumerate() {
         let mut key_comments = entry.key_comments.get(&name(key)).cloned().unwrap_or_default();
         if entry.assumed_keys.contains(&name(key)) {
             key_comments.beside.get_or_insert_with(assumed_comment);
@@ -294,12 +309,12 @@ fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
             Some(_) => format!("{}:", flow(key)),
             None => format!("{}: {}", flow(key), flow(value)),
         };
-        match dash_comments.take() {
-            Some(mut comments) => {
-                comments.append(key_comments);
-                write_line(out, "  ", &format!("- {line}"), &comments);
-            }
-            None => write_line(out, "    ", &line, &key_comments),
+        if is_list_item && index == 0 {
+            // The first key stands on the line of the dash, which also has the entry's comments.
+            comments.append(key_comments);
+            write_line(out, ENTRY_INDENT, &format!("- {line}"), &comments);
+        } else {
+            write_line(out, KEY_INDENT, &line, &key_comments);
         }
         out.extend(rows.into_iter().flatten().map(|row| format!("      - {}\n", flow(row))));
     }
@@ -308,9 +323,12 @@ fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
 fn wrapped_comment(sentence: &str) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in sentence.split_whitespace().map(plain) {
-        match lines.last_mut().filter(|line| line.len() + word.len() + 3 <= WIDTH) {
-            Some(line) => *line += &format!(" {word}"),
-            None => lines.push(format!("# {word}")),
+        let addition = format!(" {word}");
+        match lines.last_mut() {
+            Some(line) if ENTRY_INDENT.len() + line.len() + addition.len() <= WIDTH => {
+                line.push_str(&addition);
+            }
+            Some(_) | None => lines.push(format!("# {word}")),
         }
     }
     lines

@@ -101,17 +101,26 @@ impl SignalSource {
         }
     }
 
+    /// The time between two reads that succeed.
+    fn interval(&self) -> Duration {
+        // A signal without `every:` has `EVERY`, so only another value shows the owner's choice.
+        let is_chosen_by_owner = self.every != EVERY;
+        if is_chosen_by_owner {
+            return self.every;
+        }
+        if let Some(public_server) = self.request().and_then(limits::limit_for) {
+            return public_server.every;
+        }
+        if matches!(self.protocol, SignalProtocol::List(..)) { LIST_EVERY } else { EVERY }
+    }
+
     /// The pause after a read, with the number of reads that have failed since the last value.
     fn pause(&self, failures: u32) -> Duration {
-        let usual =
-            if matches!(self.protocol, SignalProtocol::List(..)) { LIST_EVERY } else { EVERY };
-        let public = self.request().and_then(limits::limit_for).map(|limit| limit.every);
-        // Unless the owner has chosen another interval, a public server is read at its own.
-        let every = if self.every == EVERY { public.unwrap_or(usual) } else { self.every };
-        match failures.checked_sub(1) {
-            Some(before) => RETRY_DELAY.saturating_mul(1 << before.min(16)).min(every),
-            None => every,
+        if failures == 0 {
+            return self.interval();
         }
+        let doublings = (failures - 1).min(16);
+        RETRY_DELAY.saturating_mul(1 << doublings).min(self.interval())
     }
 }
 
@@ -132,12 +141,13 @@ pub fn follow<C: Clock>(
         tokio::task::spawn_local(async move {
             let mut failures = 0;
             while paused.wait_for(|names| !names.contains(&name)).await.is_ok() {
-                let began = limits.reserve(source.request(), clock.now().monotonic);
-                let _rested = clock.sleep_until(began, WorkGuard::untracked()).await;
+                // Now, or later if the rate limit of a public server requires it.
+                let read_at = limits.reserve(source.request(), clock.now().monotonic);
+                let _rested = clock.sleep_until(read_at, WorkGuard::untracked()).await;
                 let value = read(&source, clock.now().civil).await;
                 failures = if value.is_ok() { 0 } else { failures + 1 };
                 note(&name, SignalReading { at: clock.now().civil, value });
-                let next = began + source.pause(failures);
+                let next = read_at + source.pause(failures);
                 tokio::select! {
                     _rested = clock.sleep_until(next, WorkGuard::untracked()) => {}
                     _paused = paused.wait_for(|names| names.contains(&name)) => failures = 0,

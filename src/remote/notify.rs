@@ -92,9 +92,14 @@ impl Notice {
         self.offers.iter().filter_map(|offer| Some((offer.label(), offer.link.as_ref()?.reveal())))
     }
 
+    /// The text, followed by every link, for a channel without buttons.
+    fn text_with_all_links(&self) -> String {
+        self.text_with_links_after(0)
+    }
+
     /// The text, followed by the links. The first `buttons` links are left out, because the channel
     /// shows them as buttons.
-    fn text_with_links(&self, buttons: usize) -> String {
+    fn text_with_links_after(&self, buttons: usize) -> String {
         let lines = self.links().skip(buttons).map(|(label, link)| format!("\n\n{label}: {link}"));
         lines.fold(self.text.clone(), |text, line| text + &line)
     }

@@ -168,17 +168,17 @@ impl FromRequestParts<Web> for ReadAccess {
             Some(PeerAddress(from)) => web.check_bearer(&parts.headers, *from),
             None => BearerCheck::Missing,
         };
-        Err(match checked {
-            BearerCheck::Accepted => return Ok(ReadAccess(parts.headers.clone())),
-            BearerCheck::Missing => auth::unauthorised(
+        match checked {
+            BearerCheck::Accepted => Ok(ReadAccess(parts.headers.clone())),
+            BearerCheck::Missing => Err(auth::unauthorised(
                 "the page is private: give its password or an API token as the bearer token\n",
-            ),
-            BearerCheck::Wrong => auth::unauthorised(
+            )),
+            BearerCheck::Wrong => Err(auth::unauthorised(
                 "the page is private, and this bearer token is neither its password nor an API \
                  token\n",
-            ),
-            BearerCheck::LockedOut(from, wait) => locked_out(from, wait),
-        })
+            )),
+            BearerCheck::LockedOut(from, wait) => Err(locked_out(from, wait)),
+        }
     }
 }
 

@@ -60,11 +60,16 @@ impl World {
             (BackupMode::Suspend, GuestKind::Vm) => {
                 self.change_guest(vmid, GuestChange::EmptyTask("qmpause"));
                 self.change_guest(vmid, GuestChange::Pause);
+                // Two calls, so that both delays count from now: the VM resumes after a moment,
+                // but the task `qmresume` appears only when the data is copied.
                 self.queue_changes(task, vmid, &[(MOMENT, GuestChange::Resume)]);
                 self.queue_changes(task, vmid, &[(copying, GuestChange::EmptyTask("qmresume"))]);
                 Some(copying + MOMENT)
             }
-            (BackupMode::Stop, _) if guest.deaf || guest.ha_wants(&guest.host) => None,
+            // The backup fails, because the guest ignores the shutdown request.
+            (BackupMode::Stop, _) if guest.deaf => None,
+            // The backup fails, because PVE refuses to stop a guest that HA keeps running.
+            (BackupMode::Stop, _) if guest.ha_wants(&guest.host) => None,
             // A VM runs again as soon as its backup has begun.
             (BackupMode::Stop, GuestKind::Vm) => {
                 let subtask = self.begin_for(vmid, "qmshutdown");
@@ -189,7 +194,8 @@ impl World {
         self.queue_task_step(task, takes, Step::Done);
     }
 
-    /// Queues changes, each that long after the one before, and returns how long they take.
+    /// Queues changes, and returns how long they take. The first delay counts from now, and each
+    /// further one from the change before it.
     fn queue_changes(
         &mut self,
         task: TaskId,

@@ -21,14 +21,14 @@ use super::{
 /// Reads every `*.yaml` and `*.yml` of a folder, or a single file. Hidden files and subfolders are
 /// ignored, with a warning if they look like policies.
 pub fn read_folder(path: &Path) -> PolicyRevision {
-    let mut files = read_with_fingerprint(path).0;
-    files.faults.extend(ignored_file_warnings(path));
-    files
+    let (mut revision, _hash) = read_with_fingerprint(path);
+    revision.faults.extend(ignored_file_warnings(path));
+    revision
 }
 
 /// Warnings about files in or below a folder that look like policies but are ignored.
 fn ignored_file_warnings(folder: &Path) -> Vec<Diagnostic> {
-    let mut left = ignored_files::LOOKED_INTO;
+    let mut files_inspected = 0;
     let mut found = Vec::new();
     let mut folders = vec![folder.to_owned()];
     while let Some(current) = folders.pop() {
@@ -50,10 +50,10 @@ fn ignored_file_warnings(folder: &Path) -> Vec<Diagnostic> {
                 && metadata.len() <= LARGEST_FILE_BYTES as u64
                 && ignored_files::may_be_meant(below)
             {
-                if left == 0 {
+                if files_inspected == ignored_files::LOOKED_INTO {
                     return ignored_files::warnings(found);
                 }
-                left -= 1;
+                files_inspected += 1;
                 let read =
                     contents(&path).ok().and_then(|bytes| text_of(&shown(&path), bytes).ok());
                 found.extend(read.map(|file| (below.to_owned(), file)));
@@ -204,14 +204,14 @@ impl FolderPoller {
         if is_up_to_date && !may_have_changed {
             return None;
         }
-        let (files, hash) = read_with_fingerprint(&self.folder);
+        let (revision, hash) = read_with_fingerprint(&self.folder);
         if self.last_reported.as_ref() == Some(&hash) {
             self.pending = None;
             return None;
         }
         let settled = self.last_reported.is_none() || self.pending.as_ref() == Some(&hash);
         if settled {
-            return Some(self.report(files, hash));
+            return Some(self.report(revision, hash));
         }
         self.pending = Some(hash);
         None
@@ -219,15 +219,15 @@ impl FolderPoller {
 
     /// The current contents, changed or not.
     pub fn reload(&mut self) -> PolicyRevision {
-        let (files, hash) = read_with_fingerprint(&self.folder);
-        self.report(files, hash)
+        let (revision, hash) = read_with_fingerprint(&self.folder);
+        self.report(revision, hash)
     }
 
-    fn report(&mut self, mut files: PolicyRevision, hash: String) -> PolicyRevision {
-        files.faults.extend(ignored_file_warnings(&self.folder));
+    fn report(&mut self, mut revision: PolicyRevision, hash: String) -> PolicyRevision {
+        revision.faults.extend(ignored_file_warnings(&self.folder));
         self.last_reported = Some(hash);
         self.pending = None;
-        files
+        revision
     }
 }
 

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use jiff::{SignedDuration, Timestamp};
-use serde_json::Value;
+use serde_json::{Map, Value};
 use spot_model::Period;
 
 /// Larger numbers are milliseconds: as seconds they would lie beyond the year 5000.
@@ -87,13 +87,7 @@ impl ListFormat {
         let Some(times) = fields.get(start).and_then(Value::as_array) else {
             return Err(format!("`{at}` leads to no list in the answer{}", field_hint(list)));
         };
-        let row = |index: usize| {
-            let cell = |(name, column): (&String, &Value)| {
-                Some((name.clone(), column.as_array()?.get(index).cloned().unwrap_or_default()))
-            };
-            (None, Value::Object(fields.iter().filter_map(cell).collect()))
-        };
-        Ok((0..times.len()).map(row).collect())
+        Ok((0..times.len()).map(|index| (None, row_from_columns(fields, index))).collect())
     }
 
     fn add_entry(
@@ -134,17 +128,29 @@ impl ListFormat {
     }
 }
 
+/// The row at `index` of a list that has one column for each field. A field that is no column is
+/// left out, and a column that is too short gives `null`.
+fn row_from_columns(columns: &Map<String, Value>, index: usize) -> Value {
+    let mut row = Map::new();
+    for (name, column) in columns {
+        if let Some(cells) = column.as_array() {
+            row.insert(name.clone(), cells.get(index).cloned().unwrap_or_default());
+        }
+    }
+    Value::Object(row)
+}
+
 /// An entry ends when the next begins, at the latest; the last lasts as long as the one before it.
 /// One without a value leaves a gap.
 fn to_periods(entries: &Entries) -> Vec<Period> {
     let starts: Vec<Timestamp> = entries.keys().copied().collect();
-    let last = match starts[..] {
-        [.., before, last] => last.duration_since(before),
+    let last_entry_length = match starts[..] {
+        [.., previous_start, last_start] => last_start.duration_since(previous_start),
         _ => SINGLE_ENTRY_LENGTH,
     };
     let period = |(index, (from, entry)): (usize, (&Timestamp, &Entry))| {
         let until = [entry.until, starts.get(index + 1).copied()].into_iter().flatten().min();
-        let until = until.or_else(|| from.checked_add(last).ok())?;
+        let until = until.or_else(|| from.checked_add(last_entry_length).ok())?;
         Some(Period { from: *from, until, value: entry.value? })
     };
     entries.iter().enumerate().filter_map(period).collect()
@@ -158,19 +164,19 @@ fn time(written: &Value) -> Result<Timestamp, String> {
         Ok(..SECONDS_AT_LEAST) => None,
         Ok(seconds @ ..SECONDS_AT_MOST) => Timestamp::from_second(seconds).ok(),
         Ok(milliseconds) => Timestamp::from_millisecond(milliseconds).ok(),
-        Err(_) => text.parse().ok(),
-    };
-    time.filter(spot_model::outside_time::is_plausible).ok_or_else(|| {
-        match text.parse::<jiff::civil::DateTime>() {
-            Ok(_) if whole.is_err() && time.is_none() => {
-                format!(
+        Err(_) => match text.parse::<Timestamp>() {
+            Ok(time) => Some(time),
+            Err(_) if text.parse::<jiff::civil::DateTime>().is_ok() => {
+                return Err(format!(
                     "the time `{}` names no zone; ask the source for UTC or Unix time",
                     brief(&text)
-                )
+                ));
             }
-            _ => format!("`{}` in the list is neither RFC 3339 nor Unix time", brief(&text)),
-        }
-    })
+            Err(_) => None,
+        },
+    };
+    time.filter(spot_model::outside_time::is_plausible)
+        .ok_or_else(|| format!("`{}` in the list is neither RFC 3339 nor Unix time", brief(&text)))
 }
 
 /// A number, also in quotes; `None` for one that is not known yet.

@@ -20,7 +20,7 @@ use spot_io::http::{Proxy, USER_AGENT, cause, client};
 use super::{Notice, Severity};
 
 /// The time limit of one HTTP request or SMTP command.
-const LIMIT: Duration = Duration::from_secs(15);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// ntfy turns a longer message into an attachment, or refuses it (`message-size-limit` is 4096).
 const NTFY_BYTES: usize = 3_900;
@@ -101,7 +101,7 @@ impl Provider {
                 let mut body = json!({
                     "topic": topic.reveal(),
                     "title": notice.title,
-                    "message": truncated(&notice.text_with_links(NTFY_ACTIONS), NTFY_BYTES),
+                    "message": truncated(&notice.text_with_links_after(NTFY_ACTIONS), NTFY_BYTES),
                     "priority": ntfy_priority(notice),
                     "tags": [ntfy_tag(notice)],
                 });
@@ -116,7 +116,7 @@ impl Provider {
             Provider::Gotify { server, token } => {
                 let body = json!({
                     "title": notice.title,
-                    "message": notice.text_with_links(0),
+                    "message": notice.text_with_all_links(),
                     "priority": gotify_priority(notice),
                 });
                 let url = format!("{}/message", server.reveal());
@@ -194,7 +194,7 @@ pub(super) fn fill_template(template: &str, notice: &Notice) -> String {
         ("{state}", state.to_owned()),
         ("{at}", format!("{:.0}", notice.at)),
         ("{title}", notice.title.clone()),
-        ("{text}", notice.text_with_links(0)),
+        ("{text}", notice.text_with_all_links()),
     ];
     let mut out = String::with_capacity(template.len() + notice.text.len());
     let mut rest = template;
@@ -224,7 +224,7 @@ async fn post(
 ) -> Result<(), SendError> {
     let temporary = |why| SendError::Temporary(cause(why));
     // A new client each time: notices are rare, so open connections would be useless.
-    let client = client(Proxy::FromEnvironment).timeout(LIMIT).user_agent(USER_AGENT);
+    let client = client(Proxy::FromEnvironment).timeout(REQUEST_TIMEOUT).user_agent(USER_AGENT);
     let client = client.build().map_err(temporary)?;
     let mut request = client.post(url).header("content-type", "application/json").body(body);
     if let Some((name, value)) = secret {
@@ -271,7 +271,7 @@ impl Mail {
     async fn send(&self, notice: &Notice) -> Result<(), SendError> {
         let permanent =
             |why: &(dyn std::error::Error + 'static)| SendError::Permanent(describe(why));
-        let text = format!("{}\n\n{:.0}, by spot\n", notice.text_with_links(0), notice.at);
+        let text = format!("{}\n\n{:.0}, by spot\n", notice.text_with_all_links(), notice.at);
         let message = Message::builder()
             .from(self.from.clone())
             .to(self.to.clone())
@@ -288,7 +288,7 @@ impl Mail {
         .map_err(|why| SendError::Temporary(describe(&why)))?
         .hello_name(self.greeting())
         .port(self.port)
-        .timeout(Some(LIMIT));
+        .timeout(Some(REQUEST_TIMEOUT));
         if let Some((user, password)) = &self.login {
             transport =
                 transport.credentials(Credentials::new(user.clone(), password.reveal().to_owned()));

@@ -19,7 +19,9 @@ const VISIBLE: usize = 14;
 /// The most windows, including the folded ones.
 const LISTED: usize = 200;
 
-/// A window for a backup has no end of its own, so `backup` says how long past backups took.
+/// The card "Next windows": those of `windows` that are neither over nor bookings, by day, and then
+/// the doors. `backup` is how long past backups took; a window for a backup has no end of its own,
+/// so its Skip button needs that estimate.
 pub(super) fn coming(
     ctx: &PageContext<'_>,
     windows: &[WindowView],
@@ -116,8 +118,11 @@ fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> 
     let host = plain(window.host.as_str());
     let can_switch =
         ctx.status().hosts.iter().any(|known| known.name == window.host && known.switchable());
-    // A backup that was short may be due long after its window has opened.
-    let end = window.drawn_until(backup, now).max(window.drawn_until(None, now));
+    // Skip covers a backup's window for as long as past backups took, but at least for the length
+    // that is assumed without any: a short backup may be due long after its window has opened.
+    let measured_end = window.drawn_until(backup, now);
+    let assumed_end = window.drawn_until(None, now);
+    let end = measured_end.max(assumed_end);
     html! {
         li.skipped[window.paused] {
             p {

@@ -44,7 +44,15 @@ struct LostTime {
 #[derive(Clone, PartialEq)]
 struct DoorWake {
     began: Timestamp,
-    opened: Option<Timestamp>,
+    phase: WakePhase,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum WakePhase {
+    /// The door has not been open yet.
+    Opening,
+    /// The door opened at this time, and nobody has used the guest so far.
+    Opened(Timestamp),
 }
 
 impl SymptomCounts {
@@ -67,13 +75,16 @@ impl SymptomCounts {
         zone: &TimeZone,
     ) -> bool {
         let lost = self.lost_today.entry(host.clone()).or_default();
-        let counted_until = std::mem::replace(&mut lost.counted_until, is_losing.then_some(now));
-        let counted_until = match counted_until {
-            Some(counted_until) if is_losing => counted_until,
-            Some(_) | None => {
-                lost.earlier = lost.length;
-                return false;
-            }
+        let previous_turn = lost.counted_until.take();
+        if !is_losing {
+            lost.earlier = lost.length;
+            return false;
+        }
+        lost.counted_until = Some(now);
+        let Some(previous_turn) = previous_turn else {
+            // A new delay begins with this turn.
+            lost.earlier = lost.length;
+            return false;
         };
         let today = zone.to_datetime(now).date();
         if lost.day != today {
@@ -81,7 +92,7 @@ impl SymptomCounts {
             lost.length = Duration::ZERO;
             lost.earlier = Duration::ZERO;
         }
-        lost.length += Duration::try_from(now.duration_since(counted_until)).unwrap_or_default();
+        lost.length += Duration::try_from(now.duration_since(previous_turn)).unwrap_or_default();
         if lost.length <= LOST_A_DAY {
             return false;
         }
@@ -91,9 +102,10 @@ impl SymptomCounts {
                 if last_day.tomorrow().ok() == Some(today) { *days_in_a_row + 1 } else { 1 };
             *last_day = today;
         }
-        // Only the delay that exceeds the hour is reported. Otherwise a punctual sleep in the
-        // evening would be blamed for the hours of the morning.
-        *days_in_a_row >= DAYS_IN_A_ROW && lost.earlier <= LOST_A_DAY
+        // If more than the hour was lost before the current delay began, another delay is to
+        // blame: a punctual sleep in the evening is not reported for the hours of the morning.
+        let current_delay_crossed_limit = lost.earlier <= LOST_A_DAY;
+        *days_in_a_row >= DAYS_IN_A_ROW && current_delay_crossed_limit
     }
 
     /// Follows one turn, and returns the doors that have just had one unused wake too many.
@@ -125,29 +137,56 @@ impl SymptomCounts {
         ledger: &Ledger,
         now: Timestamp,
     ) -> Option<Timestamp> {
-        let record = ledger.guest(guest);
+        let guest_is_running = ledger.guest(guest).runs().is_some();
         let Some(wake) = self.wakes.get_mut(&door.name) else {
-            if door.state == DoorState::Opening && record.runs().is_none() {
-                self.wakes.insert(door.name.clone(), DoorWake { began: now, opened: None });
+            if door.state == DoorState::Opening && !guest_is_running {
+                let wake = DoorWake { began: now, phase: WakePhase::Opening };
+                self.wakes.insert(door.name.clone(), wake);
             }
             return None;
         };
+        let began = wake.began;
         if door.state == DoorState::Open {
-            let opened = *wake.opened.get_or_insert(now);
-            let had_load = ledger.uses.guests.get(&guest).is_some_and(|last| match last {
-                LastUse::Ongoing => true,
-                LastUse::Ended(at) => wake.began < *at,
-            });
-            let had_requests = door.own_address.is_none() && door.asked > Some(opened);
-            if had_load || had_requests || record.brought_up.is_some_and(|brought| brought.used) {
+            let opened = match wake.phase {
+                WakePhase::Opening => now,
+                WakePhase::Opened(at) => at,
+            };
+            wake.phase = WakePhase::Opened(opened);
+            if had_requests_since(door, opened) || was_used_since(guest, ledger, began) {
                 self.wakes.remove(&door.name);
             }
             return None;
         }
-        if record.runs().is_some() || (door.state == DoorState::Opening && wake.opened.is_none()) {
+        if guest_is_running {
             return None;
         }
-        let wake = self.wakes.remove(&door.name)?;
-        wake.opened.is_some().then_some(wake.began)
+        match wake.phase {
+            WakePhase::Opening if door.state == DoorState::Opening => None,
+            // The door never opened, so nobody could have used the guest.
+            WakePhase::Opening => {
+                self.wakes.remove(&door.name);
+                None
+            }
+            WakePhase::Opened(_) => {
+                self.wakes.remove(&door.name);
+                Some(began)
+            }
+        }
     }
+}
+
+fn had_requests_since(door: &DoorView, opened: Timestamp) -> bool {
+    // A door at the guest's own address listens only while the guest is off, so its requests say
+    // nothing about the use of the running guest.
+    let sees_requests_while_open = door.own_address.is_none();
+    sees_requests_while_open && door.asked > Some(opened)
+}
+
+/// Whether the ledger shows a use of `guest` in the wake that `began` at this time.
+fn was_used_since(guest: Vmid, ledger: &Ledger, began: Timestamp) -> bool {
+    let had_load = ledger.uses.guests.get(&guest).is_some_and(|last| match last {
+        LastUse::Ongoing => true,
+        LastUse::Ended(at) => began < *at,
+    });
+    had_load || ledger.guest(guest).brought_up.is_some_and(|brought| brought.used)
 }

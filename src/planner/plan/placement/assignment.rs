@@ -1,5 +1,8 @@
 //! Assigns a set of guests to hosts: the whole set at once, or none of them.
 //!
+//! A *room* is the free capacity of one host (`HostCapacity`), and is referred to by its index in
+//! the `rooms` that `assign` is given.
+//!
 //! A drain that gets stuck halfway has moved guests for nothing, so finding an assignment for *all*
 //! guests, whenever there is one, comes first. Memory and free storage space are hard limits,
 //! processors are a soft one. Among the possible assignments, the best follows the owner's
@@ -40,7 +43,7 @@ pub struct Workload {
     pub millicores: u64,
     /// Bytes of local disks that migrate with it, by storage.
     pub disks: BTreeMap<String, u64>,
-    /// Workloads with the same group name stay in different rooms.
+    /// Workloads with the same group name never share a host.
     pub apart: Option<String>,
     /// Where it may go; among equals the first one wins.
     pub choices: Vec<PlaceOption>,
@@ -124,7 +127,6 @@ pub enum MissingResource {
 }
 
 /// A place for every workload, in their order; or the workloads left over, and what is missing.
-/// A *room* is the free capacity of one host, and is referred to by its index in `rooms`.
 pub fn assign(rooms: &[HostCapacity], workloads: &[Workload]) -> Result<Vec<Place>, Shortfall> {
     search::best(rooms, workloads)
 }
@@ -212,7 +214,10 @@ impl<'a> Draft<'a> {
                 let taken = self.taken_millicores[room];
                 let free = self.rooms[room].free_millicores;
                 let after = taken.saturating_add(self.workloads[workload].millicores);
-                after.saturating_sub(free) - taken.saturating_sub(free)
+                // The workload pays only for the part of the overload that it adds.
+                let overload_before = taken.saturating_sub(free);
+                let overload_after = after.saturating_sub(free);
+                overload_after - overload_before
             }
         };
         Cost { strain, ..bare_price(&self.workloads[workload], choice) }
