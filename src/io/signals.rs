@@ -24,7 +24,7 @@ use self::limits::RateLimiter;
 pub use self::list::ListFormat;
 
 /// The default interval. Including the next turn, a host is woken within half a minute.
-pub const EVERY: Duration = Duration::from_secs(10);
+const EVERY: Duration = Duration::from_secs(10);
 /// The default interval of a list. It can be long, because a list also gives the values until the
 /// next read.
 const LIST_EVERY: Duration = Duration::from_secs(15 * 60);
@@ -47,7 +47,8 @@ const NO_VALUES: [&str; 5] = ["unavailable", "unknown", "none", "null", "nan"];
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SignalSource {
     pub protocol: SignalProtocol,
-    pub every: Duration,
+    /// `None` unless the owner has chosen one.
+    pub every: Option<Duration>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -103,10 +104,8 @@ impl SignalSource {
 
     /// The time between two reads that succeed.
     fn interval(&self) -> Duration {
-        // A signal without `every:` has `EVERY`, so only another value shows the owner's choice.
-        let is_chosen_by_owner = self.every != EVERY;
-        if is_chosen_by_owner {
-            return self.every;
+        if let Some(every) = self.every {
+            return every;
         }
         if let Some(public_server) = self.request().and_then(limits::limit_for) {
             return public_server.every;
@@ -262,7 +261,7 @@ mod tests {
             asked
         });
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-        let source = SignalSource { protocol: source, every: EVERY };
+        let source = SignalSource { protocol: source, every: None };
         let value = runtime.block_on(read(&source, Timestamp::UNIX_EPOCH)).map(|read| match read {
             SignalValues::One(value) => value,
             SignalValues::List(list) => panic!("{list:?}"),
@@ -347,7 +346,7 @@ mod tests {
     fn a_paused_signal_is_read_only_when_its_pause_ends() {
         let unused = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let protocol = get(&format!("http://{unused}/"), None, None);
-        let source = SignalSource { protocol, every: Duration::from_hours(1) };
+        let source = SignalSource { protocol, every: Some(Duration::from_hours(1)) };
         let sources = ["a-guest", "b-other"].map(|name| (name.to_owned(), source.clone())).into();
         let paused = watch::Sender::new(BTreeSet::from(["a-guest".to_owned()]));
         let (note, mut noted) = tokio::sync::mpsc::unbounded_channel();
@@ -374,12 +373,13 @@ mod tests {
         let (github, awattar) =
             ("https://api.github.com/repos/a/b", "https://api.awattar.at/v1/marketdata");
         for (source, seconds) in [
-            (source("http://192.168.1.5:8123/api", None, EVERY), [10, 5, 10, 10]),
-            (source("http://192.168.1.5:8123/api", None, hour), [3_600, 5, 10, 20]),
-            (source(github, None, EVERY), [300, 5, 10, 20]),
-            (source(github, Some("token"), EVERY), [10, 5, 10, 10]),
-            (source(awattar, None, EVERY), [1_200, 5, 10, 20]),
-            (source(awattar, None, hour / 4), [900, 5, 10, 20]),
+            (source("http://192.168.1.5:8123/api", None, None), [10, 5, 10, 10]),
+            (source("http://192.168.1.5:8123/api", None, Some(hour)), [3_600, 5, 10, 20]),
+            (source(github, None, None), [300, 5, 10, 20]),
+            (source(github, Some("token"), None), [10, 5, 10, 10]),
+            (source(awattar, None, None), [1_200, 5, 10, 20]),
+            (source(awattar, None, Some(hour / 4)), [900, 5, 10, 20]),
+            (source(github, None, Some(EVERY)), [10, 5, 10, 10]),
         ] {
             let pauses = [0, 1, 2, 3].map(|failures| source.pause(failures).as_secs());
             assert_eq!(pauses, seconds, "{source:?}");
@@ -437,7 +437,7 @@ mod tests {
         let asks = get(&format!("http://{unused}/api?key=hunter2"), None, None);
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let why = runtime
-            .block_on(read(&SignalSource { protocol: asks, every: EVERY }, Timestamp::UNIX_EPOCH))
+            .block_on(read(&SignalSource { protocol: asks, every: None }, Timestamp::UNIX_EPOCH))
             .unwrap_err();
         assert!(!why.contains("hunter2") && why.contains("refused"), "{why}");
     }

@@ -86,7 +86,7 @@ mod tests {
     use spot_policy::text::{PolicyFile, read};
 
     use super::*;
-    use spot_io::signals::{EVERY, SignalProtocol};
+    use spot_io::signals::SignalProtocol;
 
     #[test]
     fn a_condition_that_never_holds_is_reported_at_its_policy() {
@@ -97,7 +97,7 @@ mod tests {
                 ups: "ups".into(),
                 variable: variable.into(),
             },
-            every: EVERY,
+            every: None,
         };
         let signals = BTreeMap::from([
             ("mains".to_owned(), nut("ups.status")),

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use http::header::{AUTHORIZATION, CONTENT_LENGTH, HeaderName, HeaderValue, TRANSFER_ENCODING};
 use serde_json_path::JsonPath;
-use spot_io::signals::{DATE, EVERY, ListFormat, SignalProtocol, SignalRequest, SignalSource};
+use spot_io::signals::{DATE, ListFormat, SignalProtocol, SignalRequest, SignalSource};
 use spot_pve::Secret;
 
 use super::{ConfigReader, Located, MappingEntries};
@@ -39,7 +39,7 @@ impl ConfigReader<'_> {
     fn signal(&mut self, name: &str, at: &Located<'_>) -> Option<SignalSource> {
         let what = format!("signal `{name}`");
         let entries = self.entries(at, &keys::SIGNAL)?;
-        let every = entries.get("every").map_or(Some(EVERY), |at| {
+        let every = entries.get("every").map(|at| {
             let every = self.duration(at)?;
             if (EVERY_AT_LEAST..=EVERY_AT_MOST).contains(&every) {
                 return Some(every);
@@ -60,7 +60,12 @@ impl ConfigReader<'_> {
                 ),
             },
         };
-        Some(SignalSource { protocol: protocol?, every: every? })
+        // A faulty `every` has been reported, and makes the signal invalid.
+        let every = match every {
+            Some(written) => Some(written?),
+            None => None,
+        };
+        Some(SignalSource { protocol: protocol?, every })
     }
 
     /// Reports the keys that belong to another kind of source.
