@@ -10,7 +10,7 @@ use std::fmt::Write;
 use comments::{CommentedPart, Comments};
 use serde_yaml::{Mapping, Value};
 use spot_model::HostName;
-use spot_planner::status::plain;
+use spot_planner::status::escaped;
 use spot_policy::Policy;
 use spot_policy::text::{self, PolicyFile};
 use spot_yaml::yaml;
@@ -322,7 +322,7 @@ fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
 
 fn wrapped_comment(sentence: &str) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
-    for word in sentence.split_whitespace().map(plain) {
+    for word in sentence.split_whitespace().map(escaped) {
         let addition = format!(" {word}");
         match lines.last_mut() {
             Some(line) if ENTRY_INDENT.len() + line.len() + addition.len() <= WIDTH => {

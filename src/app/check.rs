@@ -27,7 +27,7 @@ use spot_policy::text::{self, Diagnostic, PolicyFile, Severity, SourceMarks};
 use crate::config::Config;
 use crate::config_path::ConfigPath;
 use crate::connect;
-use crate::terminal::output::{Console, plain};
+use crate::terminal::output::{Console, escaped};
 use crate::terminal::{Exit, output};
 
 #[derive(Debug, clap::Args)]
@@ -91,7 +91,7 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
     }
     let (origin, state) = locate_policies(config, args.path.as_deref(), "spot check PATH")?;
     if let PolicyOrigin::Folder(path) = &origin {
-        let shown = plain(&path.display().to_string());
+        let shown = escaped(&path.display().to_string());
         anyhow::ensure!(path.exists(), "there is no {shown}");
     }
     let files = origin.newest(&state).await;
@@ -172,7 +172,7 @@ fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
     anyhow::ensure!(
         !args.live,
         "--live is for policies; `spot doctor` compares {} with the cluster",
-        plain(&name)
+        escaped(&name)
     );
     anyhow::ensure!(args.against.is_none(), changes::NEEDS_A_FOLDER);
     let faults = Config::check(path).map_err(anyhow::Error::msg)?;
@@ -189,7 +189,7 @@ fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
         CheckFormat::Human => {
             output::raw(render_faults(&faults, &[]).as_bytes())?;
             if valid {
-                output::line(&format!("{}: valid (its secrets were not read)", plain(&name)))?;
+                output::line(&format!("{}: valid (its secrets were not read)", escaped(&name)))?;
             }
         }
     }
@@ -227,10 +227,10 @@ fn valid_policy(origin: &PolicyOrigin, files: PolicyRevision) -> anyhow::Result<
         let mut errors = reading.faults.iter().filter(|fault| fault.severity == Severity::Error);
         let (place, show) = match origin {
             PolicyOrigin::Folder(path) => {
-                let place = plain(&path.display().to_string());
+                let place = escaped(&path.display().to_string());
                 (place.clone(), format!("spot check {place}"))
             }
-            PolicyOrigin::Branch(_) => (plain(&origin.to_string()), "spot check".to_owned()),
+            PolicyOrigin::Branch(_) => (escaped(&origin.to_string()), "spot check".to_owned()),
         };
         let Some(Diagnostic { file, line, message, .. }) = errors.next() else {
             anyhow::bail!("the policies in {place} are not valid; see {show}");
@@ -286,7 +286,7 @@ fn print_result(
             1 => "1 file".to_owned(),
             many => format!("{many} files"),
         };
-        output::line(&format!("{}: {many}, valid", plain(&origin.to_string())))?;
+        output::line(&format!("{}: {many}, valid", escaped(&origin.to_string())))?;
     }
     Ok(())
 }
@@ -333,11 +333,11 @@ fn annotations(faults: &[Diagnostic]) -> String {
             "::{} file={},line={},col={},title={}::{}\n",
             severity_name(fault.severity),
             // These escapes leave other control characters, which could corrupt a terminal.
-            plain(&property(&fault.file)),
+            escaped(&property(&fault.file)),
             fault.line,
             fault.column,
-            property(&plain(title)),
-            data(&plain(&message))
+            property(&escaped(title)),
+            data(&escaped(&message))
         )
     };
     faults.iter().map(line).collect()

@@ -441,7 +441,7 @@ pub fn main() -> ExitCode {
 
 fn print_error(error: &anyhow::Error) {
     let with_causes = format!("{error:#}");
-    let lines: Vec<String> = with_causes.lines().map(output::plain).collect();
+    let lines: Vec<String> = with_causes.lines().map(output::escaped).collect();
     let message = output::readable(&hints::adapt_commands(&lines.join("\n")));
     // If standard error is closed as well, the error cannot be reported.
     let _ = writeln!(std::io::stderr(), "spot: {message}");

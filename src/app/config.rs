@@ -241,8 +241,8 @@ const SYSTEMD_FOLDER_ID: &str = "credentials";
 
 /// The path of a credential.
 fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
-    let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
-    if name.is_empty() || name.starts_with('.') || !name.bytes().all(plain) {
+    let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
+    if name.is_empty() || name.starts_with('.') || !name.bytes().all(is_allowed) {
         return Err(format!(
             "`{name}` is not a valid credential name: use letters, digits, `-`, `_` and `.`"
         ));

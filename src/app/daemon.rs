@@ -145,7 +145,7 @@ async fn serve(
     log: &ServiceLog,
 ) -> anyhow::Result<Exit> {
     for (sentence, remedy) in &config.warnings {
-        tracing::warn!("{}; {}", output::plain(sentence), output::plain(remedy));
+        tracing::warn!("{}; {}", output::escaped(sentence), output::escaped(remedy));
     }
     let Started { listener, calls, cluster, mut service } = start(config, clock.clone()).await?;
     let running = RunningConfig::new(config_file, config, calls);

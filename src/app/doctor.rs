@@ -49,7 +49,7 @@ use spot_remote::control::{Admin, ControlClient, ControlError};
 use crate::check::Diagnosis;
 use crate::config::Config;
 use crate::connect;
-use crate::terminal::output::{Console, Style, plain};
+use crate::terminal::output::{Console, Style, escaped};
 use crate::terminal::{Exit, OutputArgs, hints, output};
 
 #[derive(Clone, Copy, Debug, clap::Args)]
@@ -475,23 +475,23 @@ fn draw_findings(console: &Console, findings: &[DoctorFinding], listing: Listing
         let indent = "         ";
         out += &format!(
             "{}\n",
-            console.wrapped(&format!("{mark}  "), indent, &plain(&finding.sentence))
+            console.wrapped(&format!("{mark}  "), indent, &escaped(&finding.sentence))
         );
         let Some(remedy) = &finding.remedy else { continue };
         // Commands to copy are on lines of their own, without breaks.
         for (nth, line) in hints::adapt_commands(remedy).lines().enumerate() {
             let first = if nth == 0 { "       → " } else { indent };
             if line.starts_with("    ") {
-                out += &format!("{indent}{}\n", plain(line))
+                out += &format!("{indent}{}\n", escaped(line))
             } else {
-                out += &format!("{}\n", console.wrapped(first, indent, &plain(line)))
+                out += &format!("{}\n", console.wrapped(first, indent, &escaped(line)))
             }
         }
         if finding.how.is_empty() {
             continue;
         }
         let how =
-            console.wrapped(indent, indent, &plain(&format!("(checked by: {})", finding.how)));
+            console.wrapped(indent, indent, &escaped(&format!("(checked by: {})", finding.how)));
         for line in how.lines() {
             out += &format!("{}\n", console.style(Style::Dim, line));
         }

@@ -29,7 +29,7 @@ pub async fn notify(config: &Config) -> anyhow::Result<Exit> {
             Ok(()) => output::line(&format!("{name}: sent"))?,
             Err(why) => {
                 exit = Exit::Failure;
-                output::line(&format!("{name}: not sent: {}", output::plain(&why)))?;
+                output::line(&format!("{name}: not sent: {}", output::escaped(&why)))?;
             }
         }
     }

@@ -418,7 +418,7 @@ fn heading(number: u8, title: &str) -> anyhow::Result<()> {
 fn say(text: &str) -> anyhow::Result<()> {
     for line in text.split('\n') {
         let line = if line.starts_with("    ") {
-            output::plain(line)
+            output::escaped(line)
         } else {
             questions::wrapped(&hints::adapt_commands(line))
         };

@@ -221,9 +221,9 @@ fn number_meant(left: &str, value: &str) -> Option<String> {
 
 /// A plain decimal number, as in JSON.
 fn number(text: &str) -> Option<f64> {
-    let plain = |b: u8| b.is_ascii_digit() || matches!(b, b'.' | b'-' | b'+' | b'e' | b'E');
+    let is_allowed = |b: u8| b.is_ascii_digit() || matches!(b, b'.' | b'-' | b'+' | b'e' | b'E');
     let begins = text.starts_with(|c: char| c.is_ascii_digit() || matches!(c, '-' | '+' | '.'));
-    if !begins || !text.bytes().all(plain) {
+    if !begins || !text.bytes().all(is_allowed) {
         return None;
     }
     text.parse::<f64>().ok().filter(|number| number.is_finite())

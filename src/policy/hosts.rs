@@ -333,9 +333,9 @@ fn add_warnings(reader: &mut Reader<'_>, fields: &Fields<'_>, name: &HostName, h
 
 /// Names appear in commands, paths and metrics, so they follow the rules for host names.
 fn is_plain_name(name: &str) -> bool {
-    let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
     (1..=63).contains(&name.len())
-        && name.chars().all(plain)
+        && name.chars().all(is_allowed)
         && name.starts_with(|c: char| c.is_ascii_alphanumeric())
 }
 
@@ -457,9 +457,10 @@ const PASSWORD: Notation<String> = Notation {
 
 const CREDENTIAL_NAME: Notation<String> =
     value!(json!({"type": "string", "pattern": CREDENTIAL}), PASSWORD_HELP, |text| {
-        let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
-        let named =
-            (1..=64).contains(&text.len()) && text.chars().all(plain) && !text.starts_with('.');
+        let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
+        let named = (1..=64).contains(&text.len())
+            && text.chars().all(is_allowed)
+            && !text.starts_with('.');
         if named {
             return Ok(text.to_owned());
         }

@@ -108,8 +108,11 @@ impl Endpoints {
     /// asked, and characters that PVE does not allow in names could change the path.
     pub(crate) fn plain_node<'a>(&'a self, host: &'a HostName) -> Result<&'a str, String> {
         let node = self.node(host);
-        let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-';
-        if node.is_empty() || !node.bytes().all(plain) || node.eq_ignore_ascii_case("localhost") {
+        let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'-';
+        if node.is_empty()
+            || !node.bytes().all(is_allowed)
+            || node.eq_ignore_ascii_case("localhost")
+        {
             return Err(format!("`{node}` is not a node name that spot will send requests to"));
         }
         Ok(node)

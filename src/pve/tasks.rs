@@ -45,9 +45,9 @@ impl<'a> Upid<'a> {
         let started = outside_time::from_seconds(seconds).ok_or_else(garbled)?;
         // The node becomes part of a path, so only characters that PVE allows in names are
         // accepted.
-        let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-';
+        let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'-';
         let breaks_path = |b: u8| matches!(b, b'/' | b' ' | b'?' | b'#' | b'%');
-        if node.is_empty() || !node.bytes().all(plain) || text.bytes().any(breaks_path) {
+        if node.is_empty() || !node.bytes().all(is_allowed) || text.bytes().any(breaks_path) {
             return Err(garbled());
         }
         Ok(Upid { node, started, kind, id, user })

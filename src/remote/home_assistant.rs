@@ -22,7 +22,7 @@ use discovery::{HOSTS, Topics};
 use jiff::tz::TimeZone;
 use rumqttc::{AsyncClient, Event, EventLoop, LastWill, MqttOptions, Packet, Publish, QoS};
 use spot_backend::Secret;
-use spot_planner::status::{LocalClock, Published, plain};
+use spot_planner::status::{LocalClock, Published, escaped};
 use spot_service::{Command, CommandReply, Submission};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
@@ -156,7 +156,7 @@ async fn poll_connection(mut connection: EventLoop, event_sender: mpsc::Sender<M
             Ok(_) => None,
             Err(why) => {
                 if was_connected != Some(false) {
-                    let why = plain(&why.to_string());
+                    let why = escaped(&why.to_string());
                     tracing::warn!("no connection to Home Assistant's MQTT broker: {why}");
                 }
                 was_connected = Some(false);
@@ -292,7 +292,7 @@ impl Publisher {
             b"OFF" if host.draining => {
                 let name = &host.name;
                 let answer = format!("refused: {name} is drained until spot undrain {name}");
-                tracing::info!("{BY}: {}", plain(&answer));
+                tracing::info!("{BY}: {}", escaped(&answer));
                 return self.publish_if_changed(self.topics.answer(name), answer);
             }
             // A message cannot confirm that the leases of other people end.
@@ -301,7 +301,7 @@ impl Publisher {
         };
         let topic = self.topics.answer(&host.name);
         let answer = self.submit(command).await;
-        tracing::info!("{BY}: {}", plain(&answer));
+        tracing::info!("{BY}: {}", escaped(&answer));
         self.publish_if_changed(topic, clock(published).localised(&answer));
     }
 

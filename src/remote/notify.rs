@@ -31,7 +31,7 @@ use providers::SendError;
 pub use providers::{Mail, MailTls, Provider, send_test};
 use receipts::Receipts;
 use serde::{Deserialize, Serialize};
-use spot_planner::status::{LocalClock, Published, Status, plain};
+use spot_planner::status::{LocalClock, Published, Status, escaped};
 use spot_service::TaskFaults;
 pub use spot_service::alerts::{Alert, AlertKind, AlertTopic, KINDS, SEVERITIES, Severity};
 use spot_service::outbox::SentProblems;
@@ -41,7 +41,7 @@ use tokio::sync::{mpsc, watch};
 /// The length of a channel's queue. As many notices again may wait while one is retried.
 const QUEUE: usize = 64;
 /// A channel that has not answered within this time is retried later.
-const LIMIT: Duration = Duration::from_secs(20);
+const SEND_TIMEOUT: Duration = Duration::from_secs(20);
 /// The seconds to wait after each failed attempt; after the last one the notice is dropped.
 const RETRY_PAUSES: [u64; 8] = [5, 30, 120, 600, 1_800, 3_600, 3_600, 3_600];
 
@@ -218,7 +218,7 @@ impl Failure {
             SendError::Doubtful(why) => (why, GRACE_RETRIES, "refused"),
             SendError::Temporary(why) => (why, usize::MAX, "given_up"),
         };
-        Failure { why: plain(&why), retries, outcome }
+        Failure { why: escaped(&why), retries, outcome }
     }
 }
 
@@ -281,7 +281,7 @@ async fn deliver(
 }
 
 async fn send_in_time(provider: &Provider, notice: &Notice) -> Result<(), SendError> {
-    match tokio::time::timeout(LIMIT, provider.send(notice)).await {
+    match tokio::time::timeout(SEND_TIMEOUT, provider.send(notice)).await {
         Ok(sent) => sent,
         Err(_elapsed) => Err(SendError::Temporary("it does not answer".into())),
     }
@@ -343,9 +343,9 @@ fn notice(cluster: &str, local: &LocalClock, content: &NoticeContent) -> Notice 
     };
     let lines: Vec<String> = content.sentences.iter().map(line).collect();
     // Times are shown in the reader's time zone.
-    let localised = |text: &str| plain(&local.localised(text));
+    let localised = |text: &str| escaped(&local.localised(text));
     Notice {
-        cluster: plain(cluster),
+        cluster: escaped(cluster),
         at: local.now,
         severity: content.severity,
         over: content.over,

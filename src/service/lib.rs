@@ -73,7 +73,7 @@ pub use spot_planner::reasons::knock::KnockTarget;
 use spot_planner::reasons::{activity, signal};
 use spot_planner::status::{
     Counters, EntryView, PlanView, PolicyView, Price, Published, ServiceState, ServiceTrouble,
-    Status, plain, stopped_guests, templates,
+    Status, escaped, stopped_guests, templates,
 };
 use spot_policy::Policy;
 pub use task_faults::TaskFaults;
@@ -493,7 +493,7 @@ impl<S: Backend> Service<S> {
         for stored in entries {
             let view = entry_view(stored);
             let span = spans::of_entry(&view, self.command_of_entry.remove(&stored.seq));
-            tracing::info!(parent: &span, "{}", plain(&view.describe()));
+            tracing::info!(parent: &span, "{}", escaped(&view.describe()));
             // An error only means that there are no subscribers.
             let _ = self.entries.send(view);
         }

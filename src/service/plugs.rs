@@ -12,7 +12,7 @@ use spot_model::operation::RequestId;
 use spot_model::{HostName, Observation};
 use spot_planner::ledger::Entry;
 use spot_planner::reasons::{Blocked, blocked};
-use spot_planner::status::plain;
+use spot_planner::status::escaped;
 
 use super::turn::TurnResult;
 use super::{Service, execute};
@@ -129,7 +129,7 @@ impl<S: Backend> Service<S> {
                 && stage != plug.stage
             {
                 let blocked = blocked!("socket_off", host = plug.host, way = plug.way, why);
-                tracing::error!("{}", plain(&blocked.sentence));
+                tracing::error!("{}", escaped(&blocked.sentence));
             }
             plug.stage = stage;
             plug.due = self.backend.now().monotonic + pause;

@@ -14,7 +14,7 @@ use spot_backend::Backend;
 use spot_backend::revision::Reachability;
 use spot_model::Knock;
 use spot_planner::ledger::Entry;
-use spot_planner::status::{HostView, Status, plain};
+use spot_planner::status::{HostView, Status, escaped};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{Notify, mpsc, watch};
 
@@ -152,7 +152,7 @@ fn in_one_line(status: &Status) -> String {
     /// A list of 32 hosts with long names would fill a paragraph.
     const HOSTS_AT_MOST: usize = 12;
     if let Some(trouble) = &status.trouble {
-        return plain(&trouble.sentence);
+        return escaped(&trouble.sentence);
     }
     let name_and_state = |host: &HostView| format!("{} {}", host.name, host.state);
     let mut hosts: Vec<String> =
@@ -165,7 +165,7 @@ fn in_one_line(status: &Status) -> String {
         Some(false) => "not quorate; ",
         None => "the cluster is not seen; ",
     };
-    plain(&format!("{}: {quorate}{}", status.mode, hosts.join(", ")))
+    escaped(&format!("{}: {quorate}{}", status.mode, hosts.join(", ")))
 }
 
 /// Notifies systemd, if it listens.

@@ -2,7 +2,7 @@
 
 use spot_model::operation::OperationId;
 use spot_model::{HostName, Vmid};
-use spot_planner::status::{EntryView, plain};
+use spot_planner::status::{EntryView, escaped};
 use tracing::field::display;
 use tracing::{Span, info_span};
 
@@ -25,5 +25,5 @@ pub(super) fn of_entry(view: &EntryView, command: Option<u64>) -> Span {
 
 /// The name comes from PVE, and must not write control characters into the log.
 fn printable(host: &HostName) -> impl tracing::Value {
-    display(plain(host.as_str()))
+    display(escaped(host.as_str()))
 }

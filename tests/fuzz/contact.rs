@@ -16,7 +16,7 @@ use spot_backend::{Call, Reply, Transport, TransportError};
 use spot_model::request::RequestResult;
 use spot_model::{Here, Mode, Moment};
 use spot_planner::ledger::{Entry, Ledger};
-use spot_planner::status::{Agenda, ClusterHistory, Published, ServiceState, plain};
+use spot_planner::status::{Agenda, ClusterHistory, Published, ServiceState, escaped};
 use spot_policy::text::{PolicyFile, read};
 use spot_pve::client::Client;
 use spot_pve::wire;
@@ -69,7 +69,7 @@ pub fn body(bytes: &[u8]) {
 
 /// Whether a displayed text is free of control characters.
 fn shown(text: &str) -> bool {
-    !plain(text).chars().any(char::is_control)
+    !escaped(text).chars().any(char::is_control)
 }
 
 /// A server that gives the same answer to every request.

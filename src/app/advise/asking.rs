@@ -174,7 +174,7 @@ impl Interview<'_> {
         let label = self.home.label(vmid);
         let host = &guest.host;
         let about = phrase!(ADVISE, "guest", guest = label, host, why = group.guests[0].why);
-        output::remark(&output::plain(&format!("{about} {}", group.usage)));
+        output::remark(&output::escaped(&format!("{about} {}", group.usage)));
         let items = Vec::from_iter(
             group.choices.iter().map(|choice| format!("{}: {}", choice.kind, choice.sentence)),
         );

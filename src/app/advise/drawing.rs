@@ -13,7 +13,7 @@ use super::report::NextStep;
 use super::review::{Review, SavingsPart};
 use super::{Occasion, SavedAdvice};
 use crate::terminal::hints::adapt_commands;
-use crate::terminal::output::{Console, Style, plain, table};
+use crate::terminal::output::{Console, Style, escaped, table};
 
 /// The hours above the picture of a week, with two signs for each.
 const HOURS: &str = "0     3     6     9     12    15    18    21    24";
@@ -25,7 +25,7 @@ pub(super) fn title(console: &Console, text: &str) -> String {
 /// A paragraph; `lead` stands before its first line.
 pub(super) fn text(console: &Console, lead: &str, text: &str) -> String {
     let indent = " ".repeat(lead.chars().count());
-    console.wrapped(lead, &indent, &plain(&adapt_commands(text))) + "\n"
+    console.wrapped(lead, &indent, &escaped(&adapt_commands(text))) + "\n"
 }
 
 pub(super) fn items(console: &Console, items: &[String]) -> String {
@@ -141,14 +141,14 @@ fn group(console: &Console, group: &GuestGroup) -> String {
     let rows = group.choices.iter().map(|choice| {
         let commands = choice.commands.iter().map(|command| format!(" `{command}`"));
         let word = format!("    {}", console.style(Style::Bold, &choice.kind.to_string()));
-        vec![word, plain(&(choice.sentence.clone() + &commands.collect::<String>()))]
+        vec![word, escaped(&(choice.sentence.clone() + &commands.collect::<String>()))]
     });
     out + &table(console, &rows.collect::<Vec<_>>())
 }
 
 fn policy(console: &Console, policy: &str) -> String {
     let lines =
-        policy.lines().map(|line| format!("  {}", plain(line)).trim_end().to_owned() + "\n");
+        policy.lines().map(|line| format!("  {}", escaped(line)).trim_end().to_owned() + "\n");
     title(console, "The policy") + &lines.collect::<String>()
 }
 
@@ -175,12 +175,12 @@ fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[Str
     let titles = ["  HOST", "OFF A WEEK", "SAVED A YEAR", "ON FOR"]
         .map(|title| console.style(Style::Dim, title));
     let row = |host: &PlayedHost| {
-        let name = plain(host.name.as_str());
+        let name = escaped(host.name.as_str());
         let saved = &savings.a_year_by_host[&host.name];
         vec![
             format!("  {name}"),
             format!("{:.0} h", host.hours_off),
-            plain(&saved.to_string()),
+            escaped(&saved.to_string()),
             on_for(host),
         ]
     };
@@ -249,7 +249,7 @@ pub(super) fn next_steps(console: &Console, steps: &[NextStep]) -> String {
         let commands = step
             .commands
             .iter()
-            .map(|command| format!("       {}\n", plain(&adapt_commands(command))));
+            .map(|command| format!("       {}\n", escaped(&adapt_commands(command))));
         text(console, &format!("  {at}. "), &step.sentence) + &commands.collect::<String>()
     });
     title(console, "Next steps") + &numbered.collect::<String>()

@@ -8,7 +8,7 @@ use spot_model::{HostName, Vmid};
 
 use super::drawing::{items, text, title};
 use super::review::Review;
-use crate::terminal::output::{Console, plain, table};
+use crate::terminal::output::{Console, escaped, table};
 
 /// A line that the owner can change.
 #[derive(Clone, Debug)]
@@ -79,7 +79,7 @@ impl AdviceScreen {
             let number = if with_numbers && line.is_some() { numbers.next() } else { None };
             let number = number.map(|number: usize| number.to_string()).unwrap_or_default();
             let lead = if with_numbers { format!("{number:>3} ") } else { " ".into() };
-            vec![format!("{lead} {}", plain(subject)), plain(sentence)]
+            vec![format!("{lead} {}", escaped(subject)), escaped(sentence)]
         });
         title(console, "What will happen")
             + &table(console, &Vec::from_iter(rows))

@@ -5,7 +5,7 @@ use spot_policy::preview::preview;
 use spot_policy::{Policy, text};
 
 use super::CheckFormat;
-use crate::terminal::output::{self, Console, plain};
+use crate::terminal::output::{self, Console, escaped};
 
 pub(super) const NEEDS_A_FOLDER: &str = "--against compares policies in a git checkout; name \
                                          their folder, as in `spot check --against main policies`";
@@ -48,9 +48,9 @@ pub(super) fn print(
         output::set_time_zone(zone.clone());
     }
     let console = Console::stdout(crate::now());
-    output::line(&format!("\n{}", plain(&format!("Compared with {revision}:"))))?;
+    output::line(&format!("\n{}", escaped(&format!("Compared with {revision}:"))))?;
     for change in changes {
-        output::line(&format!("- {}", console.localised(&plain(change))))?;
+        output::line(&format!("- {}", console.localised(&escaped(change))))?;
     }
     Ok(())
 }

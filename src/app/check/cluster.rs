@@ -30,7 +30,7 @@ use spot_policy::votes::{Votes, never_off};
 use super::warnings::{self, MacComparison, PolicyWarning, WarningSubject};
 use crate::config::Config;
 use crate::connect;
-use crate::terminal::output::{self, Console, Style, plain, table};
+use crate::terminal::output::{self, Console, Style, escaped, table};
 
 /// Long enough for a host's system report, which may take 45 s and is the only source for the
 /// QDevice.
@@ -323,13 +323,13 @@ impl ClusterComparison {
                 vec![
                     guest_label(&stuck.guest),
                     stuck.guest.host.to_string(),
-                    plain(&format!("{}: {}", stuck.why, stuck.then)),
+                    escaped(&format!("{}: {}", stuck.why, stuck.then)),
                 ]
             };
             out += &table(console, &self.stuck.iter().map(row).collect::<Vec<_>>());
         }
         for gap in &self.gaps {
-            out += &format!("{}\n", console.wrapped("!  ", "   ", &plain(gap)));
+            out += &format!("{}\n", console.wrapped("!  ", "   ", &escaped(gap)));
         }
         out + "\n"
     }
@@ -337,7 +337,7 @@ impl ClusterComparison {
 
 fn guest_label(guest: &MatchedGuest) -> String {
     match &guest.name {
-        Some(name) => plain(&format!("{} {name}", guest.vmid)),
+        Some(name) => escaped(&format!("{} {name}", guest.vmid)),
         None => guest.vmid.to_string(),
     }
 }

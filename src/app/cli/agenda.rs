@@ -22,7 +22,7 @@ use spot_remote::control::Query;
 use super::{AgendaArgs, show};
 use crate::client::target::{Remote, Target};
 use crate::config_path::ConfigPath;
-use crate::terminal::output::{Console, Style, plain, table};
+use crate::terminal::output::{Console, Style, escaped, table};
 use crate::terminal::{Exit, output};
 use crate::{check, client, connect};
 
@@ -71,7 +71,7 @@ fn from_files(policy: Policy, args: &AgendaArgs) -> (Agenda, Option<TimeZone>) {
     for rule in backup_rules {
         output::remark(&format!(
             "The windows of {} are not shown: only the running service knows PVE's backup jobs.",
-            plain(&rule.name)
+            escaped(&rule.name)
         ));
     }
     let zone = policy.zone().cloned();
@@ -145,11 +145,11 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
             out += &table(console, &rows);
         }
         if let Some(why) = why_it_stays_on(agenda, host) {
-            let sentence = format!("it stays on: {}", console.localised(&plain(why)));
+            let sentence = format!("it stays on: {}", console.localised(&escaped(why)));
             out += &console.paragraph("  ", "    ", &sentence);
         }
         for on_demand in agenda.on_demand.iter().filter(|on_demand| on_demand.host == **host) {
-            out += &console.paragraph("  ", "    ", &plain(&on_demand.sentence));
+            out += &console.paragraph("  ", "    ", &escaped(&on_demand.sentence));
         }
     }
     out += &legend(console, &out);
@@ -165,7 +165,7 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
 /// The sections below the chart.
 fn footer(console: &Console, agenda: &Agenda) -> String {
     let mut out: String =
-        agenda.doors.iter().map(|door| format!("\n{}\n", plain(&door.describe()))).collect();
+        agenda.doors.iter().map(|door| format!("\n{}\n", escaped(&door.describe()))).collect();
     out += &show::bookings(console, &agenda.bookings);
     out += &show::hosts_kept_on(console, &agenda.night);
     out + &show::voters(console, &agenda.voters)
@@ -200,7 +200,7 @@ fn why_it_stays_on<'a>(agenda: &'a Agenda, host: &HostName) -> Option<&'a str> {
 fn window_row(console: &Console, window: &WindowView) -> Vec<String> {
     let at = |at: Timestamp| console.local(at).strftime("%a %Y-%m-%d %H:%M").to_string();
     let closes = window.closes.map_or("not known".into(), at);
-    vec![format!("  {}", at(window.opens)), format!("to {closes}"), plain(&window.named())]
+    vec![format!("  {}", at(window.opens)), format!("to {closes}"), escaped(&window.named())]
 }
 
 /// One row for each day: its hours, and the windows that open on it.
@@ -413,7 +413,7 @@ fn describe_period(console: &Console, date: Date, period: &NamedPeriod) -> Strin
         Some(at) if closes == opens => (with_zone(*from), with_zone(at)),
         Some(_) | None => (opens, closes),
     };
-    format!("{opens}-{closes} {}", plain(name))
+    format!("{opens}-{closes} {}", escaped(name))
 }
 
 #[cfg(test)]

@@ -48,7 +48,7 @@ use spot_story::BundledHome;
 use spot_story::copy::{self, NameKind};
 
 use crate::config::Config;
-use crate::terminal::output::plain;
+use crate::terminal::output::escaped;
 use crate::terminal::{Exit, output};
 use crate::{client, connect};
 
@@ -231,7 +231,7 @@ pub async fn write(config: &Config, path: &Path, naming: Naming) -> anyhow::Resu
     let text = serde_json::to_vec_pretty(&bundle)?;
     let mut options = std::fs::OpenOptions::new();
     let file = options.write(true).create(true).truncate(true).mode(0o600).open(path);
-    let shown = plain(&path.display().to_string());
+    let shown = escaped(&path.display().to_string());
     file.and_then(|mut file| file.write_all(&text))
         .with_context(|| format!("cannot write {shown}"))?;
     let note = if naming == Naming::Real {
@@ -357,7 +357,7 @@ impl Bundle {
 
     /// Reads a bundle from its file.
     pub fn read(path: &Path) -> anyhow::Result<Bundle> {
-        let shown = plain(&path.display().to_string());
+        let shown = escaped(&path.display().to_string());
         let mut bytes = Vec::new();
         // The size is not checked beforehand, because a pipe or a device has none.
         std::fs::File::open(path)
@@ -379,7 +379,7 @@ impl Bundle {
         match serde_json::from_slice::<BundleHeader>(bytes) {
             Ok(BundleHeader { version: VERSION, .. }) => {}
             Ok(BundleHeader { version, spot }) => {
-                let spot = plain(&spot);
+                let spot = escaped(&spot);
                 return Err(format!(
                     "is a bundle of version {version}, written by spot {spot}; this is spot {}, \
                      which reads version {VERSION}",
@@ -392,7 +392,7 @@ impl Bundle {
             Err(_) => return Err("is not a bundle written by spot history --bundle".into()),
         }
         let bundle: Bundle = serde_json::from_slice(bytes)
-            .map_err(|why| format!("is a bundle that was edited: {}", plain(&why.to_string())))?;
+            .map_err(|why| format!("is a bundle that was edited: {}", escaped(&why.to_string())))?;
         if !bundle.has_plausible_times() {
             return Err("is a bundle that was edited: one of its times cannot be true".into());
         }
@@ -450,7 +450,7 @@ impl Bundle {
         format!(
             "It begins as spot {} found that home at {}{with}; moves and boots that were under way \
              then begin anew.",
-            plain(&self.spot),
+            escaped(&self.spot),
             self.at.strftime("%Y-%m-%d %H:%M UTC"),
         )
     }

@@ -288,7 +288,7 @@ fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
 /// The program as it was called, because after `cargo run` it is not on the path.
 fn program() -> String {
     let program = std::env::args_os().next().unwrap_or_else(|| "spot".into());
-    output::plain(&program.to_string_lossy())
+    output::escaped(&program.to_string_lossy())
 }
 
 /// Names the guest rules that match no simulated guest. An owner's policies are written for other

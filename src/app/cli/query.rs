@@ -22,7 +22,7 @@ use super::{HistoryArgs, StatusArgs, WhyArgs, narrow, show, watch};
 use crate::client::target::Target;
 use crate::client::{query_service, unresponsive_service};
 use crate::connect::{self, journal_error};
-use crate::terminal::output::{self, Console, plain};
+use crate::terminal::output::{self, Console, escaped};
 use crate::terminal::{Exit, OutputArgs};
 
 /// A request to PVE is followed by up to three receipts in the journal, which get no line of text.
@@ -141,7 +141,7 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
         let line = |entry: &EntryView| {
             // Times in a sentence are shown relative to its entry.
             let then = console.clone().at(entry.at);
-            vec![console.stamp(entry.at), then.localised(&plain(&entry.describe()))]
+            vec![console.stamp(entry.at), then.localised(&escaped(&entry.describe()))]
         };
         let shown = history.entries.iter().rev().filter(|entry| !entry.is_receipt);
         let mut rows = Vec::from_iter(shown.take(args.last as usize).map(line));

@@ -30,5 +30,5 @@ pub async fn reload(config: &Config) -> anyhow::Result<Exit> {
 
 fn print_trouble(ServiceTrouble { sentence, remedy }: &ServiceTrouble) -> anyhow::Result<()> {
     let line = hints::adapt_commands(&format!("{sentence}; {remedy}"));
-    Ok(output::line(&output::plain(&line))?)
+    Ok(output::line(&output::escaped(&line))?)
 }

@@ -127,7 +127,7 @@ fn way_settings(way: &WayFile, url: &str) -> String {
 
 fn announce(headline: &str, server: &RunningServer, device_config: &str) -> anyhow::Result<()> {
     let (token, secret) = &server.token;
-    let mut out = format!("{}\n\n", output::plain(headline));
+    let mut out = format!("{}\n\n", output::escaped(headline));
     for (host, url) in &server.urls {
         let fingerprint = server.fingerprints.get(host).map_or("", String::as_str);
         out += &format!("{host}  {url}  {fingerprint}\n");

@@ -5,7 +5,7 @@ use spot_messages::phrase;
 use spot_planner::ledger::OnKind;
 use spot_planner::status::week::{HostWeek, Week, days, kind_name};
 
-use crate::terminal::output::{Console, Style, plain, table};
+use crate::terminal::output::{Console, Style, escaped, table};
 
 /// A day of the calendar has a letter for each half hour.
 const CELLS: i32 = 48;
@@ -19,7 +19,7 @@ pub fn show(console: &Console, week: &Week) -> String {
             out += &calendar(console, week, host);
         }
         let rows = host.causes.iter().map(|total| {
-            let sentence = console.localised(&plain(&total.sentence));
+            let sentence = console.localised(&escaped(&total.sentence));
             let energy = total.energy().unwrap_or_default();
             vec![format!("  {}", letter(total.kind)), total.hours(), energy, sentence]
         });
@@ -39,9 +39,9 @@ pub fn show(console: &Console, week: &Week) -> String {
     match &week.saves_most {
         Some(change) => {
             let title = phrase!(WEEK, "saves_most/title");
-            let sentence = plain(&change.sentence);
+            let sentence = escaped(&change.sentence);
             paragraph(&format!("{title}: {}", console.localised(&sentence)));
-            paragraph(&format!("→ {}", plain(&change.remedy)));
+            paragraph(&format!("→ {}", escaped(&change.remedy)));
         }
         None if week.hosts.iter().all(|host| host.past.is_empty()) => {
             paragraph(&phrase!(WEEK, "unknown"));

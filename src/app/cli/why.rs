@@ -12,7 +12,7 @@ use spot_planner::status::{
 
 use super::{narrow, show};
 use crate::terminal::hints::adapt_commands;
-use crate::terminal::output::{self, Console, plain};
+use crate::terminal::output::{self, Console, escaped};
 use crate::terminal::{Exit, OutputArgs};
 
 /// What the status says about one guest.
@@ -74,7 +74,7 @@ pub fn guest(
         output::json(&report)?;
     } else if templates.contains(guest) {
         let vmid = guest.vmid;
-        let host = plain(guest.host.as_str());
+        let host = escaped(guest.host.as_str());
         output::line(&format!(
             "{vmid} is a template on {host}. It never runs, so spot neither starts nor moves it."
         ))?;
@@ -111,7 +111,7 @@ fn not_found(status: &Status, name: &str) -> anyhow::Error {
         anyhow::anyhow!(
             "spot knows no host called {name}, and cannot look for such a guest now: {}; try again \
              when spot sees the cluster; known hosts: {hosts}",
-            plain(gap)
+            escaped(gap)
         )
     } else if name.parse::<u32>().is_ok() {
         anyhow::anyhow!(
@@ -129,12 +129,12 @@ fn not_found(status: &Status, name: &str) -> anyhow::Error {
 fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String {
     let guest = report.guest;
     let label = console.guest(guest.vmid);
-    let host = plain(guest.host.as_str());
+    let host = escaped(guest.host.as_str());
     let unknown = RunCode::from(RunState::Unknown.word());
     let mut out = match &guest.status {
         RunCode::Running => format!("{label} runs on {host}."),
         state if *state == unknown => format!("{label} was last seen on {host}."),
-        state => format!("{label} is {} on {host}.", plain(state.as_str())),
+        state => format!("{label} is {} on {host}.", escaped(state.as_str())),
     } + "\n";
     let mut lines = why_off(console, guest);
     lines.extend(demand(console, status, guest));
@@ -155,7 +155,7 @@ fn why_off(console: &Console, guest: &GuestView) -> Vec<String> {
         let how = show::how_stopped(stop.how);
         let since = console.when(stop.since);
         lines.push(format!("It has been off since {since}: {how}."));
-        lines.extend(stop.why.as_deref().map(plain));
+        lines.extend(stop.why.as_deref().map(escaped));
     } else if let Some(since) = guest.left_off {
         lines.push(format!(
             "It has been off since {}. It was stopped manually or shut itself down, so it stays \
@@ -182,7 +182,7 @@ fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
             ),
             None => "It is in use.".to_owned(),
         });
-        lines.extend(guest.use_signs().map(|signs| plain(&signs)));
+        lines.extend(guest.use_signs().map(|signs| escaped(&signs)));
         if let Some(limit) = in_use.limit {
             lines.push(format!(
                 "spot waits for the guest to become idle, until {} at the latest.",
@@ -194,8 +194,8 @@ fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
         for lease in host.leases.iter().filter(|lease| lease.guest == Some(guest.vmid)) {
             let until =
                 lease.until.map_or(String::new(), |at| format!(" until {}", console.when(at)));
-            let by = console.localised(&plain(&lease.by));
-            let host = plain(host.name.as_str());
+            let by = console.localised(&escaped(&lease.by));
+            let host = escaped(host.name.as_str());
             lines.push(format!("{by} has a lease for it on {host}{until}."));
         }
     }
@@ -210,7 +210,7 @@ fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
     let doors = status.doors.iter().filter(|door| door.guest == Some(guest.vmid));
     let sentences =
         doors.flat_map(|door| [vec![door.describe()], door.describe_address()].concat());
-    lines.extend(sentences.map(|sentence| console.localised(&plain(&sentence))));
+    lines.extend(sentences.map(|sentence| console.localised(&escaped(&sentence))));
     lines
 }
 
@@ -229,7 +229,7 @@ fn placement(console: &Console, status: &Status, guest: &GuestView) -> Vec<Strin
             } else if !rule.prefer.is_empty() {
                 prefer = &rule.prefer;
                 let hosts = Vec::from_iter(prefer.iter().map(HostName::as_str)).join(", then ");
-                lines.push(format!("Its rule prefers {}.", plain(&hosts)));
+                lines.push(format!("Its rule prefers {}.", escaped(&hosts)));
             }
             lines.extend(otherwise_sentence(&rule.otherwise).map(str::to_owned));
         }

@@ -298,7 +298,7 @@ fn print_on(
     sentences: impl Iterator<Item = impl AsRef<str>>,
 ) -> anyhow::Result<()> {
     for sentence in sentences {
-        let text = console.localised(&hints::adapt_commands(&output::plain(sentence.as_ref())));
+        let text = console.localised(&hints::adapt_commands(&output::escaped(sentence.as_ref())));
         output::line(&console.wrapped("", "  ", &text))?;
     }
     Ok(())
@@ -313,7 +313,7 @@ pub fn print_reply(reply: &CommandReply) -> anyhow::Result<Exit> {
         }
         CommandReply::Refused { sentence, remedy } => {
             let console = output::Console::stdout(crate::now());
-            let why = console.localised(&output::plain(sentence));
+            let why = console.localised(&output::escaped(sentence));
             print_refusal(&format!("Not done: {why}"), &console.localised(remedy));
             Ok(Exit::Failure)
         }
@@ -327,14 +327,14 @@ pub fn print_reply(reply: &CommandReply) -> anyhow::Result<Exit> {
 fn print_refusal(sentence: &str, remedy: &str) {
     output::remark(sentence);
     if !remedy.is_empty() {
-        output::remark(&format!("  → {}", output::plain(remedy)));
+        output::remark(&format!("  → {}", output::escaped(remedy)));
     }
 }
 
 /// Asks the user at the terminal for a confirmation. Without a terminal this is an error.
 pub async fn confirm(sentence: &str) -> anyhow::Result<bool> {
     let console = output::Console::stdout(crate::now());
-    let mut sentence = console.localised(&hints::adapt_commands(&output::plain(sentence)));
+    let mut sentence = console.localised(&hints::adapt_commands(&output::escaped(sentence)));
     if !sentence.ends_with('.') {
         sentence.push('.');
     }
@@ -503,7 +503,7 @@ impl ProgressPrinter {
             return Ok(None);
         };
         for command in &unfulfilled {
-            let why = console.localised(&output::plain(&command.sentence));
+            let why = console.localised(&output::escaped(&command.sentence));
             let sentence = if command.has_ended() {
                 format!("Not done: {why}")
             } else {
@@ -515,7 +515,7 @@ impl ProgressPrinter {
     }
 
     fn draw_status_line(&mut self, console: &output::Console, at: Timestamp) {
-        let line = console.localised(&output::plain(&self.progress.status_line(at)));
+        let line = console.localised(&output::escaped(&self.progress.status_line(at)));
         // The line is cut to the terminal's width, because a wrapped line cannot be overwritten.
         let line: String = line.chars().take(console.width - 1).collect();
         let mut err = std::io::stderr();

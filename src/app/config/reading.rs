@@ -257,8 +257,8 @@ impl<'f> ConfigReader<'f> {
     /// Whether `name` looks like an environment variable, so that a fault may quote it. A secret
     /// pasted in its place does not have this form.
     fn looks_like_variable(name: &str) -> bool {
-        let plain = |b: u8| b.is_ascii_uppercase() || b == b'_';
-        name.contains('_') && name.bytes().all(plain)
+        let is_allowed = |b: u8| b.is_ascii_uppercase() || b == b'_';
+        name.contains('_') && name.bytes().all(is_allowed)
     }
 
     /// Reads the secret that `entries` names by `file`, `env` or `credential`. Also returns that
@@ -328,8 +328,8 @@ impl<'f> ConfigReader<'f> {
         let (secret, place) = self.secret(&entries, at)?;
         let id = id?;
         let text = bare_token(secret.reveal(), &id);
-        let plain = |b: u8| b.is_ascii_graphic() && b != b';' && b != b'=';
-        if !text.bytes().all(plain) {
+        let is_allowed = |b: u8| b.is_ascii_graphic() && b != b';' && b != b'=';
+        if !text.bytes().all(is_allowed) {
             return self.fault(
                 &place,
                 "the secret contains more than one word; store only the `value` that `pveum user \

@@ -20,6 +20,6 @@ pub(super) async fn restore(config: &Config) {
             Ok(()) => Entry::PlugRestored { host, way: way.clone() }.to_string(),
             Err(why) => blocked!("socket_off", host, way, why).sentence,
         };
-        tracing::warn!("{}", output::plain(&sentence));
+        tracing::warn!("{}", output::escaped(&sentence));
     }
 }

@@ -55,7 +55,7 @@ pub fn log_and_convert(update: SourceUpdate) -> PolicyUpdate {
     match update {
         SourceUpdate::Valid { policy, commit, warnings } => {
             for Diagnostic { file, line, message, .. } in warnings {
-                tracing::warn!("{}", output::plain(&format!("{file}:{line}: {message}")));
+                tracing::warn!("{}", output::escaped(&format!("{file}:{line}: {message}")));
             }
             PolicyUpdate::Valid { policy, commit }
         }
@@ -65,10 +65,13 @@ pub fn log_and_convert(update: SourceUpdate) -> PolicyUpdate {
         }
         SourceUpdate::Refused { sentence, faults, files: _ } => {
             if faults.is_empty() {
-                tracing::error!("{}", output::plain(&sentence));
+                tracing::error!("{}", output::escaped(&sentence));
             }
             for Diagnostic { file, line, message, help, .. } in faults {
-                tracing::error!("{}", output::plain(&format!("{file}:{line}: {message}; {help}")));
+                tracing::error!(
+                    "{}",
+                    output::escaped(&format!("{file}:{line}: {message}; {help}"))
+                );
             }
             PolicyUpdate::Refused { sentence }
         }

@@ -190,7 +190,7 @@ impl<C: Clock> Reloader<C> {
                 is_applied
             }
             Err(faults) => {
-                faults.iter().for_each(|fault| tracing::error!("{}", output::plain(fault)));
+                faults.iter().for_each(|fault| tracing::error!("{}", output::escaped(fault)));
                 false
             }
         };
@@ -200,7 +200,7 @@ impl<C: Clock> Reloader<C> {
         let warnings = self.running.state().config.warnings.clone().into_iter();
         let warnings = warnings.map(|(sentence, remedy)| ServiceTrouble { sentence, remedy });
         let Some(trouble) = self.running.outdated() else { return Ok(warnings.collect()) };
-        tracing::warn!("{}", output::plain(&format!("{}; {}", trouble.sentence, trouble.remedy)));
+        tracing::warn!("{}", output::escaped(&format!("{}; {}", trouble.sentence, trouble.remedy)));
         if is_applied { Ok(warnings.chain([trouble]).collect()) } else { Err(trouble) }
     }
 
@@ -226,7 +226,7 @@ impl<C: Clock> Reloader<C> {
         for (sentence, remedy) in
             next.warnings.iter().filter(|warning| !old.warnings.contains(warning))
         {
-            tracing::warn!("{}; {}", output::plain(sentence), output::plain(remedy));
+            tracing::warn!("{}; {}", output::escaped(sentence), output::escaped(remedy));
         }
         if reloaded.is_empty() {
             self.running.state().config = next;

@@ -11,7 +11,7 @@ use spot_service::journal::Journal;
 
 use super::{CheckRecorder, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState};
 use crate::config::Config;
-use crate::terminal::output::plain;
+use crate::terminal::output::escaped;
 use crate::{check, client, connect};
 
 /// Runs the same check as the packaged service's user, who gets the token's secret only from
@@ -56,14 +56,14 @@ fn mode(config: &Config, findings: &mut DoctorFindings) {
 }
 
 fn policies(config: &Config, findings: &mut DoctorFindings) -> Option<Policy> {
-    let place = plain(&config.policies.to_string());
+    let place = escaped(&config.policies.to_string());
     let mut results = findings.start("policies", format!("reading {place}, as `spot check` does"));
     match check::current_policy(config) {
         Ok(policy) => {
             results.good(format!("the policies in {place} are valid"));
             for fault in config.policies.in_force(&config.state).read().faults {
                 let sentence = format!("{}:{}: {}", fault.file, fault.line, fault.message);
-                results.add(FindingState::Warning, (plain(&sentence), plain(&fault.help)));
+                results.add(FindingState::Warning, (escaped(&sentence), escaped(&fault.help)));
             }
             Some(policy)
         }
@@ -83,7 +83,7 @@ fn policies(config: &Config, findings: &mut DoctorFindings) -> Option<Policy> {
 /// Whether the branch of policies can be fetched, and from where.
 async fn repository(config: &Config, findings: &mut DoctorFindings) {
     let PolicyOrigin::Branch(branch) = &config.policies else { return };
-    let place = plain(&branch.to_string());
+    let place = escaped(&branch.to_string());
     let mut results = findings.start("repository", format!("git ls-remote, for {place}"));
     match branch.check_remote().await {
         Ok(()) => results.good(format!("{place} can be reached")),
@@ -99,7 +99,7 @@ async fn repository(config: &Config, findings: &mut DoctorFindings) {
         );
     }
     if let Some(key) = branch.key.as_ref().filter(|key| !key.is_file()) {
-        let key = plain(&key.display().to_string());
+        let key = escaped(&key.display().to_string());
         results.fault(
             format!("the ssh key {key} is not there"),
             format!(
@@ -117,7 +117,7 @@ async fn fetches_of_service(config: &Config, results: &mut CheckRecorder<'_>) {
     let Some(policy) = asked.map(|status| status.policy) else { return };
     if let Some(unreached) = policy.unreached {
         results.warning(
-            format!("the service itself cannot reach the repository: {}", plain(&unreached)),
+            format!("the service itself cannot reach the repository: {}", escaped(&unreached)),
             format!("it runs as another user: {AS_SERVICE}"),
         );
     } else if let Some(reached) = policy.reached {
@@ -126,7 +126,7 @@ async fn fetches_of_service(config: &Config, results: &mut CheckRecorder<'_>) {
     }
     if let Some(refused) = policy.refused {
         results.warning(
-            format!("the newest commit was refused: {}", plain(&refused)),
+            format!("the newest commit was refused: {}", escaped(&refused)),
             "correct it and push; spot check shows every fault in the commit that was fetched last",
         );
     }
@@ -219,7 +219,7 @@ async fn check_service(
     let settings = client.query(Query::Settings).await?;
     let outdated: Option<ServiceTrouble> = serde_json::from_value(settings).map_err(unexpected)?;
     for ServiceTrouble { sentence, remedy } in status.trouble.into_iter().chain(outdated) {
-        results.fault(format!("the service: {}", plain(&sentence)), remedy.to_string());
+        results.fault(format!("the service: {}", escaped(&sentence)), remedy.to_string());
         results.covers(BlockCode::Trouble);
     }
     // A service that cannot see the cluster lacks all other data too, so only one fault is
@@ -228,7 +228,7 @@ async fn check_service(
         return Ok(status.gaps.into_iter().next());
     }
     for gap in status.gaps {
-        results.warning(format!("the service {}", plain(&gap)), "it tries again at every poll");
+        results.warning(format!("the service {}", escaped(&gap)), "it tries again at every poll");
     }
     Ok(None)
 }
@@ -245,7 +245,7 @@ pub(super) fn report_service_gap(
         findings.start("service", "comparing what the service sees with what this command sees");
     if seen.quorate.is_some() {
         results.fault(
-            format!("the service {}", plain(&gap)),
+            format!("the service {}", escaped(&gap)),
             format!(
                 "this command sees the cluster; the service runs as another user ({AS_SERVICE}), \
                  or needs a restart (systemctl restart spot)"

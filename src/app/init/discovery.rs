@@ -441,10 +441,10 @@ pub(super) fn secret_in_variable(name: &str) -> anyhow::Result<Secret> {
 
 fn bare_secret(secret: &Secret, token: &str) -> anyhow::Result<Secret> {
     let text = bare_token(secret.reveal(), token);
-    let plain = |b: u8| b.is_ascii_graphic() && b != b';' && b != b'=';
+    let is_allowed = |b: u8| b.is_ascii_graphic() && b != b';' && b != b'=';
     let why = "the secret holds more than one word".to_owned();
     let remedy = "enter only the `value` that `pveum user token add` showed".to_owned();
-    anyhow::ensure!(!text.is_empty() && text.bytes().all(plain), "{why}; {remedy}");
+    anyhow::ensure!(!text.is_empty() && text.bytes().all(is_allowed), "{why}; {remedy}");
     Ok(Secret::new(text))
 }
 

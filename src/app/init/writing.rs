@@ -350,8 +350,8 @@ fn quoted_comment(name: &str) -> String {
 
 fn quoted(path: &Path) -> String {
     let text = path.display().to_string();
-    let plain = |b: u8| b.is_ascii_alphanumeric() || b"/._-".contains(&b);
-    if text.bytes().all(plain) { text } else { format!("'{}'", text.replace('\'', "''")) }
+    let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b"/._-".contains(&b);
+    if text.bytes().all(is_allowed) { text } else { format!("'{}'", text.replace('\'', "''")) }
 }
 
 #[cfg(test)]

@@ -23,7 +23,7 @@ use super::{QuorumArgs, whatif};
 use crate::check;
 use crate::config::Config;
 use crate::config_path::ConfigPath;
-use crate::terminal::output::{Console, Style, plain, table};
+use crate::terminal::output::{Console, Style, escaped, table};
 use crate::terminal::{Exit, output};
 
 #[derive(Serialize, JsonSchema)]
@@ -226,7 +226,7 @@ fn hosts(conf: &Conf) -> Vec<AdvisedVotes> {
 }
 
 fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> AdviceView {
-    let plain = |kind, sentence: &str| AdviceView {
+    let without_steps = |kind, sentence: &str| AdviceView {
         kind,
         sentence: sentence.to_owned(),
         hosts: hosts(conf),
@@ -235,8 +235,8 @@ fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> AdviceView {
         steps: Vec::new(),
     };
     match remedy {
-        Remedy::Nothing => plain(AdviceKind::Nothing, "nothing needs to change"),
-        Remedy::Impossible(why) => plain(AdviceKind::Impossible, why),
+        Remedy::Nothing => without_steps(AdviceKind::Nothing, "nothing needs to change"),
+        Remedy::Impossible(why) => without_steps(AdviceKind::Impossible, why),
         Remedy::Change(change) => describe_change(conf, change, text),
     }
 }
@@ -374,7 +374,7 @@ fn draw(console: &Console, document: &AdviceReport) -> String {
     let mut out = String::new();
     let spare = document.reserve;
     let mut say = |text: String| {
-        out += &format!("{}\n", console.wrapped("", "", &plain(&text)));
+        out += &format!("{}\n", console.wrapped("", "", &escaped(&text)));
     };
     say(format!("Hosts that the policies leave on: {}.", list_sets(&document.awake)));
     match document.failing.as_slice() {
@@ -400,7 +400,7 @@ fn draw(console: &Console, document: &AdviceReport) -> String {
         let mark = console.style(Style::Red, "!");
         out += &format!(
             "\n{}",
-            console.wrapped(&format!("{mark}  "), "   ", &plain(&warning.sentence))
+            console.wrapped(&format!("{mark}  "), "   ", &escaped(&warning.sentence))
         );
     }
     if !document.warnings.is_empty() {
@@ -418,7 +418,7 @@ fn draw(console: &Console, document: &AdviceReport) -> String {
     if !document.apply.is_empty() {
         out += &format!("\n{}\n", console.style(Style::Bold, "How to apply it (spot never does)"));
         for (number, step) in (1..).zip(&document.apply) {
-            out += &format!("{}\n", console.wrapped(&format!("{number}. "), "   ", &plain(step)));
+            out += &format!("{}\n", console.wrapped(&format!("{number}. "), "   ", &escaped(step)));
         }
     }
     out
@@ -426,13 +426,13 @@ fn draw(console: &Console, document: &AdviceReport) -> String {
 
 fn section(console: &Console, title: &str, advice_view: &AdviceView) -> String {
     let mut out = format!("\n{}\n", console.style(Style::Bold, title));
-    out += &format!("{}\n", console.wrapped("", "", &plain(&advice_view.sentence)));
+    out += &format!("{}\n", console.wrapped("", "", &escaped(&advice_view.sentence)));
     if let Some(cost) = &advice_view.cost {
-        out += &format!("{}\n", console.wrapped("", "", &plain(cost)));
+        out += &format!("{}\n", console.wrapped("", "", &escaped(cost)));
     }
     if matches!(advice_view.kind, AdviceKind::Votes | AdviceKind::Qdevice) {
         let titles = ["HOST", "VOTES"].map(|title| console.style(Style::Bold, title)).to_vec();
-        let row = |host: &AdvisedVotes| vec![plain(host.name.as_str()), host.votes.to_string()];
+        let row = |host: &AdvisedVotes| vec![escaped(host.name.as_str()), host.votes.to_string()];
         let rows: Vec<Vec<String>> =
             [titles].into_iter().chain(advice_view.hosts.iter().map(row)).collect();
         out += &table(console, &rows);
@@ -440,9 +440,9 @@ fn section(console: &Console, title: &str, advice_view: &AdviceView) -> String {
     for (number, step) in (1..).zip(&advice_view.steps) {
         let mark = if advice_view.steps.len() > 1 { format!("{number}. ") } else { String::new() };
         let indent = " ".repeat(mark.len());
-        out += &format!("\n{}\n", console.wrapped(&mark, &indent, &plain(&step.sentence)));
+        out += &format!("\n{}\n", console.wrapped(&mark, &indent, &escaped(&step.sentence)));
         if let Some(command) = &step.command {
-            out += &format!("{indent}{}\n", console.style(Style::Bold, &plain(command)));
+            out += &format!("{indent}{}\n", console.style(Style::Bold, &escaped(command)));
         }
         for line in step.diff.lines() {
             let style = match line.chars().next() {
@@ -450,7 +450,7 @@ fn section(console: &Console, title: &str, advice_view: &AdviceView) -> String {
                 Some('-') => Some(Style::Red),
                 Some(_) | None => None,
             };
-            let line = plain(line);
+            let line = escaped(line);
             out +=
                 &format!("{}\n", style.map_or(line.clone(), |style| console.style(style, &line)));
         }

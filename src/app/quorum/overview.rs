@@ -4,7 +4,7 @@ use spot_model::HostName;
 use spot_planner::status::EvidenceCode;
 
 use super::{PowerOffOutcome, QuorumReport};
-use crate::terminal::output::{Console, Style, plain, table};
+use crate::terminal::output::{Console, Style, escaped, table};
 
 pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
     let source = match document.source {
@@ -24,7 +24,7 @@ pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
         document.reserve
     );
     if let Some(device) = &document.device {
-        out += &format!("{}\n", plain(device));
+        out += &format!("{}\n", escaped(device));
     }
     out.push('\n');
     let titles = ["HOST", "VOTES", "CONFIGURED", "PRESENT"];
@@ -36,7 +36,7 @@ pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
             Some(false) => console.style(Style::Dim, "no"),
             None => console.style(Style::Red, "unknown"),
         };
-        rows.push(vec![plain(host.name.as_str()), votes, number(host.configured), member]);
+        rows.push(vec![escaped(host.name.as_str()), votes, number(host.configured), member]);
     }
     out += &table(console, &rows);
     match &document.off {
@@ -44,11 +44,11 @@ pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
         None => out += &table_of_sets(console, document),
     }
     for disorder in &document.disorders {
-        out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(&disorder.sentence)));
-        out += &format!("{}\n", console.wrapped("     → ", "       ", &plain(&disorder.remedy)));
+        out += &format!("{}\n", console.wrapped("!    ", "     ", &escaped(&disorder.sentence)));
+        out += &format!("{}\n", console.wrapped("     → ", "       ", &escaped(&disorder.remedy)));
     }
     for gap in &document.gaps {
-        out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(gap)));
+        out += &format!("{}\n", console.wrapped("!    ", "     ", &escaped(gap)));
     }
     out
 }
@@ -56,7 +56,7 @@ pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
 fn sentence(console: &Console, off: &PowerOffOutcome) -> String {
     let style = if off.keeps { Style::Green } else { Style::Red };
     let mark = console.style(style, if off.keeps { "yes" } else { "no " });
-    format!("{}\n", console.wrapped(&format!("{mark}  "), "     ", &plain(&off.sentence)))
+    format!("{}\n", console.wrapped(&format!("{mark}  "), "     ", &escaped(&off.sentence)))
 }
 
 /// Says which further failure would end the quorum while these hosts are off.
@@ -73,7 +73,7 @@ fn next_failure(console: &Console, off: &PowerOffOutcome) -> String {
             lost.join(" or ")
         ),
     };
-    format!("{}\n", console.wrapped("     ", "     ", &plain(&text)))
+    format!("{}\n", console.wrapped("     ", "     ", &escaped(&text)))
 }
 
 /// The maximum number of sets in the table; if there are more, only the smallest forbidden ones are
@@ -93,7 +93,7 @@ fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
             [] => "Now, the cluster keeps its quorum through any single failure.".to_owned(),
             lost => format!("Now, the cluster loses its quorum if it loses {}.", lost.join(" or ")),
         };
-        out += &format!("\n{}\n", console.wrapped("", "", &plain(&text)));
+        out += &format!("\n{}\n", console.wrapped("", "", &escaped(&text)));
     }
     if !document.sets.is_empty() && document.sets.len() <= MOST_DRAWN {
         let titles = ["OFF TOGETHER", "QUORATE", "VOTES LEFT", "NEEDED", "THEN MUST NOT FAIL"];
@@ -107,12 +107,12 @@ fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
             };
             let must_not_fail = match off.lost_with.as_deref() {
                 Some([]) if off.keeps => "any one may fail".to_owned(),
-                Some(lost) if off.keeps => plain(&lost.join(" or ")),
+                Some(lost) if off.keeps => escaped(&lost.join(" or ")),
                 Some(_) | None => "-".to_owned(),
             };
             let votes_left = off.remaining.zip(off.credit).map(|(votes, device)| votes + device);
             let row = [
-                plain(&names.join(", ")),
+                escaped(&names.join(", ")),
                 quorate,
                 number(votes_left),
                 number(off.needed),
@@ -127,7 +127,7 @@ fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
         out += "\nThese hosts may not be off together, even if all others are on:\n";
         for set in &document.forbidden {
             let names: Vec<&str> = set.iter().map(HostName::as_str).collect();
-            out += &format!("  {}\n", plain(&names.join(", ")));
+            out += &format!("  {}\n", escaped(&names.join(", ")));
         }
         if !document.forbidden_all {
             out += "  and more of this size\n";

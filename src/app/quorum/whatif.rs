@@ -12,7 +12,7 @@ use spot_model::quorum::whatif::{MemberReport, Step, StepAction, StepAnswer, Wha
 use spot_pve::corosync_file;
 use spot_yaml::text::{HELP, decoded};
 
-use crate::terminal::output::{Console, Style, plain, table};
+use crate::terminal::output::{Console, Style, escaped, table};
 use crate::terminal::{Exit, output};
 
 /// The example in `--help`: one file with the whole language, which can be played as it is.
@@ -92,7 +92,7 @@ fn draw(console: &Console, what_if: &WhatIf, answers: &[StepAnswer]) -> String {
     }
     for (step, answer) in what_if.history.iter().zip(answers) {
         let title = format!("{}. {}", answer.step, step.sentence());
-        out += &format!("{}\n", console.style(Style::Bold, &plain(&title)));
+        out += &format!("{}\n", console.style(Style::Bold, &escaped(&title)));
         if answer.views.is_empty() {
             out += "nothing runs\n";
         } else {
@@ -100,7 +100,7 @@ fn draw(console: &Console, what_if: &WhatIf, answers: &[StepAnswer]) -> String {
         }
         for (host, why) in &answer.refused {
             let sentence = format!("{host} would not start corosync: {why}");
-            out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(&sentence)));
+            out += &format!("{}\n", console.wrapped("!    ", "     ", &escaped(&sentence)));
         }
         out.push('\n');
     }
@@ -117,7 +117,7 @@ fn rows(console: &Console, answer: &StepAnswer) -> Vec<Vec<String>> {
             console.style(Style::Red, "no")
         };
         let counts = [view.total, view.expected, view.quorum].map(|count| count.to_string());
-        [vec![plain(host.as_str())], counts.to_vec(), vec![quorate]].concat()
+        [vec![escaped(host.as_str())], counts.to_vec(), vec![quorate]].concat()
     };
     rows.extend(answer.views.iter().map(row));
     rows

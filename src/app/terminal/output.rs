@@ -1,6 +1,6 @@
 //! Output for people (lines, tables, colours, local times), and JSON for programs.
 //!
-//! Names from the cluster may contain anything, so every text passes [`plain`] before it is
+//! Names from the cluster may contain anything, so every text passes [`escaped`] before it is
 //! printed: a guest called `\x1b[2J` must not clear the screen. Colours are used only on a terminal
 //! and not with `NO_COLOR`, and no information depends on them.
 
@@ -12,7 +12,7 @@ use jiff::{Timestamp, Zoned};
 use serde::Serialize;
 use spot_messages::Text;
 use spot_model::Vmid;
-pub use spot_planner::status::plain;
+pub use spot_planner::status::escaped;
 use spot_planner::status::{GuestNames, LocalClock, needs_escape};
 use unicode_width::UnicodeWidthChar;
 
@@ -195,7 +195,7 @@ impl Console {
             Style::Yellow => "33",
             Style::Red => "31",
         };
-        if self.colour { format!("\x1b[{code}m{}\x1b[0m", plain(text)) } else { plain(text) }
+        if self.colour { format!("\x1b[{code}m{}\x1b[0m", escaped(text)) } else { escaped(text) }
     }
 
     pub fn local(&self, at: Timestamp) -> Zoned {
@@ -226,7 +226,7 @@ impl Console {
     /// A sentence that is ready to be printed: it has local times, the names of guests, and
     /// commands that work when they are copied.
     pub fn text(&self, text: &Text) -> String {
-        plain(&crate::terminal::hints::adapted(&self.times().with_names(text, &self.names)))
+        escaped(&crate::terminal::hints::adapted(&self.times().with_names(text, &self.names)))
     }
 
     fn times(&self) -> LocalClock {
@@ -329,7 +329,7 @@ mod tests {
 
     #[test]
     fn hostile_names_are_escaped() {
-        assert_eq!(plain("a\x1b[2Jb\u{9b}c\u{202e}d\n"), "a\\u{1b}[2Jb\\u{9b}c\\u{202e}d\\u{a}");
+        assert_eq!(escaped("a\x1b[2Jb\u{9b}c\u{202e}d\n"), "a\\u{1b}[2Jb\\u{9b}c\\u{202e}d\\u{a}");
         assert_eq!(escape_controls("{\"a\":\"\u{9b}\u{7f}\"}"), "{\"a\":\"\\u009b\\u007f\"}");
         assert_eq!(console().style(Style::Red, "x\x1b"), "\x1b[31mx\\u{1b}\x1b[0m");
     }

@@ -13,7 +13,7 @@ use nix::sys::termios::{self, FlushArg, LocalFlags, SetArg};
 pub use progress::Progress;
 use spot_pve::Secret;
 
-use crate::terminal::output::{Console, plain};
+use crate::terminal::output::{Console, escaped};
 
 /// A secret of PVE has 36 characters.
 const SECRET_AT_MOST_BYTES: usize = 4_096;
@@ -167,7 +167,7 @@ impl Prompter {
         if !self.is_interactive() {
             return Ok(proposal);
         }
-        let items: Vec<String> = items.iter().map(|item| plain(item)).collect();
+        let items: Vec<String> = items.iter().map(|item| escaped(item)).collect();
         let read = |answer: &str| chosen_item(&items, answer);
         let rows = items.iter().zip(1..).map(|(item, number)| format!("{number}. {item}"));
         if terminal::can_redraw() {
@@ -275,7 +275,7 @@ pub fn wrapped(text: &str) -> String {
     let (empty_lines, text) = text.split_at(text.len() - text.trim_start_matches('\n').len());
     let indent = &text[..text.len() - text.trim_start().len()];
     let console = Console::stdout(crate::now());
-    format!("{empty_lines}{}{end}", console.wrapped(indent, indent, &plain(text.trim())))
+    format!("{empty_lines}{}{end}", console.wrapped(indent, indent, &escaped(text.trim())))
 }
 
 /// Drops keys that were typed before a question: an Enter pressed during a wait would accept the

@@ -96,8 +96,8 @@ impl GitTransport {
             // refused.
             None => {
                 let (host, path) = url.split_once(':')?;
-                let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.@".contains(&b);
-                let host_fits = host.bytes().all(plain) && !host.is_empty();
+                let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b"-_.@".contains(&b);
+                let host_fits = host.bytes().all(is_allowed) && !host.is_empty();
                 (host_fits && !path.is_empty() && !path.starts_with(':'))
                     .then_some(GitTransport::Ssh)
             }

@@ -7,7 +7,7 @@ use jiff::{Timestamp, Zoned};
 use spot_messages::{Span, Text, web_user};
 use spot_model::Vmid;
 
-use super::{Status, plain};
+use super::{Status, escaped};
 
 /// The names of guests, without those that several guests share.
 pub type GuestNames = BTreeMap<Vmid, String>;
@@ -23,7 +23,7 @@ pub fn guest_names<'a>(guests: impl Iterator<Item = (Vmid, Option<&'a str>)>) ->
     let mut by_name: BTreeMap<String, Vec<Vmid>> = BTreeMap::new();
     for (vmid, name) in guests {
         if let Some(name) = name.filter(|name| !name.is_empty()) {
-            by_name.entry(plain(name)).or_default().push(vmid);
+            by_name.entry(escaped(name)).or_default().push(vmid);
         }
     }
     let if_unique = |(name, guests): (String, Vec<Vmid>)| match guests[..] {

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use spot_model::HostName;
-use spot_planner::status::{BlockView, HostView, LocalClock, StateCode, Status, plain};
+use spot_planner::status::{BlockView, HostView, LocalClock, StateCode, Status, escaped};
 
 /// The most hosts; a PVE cluster has 32 at most.
 pub const HOSTS: usize = 64;
@@ -28,7 +28,7 @@ pub struct Topics {
 impl Topics {
     pub fn of(cluster: &str, discovery: &str) -> Topics {
         let node = format!("spot_{}", slug(cluster));
-        Topics { node, discovery: discovery.to_owned(), cluster: plain(cluster) }
+        Topics { node, discovery: discovery.to_owned(), cluster: escaped(cluster) }
     }
 
     pub fn client(&self) -> String {
@@ -106,7 +106,7 @@ impl Topics {
         is_switch: bool,
     ) {
         let slug = slug(host.name.as_str());
-        let name = plain(host.name.as_str());
+        let name = escaped(host.name.as_str());
         let mut announced = self.entity(&slug, &name, state);
         announced["value_template"] = json!("{{ value_json.on }}");
         announced["json_attributes_topic"] = json!(state);
@@ -177,7 +177,7 @@ impl Topics {
 
     fn cluster_payload(&self, status: &Status, clock: &LocalClock) -> Value {
         let problems = status.warnings().take(LISTED_AT_MOST);
-        let problems = problems.map(|problem| clock.localised(&plain(&problem.sentence)));
+        let problems = problems.map(|problem| clock.localised(&escaped(&problem.sentence)));
         json!({
             "problems": status.warnings().count(),
             "about_problems": { "sentences": Vec::from_iter(problems) },
@@ -217,13 +217,13 @@ fn host_state(status: &Status, host: &HostView, clock: &LocalClock) -> Value {
         // Home Assistant drops an attribute that is called `state`.
         "host_state": state,
         "desired": host.desired.map(|desired| desired.to_string()),
-        "reason": host.why().map(|reason| clock.localised(&plain(&reason.sentence))),
+        "reason": host.why().map(|reason| clock.localised(&escaped(&reason.sentence))),
         "until": host.why().and_then(|reason| reason.until),
         "holds": sentences(&host.holds, clock),
         // The newest command for this host, whoever gave it.
-        "command": newest.map(|command| clock.localised(&plain(&command.sentence))),
+        "command": newest.map(|command| clock.localised(&escaped(&command.sentence))),
         "command_state": newest.map(|command| command.state),
-        "command_by": newest.and_then(|command| command.by.as_deref()).map(plain),
+        "command_by": newest.and_then(|command| command.by.as_deref()).map(escaped),
         "guests": host.guests.len(),
         "asleep_hours": host.savings.total.asleep_seconds.map(|seconds| seconds / 3_600),
         "saved_kwh": host.savings.total.kwh.map(spot_planner::status::Thousandths::number),
@@ -231,7 +231,11 @@ fn host_state(status: &Status, host: &HostView, clock: &LocalClock) -> Value {
 }
 
 fn sentences(holds: &[BlockView], clock: &LocalClock) -> Vec<String> {
-    holds.iter().take(LISTED_AT_MOST).map(|hold| clock.localised(&plain(&hold.sentence))).collect()
+    holds
+        .iter()
+        .take(LISTED_AT_MOST)
+        .map(|hold| clock.localised(&escaped(&hold.sentence)))
+        .collect()
 }
 
 /// A binary state as Home Assistant reads it; `None` is its word for unknown.

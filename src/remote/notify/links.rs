@@ -8,7 +8,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_backend::Secret;
 use spot_model::HostName;
-use spot_planner::status::{ModeCode, Status, plain};
+use spot_planner::status::{ModeCode, Status, escaped};
 use spot_service::{Command, CommandReply, LinkKey, Submission};
 use tokio::sync::{mpsc, oneshot, watch};
 
@@ -46,7 +46,7 @@ impl ExtraHourOffer {
 
     pub(super) fn label(&self) -> String {
         let host = &self.host;
-        plain(&match self.goes_off {
+        escaped(&match self.goes_off {
             Some(_) => format!("Keep {host} on for another hour"),
             None => format!("Wake {host} for an hour"),
         })
@@ -80,7 +80,7 @@ impl LinkMaker {
         };
         let warning =
             format!("a notification about {} is sent without its link: {why}", offer.host);
-        tracing::warn!("{}", plain(&warning));
+        tracing::warn!("{}", escaped(&warning));
         None
     }
 }

@@ -316,7 +316,7 @@ pub async fn send_test(
         text: "This is a test notification from spot.".into(),
         offers: Vec::new(),
     };
-    match tokio::time::timeout(super::LIMIT, provider.send(&notice)).await {
+    match tokio::time::timeout(super::SEND_TIMEOUT, provider.send(&notice)).await {
         Ok(Ok(())) => Ok(()),
         Ok(Err(
             SendError::Temporary(why) | SendError::Doubtful(why) | SendError::Permanent(why),

@@ -609,7 +609,8 @@ fn urgent_notices_do_not_wait_for_the_retry_of_others() {
             Rc::default(),
             &[3_600, 3_600],
         ));
-        let posts = tokio::time::timeout(LIMIT, heard).await.expect("no hour passes").unwrap();
+        let posts =
+            tokio::time::timeout(SEND_TIMEOUT, heard).await.expect("no hour passes").unwrap();
         let titles: Vec<&Value> = posts.iter().map(|(_, body)| &body["title"]).collect();
         assert_eq!(titles, ["mild", "urgent", "urgent", "urgent too", "mild"]);
     });

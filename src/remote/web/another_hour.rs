@@ -15,7 +15,7 @@ use maud::{Markup, html};
 use serde::Deserialize;
 use spot_messages::{Text, advice};
 use spot_planner::ledger::Wants;
-use spot_planner::status::{HostView, ModeCode, ServiceTrouble, StateCode, Status, plain};
+use spot_planner::status::{HostView, ModeCode, ServiceTrouble, StateCode, Status, escaped};
 use spot_service::{Command, CommandReply, LinkKey};
 
 use super::auth::is_same_origin;
@@ -41,7 +41,7 @@ async fn show_link(State(web): State<Web>, Path(key): Path<String>) -> Response 
     let effect = "It stays on for one more hour, or is woken for it.";
     let body = html! {
         section.card {
-            h1 { (plain(&question)) }
+            h1 { (escaped(&question)) }
             form.fields method="post" {
                 p { (effect) }
                 button.primary type="submit" { (advice!(PAGE, "hour").0) }
@@ -116,7 +116,7 @@ pub(super) fn button(ctx: &PageContext<'_>, host: &HostView) -> Markup {
                 input type="hidden" name="form" value=(session.form);
                 input type="hidden" name="goes_off" value=(goes_off.to_string());
                 button type="submit" title=(meaning) {
-                    (label) span.unseen { " for " (plain(host.name.as_str())) }
+                    (label) span.unseen { " for " (escaped(host.name.as_str())) }
                 }
             }
         }

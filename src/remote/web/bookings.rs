@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use maud::{Markup, html};
 use spot_model::HostName;
 use spot_planner::ledger::Wants;
-use spot_planner::status::{BookingView, HostView, plain};
+use spot_planner::status::{BookingView, HostView, escaped};
 
 use super::page::{PageContext, encoded};
 
@@ -50,7 +50,7 @@ pub(super) fn buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
             p.book {
                 @for (label, wants, times) in proposals {
                     a.button href=(address(ctx, wants, &host.name, times)) {
-                        span.unseen { (plain(host.name.as_str())) ": " } (label)
+                        span.unseen { (escaped(host.name.as_str())) ": " } (label)
                     }
                 }
             }
@@ -91,7 +91,7 @@ fn row(ctx: &PageContext<'_>, booking: &BookingView) -> Markup {
     let host = encoded(booking.host.as_str());
     let key = encoded(&booking.key());
     let cancel = format!("/ask/cancel/{host}?begins={}&key={key}", booking.from);
-    let what = format!("{} {}", plain(booking.host.as_str()), booking.state());
+    let what = format!("{} {}", escaped(booking.host.as_str()), booking.state());
     let times = ctx.period(booking.from, booking.until);
     html! {
         li {

@@ -5,7 +5,7 @@ use maud::{Markup, html};
 use spot_messages::{BlockCode, ReasonCode};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{
-    BlockView, HostView, ModeCode, ReasonView, StateCode, WindowView, plain,
+    BlockView, HostView, ModeCode, ReasonView, StateCode, WindowView, escaped,
 };
 
 use super::page::{PageContext, host_path};
@@ -22,7 +22,7 @@ pub(super) fn card(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView
 
 /// The name, the state and the main button of a host, with `body` below them.
 pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> Markup {
-    let name = plain(host.name.as_str());
+    let name = escaped(host.name.as_str());
     let status = ctx.status();
     let down = buttons::turning_off(status, host);
     let (word, since) = match down {

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use spot_messages::ModeCode;
-use spot_planner::status::{DoorState, DoorView, HostView, about, plain};
+use spot_planner::status::{DoorState, DoorView, HostView, about, escaped};
 
 use super::doors::DoorOutcome;
 use super::page::PageContext;
@@ -144,7 +144,7 @@ impl<'a> DoorPage<'a> {
             progress value=(percent) max="100" aria-label={ "Starting " (self.name) } {}
             ol.stages {
                 @if let Some(host) = &door.host {
-                    (stage(is_host_ready, &format!("Turn on {}", plain(host.as_str()))))
+                    (stage(is_host_ready, &format!("Turn on {}", escaped(host.as_str()))))
                 }
                 @if door.guest.is_some() { (stage(is_open(door), &format!("Start {}", self.name))) }
                 @if is_open(door) && !is_ready { (stage(false, "Wait for its service")) }
@@ -165,10 +165,10 @@ impl<'a> DoorPage<'a> {
 /// visit. Until then it is called "the guest": with the name of the door in its place, the page
 /// would seem to switch to something else half-way.
 pub(super) fn name_of(ctx: &PageContext<'_>, door: &DoorView) -> String {
-    let Some(vmid) = door.guest else { return plain(&door.name) };
+    let Some(vmid) = door.guest else { return escaped(&door.name) };
     let mut guests = ctx.status().guests.iter().chain(&ctx.published.stopped);
     let guest = guests.find(|guest| guest.vmid == vmid);
-    plain(guest.and_then(|guest| guest.name.as_deref()).unwrap_or("the guest"))
+    escaped(guest.and_then(|guest| guest.name.as_deref()).unwrap_or("the guest"))
 }
 
 fn is_open(door: &DoorView) -> bool {

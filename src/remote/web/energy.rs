@@ -2,7 +2,7 @@
 
 use jiff::civil::Date;
 use maud::{Markup, html};
-use spot_planner::status::{MonthView, Thousandths, plain};
+use spot_planner::status::{MonthView, Thousandths, escaped};
 
 use super::page::PageContext;
 
@@ -36,7 +36,7 @@ fn month(ctx: &PageContext<'_>, rows: &[MonthView]) -> Markup {
     html! { tbody {
         tr { @for title in [name.as_str(), "Used", "Saved"] { th scope="col" { (title) } } }
         @for row in shown { tr {
-            td { @if let Some(host) = &row.host { (plain(host.as_str())) } @else { "Total" } }
+            td { @if let Some(host) = &row.host { (escaped(host.as_str())) } @else { "Total" } }
             td { (amount(ctx, row.kwh, row.money, row.estimated)) }
             td { (amount(ctx, row.saved_kwh, row.saved_money, true)) }
         } }
@@ -52,7 +52,7 @@ fn amount(
     html! {
         span.amount { @if is_estimate { "≈ " } (format!("{:.1} kWh", kwh.number())) }
         @if let Some((money, currency)) = money.zip(ctx.status().energy.currency.as_ref()) {
-            " " span.amount.dim { (format!("{:.2} {}", money.number(), plain(currency))) }
+            " " span.amount.dim { (format!("{:.2} {}", money.number(), escaped(currency))) }
         }
     }
 }

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use socket2::{SockRef, TcpKeepalive};
 use spot_model::door::DoorForward;
-use spot_planner::status::{DoorState, ServiceTrouble, about, plain};
+use spot_planner::status::{DoorState, ServiceTrouble, about, escaped};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, Interest};
 use tokio::net::tcp::{ReadHalf, WriteHalf};
 use tokio::net::{TcpListener, TcpStream};
@@ -116,7 +116,7 @@ async fn serve(doors: Doors, door: String, forward: DoorForward, slots: Slots) {
             } else if let Err(why) = pass(&doors, &door, (client, from), &to, &crowded).await {
                 tracing::warn!(
                     "{}",
-                    plain(&format!("door {door} closed a connection of {from}: {why}"))
+                    escaped(&format!("door {door} closed a connection of {from}: {why}"))
                 );
             }
             drop(slot);

@@ -5,7 +5,7 @@ use spot_messages::{advice, list, phrase};
 use spot_planner::ledger::StopCause;
 use spot_planner::status::{
     CommandState, CommandView, CommandWant, GuestView, LeaseView, OtherwiseCode, RunCode,
-    StateCode, plain,
+    StateCode, escaped,
 };
 
 use super::buttons::{release_guest, start_guest, stop_guest};
@@ -51,7 +51,7 @@ pub(super) fn section(ctx: &PageContext<'_>) -> Markup {
                 @for guests in running.chunk_by(|guest, next| guest.host == next.host) {
                     @let host = guests[0].host.as_str();
                     details.more id={ "guests-of-" (encoded(host)) } {
-                        summary { "Running on " (plain(host)) " (" (guests.len()) ")" }
+                        summary { "Running on " (escaped(host)) " (" (guests.len()) ")" }
                         (rows(ctx, guests))
                     }
                 }
@@ -112,7 +112,7 @@ fn rows(ctx: &PageContext<'_>, guests: &[&GuestView]) -> Markup {
             details id={ "guest-" (guest.vmid) } {
                 summary {
                     span.name {
-                        strong { (plain(guest.name.as_deref().unwrap_or("Name not known yet"))) } " "
+                        strong { (escaped(guest.name.as_deref().unwrap_or("Name not known yet"))) } " "
                         span.kind { (guest.kind) " " (guest.vmid) }
                     }
                     " " span.dim { (state(ctx, guest)) }
@@ -167,9 +167,9 @@ fn state(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
         guest.status.as_str()
     };
     html! {
-        span.badge data-run=(plain(word)) { (plain(word)) } " on " (plain(guest.host.as_str()))
+        span.badge data-run=(escaped(word)) { (escaped(word)) } " on " (escaped(guest.host.as_str()))
         @if guest.in_use.is_some() { ", in use" }
-        @if let Some(asked) = &guest.asked { ", will run on " (plain(asked.host.as_str())) }
+        @if let Some(asked) = &guest.asked { ", will run on " (escaped(asked.host.as_str())) }
         @if let Some(until) = request_of_user(ctx, guest).and_then(|lease| lease.until) {
             ", requested by you until " (ctx.when(until))
         }
@@ -184,7 +184,7 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     let host = status.hosts.iter().find(|host| host.name == guest.host);
     html! { dl {
         @if guest.name.is_none() { dt { "Name" } dd { "PVE tells it only while the host is on." } }
-        dt { "Host" } dd { a href=(host_path(&guest.host)) { (plain(guest.host.as_str())) } }
+        dt { "Host" } dd { a href=(host_path(&guest.host)) { (escaped(guest.host.as_str())) } }
         @if guest.started_on_request && request_of_user(ctx, guest).is_some() {
             dt { "Your request" }
             dd { a href=(release_guest(guest.vmid)) { "End it without stopping the guest" } }
@@ -203,7 +203,7 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
             dt { "Preferred hosts" }
             dd { @if rule.pinned { "None: it is pinned to its host." } @else {
                 @for (place, host) in rule.prefer.iter().enumerate() {
-                    @if place > 0 { ", then " } (plain(host.as_str()))
+                    @if place > 0 { ", then " } (escaped(host.as_str()))
                 }
             } }
         }

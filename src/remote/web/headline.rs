@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use maud::{Markup, html};
 use spot_messages::{BlockCode, list, phrase};
 use spot_planner::status::week::Outlook;
-use spot_planner::status::{HostView, ModeCode, Problem, Published, StateCode, Status, plain};
+use spot_planner::status::{HostView, ModeCode, Problem, Published, StateCode, Status, escaped};
 
 use super::buttons::turning_off;
 use super::page::PageContext;
@@ -135,7 +135,7 @@ pub(super) fn state_sentence(status: &Status) -> String {
 
 /// `host1, host2 and host3`, or their number.
 fn names_or_count(hosts: &[&HostView]) -> String {
-    let names: Vec<String> = hosts.iter().map(|host| plain(host.name.as_str())).collect();
+    let names: Vec<String> = hosts.iter().map(|host| escaped(host.name.as_str())).collect();
     if names.len() <= NAMED_AT_MOST { list(names) } else { format!("{} hosts", names.len()) }
 }
 

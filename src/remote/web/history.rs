@@ -10,7 +10,7 @@ use serde::Deserialize;
 use spot_messages::web_user;
 use spot_model::HostName;
 use spot_planner::ledger::Entry;
-use spot_planner::status::{EntryView, ServiceTrouble, plain};
+use spot_planner::status::{EntryView, ServiceTrouble, escaped};
 use spot_service::{HistorySearch, SearchResults};
 
 use super::page::{PageContext, encoded, host_path};
@@ -94,7 +94,7 @@ pub(super) async fn page(
                 option value="" { "All hosts" }
                 @for host in &ctx.status().hosts {
                     option value=(host.name) selected[host.name.as_str() == wanted.host] {
-                        (plain(host.name.as_str()))
+                        (escaped(host.name.as_str()))
                     }
                 }
             }
@@ -262,7 +262,7 @@ fn row(
             span.who {
                 @match &entry.host {
                     Some(host) if host.as_str() == entry.who.as_str() => {
-                        a href=(host_path(host)) { (plain(entry.who.as_str())) }
+                        a href=(host_path(host)) { (escaped(entry.who.as_str())) }
                     },
                     Some(_) | None => (ctx.localise(entry.who.as_str()))
                 }

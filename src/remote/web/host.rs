@@ -9,7 +9,7 @@ use spot_model::{HostName, Tier};
 use spot_planner::ledger::Wants;
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{
-    BlockView, ClusterHistory, HostView, QuietView, Usage, WhyView, WindowView, plain,
+    BlockView, ClusterHistory, HostView, QuietView, Usage, WhyView, WindowView, escaped,
 };
 use spot_service::HistorySearch;
 
@@ -49,7 +49,7 @@ pub(super) async fn page(
         HistorySearch { host: Some(name.clone()), limit: ENTRIES, ..HistorySearch::default() };
     let found = history::newest_first(&web, search).await;
     let host = &why.host;
-    let name = plain(name.as_str());
+    let name = escaped(name.as_str());
     // A problem that is also a block of this host is left out, because the card shows it.
     let host_problems = ctx.status().problems.iter().filter(|problem| {
         problem.host.as_ref() == Some(&host.name)
@@ -184,8 +184,8 @@ fn guests(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let here: Vec<_> = host.guests.iter().copied().filter(|vmid| !stopped(*vmid)).collect();
     html! {
         @if !here.is_empty() {
-            ul.chips aria-label={ "Guests on " (plain(host.name.as_str())) } {
-                @for vmid in here { li { span.vmid { (vmid.to_string()) } " " (plain(name(vmid))) } }
+            ul.chips aria-label={ "Guests on " (escaped(host.name.as_str())) } {
+                @for vmid in here { li { span.vmid { (vmid.to_string()) } " " (escaped(name(vmid))) } }
             }
         }
     }
@@ -200,7 +200,7 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
         None => "None: no policy names it",
     };
     html! { dl {
-        @if let Some(node) = &host.node { (row("PVE node", html! { (plain(node)) })) }
+        @if let Some(node) = &host.node { (row("PVE node", html! { (escaped(node)) })) }
         (row("Tier", html! { (tier) }))
         @if !host.always_on() {
             (row("Wake-on-LAN", html! {
@@ -219,7 +219,7 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
                     (ctx.localise(&lease.by))
                     @if let Some(guest) = lease.guest { " for " (ctx.guest(guest)) }
                     @if let Some(until) = lease.until { " until " (ctx.when(until)) }
-                    @if let Some(because) = &lease.because { ": " (plain(because)) }
+                    @if let Some(because) = &lease.because { ": " (escaped(because)) }
                 },
             ))
         }

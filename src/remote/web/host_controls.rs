@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 use spot_messages::BlockCode;
-use spot_planner::status::{CommandState, CommandView, HostView, plain};
+use spot_planner::status::{CommandState, CommandView, HostView, escaped};
 
 use super::bookings;
 use super::buttons::{HostAction, address};
@@ -14,7 +14,7 @@ pub(super) fn main_button(ctx: &PageContext<'_>, host: &HostView) -> Markup {
         @if ctx.offers_actions() && let Some(action) = HostAction::primary(ctx.status(), host) {
             @let (title, meaning) = action.label_and_description(host);
             a.button.switch href=(address(action, host)) data-want=(action.url_name()) title=(meaning) {
-                (title) span.unseen { " " (plain(host.name.as_str())) }
+                (title) span.unseen { " " (escaped(host.name.as_str())) }
             }
         } @else if host.tier.is_none() {
             // An always-on host needs no such label: the reason on its card says so already.
@@ -37,7 +37,7 @@ pub(super) fn commands(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let listed: Vec<&CommandView> = of_host().filter(matters).collect();
     html! {
         @if !listed.is_empty() {
-            ul.plain aria-label={ "Commands for " (plain(host.name.as_str())) } {
+            ul.plain aria-label={ "Commands for " (escaped(host.name.as_str())) } {
                 @for command in listed {
                     li.move {
                         // The card shows a block by itself, with its remedy.
@@ -82,7 +82,7 @@ pub(super) fn more_actions(ctx: &PageContext<'_>, host: &HostView) -> Markup {
                     @let (title, meaning) = action.label_and_description(host);
                     li {
                         a.button href=(address(action, host)) {
-                            (title) span.unseen { " " (plain(host.name.as_str())) }
+                            (title) span.unseen { " " (escaped(host.name.as_str())) }
                         }
                         span.dim { (meaning) }
                     }

@@ -26,7 +26,7 @@ use spot_model::HostName;
 use spot_planner::ledger::Wants;
 use spot_planner::status::{
     Counters, DurationHistogram, HostView, Published, PurposeCode, Savings, StateCode, Status,
-    plain,
+    escaped,
 };
 
 use super::{ReadAccess, Web};
@@ -124,7 +124,7 @@ impl Collector for Scrape {
             "api_requests",
             "Requests to PVE's API",
             self.counts.calls.iter().map(|((endpoint, outcome), count)| {
-                ([("endpoint", plain(endpoint)), ("outcome", (*outcome).to_owned())], *count)
+                ([("endpoint", escaped(endpoint)), ("outcome", (*outcome).to_owned())], *count)
             }),
         )?;
         writer.counters(
@@ -144,8 +144,8 @@ fn service(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         "The service, its mode and its cluster",
         [
             ("version", env!("CARGO_PKG_VERSION").to_owned()),
-            ("mode", plain(status.mode.as_str())),
-            ("cluster", status.cluster.as_deref().map(plain).unwrap_or_default()),
+            ("mode", escaped(status.mode.as_str())),
+            ("cluster", status.cluster.as_deref().map(escaped).unwrap_or_default()),
         ],
     )?;
     let at = seconds(status.at);
@@ -155,7 +155,7 @@ fn service(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     writer.gauge("gaps", "What could not be read in the last poll", status.gaps.len())?;
     let policy = &status.policy;
     if let Some(commit) = &policy.commit {
-        let commit = plain(commit);
+        let commit = escaped(commit);
         writer.info("policy", "The policy in force", [("commit", commit)])?;
     }
     if let Some(age) = policy.age {
@@ -285,7 +285,7 @@ fn savings(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     writer.gauges("host_saved_energy_joules", help, joules)?;
     let Savings { total, currency, .. } = &status.savings;
     let money = total.money.zip(currency.as_ref());
-    let money = money.map(|(money, unit)| ([("currency", plain(unit))], money.number()));
+    let money = money.map(|(money, unit)| ([("currency", escaped(unit))], money.number()));
     writer.gauges("saved_money", "What that energy costs today", money.into_iter())
 }
 
@@ -293,7 +293,7 @@ fn savings(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
 /// value that was not measured.
 fn energy(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     let labels = |host: &HostName, estimated: bool| {
-        [("host", plain(host.as_str())), ("estimated", estimated.to_string())]
+        [("host", escaped(host.as_str())), ("estimated", estimated.to_string())]
     };
     let watts = status
         .hosts
@@ -359,20 +359,20 @@ fn event_counters(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Resu
         .map(|((what, outcome), count)| ([("request", *what), ("outcome", *outcome)], *count));
     writer.counters("request_outcomes", "What became of requests", outcomes)?;
     let refusals =
-        tally.refusals.iter().map(|(clause, count)| ([("clause", plain(clause))], *count));
+        tally.refusals.iter().map(|(clause, count)| ([("clause", escaped(clause))], *count));
     writer.counters("refusals", "Requests that the safety check refused, by condition", refusals)
 }
 
 /// Wakes and shutdowns of each host since the service started.
 fn power_counters(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
     let hosts = || tally.hosts.iter().take(HOSTS);
-    let label = |name: &HostName| [("host", plain(name.as_str()))];
+    let label = |name: &HostName| [("host", escaped(name.as_str()))];
     let wakes = hosts().map(|(name, counters)| (label(name), counters.wakes));
     writer.counters("wakes", "Wakes begun", wakes)?;
     let failed = hosts().map(|(name, counters)| (label(name), counters.failed_wakes));
     writer.counters("wakes_failed", "Wakes after which a host was not ready in time", failed)?;
     let left = hosts().flat_map(|(name, counters)| {
-        let host = plain(name.as_str());
+        let host = escaped(name.as_str());
         let left = counters.left.iter();
         left.map(move |(how, count)| ([("host", host.clone()), ("how", (*how).to_owned())], *count))
     });
@@ -386,7 +386,7 @@ fn power_counters(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Resu
 }
 
 fn name(host: &HostView) -> String {
-    plain(host.name.as_str())
+    escaped(host.name.as_str())
 }
 
 fn seconds(at: Timestamp) -> i64 {

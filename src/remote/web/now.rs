@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 use spot_messages::problems::Flag;
-use spot_planner::status::{BlockView, ClusterHistory, ModeCode, MoveView, OperationView, plain};
+use spot_planner::status::{BlockView, ClusterHistory, ModeCode, MoveView, OperationView, escaped};
 
 use super::page::{CARDS, PageContext};
 use super::under_way;
@@ -92,7 +92,7 @@ fn blocked(ctx: &PageContext<'_>, holds: &[&BlockView]) -> Markup {
             @let (first, more) = holds.split_at(SHOWN_PER_KIND.min(holds.len()));
             ul.plain { @for hold in first { (ctx.blocked(hold)) } }
             @if !more.is_empty() {
-                details.more id={ "held-" (plain(code.as_str())) } {
+                details.more id={ "held-" (escaped(code.as_str())) } {
                     summary { (more.len()) " more like this" }
                     ul.plain { @for hold in more { (ctx.blocked(hold)) } }
                 }

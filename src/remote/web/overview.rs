@@ -12,7 +12,7 @@ use spot_messages::{BlockCode, list};
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{
     Agenda, HereCode, PeriodSavings, Savings, ServiceTrouble, StateCode, Status, VotesView,
-    WindowView, about, plain,
+    WindowView, about, escaped,
 };
 
 use super::headline::headline;
@@ -151,7 +151,7 @@ fn summary_tiles(ctx: &PageContext<'_>) -> Markup {
     let status = ctx.status();
     let watts: Vec<u64> = status.hosts.iter().filter_map(|host| host.usage.watts).collect();
     let unknown = status.hosts.iter().filter(|host| host.usage.watts.is_none());
-    let unknown = Vec::from_iter(unknown.map(|host| plain(host.name.as_str())));
+    let unknown = Vec::from_iter(unknown.map(|host| escaped(host.name.as_str())));
     html! {
         section.summary id="summary" data-live aria-label="Figures" {
             (quorum(ctx))
@@ -179,7 +179,7 @@ fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
     let energy = |period: &PeriodSavings| {
         let kwh = period.kwh.map(|kwh| format!("{:.1}\u{a0}kWh", kwh.number()));
         let money =
-            period.money.map(|money| format!("{:.2}\u{a0}{}", money.number(), plain(currency)));
+            period.money.map(|money| format!("{:.2}\u{a0}{}", money.number(), escaped(currency)));
         [kwh, money].into_iter().flatten().collect::<Vec<_>>().join(" · ")
     };
     let total = energy(&savings.total);
@@ -295,9 +295,9 @@ fn footer(ctx: &PageContext<'_>) -> Markup {
         footer id="foot" data-live {
             @match &status.policy.commit {
                 Some(commit) => {
-                    span { "Policy " code { (plain(&commit.chars().take(12).collect::<String>())) }
-                        @if let Some(subject) = &status.policy.subject { " " (plain(subject)) }
-                        @if let Some(author) = &status.policy.author { " by " (plain(author)) }
+                    span { "Policy " code { (escaped(&commit.chars().take(12).collect::<String>())) }
+                        @if let Some(subject) = &status.policy.subject { " " (escaped(subject)) }
+                        @if let Some(author) = &status.policy.author { " by " (escaped(author)) }
                         @if let Some(taken) = status.policy.taken { ", in force since " (ctx.when(taken)) }
                         @else if let Some(age) = age { ", in force for " (age) } }
                 },
@@ -308,7 +308,7 @@ fn footer(ctx: &PageContext<'_>) -> Markup {
             @match &status.here {
                 None => {},
                 Some(HereCode::Outside) => span { "spot runs outside the cluster" },
-                Some(here) => span { "spot runs on " (plain(here.as_str())) }
+                Some(here) => span { "spot runs on " (escaped(here.as_str())) }
             }
             span { "spot " (env!("CARGO_PKG_VERSION")) }
         }

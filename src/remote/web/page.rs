@@ -10,8 +10,8 @@ use spot_io::address::Address;
 use spot_messages::{BlockCode, Text, web_user};
 use spot_model::{HostName, Vmid};
 use spot_planner::status::{
-    BlockView, GuestNames, HostView, LocalClock, Problem, Published, Purpose, Status, guest_names,
-    plain,
+    BlockView, GuestNames, HostView, LocalClock, Problem, Published, Purpose, Status, escaped,
+    guest_names,
 };
 use spot_service::problems::host_fault;
 
@@ -92,7 +92,7 @@ impl<'a> PageContext<'a> {
 
     /// Replaces guest numbers by names, and times by local times.
     pub(super) fn localise(&self, sentence: &str) -> String {
-        plain(&self.local.with_names(&web_user::unmarked(sentence).into(), &self.names))
+        escaped(&self.local.with_names(&web_user::unmarked(sentence).into(), &self.names))
     }
 
     /// A heading or a label: it has a capital, and no full stop.
@@ -153,10 +153,10 @@ impl<'a> PageContext<'a> {
                     && let Some((label, address)) = buttons::offered(offer, hosts) {
                     @if offer.until { @if place == 0 { "Until you " } @else { "until you " } }
                     @let label = if place == 0 && !offer.until { with_capital(&label) } else { label };
-                    a.offer href=(address) { (plain(&label)) }
+                    a.offer href=(address) { (escaped(&label)) }
                 } @else if place == 0 {
-                    (self.with_code(&capitalised(&plain(piece), |word| self.is_name(word))))
-                } @else { (self.with_code(&plain(piece))) }
+                    (self.with_code(&capitalised(&escaped(piece), |word| self.is_name(word))))
+                } @else { (self.with_code(&escaped(piece))) }
             }
             (full_stop(&text))
         }
@@ -226,7 +226,7 @@ impl<'a> PageContext<'a> {
 
     /// The line of the policy that accepts a problem. It is folded, to keep the hosts in view.
     pub(super) fn acceptance(&self, problem: &Problem) -> Markup {
-        let line = plain(&problem.accept_line());
+        let line = escaped(&problem.accept_line());
         let subjects = Vec::from_iter(problem.subjects()).join("-");
         html! {
             @if !problem.accepted {
@@ -284,7 +284,7 @@ impl<'a> PageContext<'a> {
             a.skip href="#main" { "Skip to the content" }
             header.top {
                 a.brand href="/" { img src="/icon.svg" alt="" width="24" height="24"; "spot" }
-                span.cluster { (plain(cluster)) }
+                span.cluster { (escaped(cluster)) }
                 nav aria-label="Pages" { (link("/", "Overview")) (link("/week", "Week")) (link("/history", "History")) }
                 span.grow {}
                 (self.clock())
@@ -301,7 +301,7 @@ impl<'a> PageContext<'a> {
             main id="main" tabindex="-1" { (body) }
             p.unseen id="said" aria-live="polite" {}
         };
-        let title = format!("{title} · {}", plain(cluster));
+        let title = format!("{title} · {}", escaped(cluster));
         document(&title, &content)
     }
 }
@@ -346,14 +346,14 @@ pub(super) async fn unknown() -> Response {
 
 /// A page that shows only a sentence and its remedy. Both have their capitals already.
 pub(super) fn refusal(status: StatusCode, sentence: &str, remedy: &str) -> Response {
-    let remedy = plain(remedy);
+    let remedy = escaped(remedy);
     refusal_with(status, sentence, &html! { (with_code(&remedy, |_| false)) (full_stop(&remedy)) })
 }
 
 pub(super) fn refusal_with(status: StatusCode, sentence: &str, remedy: &Markup) -> Response {
     let body = html! {
         section.card {
-            h1 { (plain(sentence)) (full_stop(sentence)) }
+            h1 { (escaped(sentence)) (full_stop(sentence)) }
             p { (remedy) }
             p { a.button href="/" { "Go to the overview" } }
         }
@@ -368,10 +368,10 @@ pub(super) fn unknown_host_name(host: Option<&str>) -> Response {
     let name = address.as_ref().map_or(called, |address| &address.host);
     let body = html! {
         section.card {
-            h1 { "spot does not know the name " (plain(name)) "." }
+            h1 { "spot does not know the name " (escaped(name)) "." }
             p {
                 "If this name is right, add it to spot.yaml and reload spot: "
-                code { "page: { names: [" (plain(name)) "] }" }
+                code { "page: { names: [" (escaped(name)) "] }" }
             }
         }
     };

@@ -1,12 +1,12 @@
 //! The short title of each problem. Its sentence, with the cause, stands below it.
 
 use spot_messages::BlockCode;
-use spot_planner::status::{Problem, plain};
+use spot_planner::status::{Problem, escaped};
 
 use super::page::PageContext;
 
 pub(super) fn title(ctx: &PageContext<'_>, problem: &Problem) -> String {
-    let host = problem.host.as_ref().map_or("A host".to_owned(), |host| plain(host.as_str()));
+    let host = problem.host.as_ref().map_or("A host".to_owned(), |host| escaped(host.as_str()));
     let guest = problem.guest.map_or("A guest".to_owned(), |guest| ctx.title(&ctx.guest(guest)));
     match title_of(&problem.code) {
         Title::OfHost(predicate) => format!("{host} {predicate}"),

@@ -7,7 +7,7 @@ use maud::{Markup, html};
 use spot_planner::status::cluster_history::GuestDeparture;
 use spot_planner::status::{
     ClusterHistory, HostView, MigrationProgressView, OperationView, PurposeCode, WakeView, about,
-    plain,
+    escaped,
 };
 
 use super::page::{PageContext, counted};
@@ -50,7 +50,7 @@ fn starting(ctx: &PageContext<'_>, host: &HostView, wake: &WakeView) -> Markup {
     html! {
         div.progress {
             progress value=(elapsed.min(whole)) max=(whole)
-                aria-label={ "Starting " (plain(host.name.as_str())) } {}
+                aria-label={ "Starting " (escaped(host.name.as_str())) } {}
             p.small {
                 "Starting for " (about(Duration::from_secs(elapsed)))
                 @match (wake.usual_seconds, wake.until) {
@@ -87,7 +87,7 @@ fn draining(drain: &OperationView, host: &HostView, past: &ClusterHistory) -> Ma
         @if all > 0 {
             div.progress {
                 progress value=(gone.len()) max=(all)
-                    aria-label={ "Draining " (plain(drain.host.as_str())) } {}
+                    aria-label={ "Draining " (escaped(drain.host.as_str())) } {}
                 p.small {
                     (gone.len()) " of " (counted(all, "guest")) " moved or stopped"
                     @if let Some(pace) = pace { ", the last at " (pace / 1_000_000) " MB/s" }

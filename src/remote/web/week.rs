@@ -12,7 +12,7 @@ use maud::{Markup, html};
 use spot_messages::phrase;
 use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::{CauseTotal, DAYS, HostWeek, Week, WeekPeriod, days, kind_name};
-use spot_planner::status::{BookingView, ClusterHistory, HostView, plain};
+use spot_planner::status::{BookingView, ClusterHistory, HostView, escaped};
 
 use super::chart::{Chart, code};
 use super::page::{PageContext, encoded, host_path};
@@ -112,7 +112,7 @@ fn known_since(ctx: &PageContext<'_>, week: &Week) -> Timestamp {
 }
 
 fn link(hours: &HostWeek) -> Markup {
-    html! { a href=(host_path(&hours.host)) { (plain(hours.host.as_str())) } }
+    html! { a href=(host_path(&hours.host)) { (escaped(hours.host.as_str())) } }
 }
 
 fn best_change(ctx: &PageContext<'_>, week: &Week) -> Markup {
@@ -135,7 +135,7 @@ fn best_change(ctx: &PageContext<'_>, week: &Week) -> Markup {
 fn coming_hours(chart: &Chart<'_>, hours: &HostWeek, beside: &Markup) -> Markup {
     let ctx = chart.ctx;
     let periods = Vec::from_iter(hours.past.iter().chain(&hours.planned));
-    let label = format!("{}: {}", plain(hours.host.as_str()), in_words(ctx, &hours.planned));
+    let label = format!("{}: {}", escaped(hours.host.as_str()), in_words(ctx, &hours.planned));
     let drawn = Vec::from_iter(periods.iter().copied().filter(|period| chart.shows(period)));
     let kinds = BTreeSet::from_iter(drawn.iter().map(|period| period.kind));
     html! {
@@ -192,7 +192,7 @@ fn legend(chart: &Chart<'_>, week: &Week) -> Markup {
 
 fn past_hours(chart: &Chart<'_>, hours: &HostWeek) -> Markup {
     let ctx = chart.ctx;
-    let label = format!("{}: {}", plain(hours.host.as_str()), in_words(ctx, &hours.past));
+    let label = format!("{}: {}", escaped(hours.host.as_str()), in_words(ctx, &hours.past));
     html! {
         (chart.bars(&label, &Vec::from_iter(&hours.past), &[]))
         @if !hours.causes.is_empty() {

@@ -8,7 +8,7 @@ use jiff::civil::Date;
 use maud::{Markup, html};
 use spot_messages::list;
 use spot_planner::ledger::Wants;
-use spot_planner::status::{WindowView, plain};
+use spot_planner::status::{WindowView, escaped};
 
 use super::bookings;
 use super::buttons::start_anyway;
@@ -92,7 +92,7 @@ fn by_day(ctx: &PageContext<'_>, windows: &[&WindowView], backup: Option<Duratio
 
 fn where_to_edit(ctx: &PageContext<'_>, windows: &[&WindowView]) -> Markup {
     let file_of = |window: &&WindowView| {
-        ctx.published.policy.as_ref()?.rule_files.0.get(&window.policy).map(|file| plain(file))
+        ctx.published.policy.as_ref()?.rule_files.0.get(&window.policy).map(|file| escaped(file))
     };
     let files = BTreeSet::from_iter(windows.iter().filter_map(file_of));
     html! {
@@ -115,7 +115,7 @@ fn times(ctx: &PageContext<'_>, window: &WindowView) -> String {
 
 fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> Markup {
     let now = ctx.status().at;
-    let host = plain(window.host.as_str());
+    let host = escaped(window.host.as_str());
     let can_switch =
         ctx.status().hosts.iter().any(|known| known.name == window.host && known.switchable());
     // Skip covers a backup's window for as long as past backups took, but at least for the length
@@ -128,8 +128,8 @@ fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> 
             p {
                 strong { (host) } " " span.hours { (times(ctx, window)) }
                 span.small {
-                    (plain(&window.policy))
-                    @if let Some(price) = &window.cheapest { " (" (plain(price)) ")" }
+                    (escaped(&window.policy))
+                    @if let Some(price) = &window.cheapest { " (" (escaped(price)) ")" }
                 }
             }
             @if window.paused { span.badge { "skipped" } }

@@ -49,12 +49,12 @@ pub fn is_word(text: &str) -> bool {
 
 /// `9.2.11`, `8.4.1~1`
 pub fn is_version(text: &str) -> bool {
-    let plain = |b: u8| b.is_ascii_digit() || b".~-".contains(&b);
-    !text.is_empty() && text.len() <= LONGEST_VERSION && text.bytes().all(plain)
+    let is_allowed = |b: u8| b.is_ascii_digit() || b".~-".contains(&b);
+    !text.is_empty() && text.len() <= LONGEST_VERSION && text.bytes().all(is_allowed)
 }
 
 /// Whether `text` is the name of a processor's flag or of a CPU type: `sse4_2`, `x86-64-v2-AES`.
 pub fn is_technical(text: &str) -> bool {
-    let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'_' || b == b'-';
-    !text.is_empty() && text.len() <= LONGEST_WORD && text.bytes().all(plain)
+    let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'_' || b == b'-';
+    !text.is_empty() && text.len() <= LONGEST_WORD && text.bytes().all(is_allowed)
 }

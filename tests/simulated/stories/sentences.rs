@@ -10,15 +10,18 @@ struct Case {
     never_says: &'static [&'static str],
 }
 
-const CASES: &[Case] = &[Case {
-    story: "a-host-that-is-found-on-stays-on-for-four-hours",
-    says: &["host3 is on: spot found it running"],
-    never_says: &["no longer needed"],
-}, Case {
-    story: "all-hosts-are-frozen-for-electrical-work",
-    says: &["host2 has one, but is frozen", "switch host3 on, or spot unfreeze host3"],
-    never_says: &["spot wakes it again", "spot tries to wake", "cannot wake any host"],
-}];
+const CASES: &[Case] = &[
+    Case {
+        story: "a-host-that-is-found-on-stays-on-for-four-hours",
+        says: &["host3 is on: spot found it running"],
+        never_says: &["no longer needed"],
+    },
+    Case {
+        story: "all-hosts-are-frozen-for-electrical-work",
+        says: &["host2 has one, but is frozen", "switch host3 on, or spot unfreeze host3"],
+        never_says: &["spot wakes it again", "spot tries to wake", "cannot wake any host"],
+    },
+];
 
 pub fn trials() -> Vec<Trial> {
     let trial =

@@ -9,7 +9,7 @@ use spot_planner::status::{ClusterHistory, EntryKind, Published, Savings};
 use spot_service::journal::{HistoryFilter, Journal};
 use spot_sim::Tally;
 
-use crate::terminal::output::{Console, Style, display_width, plain};
+use crate::terminal::output::{Console, Style, display_width, escaped};
 
 /// A bar has a sign for each half hour of the last day.
 const CELL: Duration = Duration::from_mins(30);
@@ -38,7 +38,7 @@ pub fn bars(
     let from = start.max(end - CELL * CELLS);
     let cells = (0..CELLS).map(|nth| from + CELL * nth).take_while(|cell| *cell + CELL / 2 < end);
     let cells = Vec::from_iter(cells);
-    let name = |hours: &HostWeek| plain(hours.host.as_str());
+    let name = |hours: &HostWeek| escaped(hours.host.as_str());
     let width = week.hosts.iter().map(|hours| display_width(&name(hours))).max().unwrap_or(0);
     let title = if from > start { "The last day, and the hours on in all" } else { "Hours on" };
     let mut axis = String::new();

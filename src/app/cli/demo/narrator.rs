@@ -22,7 +22,7 @@ use tokio::sync::{Notify, mpsc};
 
 use super::wording::Wording;
 use crate::cli::bundle::Bundle;
-use crate::terminal::output::{self, Console, Style, plain};
+use crate::terminal::output::{self, Console, Style, escaped};
 
 /// After this much real time without a journal entry, a line shows the simulated time. The delay
 /// doubles with each further such line.
@@ -143,7 +143,7 @@ impl Narrator {
             return Ok(());
         }
         let days = if days == 1 { "One day".to_owned() } else { format!("{days} days") };
-        let rules = Vec::from_iter(policy.rules().iter().map(|rule| plain(&rule.name)));
+        let rules = Vec::from_iter(policy.rules().iter().map(|rule| escaped(&rule.name)));
         let policies = match rules.as_slice() {
             [] => "no policies".to_owned(),
             [rule] => format!("the policy {rule}"),
@@ -163,7 +163,7 @@ impl Narrator {
     fn first_state(&self) -> String {
         let world = self.world.lock().expect("no code panics while it holds the world");
         let off = world.hosts().filter(|host| !host.phase.in_cluster());
-        let off = Vec::from_iter(off.map(|host| plain(host.name.as_str())));
+        let off = Vec::from_iter(off.map(|host| escaped(host.name.as_str())));
         let off = match off.as_slice() {
             [] => "all hosts are on".to_owned(),
             [host] => format!("{host} is off"),
@@ -408,7 +408,7 @@ impl EventPrinter {
             .to_string();
         let start = format!("{} {mark} ", self.console.style(Style::Dim, &time));
         let indent = " ".repeat(output::display_width(&start) + 2);
-        let what = self.console.localised(&plain(what));
+        let what = self.console.localised(&escaped(what));
         let text = style.map_or_else(|| what.clone(), |style| self.console.style(style, &what));
         Ok(output::line(&self.console.wrapped(&start, &indent, &text))?)
     }

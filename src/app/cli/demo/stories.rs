@@ -13,7 +13,7 @@ use super::summary::DemoSummary;
 use crate::cli::bundle::Bundle;
 use crate::cli::simulate;
 use crate::terminal::Exit;
-use crate::terminal::output::{self, Console, Style, plain};
+use crate::terminal::output::{self, Console, Style, escaped};
 
 pub const HELP: &str = "\
 Play story files instead, and check what each of them expects.
@@ -107,14 +107,14 @@ fn print_unplayable(path: &Path, fault: &str, json: bool) -> anyhow::Result<()> 
             events: Vec::new(),
         });
     }
-    Ok(output::line(&format!("{}\n{fault}", plain(&name)))?)
+    Ok(output::line(&format!("{}\n{fault}", escaped(&name)))?)
 }
 
 /// The given files, and all stories in the given folders.
 fn files(named: &[PathBuf]) -> anyhow::Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     for path in named {
-        let shown = plain(&path.display().to_string());
+        let shown = escaped(&path.display().to_string());
         if !path.is_dir() {
             files.push(path.clone());
             continue;
@@ -166,7 +166,7 @@ fn print(
     let console = Console::stdout(begins).in_zone(story.times.zone.clone());
     if with_events {
         for line in &story.head {
-            output::line(&plain(line))?;
+            output::line(&escaped(line))?;
         }
         let mut printer = EventPrinter::new(console.clone(), Format::FullLog);
         for line in &record.lines {
@@ -180,12 +180,12 @@ fn print(
     }
     output::line(&console.style(Style::Bold, &story.name))?;
     for Verdict { expected, mismatches } in verdicts {
-        let expected = plain(expected);
+        let expected = escaped(expected);
         let line = if mismatches.is_empty() {
             format!("  {}      {expected}", console.style(Style::Green, "ok"))
         } else {
             let failed = console.style(Style::Red, "failed");
-            format!("  {failed}  {expected}; but {}", plain(&mismatches.join(", ")))
+            format!("  {failed}  {expected}; but {}", escaped(&mismatches.join(", ")))
         };
         output::line(&line)?;
     }

@@ -10,7 +10,7 @@ use serde::Serialize;
 use spot_model::HostName;
 use spot_sim::Tally;
 
-use crate::terminal::output::{self, Console, Style, plain};
+use crate::terminal::output::{self, Console, Style, escaped};
 
 #[derive(Debug, Serialize)]
 pub struct DemoSummary {
@@ -100,7 +100,7 @@ impl DemoSummary {
             ("power-offs", self.power_offs.to_string()),
             ("migrations", format!("{} live, {} by a restart", self.migrations, self.restarts)),
             ("refused by the safety check", self.refusals.to_string()),
-            ("time on", format!("{}, of {} h", plain(&awake.join(", ")), length.as_hours())),
+            ("time on", format!("{}, of {} h", escaped(&awake.join(", ")), length.as_hours())),
             ("without quorum", format!("{} s", self.seconds_without_quorum)),
             ("guests lost", self.guests_lost.to_string()),
             ("harm by injected faults", self.bad_luck.to_string()),

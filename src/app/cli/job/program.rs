@@ -65,7 +65,7 @@ impl Program {
 
     pub fn name(&self) -> String {
         let path = self.words[0].to_string_lossy();
-        output::plain(path.rsplit('/').next().unwrap_or_default())
+        output::escaped(path.rsplit('/').next().unwrap_or_default())
     }
 
     /// The command line, quoted for a shell.

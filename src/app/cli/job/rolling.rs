@@ -340,7 +340,7 @@ fn drain_of(host: &HostName) -> Command {
 
 /// Prints a sentence with its times in the local zone.
 fn remark(sentence: &str) {
-    output::remark(&output::Console::stdout(crate::now()).localised(&output::plain(sentence)));
+    output::remark(&output::Console::stdout(crate::now()).localised(&output::escaped(sentence)));
 }
 
 #[cfg(test)]

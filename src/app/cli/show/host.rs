@@ -7,7 +7,7 @@ use spot_planner::status::{BlockView, HostView, ReasonView, StateCode, WhyView, 
 use super::heading;
 use super::sections::{blocks, bookings, hosts_kept_on, problems_to_accept, under_way};
 use crate::terminal::hints::adapt_commands;
-use crate::terminal::output::{Console, Style, plain};
+use crate::terminal::output::{Console, Style, escaped};
 
 /// All details of one host.
 pub fn why(console: &Console, why: &WhyView) -> String {
@@ -70,7 +70,7 @@ fn next_window(console: &Console, why: &WhyView) -> String {
         return "next window: none".into();
     };
     let until = closes.map_or(String::new(), |at| format!(" until {}", console.when(at)));
-    format!("next window: {}, {}{until}", plain(&window.named()), console.when(*opens))
+    format!("next window: {}, {}{until}", escaped(&window.named()), console.when(*opens))
 }
 
 /// `host3 is on: its strongest reason`
@@ -79,7 +79,7 @@ pub fn host_briefly(console: &Console, host: &HostView) -> String {
     let why = if why.is_empty() { why } else { format!(": {why}") };
     format!(
         "{} is {}{}{why}",
-        plain(host.name.as_str()),
+        escaped(host.name.as_str()),
         state(console, host),
         desired_suffix(host)
     )
@@ -118,7 +118,7 @@ pub(super) fn why_briefly(console: &Console, host: &HostView) -> String {
     parts.extend(reasons.reduce(|to_go_off, obstacle| format!("{to_go_off}, but {obstacle}")));
     let instructions = host.reasons.iter().skip(1).filter(|other| is_instruction(other));
     parts.extend(instructions.map(|shown| reason(console, shown)));
-    parts.extend(host.ahead.iter().map(|ahead| console.localised(&plain(&ahead.sentence))));
+    parts.extend(host.ahead.iter().map(|ahead| console.localised(&escaped(&ahead.sentence))));
     if host.testing_wake
         && host.reasons.first().is_none_or(|reason| reason.code != ReasonCode::Proving)
     {
@@ -145,5 +145,5 @@ fn reason(console: &Console, reason: &ReasonView) -> String {
         }
         None => String::new(),
     };
-    format!("{}{from}{until}", console.localised(&plain(&reason.sentence)))
+    format!("{}{from}{until}", console.localised(&escaped(&reason.sentence)))
 }

@@ -5,7 +5,7 @@ use spot_planner::status::{ModeCode, MoveView, PlanView};
 
 use super::sections::{blocks, forecasts, hosts_kept_on, purpose};
 use super::style_lines;
-use crate::terminal::output::{Console, Style, plain};
+use crate::terminal::output::{Console, Style, escaped};
 
 /// The next planned steps.
 pub fn plan(console: &Console, plan: &PlanView) -> String {
@@ -29,7 +29,7 @@ pub fn plan(console: &Console, plan: &PlanView) -> String {
         }
     }
     for ahead in &plan.ahead {
-        out += &format!("{} {}\n", ahead.host, console.localised(&plain(&ahead.sentence)));
+        out += &format!("{} {}\n", ahead.host, console.localised(&escaped(&ahead.sentence)));
     }
     out += &blocks(console, &plan.holds);
     out += &forecasts(console, &plan.forecasts);
@@ -50,10 +50,10 @@ pub fn plan_without_service(console: &Console, plan: &PlanView) -> String {
 
 fn describe_move(console: &Console, planned_move: &MoveView) -> String {
     let purpose = console.style(Style::Bold, &purpose(console, &planned_move.purpose));
-    let because = console.localised(&plain(&planned_move.because));
+    let because = console.localised(&escaped(&planned_move.because));
     let mut out = console.paragraph(&format!("{purpose}: "), "  ", &because);
     for request in &planned_move.requests {
-        out += &console.paragraph("    next: ", "      ", &console.localised(&plain(request)));
+        out += &console.paragraph("    next: ", "      ", &console.localised(&escaped(request)));
     }
     out
 }

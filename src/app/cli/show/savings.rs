@@ -3,7 +3,7 @@
 use spot_planner::status::{HostView, PeriodSavings, Savings, Status};
 
 use super::{heading, section};
-use crate::terminal::output::{Console, Style, plain, table};
+use crate::terminal::output::{Console, Style, escaped, table};
 
 /// Hours off and the resulting savings, for hosts that were ever off.
 pub(super) fn time_off(console: &Console, status: &Status) -> String {
@@ -14,7 +14,7 @@ pub(super) fn time_off(console: &Console, status: &Status) -> String {
         return String::new();
     }
     let Some(since) = status.savings.since else { return String::new() };
-    let currency = status.savings.currency.as_deref().map(plain).unwrap_or_default();
+    let currency = status.savings.currency.as_deref().map(escaped).unwrap_or_default();
     let row = |name: &str, savings: &Savings| {
         let rendered = |period: &PeriodSavings| savings_briefly(period, &currency);
         vec![
@@ -27,7 +27,7 @@ pub(super) fn time_off(console: &Console, status: &Status) -> String {
     let since = console.local(since).strftime("%Y-%m-%d");
     let titles = ["", "24 HOURS", "7 DAYS", &format!("SINCE {since}")];
     let mut rows = vec![titles.map(|title| console.style(Style::Dim, title)).to_vec()];
-    rows.extend(sleepers.iter().map(|host| row(&plain(host.name.as_str()), &host.savings)));
+    rows.extend(sleepers.iter().map(|host| row(&escaped(host.name.as_str()), &host.savings)));
     if sleepers.len() > 1 {
         rows.push(row("together", &status.savings));
     }
@@ -59,8 +59,8 @@ pub(super) fn energy(console: &Console, status: &Status) -> String {
             let titles = [&format!("  {month}"), "NOW", "USED", "SAVED (ESTIMATED)"];
             rows.push(titles.map(|title| console.style(Style::Dim, title)).to_vec());
         }
-        let mut row = vec![plain(&format!("  {host}"))];
-        row.extend(cells.iter().map(|cell| plain(cell)));
+        let mut row = vec![escaped(&format!("  {host}"))];
+        row.extend(cells.iter().map(|cell| escaped(cell)));
         rows.push(row);
     }
     section(console, "ENERGY", &table(console, &rows))

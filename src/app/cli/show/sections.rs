@@ -7,7 +7,7 @@ use spot_planner::status::{
 
 use super::{heading, section};
 use crate::terminal::hints::adapt_commands;
-use crate::terminal::output::{Console, Style, plain, table};
+use crate::terminal::output::{Console, Style, escaped, table};
 
 pub fn under_way(console: &Console, operations: &[OperationView]) -> String {
     if operations.is_empty() {
@@ -15,7 +15,8 @@ pub fn under_way(console: &Console, operations: &[OperationView]) -> String {
     }
     let mut rows = Vec::new();
     for operation in operations {
-        let requests = operation.requests.iter().map(|request| console.localised(&plain(request)));
+        let requests =
+            operation.requests.iter().map(|request| console.localised(&escaped(request)));
         let migrations = operation
             .migrations
             .iter()
@@ -35,7 +36,7 @@ pub fn under_way(console: &Console, operations: &[OperationView]) -> String {
 
 /// The purpose of an operation, with the guest's name.
 pub(super) fn purpose(console: &Console, purpose: &Purpose) -> String {
-    console.localised(&plain(&spot_messages::purpose(&purpose.0)))
+    console.localised(&escaped(&spot_messages::purpose(&purpose.0)))
 }
 
 /// Each booking, with the command that cancels it.
@@ -48,7 +49,7 @@ pub fn bookings(console: &Console, bookings: &[BookingView]) -> String {
         let line = format!("{host} {state}{guest} from {from:.0} until {until:.0}, booked by {by}");
         let beginning = booking.typed_beginning(Some(console.local(*from).time_zone()));
         let cancel = adapt_commands(&format!("to cancel: spot undo {host} --from {beginning}"));
-        out += &console.wrapped("  ", "    ", &console.localised(&plain(&line)));
+        out += &console.wrapped("  ", "    ", &console.localised(&escaped(&line)));
         out += &format!("\n    {}\n", console.style(Style::Dim, &cancel));
     }
     section(console, "BOOKINGS", &out)
@@ -62,7 +63,7 @@ pub fn problems_to_accept(console: &Console, problems: &[Problem]) -> String {
         out += &console.wrapped("  ", "  ", &console.text(&problem.sentence.as_str().into()));
         let how = format!("To get no more notifications about it, {}:", Problem::HOW_TO_ACCEPT);
         out += &format!("\n{}", console.wrapped("    ", "    ", &how));
-        out += &format!("\n      {}\n", plain(&problem.accept_line()));
+        out += &format!("\n      {}\n", escaped(&problem.accept_line()));
     }
     section(console, "PROBLEMS", &out)
 }
@@ -105,8 +106,8 @@ pub fn forecasts(console: &Console, forecasts: &[ForecastView]) -> String {
     }
     let row = |forecast: &ForecastView| {
         vec![
-            format!("  {}", plain(forecast.host.as_str())),
-            console.localised(&plain(&forecast.sentence)),
+            format!("  {}", escaped(forecast.host.as_str())),
+            console.localised(&escaped(&forecast.sentence)),
         ]
     };
     let rows: Vec<Vec<String>> = forecasts.iter().map(row).collect();
@@ -119,8 +120,8 @@ pub fn voters(console: &Console, voters: &[VoterView]) -> String {
         let until =
             voter.until.map_or(String::new(), |until| format!(" ({})", console.when(until)));
         vec![
-            format!("  {}", plain(voter.host.as_str())),
-            format!("{}{until}", plain(&voter.sentence)),
+            format!("  {}", escaped(voter.host.as_str())),
+            format!("{}{until}", escaped(&voter.sentence)),
         ]
     };
     let rows: Vec<Vec<String>> = voters.iter().map(row).collect();
@@ -130,8 +131,8 @@ pub fn voters(console: &Console, voters: &[VoterView]) -> String {
 /// Hosts that stay on for guests, and what would let each of them sleep.
 pub fn hosts_kept_on(console: &Console, carriers: &[CarrierView]) -> String {
     let lines = |carrier: &CarrierView| {
-        let sentence = console.wrapped("  ", "  ", &console.localised(&plain(&carrier.sentence)));
-        format!("{sentence}\n{}\n", console.wrapped("    → ", "      ", &plain(&carrier.remedy)))
+        let sentence = console.wrapped("  ", "  ", &console.localised(&escaped(&carrier.sentence)));
+        format!("{sentence}\n{}\n", console.wrapped("    → ", "      ", &escaped(&carrier.remedy)))
     };
     let lines: String = carriers.iter().map(lines).collect();
     section(console, "WHEN ALL WINDOWS AND LEASES HAVE ENDED", &lines)

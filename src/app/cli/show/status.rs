@@ -14,7 +14,7 @@ use super::savings::{energy, time_off};
 use super::sections::{blocks, bookings, under_way, voters};
 use super::{heading, section, style_lines};
 use crate::terminal::hints::adapt_commands;
-use crate::terminal::output::{Console, Style, plain, table};
+use crate::terminal::output::{Console, Style, escaped, table};
 
 /// The whole cluster on one page.
 pub fn status(console: &Console, status: &Status) -> String {
@@ -38,7 +38,7 @@ pub fn status_observed_at(console: &Console, status: &Status, observed: Timestam
     if !status.gaps.is_empty() {
         out += &heading(console, "NOT VISIBLE");
         for gap in &status.gaps {
-            out += &console.paragraph("  ", "  ", &plain(gap));
+            out += &console.paragraph("  ", "  ", &escaped(gap));
         }
     }
     out
@@ -51,7 +51,7 @@ fn header(console: &Console, status: &Status, observed: Timestamp) -> String {
         ModeCode::DryRun => {
             console.style(Style::Yellow, "dry run (only manual commands are carried out)")
         }
-        mode => plain(mode.as_str()),
+        mode => escaped(mode.as_str()),
     });
     parts.push(if status.standalone {
         "standalone".to_owned()
@@ -63,8 +63,8 @@ fn header(console: &Console, status: &Status, observed: Timestamp) -> String {
             // A commit is usually identified by its first characters.
             let short: String = commit.chars().take(12).collect();
             match status.policy.taken {
-                Some(taken) => format!("policy {} since {}", plain(&short), console.when(taken)),
-                None => format!("policy {}", plain(&short)),
+                Some(taken) => format!("policy {} since {}", escaped(&short), console.when(taken)),
+                None => format!("policy {}", escaped(&short)),
             }
         }
         None => console.style(Style::Red, "no policy"),
@@ -81,8 +81,8 @@ fn header(console: &Console, status: &Status, observed: Timestamp) -> String {
         let committed = status.policy.committed.map(|at| format!(", {}", console.when(at)));
         let text = format!(
             "policy: \"{}\" by {}{}",
-            plain(subject),
-            plain(author),
+            escaped(subject),
+            escaped(author),
             committed.unwrap_or_default()
         );
         out +=
@@ -118,13 +118,13 @@ fn warnings(console: &Console, status: &Status) -> String {
     if let Some(refused) = &status.policy.refused
         && !status.has_problem(BlockCode::PolicyRefused)
     {
-        let text = refused_policy_sentence(&plain(refused));
+        let text = refused_policy_sentence(&escaped(refused));
         out += &console.paragraph("! ", "  ", &text);
     }
     if let Some(unreached) = &status.policy.unreached
         && !status.has_problem(BlockCode::PolicyUnreached)
     {
-        let text = unreached_policy_sentence(&plain(unreached));
+        let text = unreached_policy_sentence(&escaped(unreached));
         out += &console.paragraph("! ", "  ", &text);
     }
     let mut unlisted = Vec::new();
@@ -132,8 +132,8 @@ fn warnings(console: &Console, status: &Status) -> String {
         unlisted.extend(&status.trouble);
     }
     for trouble in unlisted.into_iter().chain(&status.config_change) {
-        let remedy = adapt_commands(&plain(&trouble.remedy));
-        out += &console.paragraph("! ", "  ", &plain(&trouble.sentence));
+        let remedy = adapt_commands(&escaped(&trouble.remedy));
+        out += &console.paragraph("! ", "  ", &escaped(&trouble.sentence));
         out += &console.paragraph("  → ", "    ", &remedy);
     }
     if status.here.is_none() {
@@ -171,7 +171,7 @@ fn hosts(console: &Console, status: &Status) -> String {
     let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
     for host in &status.hosts {
         rows.push(vec![
-            plain(host.name.as_str()),
+            escaped(host.name.as_str()),
             host.tier.map_or("-".into(), |tier| tier.to_string()),
             state(console, host) + desired_suffix(host),
             host.state_since(&status.operations).map_or("-".into(), |since| console.when(since)),
@@ -196,7 +196,7 @@ fn guests(console: &Console, status: &Status) -> String {
             list.push(stopped_guest_line(console, view) + &demand_suffix(console, view));
         }
         if !list.is_empty() {
-            let name = format!("  {}", plain(host.name.as_str()));
+            let name = format!("  {}", escaped(host.name.as_str()));
             rows.push(vec![name, list.join(", ")]);
         }
     }
@@ -206,7 +206,7 @@ fn guests(console: &Console, status: &Status) -> String {
 /// Who needs the guest, in brackets; empty if nobody does.
 fn demand_suffix(console: &Console, guest: &GuestView) -> String {
     if let Some(lease) = &guest.asked {
-        format!(" (needed on {} by {})", lease.host, console.localised(&plain(&lease.by)))
+        format!(" (needed on {} by {})", lease.host, console.localised(&escaped(&lease.by)))
     } else if guest.in_use.is_some() {
         " (in use)".to_owned()
     } else if guest.needed_by.is_empty() {
@@ -219,15 +219,15 @@ fn demand_suffix(console: &Console, guest: &GuestView) -> String {
 /// `201 gpu-box`, with PVE's state if it is not simply running.
 pub(super) fn guest(guest: &GuestView) -> String {
     let name = guest.name.as_deref().filter(|name| !name.is_empty());
-    let name = name.map_or(String::new(), |name| format!(" {}", plain(name)));
+    let name = name.map_or(String::new(), |name| format!(" {}", escaped(name)));
     match &guest.status {
         RunCode::Running => format!("{}{name}", guest.vmid),
-        other => format!("{}{name} ({})", guest.vmid, plain(other.as_str())),
+        other => format!("{}{name} ({})", guest.vmid, escaped(other.as_str())),
     }
 }
 
 pub(super) fn stopped_guest_line(console: &Console, guest: &GuestView) -> String {
-    let name = guest.name.as_deref().map_or(String::new(), |name| format!(" {}", plain(name)));
+    let name = guest.name.as_deref().map_or(String::new(), |name| format!(" {}", escaped(name)));
     let stop = guest.stop_record.as_ref();
     let how = stop.map_or("stopped by spot", |stop| how_stopped(stop.how));
     let since = stop.map_or(String::new(), |stop| format!(" since {}", console.when(stop.since)));
@@ -248,8 +248,8 @@ pub fn how_stopped(cause: StopCause) -> &'static str {
 fn commands(console: &Console, commands: &[CommandView]) -> String {
     let mut out = String::new();
     for command in commands.iter().filter(|command| command.state != CommandState::Done) {
-        let by = command.by.as_deref().map_or(String::new(), |by| format!("{}, ", plain(by)));
-        let asked = format!("{} ({by}{})", plain(&command.sentence), console.when(command.since));
+        let by = command.by.as_deref().map_or(String::new(), |by| format!("{}, ", escaped(by)));
+        let asked = format!("{} ({by}{})", escaped(&command.sentence), console.when(command.since));
         out += &console.paragraph("  ", "    ", &console.localised(&asked));
         if !command.remedy.is_empty() {
             let remedy = console.text(&command.remedy);

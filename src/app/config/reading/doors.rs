@@ -33,8 +33,8 @@ impl ConfigReader<'_> {
         let mut doors: BTreeMap<String, DoorConfig> = BTreeMap::new();
         let Some(fields) = self.read.open_fields(at) else { return doors };
         for (name, at) in fields.all() {
-            let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
-            if name.is_empty() || !name.bytes().all(plain) {
+            let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
+            if name.is_empty() || !name.bytes().all(is_allowed) {
                 let why =
                     format!("`{name}` is not a valid door name: use letters, digits, `-` and `_`");
                 self.fault::<()>(&at, why);
@@ -194,8 +194,8 @@ impl ConfigReader<'_> {
         match (entries.get("guest"), entries.get("host")) {
             (Some(at), None) => {
                 let text = self.text(at)?;
-                let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
-                if text.bytes().all(plain) && text.bytes().any(|b| b.is_ascii_alphabetic()) {
+                let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
+                if text.bytes().all(is_allowed) && text.bytes().any(|b| b.is_ascii_alphabetic()) {
                     return Some(DoorTarget::GuestNamed(text.to_owned()));
                 }
                 let guest = |text: &str| scalars::whole(text, 0, u32::MAX).map(Vmid);

@@ -33,9 +33,9 @@ impl ConfigReader<'_> {
             }
         };
         let topic = |text: &str| {
-            let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '/');
+            let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '/');
             let edges = text.starts_with('/') || text.ends_with('/');
-            (!edges && text.chars().all(plain)).then(|| text.to_owned())
+            (!edges && text.chars().all(is_allowed)).then(|| text.to_owned())
         };
         let discovery = match entries.get("discovery") {
             Some(at) => self.value(at, "write a topic such as homeassistant", topic)?,

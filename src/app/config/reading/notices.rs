@@ -93,8 +93,8 @@ impl ConfigReader<'_> {
         let url = self.http_url(at, "ntfy")?;
         let token = self.optional_token(entries)?;
         let (server, topic) = url.rsplit_once('/').unwrap_or((&url, ""));
-        let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
-        if topic.is_empty() || !topic.bytes().all(plain) || server.ends_with('/') {
+        let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
+        if topic.is_empty() || !topic.bytes().all(is_allowed) || server.ends_with('/') {
             let why = "`ntfy` must be the URL of a topic, such as https://ntfy.sh/my-homelab";
             return self.fault(at, why);
         }

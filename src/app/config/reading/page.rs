@@ -85,8 +85,8 @@ impl ConfigReader<'_> {
     fn names(&mut self, at: &Located<'_>) -> Option<Vec<String>> {
         const HELP: &str =
             "write only a name, such as spot.example.org, without scheme, port or path";
-        let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'.';
-        let name = |text: &str| text.bytes().all(plain).then(|| text.to_ascii_lowercase());
+        let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'.';
+        let name = |text: &str| text.bytes().all(is_allowed).then(|| text.to_ascii_lowercase());
         let items = self.read.list_or_one(at, HELP)?;
         items.iter().map(|item| self.value(item, HELP, name)).collect()
     }

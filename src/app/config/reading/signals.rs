@@ -23,8 +23,8 @@ impl ConfigReader<'_> {
         let mut signals = BTreeMap::new();
         let Some(fields) = self.read.open_fields(at) else { return signals };
         for (name, at) in fields.all() {
-            let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
-            if name.is_empty() || !name.bytes().all(plain) {
+            let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
+            if name.is_empty() || !name.bytes().all(is_allowed) {
                 let why = format!(
                     "`{name}` is not a valid signal name: use letters, digits, `-` and `_`"
                 );
@@ -230,8 +230,8 @@ impl ConfigReader<'_> {
     ) -> Option<SignalProtocol> {
         self.refuse_others(entries, "nut", what);
         let word = |text: &str| {
-            let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
-            (!text.is_empty() && text.bytes().all(plain)).then(|| text.to_owned())
+            let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
+            (!text.is_empty() && text.bytes().all(is_allowed)).then(|| text.to_owned())
         };
         let place = |text: &str| {
             let (ups, server) = text.split_once('@')?;

@@ -36,8 +36,8 @@ impl ConfigReader<'_> {
     }
 
     fn api_token(&mut self, name: &str, at: &Located<'_>) -> Option<ApiToken> {
-        let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
-        if !(1..=LONGEST_NAME).contains(&name.len()) || !name.bytes().all(plain) {
+        let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
+        if !(1..=LONGEST_NAME).contains(&name.len()) || !name.bytes().all(is_allowed) {
             let why = format!(
                 "`{name}` is not a valid name for an API token: use up to {LONGEST_NAME} letters, \
                  digits, `-` and `_`"

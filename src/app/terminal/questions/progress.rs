@@ -30,7 +30,7 @@ impl Progress {
         }
         let style = ProgressStyle::with_template(template).expect("the templates are constants");
         bar.set_style(style.tick_chars("|/-\\ "));
-        bar.set_message(output::plain(text));
+        bar.set_message(output::escaped(text));
         bar.enable_steady_tick(REDRAW_EVERY);
         Progress(bar)
     }

@@ -3,7 +3,7 @@
 use axum::response::Response;
 use maud::{Markup, html};
 use spot_planner::status::{
-    BlockView, CommandPreview, DoorView, ModeCode, MoveView, ServiceTrouble, plain,
+    BlockView, CommandPreview, DoorView, ModeCode, MoveView, ServiceTrouble, escaped,
 };
 use spot_service::CommandReply;
 
@@ -71,7 +71,7 @@ pub(super) fn page(
     let door = if is_up && host.is_some() { given.door(ctx) } else { None };
     let title = match door {
         Some(door) => format!("Start {}", door_page::name_of(ctx, door)),
-        None => plain(&action.title(ctx)),
+        None => escaped(&action.title(ctx)),
     };
     let is_possible = matches!(preview, Ok(CommandReply::Preview { .. }));
     // If the action has a time, the button stays enabled after a refusal: the user may correct it.
@@ -79,7 +79,7 @@ pub(super) fn page(
     let body = html! {
         nav.crumbs aria-label="Breadcrumb" {
             a href="/" { "Overview" }
-            @if let Some(host) = host { " / " a href=(host_path(&host.name)) { (plain(host.name.as_str())) } }
+            @if let Some(host) = host { " / " a href=(host_path(&host.name)) { (escaped(host.name.as_str())) } }
         }
         h1 { (title) "?" }
         form.card.ask method="post" {

@@ -1,7 +1,7 @@
 //! Escapes text from outside so that it is safe in a terminal and on a page.
 
 /// The text with every control character and direction mark escaped.
-pub fn plain(text: &str) -> String {
+pub fn escaped(text: &str) -> String {
     let mut safe = String::with_capacity(text.len());
     for c in text.chars() {
         if needs_escape(c) {
