@@ -7,7 +7,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::HostName;
 use spot_model::operation::{OperationEvent, OperationId, OperationStage, Outcome};
-use spot_model::request::{Request, RequestResult};
+use spot_model::request::RequestResult;
 use spot_planner::ledger::Entry;
 use spot_planner::status::{ClusterHistory, EntryKind, EntryView, GuestNames, ServiceTrouble, Who};
 
@@ -41,12 +41,6 @@ pub fn entry_view(stored: &StoredEntry) -> EntryView {
             _ => None,
         },
         is_receipt: matches!(&stored.entry, Entry::Progress { event, .. } if is_receipt(event)),
-        begins: match &stored.entry {
-            Entry::Begun { purpose, .. } => Some(purpose.clone()),
-            _ => None,
-        },
-        packets: matches!(&stored.entry, Entry::Progress { event, .. } if is_packets(event)),
-        is_limit: matches!(&stored.entry, Entry::Blocked { code, .. } if code.is_limit()),
         source: Some(Box::new(stored.entry.clone())),
     }
 }
@@ -58,18 +52,6 @@ fn is_receipt(event: &OperationEvent) -> bool {
             | OperationEvent::Settled { outcome: Outcome::Effective, .. }
             | OperationEvent::Ended { stage: OperationStage::Done, .. }
     )
-}
-
-fn is_packets(event: &OperationEvent) -> bool {
-    match event {
-        OperationEvent::Intended { request: Request::Wake { step, .. }, .. } => {
-            step.as_ref().is_none_or(|step| !step.uses_power_device())
-        }
-        OperationEvent::Answered { answer: RequestResult::Sent { packets, .. }, .. } => {
-            *packets > 0
-        }
-        _ => false,
-    }
 }
 
 /// The newest entries, of one host or of all.

@@ -3,11 +3,12 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::{EntryKind, Text};
-use spot_model::operation::OperationId;
-use spot_model::request::Move;
+use spot_model::operation::{OperationEvent, OperationId};
+use spot_model::request::{Move, Request, RequestResult};
 use spot_model::{HostName, Vmid};
 
 use super::Who;
+use crate::ledger::Entry;
 
 /// One journal entry as it is shown and streamed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,18 +30,10 @@ pub struct EntryView {
     /// The entry says only that a request was accepted, or that it is done.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_receipt: bool,
-    /// The move that this entry begins. Like `packets`, it is known only in the service's process.
+    /// The entry itself, for an interface that needs more than its sentence. It is known only in
+    /// the service's process, and so is what the methods derive from it.
     #[serde(skip)]
-    pub begins: Option<Move>,
-    /// The entry is a round of wake-up packets, or the answer to one.
-    #[serde(skip)]
-    pub packets: bool,
-    /// The entry names a limit of the cluster, and nothing that has happened.
-    #[serde(skip)]
-    pub is_limit: bool,
-    /// The entry itself, for an interface that needs more than its sentence.
-    #[serde(skip)]
-    pub source: Option<Box<crate::ledger::Entry>>,
+    pub source: Option<Box<Entry>>,
 }
 
 impl EntryView {
@@ -49,6 +42,27 @@ impl EntryView {
         let EntryView { who, sentence, .. } = self;
         let named = *who == Who::Spot || Text::from(sentence.as_str()).names(who.as_str());
         if named { sentence.clone() } else { format!("{who}: {sentence}") }
+    }
+
+    /// The move that this entry begins.
+    pub fn begun_move(&self) -> Option<&Move> {
+        let Entry::Begun { purpose, .. } = self.source.as_deref()? else { return None };
+        Some(purpose)
+    }
+
+    /// Whether the entry names a limit of the cluster, and nothing that has happened.
+    pub fn is_limit(&self) -> bool {
+        matches!(self.source.as_deref(), Some(Entry::Blocked { code, .. }) if code.is_limit())
+    }
+
+    /// Whether the entry is a round of wake-up packets, or the answer to one.
+    pub fn is_about_packets(&self) -> bool {
+        let Some(Entry::Progress { event, .. }) = self.source.as_deref() else { return false };
+        if let OperationEvent::Intended { request: Request::Wake { step, .. }, .. } = event {
+            return step.as_ref().is_none_or(|step| !step.uses_power_device());
+        }
+        let OperationEvent::Answered { answer, .. } = event else { return false };
+        matches!(answer, RequestResult::Sent { packets: 1.., .. })
     }
 }
 

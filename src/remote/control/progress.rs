@@ -212,9 +212,6 @@ mod tests {
                 moved,
                 operation: None,
                 is_receipt: false,
-                begins: None,
-                packets: false,
-                is_limit: false,
                 source: None,
             };
             assert_eq!(progress.entry(&entry).is_some(), reported, "{entry:?}");

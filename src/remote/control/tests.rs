@@ -37,9 +37,6 @@ fn entry(seq: u64) -> EntryView {
         moved: None,
         operation: None,
         is_receipt: false,
-        begins: None,
-        packets: false,
-        is_limit: false,
         source: None,
     }
 }

@@ -302,10 +302,10 @@ impl EventPrinter {
         let Some(entry) = entry else { return who == OWNER };
         // The start of a wake or a drain is printed, because it says why. Of other operations
         // only the outcome is printed.
-        if matches!(entry.begins, Some(Move::Wake(_) | Move::Drain(_))) {
+        if matches!(entry.begun_move(), Some(Move::Wake(_) | Move::Drain(_))) {
             return true;
         }
-        EntryKind::OUTCOMES.contains(&entry.kind) && !entry.is_limit
+        EntryKind::OUTCOMES.contains(&entry.kind) && !entry.is_limit()
     }
 
     /// Whether `entry` reports packets that were reported before in the same wake. It also notes
@@ -314,7 +314,8 @@ impl EventPrinter {
         if matches!(entry.kind, EntryKind::HostReady | EntryKind::WakeFailed | EntryKind::Begun) {
             self.reported_packets.retain(|(who, _)| *who != entry.who);
         }
-        entry.packets && !self.reported_packets.insert((entry.who.clone(), entry.sentence.clone()))
+        entry.is_about_packets()
+            && !self.reported_packets.insert((entry.who.clone(), entry.sentence.clone()))
     }
 
     pub fn event(

@@ -99,13 +99,13 @@ fn begins_wake_for(entry: &EntryView, command: &EntryView) -> bool {
         matches!(command.source.as_deref(), Some(Entry::LeaseOrPause { wants: Wants::Off, .. }));
     command.kind == EntryKind::LeaseGranted
         && !is_pause
-        && matches!(entry.begins, Some(Move::Wake(_)))
+        && matches!(entry.begun_move(), Some(Move::Wake(_)))
         && entry.host == command.host
 }
 
 fn begins_guest_move_for(entry: &EntryView, command: &EntryView) -> bool {
     let is_stop = command.kind == EntryKind::GuestStopRequested;
-    match &entry.begins {
+    match entry.begun_move() {
         Some(Move::Stop(guest, _)) => is_stop && command.guest == Some(*guest),
         Some(Move::Place(guest, _)) => !is_stop && command.guest == Some(*guest),
         Some(_) | None => false,
@@ -132,7 +132,9 @@ mod tests {
     }
 
     fn begun(time: &str, operation: u64, purpose: Move) -> EntryView {
-        EntryView { begins: Some(purpose), operation: Some(operation), ..entry(time, "begun") }
+        let source =
+            Some(Box::new(Entry::Begun { id: operation, purpose, because: String::new() }));
+        EntryView { source, operation: Some(operation), ..entry(time, "begun") }
     }
 
     /// The entries as a search returns them.
