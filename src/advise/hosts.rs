@@ -149,7 +149,8 @@ mod tests {
         let woken = |nics: &[&Nic]| -> Vec<String> {
             macs_that_wake(nics).iter().map(ToString::to_string).collect()
         };
-        let (bond, first) = ("ea:00:00:00:00:8f", "a8:a1:59:00:00:45");
+        let bond = "ea:00:00:00:00:8f";
+        let first = "a8:a1:59:00:00:45";
         let nics = [nic(bond, Some(first)), nic(bond, Some("a8:a1:59:00:00:46"))];
         assert_eq!(woken(&[&nics[0], &nics[1]]), [first, "a8:a1:59:00:00:46", bond]);
         assert_eq!(woken(&[&nic(first, None)]), [first]);

@@ -103,7 +103,8 @@ mod tests {
     fn the_umask_does_not_change_the_mode_of_a_new_file_or_folder() {
         let top = tempfile::tempdir().unwrap();
         let mode = |path: &Path| path.metadata().unwrap().permissions().mode() & 0o777;
-        let (before, inner) = (mode(top.path()), top.path().join("spot/policies"));
+        let before = mode(top.path());
+        let inner = top.path().join("spot/policies");
         create_folder(&inner, 0o777).unwrap();
         write_file(&inner.join(FIRST_POLICY), "hosts: {}", 0o666).unwrap();
         assert_eq!([mode(&top.path().join("spot")), mode(&inner)], [0o777; 2]);

@@ -52,7 +52,8 @@ fn by_the_device() -> World {
                 *member = MemberVotes { votes: 1, device: Some("A,V,NMW".into()) };
             }
             view.conf.votes.insert("host1".into(), 1);
-            let (algorithm, server) = (DeviceAlgorithm::Lms, Some("10.0.0.9".to_owned()));
+            let algorithm = DeviceAlgorithm::Lms;
+            let server = Some("10.0.0.9".to_owned());
             view.conf.device = Some(DeviceConf { algorithm, votes: Some(2), server });
             view.device_votes = Some(2);
         }
@@ -72,7 +73,8 @@ fn machine_off() -> World {
             MachineInfo { address: "10.0.0.20".into(), lists_tasks: true, stoppable: true };
         w.seen.machines.insert(host("filer"), machine);
         w.bounds.may_power_off.insert(host("filer"));
-        let (storages, backups) = (["tank".to_owned()].into(), ["pbs".to_owned()].into());
+        let storages = ["tank".to_owned()].into();
+        let backups = ["pbs".to_owned()].into();
         w.bounds
             .machines
             .insert(host("filer"), MachineUses { storages, backups, checks: vec!["users".into()] });
@@ -117,7 +119,9 @@ fn a_member_that_looks_standalone_is_refused_before_its_guests_stop() {
     let mut world = standalone_off();
     world.answer(other_nodes(), Answer::OtherNodes(["host1".to_owned()].into()));
     assert_eq!(world.verdict(), "in_no_cluster");
-    let (guest, kind, host3) = (Vmid(203), GuestKind::Vm, host("host3"));
+    let guest = Vmid(203);
+    let kind = GuestKind::Vm;
+    let host3 = host("host3");
     world.guest(203).status = RunState::Running;
     world.bounds.may_stop_guests.insert(guest);
     let stop = Request::ShutDownGuest { guest, kind, host: host3.clone(), timeout_seconds: 60 };
@@ -158,7 +162,8 @@ fn dangers_beside() -> Vec<(&'static str, World)> {
     let device = |server: &'static str, qnetd_in| {
         changed(machine_off(), |w| {
             (w.bounds.device_votes, w.bounds.qnetd_in) = (Some(1), qnetd_in);
-            let (algorithm, server) = (DeviceAlgorithm::Lms, Some(server.to_owned()));
+            let algorithm = DeviceAlgorithm::Lms;
+            let server = Some(server.to_owned());
             w.evidence("host1").conf.device =
                 Some(DeviceConf { algorithm, votes: Some(1), server });
         })
@@ -215,14 +220,20 @@ fn dangers_beside() -> Vec<(&'static str, World)> {
 }
 
 fn migrate(how: Migration) -> World {
-    let (guest, kind, from, to) = (Vmid(201), GuestKind::Vm, host("host2"), host("host3"));
-    let (bandwidth, timeout_seconds) = (None, None);
+    let guest = Vmid(201);
+    let kind = GuestKind::Vm;
+    let from = host("host2");
+    let to = host("host3");
+    let bandwidth = None;
+    let timeout_seconds = None;
     let local_disks = false;
     home(Request::Migrate { guest, kind, from, to, how, local_disks, bandwidth, timeout_seconds })
 }
 
 fn shut_down() -> World {
-    let (guest, kind, host) = (Vmid(201), GuestKind::Vm, host("host2"));
+    let guest = Vmid(201);
+    let kind = GuestKind::Vm;
+    let host = host("host2");
     home(Request::ShutDownGuest { guest, kind, host, timeout_seconds: 60 })
 }
 
@@ -303,8 +314,8 @@ impl World {
             at: at(NOW).civil,
             by_configured_votes: false,
         };
-        let one = Operation::begun(1, purpose, at(NOW).civil).after(&event).unwrap();
-        self.under_way.push(one);
+        let operation = Operation::begun(1, purpose, at(NOW).civil).after(&event).unwrap();
+        self.under_way.push(operation);
     }
 
     fn questions(&self) -> BTreeSet<Question> {
@@ -731,7 +742,9 @@ fn unknown_facts_are_requested_stage_by_stage() {
 #[test]
 fn a_drain_begins_only_if_its_host_may_go_off() {
     let ask = |world: &World| {
-        let (guest, kind, host3) = (Vmid(203), GuestKind::Vm, host("host3"));
+        let guest = Vmid(203);
+        let kind = GuestKind::Vm;
+        let host3 = host("host3");
         let stop = Request::ShutDownGuest { guest, kind, host: host3, timeout_seconds: 60 };
         let mut world = world.clone();
         world.guest(203).status = RunState::Running;
@@ -849,7 +862,9 @@ fn a_migrating_guest_counts_as_arriving_unless_spot_moves_it_elsewhere() {
         panic!()
     };
     let (from, to) = (host("host2"), host("host1"));
-    let (local_disks, bandwidth, timeout_seconds) = (false, None, None);
+    let local_disks = false;
+    let bandwidth = None;
+    let timeout_seconds = None;
     let home =
         Request::Migrate { guest, kind, from, to, how, local_disks, bandwidth, timeout_seconds };
     world.under_way(Move::Drain(host("host2")), home);
@@ -1166,7 +1181,8 @@ fn each_problem_with_the_votes_has_its_own_refusal() {
         (
             "qdevice_not_reloaded",
             |w| {
-                let (algorithm, server) = (DeviceAlgorithm::Lms, None);
+                let algorithm = DeviceAlgorithm::Lms;
+                let server = None;
                 let device = DeviceConf { algorithm, votes: Some(4), server };
                 w.each_evidence(|view| view.conf.device = Some(device.clone()));
             },

@@ -328,11 +328,11 @@ mod tests {
             let questions = [of("host3"), of("evil.example.org")];
             loop {
                 let seen = backend.observe(&questions).await;
-                if let [one, other] =
+                if let [of_known, of_unknown] =
                     questions.each_ref().map(|question| seen.answers.get(question).cloned())
-                    && let (Some(one), Some(other)) = (one, other)
+                    && let (Some(of_known), Some(of_unknown)) = (of_known, of_unknown)
                 {
-                    return (one.answer, other.answer);
+                    return (of_known.answer, of_unknown.answer);
                 }
                 tokio::task::yield_now().await;
             }

@@ -370,8 +370,8 @@ mod tests {
             every,
         };
         let hour = Duration::from_secs(3_600);
-        let (github, awattar) =
-            ("https://api.github.com/repos/a/b", "https://api.awattar.at/v1/marketdata");
+        let github = "https://api.github.com/repos/a/b";
+        let awattar = "https://api.awattar.at/v1/marketdata";
         for (source, seconds) in [
             (source("http://192.168.1.5:8123/api", None, None), [10, 5, 10, 10]),
             (source("http://192.168.1.5:8123/api", None, Some(hour)), [3_600, 5, 10, 20]),

@@ -410,7 +410,7 @@ mod tests {
     #[test]
     fn rounds_of_packets_are_counted() {
         let wake = Request::Wake { host: "host3".into(), targets: vec![], step: None };
-        let one = Operation::begun(1, Move::Wake("host3".into()), at())
+        let operation = Operation::begun(1, Move::Wake("host3".into()), at())
             .after(&OperationEvent::Intended {
                 request_id: 1,
                 request: wake,
@@ -418,13 +418,14 @@ mod tests {
                 by_configured_votes: false,
             })
             .unwrap();
-        assert_eq!((one.wake_rounds, one.last_wake_round), (1, Some(at())));
+        assert_eq!((operation.wake_rounds, operation.last_wake_round), (1, Some(at())));
     }
 
     #[test]
     fn packets_with_other_wake_settings_prove_none() {
         let send = |wake: Operation, request_id, mac: &str| {
-            let (mac, relay) = (mac.parse().unwrap(), None);
+            let mac = mac.parse().unwrap();
+            let relay = None;
             let way = WolTarget {
                 mac,
                 broadcast: None,
@@ -433,7 +434,8 @@ mod tests {
                 relay,
             };
             let request = Request::Wake { host: "host3".into(), targets: vec![way], step: None };
-            let (at, by_configured_votes) = (at(), false);
+            let at = at();
+            let by_configured_votes = false;
             let answer = RequestResult::Sent { packets: 1, via: vec![], failures: vec![] };
             let asked = OperationEvent::Intended { request_id, request, at, by_configured_votes };
             let sent = OperationEvent::Answered { request_id, answer };

@@ -280,7 +280,7 @@ mod tests {
 
     #[test]
     fn one_condition_implies_another() {
-        for (one, other, implies) in [
+        for (premise, conclusion, implies) in [
             ("a > 3", "a > 0", true),
             ("a > 0", "a > 3", false),
             ("a = 3", "a >= 3", true),
@@ -291,7 +291,11 @@ mod tests {
             ("a != online", "a = battery", false),
         ] {
             let read = |text| Condition::read(text).unwrap();
-            assert_eq!(read(one).implies(&read(other)), implies, "{one}, {other}");
+            assert_eq!(
+                read(premise).implies(&read(conclusion)),
+                implies,
+                "{premise}, {conclusion}"
+            );
         }
     }
 }

@@ -587,7 +587,7 @@ mod tests {
 
     #[test]
     fn numbers_and_names_follow_crontab_in_both_forms() {
-        for (one, other) in [
+        for (text, equivalent) in [
             ("0 8 * * 1-5", "0 8 * * Mon-Fri"),
             ("0 8 * * 1-5", "0 0 8 * * 1-5"),
             ("0 8 * * 0", "0 8 * * 7"),
@@ -609,7 +609,7 @@ mod tests {
             ("5 8 * * *", "08:05"),
             ("0 9 * * Sat#1", "Sat#1 09:00"),
         ] {
-            assert_eq!(read(one), read(other), "{one} | {other}");
+            assert_eq!(read(text), read(equivalent), "{text} | {equivalent}");
         }
     }
 
@@ -729,7 +729,8 @@ mod tests {
             ("2026-12-24 6 pm", datetime(2026, 12, 24, 18, 0, 0, 0)),
             ("2026-12-31 24:00", datetime(2027, 1, 1, 0, 0, 0, 0)),
         ] {
-            let (read, limit) = (read(text), date(2040, 1, 1));
+            let read = read(text);
+            let limit = date(2040, 1, 1);
             assert_eq!(read.once(), Some(only));
             assert_eq!(read.next(date(2020, 1, 1).into(), limit), Some(only));
             assert_eq!(read.next(only + 1.second(), limit), None);
@@ -772,7 +773,8 @@ mod tests {
         ] {
             let cron = read(text);
             let day = date(2026, 1, 1);
-            let (mut walked, mut shortest) = (0, None);
+            let mut walked = 0;
+            let mut shortest = None;
             let mut at = day.to_datetime(cron.first_in_day());
             while let Some(next) = cron.next(at + 1.second(), day) {
                 let gap = next.duration_since(at).as_secs();

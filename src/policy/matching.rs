@@ -101,8 +101,8 @@ mod tests {
             let matcher = policy.matcher();
             for _ in 0..10 {
                 let tags: BTreeSet<String> = [drawn(&["A", "b", "x"]), drawn(&["c", "y"])].into();
-                let (name, pool) =
-                    (drawn(&["web", "web1", "wéb", "db", ""]), drawn(&["home", "x"]));
+                let name = drawn(&["web", "web1", "wéb", "db", ""]);
+                let pool = drawn(&["home", "x"]);
                 let guest = GuestTraits {
                     vmid: Vmid(drawn(&["100", "101", "102"]).parse().expect("a number")),
                     kind: if drawn(&["vm", "ct"]) == "vm" { GuestKind::Vm } else { GuestKind::Ct },

@@ -208,10 +208,10 @@ mod tests {
             let long = long.filter(|long| long["properties"]["is"].is_object() || *key == "in_use");
             let mapping = long.or(said.get("items")).unwrap_or(said);
             // Deeper keys have a table of their own.
-            let inner = mapping["properties"].as_object().filter(|_| path != "rest_when.");
+            let inner = if path == "rest_when." { None } else { mapping["properties"].as_object() };
             let inner = inner.into_iter().flatten();
             let (documented, plain): (Vec<_>, Vec<_>) =
-                inner.partition(|(_, one)| one["description"].is_string());
+                inner.partition(|(_, property)| property["description"].is_string());
             let mut help = said["description"].as_str().expect("each key is explained").to_owned();
             if !plain.is_empty() {
                 let names: Vec<String> = plain.iter().map(|(key, _)| format!("`{key}`")).collect();
@@ -243,7 +243,8 @@ mod tests {
     fn the_tables_of_the_manual_follow_from_the_rows() {
         let schema = schema();
         let of = |section: &str| &schema["properties"][section];
-        let (guests, policies) = (&of("guests")["items"], &of("policies")["items"]);
+        let guests = &of("guests")["items"];
+        let policies = &of("policies")["items"];
         let place = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/policy.md");
         let known = std::fs::read_to_string(place).expect("docs/reference/policy.md");
         let mut manual = known.clone();

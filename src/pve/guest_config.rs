@@ -676,7 +676,7 @@ mod tests {
             cards: cards(&config(&[("hostpci0", line)])),
             ..GuestFacts::default()
         };
-        for (one, other, shares) in [
+        for (line, other, shares) in [
             ("0000:01:00.0,pcie=1", "pcie=1,host=01:00.0", true),
             ("0000:01:00", "0000:01:00.1", true),
             ("0000:01:10.1", "0000:01:10.2", false),
@@ -685,7 +685,7 @@ mod tests {
             ("mapping=gpu", "mapping=gpu2", false),
             ("0000:00:02.0,mdev=i915-GVTg_V5_4", "0000:00:02.0,mdev=i915-GVTg_V5_4", false),
         ] {
-            assert_eq!(with(one).shares_card(&with(other)), shares, "{one} and {other}");
+            assert_eq!(with(line).shares_card(&with(other)), shares, "{line} and {other}");
         }
     }
 

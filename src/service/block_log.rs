@@ -187,8 +187,10 @@ mod tests {
 
     #[test]
     fn only_a_refusal_that_ended_a_way_off_and_was_not_lifted_stands_while_the_next_try_waits() {
-        let (host, now) = (HostName::from("host3"), Timestamp::UNIX_EPOCH);
-        let (code, request) = (BlockCode::Evidence, Request::PowerOff { host: host.clone() });
+        let host = HostName::from("host3");
+        let now = Timestamp::UNIX_EPOCH;
+        let code = BlockCode::Evidence;
+        let request = Request::PowerOff { host: host.clone() };
         let waiting = [Refusal {
             purpose: Move::PowerOff(host.clone()),
             request: request.clone(),
@@ -202,8 +204,10 @@ mod tests {
         }];
         let declined =
             DeclinedPowerOff { code: code.clone(), ..DeclinedPowerOff::after(None, now) };
-        let (sentence, mut ledger) = (String::new(), Ledger::default());
-        let (clause, advice) = (code.clone(), Some((Default::default(), None)));
+        let sentence = String::new();
+        let mut ledger = Ledger::default();
+        let clause = code.clone();
+        let advice = Some((Default::default(), None));
         let refused = Entry::Refused { request, clause, sentence: sentence.clone(), advice };
         let declined = Entry::PowerOffDeclined { host: host.clone(), declined };
         let lifted = Entry::BlockLifted { code, host: Some(host), guest: None, sentence };

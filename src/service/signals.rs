@@ -183,7 +183,9 @@ mod tests {
 
     #[test]
     fn a_paused_signal_is_forgotten_and_takes_no_reading() {
-        let (signals, name, at) = (Signals::default(), "streams".to_owned(), Timestamp::UNIX_EPOCH);
+        let signals = Signals::default();
+        let name = "streams".to_owned();
+        let at = Timestamp::UNIX_EPOCH;
         signals.register([&name]);
         let after_reading = |value: &str| {
             signals.note(&name, SignalReading { at, value: Ok(value.to_owned()) });

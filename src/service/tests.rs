@@ -362,7 +362,8 @@ async fn a_renamed_host_stays_frozen() {
     let mut seen = home.service.backend.observe(&[]).await;
     let observed = seen.hosts.remove(&HostName::from("host3")).unwrap();
     seen.hosts.insert("desk".into(), observed);
-    let (settings, now) = (settings(Mode::Act), start().civil);
+    let settings = settings(Mode::Act);
+    let now = start().civil;
     let bounds = bounds::bounds(&policy(&renamed), &seen, home.ledger(), &settings, now);
     assert!(bounds.frozen.contains(&HostName::from("desk")));
 }
@@ -419,7 +420,8 @@ fn the_history_of_an_operation_is_found_by_its_number() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     let mut store = Journal::open(&path, "home", "host1").unwrap();
-    let (purpose, because) = (Move::Wake("host3".into()), "anna asked for it".into());
+    let purpose = Move::Wake("host3".into());
+    let because = "anna asked for it".into();
     store.record(start(), &[Entry::Begun { id: 128, purpose, because }]).unwrap();
     let later = start().plus(Duration::from_secs(60));
     let refused = |count| Entry::PolicyRefused { sentence: format!("line {count}") };
@@ -520,7 +522,8 @@ async fn an_invalid_command_is_refused_with_a_remedy() {
     let mut home = Fixture::started(Mode::Act).await;
     home.ask(Command::Freeze { host: "host2".into() }).await;
     let past = "2026-11-23T05:00:00Z".parse().unwrap();
-    let (long, leave_others) = ("x".repeat(201), false);
+    let long = "x".repeat(201);
+    let leave_others = false;
     let ended = Command::Down {
         hosts: vec!["host3".into()],
         until: Some(past),
@@ -635,7 +638,8 @@ async fn undrain_precedes_release_and_leases_survive_a_drain() {
 async fn packets_are_sent_on_schedule_until_the_wake_ends() {
     let mut home = Fixture::started(Mode::Act).await;
     home.ask(up("host3")).await;
-    let (mut sent, mut second) = (vec![0], 0);
+    let mut sent = vec![0];
+    let mut second = 0;
     while home.host3().failure(AttemptKind::Wake).is_none() {
         let before = home.service.backend.asked.borrow().len();
         home.later(1).await;
@@ -916,7 +920,8 @@ fn a_host_powers_off_only_without_a_reason_to_be_on() {
         began: None,
         gone: None,
     };
-    let (rest, awake) = (Entry::pause(&host, "anna", None, None), lease(&host, "anna"));
+    let rest = Entry::pause(&host, "anna", None, None);
+    let awake = lease(&host, "anna");
     let cases: Vec<(&str, Timestamp, Vec<&Entry>, bool)> = vec![
         ("nothing is known", quiet, vec![], false),
         ("it is known to wake", quiet, vec![&proven], true),

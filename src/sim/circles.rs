@@ -88,7 +88,8 @@ mod tests {
 
     /// A window opens, and host2 is powered off half an hour later.
     fn after_a_power_off() -> (Circles, HostName) {
-        let (mut circles, host) = (Circles::default(), HostName::from("host2"));
+        let mut circles = Circles::default();
+        let host = HostName::from("host2");
         circles.outside_reason(at(0));
         assert_eq!(circles.powered_off(at(30), &host), None);
         (circles, host)

@@ -425,7 +425,9 @@ mod tests {
             let all = clock.working();
             let mut tasks = Vec::new();
             for (name, waits) in [("a", [3, 7]), ("b", [1, 7]), ("c", [7, 9])] {
-                let (clock, order, guard) = (clock.clone(), order.clone(), clock.working());
+                let guard = clock.working();
+                let clock = clock.clone();
+                let order = order.clone();
                 tasks.push(tokio::task::spawn_local(async move {
                     let mut guard = guard;
                     for at in waits {
@@ -537,7 +539,8 @@ mod tests {
             tokio::task::spawn_local(clock.clone().leap_when_quiet());
             let listener = tokio::net::UdpSocket::bind("127.0.0.1:0").await.unwrap();
             let to = listener.local_addr().unwrap();
-            let (read_at, at) = (Rc::new(RefCell::new(Vec::new())), clock.clone());
+            let read_at = Rc::new(RefCell::new(Vec::new()));
+            let at = clock.clone();
             let arrived = read_at.clone();
             tokio::task::spawn_local(async move {
                 let mut bytes = [0; 64];
@@ -560,17 +563,20 @@ mod tests {
     fn watched_time_waits_for_new_tasks() {
         alone(async {
             let clock = LeapClock::among_sockets(Timestamp::UNIX_EPOCH);
-            let (reached, told) = (Rc::new(RefCell::new(Vec::new())), Rc::new(Notify::new()));
-            let (seen, ring) = (reached.clone(), told.clone());
+            let reached = Rc::new(RefCell::new(Vec::new()));
+            let told = Rc::new(Notify::new());
+            let seen = reached.clone();
+            let ring = told.clone();
             let pause = move |leap: Duration| {
                 seen.borrow_mut().push(leap.as_secs());
                 ring.notify_one();
                 Duration::from_millis(20)
             };
             tokio::task::spawn_local(clock.clone().leap_at_pace(pause));
-            let (one, guard) = (clock.clone(), clock.working());
+            let sleeper = clock.clone();
+            let guard = clock.working();
             let resting = tokio::task::spawn_local(async move {
-                drop(one.sleep_until(SECOND * 30, guard).await);
+                drop(sleeper.sleep_until(SECOND * 30, guard).await);
             });
             told.notified().await;
             let visitor = clock.working();
@@ -595,7 +601,8 @@ mod tests {
                 if leap > SECOND * 10 { SECOND * 600 } else { Duration::from_millis(1) }
             };
             tokio::task::spawn_local(clock.clone().leap_at_pace(pause));
-            let (far, guard) = (clock.clone(), clock.working());
+            let far = clock.clone();
+            let guard = clock.working();
             tokio::task::spawn_local(async move {
                 drop(far.sleep_until(SECOND * 86_400, guard).await);
             });

@@ -72,15 +72,15 @@ mod tests {
 
     #[test]
     fn a_fork_behaves_the_same_until_an_event_hits_one_copy() {
-        let mut one = World::reference();
-        one.apply_event(&Event::Press("host3".into()));
-        let mut other = one.clone();
-        for world in [&mut one, &mut other] {
+        let mut original = World::reference();
+        original.apply_event(&Event::Press("host3".into()));
+        let mut fork = original.clone();
+        for world in [&mut original, &mut fork] {
             world.advance_to(world.now() + Duration::from_secs(600));
         }
-        assert_eq!(one.state(), other.state());
-        other.apply_event(&Event::Crash("host3".into()));
-        assert_ne!(one.state(), other.state());
+        assert_eq!(original.state(), fork.state());
+        fork.apply_event(&Event::Crash("host3".into()));
+        assert_ne!(original.state(), fork.state());
     }
 
     #[test]

@@ -627,17 +627,17 @@ mod tests {
 
     #[test]
     fn with_votes_three_one_one_only_the_first_host_is_quorate_alone() {
-        let [one, two, three, _] = names();
+        let [host1, host2, host3, _] = names();
         let mut hardware = hardware(&[3, 1, 1], None, false);
-        hardware.power_on(&one, START);
+        hardware.power_on(&host1, START);
         assert_eq!(vote_count(&hardware, 0), (5, 3, 3, true));
         all_on(&mut hardware);
         assert_eq!(vote_count(&hardware, 2), (5, 5, 3, true));
-        hardware.power_off(&one, START);
+        hardware.power_off(&host1, START);
         assert_eq!(vote_count(&hardware, 1), (5, 2, 3, false));
-        hardware.power_on(&one, START);
-        hardware.power_off(&two, START);
-        hardware.power_off(&three, START);
+        hardware.power_on(&host1, START);
+        hardware.power_off(&host2, START);
+        hardware.power_off(&host3, START);
         assert_eq!(vote_count(&hardware, 0), (5, 3, 3, true));
     }
 
@@ -678,33 +678,33 @@ mod tests {
     fn ffsplit_always_gives_its_vote_to_one_half() {
         let mut four = hardware(&[1, 1, 1, 1], Some((true, Some(1))), false);
         all_on(&mut four);
-        let [one, two, three, _] = names();
-        four.power_off(&one, START);
-        four.power_off(&two, START);
+        let [host1, host2, host3, _] = names();
+        four.power_off(&host1, START);
+        four.power_off(&host2, START);
         assert_eq!(vote_count(&four, 2), (5, 3, 3, true));
-        four.power_off(&three, START);
+        four.power_off(&host3, START);
         assert_eq!(vote_count(&four, 3), (5, 1, 3, false));
         // Uneven votes: the daemon gives up, but its vote still counts as expected.
         let mut uneven = hardware(&[3, 1, 1], Some((true, Some(1))), false);
         all_on(&mut uneven);
-        uneven.power_off(&two, START);
-        uneven.power_off(&three, START);
+        uneven.power_off(&host2, START);
+        uneven.power_off(&host3, START);
         assert_eq!(vote_count(&uneven, 0), (6, 3, 4, false));
     }
 
     #[test]
     fn wait_for_all_applies_again_after_a_loss_of_quorum() {
-        let [one, two, three, _] = names();
+        let [host1, host2, host3, _] = names();
         let mut hardware = hardware(&[1, 1, 1], None, true);
-        hardware.power_on(&one, START);
-        hardware.power_on(&two, START);
+        hardware.power_on(&host1, START);
+        hardware.power_on(&host2, START);
         assert_eq!(vote_count(&hardware, 0), (3, 2, 2, false));
-        hardware.power_on(&three, START);
+        hardware.power_on(&host3, START);
         assert_eq!(vote_count(&hardware, 0), (3, 3, 2, true));
-        hardware.power_off(&two, START);
+        hardware.power_off(&host2, START);
         assert_eq!(vote_count(&hardware, 0), (3, 2, 2, true));
-        hardware.power_off(&three, START);
-        hardware.power_on(&two, START);
+        hardware.power_off(&host3, START);
+        hardware.power_on(&host2, START);
         assert_eq!(vote_count(&hardware, 0), (3, 2, 2, false), "all votes are needed again");
     }
 

@@ -254,7 +254,8 @@ backups:
 
     fn get(world: &mut World, path: &str) -> Value {
         let authorization = Some(format!("PVEAPIToken={DEFAULT_TOKEN}={DEFAULT_SECRET}"));
-        let (method, path) = ("GET".to_owned(), path.to_owned());
+        let method = "GET".to_owned();
+        let path = path.to_owned();
         let request = ApiRequest { method, path, query: vec![], form: vec![], authorization };
         let reply = answer(world, &"a".into(), &request);
         let body: Value = serde_json::from_slice(&reply.body).expect("JSON");

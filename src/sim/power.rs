@@ -845,7 +845,8 @@ guests:
         .unwrap();
         let b = HostName::from("b");
         world.apply_event(&Event::Reboot(b.clone()));
-        let (mut away, mut runs) = (0, Vec::new());
+        let mut away = 0;
+        let mut runs = Vec::new();
         for _ in 0..120 {
             pass(&mut world, 1);
             away += u32::from(world.api_state(&b) != ApiState::Answers);

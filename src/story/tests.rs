@@ -23,7 +23,8 @@ fn the_documented_story_is_valid() {
     let story = reading.story.expect("no fault refuses it");
     assert_eq!(story.name, "story");
     assert_eq!(story.head, ["The comment at the top tells the story."]);
-    let expected: Vec<String> = story.expects.iter().map(|one| one.shown(&story.times)).collect();
+    let expected: Vec<String> =
+        story.expects.iter().map(|expectation| expectation.shown(&story.times)).collect();
     assert_eq!(
         expected,
         [

@@ -227,13 +227,15 @@ script: [{ after: 1s, load: { guest: 100, cpu: 40% } }]
              guests: [{{ match: {{ any: true }}, otherwise: shutdown, in_use: {in_use} }}]\n"
         );
         let policy = read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap();
-        let (mut world, mut watch) = (World::read(WORLD).unwrap(), UseWatch::default());
+        let mut world = World::read(WORLD).unwrap();
+        let mut watch = UseWatch::default();
         for _ in 0..minutes {
             world.advance_to(world.now() + Duration::from_mins(1));
             watch.before_turn(&policy, &world, &Ledger::default(), &Sources::new());
         }
         let request = Request::Hibernate { guest: Vmid(100), host: "a".into() };
-        let (at, by_configured_votes) = (world.now(), false);
+        let at = world.now();
+        let by_configured_votes = false;
         let event = OperationEvent::Intended { request_id: 1, request, at, by_configured_votes };
         watch.judge(&Entry::Progress { id: 1, event }, &mut world);
         world.tally().broken.contains_key(&SafetyRule::InUse)

@@ -59,7 +59,7 @@ fn standalone_and_hooks_have_limits() {
         (smallest("hooks: { a: { run: [kubectl] } }\n"), "full path of a program"),
     ] {
         let faults = read(&text).unwrap_err();
-        assert!(matches!(&faults[..], [one] if one.contains(said)), "{faults:?}");
+        assert!(matches!(&faults[..], [fault] if fault.contains(said)), "{faults:?}");
     }
 }
 
@@ -107,9 +107,11 @@ fn every_documented_key_is_valid() {
     assert_eq!(limits, [600, 120]);
     let doors: Vec<_> =
         config.doors.values().map(|way| (&way.door.behind, way.door.idle)).collect();
-    let (guest, host) = (DoorTarget::Guest(Vmid(200)), DoorTarget::Host("host3".into()));
+    let guest = DoorTarget::Guest(Vmid(200));
+    let host = DoorTarget::Host("host3".into());
     let minutes = |minutes: u64| Duration::from_secs(60 * minutes);
-    let (chat, ssh) = ((&DoorTarget::Guest(Vmid(201)), minutes(20)), (&host, minutes(20)));
+    let chat = (&DoorTarget::Guest(Vmid(201)), minutes(20));
+    let ssh = (&host, minutes(20));
     let tv = (&DoorTarget::Guest(Vmid(202)), minutes(20));
     assert_eq!(doors, [chat, (&guest, minutes(20)), (&host, minutes(60)), ssh, tv]);
     let signals: Vec<&str> = config.signals.keys().map(String::as_str).collect();

@@ -316,7 +316,8 @@ hosts: { host1: { tier: low }, host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
 policies: [{ name: office, hosts: [host2], run: [{ from: '0 8 * * Mon-Fri', for: 10h }] }]
 ",
         );
-        let (voters, host) = (VoteOutlook::default(), "host2".into());
+        let voters = VoteOutlook::default();
+        let host = "host2".into();
         let now = "2026-11-23T10:00:00Z".parse().unwrap();
         for (schedule, fits) in [("mon..fri 9..17:00/15", true), ("12:00", false), ("*/15", false)]
         {

@@ -42,7 +42,8 @@ fn a_machine_needs_no_evidence_in_a_cluster_without_a_qdevice() {
 fn a_machine_stays_on_if_corosync_conf_names_it_as_the_server_of_the_qdevice() {
     for (name, verdict) in [("filer", "no_device_server"), ("elsewhere", "cleared")] {
         let mut world = changed(machine_off(), |w| w.bounds.device_votes = Some(1));
-        let (algorithm, server) = (DeviceAlgorithm::Lms, Some(name.to_owned()));
+        let algorithm = DeviceAlgorithm::Lms;
+        let server = Some(name.to_owned());
         world.evidence("host1").conf.device =
             Some(DeviceConf { algorithm, votes: Some(1), server });
         assert_eq!(world.verdict(), verdict, "{name}");

@@ -349,10 +349,10 @@ mod tests {
 
     #[test]
     fn file_names_and_contents_cannot_be_confused() {
-        let one = tempfile::tempdir().unwrap();
-        let other = tempfile::tempdir().unwrap();
-        write(one.path(), "a.yaml", b"x");
-        write(other.path(), "a.yaml", b"");
-        assert_ne!(read_with_fingerprint(one.path()).1, read_with_fingerprint(other.path()).1);
+        let filled = tempfile::tempdir().unwrap();
+        let empty = tempfile::tempdir().unwrap();
+        write(filled.path(), "a.yaml", b"x");
+        write(empty.path(), "a.yaml", b"");
+        assert_ne!(read_with_fingerprint(filled.path()).1, read_with_fingerprint(empty.path()).1);
     }
 }

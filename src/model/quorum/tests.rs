@@ -28,7 +28,8 @@ fn file(cluster: &str, history: &str) -> String {
             None => panic!("`{word}` is no key=value"),
         }
     }
-    let (nodes, quorum) = (nodes.join(", "), quorum.join(", "));
+    let nodes = nodes.join(", ");
+    let quorum = quorum.join(", ");
     format!("nodes: [{nodes}]\nquorum: {{{quorum}}}\n{device}history:\n{history}")
 }
 

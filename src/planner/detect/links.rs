@@ -54,7 +54,9 @@ mod tests {
     }
 
     fn migrated(ledger: &mut Ledger, (from, to): (&str, &str), bytes: u64, beside: u32) {
-        let (guest, from, to) = (spot_model::Vmid(100), from.into(), to.into());
+        let guest = spot_model::Vmid(100);
+        let from = from.into();
+        let to = to.into();
         let bytes = Some(bytes);
         let seconds = Some(100 + OVERHEAD_SECONDS);
         let entry = crate::ledger::Entry::GuestMoved { guest, from, to, bytes, seconds, beside };

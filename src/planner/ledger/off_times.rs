@@ -126,7 +126,9 @@ mod tests {
     }
 
     fn started() -> Entry {
-        let (version, mode, holder) = ("1".into(), "act".into(), "host1".into());
+        let version = "1".into();
+        let mode = "act".into();
+        let holder = "host1".into();
         Entry::Started { version, mode, holder, term: 1, alive: None }
     }
 

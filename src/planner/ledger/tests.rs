@@ -37,7 +37,10 @@ fn after(entries: &[(u64, Entry)]) -> Ledger {
 }
 
 fn left(leaving: LeaveCause) -> Entry {
-    let (config_version, seconds, began, gone) = (None, None, None, None);
+    let config_version = None;
+    let seconds = None;
+    let began = None;
+    let gone = None;
     Entry::HostLeft { host: host3(), leaving, config_version, seconds, began, gone }
 }
 
@@ -66,7 +69,9 @@ fn ended(by: &str, guest: Option<Vmid>) -> Entry {
 
 /// host3 is up, its arrival is decided, and guest 202 runs there.
 fn at_work() -> Vec<(u64, Entry)> {
-    let (why, by_others, host) = (String::new(), false, Some(host3()));
+    let why = String::new();
+    let by_others = false;
+    let host = Some(host3());
     let back = Entry::GuestRunning { guest: GUEST, why, by_others, host };
     vec![(0, came()), (1, up(BootCause::Woken, None)), (10, back)]
 }
@@ -90,8 +95,9 @@ fn leases_are_counted_by_holder_and_end_separately() {
         (4, up(BootCause::ByHand, Some(100))),
     ];
     let named = |by: &str, guest| (by.to_owned(), guest);
-    let (anna, bert, is_manual) =
-        (named("anna", None), named("bert", None), named("by hand", None));
+    let anna = named("anna", None);
+    let bert = named("bert", None);
+    let is_manual = named("by hand", None);
     let for_guest = named("anna", Some(202));
     assert_eq!(held(&all), [anna.clone(), for_guest.clone(), bert.clone(), is_manual.clone()]);
     let without = |entry: Entry| held(&[all.clone(), vec![(5, entry)]].concat());
@@ -151,7 +157,9 @@ fn an_outage_ends_only_the_leases_of_hosts_that_came_up_with_it() {
 #[test]
 fn only_guests_that_ran_when_their_host_stopped_are_started_again() {
     let parked = |how| {
-        let (kind, host, beside) = (GuestKind::Vm, host3(), BTreeSet::new());
+        let kind = GuestKind::Vm;
+        let host = host3();
+        let beside = BTreeSet::new();
         Entry::GuestStopped {
             guest: GUEST,
             kind,

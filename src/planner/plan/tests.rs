@@ -122,7 +122,7 @@ fn observation(rng: &mut Rng) -> Observation {
         let look = ObservedHost {
             uptime_seconds: member.filter(|up| *up).map(|_| rng.u64(..100_000)),
             memory: Some(Memory { total_bytes: 32 << 30, used_bytes: rng.u64(..30) << 30 }),
-            ..ObservedHost::plain(name, member.filter(|_| seen.quorate.is_some()))
+            ..ObservedHost::plain(name, if seen.quorate.is_some() { member } else { None })
         };
         seen.hosts.insert(HostName::from(*name), look);
         if rng.bool() {

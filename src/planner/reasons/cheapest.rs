@@ -219,8 +219,9 @@ mod tests {
                 value: by_minute[usize::try_from(quarter).unwrap() * 15],
             };
             let list: Vec<Period> = (0..12).map(period).collect();
-            let (opens, length, closes) =
-                (random.usize(..40), random.usize(1..100), random.usize(140..180));
+            let opens = random.usize(..40);
+            let length = random.usize(1..100);
+            let closes = random.usize(140..180);
             let sum = |from: &usize| by_minute[*from..from + length].iter().sum::<f64>() as i64;
             let first = (opens..=closes - length).min_by_key(sum).unwrap();
             let minutes = Duration::from_mins(length as u64);

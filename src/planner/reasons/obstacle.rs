@@ -278,7 +278,8 @@ mod tests {
         let now = Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
         let text = format!("timezone: UTC\nhosts:\n  host1: {{ tier: low }}\n{rules}\n");
         let policy = read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap();
-        let (mut seen, ledger) = (Observation::blank(now), Ledger::default());
+        let mut seen = Observation::blank(now);
+        let ledger = Ledger::default();
         let observed = ObservedGuest::plain(kind, "host1".into(), RunState::Running);
         seen.guests.insert(Vmid(201), observed);
         let volume = |kind: &VolumeKind| LocalVolume {

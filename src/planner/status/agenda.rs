@@ -409,9 +409,10 @@ mod tests {
             .map(|(from, until)| Window::parse(from, until, "UTC").expect("a window"))
             .collect();
         let from: Timestamp = from.parse().expect("an instant");
-        let tell = |one: &Opening| {
-            let closes = one.closes.map_or("?".into(), |at| at.strftime("%dT%H:%M").to_string());
-            format!("{}-{closes}", one.opens.strftime("%dT%H:%M"))
+        let tell = |opening: &Opening| {
+            let closes =
+                opening.closes.map_or("?".into(), |at| at.strftime("%dT%H:%M").to_string());
+            format!("{}-{closes}", opening.opens.strftime("%dT%H:%M"))
         };
         let found = stretches::between(&windows, from, from + SignedDuration::from_hours(hours));
         found.map(|window| tell(&window)).collect::<Vec<_>>().join(" ")
@@ -462,9 +463,9 @@ policies:
         let from = from.parse().expect("an instant");
         let agenda = Agenda::of(&policy, backups, None, from, days);
         let time = |at: Timestamp| at.strftime("%dT%H:%M").to_string();
-        let tell = |one: &WindowView| {
-            let closes = one.closes.map_or("?".into(), time);
-            format!("{} {} {}-{closes}", one.host, one.policy, time(one.opens))
+        let tell = |window: &WindowView| {
+            let closes = window.closes.map_or("?".into(), time);
+            format!("{} {} {}-{closes}", window.host, window.policy, time(window.opens))
         };
         agenda.windows.iter().map(tell).collect()
     }

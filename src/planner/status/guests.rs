@@ -380,7 +380,10 @@ mod tests {
         let mut ledger = Ledger::default();
         let seen = seen_at(0, RunState::Running);
         poll(&mut ledger, &seen);
-        let (id, request_id, at, upid) = (1, 1, seen.at.civil, "UPID:host2".to_owned());
+        let id = 1;
+        let request_id = 1;
+        let at = seen.at.civil;
+        let upid = "UPID:host2".to_owned();
         let request = Request::Migrate {
             guest: GUEST,
             kind: GuestKind::Ct,

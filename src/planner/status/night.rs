@@ -108,7 +108,9 @@ mod tests {
             let guest = ObservedGuest::plain(GuestKind::Vm, host.into(), RunState::Running);
             seen.guests.insert(Vmid(vmid), guest);
         }
-        let (policy, ledger, plan) = (policy.unwrap(), &Ledger::default(), &Plan::default());
+        let policy = policy.unwrap();
+        let ledger = &Ledger::default();
+        let plan = &Plan::default();
         let inputs = StatusInputs { policy: Some(&policy), seen: &seen, ledger, plan, price: None };
         let carries = CarriedGuests { guests: vec![Vmid(153), Vmid(201)], full: vec![], bytes: 0 };
         assert_eq!(

@@ -209,12 +209,12 @@ mod tests {
 
     #[test]
     fn the_total_is_the_sum_of_the_known_values() {
-        let one = Savings::of(&off_times(), Some(&HOST3), Some(&euros()), at(130));
+        let priced = Savings::of(&off_times(), Some(&HOST3), Some(&euros()), at(130));
         let bare = Savings::of(&off_times(), None, None, at(130));
-        let sum = Savings::together([&bare, &one, &Savings::default()].into_iter());
+        let sum = Savings::together([&bare, &priced, &Savings::default()].into_iter());
         assert_eq!(sum.total.asleep_seconds, Some(216_000));
-        assert_eq!((sum.total.kwh, sum.total.money), (one.total.kwh, one.total.money));
-        assert_eq!((sum.currency.as_deref(), sum.since), (Some("EUR"), one.since));
+        assert_eq!((sum.total.kwh, sum.total.money), (priced.total.kwh, priced.total.money));
+        assert_eq!((sum.currency.as_deref(), sum.since), (Some("EUR"), priced.since));
         assert_eq!(Savings::together([&bare].into_iter()).total.kwh, None);
     }
 }

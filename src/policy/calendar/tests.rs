@@ -254,7 +254,8 @@ fn a_needed_length_fits_into_the_shortest_opening() {
         ("0 22 * * *", "0 7,23 * * Sun", 1),
         ("2031-12-24 18:00", "2031-12-26 18:00", 48),
     ] {
-        let (window, most) = (window(from, to, "Europe/Berlin"), Duration::from_hours(most_hours));
+        let window = window(from, to, "Europe/Berlin");
+        let most = Duration::from_hours(most_hours);
         assert_eq!(window.clone().needing(most).map(|window| window.needs()), Ok(Some(most)));
         assert_eq!(
             window.needing(most + Duration::from_secs(1)).unwrap_err().part,

@@ -130,8 +130,8 @@ fn a_warning_does_not_reject_the_policy() {
 
 #[test]
 fn all_errors_of_all_files_are_reported_together() {
-    let one = SOUND.replace("Mon-Fri", "Mon-Fry").replace("tier: low", "tier: lwo");
-    let two = r#"hosts:
+    let file_a = SOUND.replace("Mon-Fri", "Mon-Fry").replace("tier: low", "tier: lwo");
+    let file_b = r#"hosts:
   host3: { tier: high, mac: "a8:a1:59:00:00:03" }
 policies:
   - name: work
@@ -139,8 +139,8 @@ policies:
     run: []
 quorum: {}
 "#;
-    let three = "quorum: { spare: 1 }\n";
-    let files = [file("c.yaml", three), file("a.yaml", &one), file("b.yaml", two)];
+    let file_c = "quorum: { spare: 1 }\n";
+    let files = [file("c.yaml", file_c), file("a.yaml", &file_a), file("b.yaml", file_b)];
     let all = describe(&files);
     let message = |line: &str| line.split_once("; ").unwrap().0.to_owned() + "\n";
     let without_help: String = all.lines().map(message).collect();

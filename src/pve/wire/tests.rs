@@ -121,14 +121,14 @@ fn ha_rules_and_groups_define_where_resources_belong() {
         {"sid":"vm:100","type":"vm","state":"started","group":"home"},
         {"sid":"ct:101","type":"ct","state":"started","failback":0}
     ]}"#;
-    let one = |sid: &str, group: Option<&str>, failback| HaResource {
+    let started = |sid: &str, group: Option<&str>, failback| HaResource {
         sid: sid.into(),
         state: Some("started".into()),
         group: group.map(Into::into),
         failback,
     };
     let known = ha_resources(resources).unwrap();
-    assert_eq!(known, [one("vm:100", Some("home"), true), one("ct:101", None, false)]);
+    assert_eq!(known, [started("vm:100", Some("home"), true), started("ct:101", None, false)]);
 }
 
 #[test]

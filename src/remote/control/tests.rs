@@ -90,7 +90,8 @@ async fn a_command_reaches_the_service_with_its_user() {
     let (said, ()) = tokio::join!(client.submit(ask.clone(), true), async {
         let asking = fixture.asks.recv().await.unwrap();
         assert_eq!((&asking.command, asking.by, asking.confirmed), (&ask, me(), true));
-        let (sentences, follow) = (vec!["host3 is left exactly as it is".into()], vec![]);
+        let sentences = vec!["host3 is left exactly as it is".into()];
+        let follow = vec![];
         asking.reply_to.unwrap().send(CommandReply::Accepted { sentences, follow }).unwrap();
     });
     assert!(

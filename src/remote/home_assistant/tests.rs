@@ -213,7 +213,8 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
             .unwrap();
         let asking = fixture.asks.recv().await.unwrap();
         assert!(matches!(asking.command, Command::Down { .. }));
-        let (sentence, remedy) = ("its votes are needed".to_owned(), "wake host2".into());
+        let sentence = "its votes are needed".to_owned();
+        let remedy = "wake host2".into();
         asking.reply_to.unwrap().send(CommandReply::Refused { sentence, remedy }).unwrap();
         let refused = "refused: its votes are needed; wake host2";
         watcher.until("a refusal", |broker| broker.text(answer) == refused).await;

@@ -80,7 +80,8 @@ fn managed(seconds: i64, state: &str, holds: &[BlockView]) -> Status {
 
 /// The notices of a test run: minute, begin or end, title.
 fn describe(outbox: &mut Outbox, story: impl IntoIterator<Item = Status>) -> Vec<String> {
-    let (mut lines, mut list) = (Vec::new(), ProblemList::default());
+    let mut lines = Vec::new();
+    let mut list = ProblemList::default();
     for status in story {
         let status = listed(&mut list, status);
         for notice in due_notices(outbox, &status) {
@@ -203,8 +204,10 @@ fn after_one_failure(code: &str, hours: i64) -> impl Iterator<Item = Status> {
 
 #[test]
 fn an_open_warning_is_named_every_week_until_the_policy_has_the_line_that_accepts_it() {
-    let (mut outbox, mut list) = (outbox(Severity::Warning), ProblemList::default());
-    let (mut days, mut policy) = (Vec::new(), None);
+    let mut outbox = outbox(Severity::Warning);
+    let mut list = ProblemList::default();
+    let mut days = Vec::new();
+    let mut policy = None;
     for mut status in after_one_failure("wake_failing", 30 * 24) {
         list.update(&mut status, Vec::new(), &[], policy.as_ref());
         assert_eq!(status.problems[0].accepted, policy.is_some());
@@ -251,7 +254,8 @@ fn the_certificate_of_a_retired_host_is_not_declared_renewed() {
 #[test]
 fn an_accepted_problem_hides_no_lost_backup() {
     let text = "hosts: { host1: { tier: low } }\naccept: [{ problem: wake_failing, of: host3 }]";
-    let (policy, mut list) = (spot_policy::text::must_read(text), ProblemList::default());
+    let policy = spot_policy::text::must_read(text);
+    let mut list = ProblemList::default();
     for (seconds, code, warnings) in [(0, "wake_failing", 0), (60, "backup_lost", 1)] {
         let mut status = managed(seconds, "resting", &[hold(code, "host3", "it failed")]);
         list.update(&mut status, Vec::new(), &[], Some(&policy));
@@ -277,7 +281,11 @@ fn a_restart_sends_again_only_what_has_not_arrived() {
         }
         receipts.save(outbox.sent());
         assert_eq!(backlog.waiting().len(), to_send);
-        backlog.waiting().iter().filter(|_| arrives).for_each(|notice| backlog.delivered(notice));
+        if arrives {
+            for notice in backlog.waiting() {
+                backlog.delivered(&notice);
+            }
+        }
     }
 }
 
@@ -432,7 +440,8 @@ async fn server(
         for status in answers {
             let (mut stream, _) = listener.accept().await.unwrap();
             let mut reader = BufReader::new(&mut stream);
-            let (mut head, mut length) = (String::new(), 0);
+            let mut head = String::new();
+            let mut length = 0;
             loop {
                 let mut line = String::new();
                 reader.read_line(&mut line).await.unwrap();
@@ -813,7 +822,8 @@ fn a_link_is_a_button_in_ntfy_and_a_line_elsewhere() {
     assert!(!format!("{notice:?}").contains("key1"));
     in_time(async {
         let (url, heard) = server(&[200]).await;
-        let (server, topic) = (Secret::new(url), Secret::new("home"));
+        let server = Secret::new(url);
+        let topic = Secret::new("home");
         assert_eq!(Provider::Ntfy { server, topic, token: None }.send(&notice).await, Ok(()));
         let (_, body) = heard.await.unwrap().remove(0);
         let action = json!({ "action": "http", "label": "Keep host3 on for another hour",

@@ -286,7 +286,8 @@ mod tests {
             let (mut held, _) = listener.accept().await.unwrap();
             client.write_all(&vec![b'x'; bytes]).await.unwrap();
             drop(client);
-            let (mut early, never) = (Vec::new(), Notify::new());
+            let mut early = Vec::new();
+            let never = Notify::new();
             let left = buffer_until_gone(&mut held, &mut early, Duration::from_millis(1), &never);
             timeout(Duration::from_secs(20), left).await.expect("it has gone");
         }

@@ -346,7 +346,7 @@ mod tests {
         let entries: Vec<EntryView> = story.into_iter().map(entry).collect();
         let told: Vec<String> = without_repeats(&entries)
             .into_iter()
-            .map(|(one, times)| format!("{} {times}", one.sentence))
+            .map(|(entry, times)| format!("{} {times}", entry.sentence))
             .collect();
         assert_eq!(told, ["done 1", "sent 3", "asks 4", "began 1"]);
     }

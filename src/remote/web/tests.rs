@@ -434,7 +434,8 @@ fn behind_a_proxy_slow_requests_keep_out_only_their_client() {
         };
         let fixture = Arc::new(fixture_with("host1", false, false, Arc::new(search)));
         let ask = |path: &'static str, from: &'static str| {
-            let (fixture, from) = (fixture.clone(), format!("\nX-Forwarded-For: {from}"));
+            let fixture = fixture.clone();
+            let from = format!("\nX-Forwarded-For: {from}");
             async move { fixture.get(path, &from).await.status }
         };
         for _ in 0..60 {

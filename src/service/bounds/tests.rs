@@ -139,7 +139,8 @@ fn the_gate_lets_a_command_stop_only_an_unneeded_guest_that_was_started_on_reque
                 guest,
                 ObservedGuest::plain(GuestKind::Vm, "idle".into(), RunState::Running),
             );
-            let (why, host) = (String::new(), Some("idle".into()));
+            let why = String::new();
+            let host = Some("idle".into());
             ledger
                 .write(at(10), &Entry::GuestRunning { guest, why, by_others: false, host }, &[])
                 .unwrap();
@@ -203,7 +204,8 @@ fn arrange(
             ledger.write(at(10), &lease, &[]).unwrap();
         }
         Holds(condition, reading) => {
-            let (condition, reading) = (condition.into(), reading.into());
+            let condition = condition.into();
+            let reading = reading.into();
             let change = Entry::ConditionChanged { condition, counts: true, reading };
             ledger.write(at(11), &change, &[]).unwrap();
         }

@@ -387,7 +387,8 @@ guests:
 
     /// The host on which the guest's lease is taken; `None` if it is refused.
     fn leased(ledger: &Ledger, guest: u32) -> Option<String> {
-        let (policy, seen) = (policy(), seen());
+        let policy = policy();
+        let seen = seen();
         let context = CommandContext {
             policy: Some(&policy),
             ledger,
@@ -446,7 +447,8 @@ guests:
 
     #[test]
     fn guests_neither_leave_frozen_hosts_nor_enter_excluded_ones() {
-        let (by, now) = ("eva".to_owned(), seen().at.civil);
+        let by = "eva".to_owned();
+        let now = seen().at.civil;
         let aside = |entry: Entry| {
             let mut ledger = Ledger::default();
             ledger.write(now, &entry, &[]).unwrap();

@@ -14,7 +14,8 @@ fn now(seconds: i64) -> Moment {
 }
 
 fn lease(host: &str) -> Entry {
-    let (until, because) = (Some(now(3600).civil), Some("a game night".into()));
+    let until = Some(now(3600).civil);
+    let because = Some("a game night".into());
     Lease { by: "anna".into(), until, because, ..Lease::default() }.granted(&host.into())
 }
 
@@ -200,7 +201,8 @@ fn an_entry_out_of_order_is_never_written() {
 #[test]
 fn only_entries_of_earlier_versions_are_judged_again() {
     let mut store = Journal::in_memory("home", "host1").unwrap();
-    let (host, leaving) = (HostName::from("host3"), spot_planner::ledger::LeaveCause::ByOthers);
+    let host = HostName::from("host3");
+    let leaving = spot_planner::ledger::LeaveCause::ByOthers;
     let (began, gone, config_version, seconds) = Default::default();
     let left =
         Entry::HostLeft { host: host.clone(), leaving, began, gone, config_version, seconds };

@@ -10,7 +10,8 @@ async fn a_door_answers_no_client_while_the_journal_cannot_be_written() {
     let mut home = Fixture::started(Mode::Act).await;
     let guest = ObservedGuest::plain(GuestKind::Vm, "host3".into(), RunState::Stopped);
     home.service.backend.guests.push((Vmid(200), guest));
-    let (address, mac) = ("192.0.2.60".parse().ok(), "bc:24:11:00:00:c8".parse().ok());
+    let address = "192.0.2.60".parse().ok();
+    let mac = "bc:24:11:00:00:c8".parse().ok();
     let mut door = Door::new(DoorTarget::Guest(Vmid(200)), Door::USUAL_IDLE);
     door.own_address = Some(OwnAddress { address, mac, ..OwnAddress::default() });
     home.service.set_doors(&[("films".to_owned(), door)].into());

@@ -47,7 +47,8 @@ async fn a_job_learns_that_one_of_its_leases_was_ended() {
 }
 
 fn lease_of_host3() -> JobStep {
-    let (hosts, because) = (vec!["host3".into()], Some("update".to_owned()));
+    let hosts = vec!["host3".into()];
+    let because = Some("update".to_owned());
     JobStep::Lease { hosts, guest: None, because, alone: true }
 }
 

@@ -13,7 +13,8 @@ async fn cut(answer: Option<RequestResult>) -> Fixture {
 /// The same with a request that takes this many seconds.
 async fn slow_cut(answer: Option<RequestResult>, seconds: u64) -> Fixture {
     let mut home = Fixture::started(Mode::Act).await;
-    let (host, now) = (HostName::from("host3"), home.service.backend.now());
+    let host = HostName::from("host3");
+    let now = home.service.backend.now();
     let by = Some(WakeStep { way: "plug3".into(), cut: true, fingerprint: String::new() });
     let request = Request::Wake { host: host.clone(), targets: Vec::new(), step: by };
     let intended = OperationEvent::Intended {
@@ -67,7 +68,8 @@ async fn power_returns_after_15_seconds_whatever_falls_into_them() {
 #[tokio::test]
 async fn power_returns_before_an_orderly_stop_ends() {
     let home = cut(None).await;
-    let (asks, policies) = (mpsc::channel(1), mpsc::channel(1));
+    let asks = mpsc::channel(1);
+    let policies = mpsc::channel(1);
     let (backend, store) =
         home.service.run(InboxReceivers::new(asks.1, policies.1), async {}).await;
     assert_eq!(switched_on(&backend), 1);

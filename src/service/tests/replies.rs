@@ -39,7 +39,8 @@ async fn a_host_that_was_found_on_has_no_lease_of_a_power_button() {
     home.later(5).await;
     home.ask(down("host3")).await;
     home.ask(Command::Release { host: "host3".into() }).await;
-    let (since, origin) = (home.service.backend.now().civil, LeaseOrigin::Found);
+    let since = home.service.backend.now().civil;
+    let origin = LeaseOrigin::Found;
     let until = Some(since + Duration::from_hours(1));
     home.happened(&[Lease { origin, since, until, ..Lease::default() }.granted(&"host3".into())]);
     home.ask(up("host3")).await;
@@ -146,7 +147,8 @@ async fn down_announces_no_window_for_a_drained_host() {
 #[tokio::test]
 async fn nothing_is_promised_to_stop_while_the_clock_may_be_wrong() {
     let mut home = Fixture::started(Mode::Act).await;
-    let (guest, host) = (Vmid(200), HostName::from("host3"));
+    let guest = Vmid(200);
+    let host = HostName::from("host3");
     let running = ObservedGuest::plain(GuestKind::Vm, host.clone(), RunState::Running);
     home.service.backend.guests.push((guest, running));
     home.service.backend.members.borrow_mut().insert("host3", true);

@@ -344,10 +344,10 @@ mod tests {
     /// The errors of a text, as `line:column path: message`.
     fn describe(text: &str) -> String {
         let broken = tree(text).broken;
-        let [one] = &broken[..] else { panic!("{text:?}: {broken:?}") };
-        let before = &text[..one.span.start];
+        let [error] = &broken[..] else { panic!("{text:?}: {broken:?}") };
+        let before = &text[..error.span.start];
         let column = before.rsplit('\n').next().unwrap().chars().count() + 1;
-        format!("{}:{column} {}: {}", before.matches('\n').count() + 1, one.path, one.message)
+        format!("{}:{column} {}: {}", before.matches('\n').count() + 1, error.path, error.message)
     }
 
     #[test]
@@ -426,10 +426,10 @@ mod tests {
             ("hosts:\n  host1: {\n\ttier: low }\n", 3),
         ] {
             let broken = tree(text).broken;
-            let [one] = &broken[..] else { panic!("{text:?}: {broken:?}") };
-            let found = text[..one.span.start].matches('\n').count() + 1;
-            assert_eq!((found, &text[one.span.clone()]), (line, "\t"), "{text:?}: {one:?}");
-            assert!(one.message.starts_with("a tab "), "{one:?}");
+            let [error] = &broken[..] else { panic!("{text:?}: {broken:?}") };
+            let found = text[..error.span.start].matches('\n').count() + 1;
+            assert_eq!((found, &text[error.span.clone()]), (line, "\t"), "{text:?}: {error:?}");
+            assert!(error.message.starts_with("a tab "), "{error:?}");
         }
     }
 }

@@ -278,7 +278,8 @@ fn a_bundle_can_be_replayed() {
 #[test]
 fn with_real_names_a_bundle_becomes_a_story() {
     let (mut bundle, text) = bundle_with(Anonymiser::new(Naming::Real));
-    let (written, hours) = (bundle.at, std::time::Duration::from_hours);
+    let written = bundle.at;
+    let hours = std::time::Duration::from_hours;
     bundle.state.with_known_boot = vec!["host1".into()];
     bundle.state.came_up = [("host1".into(), written - hours(5))].into();
     for secret in ["192.168.7.13", "ada@example.org"] {

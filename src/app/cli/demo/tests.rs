@@ -88,7 +88,8 @@ async fn overview(published: &Published) -> String {
         past: Arc::new(|from| Ok(ClusterHistory { from, ..ClusterHistory::default() })),
         process_counters: Arc::new(ProcessCounters::default),
     };
-    let (names, proxies) = (Vec::new(), Vec::new());
+    let names = Vec::new();
+    let proxies = Vec::new();
     let settings =
         WebSettings { password: None, names, private: false, proxies, zone: TimeZone::UTC };
     let (mut browser, server) = tokio::io::duplex(1 << 20);
@@ -121,7 +122,8 @@ fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
     /// The week keeps a block for this long while its answers are read again.
     const RENEWED_WITHIN: Duration = Duration::from_mins(1);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-    let (mut kinds, mut differs_since) = (BTreeSet::new(), BTreeMap::new());
+    let mut kinds = BTreeSet::new();
+    let mut differs_since = BTreeMap::new();
     let mut turns = play_the_day().turns.take();
     // Within an hour, a turn that changes nothing need not be drawn again.
     turns.dedup_by_key(|(Published { status, .. }, causes)| {
@@ -132,13 +134,15 @@ fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
         (status.at.as_second() / 3600, Vec::from_iter(hosts), status.holds.clone(), causes.clone())
     });
     for (published, causes) in turns {
-        let (status, now) = (&published.status, published.status.at);
+        let status = &published.status;
+        let now = published.status.at;
         let page = tokio::task::LocalSet::new().block_on(&runtime, overview(&published));
         let mut console = Console::stdout(now);
         console.width = 1_000;
         let table = show::status(&console, status);
         for host in status.hosts.iter().filter(|host| host.state == StateCode::On) {
-            let (name, sentence) = (&host.name, &host.why().expect("a reason").sentence);
+            let name = &host.name;
+            let sentence = &host.why().expect("a reason").sentence;
             let row = table.lines().find(|line| line.trim().starts_with(&format!("{name}  ")));
             let why = show::why(&console, &published.why(name).unwrap());
             for text in [row.expect("a row"), why.lines().nth(1).unwrap(), &card(&page, name)] {
@@ -169,12 +173,14 @@ fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
 
 #[test]
 fn the_setup_the_agenda_and_the_week_give_the_hours_that_then_come() {
-    let (day, host2) = (play_the_day(), HostName::from("host2"));
+    let day = play_the_day();
+    let host2 = HostName::from("host2");
     let turns = day.turns.take();
     let [afternoon, night, morning]: [Timestamp; 3] = ["23T16:00", "24T00:30", "24T08:00"]
         .map(|time| format!("2026-11-{time}+01").parse().unwrap());
     let (published, _) = turns.iter().find(|(turn, _)| turn.status.at >= afternoon).unwrap();
-    let (policy, now) = (published.policy.as_deref().unwrap(), published.status.at);
+    let policy = published.policy.as_deref().unwrap();
+    let now = published.status.at;
     let zone = policy.zone().unwrap();
 
     let agenda = Agenda::of(policy, &published.backups, None, now, 7).with_hours(published);

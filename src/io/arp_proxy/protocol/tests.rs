@@ -89,7 +89,9 @@ impl Network {
                 Action::Call(caller) => format!("call {}", caller.port.unwrap()),
             };
             self.log.push(format!("{} {what}", self.now.as_secs_f32()));
-            if let Some(holder) = self.holder.filter(|_| action == own_question) {
+            if action == own_question
+                && let Some(holder) = self.holder
+            {
                 self.hear(question(holder, ADDRESS));
             }
         }

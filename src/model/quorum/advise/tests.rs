@@ -95,8 +95,8 @@ fn two_hosts_get_an_ffsplit_qdevice() {
 fn two_of_four_hosts_need_a_qdevice_and_a_single_one_needs_votes() {
     let half = advise(&home("1/1/1/1", &["12", "34"], 0));
     assert_eq!(change(&half.with_spare).device.map(|device| device.votes), Some(Some(1)));
-    let one = advise(&home("1/1/1/1", &["1"], 0));
-    assert_eq!(shape(change(&one.with_spare)), "4/1/1/1");
+    let single = advise(&home("1/1/1/1", &["1"], 0));
+    assert_eq!(shape(change(&single.with_spare)), "4/1/1/1");
 }
 
 #[test]
@@ -111,11 +111,11 @@ fn votes_cannot_help_hosts_that_alternate() {
 /// Four votes need three: with one host off, the next failure would end the quorum.
 #[test]
 fn a_host_without_a_vote_can_be_off_and_leave_a_spare_vote() {
-    let one = advise(&home("1/1/1/1", &["123", "1234"], 0));
-    assert!(one.failing.is_empty());
-    assert_eq!(shape(change(&one.with_spare)), "1/1/1/0");
-    let two = advise(&home("1/1/1/1/1", &["123", "1234", "12345"], 0));
-    assert_eq!(shape(change(&two.with_spare)), "1/1/1/0/0");
+    let one_off = advise(&home("1/1/1/1", &["123", "1234"], 0));
+    assert!(one_off.failing.is_empty());
+    assert_eq!(shape(change(&one_off.with_spare)), "1/1/1/0");
+    let two_off = advise(&home("1/1/1/1/1", &["123", "1234", "12345"], 0));
+    assert_eq!(shape(change(&two_off.with_spare)), "1/1/1/0/0");
     // Two hosts can never lose one; three that always stay on need no change.
     for (votes, awake) in [("1/1/1", "12"), ("1/1/1", "123"), ("1/1/1/0", "123")] {
         let advice = advise(&home(votes, &[awake], 0));

@@ -388,8 +388,11 @@ policies:
             has_script: false,
         };
         let night = at("02:00");
-        let one = missed_by(&night, true, "", false);
-        assert!(one.len() == 1 && one[0].contains("104") && !one[0].contains("105"), "{one:?}");
+        let only_104 = missed_by(&night, true, "", false);
+        assert!(
+            only_104.len() == 1 && only_104[0].contains("104") && !only_104[0].contains("105"),
+            "{only_104:?}"
+        );
         let both = missed_by(&night, false, "", false);
         assert!(both.len() == 1 && both[0].contains("104") && both[0].contains("105"), "{both:?}");
         let woken = "  - { name: backups, hosts: [big], for_backups: { storage: nas } }\n";

@@ -97,7 +97,8 @@ fn by_the_minute(
 ) -> Vec<bool> {
     let mut open = Vec::with_capacity(minutes);
     let mut highest = zone.to_datetime(begin) - 1.minute();
-    let (mut open_until, mut open_now) = (i64::MIN, false);
+    let mut open_until = i64::MIN;
+    let mut open_now = false;
     let mut last: Option<DateTime> = None;
     for minute in 0..minutes {
         let minute = i64::try_from(minute).unwrap();
@@ -165,8 +166,8 @@ fn compare(
     let mut open = vec![false; DAYS * 1440];
     for (from, end) in drawn {
         let Some(window) = window_of(from, end, except, &zone) else { continue };
-        let one = by_the_minute(from, end, except, &zone, begin, open.len());
-        open.iter_mut().zip(one).for_each(|(open, one)| *open |= one);
+        let in_window = by_the_minute(from, end, except, &zone, begin, open.len());
+        open.iter_mut().zip(in_window).for_each(|(open, is_inside)| *open |= is_inside);
         windows.push(window);
     }
     let instant = |minute: usize| begin + SignedDuration::from_mins(i64::try_from(minute).unwrap());

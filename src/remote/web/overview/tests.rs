@@ -100,8 +100,8 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
     let mut published = blank();
     let status = &mut published.status;
     let reason = |code: &str, sentence: &str, until: Option<&str>| {
-        let one = json!({ "code": code, "sentence": sentence, "until": until });
-        json!([one])
+        let reason = json!({ "code": code, "sentence": sentence, "until": until });
+        json!([reason])
     };
     status.hosts = vec![
         host(

@@ -46,7 +46,8 @@ impl Home {
             let answer = Ok(Answer::LiveGuests(BTreeMap::new()));
             seen.answers.insert(question, StampedAnswer { asked: now, answer });
         }
-        let (progress, ledger) = (ProgressTracker::default(), Ledger::default());
+        let progress = ProgressTracker::default();
+        let ledger = Ledger::default();
         let mut home = Home { progress, plan: Plan::default(), ledger, seen, entries: vec![] };
         home.plan.desired.insert(host3(), DesiredState::default());
         home.happened(0, entries);
@@ -89,7 +90,8 @@ impl Home {
     fn judge(&mut self, seconds: i64, state: HostState) -> Vec<CommandView> {
         self.plan.states.insert(host3(), state);
         let Home { progress, plan, ledger, seen, entries } = self;
-        let (entries, now) = (std::mem::take(entries), at(seconds));
+        let entries = std::mem::take(entries);
+        let now = at(seconds);
         seen.at.civil = now;
         progress
             .update(&TurnSnapshot {
@@ -104,7 +106,7 @@ impl Home {
             .unwrap()
     }
 
-    fn one(&mut self, seconds: i64, state: HostState) -> CommandView {
+    fn annas_command(&mut self, seconds: i64, state: HostState) -> CommandView {
         let all = self.judge(seconds, state);
         let hers = all.into_iter().find(|command| command.by.as_deref() == Some("anna"));
         hers.expect("anna's command")
@@ -115,7 +117,7 @@ impl Home {
 fn the_last_step_of_a_drain_announces_no_power_off() {
     let mut home =
         Home::new(&[Entry::DrainRequested { host: host3(), by: "anna".into(), command: None }]);
-    let drain = home.one(0, HostState::On);
+    let drain = home.annas_command(0, HostState::On);
     let Home { plan, ledger, seen, .. } = &home;
     let turn =
         TurnSnapshot { policy: None, plan, ledger, seen, hosts: &[], entries: &[], now: at(0) };
@@ -129,9 +131,9 @@ fn a_drain_is_not_refused_for_its_votes_before_the_service_has_counted_them() {
         Home::new(&[Entry::DrainRequested { host: host3(), by: "anna".into(), command: None }]);
     let short = blocked!("votes_short", hosts = "host3", remaining = 1, needed = 2);
     home.plan.add_refusals(vec![short.host(&host3())]);
-    assert_eq!(home.one(5, HostState::On).state, CommandState::UnderWay);
+    assert_eq!(home.annas_command(5, HostState::On).state, CommandState::UnderWay);
     home.ledger.device = Some(QDevice { version: 1, votes: 0, is_voting: false });
-    assert_eq!(home.one(10, HostState::On).state, CommandState::Refused);
+    assert_eq!(home.annas_command(10, HostState::On).state, CommandState::Refused);
 }
 
 #[test]
@@ -140,17 +142,17 @@ fn up_is_done_a_moment_after_nothing_is_in_progress_any_more() {
     home.desired().reasons = vec![lease("anna", 0)];
     let wake = Entry::Begun { id: 1, purpose: Move::Wake(host3()), because: String::new() };
     home.happened(0, &[wake]);
-    let waking = home.one(0, HostState::Off);
+    let waking = home.annas_command(0, HostState::Off);
     assert_eq!((waking.state, waking.by.as_deref()), (CommandState::UnderWay, Some("anna")));
     home.happened(80, &[Entry::HostReady { host: host3(), boot_seconds: None }]);
-    assert_eq!(home.one(80, HostState::On).state, CommandState::UnderWay);
+    assert_eq!(home.annas_command(80, HostState::On).state, CommandState::UnderWay);
     home.ledger.operations = Default::default();
-    assert_eq!(home.one(81, HostState::On).state, CommandState::UnderWay);
+    assert_eq!(home.annas_command(81, HostState::On).state, CommandState::UnderWay);
     assert_eq!(home.progress.next(), Some(at(81) + RECHECK_DELAY));
-    let done = home.one(82, HostState::On);
+    let done = home.annas_command(82, HostState::On);
     assert_eq!((done.state, done.at), (CommandState::Done, at(82)));
     // What happens later belongs to other commands.
-    assert_eq!(home.one(9_000, HostState::Lost), done);
+    assert_eq!(home.annas_command(9_000, HostState::Lost), done);
 }
 
 #[test]
@@ -158,10 +160,10 @@ fn up_is_not_done_before_the_host_itself_has_answered() {
     let mut home = Home::new(&[Entry::HostReady { host: host3(), boot_seconds: None }]);
     home.desired().reasons = vec![lease("anna", 0)];
     let answers = std::mem::take(&mut home.seen.answers);
-    assert_eq!(home.one(1, HostState::On).state, CommandState::UnderWay);
+    assert_eq!(home.annas_command(1, HostState::On).state, CommandState::UnderWay);
     assert!(home.progress.questions.contains(&Question::LiveGuests(host3())));
     home.seen.answers = answers;
-    assert_eq!(home.one(2, HostState::On).state, CommandState::Done);
+    assert_eq!(home.annas_command(2, HostState::On).state, CommandState::Done);
 }
 
 #[test]
@@ -172,14 +174,15 @@ fn up_waits_five_minutes_for_a_start_and_then_names_the_guest() {
     home.seen.guests.insert(Vmid(201), stopped);
     let waits = blocked!("guest_waits", guest = Vmid(201), why = "its storage is not active");
     home.plan.blocked.push(waits.host(&host3()));
-    assert_eq!(home.one(299, HostState::On).state, CommandState::UnderWay);
-    let done = home.one(300, HostState::On);
+    assert_eq!(home.annas_command(299, HostState::On).state, CommandState::UnderWay);
+    let done = home.annas_command(300, HostState::On);
     assert!(done.state == CommandState::Done && done.sentence.contains("guest 201"), "{done:?}");
 }
 
 #[test]
 fn up_does_not_wait_for_the_next_attempt_after_a_failed_start() {
-    let (guest, because) = (Vmid(201), String::new());
+    let guest = Vmid(201);
+    let because = String::new();
     let start = Entry::Begun { id: 1, purpose: Move::Place(guest, host3()), because };
     let mut home = Home::new(&[Entry::HostReady { host: host3(), boot_seconds: None }, start]);
     home.desired().reasons = vec![lease("anna", 0)];
@@ -189,7 +192,7 @@ fn up_does_not_wait_for_the_next_attempt_after_a_failed_start() {
     failures.insert(AttemptKind::Guest, Failure::again(None, at(5), None));
     let waits = blocked!("guest_waits", guest, why = "its volume does not exist");
     home.plan.blocked.push(waits.host(&host3()));
-    let done = home.one(10, HostState::On);
+    let done = home.annas_command(10, HostState::On);
     assert!(done.state == CommandState::Done && done.sentence.contains("its volume"), "{done:?}");
 }
 
@@ -198,13 +201,15 @@ fn a_start_that_is_planned_and_refused_does_not_fail_the_wake_of_its_host() {
     let mut home = Home::new(&[Entry::HostReady { host: host3(), boot_seconds: None }]);
     home.desired().reasons = vec![lease("anna", 0)];
     let refusal = blocked!("guest_waits", guest = Vmid(201), why = "it was refused").host(&host3());
-    let (code, host, guest) = (refusal.code.clone(), Some(host3()), refusal.guest);
+    let code = refusal.code.clone();
+    let host = Some(host3());
+    let guest = refusal.guest;
     home.happened(
         0,
         &[Entry::Blocked { code, host, guest, sentence: String::new(), for_seconds: None }],
     );
     home.plan.add_refusals(vec![refusal]);
-    let done = home.one(100, HostState::Waking(WakeStage::Settling));
+    let done = home.annas_command(100, HostState::Waking(WakeStage::Settling));
     assert!(done.state == CommandState::Done && done.sentence.contains("refused"), "{done:?}");
 }
 
@@ -264,7 +269,7 @@ fn down_ends_at_once_or_says_when_or_why_not() {
         let mut home = Home::paused();
         home.ledger.device = Some(QDevice { version: 1, votes: 0, is_voting: false });
         home.desired().reasons.extend(reason);
-        home.one(0, HostState::Unknown);
+        home.annas_command(0, HostState::Unknown);
         if let Some((blocked, until)) = blocked {
             let told = Entry::Blocked {
                 code: blocked.code.clone(),
@@ -276,7 +281,7 @@ fn down_ends_at_once_or_says_when_or_why_not() {
             home.happened(0, &[told]);
             home.plan.add_refusals(vec![blocked.until(until.map(at))]);
         }
-        let shown = home.one(seconds, state);
+        let shown = home.annas_command(seconds, state);
         assert_eq!(shown.state, expected, "{shown:#?}");
         assert!(shown.sentence.contains(said), "{shown:#?}");
         let helps = matches!(expected, CommandState::Refused | CommandState::Cancelled);
@@ -300,7 +305,7 @@ fn a_wait_that_ends_during_a_turn_is_no_refusal() {
     let votes = Reason::new(ReasonSource::Votes, spot_messages::coded!(REASONS, "votes"), at(-60));
     needed.desired().reasons.push(Reason { until: Some(at(600)), ..votes });
     for mut home in [blocked, needed] {
-        let waiting = home.one(599, HostState::On);
+        let waiting = home.annas_command(599, HostState::On);
         assert_eq!(waiting.state, CommandState::UnderWay, "{waiting:#?}");
         // The cluster was read at second 599, and the turn ends at second 601.
         let Home { progress, plan, ledger, seen, .. } = &mut home;
@@ -322,7 +327,7 @@ fn a_wait_that_ends_during_a_turn_is_no_refusal() {
 fn each_step_of_a_down_names_its_end_and_keeps_to_it() {
     let mut home = Home::paused();
     let said = |home: &mut Home, seconds, stage, ends: i64| {
-        let sentence = home.one(seconds, HostState::ShuttingDown(stage)).sentence;
+        let sentence = home.annas_command(seconds, HostState::ShuttingDown(stage)).sentence;
         assert!(sentence.ends_with(&format!("until about {}", at(ends))), "{sentence}");
     };
     said(&mut home, 0, PowerOffStage::Checking, 0);
@@ -336,7 +341,8 @@ fn each_step_of_a_down_names_its_end_and_keeps_to_it() {
             by_configured_votes: false,
         },
     };
-    let (guest, kind) = (Vmid(202), GuestKind::Vm);
+    let guest = Vmid(202);
+    let kind = GuestKind::Vm;
     let migration = Request::Migrate {
         guest,
         kind,
@@ -357,7 +363,7 @@ fn each_step_of_a_down_names_its_end_and_keeps_to_it() {
     home.happened(500, &[intended(2, shutdown, 500)]);
     said(&mut home, 500, PowerOffStage::Draining, 480);
     said(&mut home, 540, PowerOffStage::Draining, 1080);
-    let late = home.one(1200, HostState::ShuttingDown(PowerOffStage::Draining)).sentence;
+    let late = home.annas_command(1200, HostState::ShuttingDown(PowerOffStage::Draining)).sentence;
     assert!(late.ends_with("longer than usual"), "{late}");
 }
 
@@ -367,7 +373,7 @@ fn a_command_waits_for_its_host_and_not_for_a_door_or_a_stopped_guest() {
     let door = blocked!("door", door = "door web", why = "it was ended").host(&host3());
     home.plan.blocked.extend([door, blocked!("guest_off", guest = Vmid(131)).host(&host3())]);
     home.plan.add_refusals(vec![blocked!("min_on", host = host3()).until(at(60))]);
-    assert_eq!(home.one(0, HostState::On).hold, Some(BlockCode::MinOn));
+    assert_eq!(home.annas_command(0, HostState::On).hold, Some(BlockCode::MinOn));
 }
 
 #[test]
@@ -377,7 +383,8 @@ fn a_guest_that_stays_is_a_refusal_as_soon_as_it_has_been_read_anew() {
         (Some(0), CommandState::Refused),
         (Some(-9), CommandState::UnderWay),
     ] {
-        let (guest, mut home) = (Vmid(202), Home::paused());
+        let guest = Vmid(202);
+        let mut home = Home::paused();
         home.plan.add_refusals(vec![blocked!(
             "guest_stays",
             host = host3(),
@@ -389,7 +396,7 @@ fn a_guest_that_stays_is_a_refusal_as_soon_as_it_has_been_read_anew() {
             let answer = Ok(Answer::Guest(Default::default()));
             home.seen.answers.insert(Question::Guest(guest), StampedAnswer { asked, answer });
         }
-        let shown = home.one(0, HostState::On);
+        let shown = home.annas_command(0, HostState::On);
         assert_eq!((shown.state, shown.hold), (expected, Some(BlockCode::GuestStays)));
     }
 }
@@ -398,15 +405,16 @@ fn a_guest_that_stays_is_a_refusal_as_soon_as_it_has_been_read_anew() {
 fn a_command_that_no_longer_stands_tells_who_ended_it() {
     let mut home = Home::new(&[Lease { by: "anna".into(), ..Lease::default() }.granted(&host3())]);
     home.desired().reasons = vec![lease("anna", 0)];
-    home.one(0, HostState::Off);
+    home.annas_command(0, HostState::Off);
     home.desired().reasons.clear();
-    let (by, why) = (Some("anna".into()), "bert ended it".into());
+    let by = Some("anna".into());
+    let why = "bert ended it".into();
     let ended_by = Some("bert".into());
     home.happened(
         5,
         &[Entry::LeaseEnded { host: host3(), why, by, guest: None, ended_by, undone: false }],
     );
-    let ended = home.one(5, HostState::Off);
+    let ended = home.annas_command(5, HostState::Off);
     assert_eq!(ended.state, CommandState::Cancelled);
     assert!(ended.sentence.ends_with("bert ended it"), "{ended:#?}");
     assert!(home.judge(5 + 600, HostState::Off).is_empty(), "it is shown for ten minutes");
@@ -424,13 +432,13 @@ fn a_test_wake_is_done_only_if_the_host_woke() {
     };
     for (woke, expected) in [(true, CommandState::Done), (false, CommandState::Cancelled)] {
         let mut home = Home::new(&[Entry::TestWakeRequested { host: host3(), by: "anna".into() }]);
-        assert_eq!(home.one(0, HostState::On).by.as_deref(), Some("anna"));
+        assert_eq!(home.annas_command(0, HostState::On).by.as_deref(), Some("anna"));
         home.happened(60, &[off(None)]);
-        assert_eq!(home.one(60, HostState::Off).state, CommandState::UnderWay);
+        assert_eq!(home.annas_command(60, HostState::Off).state, CommandState::UnderWay);
         let proven = Entry::WakeProven { host: host3(), print: "mac".into() };
         home.happened(200, &[proven][..usize::from(woke)]);
         home.happened(201, &[Entry::TestWakeEnded { host: host3(), why: "it failed".into() }]);
-        assert_eq!(home.one(201, HostState::On).state, expected);
+        assert_eq!(home.annas_command(201, HostState::On).state, expected);
     }
 }
 
@@ -439,7 +447,8 @@ fn without_a_plan_no_command_ends() {
     let mut home = Home::paused();
     let now = at(0);
     let blank = |home: &mut Home| {
-        let (plan, entries) = (Plan::default(), []);
+        let plan = Plan::default();
+        let entries = [];
         let Home { progress, ledger, seen, .. } = home;
         progress.update(&TurnSnapshot {
             policy: None,
@@ -459,9 +468,10 @@ fn without_a_plan_no_command_ends() {
 /// The journal may take a minute to list the guests of a host that has just been found on.
 #[test]
 fn up_for_a_running_guest_does_not_wait_for_the_journal() {
-    let (guest, mut home) = (Vmid(201), Home::new(&[]));
+    let guest = Vmid(201);
+    let mut home = Home::new(&[]);
     home.desired().reasons = vec![Reason { guests: GuestScope::Only(guest), ..lease("anna", 0) }];
     let running = spot_model::ObservedGuest::plain(GuestKind::Ct, host3(), RunState::Running);
     home.seen.guests.insert(guest, running);
-    assert_eq!(home.one(1, HostState::On).state, CommandState::Done);
+    assert_eq!(home.annas_command(1, HostState::On).state, CommandState::Done);
 }

@@ -115,7 +115,10 @@ fn drawn(rng: &mut Rng) -> (Vec<HostCapacity>, Vec<Workload>) {
 
 #[test]
 fn the_best_assignment_is_found_if_one_exists() {
-    let (mut possible, mut impossible, mut ours, mut least) = (0, 0, 0.0, 0.0);
+    let mut possible = 0;
+    let mut impossible = 0;
+    let mut ours = 0.0;
+    let mut least = 0.0;
     for seed in 0..3000 {
         let mut rng = Rng::with_seed(seed);
         let (rooms, workloads) = drawn(&mut rng);
