@@ -129,7 +129,8 @@ impl Daemons {
         let mut hands = self.0.hands.lock().expect("not poisoned");
         let hand = hands.entry(host.clone()).or_insert_with(|| {
             let (hand, actions) = mpsc::channel();
-            let (daemons, host) = (self.clone(), host.clone());
+            let daemons = self.clone();
+            let host = host.clone();
             std::thread::spawn(move || {
                 for action in actions {
                     daemons.act(&host, &action);
@@ -241,7 +242,8 @@ impl Daemons {
                 continue;
             };
             let host = HostName::from(names.get(at)?.as_str());
-            let state = words.next().filter(|_| with_device);
+            let word = words.next();
+            let state = if with_device { word } else { None };
             let state = state.and_then(|state| STATES.into_iter().find(|known| *known == state));
             members.push(Member { host, number, votes, device: state });
         }

@@ -13,10 +13,10 @@ use crate::cluster::{Cluster, Device, Step};
 
 /// All histories with their names.
 pub fn all() -> Vec<(String, Cluster, Vec<Step>)> {
-    include_str!("histories.yaml").split("---\n").skip(1).map(one).collect()
+    include_str!("histories.yaml").split("---\n").skip(1).map(parse_history).collect()
 }
 
-fn one(file: &str) -> (String, Cluster, Vec<Step>) {
+fn parse_history(file: &str) -> (String, Cluster, Vec<Step>) {
     let name = file.lines().next().and_then(|line| line.strip_prefix("# "));
     let name = name.expect("a history begins with its name").to_owned();
     let what_if = WhatIf::read(file).unwrap_or_else(|why| panic!("{name}: {why}"));

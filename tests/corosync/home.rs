@@ -211,7 +211,7 @@ impl Home {
 
     /// Stops the service and its servers as soon as these requests have been answered.
     pub fn stand_still_after(&self, requests: &[&str]) -> StandingStill {
-        let awaited = requests.iter().map(|one| (*one).to_owned()).collect();
+        let awaited = requests.iter().map(|request| (*request).to_owned()).collect();
         *self.halt.0.lock().expect("not poisoned") = Halt { awaited, still: true };
         StandingStill(self.halt.clone())
     }
@@ -272,10 +272,12 @@ impl Home {
         let told = self.told.lock().expect("not poisoned");
         let mut lines: Vec<(Timestamp, String)> = told
             .iter()
-            .map(|one| (one.at, format!("spot: {}: {}", one.who, one.sentence)))
+            .map(|entry| (entry.at, format!("spot: {}: {}", entry.who, entry.sentence)))
             .collect();
         let world = self.world.lock().expect("no code panics while it holds the world");
-        lines.extend(world.log().iter().map(|one| (one.at, format!("{}: {}", one.who, one.what))));
+        lines.extend(
+            world.log().iter().map(|event| (event.at, format!("{}: {}", event.who, event.what))),
+        );
         lines.sort_by_key(|(at, _)| *at);
         let lines =
             lines.iter().map(|(at, line)| format!("{} {line}\n", at.strftime("%H:%M:%S%.3f")));
@@ -416,7 +418,8 @@ impl Living {
     async fn live(self, hand: std::sync::mpsc::Sender<Handed>, stopped: oneshot::Receiver<()>) {
         let start = self.world.lock().expect("no code panics while it holds the world").start();
         let clock = ScaledClock::new(start, 1.0).expect("real time");
-        let (asked, halt) = (self.asked.clone(), self.halt.clone());
+        let asked = self.asked.clone();
+        let halt = self.halt.clone();
         let log: Log = Arc::new(move |line: &RequestLine| {
             let request = format!("{} {}", line.method, line.path);
             let mut now = halt.0.lock().expect("not poisoned");
@@ -440,7 +443,8 @@ impl Living {
         let policy = Box::new(self.policy.clone());
         news.send(PolicyUpdate::Valid { policy, commit: "home".into() }).await.expect("it listens");
         let told = Arc::new(Mutex::new(Vec::new()));
-        let (mut entries, telling) = (service.entries().subscribe(), told.clone());
+        let mut entries = service.entries().subscribe();
+        let telling = told.clone();
         tokio::task::spawn_local(async move {
             while let Ok(entry) = entries.recv().await {
                 telling.lock().expect("not poisoned").push(entry);

@@ -233,7 +233,8 @@ impl Lab {
         }
         match look() {
             Ok(verdict) if verdict == "ok" => {
-                let replayed = Journal::read_only(&self.journal()).and_then(|one| one.replay());
+                let replayed =
+                    Journal::read_only(&self.journal()).and_then(|journal| journal.replay());
                 replayed.err().map(|fault| fault.sentence())
             }
             Ok(verdict) => Some(verdict),
@@ -244,7 +245,8 @@ impl Lab {
 
 /// Kills the service this many times, in the homes by turns.
 pub fn kill(kills: u32, seed: u64) -> Figures {
-    let (mut random, mut figures) = (Rng::with_seed(seed), Figures::default());
+    let mut random = Rng::with_seed(seed);
+    let mut figures = Figures::default();
     for (first, (world, policy)) in (0..kills).zip(HOMES) {
         let kills = (first..kills).step_by(HOMES.len()).count();
         kill_in(Lab::new(world, policy), kills, &mut random, &mut figures);
@@ -281,7 +283,8 @@ fn kill_in(lab: Lab, kills: usize, random: &mut Rng, figures: &mut Figures) {
         .expect("what the world saw");
     let list = |key: &str| {
         let list = seen[key].as_array().expect("a list").iter();
-        list.map(|one| one.as_str().expect("a sentence").to_owned()).collect::<Vec<String>>()
+        list.map(|sentence| sentence.as_str().expect("a sentence").to_owned())
+            .collect::<Vec<String>>()
     };
     figures.promises_broken.extend(list("promises_broken"));
     figures.asked_twice.extend(list("asked_twice"));

@@ -95,7 +95,8 @@ pub fn reply(status: u16, reason: &str, body: &[u8]) {
     let server =
         Says(Reply { status, reason: reason.to_owned(), date: None, body: body.to_owned() });
     let client = Client::new(server, "spot@pve!spot".into());
-    let (host, path) = ("host1".into(), "/nodes/pve1/status".to_owned());
+    let host = "host1".into();
+    let path = "/nodes/pve1/status".to_owned();
     let limit = Duration::from_secs(5);
     let read = at_once(client.get(&host, path.clone(), &[], limit, wire::word));
     if let Err(trouble) = &read {
@@ -191,8 +192,10 @@ fn page() -> (Web, mpsc::Receiver<Submission>) {
         process_counters: Arc::new(ProcessCounters::default),
     };
     let password = Some(spot_pve::Secret::new("correct horse battery"));
-    let (names, zone) = (vec!["spot.example.org".into()], TimeZone::UTC);
-    let (private, proxies) = (false, Vec::new());
+    let names = vec!["spot.example.org".into()];
+    let zone = TimeZone::UTC;
+    let private = false;
+    let proxies = Vec::new();
     (Web::new(feed, WebSettings { password, names, private, proxies, zone }), asks)
 }
 

@@ -60,7 +60,11 @@ fn fate(advice: &Value, vmid: u32) -> (&str, &str) {
 
 /// The home without its GPU, so that host2 can sleep as proposed.
 fn without_gpu() -> String {
-    WORLD.lines().filter(|line| !line.contains("name: gpu")).map(|it| format!("{it}\n")).collect()
+    WORLD
+        .lines()
+        .filter(|line| !line.contains("name: gpu"))
+        .map(|line| format!("{line}\n"))
+        .collect()
 }
 
 #[test]
@@ -72,13 +76,14 @@ fn unasked_it_only_reads_and_stops_no_guest() {
     assert_eq!(advice["hosts"][0]["windows"], json!([{ "from": "Mon-Fri 08:30", "for": "8h30m" }]));
     let offered = |vmid: u32| {
         let groups = advice["guests"].as_array().expect("a list");
-        let group = groups.iter().find(|it| it["guests"][0]["vmid"] == vmid).expect("a group");
+        let group =
+            groups.iter().find(|group| group["guests"][0]["vmid"] == vmid).expect("a group");
         assert_eq!(group["chosen"], "keep");
         group["choices"]
             .as_array()
             .expect("a list")
             .iter()
-            .map(|it| it["kind"].clone())
+            .map(|choice| choice["kind"].clone())
             .collect::<Value>()
     };
     assert_eq!(offered(101), json!(["replicate", "restart", "stop", "move-once", "keep"]));
@@ -137,7 +142,8 @@ policies:
         assert!(steps.contains(command), "{command}: {steps}");
     }
     // Five windows of eight and a half hours, with a boot and two moves each.
-    let (off, savings) = (hours_off(&advice), &advice["savings"]);
+    let off = hours_off(&advice);
+    let savings = &advice["savings"];
     assert!((122.5..125.5).contains(&off), "{savings:#}");
     let money = savings["a_year"]["money"].as_f64().expect("a number");
     assert!((money - off * 52.18 * 0.05 * 0.4).abs() < 0.1, "{savings:#}");
@@ -161,7 +167,7 @@ policies: [{ name: early, hosts: [host2], run: [{ from: 'Mon-Thu 08:00', for: 10
     let (code, out, err) = home.spot(&["advise", "--policy", "early.yaml"]);
     assert_eq!(code, 0, "{err}");
     let missed = Vec::from_iter(out.lines().filter(|line| line.contains("desktop (103): ")));
-    assert!(matches!(missed[..], [one] if one.contains("Fri 05 Jun 12:0")), "{out}");
+    assert!(matches!(missed[..], [line] if line.contains("Fri 05 Jun 12:0")), "{out}");
     assert!(out.contains("host2 draws 80 W") && !out.contains("THE POLICY"), "{out}");
 }
 
@@ -188,7 +194,8 @@ hosts:
 fn too_little_history_gives_no_hours_and_no_shutdown() {
     let home = Home::without_policy(&format!("history_days: 3{WORLD}"), SPEED);
     let advice = advise(&home, &["--choose", "stop"]);
-    let (host, text) = (&advice["hosts"][0], advice["policy"]["text"].as_str().expect("text"));
+    let host = &advice["hosts"][0];
+    let text = advice["policy"]["text"].as_str().expect("text");
     assert_eq!((&host["enough_history"], &host["windows"]), (&json!(false), &json!([])));
     assert!(host["notes"][0].as_str().expect("text").contains("3 days of history"), "{host}");
     assert!(!text.contains("vmid") && !text.contains("run:"), "{text}");
@@ -257,8 +264,8 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
     let second = home.read("policies/home.yaml");
     let rules = |text: &str| {
         text.split(['\n'])
-            .skip_while(|it| *it != "guests:")
-            .take_while(|it| !it.is_empty())
+            .skip_while(|line| *line != "guests:")
+            .take_while(|line| !line.is_empty())
             .collect::<String>()
     };
     assert_eq!(rules(&second), rules(&first));
@@ -292,8 +299,8 @@ fn on_a_standalone_host_dns_is_named_and_stopped_only_by_its_owner() {
         without_gpu().replace("votes: 2, ", "").replace("hosts:", "standalone: true\nhosts:");
     let world: String = world
         .lines()
-        .filter(|it| !it.contains("name: host1"))
-        .map(|it| format!("{it}\n"))
+        .filter(|line| !line.contains("name: host1"))
+        .map(|line| format!("{line}\n"))
         .collect();
     let home = Home::without_policy(&world, SPEED);
     home.write(
@@ -530,7 +537,10 @@ tokens:";
         [(111, json!("ignore")), (112, json!({ "cpu": "5%", "traffic": "20 kB/s" }))]
     {
         let matches = json!({ "vmid": [vmid], "tag": "spot-stop" });
-        assert!(rules.iter().any(|it| it["match"] == matches && it["in_use"] == in_use), "{first}");
+        assert!(
+            rules.iter().any(|rule| rule["match"] == matches && rule["in_use"] == in_use),
+            "{first}"
+        );
     }
     let missed = advice["savings"]["week"]["missed"].to_string();
     assert!(first.contains("run:") && !missed.contains("112"), "{advice:#}");

@@ -68,7 +68,10 @@ fn every_route_is_described_and_answers_as_described() {
     assert_eq!(api.commands(), 0, "previews change nothing");
     // The page is private; monitors have its password or a token.
     for path in ["/metrics", "/ok", "/ok/host3", "/summary"] {
-        assert_eq!([PASSWORD, READER, ""].map(|it| api.get(path, it).status), [200, 200, 401]);
+        assert_eq!(
+            [PASSWORD, READER, ""].map(|secret| api.get(path, secret).status),
+            [200, 200, 401]
+        );
     }
 }
 
@@ -154,7 +157,7 @@ fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
     // Another's lease ends only with a confirmation, and comes back with `undo`.
     assert_eq!(post("hosts/host2/up?for=4h", CI, "").status, 200);
     let shown = post("hosts/host2/down?preview", ANNA, "").json();
-    assert!(shown["others"][0].as_str().is_some_and(|it| it.contains("ci's lease")), "{shown}");
+    assert!(shown["others"][0].as_str().is_some_and(|text| text.contains("ci's lease")), "{shown}");
     assert_eq!(post("hosts/host2/down", ANNA, "").status, 428);
     assert_eq!(holders(&api, "host2"), ["ci"]);
     // A guest that cannot leave keeps host2 on, whoever asks.
@@ -172,7 +175,10 @@ fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
     assert_eq!(booked["closes"], "2026-11-25T10:00:00Z", "it stands, in the policy's zone");
     // The page warns of the sentences in `others`.
     let shown = post("hosts/host3/release?preview", ANNA, "").json();
-    assert!(shown["others"][0].as_str().is_some_and(|it| it.contains("booking by ci")), "{shown}");
+    assert!(
+        shown["others"][0].as_str().is_some_and(|text| text.contains("booking by ci")),
+        "{shown}"
+    );
 
     // A guest that was never seen running is not in the status.
     let (code, said) = api.laptop(READER, &["why", "games"]);

@@ -589,7 +589,10 @@ fn another_hour_is_confirmed_with_its_end() {
         browser.dressed(PHONE, "light").await;
         browser.until("document.querySelector('form.hour')").await;
         let height = browser.script("return document.querySelector('.top').offsetHeight").await;
-        assert!(height.as_u64().is_some_and(|it| it < 60), "the header has one line: {height}");
+        assert!(
+            height.as_u64().is_some_and(|pixels| pixels < 60),
+            "the header has one line: {height}"
+        );
         // A live update may replace the form between finding and clicking it.
         browser.script("document.querySelector('form.hour button').click()").await;
         let said = "document.querySelector('[role=status]').innerText";
@@ -657,8 +660,8 @@ const PHONE: u32 = 390;
 /// Text with a contrast below 4.5 by WCAG, worst first.
 const CONTRAST: &str = r#"
 const parse = (text) => (text.match(/[\d.]+/g) || []).map(Number);
-const light = ([r, g, b]) => [r, g, b].map((one) => {
-    const part = one / 255;
+const light = ([r, g, b]) => [r, g, b].map((channel) => {
+    const part = channel / 255;
     return part <= 0.03928 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4;
 }).reduce((sum, part, place) => sum + part * [0.2126, 0.7152, 0.0722][place], 0);
 const ground = (element) => {
@@ -676,8 +679,8 @@ while (walk.nextNode()) {
     const style = getComputedStyle(element);
     if (element.closest(".unseen, title, [disabled]")) continue;
     const colour = parse(element instanceof SVGElement ? style.fill : style.color);
-    const [one, other] = [light(colour), light(ground(element))];
-    const ratio = (Math.max(one, other) + 0.05) / (Math.min(one, other) + 0.05);
+    const [front, back] = [light(colour), light(ground(element))];
+    const ratio = (Math.max(front, back) + 0.05) / (Math.min(front, back) + 0.05);
     if (ratio < 4.5) found.push(ratio.toFixed(2) + " " + walk.currentNode.textContent.trim());
 }
 return found;
@@ -685,15 +688,15 @@ return found;
 
 /// Elements without a name for screen readers.
 const NAMELESS: &str = r##"
-const named = (one) => one.getAttribute("aria-label") || one.getAttribute("aria-labelledby")
-    || one.textContent.trim() || one.title || one.alt;
+const named = (element) => element.getAttribute("aria-label") || element.getAttribute("aria-labelledby")
+    || element.textContent.trim() || element.title || element.alt;
 const found = [];
-for (const one of document.querySelectorAll("a, button, nav, [role=region], [role=img], progress"))
-    if (!named(one)) found.push(one.outerHTML);
-for (const one of document.querySelectorAll("input:not([type=hidden]), select"))
-    if (!one.labels.length) found.push(one.outerHTML);
-for (const one of document.querySelectorAll("img")) if (!one.hasAttribute("alt")) found.push(one.outerHTML);
-for (const id of [...document.querySelectorAll("[id]")].map((one) => one.id))
+for (const element of document.querySelectorAll("a, button, nav, [role=region], [role=img], progress"))
+    if (!named(element)) found.push(element.outerHTML);
+for (const element of document.querySelectorAll("input:not([type=hidden]), select"))
+    if (!element.labels.length) found.push(element.outerHTML);
+for (const element of document.querySelectorAll("img")) if (!element.hasAttribute("alt")) found.push(element.outerHTML);
+for (const id of [...document.querySelectorAll("[id]")].map((element) => element.id))
     if (document.querySelectorAll("#" + CSS.escape(id)).length > 1) found.push("twice: " + id);
 if (document.querySelectorAll("h1").length !== 1) found.push("not one h1");
 return found;
@@ -728,7 +731,7 @@ fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
         }
         assert_eq!(browser.complaints().await, Vec::<String>::new(), "the browser's own log");
         let asked =
-            "return performance.getEntriesByType('resource').map((one) => new URL(one.name).host)
+            "return performance.getEntriesByType('resource').map((resource) => new URL(resource.name).host)
             .filter((host) => host !== location.host)";
         assert_eq!(browser.script(asked).await, json!([]), "no other server is contacted");
 

@@ -136,9 +136,13 @@ fn every_day_opens_once_in_every_zone() {
             let window = Window::parse(&format!("{past} {hour} * * *"), "1m", &name);
             let window = window.expect("a daily window");
             let case = format!("{name} at {hour:02}:{past:02}, seed {seed}");
-            let (ours, theirs) = (walked(&window), by_the_minute(&zone, minute));
+            let ours = walked(&window);
+            let theirs = by_the_minute(&zone, minute);
             assert_eq!(ours, theirs, "{case}");
-            assert!(ours.is_sorted_by(|one, next| one < next), "{case}: later, and none doubled");
+            assert!(
+                ours.is_sorted_by(|earlier, next| earlier < next),
+                "{case}: later, and none doubled"
+            );
             no_day_is_lost(&zone, &ours, minute, &case);
             for opens in ours.iter().step_by(if all { 1 } else { 13 }) {
                 consistent(&window, begin() + SignedDuration::from_mins(*opens));

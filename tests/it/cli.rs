@@ -389,7 +389,8 @@ fn without_the_service_a_lease_that_a_manual_shutdown_ended_is_not_shown() {
     let mut journal = journal.expect("a new journal");
     let lease = |host: &str| Lease { by: "anna".into(), ..Lease::default() }.granted(&host.into());
     let (began, gone, config_version, seconds) = Default::default();
-    let (host, leaving) = ("host3".into(), LeaveCause::ByOthers);
+    let host = "host3".into();
+    let leaving = LeaveCause::ByOthers;
     let shut = Entry::HostLeft { began, gone, host, leaving, config_version, seconds };
     let civil = START.parse().expect("a time");
     let at = spot_model::Moment { civil, monotonic: std::time::Duration::ZERO };
@@ -601,10 +602,10 @@ fn policies_are_compared_with_the_cluster() {
         .as_array()
         .expect("a list")
         .iter()
-        .map(|one| {
-            assert_eq!(one["severity"], "warning", "{one}");
-            let word = |key: &str| one[key].as_str().expect("text");
-            (one["line"].as_u64().expect("a line"), word("path"), word("message"))
+        .map(|fault| {
+            assert_eq!(fault["severity"], "warning", "{fault}");
+            let word = |key: &str| fault[key].as_str().expect("text");
+            (fault["line"].as_u64().expect("a line"), word("path"), word("message"))
         })
         .collect();
     let other = "host2 is woken at a8:a1:59:00:00:22, and PVE would wake it at a8:a1:59:00:00:02";
@@ -901,7 +902,7 @@ fn the_demo_shows_a_day_without_a_violation() {
         assert!(summary[some].as_u64().is_some_and(|count| count >= 1), "{some}: {summary}");
     }
     assert!(summary["awake_hours"]["host1"].as_f64().is_some_and(|hours| hours > 23.9));
-    let kinds = |kind: &str| events.iter().any(|one| one["kind"] == kind);
+    let kinds = |kind: &str| events.iter().any(|event| event["kind"] == kind);
     assert!(kinds("lease_granted"));
     assert!(events.iter().any(|event| event["what"] == "blocked: a backup runs on host3"));
     // host2 and host3 take turns with the vote, so each of them sleeps for hours.

@@ -116,7 +116,7 @@ fn down_and_its_preview_name_the_backup_that_will_fail() {
         else {
             panic!("{replies:?}")
         };
-        let told = sentences.iter().filter(|one| one.contains("backup job nightly"));
+        let told = sentences.iter().filter(|sentence| sentence.contains("backup job nightly"));
         assert_eq!(told.count(), named, "{sentences:?}");
     }
 }

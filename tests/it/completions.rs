@@ -55,7 +55,8 @@ fn bash_completes_host_names() {
     let home = installed("bash", "spot.bash");
     let complete = |words: &[&str]| {
         let list: Vec<String> = words.iter().map(|word| format!("'{word}'")).collect();
-        let (last, before) = (words.len(), words.len() - 1);
+        let last = words.len();
+        let before = words.len() - 1;
         let script = format!(
             "source ./spot.bash; COMP_WORDS=(spot {}); COMP_CWORD={last}; \
              _spot spot \"${{COMP_WORDS[{last}]}}\" \"${{COMP_WORDS[{before}]}}\"; \

@@ -67,14 +67,17 @@ impl Trial {
                 }
             }
             (Form::Named(each), Value::Object(all)) => {
-                all.iter().for_each(|(name, it)| self.form(each, it, &format!("{pointer}/{name}")));
+                all.iter()
+                    .for_each(|(name, entry)| self.form(each, entry, &format!("{pointer}/{name}")));
             }
             (Form::List(each) | Form::OneOrMore(each), Value::Array(all)) => {
                 for (index, item) in all.iter().enumerate() {
                     self.form(each, item, &format!("{pointer}/{index}"));
                 }
             }
-            (Form::Either(forms), _) => forms.iter().for_each(|it| self.form(it, value, pointer)),
+            (Form::Either(forms), _) => {
+                forms.iter().for_each(|choice| self.form(choice, value, pointer))
+            }
             (_, _) => {}
         }
     }
@@ -97,7 +100,8 @@ fn the_schema_accepts_valid_files_and_finds_mistakes() {
     let validator = jsonschema::draft202012::new(&schema()).expect("it is a schema");
     for text in [EVERY_MAPPING, include_str!("../../deploy/spot.yaml")] {
         let file = parsed(text);
-        let faults: Vec<String> = validator.iter_errors(&file).map(|it| it.to_string()).collect();
+        let faults: Vec<String> =
+            validator.iter_errors(&file).map(|fault| fault.to_string()).collect();
         assert_eq!(faults, [""; 0]);
     }
     for (right, wrong) in [
@@ -190,7 +194,7 @@ fn spot_check_judges_the_file_without_its_secrets() {
     let report: Value =
         serde_json::from_str(&check(&["spot.yaml", "--format=json"]).1).expect("JSON");
     let faults = report["faults"].as_array().expect("faults");
-    assert!(faults.iter().any(|one| one["path"] == "moed" && one["line"] == 7), "{report}");
+    assert!(faults.iter().any(|fault| fault["path"] == "moed" && fault["line"] == 7), "{report}");
 }
 
 #[test]

@@ -214,7 +214,7 @@ fn systemd_rates_the_exposure_of_the_unit_at_most_1_5() {
         assert!(unit.contains(line), "{line}");
     }
     let rights = unit.lines().filter_map(|line| line.strip_prefix("CapabilityBoundingSet="));
-    assert!(rights.clone().all(|one| one == "CAP_NET_BIND_SERVICE"), "{unit}");
+    assert!(rights.clone().all(|right| right == "CAP_NET_BIND_SERVICE"), "{unit}");
     assert_eq!(rights.count(), 1, "without it every right would be there");
     let judged = Command::new("systemd-analyze")
         .args(["security", "--offline=true", "--threshold=15"])
@@ -260,7 +260,7 @@ fn the_package_contains_existing_files() {
     let manifest = fs::read_to_string(deploy("../Cargo.toml")).expect("there");
     let assets = manifest.split("assets = [").nth(1).and_then(|rest| rest.split("\n]").next());
     let sources = assets.expect("assets").lines().filter_map(|line| line.split('"').nth(1));
-    for source in sources.filter(|one| !one.starts_with("target/") && !one.contains('*')) {
+    for source in sources.filter(|path| !path.starts_with("target/") && !path.contains('*')) {
         assert!(deploy("..").join(source).exists(), "{source}");
     }
 }
@@ -292,7 +292,11 @@ fn the_containerfile_matches_the_program() {
     assert!(all("FROM").iter().all(|image| image.contains("bookworm")), "{whole}");
     // The programs that spot runs itself.
     let packages = all("RUN").join(" ");
-    assert!([" git ", " ipmitool ", " openssh-client "].iter().all(|it| packages.contains(it)));
+    assert!(
+        [" git ", " ipmitool ", " openssh-client "]
+            .iter()
+            .all(|package| packages.contains(package))
+    );
     assert!(packages.contains("s#:/root:#:/var/lib/spot:#"), "ssh keeps its keys in the volume");
     assert_eq!(all("USER"), ["spot"]);
     assert_eq!(
@@ -433,7 +437,8 @@ fn workflow_step(words: &str) -> String {
 
 #[test]
 fn the_workflow_puts_what_a_pull_request_changes_into_its_summary() {
-    let (repository, step) = (Repository::new(), workflow_step("spot check --against"));
+    let repository = Repository::new();
+    let step = workflow_step("spot check --against");
     let commit = |branch: &str| {
         repository.git(&["commit", "--allow-empty", "--no-verify", "-m", branch]);
         repository.git(&["update-ref", &format!("refs/remotes/origin/{branch}"), "HEAD"]);

@@ -69,8 +69,8 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
     let document: Value = serde_json::from_str(&out).expect("JSON");
     Shape::named("doctor").holds(&document);
     let checks = document["checks"].as_array().expect("checks");
-    let users = checks.iter().find(|one| one["sentence"] == "`users` reports host2 as idle");
-    assert!(users.is_some_and(|one| one["state"] == "good"), "{document:#}");
+    let users = checks.iter().find(|check| check["sentence"] == "`users` reports host2 as idle");
+    assert!(users.is_some_and(|check| check["state"] == "good"), "{document:#}");
     for (code, state, sentence, remedy) in [
         ("version", "warning", "host1 runs PVE 8.1.4", "full-upgrade"),
         ("rights", "fault", "lacks VM.Config.Disk on /vms", "pveum acl modify /vms"),
@@ -86,10 +86,11 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
         ("ha", "warning", "runs vm:100", "shutdown_policy=migrate"),
         ("serves", "fault", "host2 serves storage nas", "serves: [{ storage: nas"),
     ] {
-        let found = checks.iter().find(|one| {
-            let holds =
-                |key: &str, text: &str| one[key].as_str().is_some_and(|found| found.contains(text));
-            one["code"] == code && holds("sentence", sentence) && holds("remedy", remedy)
+        let found = checks.iter().find(|check| {
+            let holds = |key: &str, text: &str| {
+                check[key].as_str().is_some_and(|found| found.contains(text))
+            };
+            check["code"] == code && holds("sentence", sentence) && holds("remedy", remedy)
         });
         let found = found.unwrap_or_else(|| panic!("{code}: {sentence}\n{document:#}"));
         assert_eq!(found["state"], state, "{found:#}");
@@ -175,8 +176,8 @@ fn a_refused_token_is_reported_once_for_all_hosts() {
     let (_, out, _) = exit_and_output(&output.expect("it runs"));
     let document: Value = serde_json::from_str(&out).expect("JSON");
     let checks = document["checks"].as_array().expect("checks");
-    let is_refusal = |one: &&Value| {
-        let sentence = one["sentence"].as_str().unwrap_or_default();
+    let is_refusal = |check: &&Value| {
+        let sentence = check["sentence"].as_str().unwrap_or_default();
         sentence.contains("does not accept the token")
     };
     assert_eq!(checks.iter().filter(is_refusal).count(), 1, "{document:#}");
@@ -193,9 +194,9 @@ fn the_commands_that_grant_rights_fit_the_existing_roles() {
         let (_, out, _) = home.spot(&["doctor", "--json"]);
         let document: Value = serde_json::from_str(&out).expect("JSON");
         let checks = document["checks"].as_array().expect("checks").clone();
-        let text = |one: &Value, key: &str| one[key].as_str().unwrap_or_default().to_owned();
-        let found = checks.iter().find(|one| {
-            one["code"] == "rights" && text(one, "sentence").contains("VM.Migrate on /vms")
+        let text = |check: &Value, key: &str| check[key].as_str().unwrap_or_default().to_owned();
+        let found = checks.iter().find(|check| {
+            check["code"] == "rights" && text(check, "sentence").contains("VM.Migrate on /vms")
         });
         let found = found.unwrap_or_else(|| panic!("{document:#}"));
         (text(found, "sentence"), text(found, "remedy"))
@@ -246,9 +247,9 @@ fn repository_checks(home: &Home, policies: &str) -> String {
     let (_, out, _) = home.spot(&["doctor", "--json"]);
     let document: Value = serde_json::from_str(&out).expect("JSON");
     let checks = document["checks"].as_array().expect("checks");
-    let found = checks.iter().filter(|one| one["code"] == "repository").map(|one| {
-        let text = |key: &str| one[key].as_str().unwrap_or("nothing").to_owned();
-        assert!(text("how").starts_with("git ls-remote"), "{one:#}");
+    let found = checks.iter().filter(|check| check["code"] == "repository").map(|check| {
+        let text = |key: &str| check[key].as_str().unwrap_or("nothing").to_owned();
+        assert!(text("how").starts_with("git ls-remote"), "{check:#}");
         format!("{}: {} → {}", text("state"), text("sentence"), text("remedy"))
     });
     found.collect::<Vec<String>>().join("\n")
@@ -315,8 +316,10 @@ esac
 
 #[test]
 fn the_ssh_login_of_a_machine_is_tried_as_the_user_of_the_service() {
-    let (home, port) = (faulty_home(WORLD), TcpListener::bind("127.0.0.1:0").expect("a port"));
-    let (ssh, state) = (home.path("ssh"), home.path("state"));
+    let home = faulty_home(WORLD);
+    let port = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let ssh = home.path("ssh");
+    let state = home.path("state");
     fs::write(&ssh, SSH).expect("written");
     fs::create_dir(&state).expect("made");
     for path in [home.folder.path(), &ssh] {
@@ -327,7 +330,8 @@ fn the_ssh_login_of_a_machine_is_tried_as_the_user_of_the_service() {
         Ok(()) => 65_534,
         Err(_) => nix::unistd::getuid().as_raw(),
     };
-    let (address, ssh) = (port.local_addr().expect("its address"), ssh.display());
+    let address = port.local_addr().expect("its address");
+    let ssh = ssh.display();
     let machine =
         |login| format!("{{ tcp: '{address}', off: {{ run: [{ssh}, {login}, poweroff] }} }}");
     let lines = home.config.lines().filter(|line| !line.starts_with("state:"));

@@ -97,7 +97,7 @@ fn until(home: &Home, wanted: impl Fn(&Value) -> bool) -> Value {
 fn count(home: &Home, kind: &str) -> usize {
     let history = home.json(&["history", "--last", "500", "--json"]);
     let entries = history["entries"].as_array().expect("entries").iter();
-    entries.filter(|one| one["kind"] == kind).count()
+    entries.filter(|entry| entry["kind"] == kind).count()
 }
 
 /// The service in the guest.
@@ -119,10 +119,12 @@ impl Model {
         let at = listener.local_addr().expect("it is bound");
         let heard = Arc::<Mutex<Vec<String>>>::default();
         let (next, token) = channel();
-        let (noted, token) = (Arc::clone(&heard), Arc::new(Mutex::new(token)));
+        let noted = Arc::clone(&heard);
+        let token = Arc::new(Mutex::new(token));
         std::thread::spawn(move || {
             for stream in listener.incoming().map_while(Result::ok) {
-                let (noted, token) = (noted.clone(), token.clone());
+                let noted = noted.clone();
+                let token = token.clone();
                 // The proxy may have disconnected.
                 std::thread::spawn(move || drop(serve(&stream, &noted, &token)));
             }
@@ -142,7 +144,8 @@ fn serve(
     token: &Mutex<Receiver<()>>,
 ) -> std::io::Result<()> {
     let mut reader = BufReader::new(stream);
-    let (mut head, mut line) = (String::new(), String::new());
+    let mut head = String::new();
+    let mut line = String::new();
     while reader.read_line(&mut line)? > 2 {
         head.push_str(&std::mem::take(&mut line));
     }
@@ -230,7 +233,8 @@ fn lines(kind: &str, proxy: SocketAddr, home: &Home, model: SocketAddr) -> Strin
 }
 
 fn nginx(home: &Home, model: SocketAddr) -> (Running, SocketAddr) {
-    let (at, folder) = (free_address(), home.folder.path());
+    let at = free_address();
+    let folder = home.folder.path();
     let scratch: String = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
         .map(|kind| format!("{kind}_temp_path {}/{kind};\n", folder.display()))
         .concat();
@@ -247,7 +251,8 @@ fn nginx(home: &Home, model: SocketAddr) -> (Running, SocketAddr) {
 }
 
 fn caddy(home: &Home, model: SocketAddr) -> (Running, SocketAddr) {
-    let (at, folder) = (free_address(), home.folder.path());
+    let at = free_address();
+    let folder = home.folder.path();
     let text = format!("{{\n    admin off\n}}\n{}", lines("caddyfile", at, home, model));
     fs::write(folder.join("Caddyfile"), text).expect("written");
     let mut command = Command::new("/usr/bin/caddy");
@@ -313,7 +318,8 @@ fn what_a_model_needs(at: SocketAddr, next: &Sender<()>) {
         stream
     };
     let until = |stream: &mut TcpStream, end: &str| {
-        let (mut said, mut byte) = (String::new(), [0]);
+        let mut said = String::new();
+        let mut byte = [0];
         while !said.ends_with(end) {
             stream.read_exact(&mut byte).unwrap_or_else(|why| panic!("{why} after {said}"));
             said.push(char::from(byte[0]));
@@ -407,7 +413,8 @@ fn the_first_response_comes_three_seconds_after_boot_and_start() {
     let story = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults));
     let waiting = Rc::new(Waiting::default());
     let _stage = block_on_local(play(story.home(), &waiting));
-    let (ready, open) = (waiting.ready.get().expect("ready"), waiting.open.get().expect("open"));
+    let ready = waiting.ready.get().expect("ready");
+    let open = waiting.open.get().expect("open");
     println!("host ready after {ready:?}, door open after {open:?}");
     assert!(open <= ready + STARTS + Duration::from_secs(3), "{ready:?} {open:?}");
 }
@@ -415,7 +422,8 @@ fn the_first_response_comes_three_seconds_after_boot_and_start() {
 #[test]
 #[ignore = "needs nginx; tests/run installs it"]
 fn the_first_request_through_nginx_wakes_the_model_and_the_page_waits() {
-    let (home, model) = (with_doors(IGNORING), Model::start());
+    let home = with_doors(IGNORING);
+    let model = Model::start();
     let (proxy, at) = nginx(&home, model.at);
     monitors_beside_a_visit(&home, &proxy, at, &model);
 }
@@ -423,7 +431,8 @@ fn the_first_request_through_nginx_wakes_the_model_and_the_page_waits() {
 #[test]
 #[ignore = "needs caddy; tests/run installs it"]
 fn the_first_request_through_caddy_wakes_the_model_and_the_page_waits() {
-    let (home, model) = (with_doors(IGNORING), Model::start());
+    let home = with_doors(IGNORING);
+    let model = Model::start();
     let (proxy, at) = caddy(&home, model.at);
     monitors_beside_a_visit(&home, &proxy, at, &model);
 }
@@ -448,7 +457,8 @@ fn monitors_beside_a_visit(home: &Home, proxy: &Running, at: SocketAddr, model: 
 
 #[test]
 fn an_ignored_client_wakes_nothing_and_passes_while_the_guest_runs() {
-    let (listen, model) = (free_address(), Model::start());
+    let listen = free_address();
+    let model = Model::start();
     let home = with_doors(&format!(
         "llm: {{ guest: 200, token: {{ env: DOOR_TOKEN }}, ignore: 192.0.2.0/29 }}, \
          raw: {{ guest: 200, listen: '{listen}', to: '{}', ignore: 127.0.0.1 }}",
@@ -477,10 +487,12 @@ fn an_ignored_client_wakes_nothing_and_passes_while_the_guest_runs() {
 #[test]
 fn visitors_who_wait_at_a_door_keep_nobody_else_out() {
     let home = with_doors(LLM_DOOR);
-    let (at, path) = (home.web_address(), format!("/door/llm?token={TOKEN}&wait=5m"));
+    let at = home.web_address();
+    let path = format!("/door/llm?token={TOKEN}&wait=5m");
     let (answered, answers) = channel();
     for _ in 0..48 {
-        let (path, answered) = (path.clone(), answered.clone());
+        let path = path.clone();
+        let answered = answered.clone();
         std::thread::spawn(move || answered.send(get(at, &path, "").status));
     }
     let next = || answers.recv_timeout(LIMIT).expect("an answer");
@@ -519,7 +531,8 @@ fn a_wrong_token_wakes_no_host_and_the_right_one_may_wait() {
 
 #[test]
 fn a_connection_wakes_the_host_is_held_and_keeps_it_on_while_it_is_open() {
-    let (listen, to) = (free_address(), free_address());
+    let listen = free_address();
+    let to = free_address();
     let home =
         with_doors(&format!("ssh: {{ host: host3, listen: '{listen}', to: '{to}', idle: 1m }}"));
     assert_eq!(get(home.web_address(), "/door/ssh?token=", "").status, 403, "it has no route");
@@ -554,8 +567,10 @@ fn a_connection_wakes_the_host_is_held_and_keeps_it_on_while_it_is_open() {
 
 #[test]
 fn a_door_whose_service_is_down_closes_no_other() {
-    let (dead, healthy, nobody, model) =
-        (free_address(), free_address(), free_address(), Model::start());
+    let dead = free_address();
+    let healthy = free_address();
+    let nobody = free_address();
+    let model = Model::start();
     let door =
         |name, listen, to| format!("{name}: {{ host: host1, listen: '{listen}', to: '{to}' }}");
     let mut home =

@@ -164,8 +164,9 @@ fn a_script_answers_every_question_with_options() {
     assert!(config.contains("\nca: pve-root-ca.pem\n"), "{config}");
     let authority = home.read("here/pve-root-ca.pem");
     assert!(authority.starts_with("-----BEGIN CERTIFICATE-----"), "{authority}");
-    let pinned: Vec<&str> = config.split("\n  host").filter(|one| one.contains("pins:")).collect();
-    assert!(matches!(pinned[..], [one] if one.starts_with('3')), "{config}");
+    let pinned: Vec<&str> =
+        config.split("\n  host").filter(|section| section.contains("pins:")).collect();
+    assert!(matches!(pinned[..], [section] if section.starts_with('3')), "{config}");
     let policy = home.read("here/policies/home.yaml");
     assert!(policy.contains("enforce: true") && policy.contains("hosts: [host2]"), "{policy}");
     assert_sound(&home);
@@ -237,7 +238,7 @@ fn without_a_terminal_a_missing_answer_names_its_option() {
     let home = empty_home(WORLD);
     let flags = all_flags(&home);
     for flag in &flags {
-        let rest: Vec<String> = flags.iter().filter(|one| *one != flag).cloned().collect();
+        let rest: Vec<String> = flags.iter().filter(|other| *other != flag).cloned().collect();
         let (code, said) = init(&home, &rest);
         let name = flag.split('=').next().expect("a name");
         // If host2 is on, its port differs here from the default, so `init` asks for it too.

@@ -78,13 +78,15 @@ fn played(name: &str, (old, new): (&str, &str), lasts: Duration) -> (Simulation,
 #[ignore = "slow; tests/run machines runs it"]
 fn thirty_nights_miss_no_backup_and_waste_no_time() {
     let (stage, _) = played("machine-backup-server", ("", ""), 30 * DAY);
-    let (world, backup) = (stage.world(), HostName::from("backup"));
+    let world = stage.world();
+    let backup = HostName::from("backup");
     let tally = world.tally();
     assert_eq!((tally.backups, tally.backups_failed), (30, 0));
     assert_eq!(tally.promises_broken, [""; 0]);
     let edge = |what: &str| what.starts_with("is switched on") || what == "is off";
-    let edges = world.log().iter().filter(|one| one.who == backup.as_str() && edge(&one.what));
-    let edges: Vec<_> = edges.map(|one| one.at).collect();
+    let edges =
+        world.log().iter().filter(|event| event.who == backup.as_str() && edge(&event.what));
+    let edges: Vec<_> = edges.map(|event| event.at).collect();
     let nights: Vec<i64> =
         edges.chunks(2).map(|on| on[1].duration_since(on[0]).as_secs()).collect();
     println!("seconds on, night by night: {nights:?}");
@@ -123,8 +125,8 @@ fn a_refused_shutdown_names_its_cause_at_once_in_the_status_and_the_command() {
     let cause = "(403); it says: permission check failed";
     assert!(status.holds.iter().any(|hold| hold.sentence.contains(cause)), "{:?}", status.holds);
     let commands = status.commands.expect("commands");
-    let refused = commands.iter().find(|it| it.state == CommandState::Refused);
-    assert!(refused.is_some_and(|it| it.sentence.contains(cause)), "{commands:?}");
+    let refused = commands.iter().find(|command| command.state == CommandState::Refused);
+    assert!(refused.is_some_and(|command| command.sentence.contains(cause)), "{commands:?}");
 }
 
 #[test]
@@ -194,7 +196,8 @@ fn a_nut_server_may_have_an_ipv6_address() {
 
 /// Waits until a way shows its machine off, or on.
 async fn shows(link: &RealLink, setup: &MachinesConfig, way: &str, off: bool) {
-    let (mut ticks, mut last) = (tokio::time::interval(Duration::from_millis(250)), None);
+    let mut ticks = tokio::time::interval(Duration::from_millis(250));
+    let mut last = None;
     for _ in 0..240 {
         ticks.tick().await;
         let reading = read(link, setup, way).await;
@@ -246,8 +249,10 @@ async fn redfish_switches_on_a_system_of_sushy() {
 #[ignore = "needs OpenIPMI; tests/run installs it"]
 async fn ipmitool_switches_on_the_chassis_of_openipmi() {
     let folder = TempDir::new().expect("a folder");
-    let port =
-        UdpSocket::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("a port").port();
+    let port = UdpSocket::bind("127.0.0.1:0")
+        .and_then(|socket| socket.local_addr())
+        .expect("a port")
+        .port();
     let power = write(&folder, "power", "0\n", 0o600);
     let chassis = format!(
         "#!/bin/sh\ncase \"$1 $2\" in\n'get power') echo power:$(cat {power});;\n'set power') echo $3 >{power};;\nesac\n"
@@ -299,15 +304,17 @@ fn stand_in() -> StandIn {
     let url = format!("http://{}", listener.local_addr().expect("its address"));
     let (answer, refusals, heard) = Default::default();
     let stand_in = StandIn { url, answer, refusals, heard };
-    let (answer, refusals, heard) =
-        (stand_in.answer.clone(), stand_in.refusals.clone(), stand_in.heard.clone());
+    let answer = stand_in.answer.clone();
+    let refusals = stand_in.refusals.clone();
+    let heard = stand_in.heard.clone();
     std::thread::spawn(move || {
         for mut stream in listener.incoming().flatten() {
             let head = BufReader::new(&stream)
                 .lines()
                 .map_while(Result::ok)
-                .take_while(|it| !it.is_empty());
-            let matters = |line: &str| KEPT.iter().any(|it| line.to_lowercase().starts_with(it));
+                .take_while(|line| !line.is_empty());
+            let matters =
+                |line: &str| KEPT.iter().any(|header| line.to_lowercase().starts_with(header));
             let kept: Vec<String> =
                 head.filter(|line| line.contains("HTTP/") || matters(line)).collect();
             let request = kept.join(" ");
@@ -465,9 +472,9 @@ async fn a_plug_is_on_only_when_its_state_says_so() {
         let plug = StandIn::answering(answer);
         let (setup, link) =
             setup(&format!("ways: {{ plug: {{ {} }} }}", way.replace("URL", &plug.url)));
-        let said = switch_on(&link, &setup, "plug").await.err().map(|it| it.to_string());
+        let said = switch_on(&link, &setup, "plug").await.err().map(|error| error.to_string());
         assert!(
-            said.as_ref().map_or(why.is_empty(), |it| !why.is_empty() && it.contains(why)),
+            said.as_ref().map_or(why.is_empty(), |error| !why.is_empty() && error.contains(why)),
             "{answer}: {said:?}"
         );
     }
@@ -475,7 +482,8 @@ async fn a_plug_is_on_only_when_its_state_says_so() {
 
 #[tokio::test]
 async fn the_bmc_of_a_plug_does_not_hide_that_the_plug_refuses() {
-    let (bmc, plug) = (StandIn::answering(SYSTEM), stand_in());
+    let bmc = StandIn::answering(SYSTEM);
+    let plug = stand_in();
     plug.refusals.lock().unwrap().push(("GET", "401 Unauthorized".into()));
     for (kind, why) in [("tasmota", "asks for a login"), ("shelly", "cannot log in to a Shelly")] {
         let plug = format!("{{ {kind}: '{}', bmc: bmc }}", plug.url);
@@ -527,7 +535,8 @@ async fn a_slow_bmc_is_waited_for_and_ipmitool_gets_the_options_of_its_owner() {
 
 #[tokio::test]
 async fn redfish_follows_a_redirect_only_to_its_own_server() {
-    let (bmc, other) = (StandIn::answering(SYSTEM), StandIn::answering(SYSTEM));
+    let bmc = StandIn::answering(SYSTEM);
+    let other = StandIn::answering(SYSTEM);
     let moved = |to: &str| format!("308 Moved\r\nLocation: {to}");
     *bmc.refusals.lock().unwrap() = vec![
         ("/Systems HTTP", moved(&format!("{}/redfish/v1/Systems/", bmc.url))),
@@ -537,8 +546,9 @@ async fn redfish_follows_a_redirect_only_to_its_own_server() {
         ("/Systems/3 HTTP", moved("/redfish/v1/Systems/3")),
     ];
     let way = |path: &str| redfish(&format!("{}{path}", bmc.url));
-    let (own, away, circle) =
-        (way(""), way("/redfish/v1/Systems/2/"), way("/redfish/v1/Systems/3"));
+    let own = way("");
+    let away = way("/redfish/v1/Systems/2/");
+    let circle = way("/redfish/v1/Systems/3");
     let (setup, link) = setup(&format!("ways: {{ own: {own}, away: {away}, circle: {circle} }}"));
     assert_eq!(switch_on(&link, &setup, "own").await, Ok(()));
     assert!(bmc.has_heard("POST /redfish/v1/Systems/1/Reset/ "));
@@ -657,8 +667,8 @@ async fn a_program_that_never_reached_its_machine_is_a_refusal_without_its_secre
 
 #[tokio::test]
 async fn a_machine_is_seen_at_its_port_and_shut_down_by_a_program_without_a_shell() {
-    let (folder, port) =
-        (TempDir::new().expect("a folder"), TcpListener::bind("127.0.0.1:0").expect("a port"));
+    let folder = TempDir::new().expect("a folder");
+    let port = TcpListener::bind("127.0.0.1:0").expect("a port");
     let ssh = write(
         &folder,
         "ssh",
@@ -705,11 +715,12 @@ async fn a_machine_that_answers_and_then_streams_slowly_is_on() {
 fn a_service_that_cannot_start_gives_mains_power_back() {
     // A folder in the place of a file stops even root.
     for obstacle in ["state/journal.db.lock", "control.sock"] {
-        let (folder, plug) =
-            (TempDir::new().expect("a folder"), StandIn::answering(r#"{"POWER":"ON"}"#));
+        let folder = TempDir::new().expect("a folder");
+        let plug = StandIn::answering(r#"{"POWER":"ON"}"#);
         let mut journal =
             Journal::open(&folder.path().join("state/journal.db"), "home", "test").expect("new");
-        let (now, purpose) = (NoCluster.now(), Move::Wake("host3".into()));
+        let now = NoCluster.now();
+        let purpose = Move::Wake("host3".into());
         let event = OperationEvent::Intended {
             request_id: 1,
             request: cut(),
@@ -723,7 +734,8 @@ fn a_service_that_cannot_start_gives_mains_power_back() {
         fs::create_dir(folder.path().join(obstacle)).expect("the folder is ours");
 
         let silent = free_address();
-        let (pin, url) = ("00".repeat(32), &plug.url);
+        let pin = "00".repeat(32);
+        let url = &plug.url;
         let config = format!(
             "hosts: {{ host1: {{ url: 'https://{silent}', pins: ['{pin}'] }} }}\n\
              token: {{ id: 'spot@pve!spot', file: token }}\nwake_only: ['{silent}']\n\

@@ -37,7 +37,7 @@ fn every_link_leads_to_a_file_and_a_heading() {
             // The site has only what is in `docs`.
             let docs = root().join("docs").canonicalize().expect("a folder");
             let is_on_site =
-                |path: &Path| path.canonicalize().is_ok_and(|it| it.starts_with(&docs));
+                |path: &Path| path.canonicalize().is_ok_and(|resolved| resolved.starts_with(&docs));
             let is_reachable =
                 if is_on_site(&page) { is_on_site(&target) } else { target.exists() };
             if !is_reachable || !(anchor.is_empty() || has_anchor(&target, anchor)) {
@@ -65,7 +65,7 @@ fn the_example_policies_are_valid() {
     for page in ["README.md", "docs/recipes.md"] {
         let text = fs::read_to_string(root().join(page)).expect("a page");
         let blocks: Vec<&str> =
-            text.split("```").filter_map(|it| it.strip_prefix("yaml\n")).collect();
+            text.split("```").filter_map(|block| block.strip_prefix("yaml\n")).collect();
         assert!(!blocks.is_empty(), "{page} has examples");
         for block in blocks {
             let mut policy: Value = serde_yaml::from_str(block).expect(block);

@@ -122,7 +122,8 @@ impl Ups {
             Ok(SignalValues::One(value)) => Some(value),
             Ok(SignalValues::List(_)) | Err(_) => None,
         };
-        let both = || read("charge").filter(|it| *it == charge.to_string()).zip(read("mains"));
+        let both =
+            || read("charge").filter(|value| *value == charge.to_string()).zip(read("mains"));
         let (charge, mains) = (0..10_000).find_map(|_| both()).expect("the charge arrives");
         format!("{{ mains: {mains}, charge: {charge} }}")
     }

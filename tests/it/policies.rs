@@ -88,19 +88,19 @@ fn every_example_has_allowed_votes_with_which_each_host_can_sleep() {
             .collect();
         let machines = world["machines"].as_array().into_iter().flatten();
         let machines: Vec<HostName> =
-            machines.map(|one| one["name"].as_str().expect("a name").into()).collect();
+            machines.map(|machine| machine["name"].as_str().expect("a name").into()).collect();
         let mut names: Vec<&HostName> = votes.keys().chain(&machines).collect();
         names.sort();
         assert_eq!(names, policy.hosts().keys().collect::<Vec<_>>(), "{policies}");
         let device = world["qdevice"]["votes"].as_u64().unwrap_or(0);
         let storages = world["storages"].as_array().expect("it has storages");
         let even = votes.values().all(|votes| *votes == 1);
-        assert!(even || storages.iter().all(|one| one["shared"] != true), "{policies}");
+        assert!(even || storages.iter().all(|storage| storage["shared"] != true), "{policies}");
         let votes = Votes { hosts: votes, device: u32::try_from(device).expect("a few") };
         let now = "2026-11-28T12:00:00Z".parse().expect("an instant");
         // With one vote each, hosts that cannot be off together take turns.
         let mut short = never_off(&policy, &votes, now);
-        short.retain(|one| !even || one.hosts.len() == 1);
+        short.retain(|shortfall| !even || shortfall.hosts.len() == 1);
         assert_eq!(short, [], "{policies}");
     }
 }

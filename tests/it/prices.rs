@@ -35,9 +35,10 @@ fn stand_in(answer: impl Fn(&Asked) -> (u16, Value) + Send + 'static) -> SocketA
     let at = listener.local_addr().expect("it is bound");
     std::thread::spawn(move || {
         for mut stream in listener.incoming().map_while(Result::ok) {
-            let (mut reader, mut head) = (BufReader::new(&stream), String::new());
+            let mut reader = BufReader::new(&stream);
+            let mut head = String::new();
             while reader.read_line(&mut head).expect("a line") > 2 {}
-            let length = head.split("content-length: ").nth(1).and_then(|it| it.lines().next());
+            let length = head.split("content-length: ").nth(1).and_then(|rest| rest.lines().next());
             let length = length.map_or(0, |length| length.parse().expect("a number"));
             let body = serde_json::from_reader(reader.take(length)).unwrap_or_default();
             let (status, body) = answer(&Asked { head, body });
@@ -66,7 +67,8 @@ fn home(lines: &str) -> TempDir {
         fs::set_permissions(path, fs::Permissions::from_mode(0o600)).expect("it is ours");
     }
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
-    let (host, pin) = (listener.local_addr().expect("it is bound"), ["AB"; 32].join(":"));
+    let host = listener.local_addr().expect("it is bound");
+    let pin = ["AB"; 32].join(":");
     std::thread::spawn(move || listener.incoming().for_each(drop));
     let config = format!(
         "hosts: {{ host1: {{ url: 'https://{host}', pins: ['{pin}'] }} }}\n\
@@ -89,7 +91,9 @@ fn read(heading: &str, server: SocketAddr) -> Result<String, String> {
         panic!("no list")
     };
     let clock = |at: Timestamp| at.strftime("%H:%M").to_string();
-    let said = list.iter().map(|it| format!("{}-{} {}", clock(it.from), clock(it.until), it.value));
+    let said = list
+        .iter()
+        .map(|span| format!("{}-{} {}", clock(span.from), clock(span.until), span.value));
     Ok(said.collect::<Vec<_>>().join(", "))
 }
 
@@ -227,7 +231,7 @@ fn a_mistake_in_the_lines_is_reported_with_its_remedy() {
     ] {
         let home = home(&format!("signals: {{ price: {{ url: 'http://127.0.0.1:9', {keys} }} }}"));
         let faults = Config::read(home.path().join("spot.yaml")).err().unwrap_or_default();
-        assert!(matches!(&faults[..], [one] if one.contains(said)), "{keys}: {faults:?}");
+        assert!(matches!(&faults[..], [fault] if fault.contains(said)), "{keys}: {faults:?}");
     }
 }
 
@@ -248,7 +252,8 @@ fn doctor_shows_a_list_and_reports_one_that_is_over() {
         let found: Value =
             serde_json::from_slice(&doctor.output().expect("it runs").stdout).expect("JSON");
         let mut checks = found["checks"].as_array().expect("a list").iter();
-        let check = checks.find(|one| one["sentence"].as_str().is_some_and(|it| it.contains(said)));
-        assert_eq!(check.map(|one| &one["state"]), Some(&json!(state)), "{found:#}");
+        let check =
+            checks.find(|check| check["sentence"].as_str().is_some_and(|text| text.contains(said)));
+        assert_eq!(check.map(|check| &check["state"]), Some(&json!(state)), "{found:#}");
     }
 }

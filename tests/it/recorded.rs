@@ -284,7 +284,8 @@ struct Run {
 impl Run {
     fn exchange(&mut self, exchange: &Value) {
         let request = &exchange["request"];
-        let (method, path) = (text(request, "method"), text(request, "path"));
+        let method = text(request, "method");
+        let path = text(request, "path");
         let here = format!("{} {method} {path} ", self.label);
         if NOT_ASKED.iter().any(|(part, _)| here.contains(part)) {
             // The one successful hibernation of the recording is repeated here.
@@ -371,8 +372,7 @@ impl Run {
     /// Advances the time as in the recording: until the task has ended, or the report has arrived.
     fn wait_for(&mut self, exchange: &Value, path: &str) {
         let ended = exchange["body"]["data"].get("exitstatus").is_some() || path.ends_with("/log");
-        if let Some(upid) = path.split('/').find(|part| part.starts_with("UPID:")).filter(|_| ended)
-        {
+        if ended && let Some(upid) = path.split('/').find(|part| part.starts_with("UPID:")) {
             let wanted = exchange["body"]["data"]["exitstatus"].is_string()
                 || exchange["body"]["data"].as_array().is_some_and(|lines| {
                     lines.last().is_some_and(|line| text(line, "t").starts_with("TASK"))
@@ -395,7 +395,9 @@ impl Run {
     fn wait_for_host_state(&mut self, exchange: &Value, path: &str) {
         let mut listed = exchange["body"]["data"].as_array().into_iter().flatten();
         let pve3 = listed.rfind(|entry| entry["id"] == "node/pve3");
-        if let Some(entry) = pve3.filter(|_| self.label.contains("-host3-")) {
+        if self.label.contains("-host3-")
+            && let Some(entry) = pve3
+        {
             let member = match entry.get("online") {
                 Some(online) => *online == 1,
                 None => text(entry, "status") != "offline",
@@ -449,8 +451,10 @@ impl Run {
         let own: Value =
             serde_json::from_slice(&given.body).unwrap_or(Value::String(String::new()));
         let mut found = Vec::new();
-        let (recorded, own) = (aside(&exchange["body"], self.subjects), aside(&own, self.subjects));
-        let (recorded, own) = (common(recorded, &own), common(own, &exchange["body"]));
+        let recorded = aside(&exchange["body"], self.subjects);
+        let own = aside(&own, self.subjects);
+        let recorded = common(recorded, &own);
+        let own = common(own, &exchange["body"]);
         if ["(same text)", "(the report)"].contains(&text(&recorded, "data")) {
             return;
         }
@@ -645,7 +649,8 @@ fn compare_report(recorded: &str, own: &str, out: &mut Vec<String>) {
     if headings(recorded) != headings(own) {
         out.push(format!("headings {:?}, recorded {:?}", headings(own), headings(recorded)));
     }
-    let (recorded, own) = (section(recorded), section(own));
+    let recorded = section(recorded);
+    let own = section(own);
     for (number, pair) in recorded.iter().zip(&own).enumerate() {
         if pair.0 != pair.1 {
             out.push(format!("line {number} is {:?}, recorded {:?}", pair.1, pair.0));

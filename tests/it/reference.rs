@@ -48,21 +48,25 @@ fn the_reference_of_the_routes_follows_from_their_description() {
     let tags = api["tags"].as_sequence().expect("there are tags");
     // Only browsers use the routes of the web UI itself.
     for tag in tags.iter().filter(|tag| tag["name"] != "page") {
-        let (name, about) = (words(&tag["name"]), words(&tag["description"]));
+        let name = words(&tag["name"]);
+        let about = words(&tag["description"]);
         page +=
             &format!("\n## {name}\n\n{about}\n\n| route | meaning | options |\n|---|---|---|\n");
         for (path, methods) in api["paths"].as_mapping().expect("there are paths") {
-            for method in ["get", "post"].into_iter().filter(|it| methods[*it]["tags"][0] == *name)
+            for method in
+                ["get", "post"].into_iter().filter(|method| methods[*method]["tags"][0] == *name)
             {
                 let parameters = methods[method]["parameters"].as_sequence().into_iter().flatten();
-                let resolved = parameters.map(|one| match words(&one["$ref"]).rsplit_once('/') {
-                    Some((_, shared)) => &api["components"]["parameters"][shared],
-                    None => one,
-                });
-                let in_query = resolved.filter(|one| one["in"] == "query");
+                let resolved =
+                    parameters.map(|parameter| match words(&parameter["$ref"]).rsplit_once('/') {
+                        Some((_, shared)) => &api["components"]["parameters"][shared],
+                        None => parameter,
+                    });
+                let in_query = resolved.filter(|parameter| parameter["in"] == "query");
                 let options: Vec<_> =
-                    in_query.map(|one| format!("`{}`", words(&one["name"]))).collect();
-                let (route, meaning) = (words(path), words(&methods[method]["summary"]));
+                    in_query.map(|parameter| format!("`{}`", words(&parameter["name"]))).collect();
+                let route = words(path);
+                let meaning = words(&methods[method]["summary"]);
                 let method = method.to_uppercase();
                 page += &format!("| `{method} {route}` | {meaning} | {} |\n", options.join(", "));
             }

@@ -192,7 +192,8 @@ impl Transcript<'_> {
         let mut folders = vec![self.home.folder.path().to_owned()];
         while let Some(folder) = folders.pop() {
             for entry in fs::read_dir(folder).expect("a folder").flatten() {
-                let (path, kind) = (entry.path(), entry.file_type().expect("a kind"));
+                let path = entry.path();
+                let kind = entry.file_type().expect("a kind");
                 let name = path.strip_prefix(self.home.folder.path()).expect("in it");
                 if kind.is_dir() {
                     folders.push(path);
@@ -361,7 +362,8 @@ fn no_output_of_the_program_contains_a_secret() {
     // `init`, from the address to its written files.
     home.write_with_mode("token", TOKEN, 0o600);
     let url = home.cluster.url("host1");
-    let (url, pin) = (format!("--url={url}"), format!("--fingerprint={pin}"));
+    let url = format!("--url={url}");
+    let pin = format!("--fingerprint={pin}");
     let init = ["--config", "made/spot.yaml", "init", "--yes", &url, &pin];
     let given = ["--token-id=spot@pve!spot", "--token-file=token", "--here=outside"];
     let (_, said) = run(home.program(PROGRAM).args(init).args(given));

@@ -48,9 +48,12 @@ impl Hooks for Said {
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
-        let (published, status) = (&turn.report.published, turn.report.status());
+        let published = &turn.report.published;
+        let status = turn.report.status();
         self.statuses.borrow_mut().push(status.clone());
-        if let Some(policy) = published.policy.as_ref().filter(|_| turn.at >= lasts) {
+        if turn.at >= lasts
+            && let Some(policy) = published.policy.as_ref()
+        {
             self.agenda.replace(Some(Agenda::of(policy, &published.backups, None, status.at, 14)));
         }
         lasts
@@ -133,7 +136,7 @@ fn the_outlook_for_the_night_follows_a_moved_guest_a_command_and_a_policy_at_onc
                  events: [{{ at: 'Mon 09:{minute}', {event} }}]"
             ));
             let night = said.last().night;
-            let named: Vec<&str> = night.iter().map(|one| one.host.as_str()).collect();
+            let named: Vec<&str> = night.iter().map(|carrier| carrier.host.as_str()).collect();
             assert_eq!(named, carrier.as_slice(), "{event} at minute {minute}");
         }
     }
@@ -164,11 +167,15 @@ fn the_outlook_and_the_forecast_know_that_a_needed_guest_keeps_its_host_on() {
         let said = Said::of(&text.replace("140, hosts: [host2, host3]", "140"));
         let statuses = said.statuses.borrow();
         let is_open = |status: &&Status| status.hosts[1].reasons_end() > Some(status.at);
-        let status = statuses.iter().filter(is_open).find(|it| !it.night.is_empty()).expect(story);
+        let status =
+            statuses.iter().filter(is_open).find(|status| !status.night.is_empty()).expect(story);
         let [carrier] = &status.night[..] else { panic!("{story}: {:?}", status.night) };
         assert!(carrier.host.as_str() == "host2" && carrier.sentence.contains(why), "{carrier:?}");
-        let stops = status.forecasts.iter().find(|it| it.sentence.contains("will be shut down"));
-        assert!(stops.is_none_or(|it| !it.sentence.contains("140")), "{stops:?}");
+        let stops = status
+            .forecasts
+            .iter()
+            .find(|forecast| forecast.sentence.contains("will be shut down"));
+        assert!(stops.is_none_or(|forecast| !forecast.sentence.contains("140")), "{stops:?}");
     }
 }
 
@@ -180,7 +187,8 @@ fn a_guest_that_runs_on_for_its_users_is_no_blocked_action() {
     ] {
         let said = Said::of_story(story);
         let statuses = said.statuses.borrow();
-        let names_it = |status: &&Status| status.holds.iter().any(|it| it.code.as_str() == code);
+        let names_it =
+            |status: &&Status| status.holds.iter().any(|hold| hold.code.as_str() == code);
         let status = statuses.iter().find(names_it).expect("the status names the need");
         assert_eq!(status.blocked_actions(), 0, "{:?}", status.holds);
     }
@@ -220,7 +228,9 @@ ends: Mon 11:40"
     let woken = statuses.iter().find(|status| status.hosts[1].wake.is_some()).expect("a wake");
     let announced = |status: &&Status| {
         let block = status.holds.iter().find(|block| block.code.as_str() == "pool_exchange");
-        block.is_some_and(|it| it.until.is_some_and(|at| at.as_second() == woken.at.as_second()))
+        block.is_some_and(|block| {
+            block.until.is_some_and(|at| at.as_second() == woken.at.as_second())
+        })
     };
     let first = statuses.iter().find(announced).expect("the time of the wake was announced");
     assert!(woken.at.duration_since(first.at).as_mins() >= 4);
@@ -357,7 +367,7 @@ ends: Mon 09:30"
     assert_eq!(said.lines("switch filer on by bmc").len(), 1, "{filer:#?}");
     let ready = filer.iter().filter(|line| line.contains(" ready"));
     assert!(ready.clone().any(|line| line.contains("for its window")), "{filer:#?}");
-    assert!(ready.into_iter().all(|it| !it.contains("guests") && !it.contains("packet")));
+    assert!(ready.into_iter().all(|line| !line.contains("guests") && !line.contains("packet")));
     let left = said.lines("host2 was shut down");
     assert!(!left.is_empty() && left.iter().all(|line| line.contains("rebooted")), "{left:?}");
     let statuses = said.statuses.borrow();

@@ -256,8 +256,8 @@ fn a_script_changes_only_what_it_agrees_to_and_goes_on_after_a_failure() {
     assert!(said.contains("post-up /usr/sbin/ethtool -s $IFACE wol g"), "{said}");
     assert!(said.contains("host2 is not tested"), "--yes is not enough for that: {said}");
     assert!(said.contains("host2 stays on until it has passed a test wake"), "{said}");
-    let (armed, password) =
-        (host.text("etc/spot.yaml"), host.text("etc/credentials/page-password"));
+    let armed = host.text("etc/spot.yaml");
+    let password = host.text("etc/credentials/page-password");
     assert!(armed.starts_with(&own.replace("\nmode: dry-run", "\nmode: act")), "{armed}");
     assert!(armed.contains("  url: \"http://127.0.0.1:") && !armed.contains(password.trim()));
     assert!(said.contains(&format!("Password: {password}")), "{said}");

@@ -209,7 +209,10 @@ policies:
         assert!(home.quiet_now(&"host2".into(), at("01:30")).is_some(), "December {day}");
     }
     let faults = reading("except: 12-25\nhosts: { host1: { tier: low } }\n".into()).faults;
-    assert!(matches!(&faults[..], [one] if one.message.contains("has no effect")), "{faults:?}");
+    assert!(
+        matches!(&faults[..], [fault] if fault.message.contains("has no effect")),
+        "{faults:?}"
+    );
 }
 
 fn here(path: &str) -> PathBuf {
@@ -256,7 +259,8 @@ fn common_files_are_accepted_or_refused_with_the_right_cause() {
         let (exit, told) = checked(&here("policies").join(name));
         assert_eq!(exit, Some(code), "{name}: {told}");
         let place = format!(",line={line},");
-        let found = told.lines().any(|one| one.contains(&place) && one.contains(says));
+        let found =
+            told.lines().any(|annotation| annotation.contains(&place) && annotation.contains(says));
         assert!(found || line == 0 && told.is_empty(), "{name}: {told}");
     }
     assert_eq!(files("policies").len(), 14, "each has its row");

@@ -72,7 +72,7 @@ fn evidence(model: &Model, member: &Member) -> Evidence {
 fn tallied(model: &Model, stops: &BTreeSet<NodeId>) -> VoteTally {
     let all: BTreeMap<HostName, Evidence> =
         model.members().map(|(id, member)| (host(id), evidence(model, member))).collect();
-    let views = all.iter().map(|(host, one)| (host.clone(), one)).collect();
+    let views = all.iter().map(|(host, evidence)| (host.clone(), evidence)).collect();
     tally(&views, &stops.iter().map(|id| host(*id)).collect(), false, true)
 }
 
@@ -226,7 +226,7 @@ fn no_quorum_option_makes_a_safe_stop_lose_quorum() {
         // With three hosts only ascending votes, with four only up to one vote each; other cases
         // would merely take longer.
         let most = if hosts < 4 { 4 } else { 1 };
-        let few = |votes: &Vec<u32>| votes.is_sorted() && votes.iter().all(|one| *one <= most);
+        let few = |votes: &Vec<u32>| votes.is_sorted() && votes.iter().all(|count| *count <= most);
         for votes in vote_vectors(hosts).filter(|votes| hosts < 3 || few(votes)) {
             for switches in 0..1u32 << 7 {
                 let on = |bit: u32| (switches >> bit & 1 == 1).then_some(1);
@@ -258,15 +258,15 @@ fn random_event(model: &mut Model, random: &mut fastrand::Rng) {
     let all: Vec<NodeId> = model.conf().nodes.keys().copied().collect();
     let mut some =
         || -> BTreeSet<NodeId> { all.iter().copied().filter(|_| random.bool()).collect() };
-    let (one, other) = (some(), some());
+    let (group, other) = (some(), some());
     match random.u32(0..6) {
         0 | 1 => {
-            model.set_up(&one.union(&other).copied().collect());
+            model.set_up(&group.union(&other).copied().collect());
         }
-        2 => model.crash(&one.intersection(&other).copied().collect()),
+        2 => model.crash(&group.intersection(&other).copied().collect()),
         3 => model.partition(&[
-            one.clone(),
-            all.iter().copied().filter(|id| !one.contains(id)).collect(),
+            group.clone(),
+            all.iter().copied().filter(|id| !group.contains(id)).collect(),
         ]),
         4 => model.heal(),
         _ => model.set_server(random.bool()),
@@ -341,7 +341,7 @@ fn the_effect_of_one_more_failure_is_derived_from_the_members_reports() {
             model.set_up(&all.difference(&off.iter().copied().collect()).copied().collect());
             let shown: BTreeMap<HostName, Evidence> =
                 model.members().map(|(id, member)| (host(id), evidence(&model, member))).collect();
-            let views = shown.iter().map(|(host, one)| (host.clone(), one)).collect();
+            let views = shown.iter().map(|(host, evidence)| (host.clone(), evidence)).collect();
             let now =
                 CalibratedModel::of(&views, HostName::clone).expect("the model shows the same");
             now.without(&stops.iter().map(|id| host(*id)).collect()).lost_with()

@@ -53,7 +53,7 @@ fn play(story: &str) -> (Published, OnTimes) {
 }
 
 fn host<'w>(week: &'w Week, name: &str) -> &'w HostWeek {
-    week.hosts.iter().find(|one| one.host.as_str() == name).expect("the home has this host")
+    week.hosts.iter().find(|row| row.host.as_str() == name).expect("the home has this host")
 }
 
 fn minutes(host: &HostWeek, kind: OnKind) -> u64 {
@@ -63,7 +63,10 @@ fn minutes(host: &HostWeek, kind: OnKind) -> u64 {
 
 fn kind_at(periods: &[WeekPeriod], at: &str) -> Option<OnKind> {
     let at: Timestamp = at.parse().expect("an instant");
-    periods.iter().find(|period| (period.from..period.until).contains(&at)).map(|it| it.kind)
+    periods
+        .iter()
+        .find(|period| (period.from..period.until).contains(&at))
+        .map(|period| period.kind)
 }
 
 const TURNS: &str = r#"
@@ -140,7 +143,8 @@ expect:
 fn planned(week: &Week, name: &str) -> Vec<String> {
     let end: Timestamp = "2026-01-07T00:00:00Z".parse().expect("an instant");
     let periods = &host(week, name).planned;
-    let unbroken = periods.chunk_by(|one, next| (one.until, one.open) == (next.from, next.open));
+    let unbroken =
+        periods.chunk_by(|period, next| (period.until, period.open) == (next.from, next.open));
     let describe = |periods: &[WeekPeriod]| {
         let [from, until] = [periods[0].from, periods[periods.len() - 1].until.min(end)]
             .map(|at| at.strftime("%a %H:%M").to_string());
@@ -217,7 +221,10 @@ fn no_window_and_no_wake_is_announced_for_a_host_that_is_kept_off() {
         let marks = Vec::from_iter(agenda.windows.iter().map(|window| window.paused));
         assert_eq!(marks, [0, 1, 2, 3].map(|nth| nth < paused), "{command}");
         let last_paused = agenda.windows[paused - 1].opens;
-        assert!(agenda.hours[0].periods.iter().all(|it| last_paused < it.from), "{command}");
+        assert!(
+            agenda.hours[0].periods.iter().all(|period| last_paused < period.from),
+            "{command}"
+        );
         assert!(published.status.hosts.iter().all(|host| host.ahead.is_none()), "{command}");
     }
 }

@@ -48,8 +48,11 @@ fn sentences_of_the_page_mark_their_commands() {
     // It is quoted in the sentence of a block, which is plain text.
     const QUOTED: &str = "remedy/up";
     for (name, sentence, remedy) in [BLOCKED, CAUSES, PAGE, REASONS, REFUSALS, REPLIES].concat() {
+        if name == QUOTED {
+            continue;
+        }
         let text = format!("{sentence}; {remedy}").replace("[until spot", "[spot");
-        for verb in Verb::ALL.into_iter().filter(|_| name != QUOTED) {
+        for verb in Verb::ALL {
             let command = format!("spot {} {{host}}", verb.cli_name());
             // No button stands for a command with a length.
             let count = |form: &str| text.matches(form).count();

@@ -63,7 +63,9 @@ pub fn trials() -> Vec<Trial> {
     let text = std::fs::read_to_string(path).expect("the cases can be read");
     let file: CaseFile = serde_yaml::from_str(&text).expect("the cases are valid");
     let trial = |(name, case): (&String, &Case)| {
-        let (name, mut case, mut story) = (name.clone(), case.clone(), file.base.clone());
+        let name = name.clone();
+        let mut case = case.clone();
+        let mut story = file.base.clone();
         merge(&mut story, &case.story);
         case.story = story;
         Trial::test(format!("remedy of {name}"), move || helps(&name, &case))
@@ -203,7 +205,8 @@ impl Hooks for BlockLog {
 }
 
 fn play(case: &Case, remedy: Option<Value>) -> Result<Outcome, Failed> {
-    let (mut story, mut then) = (case.story.clone(), case.then.clone());
+    let mut story = case.story.clone();
+    let mut then = case.then.clone();
     if let Some(mut event) = remedy {
         let own =
             case.except_after.iter().find(|(command, _)| event.get(command.as_str()).is_some());
@@ -217,7 +220,7 @@ fn play(case: &Case, remedy: Option<Value>) -> Result<Outcome, Failed> {
     let file = PolicyFile { name: "case.yaml".into(), text: story.to_string() };
     let reading = Story::read(&file, &no_bundles);
     // A policy that `spot` refuses is only a warning in a story.
-    let story = reading.story.filter(|_| reading.faults.is_empty());
+    let story = if reading.faults.is_empty() { reading.story } else { None };
     let story = story.ok_or_else(|| render(&reading.faults, &[file]))?;
     let log = Rc::new(BlockLog {
         begins: Moment { civil: story.times.begins, monotonic: Duration::ZERO },

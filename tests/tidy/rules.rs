@@ -376,7 +376,8 @@ fn every_layer_uses_only_allowed_modules() {
     let modules: BTreeSet<String> = sources.iter().map(Source::module).collect();
     let mut broken = Vec::new();
     for source in &sources {
-        let (module, place) = (source.module(), source.path.display());
+        let module = source.module();
+        let place = source.path.display();
         let Some((folder, name)) = module.split_once('/') else { continue };
         // `app` puts the program together, and has no layers.
         if folder == "app" || name == "lib" {
@@ -486,7 +487,8 @@ fn each_file_and_item_that_the_pages_for_builders_name_exists() {
     let top = fs::read_dir(root()).expect("the root").map(|entry| entry.expect("an entry").path());
     let files = folders.flat_map(|folder| files_below(folder, "")).chain(top);
     let paths: Vec<String> = files.map(|path| format!("{}/", path.display())).collect();
-    let code: String = ["src", "tests"].into_iter().flat_map(sources).map(|it| it.text).collect();
+    let code: String =
+        ["src", "tests"].into_iter().flat_map(sources).map(|source| source.text).collect();
     let is_name = |c: char| c.is_alphanumeric() || c == '_';
     let uncommented = code.lines().filter(|line| !line.trim_start().starts_with("//"));
     let words: BTreeSet<&str> = uncommented.flat_map(|line| line.split(|c| !is_name(c))).collect();

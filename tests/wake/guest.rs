@@ -17,7 +17,8 @@ const VLAN_20: [u8; 4] = [0x81, 0, 0, 20];
 pub fn serve(name: &str) -> Outcome {
     let hello = format!("hello from {name}");
     for port in [22, 445, 8096] {
-        let (listener, hello) = (TcpListener::bind(("0.0.0.0", port))?, hello.clone());
+        let listener = TcpListener::bind(("0.0.0.0", port))?;
+        let hello = hello.clone();
         std::thread::spawn(move || {
             for mut stream in listener.incoming().map_while(Result::ok) {
                 let mut said = [0; 1024];
@@ -42,8 +43,10 @@ pub fn serve(name: &str) -> Outcome {
 /// Does the work of a VLAN interface, which not every kernel has: the frames of `access` leave by
 /// `trunk` with the tag of VLAN 20, and tagged frames come back without it.
 pub fn tag(trunk: &str, access: &str) -> Outcome {
-    let (trunk, access) = (link(trunk)?, link(access)?);
-    let (tagged, plain) = (frames(false)?, frames(false)?);
+    let trunk = link(trunk)?;
+    let access = link(access)?;
+    let tagged = frames(false)?;
+    let plain = frames(false)?;
     let relay = |from, only_tagged: bool| -> Outcome {
         let socket = frames(true)?;
         // Is there a tag, which the kernel has taken off? Is the frame on its way in?
@@ -81,11 +84,14 @@ pub fn tag(trunk: &str, access: &str) -> Outcome {
 /// Sends frames for the guest, each from another address: `arp` questions, or UDP datagrams to a
 /// port, which may be `tagged` for another VLAN.
 pub fn crowd(what: &[&str], count: u32) -> Outcome {
-    let (socket, to, own, guest) =
-        (frames(false)?, link("eth0")?, own("eth0")?, CARD.parse::<Mac>()?);
+    let socket = frames(false)?;
+    let to = link("eth0")?;
+    let own = own("eth0")?;
+    let guest = CARD.parse::<Mac>()?;
     for number in 0..count {
         let [_, _, high, low] = number.to_be_bytes();
-        let (from, address) = ([10, 200, high, low], [10, 77, 0, 60]);
+        let from = [10, 200, high, low];
+        let address = [10, 77, 0, 60];
         let frame = match what {
             ["arp"] => {
                 let question = [8, 6, 0, 1, 8, 0, 6, 4, 0, 1];

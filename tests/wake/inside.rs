@@ -71,7 +71,8 @@ fn flood(to: SocketAddr, packets: u32) -> Outcome {
 /// Sends an ordinary datagram, and prints the result.
 fn udp(to: SocketAddr, how: &[&str]) -> Outcome {
     let mut from = "0.0.0.0";
-    let (mut device, mut broadcast) = (None, true);
+    let mut device = None;
+    let mut broadcast = true;
     for word in how {
         match word.split_once('=') {
             Some(("from", address)) => from = address,

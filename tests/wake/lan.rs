@@ -62,7 +62,8 @@ pub struct Lan {
 impl Lan {
     /// The guest is off, and the television at 10.77.0.40 is at the switch.
     pub fn new() -> Result<Lan, Failed> {
-        let (network, folder) = (TestNetwork::new()?, tempfile::tempdir()?);
+        let network = TestNetwork::new()?;
+        let folder = tempfile::tempdir()?;
         let mut lan = Lan { programs: Vec::new(), service: None, network, here: "home", folder };
         lan.bridge("host3", "switch")?;
         lan.device("guest", "host3", ADDRESS)?;

@@ -205,8 +205,8 @@ fn a_password_follows_the_addresses() -> Result<(), Failed> {
     send_wake_packets(&network, &way)?;
     let heard = network.heard(listener, "p-sleeper")?;
     same(&ways(&heard), &WHOLE.map(str::to_owned).to_vec())?;
-    for one in heard {
-        same(&one.frame.ends_with(&[1, 2, 3, 4, 5, 6]), &true)?;
+    for packet in heard {
+        same(&packet.frame.ends_with(&[1, 2, 3, 4, 5, 6]), &true)?;
     }
     Ok(())
 }
@@ -448,10 +448,10 @@ fn every_interface_unless_one_is_named() -> Result<(), Failed> {
     })?;
     same(&all.len(), &WHOLE.len())?;
     let named = WolTarget { interface: Some("vmbr0".into()), ..way() };
-    let one = leaving_elsewhere(&network, || {
+    let strays = leaving_elsewhere(&network, || {
         same(&send_wake_packets(&network, &named)?.as_str(), &"6 by vmbr0")
     })?;
-    same(&one, &Vec::new())
+    same(&strays, &Vec::new())
 }
 
 fn an_ordinary_user_sends_datagrams() -> Result<(), Failed> {

@@ -75,11 +75,11 @@ impl TestNetwork {
     }
 
     /// A cable between two interfaces, each given with its machine; both ends are up.
-    pub fn wire(&self, one: (&str, &str), other: (&str, &str)) -> Result<(), Failed> {
+    pub fn wire(&self, end: (&str, &str), other: (&str, &str)) -> Result<(), Failed> {
         let far = self.inside(other.0);
         self.ip(
-            one.0,
-            &format!("link add {} up type veth peer name {} netns {far}", one.1, other.1),
+            end.0,
+            &format!("link add {} up type veth peer name {} netns {far}", end.1, other.1),
         )?;
         self.ip(other.0, &format!("link set {} up", other.1))
     }

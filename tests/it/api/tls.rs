@@ -14,7 +14,8 @@ use crate::fixture::{run, spot};
 
 /// Passes one request on to `page`, and reports its head.
 fn pass_on(client: impl Read + Write, page: SocketAddr, heard: &Sender<String>) -> io::Result<()> {
-    let (mut client, mut head) = (BufReader::new(client), String::new());
+    let mut client = BufReader::new(client);
+    let mut head = String::new();
     while client.read_line(&mut head)? > "\r\n".len() {}
     let length = head.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
     let mut body = vec![0; length.unwrap_or(0)];
@@ -29,7 +30,8 @@ fn pass_on(client: impl Read + Write, page: SocketAddr, heard: &Sender<String>) 
 
 #[test]
 fn the_token_goes_only_to_a_certificate_that_is_trusted_for_the_name() {
-    let (api, folder) = (Client::start(), tempfile::tempdir().expect("a folder"));
+    let api = Client::start();
+    let folder = tempfile::tempdir().expect("a folder");
     let [own, _] = ["own.pem", "other.pem"].map(|file| {
         let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).expect("made");
         fs::write(folder.path().join(file), made.cert.pem()).expect("written");

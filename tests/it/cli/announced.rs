@@ -15,14 +15,17 @@ fn play(story: &str) -> String {
 fn announcements(story: &str) -> Vec<String> {
     let out = play(story);
     let sent = out.lines().filter_map(|line| Some(line.split_once("notification ")?.1));
-    sent.filter(|one| one.contains("host3 will be powered off")).map(str::to_owned).collect()
+    sent.filter(|message| message.contains("host3 will be powered off"))
+        .map(str::to_owned)
+        .collect()
 }
 
 #[test]
 fn the_end_of_use_is_announced_but_a_short_pause_is_not() {
     let sent = announcements("busy-guest-ends-after-twenty-quiet-minutes");
     // The pause from 21:10 lasts for 15 of the 20 quiet minutes, and the one from 21:40 for seven.
-    let ends = sent.iter().map(|one| one.strip_prefix("(remark) host3 will be powered off at "));
+    let ends =
+        sent.iter().map(|message| message.strip_prefix("(remark) host3 will be powered off at "));
     let ends: Vec<_> = ends.map(|rest| rest.map(|rest| &rest[..5])).collect();
     assert_eq!(ends, [Some("21:30"), Some("22:20")], "{sent:?}");
 }
@@ -37,7 +40,7 @@ fn a_guest_that_was_shut_down_needs_no_announcement() {
 fn the_end_of_a_voters_lease_is_announced_once() {
     let sent = announcements("votes-return-as-soon-as-a-lease-ends");
     let expected = "(remark) host3 will be powered off at 12:00";
-    assert!(matches!(&sent[..], [one] if one.starts_with(expected)), "{sent:?}");
+    assert!(matches!(&sent[..], [message] if message.starts_with(expected)), "{sent:?}");
 }
 
 #[test]

@@ -64,7 +64,7 @@ fn the_link_of_a_notification_keeps_its_host_on_once_and_is_shown_nowhere_else()
     });
     let service = home.service();
     let mut sent = std::iter::from_fn(|| messages.recv_timeout(LIMIT).ok());
-    let action = sent.find_map(|it| it["actions"].get(0).cloned()).expect("a button");
+    let action = sent.find_map(|message| message["actions"].get(0).cloned()).expect("a button");
     assert_eq!(action["label"], "Keep host2 on for another hour");
     let link = action["url"].as_str().expect("a link");
     let path = link.strip_prefix("https://spot.example.org").expect("it leads to the page");

@@ -6,10 +6,13 @@ use super::{Home, Shape};
 fn status_and_why_show_one_host_or_guest() {
     let home = Home::new();
     let _service = home.service();
-    let one = home.json(&["status", "host3", "--json"]);
-    Shape::named("status").holds(&one);
-    assert_eq!(one["hosts"].as_array().expect("hosts").len(), 1);
-    assert!(one["hosts"][0]["name"] == "host3" && one["guests"] == serde_json::json!([]), "{one}");
+    let status = home.json(&["status", "host3", "--json"]);
+    Shape::named("status").holds(&status);
+    assert_eq!(status["hosts"].as_array().expect("hosts").len(), 1);
+    assert!(
+        status["hosts"][0]["name"] == "host3" && status["guests"] == serde_json::json!([]),
+        "{status}"
+    );
     let (_, out, _) = home.spot(&["status", "host1"]);
     assert!(out.contains("100 router") && !out.contains("host2"), "{out}");
 

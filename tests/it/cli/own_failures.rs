@@ -94,7 +94,8 @@ fn doctor_finds_a_fault_if_an_armed_service_is_dead_while_hosts_sleep() {
 #[ignore = "needs root"]
 fn the_quorum_returns_although_every_other_server_is_down() {
     let home = Home::of(&WORLD.replace("votes: 3", "votes: 1"), POLICY);
-    let (dead, repository) = (free_address(), home.path("policies"));
+    let dead = free_address();
+    let repository = home.path("policies");
     let configure = |mode: &str| {
         home.configure(|config| {
             let is_kept = |line: &&str| !["policies:", "clock:", "mode:"].iter().any(|key| line.starts_with(key));

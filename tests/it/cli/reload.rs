@@ -54,7 +54,8 @@ fn a_reload_keeps_leases_and_connections_at_doors() {
     let mut service = home.service();
     assert_eq!(home.spot(&["up", "host3", "--no-wait"]).0, 0);
     let lease = home.json(&["status", "host3", "--json"])["hosts"][0]["lease"].clone();
-    let (mut client, browser) = (connect(door), connect(page));
+    let mut client = connect(door);
+    let browser = connect(page);
     let (mut passed_on, _) = behind.accept().expect("the door passes it on");
     assert!(metrics(&browser, "the-first-one").contains("200"));
 
@@ -127,7 +128,8 @@ fn a_faulty_file_changes_nothing_and_commands_still_work() {
 
 #[test]
 fn a_token_whose_file_was_deleted_stops_working_and_a_failed_reload_says_so() {
-    let (home, page) = (Home::new(), free_address());
+    let home = Home::new();
+    let page = free_address();
     let tokens = ["ci", "phone", "tablet"];
     for name in tokens {
         fs::write(home.path(name), format!("the-secret-of-the-{name}")).expect("written");

@@ -88,6 +88,7 @@ fn a_quiet_turn_on_a_stock_cluster_needs_three_requests() {
     };
     let played = home::play(stock, None);
     assert_eq!((played.tally.wakes, played.tally.power_offs), (2, 2), "{}", played.log());
-    let (calls, turns) = (played.quiet_calls.iter().sum::<usize>(), played.quiet_calls.len());
+    let calls = played.quiet_calls.iter().sum::<usize>();
+    let turns = played.quiet_calls.len();
     assert!(turns > 600 && calls <= 3 * turns, "{calls} calls in {turns} quiet turns");
 }
