@@ -95,16 +95,17 @@ fn main() {
         );
         outcome
     });
-    let of =
-        |is: fn(&Outcome) -> bool| summary(&Vec::from_iter(outcomes.iter().filter(|it| is(it))));
+    let of = |is: fn(&Outcome) -> bool| {
+        summary(&Vec::from_iter(outcomes.iter().filter(|outcome| is(outcome))))
+    };
     let line = json!({
-        "regular": of(|it| it.regular),
-        "regular_on_pve_9": of(|it| it.regular && !it.old_pve),
-        "regular_on_pve_8": of(|it| it.regular && it.old_pve),
-        "irregular": of(|it| !it.regular),
+        "regular": of(|outcome| outcome.regular),
+        "regular_on_pve_9": of(|outcome| outcome.regular && !outcome.old_pve),
+        "regular_on_pve_8": of(|outcome| outcome.regular && outcome.old_pve),
+        "irregular": of(|outcome| !outcome.regular),
         "doors": summary_of_doors(&outcomes),
         "houses": summary_of_houses(&houses),
-        "cpu_seconds_for_30_guests": large.map(|it| rounded(it.as_secs_f64())),
+        "cpu_seconds_for_30_guests": large.map(|time| rounded(time.as_secs_f64())),
     });
     println!("{line}");
 }
@@ -113,7 +114,8 @@ fn on_all_cores<T: Send>(
     seeds: impl Iterator<Item = u64>,
     outcome: impl Fn(u64) -> T + Sync,
 ) -> Vec<T> {
-    let (seeds, next) = (Vec::from_iter(seeds), AtomicUsize::new(0));
+    let seeds = Vec::from_iter(seeds);
+    let next = AtomicUsize::new(0);
     let work = || {
         let taken = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
         Vec::from_iter(taken.map_while(|at| seeds.get(at).copied()).map(&outcome))
@@ -128,7 +130,9 @@ fn on_all_cores<T: Send>(
 /// The CPU time of this thread.
 fn cpu_time() -> Duration {
     let text = std::fs::read_to_string("/proc/thread-self/schedstat").expect("Linux has it");
-    Duration::from_nanos(text.split(' ').next().and_then(|it| it.parse().ok()).expect("a number"))
+    Duration::from_nanos(
+        text.split(' ').next().and_then(|nanos| nanos.parse().ok()).expect("a number"),
+    )
 }
 
 fn rounded(figure: f64) -> f64 {
@@ -154,7 +158,8 @@ async fn read_home(world: World, here: Here) -> Home {
 /// The advice, and its forecast.
 async fn advised(drawn: &DrawnHome) -> (WholeAdvice, PlayedWeek) {
     let home = read_home(drawn.world(now()), here(drawn)).await;
-    let (unanswered, mut answers) = (WholeAdvice::judging(&home), Answers::default());
+    let unanswered = WholeAdvice::judging(&home);
+    let mut answers = Answers::default();
     let stuck = unanswered.guests.iter().filter(|guest| guest.why.is_some());
     for guest in stuck.filter(|guest| guest.possible.contains(&ChoiceKind::Stop)) {
         answers.choices.insert(guest.vmid, ChoiceKind::Stop);
@@ -187,39 +192,46 @@ async fn live(
 ) -> PlayedWeek {
     policy.hosts.values_mut().for_each(|host| host.wake.proven = true);
     policy.quorum.qnetd = Some(Qnetd::Outside);
-    let (world, here) = (drawn.world(now() - WARM_UP), here(drawn));
-    let (mut doors, mut events) = (BTreeMap::new(), Vec::new());
-    for one in proposed {
-        let mut door = one.door();
+    let world = drawn.world(now() - WARM_UP);
+    let here = here(drawn);
+    let mut doors = BTreeMap::new();
+    let mut events = Vec::new();
+    for proposal in proposed {
+        let mut door = proposal.door();
         door.ignored.clients.push(MONITOR.into());
-        for used in world.uses_of(one.guest, now(), now() + WEEK) {
+        for used in world.uses_of(proposal.guest, now(), now() + WEEK) {
             let tries =
                 std::iter::successors(Some(used.start.max(now())), |at| Some(*at + TRIES_AGAIN));
             let times =
                 tries.take_while(|at| *at < used.end).map(|at| at.duration_since(world.now()));
             events.extend(
-                times.map(|at| (at.unsigned_abs(), ScenarioEvent::Visit(one.name.clone()))),
+                times.map(|at| (at.unsigned_abs(), ScenarioEvent::Visit(proposal.name.clone()))),
             );
         }
-        for client in [MONITOR, MOUNTING_CLIENT].into_iter().filter(|_| callers != Callers::Users) {
-            events.push((
-                Duration::ZERO,
-                ScenarioEvent::Mount(one.name.clone(), door.caller(client)),
-            ));
+        if callers != Callers::Users {
+            for client in [MONITOR, MOUNTING_CLIENT] {
+                events.push((
+                    Duration::ZERO,
+                    ScenarioEvent::Mount(proposal.name.clone(), door.caller(client)),
+                ));
+            }
         }
-        doors.insert(one.name.clone(), door);
+        doors.insert(proposal.name.clone(), door);
     }
     Trial { world, policy, here, doors, events }.play(|_| {}).await
 }
 
 /// For each use of a guest with a door, the time for which the guest was not there.
 fn waits(drawn: &DrawnHome, doors: &[ProposedDoor], week: &PlayedWeek) -> Vec<Duration> {
-    let (world, mut waits) = (drawn.world(now()), Vec::new());
+    let world = drawn.world(now());
+    let mut waits = Vec::new();
     for door in doors {
         for used in world.uses_of(door.guest, now(), now() + WEEK) {
-            let missed =
-                week.missed.iter().filter(|it| it.guest == door.guest && used.contains(&it.from));
-            waits.push(missed.map(|it| it.until.duration_since(it.from).unsigned_abs()).sum());
+            let missed = week
+                .missed
+                .iter()
+                .filter(|gap| gap.guest == door.guest && used.contains(&gap.from));
+            waits.push(missed.map(|gap| gap.until.duration_since(gap.from).unsigned_abs()).sum());
         }
     }
     waits
@@ -229,9 +241,10 @@ async fn lived(seed: u64) -> Outcome {
     let drawn = DrawnHome::of(seed);
     let (WholeAdvice { policy, doors, .. }, forecast) = advised(&drawn).await;
     let week = live(&drawn, policy.clone(), &doors, Callers::Users).await;
-    let hours_off = |week: &PlayedWeek| week.hosts.iter().map(|it| it.hours_off).sum::<f64>();
-    let saved =
-        |week: &PlayedWeek| week.hosts.iter().map(|it| it.hours_off * drawn.watts(&it.name)).sum();
+    let hours_off = |week: &PlayedWeek| week.hosts.iter().map(|host| host.hours_off).sum::<f64>();
+    let saved = |week: &PlayedWeek| {
+        week.hosts.iter().map(|host| host.hours_off * drawn.watts(&host.name)).sum()
+    };
     let best_hours_off = match drawn.regular {
         true => {
             hours_off(&live(&drawn, must_read(&drawn.true_policy()), &[], Callers::Users).await)
@@ -246,7 +259,7 @@ async fn lived(seed: u64) -> Outcome {
         }
     };
     let missed =
-        week.missed.iter().map(|it| it.until.duration_since(it.from).as_secs_f64() / 3600.0);
+        week.missed.iter().map(|gap| gap.until.duration_since(gap.from).as_secs_f64() / 3600.0);
     let outcome = Outcome {
         regular: drawn.regular,
         old_pve: drawn.old_pve,
@@ -271,18 +284,19 @@ async fn lived(seed: u64) -> Outcome {
 }
 
 fn summary(all: &[&Outcome]) -> Value {
-    let sum = |of: fn(&Outcome) -> f64| all.iter().map(|it| of(it)).sum::<f64>();
-    let count = |is: fn(&Outcome) -> bool| all.iter().filter(|it| is(it)).count();
+    let sum = |of: fn(&Outcome) -> f64| all.iter().map(|outcome| of(outcome)).sum::<f64>();
+    let count = |is: fn(&Outcome) -> bool| all.iter().filter(|outcome| is(outcome)).count();
     let percent = |part: f64, whole: f64| (whole > 0.0).then(|| rounded(part * 100.0 / whole));
-    let (in_use, best) = (sum(|it| it.hours_in_use), sum(|it| it.best_hours_off));
+    let in_use = sum(|outcome| outcome.hours_in_use);
+    let best = sum(|outcome| outcome.best_hours_off);
     json!({
         "homes": all.len(),
-        "homes_that_save": count(|it| it.saved > 0.0),
-        "hours_off_percent_of_true_habits": percent(sum(|it| it.hours_off), best),
-        "homes_below_80_percent": count(|it| it.hours_off < 0.8 * it.best_hours_off),
-        "on_percent_of_use": percent(in_use - sum(|it| it.hours_missed), in_use),
-        "homes_below_99_percent": count(|it| it.hours_missed > 0.01 * it.hours_in_use),
-        "forecasts_off_by_more_than_15_percent": count(|it| (it.forecast - it.saved).abs() > 0.15 * it.saved),
+        "homes_that_save": count(|outcome| outcome.saved > 0.0),
+        "hours_off_percent_of_true_habits": percent(sum(|outcome| outcome.hours_off), best),
+        "homes_below_80_percent": count(|outcome| outcome.hours_off < 0.8 * outcome.best_hours_off),
+        "on_percent_of_use": percent(in_use - sum(|outcome| outcome.hours_missed), in_use),
+        "homes_below_99_percent": count(|outcome| outcome.hours_missed > 0.01 * outcome.hours_in_use),
+        "forecasts_off_by_more_than_15_percent": count(|outcome| (outcome.forecast - outcome.saved).abs() > 0.15 * outcome.saved),
     })
 }
 
@@ -294,10 +308,10 @@ fn summary_of_doors(all: &[Outcome]) -> Value {
     json!({
         "uses": uses,
         "uses_that_waited": waits.len(),
-        "median_wait_seconds": waits.get(waits.len() / 2).map(|it| it.as_secs()),
-        "longest_wait_seconds": waits.last().map(|it| it.as_secs()),
-        "uses_not_served_after_one_boot": waits.iter().filter(|it| ***it > ONE_BOOT).count(),
-        "hours_off_lost_to_monitors_and_mounts": rounded(all.iter().map(|it| it.hours_off_lost).sum()),
+        "median_wait_seconds": waits.get(waits.len() / 2).map(|wait| wait.as_secs()),
+        "longest_wait_seconds": waits.last().map(|wait| wait.as_secs()),
+        "uses_not_served_after_one_boot": waits.iter().filter(|wait| ***wait > ONE_BOOT).count(),
+        "hours_off_lost_to_monitors_and_mounts": rounded(all.iter().map(|outcome| outcome.hours_off_lost).sum()),
     })
 }
 

@@ -40,7 +40,9 @@ struct Instance {
 fn main() {
     let asked = std::env::args().skip(1).find_map(|argument| argument.parse().ok());
     let instances: u64 = asked.unwrap_or(INSTANCES);
-    let (mut over_bound, mut one_at_a_time, mut migrateall) = (vec![], vec![], vec![]);
+    let mut over_bound = vec![];
+    let mut one_at_a_time = vec![];
+    let mut migrateall = vec![];
     for seed in 0..instances {
         let instance = drawn(seed);
         let ours = instance.ours();
@@ -229,7 +231,9 @@ impl Instance {
                 .map(|host| (host, unset(host)))
                 .filter(|(_, sharing)| *sharing > 0)
                 .map(|(host, sharing)| (left[host] / sharing as f64, host));
-            let Some((share, tight)) = shares.min_by(|one, other| one.0.total_cmp(&other.0)) else {
+            let Some((share, tight)) =
+                shares.min_by(|(share, _), (other, _)| share.total_cmp(other))
+            else {
                 return rates;
             };
             for (job, rate) in running.iter().zip(&mut rates) {

@@ -124,8 +124,8 @@ impl Hooks for Meter {
     ) -> Duration {
         let mut figures = self.0.borrow_mut();
         let passed = turn.at.saturating_sub(figures.last).as_secs();
-        for (host, it) in stage.world().hosts().enumerate() {
-            let on = it.phase.draws_power();
+        for (host, machine) in stage.world().hosts().enumerate() {
+            let on = machine.phase.draws_power();
             figures.on_seconds[host] += if figures.on[host] { passed } else { 0 };
             if host == 1 && on && !figures.on[host] {
                 *figures.wakes.entry(turn.at.as_secs() / (24 * HOUR)).or_default() += 1;
@@ -175,7 +175,8 @@ fn working_days(random: &mut Rng) -> Loads {
         // The month begins on a Tuesday.
         let weekend = [4, 5].contains(&(day % 7));
         let (begins, ends) = (random.u64(7..=10), random.u64(16..=20));
-        let (break_at, evening) = (random.u64(11..=15), random.u64(19..=60));
+        let break_at = random.u64(11..=15);
+        let evening = random.u64(19..=60);
         let at_work = |hour: u64| {
             !weekend && (begins..ends).contains(&hour) && !(break_at <= 13 && hour == break_at)
                 || (evening..evening + 2).contains(&hour)
@@ -235,7 +236,8 @@ fn month(loads: &Loads) -> serde_json::Value {
     let figures = played(&home, POLICY, Vec::new(), MONTH);
     let most = figures.wakes.values().max().copied().unwrap_or(0);
     assert!(most <= STARTS_A_DAY, "host2 came on {most} times on one day");
-    let (on, least) = (figures.on_seconds[1], least(loads));
+    let on = figures.on_seconds[1];
+    let least = least(loads);
     serde_json::json!({
         "energy_percent_of_the_least": energy(&figures.on_seconds[..2]) * 100 / energy(&[MONTH, least]),
         "hours_on": on / HOUR,

@@ -134,7 +134,7 @@ fn main() {
     let off = |host: &str, since: f64| {
         door.first(
             since,
-            |request| matches!(request, Request::PowerOff { host: it } if *it == host.into()),
+            |request| matches!(request, Request::PowerOff { host: target } if *target == host.into()),
         )
     };
     let ready = happened("host2", "its API answers", 0.0);
@@ -152,7 +152,7 @@ fn main() {
         (at - seconds.and_then(|text| text.parse().ok()).unwrap_or(0.0), at)
     };
     let mut copies: Vec<(f64, f64)> = record.lines.iter().filter(gone).map(copied).collect();
-    copies.sort_by(|one, other| one.0.total_cmp(&other.0));
+    copies.sort_by(|copy, other| copy.0.total_cmp(&other.0));
     let last_gone = copies.iter().map(|copy| copy.1).fold(closes, f64::max);
     let covered = |(sum, until): (f64, f64), (from, to): &(f64, f64)| {
         (sum + (to - from.max(until)).max(0.0), until.max(*to))

@@ -254,7 +254,8 @@ fn world(hosts: usize, guests: usize) -> String {
     }
     text += "storages: [{ name: shared, shared: true }]\nguests:\n";
     for guest in 0..guests {
-        let (vmid, host) = (100 + guest, 1 + guest % hosts);
+        let vmid = 100 + guest;
+        let host = 1 + guest % hosts;
         let kind = if guest % 4 == 0 { "ct" } else { "vm" };
         let _written = writeln!(
             text,
@@ -296,7 +297,9 @@ fn written(hosts: usize, more: usize) -> String {
     text += &(2..=hosts).map(|host| format!("host{host}")).collect::<Vec<_>>().join(", ");
     text += "], run: [{ from: \"0 5 * * Mon-Fri\", for: 14h }] }\n";
     for policy in 0..more {
-        let (host, minute, hour) = (2 + policy % (hosts - 1), policy % 60, 6 + policy % 12);
+        let host = 2 + policy % (hosts - 1);
+        let minute = policy % 60;
+        let hour = 6 + policy % 12;
         let _written = writeln!(
             text,
             "  - {{ name: p{policy}, hosts: [host{host}], run: [{{ from: \"{minute} {hour} * * Mon-Fri\", for: 1h }}] }}"

@@ -58,7 +58,8 @@ impl AcceptedHome {
             if world["standalone"] == true { Here::Outside } else { Here::Host("host1".into()) };
         let cluster = World::read(&world.to_string()).unwrap();
         let findings = block_on_local(reading::read_simulated(cluster, None, &|_| ())).unwrap();
-        let (zone, ledger) = (findings.zone.clone().unwrap(), Default::default());
+        let zone = findings.zone.clone().unwrap();
+        let ledger = Default::default();
         let setting = Setting { here: here.clone(), doors: BTreeMap::new(), ledger, zone };
         let home = Home::new(findings, &[], setting).and_then(Home::with_rules_for_tags).unwrap();
         let mut answers =
@@ -71,14 +72,19 @@ impl AcceptedHome {
             policy["hosts"][host.name.as_str()]["wake"] = json!({ "proven": true });
         }
         // Use prolongs the hours, as the screen says, so nobody uses a guest in the three days.
-        world["guests"].as_array_mut().unwrap().iter_mut().for_each(|it| it["habits"] = json!([]));
+        world["guests"]
+            .as_array_mut()
+            .unwrap()
+            .iter_mut()
+            .for_each(|guest| guest["habits"] = json!([]));
         AcceptedHome { world, here, screen, policy }
     }
 
     /// What contradicts the screen from the minute `since` on, and all warnings.
     fn surprises(&self, events: Value, since: usize) -> Vec<String> {
         let hosts = self.screen.hosts.iter();
-        let expect = Vec::from_iter(hosts.flat_map(|it| expectations(&it.name, &it.hours, since)));
+        let expect =
+            Vec::from_iter(hosts.flat_map(|host| expectations(&host.name, &host.hours, since)));
         let story = json!({
             "home": "accepted", "policy": self.policy, "begins": moment(BEGINS),
             "events": events, "ends": moment(ENDS), "expect": expect,
@@ -99,7 +105,9 @@ impl AcceptedHome {
         let record = block_on_local(record(&story));
         let mut found = unexpected_warnings(&story, &record);
         // The screen says that the end of the first four hours may be announced.
-        found.retain(|it| !(it.starts_with("Wed 15:3") && it.contains("warned: [goes_off]")));
+        found.retain(|surprise| {
+            !(surprise.starts_with("Wed 15:3") && surprise.contains("warned: [goes_off]"))
+        });
         found.extend(judge(&story, &record).into_iter().flat_map(|verdict| verdict.mismatches));
         if !found.is_empty() {
             found.push(format!("with {:?} and {}", self.screen.hosts, self.policy));
@@ -117,8 +125,9 @@ fn moment(minute: usize) -> String {
 }
 
 fn expectations(host: &HostName, hours: &str, since: usize) -> Vec<Value> {
-    let (off, minutes) = (minutes_off(hours), Vec::from_iter(since..ENDS));
-    let periods = minutes.chunk_by(|one, next| off[*one] == off[*next]);
+    let off = minutes_off(hours);
+    let minutes = Vec::from_iter(since..ENDS);
+    let periods = minutes.chunk_by(|minute, next| off[*minute] == off[*next]);
     let expectation = |period: &[usize]| {
         let (from, until) = (period[0] + TOLERANCE, period[0] + period.len() - TOLERANCE);
         let state = if off[from] { "off" } else { "on" };
@@ -161,7 +170,9 @@ fn minutes_off(hours: &str) -> Vec<bool> {
 
 fn off_at_night(home: &Home, answers: &mut Answers) {
     answers.choices_for_all.push(ChoiceKind::Stop);
-    answers.hours.extend(home.sleepers().into_iter().map(|it| (it.clone(), HostHours::AT_NIGHT)));
+    answers
+        .hours
+        .extend(home.sleepers().into_iter().map(|host| (host.clone(), HostHours::AT_NIGHT)));
 }
 
 fn assert_none(surprises: impl IntoIterator<Item = String>) {
@@ -191,7 +202,9 @@ fn a_gaming_vm_that_was_stopped_during_the_setup_does_not_keep_its_host_on_for_g
     let start = json!([{ "at": "Wed 19:00", "up": 300, "for": "2h" }]);
     let mut surprises = home.surprises(start, BEGINS + 10 * 60);
     // The end of a request is announced.
-    surprises.retain(|it| !it.contains("warned: [goes_off]") && !it.starts_with("with "));
+    surprises.retain(|surprise| {
+        !surprise.contains("warned: [goes_off]") && !surprise.starts_with("with ")
+    });
     assert_none(surprises);
 }
 

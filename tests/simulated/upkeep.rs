@@ -92,9 +92,11 @@ fn a_host_that_is_seldom_used_gets_its_scrubs_and_certificates() {
     let owner = Rc::new(Owner::default());
     let stage = block_on_local(play(home, &owner));
     let world = stage.world();
-    let (tally, upkeep) = (world.tally(), &world.host(&host3()).unwrap().upkeep);
-    let (scrubs, renewals, weeks) =
-        (u64::from(upkeep.scrubs), u64::from(upkeep.renewals), days.div_ceil(7));
+    let tally = world.tally();
+    let upkeep = &world.host(&host3()).unwrap().upkeep;
+    let scrubs = u64::from(upkeep.scrubs);
+    let renewals = u64::from(upkeep.renewals);
+    let weeks = days.div_ceil(7);
     let minutes = tally.awake[&host3()].as_secs() / 60 - weeks * 120;
     let figures = json!({
         "days": days, "scrubs": scrubs, "renewals": renewals,

@@ -34,7 +34,7 @@ pub fn all() -> Vec<File> {
             File { pending: pending.contains(&name), name, path }
         })
         .collect();
-    files.sort_by(|one, other| one.name.cmp(&other.name));
+    files.sort_by(|file, other| file.name.cmp(&other.name));
     for pair in files.windows(2) {
         assert_ne!(pair[0].name, pair[1].name, "two stories have the same name");
     }
@@ -77,5 +77,7 @@ impl File {
 /// Every expectation that is not met, with the reasons.
 pub fn failed(verdicts: &[Verdict]) -> Vec<String> {
     let failed = verdicts.iter().filter(|verdict| !verdict.mismatches.is_empty());
-    failed.map(|one| format!("{}; but {}", one.expected, one.mismatches.join(", "))).collect()
+    failed
+        .map(|verdict| format!("{}; but {}", verdict.expected, verdict.mismatches.join(", ")))
+        .collect()
 }

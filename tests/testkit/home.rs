@@ -268,7 +268,8 @@ pub fn play_story(story: &Story, pace: Pace, halt: Option<Halt>) -> (Played, Vec
         }
         PolicyUpdate::Refused { .. } => BTreeMap::new(),
     };
-    let (name, turn_interval) = (story.name.clone(), Some(STRIDE));
+    let name = story.name.clone();
+    let turn_interval = Some(STRIDE);
     let statements = halt.is_none().then(Statements::default);
     let recorder =
         Recorder { name, policies, turn_interval, pace, statements, ..Recorder::new(halt) };
@@ -276,7 +277,8 @@ pub fn play_story(story: &Story, pace: Pace, halt: Option<Halt>) -> (Played, Vec
     let (record, stage) = block_on_local(record_beside(story, &recorder));
     let unexpected_warnings = spot_story::unexpected_warnings(story, &record);
     let vacuous_expectations = spot_story::vacuous_expectations(story, &record);
-    let false_statements = recorder.statements.iter().flat_map(|it| it.failures(story)).collect();
+    let false_statements =
+        recorder.statements.iter().flat_map(|statements| statements.failures(story)).collect();
     let claims = recorder.statements.as_ref().map(Statements::counts).unwrap_or_default();
     (
         Played {
@@ -299,7 +301,8 @@ fn played(home: Home, recorder: Recorder) -> Played {
     let events = events.into_iter().map(|(after, event)| (after, recorder.event(event))).collect();
     let policy = recorder.news("policy.yaml");
     let standing = Vec::new();
-    let (doors, truth) = (doors(&world), None);
+    let doors = doors(&world);
+    let truth = None;
     let signals =
         SIGNALS.map(|(name, value)| (name.to_owned(), Some(value.to_owned().into()))).into();
     let home = play::Scenario {
@@ -376,7 +379,8 @@ impl Recorder {
     fn new(halt: Option<Halt>) -> Recorder {
         let folder = tempfile::tempdir_in(memory_folder()).expect("a folder for the journal");
         let journal = folder.path().join("journal.sqlite");
-        let (mode, here) = (Mode::Act, Here::Unknown);
+        let mode = Mode::Act;
+        let here = Here::Unknown;
         Recorder {
             name: String::new(),
             settings: ServiceSettings { cluster: "home".into(), mode, here, price: None },
@@ -436,7 +440,8 @@ impl Recorder {
 
     /// Runs beside the first one until the end; only its requests appear in the log.
     fn second_spot(&self, stage: &Simulation, policy: &str) {
-        let (transport, clock) = (stage.transport(), stage.clock.clone());
+        let transport = stage.transport();
+        let clock = stage.clock.clone();
         let live = PveBackend::new(transport, stage.waker(), clock, stage.endpoints());
         let store = Journal::open(&self.second_journal(), "home", "second").expect("a journal");
         let settings = self.settings.clone();
@@ -458,8 +463,11 @@ impl Recorder {
     fn started_by_rule(&self, world: &World) -> Vec<Vmid> {
         let starts = |rule: &GuestRule| rule.preemptible || !rule.run.is_empty();
         let by_rule = |guest: &&Guest| {
-            let (vmid, kind, tags) = (guest.vmid, guest.kind, &guest.tags());
-            let (name, pool) = (Some(guest.name.as_str()), guest.pool());
+            let vmid = guest.vmid;
+            let kind = guest.kind;
+            let tags = &guest.tags();
+            let name = Some(guest.name.as_str());
+            let pool = guest.pool();
             let traits = GuestTraits { vmid, kind, name, tags, pool };
             let mut policies = self.policies.values().flatten();
             policies.any(|policy| policy.guest_rule(&traits).is_some_and(starts))
@@ -471,7 +479,7 @@ impl Recorder {
     fn needed_by_rule(&self, world: &World) -> Vec<Vmid> {
         let rules = self.policies.values().flatten().flat_map(|policy| policy.guest_rules());
         let names: Vec<String> =
-            rules.flat_map(|rule| &rule.needs).map(|it| it.to_string()).collect();
+            rules.flat_map(|rule| &rule.needs).map(|need| need.to_string()).collect();
         let needed = world
             .guests()
             .filter(|guest| names.contains(&guest.name) || names.contains(&guest.vmid.to_string()));
@@ -672,7 +680,8 @@ impl Hooks for Recorder {
             statements.after_turn(stage, turn, lasts);
         }
         let turns = &mut *self.turns.borrow_mut();
-        let (now, report) = (turn.at, turn.report);
+        let now = turn.at;
+        let report = turn.report;
         let mut lasts = lasts;
         // Energy and hours are counted for ever.
         let entries = report.entries.iter().map(|kept| &kept.entry);
@@ -698,7 +707,7 @@ impl Hooks for Recorder {
             let until = report.status().at + left;
             let mut announced = turns.status.iter().chain([report.status()]);
             let is_avoided = !turns.unrest.is_empty() && last_half_hour_begins(report.status());
-            let goes_on = lately || is_avoided || announced.any(|it| changes_by(it, until));
+            let goes_on = lately || is_avoided || announced.any(|status| changes_by(status, until));
             if is_storm && turns.put_off < PUT_OFF_AT_MOST && goes_on {
                 lasts += PUT_OFF;
                 turns.put_off += 1;
@@ -730,7 +739,8 @@ fn changes_by(status: &Status, until: Timestamp) -> bool {
 
 /// Whether a host has just come so close to the end of a reason that guests now avoid it.
 fn last_half_hour_begins(status: &Status) -> bool {
-    let mut ends = status.hosts.iter().flat_map(|host| &host.reasons).filter_map(|it| it.until);
+    let mut ends =
+        status.hosts.iter().flat_map(|host| &host.reasons).filter_map(|reason| reason.until);
     ends.any(|end| (status.at - A_MOMENT..=status.at).contains(&(end - SHORT_STAY)))
 }
 

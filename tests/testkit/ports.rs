@@ -15,7 +15,9 @@ pub fn free_address() -> SocketAddr {
     let mut free = (0..PORTS).filter_map(|_| {
         let next = std::process::id() * PORTS_A_PROGRAM + TRIED.fetch_add(1, Ordering::Relaxed);
         let port = u16::try_from(FIRST_PORT + next % PORTS).ok()?;
-        TcpListener::bind((Ipv4Addr::LOCALHOST, port)).and_then(|it| it.local_addr()).ok()
+        TcpListener::bind((Ipv4Addr::LOCALHOST, port))
+            .and_then(|listener| listener.local_addr())
+            .ok()
     });
     free.next().expect("a port is free")
 }

@@ -124,7 +124,8 @@ impl Hooks for Statements {
     ) -> Duration {
         let Checks { successes, times, monitors, requests, inputs, found } =
             &mut *self.checks.borrow_mut();
-        let (mut world, published) = (stage.world(), &turn.report.published);
+        let mut world = stage.world();
+        let published = &turn.report.published;
         let events = world.take_events();
         let home = Home { world: &world, published };
         for input in inputs.drain(..) {

@@ -275,7 +275,8 @@ fn add_machines(world: &mut Value, host: &str) {
         json!({ "name": "tank", "kind": "nfs", "shared": true, "served_by": "filer", "hosts": [host] }),
     ]);
     let hosts = world["hosts"].as_array_mut().expect("every shape has hosts");
-    let host = hosts.iter_mut().find(|one| one["name"] == host).expect("the shape has this host");
+    let host =
+        hosts.iter_mut().find(|entry| entry["name"] == host).expect("the shape has this host");
     (host["bmc"], host["plug"]) = (true.into(), true.into());
 }
 
@@ -284,7 +285,8 @@ fn with_machines(written: &str, host: &str) -> String {
     let mut policy: Value = serde_yaml::from_str(written).expect("the policies are YAML");
     let wake = |by: &[&str]| json!({ "by": by, "proven": true });
     let hosts = &mut policy["hosts"];
-    let (bmc, plug) = (format!("bmc-{host}"), format!("plug-{host}"));
+    let bmc = format!("bmc-{host}");
+    let plug = format!("plug-{host}");
     hosts[host]["wake"] = wake(&["packet", &bmc, &plug]);
     hosts[host]["watts"] = json!({ "from": plug });
     hosts["backup"] = json!({ "tier": "medium", "mac": "a8:a1:59:00:00:07", "wake": wake(&["packet", "bmc-backup"]) });
@@ -357,7 +359,8 @@ fn policies(
 ) -> BTreeMap<String, Result<Policy, String>> {
     let file = format!("{}/policies/{shape}.yaml", env!("CARGO_MANIFEST_DIR"));
     let mut written = std::fs::read_to_string(Path::new(&file)).expect("the shape has a policy");
-    let (host, alone) = (sleeper(shape), shape == SINGLE);
+    let host = sleeper(shape);
+    let alone = shape == SINGLE;
     if by_night {
         written = written.replace("0 8-10", "0 1-3").replace("30 8", "30 1");
         // No window may open in the morning, when the home must have settled.
@@ -594,7 +597,9 @@ fn prices_and_bookings(seed: u64, hosts: &[HostName], start: Timestamp) -> Vec<(
     let mut drawn = Vec::new();
     for _ in 0..random.usize(1..=3) {
         let mut at = || Duration::from_secs(random.u64(..STORM.as_secs() / 2));
-        let (listed, booked, later) = (at(), at(), at());
+        let listed = at();
+        let booked = at();
+        let later = at();
         let period = |quarter: u32| {
             let from = start + QUARTER * quarter;
             Period { from, until: from + QUARTER, value: random.f64() }
@@ -659,7 +664,7 @@ impl std::fmt::Display for Row {
                 json!({ "after": after, "signal": { *name: value } })
             }
             Event::Prices(list) => {
-                let prices = list.iter().map(|one| (one.from.to_string(), json!(one.value)));
+                let prices = list.iter().map(|price| (price.from.to_string(), json!(price.value)));
                 json!({ "after": after, "signal": { "price": prices.collect::<Value>() } })
             }
             Event::Down { lasting } => {

@@ -51,10 +51,10 @@ pub fn shaped(mut over: Value) -> Value {
 
 fn merge(base: &mut Vec<Value>, changes: &[Value], name: &str) {
     for change in changes {
-        match base.iter_mut().find(|one| one[name] == change[name]) {
-            Some(one) => {
+        match base.iter_mut().find(|entry| entry[name] == change[name]) {
+            Some(entry) => {
                 for (key, value) in change.as_object().expect("a map") {
-                    one[key] = value.clone();
+                    entry[key] = value.clone();
                 }
             }
             None => base.push(change.clone()),

@@ -59,8 +59,10 @@ impl Own {
             let stands = |until: Option<Timestamp>| {
                 until.is_none_or(|until| until.duration_since(status.at) > A_FEW_TURNS)
             };
-            let is_needed =
-                host.reasons.iter().any(|one| asked(one.code.as_str()) && stands(one.until));
+            let is_needed = host
+                .reasons
+                .iter()
+                .any(|reason| asked(reason.code.as_str()) && stands(reason.until));
             // A test wake asks for one power-off for each way, and a later `spot up` ends it.
             if is_needed && !host.testing_wake {
                 self.needed.insert(host.name.clone());
@@ -253,10 +255,11 @@ impl Watch {
                 self.find("reasons", format!("{} is {} for no reason", host.name, host.state));
             }
             // Begun, or planned while the safety check still waits for evidence.
-            let under_way = status.operations.iter().any(|one| one.host == host.name)
-                || plan.moves.iter().any(|one| one.host == host.name);
+            let under_way = status.operations.iter().any(|operation| operation.host == host.name)
+                || plan.moves.iter().any(|planned| planned.host == host.name);
             if !under_way && undone(host) {
-                let (name, state) = (&host.name, &host.state);
+                let name = &host.name;
+                let state = &host.state;
                 let what = format!("{name} is {state} without a word why at {}", status.at);
                 self.find("reasons", what);
             }
@@ -317,6 +320,9 @@ pub fn never_ended(status: &Status) -> Vec<String> {
         all_held(status)
             || status.hosts.iter().any(|shown| shown.name == *host && !shown.holds.is_empty())
     };
-    let open = status.operations.iter().filter(|one| !told(&one.host));
-    open.map(|one| format!("`{}` has not ended since {}", one.purpose.0, one.since)).collect()
+    let open = status.operations.iter().filter(|operation| !told(&operation.host));
+    open.map(|operation| {
+        format!("`{}` has not ended since {}", operation.purpose.0, operation.since)
+    })
+    .collect()
 }

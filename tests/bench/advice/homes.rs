@@ -48,8 +48,8 @@ struct DrawnHabit {
 impl fmt::Display for DrawnHome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let votes = Vec::from_iter(self.votes.iter().map(ToString::to_string)).join("/");
-        let (device, pve) =
-            (if self.qdevice { "+QDevice" } else { "" }, if self.old_pve { 8 } else { 9 });
+        let device = if self.qdevice { "+QDevice" } else { "" };
+        let pve = if self.old_pve { 8 } else { 9 };
         let habits = if self.regular { "regular" } else { "irregular" };
         write!(f, "{votes}{device}, {}, PVE {pve}, {habits}", self.storage)
     }
@@ -91,7 +91,8 @@ impl DrawnHabit {
     }
 
     fn irregular(random: &mut Rng) -> DrawnHabit {
-        let (lasts, chance) = (random.usize(1..=3) * 60, random.u32(20..=50));
+        let lasts = random.usize(1..=3) * 60;
+        let chance = random.u32(20..=50);
         DrawnHabit {
             days: (0..7).collect(),
             from: 15 * 60,
@@ -155,7 +156,7 @@ impl DrawnHome {
                     habits.truncate(random.usize(..2));
                     habits.push(DrawnHabit::irregular(random));
                 }
-                let on_demand = habits.iter().any(|it| it.varies > 0) && random.u8(..5) == 0;
+                let on_demand = habits.iter().any(|habit| habit.varies > 0) && random.u8(..5) == 0;
                 let passthrough = !container && random.u8(..4) == 0;
                 let storage = if random.u8(..5) == 0 { "local-lvm" } else { storage };
                 guests.push(DrawnGuest {
@@ -168,7 +169,8 @@ impl DrawnHome {
                 });
             }
         }
-        let (old_pve, backup) = (random.u8(..5) == 0, random.bool());
+        let old_pve = random.u8(..5) == 0;
+        let backup = random.bool();
         DrawnHome { regular, old_pve, seed, votes, qdevice, storage, backup, guests }
     }
 
@@ -190,13 +192,13 @@ impl DrawnHome {
                 "version": if self.old_pve { "8.4.21" } else { "9.2.11" },
             })
         };
-        let guest = |(it, vmid): (&DrawnGuest, u32)| {
+        let guest = |(guest, vmid): (&DrawnGuest, u32)| {
             json!({
-                "vmid": vmid, "kind": if it.container { "ct" } else { "vm" }, "host": name(it.host),
-                "state": if it.on_demand { "stopped" } else { "running" }, "onboot": !it.on_demand,
-                "cores": 2, "disks": [{ "storage": it.storage, "gib": 16 }],
-                "hostpci": Vec::from_iter(it.passthrough.then(|| format!("0000:{:02x}:00.0", vmid - 99))),
-                "habits": it.habits.iter().map(DrawnHabit::in_world).collect::<Value>(),
+                "vmid": vmid, "kind": if guest.container { "ct" } else { "vm" }, "host": name(guest.host),
+                "state": if guest.on_demand { "stopped" } else { "running" }, "onboot": !guest.on_demand,
+                "cores": 2, "disks": [{ "storage": guest.storage, "gib": 16 }],
+                "hostpci": Vec::from_iter(guest.passthrough.then(|| format!("0000:{:02x}:00.0", vmid - 99))),
+                "habits": guest.habits.iter().map(DrawnHabit::in_world).collect::<Value>(),
             })
         };
         let mut storages = vec![
@@ -225,21 +227,22 @@ impl DrawnHome {
         let sleepers = usize::from(!self.is_standalone())..self.votes.len();
         let tier = |at: usize| if sleepers.contains(&at) { "medium" } else { "low" };
         let host = |at: usize| (name(at), json!({ "tier": tier(at), "mac": mac(at) }));
-        let stays = |it: &DrawnGuest| {
-            it.container
-                || it.passthrough
-                || it.on_demand
-                || it.storage != "nas"
+        let stays = |guest: &DrawnGuest| {
+            guest.container
+                || guest.passthrough
+                || guest.on_demand
+                || guest.storage != "nas"
                 || self.is_standalone()
         };
-        let stopped = self.guests.iter().zip(100..).filter(|(it, _)| stays(it));
+        let stopped = self.guests.iter().zip(100..).filter(|(guest, _)| stays(guest));
         let rules = stopped.map(
             |(_, vmid): (_, u32)| json!({ "match": { "vmid": [vmid] }, "otherwise": "shutdown" }),
         );
         let mut policies = Vec::new();
         for at in sleepers.clone() {
-            let guests = || self.guests.iter().filter(|it| it.host == at);
-            let run = Vec::from_iter(guests().flat_map(|it| &it.habits).map(DrawnHabit::window));
+            let guests = || self.guests.iter().filter(|guest| guest.host == at);
+            let run =
+                Vec::from_iter(guests().flat_map(|guest| &guest.habits).map(DrawnHabit::window));
             if !run.is_empty() {
                 policies.push(json!({ "name": name(at), "hosts": [name(at)], "run": run }));
             }

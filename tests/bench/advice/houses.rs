@@ -67,7 +67,8 @@ pub struct HouseOutcome {
 impl House {
     pub fn of(seed: u64) -> House {
         let mut random = Rng::with_seed(seed);
-        let (music_from, films_from) = (random.usize(26..36) * 15, random.usize(74..82) * 15);
+        let music_from = random.usize(26..36) * 15;
+        let films_from = random.usize(74..82) * 15;
         House { seed, music_from, films_from }
     }
 
@@ -155,7 +156,7 @@ impl House {
         let home = read_home(self.world(now(), &[]), here.clone()).await;
         let advice = accepted_advice(&home);
         let mounts = advice.mounts_to_end(&home).into_iter().map(|(.., command)| command);
-        let startup = advice.startup_commands(&home).into_iter().map(|it| it.1);
+        let startup = advice.startup_commands(&home).into_iter().map(|(_, command)| command);
         let world = self.world(now() - WARM_UP, &Vec::from_iter(mounts.chain(startup)));
         let mut policy = advice.policy;
         policy.hosts.values_mut().for_each(|host| host.wake.proven = true);
@@ -163,10 +164,14 @@ impl House {
         let trial = Trial { world, policy, here, doors: Default::default(), events: Vec::new() };
         let stage = play(trial.scenario(WEEK * weeks), &watch).await;
 
-        let (world, until) = (stage.world(), now() + WEEK * weeks);
+        let world = stage.world();
+        let until = now() + WEEK * weeks;
         let uses = [FILMS, MUSIC].map(|guest| (guest, world.uses_of(guest, now(), until)));
         let cut_off = world.missed_use().iter().filter(|missed| {
-            let its = uses.iter().filter(|(guest, _)| *guest == missed.guest).flat_map(|it| &it.1);
+            let its = uses
+                .iter()
+                .filter(|(guest, _)| *guest == missed.guest)
+                .flat_map(|(_, periods)| periods);
             its.into_iter().any(|used| used.start < missed.from && missed.from < used.end)
         });
         let begun_while_off = uses.iter().flat_map(|(guest, all)| {
@@ -182,7 +187,7 @@ impl House {
             uses_cut_off: cut_off.count(),
             uses_begun_while_off: begun_while_off.count(),
             guests_harmed: watch.harmed.borrow().len()
-                + tally.broken.get(&SafetyRule::Needs).map_or(0, |it| *it as usize),
+                + tally.broken.get(&SafetyRule::Needs).map_or(0, |count| *count as usize),
             hours_off: (WEEK * weeks).saturating_sub(on).as_secs_f64() / 3600.0,
             best_hours_off: self.best_hours_off(&world, now(), until),
             requests_of_a_quiet_turn: requests[requests.len() / 2],
@@ -227,7 +232,8 @@ impl HouseWatch {
     /// Whether the guests of a host should all run by now.
     fn should_serve(&self, host: &HostName, now: Timestamp) -> bool {
         let window = self.policy.opening(host, now, &[]);
-        host.as_str() == "host1" || window.is_some_and(|(_, it)| it.opens + STARTS_WITHIN <= now)
+        host.as_str() == "host1"
+            || window.is_some_and(|(_, opening)| opening.opens + STARTS_WITHIN <= now)
     }
 }
 
@@ -246,7 +252,8 @@ impl Hooks for HouseWatch {
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
-        let (world, requests) = (stage.world(), self.requests.take());
+        let world = stage.world();
+        let requests = self.requests.take();
         if turn.at <= WARM_UP {
             let rest = (WARM_UP - turn.at).as_secs();
             let host2 = "host2".into();

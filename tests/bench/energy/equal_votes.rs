@@ -64,7 +64,8 @@ fn mac(host: usize) -> String {
 impl Home {
     fn play(&self, days: u64, seed: u64) -> Value {
         let work = self.draw(days as usize, &mut Rng::with_seed(seed));
-        let (least, seconds) = (self.least(&work.needed), days * 24 * HOUR);
+        let least = self.least(&work.needed);
+        let seconds = days * 24 * HOUR;
         let figures = played(&self.world(&work), &self.policy(&work), work.leases, seconds);
         let on = &figures.on_seconds[..self.watts.len()];
         let energy = |on: &[u64]| -> u64 {
@@ -98,8 +99,9 @@ impl Home {
             let mut need = |from: usize, hours: usize| {
                 needed.iter_mut().skip(from).take(hours).for_each(|hour| *hour = true);
             };
-            let (opens, hours, first) =
-                (random.usize(6..=18), random.usize(3..=10), random.usize(..7));
+            let opens = random.usize(6..=18);
+            let hours = random.usize(3..=10);
+            let first = random.usize(..7);
             let open: Vec<usize> = (0..7).filter(|day| *day == first || random.bool()).collect();
             let weekdays = Vec::from_iter(open.iter().map(|day| WEEK[*day])).join(",");
             let run = json!([{ "from": format!("0 {opens} * * {weekdays}"), "for": format!("{hours}h") }]);
@@ -112,7 +114,8 @@ impl Home {
                 if random.u8(..3) > 0 {
                     continue;
                 }
-                let (from, hours) = (day * 24 + random.usize(7..=22), random.usize(1..=6));
+                let from = day * 24 + random.usize(7..=22);
+                let hours = random.usize(1..=6);
                 need(from, hours);
                 work.leases.push(lease(host, from, hours));
                 if from > stopped && random.u8(..4) == 0 {
@@ -133,7 +136,8 @@ impl Home {
     fn least(&self, needed: &[Vec<bool>]) -> Vec<u64> {
         let hosts = || 0..self.watts.len();
         let has = |set: u32, host: usize| set >> host & 1 == 1;
-        let (mut seconds, mut before) = (vec![0; self.watts.len()], u32::MAX);
+        let mut seconds = vec![0; self.watts.len()];
+        let mut before = u32::MAX;
         for hour in 0..needed[0].len() {
             let brief = |host: usize| {
                 let (earlier, later) = needed[host].split_at(hour);
@@ -160,7 +164,8 @@ impl Home {
     }
 
     fn world(&self, work: &Work) -> String {
-        let (mut hosts, mut guests) = (Vec::new(), Vec::new());
+        let mut hosts = Vec::new();
+        let mut guests = Vec::new();
         let disks = json!([{ "storage": "local-lvm", "gib": 2 }]);
         for host in 0..self.watts.len() {
             let state = if host < self.voters() { "on" } else { "off" };

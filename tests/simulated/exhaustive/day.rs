@@ -185,7 +185,8 @@ impl Day {
         let Life { turns, decisive, broken, .. } = life;
         let world = Arc::into_inner(shared).expect("no other reference is left");
         let world = world.into_inner().expect("not poisoned");
-        let (ledger, timers) = (store.ledger().clone(), store.saved_timers().expect("in memory"));
+        let ledger = store.ledger().clone();
+        let timers = store.saved_timers().expect("in memory");
         let state = State { world, ledger, timers, at: clock.elapsed() };
         Lived { state, turns, decisive, broken }
     }

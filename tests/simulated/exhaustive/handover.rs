@@ -37,7 +37,9 @@ const TROUBLES: [Trouble; 5] = [
 
 /// How many disturbed days were played, and what went wrong in them.
 pub fn disturb(points: &[Duration]) -> (usize, Vec<String>) {
-    let (day, mut days, mut broken) = (STOCK.day(), 0, Vec::new());
+    let day = STOCK.day();
+    let mut days = 0;
+    let mut broken = Vec::new();
     for at in points {
         let before = day.live(STOCK.morning(), None, *at).state;
         for trouble in TROUBLES {
@@ -83,7 +85,8 @@ impl Trouble {
     fn outcome(self, day: &Day, state: State) -> Vec<String> {
         let lived = day.live(state, None, STOCK.lasts);
         let lived = if lived.broken.is_empty() { day.calm(lived.state) } else { lived };
-        let (state, mut faults) = (lived.state, lived.broken);
+        let state = lived.state;
+        let mut faults = lived.broken;
         let without = state.world.without_quorum();
         if !matches!(self, Trouble::Crashes(_)) && !without.is_zero() {
             faults.push(format!("the cluster had no quorum for {without:?}"));

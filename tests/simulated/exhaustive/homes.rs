@@ -141,7 +141,8 @@ const FOR_SECONDS: Option<u64> = Some(600);
 
 /// The faults of every home. `sleeper` comes and goes, and `crashes` may be another host.
 fn faults(sleeper: &str, crashes: &str) -> Vec<Fault> {
-    let (method, how) = (Some("POST".to_owned()), Wrong::ActThenTimeOut);
+    let method = Some("POST".to_owned());
+    let how = Wrong::ActThenTimeOut;
     let lock = Event::LockGuest { guest: DESKTOP, lock: "backup".into() };
     let after = |minutes, repair| Some((Duration::from_mins(minutes), repair));
     vec![

@@ -92,7 +92,8 @@ fn handovers() -> Result<(), Failed> {
 fn search(home: &Home, most: u64) -> Result<(), Failed> {
     #[expect(clippy::disallowed_methods, reason = "it measures how long the search really takes")]
     let began = Instant::now();
-    let (day, morning) = (home.day(), home.morning());
+    let day = home.day();
+    let morning = home.morning();
     let undisturbed = day.live(morning.clone(), None, home.lasts);
     let points = points(&undisturbed.decisive, usize::try_from(most)?);
     let dawn = day.live(morning, None, points[0]);

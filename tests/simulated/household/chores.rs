@@ -37,7 +37,10 @@ fn started_by_hand(house: &House, host: Host) {
 pub async fn restart_guest(house: &House, random: &mut Rng) -> Option<()> {
     let (guest, host) = some_guest(house, random);
     let _guests = house.take(GUESTS)?;
-    let _owner = sit_down(house, host).await.filter(|_| house.runs(guest))?;
+    let _owner = sit_down(house, host).await?;
+    if !house.runs(guest) {
+        return None;
+    }
     let length = seconds(random.u64(20..480));
     house.excuse(STOPPED_BY_OWNER, Subject::Guest(guest), house.next(length + minutes(2)));
     house.happen(json!({ "stop_guest": guest }));
@@ -50,8 +53,13 @@ pub async fn restart_guest(house: &House, random: &mut Rng) -> Option<()> {
 pub async fn stop_guest(house: &House, random: &mut Rng) -> Option<()> {
     let (guest, host) = some_guest(house, random);
     let _guests = house.take(GUESTS)?;
-    drop(sit_down(house, host).await.filter(|_| house.runs(guest))?);
-    let (subject, stopped) = (Subject::Guest(guest), house.now());
+    let owner = sit_down(house, host).await?;
+    if !house.runs(guest) {
+        return None;
+    }
+    drop(owner);
+    let subject = Subject::Guest(guest);
+    let stopped = house.now();
     // Those that need the NAS may be reported as waiting for it.
     let _missed = (guest == house.nas.get()).then(|| house.trouble(Cause::Harmless, subject));
     let excuse = house.diary().excused.len();
@@ -60,10 +68,14 @@ pub async fn stop_guest(house: &House, random: &mut Rng) -> Option<()> {
     house.wait(minutes(random.u64(30..600))).await;
     let _owner = come_back(house, host).await;
     // PVE refuses to start a guest that is being backed up.
-    house.until(hours(1), || house.world().guest(guest).is_none_or(|it| it.lock.is_none())).await;
+    house
+        .until(hours(1), || house.world().guest(guest).is_none_or(|found| found.lock.is_none()))
+        .await;
     let first = if guest == house.nas.get() { home::NAS } else { guest };
     let last_run = house.diary().times_up(subject).find(|run| run.start > stopped);
-    if let Some(run) = last_run.filter(|_| house.keys_of(first)["onboot"] == true) {
+    if let Some(run) = last_run
+        && house.keys_of(first)["onboot"] == true
+    {
         house.excuse(START_AT_BOOT, subject, run.start..house.now());
     }
     // A new request at a door wants the guest again.
@@ -80,13 +92,16 @@ pub async fn stop_guest(house: &House, random: &mut Rng) -> Option<()> {
 
 /// Restores or clones a guest under a new number. A restored one keeps its name and MAC address.
 async fn copy(house: &House, original: Vmid, is_clone: bool) -> Option<Vmid> {
-    let (mut keys, copy) = (house.keys_of(original), house.unused_vmid());
+    let mut keys = house.keys_of(original);
+    let copy = house.unused_vmid();
     let name = house.world().guest(original)?.name.clone();
     keys["name"] = json!(if is_clone { format!("Copy-of-{name}") } else { name });
     (keys["vmid"], keys["onboot"]) = (json!(copy), json!(false));
     (keys["state"], keys["lock"]) = (json!("stopped"), json!("create"));
     keys["config"] = json!({});
-    if let Some(mac) = house.world().mac_of(original).filter(|_| !is_clone) {
+    if let Some(mac) = house.world().mac_of(original)
+        && !is_clone
+    {
         let card = if keys["kind"] == "vm" { "virtio" } else { "name=eth0,hwaddr" };
         keys["config"]["net0"] = json!(format!("{card}={mac},bridge=vmbr0"));
     }
@@ -115,9 +130,16 @@ pub async fn copy_guest(house: &House, random: &mut Rng) -> Option<()> {
 
 /// The NAS is replaced by its restored backup.
 pub async fn replace_nas(house: &House, random: &mut Rng) -> Option<()> {
-    let (old, host) = (house.nas.get(), house.home.media_host());
-    let guests = house.take(GUESTS).filter(|_| house.home.has_nas)?;
-    let owner = sit_down(house, host).await.filter(|_| house.runs(old))?;
+    let old = house.nas.get();
+    let host = house.home.media_host();
+    let guests = house.take(GUESTS)?;
+    if !house.home.has_nas {
+        return None;
+    }
+    let owner = sit_down(house, host).await?;
+    if !house.runs(old) {
+        return None;
+    }
     let work = house.next(minutes(10));
     house.excuse(STOPPED_BY_OWNER, Subject::Guest(old), work.clone());
     house.happen(json!({ "stop_guest": old }));
@@ -181,7 +203,10 @@ pub async fn create_guest(house: &House, random: &mut Rng) -> Option<()> {
 pub fn is_held_by_trial(house: &House, host: Host) -> bool {
     !house.home.has_rule_for_all
         && house.suffers(host, &[Cause::CannotSleep])
-        && house.world().guests().any(|it| it.host.as_str() == host && it.name.starts_with(TRIAL))
+        && house
+            .world()
+            .guests()
+            .any(|guest| guest.host.as_str() == host && guest.name.starts_with(TRIAL))
 }
 
 /// A guest gets another name, and some minutes later the policy has it too.
@@ -213,7 +238,8 @@ pub async fn change_hours(house: &House, random: &mut Rng) -> Option<()> {
         house.tell_spot(json!({ "policy": { "timezone": "Europe/Berlni" } }));
         owner::when_warned(house, Subject::Home, house.now(), random).await;
     }
-    let (host, window) = (pick(random, &house.home.sleepers), Window::draw(random));
+    let host = pick(random, &house.home.sleepers);
+    let window = Window::draw(random);
     // A window that closes early is announced like the end of a lease.
     house.diary().by_hand.push((host, house.next(minutes(30))));
     house.set_window(host, Some(window));
@@ -222,7 +248,10 @@ pub async fn change_hours(house: &House, random: &mut Rng) -> Option<()> {
 
 pub async fn lease(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
-    let _owner = house.take(OWNER).filter(|_| !house.is_paused(host))?;
+    let _owner = house.take(OWNER)?;
+    if house.is_paused(host) {
+        return None;
+    }
     owner::lease(house, host, minutes(random.u64(30..400))).await
 }
 
@@ -241,7 +270,10 @@ pub async fn early_night(house: &House, random: &mut Rng) -> Option<()> {
         |host: Host| house.is_up(host) && !house.is_taken(host) && !house.is_paused(host);
     let can_be_spared = house.home.shape != Shape::Stock || host == "host3" && is_in_order("host2");
     let is_possible = is_in_order(host) && can_be_spared && !house.is_taken("runner");
-    let _asleep = house.take(OWNER).filter(|_| is_possible)?;
+    let _asleep = house.take(OWNER)?;
+    if !is_possible {
+        return None;
+    }
     house.tell_spot(json!({ "down": host, "yes": true }));
     owner::out_of_service(house, host, house.home.boot[host]);
     house.wait(house.skip_window(host).max(minutes(15))).await;
@@ -252,7 +284,10 @@ pub async fn early_night(house: &House, random: &mut Rng) -> Option<()> {
 pub async fn holiday(house: &House, random: &mut Rng) -> Option<()> {
     let hosts = &house.home.sleepers[usize::from(house.home.shape == Shape::Stock)..];
     let is_in_order = house.home.sleepers.iter().all(|host| !house.is_taken(host));
-    let _away = house.take(HOLIDAY).filter(|_| is_in_order && !house.is_taken(OWNER))?;
+    let _away = house.take(HOLIDAY)?;
+    if !is_in_order || house.is_taken(OWNER) {
+        return None;
+    }
     let length = hours(random.u64(10..100));
     house.tell_spot(json!({ "down": hosts, "for": written(length), "yes": true }));
     for host in hosts {
@@ -273,7 +308,11 @@ pub async fn move_in(house: &House) -> Option<()> {
         house.trouble(Cause::NoPolicyForBackups, Subject::Host(house.home.media_host()));
     let is_written = || {
         let policy = house.policy();
-        policy["policies"].as_array().into_iter().flatten().any(|it| !it["for_backups"].is_null())
+        policy["policies"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .any(|entry| !entry["for_backups"].is_null())
     };
     house.until(NEVER, is_written).await.then_some(())
 }

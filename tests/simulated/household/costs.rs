@@ -75,7 +75,8 @@ impl Meter {
     }
 
     pub fn count_turn(&self, turn: &CompletedTurn<'_>) {
-        let (totals, paths) = (&mut *self.totals.borrow_mut(), self.paths.take());
+        let totals = &mut *self.totals.borrow_mut();
+        let paths = self.paths.take();
         totals.turns_today += 1;
         totals.requests_today += paths.len() as u64;
         if turn.is_quiet {
@@ -119,7 +120,8 @@ impl Meter {
     pub fn growth(&self) -> (Value, Vec<&'static str>) {
         let days = &self.totals.borrow().days;
         let quarter = days.len() / 4;
-        let (mut figures, mut grown) = (json!({}), Vec::new());
+        let mut figures = json!({});
+        let mut grown = Vec::new();
         for (index, (name, percent, amount)) in FIGURES.into_iter().enumerate() {
             let [early, late] = [quarter, days.len() - quarter].map(|first| {
                 let mut values =

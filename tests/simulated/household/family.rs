@@ -24,9 +24,13 @@ const PATIENCE: Duration = minutes(15);
 pub async fn enjoy(house: &House, random: &mut Rng, pastime: Pastime) -> Option<()> {
     let app = house.home.apps.iter().find(|app| app.pastime == pastime)?;
     let is_offered = app.access != Access::Window || house.is_in_window(app.host, minutes(20));
-    let _device = house.take(app.name).filter(|_| is_offered && !house.is_taken(HOLIDAY))?;
+    let _device = house.take(app.name)?;
+    if !is_offered || house.is_taken(HOLIDAY) {
+        return None;
+    }
     let visit = Visit::new(house, app, random);
-    let (subject, asked) = (Subject::Guest(app.guest), house.now());
+    let subject = Subject::Guest(app.guest);
+    let asked = house.now();
     let last_run = house.diary().times_up(subject).next_back();
     let just_stopped = last_run.is_some_and(|run| (run.end..run.end + minutes(2)).contains(&asked));
     if just_stopped && app.access == Access::OwnAddress {
@@ -54,8 +58,8 @@ pub async fn enjoy(house: &House, random: &mut Rng, pastime: Pastime) -> Option<
 /// its `idle` since the retries that followed.
 fn continues_retries(house: &House, app: &App, asked: Duration) -> bool {
     let diary = house.diary();
-    let last_use = diary.uses.iter().rfind(|it| it.subject == Subject::Guest(app.guest));
-    let Some(cut_off) = last_use.and_then(|it| it.cut_off) else { return false };
+    let last_use = diary.uses.iter().rfind(|used| used.subject == Subject::Guest(app.guest));
+    let Some(cut_off) = last_use.and_then(|used| used.cut_off) else { return false };
     let by_command = diary.is_excused(COMMAND_COMES_FIRST, Subject::Host(app.host), cut_off);
     let has_door = matches!(app.access, Access::OwnAddress | Access::Proxy);
     has_door && by_command && asked < cut_off + PATIENCE + app.idle
@@ -125,7 +129,8 @@ impl<'h> Visit<'h> {
     }
 
     fn set_load(&self, cpu: u32, kilobytes: u32) {
-        let (cpu, network) = (format!("{cpu}%"), format!("{kilobytes} kB/s"));
+        let cpu = format!("{cpu}%");
+        let network = format!("{kilobytes} kB/s");
         let load = json!({ "guest": self.app.guest, "cpu": cpu, "network": network });
         self.house.happen(json!({ "load": load }));
         if self.app.measure == Measure::Signal {
@@ -166,7 +171,8 @@ fn app_behind<'h>(house: &'h House, doors: &[Access], random: &mut Rng) -> Optio
 
 /// A laptop mounts a share of a running guest, and reconnects for days whenever that is off.
 pub async fn mount_share(house: &House, random: &mut Rng) -> Option<()> {
-    let (app, client) = (app_behind(house, &[Access::OwnAddress], random)?, "192.168.1.7");
+    let app = app_behind(house, &[Access::OwnAddress], random)?;
+    let client = "192.168.1.7";
     let _laptop = house.take("laptop")?;
     house.until(hours(24), || house.runs(app.guest)).await.then_some(())?;
     let ends = house.now() + hours(random.u64(12..96));
@@ -215,7 +221,10 @@ pub async fn scan(house: &House, random: &mut Rng) -> Option<()> {
 /// Jobs wait for the CI runner.
 pub async fn build(house: &House, random: &mut Rng) -> Option<()> {
     let host = house.home.game_host();
-    let _runner = house.take("runner").filter(|_| house.home.has_runner)?;
+    let _runner = house.take("runner")?;
+    if !house.home.has_runner {
+        return None;
+    }
     house.tell_spot(json!({ "signal": { "builds": 2 } }));
     let length = minutes(random.u64(5..60));
     house.want(host, house.home.boot[host] + length);
@@ -228,8 +237,10 @@ pub async fn build(house: &House, random: &mut Rng) -> Option<()> {
 /// Somebody switches a host on by its button, and perhaps off again.
 pub async fn press_button(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
-    let hands =
-        house.take(OWNER).filter(|_| !house.is_up(host) && owner::is_usable(house, host))?;
+    let hands = house.take(OWNER)?;
+    if house.is_up(host) || !owner::is_usable(house, host) {
+        return None;
+    }
     owner::switch_on(house, host);
     house.wait(minutes(random.u64(10..50))).await;
     // The manual asks for a command instead if the host is standalone, or may have the vote.

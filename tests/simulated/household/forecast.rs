@@ -87,7 +87,8 @@ pub fn a_false_statement_fails() -> Result<(), Failed> {
 /// The figures, and whether they are good enough.
 fn sum_up(verdicts: &[Verdict]) -> (Value, Result<(), Failed>) {
     let broken: usize = verdicts.iter().map(|verdict| verdict.promises_broken).sum();
-    let (homes, right) = (verdicts.len(), verdicts.iter().filter(|it| it.is_right).count());
+    let homes = verdicts.len();
+    let right = verdicts.iter().filter(|verdict| verdict.is_right).count();
     let open: Duration = verdicts.iter().map(|verdict| verdict.open).sum();
     let judged: Duration = verdicts.iter().map(|verdict| verdict.judged).sum();
     let share = (open.div_duration_f64(judged) * 1000.0).round() / 1000.0;
@@ -111,8 +112,11 @@ fn play(seed: u64) -> Verdict {
     let mut played = household.play_and_leave_alone(left_alone, JUDGED_FOR);
     let promises_broken = note_broken_promises(&seed.to_string(), &household, &mut played);
     let (taken, published) = played.snapshot;
-    let (whole, times) = (taken..taken + JUDGED_FOR, story_with(&household.home.story, &[]).times);
-    let shown = |it: &Period| format!("from {} to {}", times.shown(it.start), times.shown(it.end));
+    let whole = taken..taken + JUDGED_FOR;
+    let times = story_with(&household.home.story, &[]).times;
+    let shown = |period: &Period| {
+        format!("from {} to {}", times.shown(period.start), times.shown(period.end))
+    };
     let since_start = |at: Timestamp| taken + at.duration_since(published.status.at).unsigned_abs();
     let mut verdict = Verdict { is_right: true, promises_broken, ..Verdict::default() };
     for (host, may_sleep, periods) in shown_hours(&published) {
@@ -182,8 +186,10 @@ impl Forecast {
         let margins = Vec::from_iter(margins);
         let on = without(up.to_vec(), [&self.on[..], &self.open, &outside].concat());
         let off = without([whole.clone()], [up, &not_on].concat());
-        let differences =
-            on.into_iter().map(|it| (it, "on")).chain(off.into_iter().map(|it| (it, "off")));
+        let differences = on
+            .into_iter()
+            .map(|period| (period, "on"))
+            .chain(off.into_iter().map(|period| (period, "off")));
         let errors = differences.filter(|(period, _)| {
             length(period) > TOLERANCE || !without([period.clone()], margins.clone()).is_empty()
         });

@@ -51,7 +51,8 @@ pub async fn update(house: &House, random: &mut Rng) -> Option<()> {
     if drains {
         drain(house, host).await;
     }
-    let (subject, since) = (Subject::Host(host), house.now());
+    let subject = Subject::Host(host);
+    let since = house.now();
     let defect = chance(random, 20).then(|| {
         let wol = pick(random, &["disarmed", "unsupported"]);
         house.happen(json!({ "ethtool": { "host": host, "wol": wol, "for_good": true } }));
@@ -99,7 +100,8 @@ pub async fn follow_machine_versions(house: &House) -> Option<()> {
     };
     loop {
         house.until(NEVER, || outdated().is_some()).await;
-        let (host, since) = (outdated()?, house.now());
+        let host = outdated()?;
+        let since = house.now();
         let _trouble = if host == own_host {
             house.trouble(Cause::Harmless, Subject::Guest(OFFICE))
         } else {
@@ -137,7 +139,8 @@ pub async fn replace_part(house: &House, random: &mut Rng) -> Option<()> {
     house.happen(json!({ "press": host }));
     house.wait(minutes(random.u64(15..35))).await;
     let mac = format!("a8:a1:59:01:{:02x}:{:02x}", random.u8(..), random.u8(..));
-    let (subject, since) = (Subject::Host(host), house.now());
+    let subject = Subject::Host(host);
+    let since = house.now();
     let defect = random.bool().then(|| {
         house.happen(json!({ "change_mac": { "host": host, "mac": mac } }));
         house.trouble(Cause::ShownWakeFault, subject)
@@ -164,7 +167,10 @@ pub async fn replace_part(house: &House, random: &mut Rng) -> Option<()> {
 pub async fn long_repair(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
     let is_in_order = house.home.sleepers.iter().all(|host| !house.is_taken(host));
-    let hardware = house.take(host).filter(|_| is_in_order)?;
+    let hardware = house.take(host)?;
+    if !is_in_order {
+        return None;
+    }
     let owner = sit_down(house, host).await?;
     let length = hours(random.u64(24..96));
     if house.home.shape == Shape::Single || random.bool() {
@@ -208,7 +214,10 @@ pub async fn lose_internet(house: &House, random: &mut Rng) -> Option<()> {
 /// A power supply dies, and a new one takes up to two days.
 pub async fn die(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
-    let hardware = house.take(host).filter(|_| !house.is_taken(OWNER))?;
+    let hardware = house.take(host)?;
+    if house.is_taken(OWNER) {
+        return None;
+    }
     let dead = house.trouble(Cause::Unreachable, Subject::Host(host));
     house.happen(json!({ "cut": host }));
     when_warned(house, Subject::Host(host), house.now(), random).await;
@@ -221,8 +230,12 @@ pub async fn die(house: &House, random: &mut Rng) -> Option<()> {
 /// Somebody pulls the plug of a running host, and puts it back.
 pub async fn pull_plug(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
-    let _hardware = house.take(host).filter(|_| house.is_up(host) && !house.is_taken(OWNER))?;
-    let (subject, since) = (Subject::Host(host), house.now());
+    let _hardware = house.take(host)?;
+    if !house.is_up(host) || house.is_taken(OWNER) {
+        return None;
+    }
+    let subject = Subject::Host(host);
+    let since = house.now();
     let lost = house.trouble(Cause::Unreachable, subject);
     let left_off =
         (house.home.shape == Shape::Single).then(|| house.trouble(Cause::LeftOff, subject));
@@ -241,7 +254,10 @@ pub async fn pull_plug(house: &House, random: &mut Rng) -> Option<()> {
 /// The API of a running host stops, until the owner restarts it.
 pub async fn lose_api(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
-    let _hardware = house.take(host).filter(|_| house.is_up(host) && !house.is_taken(OWNER))?;
+    let _hardware = house.take(host)?;
+    if !house.is_up(host) || house.is_taken(OWNER) {
+        return None;
+    }
     let _silent = house.trouble(Cause::Unreachable, Subject::Host(host));
     // No host may be powered off without a fresh report of every member.
     let others = house.home.boot.keys().filter(|other| **other != host);
@@ -280,7 +296,7 @@ async fn black_out(house: &House, length: Duration, random: &mut Rng) {
         house.excuse(AFTER_A_POWER_CUT, Subject::Home, house.next(length + hours(1)));
     }
     let mut hosts: Vec<Host> =
-        house.world().hosts().map(|it| host_named(it.name.as_str())).collect();
+        house.world().hosts().map(|host| host_named(host.name.as_str())).collect();
     hosts.extend(house.world().machines().map(|machine| host_named(machine.name.as_str())));
     for host in hosts {
         let is_dead = house.suffers(host, &[Cause::Unreachable]) && !house.is_up(host);
@@ -315,12 +331,14 @@ pub async fn restart_spot(house: &House, random: &mut Rng) -> Option<()> {
 
 /// The HA manager's balancer moves its guest back to the empty host, until the owner stops that.
 pub async fn balance(house: &House, random: &mut Rng) -> Option<()> {
-    let (guest, host) = (house.home.ha_guest?, house.home.media_host());
+    let guest = house.home.ha_guest?;
+    let host = house.home.media_host();
     let _hardware = house.take(host)?;
     let _undone = house.trouble(Cause::CannotSleep, Subject::Host(host));
     let ends = house.now() + hours(random.u64(12..30));
     let has_left = || {
-        house.is_up(host) && house.world().guest(guest).is_some_and(|it| it.host.as_str() != host)
+        house.is_up(host)
+            && house.world().guest(guest).is_some_and(|found| found.host.as_str() != host)
     };
     while house.now() < ends && house.until(ends - house.now(), has_left).await {
         house.wait(minutes(3)).await;

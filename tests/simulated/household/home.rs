@@ -226,7 +226,9 @@ impl Home {
         if shape == Shape::Reference {
             home.boot.insert(FOURTH_HOST, minutes(8));
         }
-        if let Some(rule) = home.rule_of_fourth_host().filter(|_| chance(random, 25)) {
+        if let Some(rule) = home.rule_of_fourth_host()
+            && chance(random, 25)
+        {
             home.add_fourth_host(rule, random);
         }
         home
@@ -482,7 +484,8 @@ impl Home {
     fn add_backup(&mut self, random: &mut Rng) {
         let mut storage =
             json!({ "name": "pbs", "kind": "pbs", "content": "backup", "shared": true });
-        let (mut hosts, mut has_policy) = (vec![self.media_host()], true);
+        let mut hosts = vec![self.media_host()];
+        let mut has_policy = true;
         match random.u8(..3) {
             0 => has_policy = chance(random, 70),
             1 => {

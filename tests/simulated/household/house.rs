@@ -213,7 +213,8 @@ impl House {
     /// A power cut switches `host` off. If `spot` has kept it on because its card
     /// would not wake it, it now stays off.
     pub fn forces_off(&self, host: Host) {
-        let (subject, now) = (Subject::Host(host), self.now());
+        let subject = Subject::Host(host);
+        let now = self.now();
         let troubles = &mut self.diary().troubles;
         let open = troubles.iter_mut().find(|trouble| {
             (trouble.cause, trouble.subject, trouble.period.end)

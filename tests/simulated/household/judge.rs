@@ -191,7 +191,8 @@ impl Judge<'_> {
 
     /// The hours of a host, and the starts of guests on it, that nobody wanted.
     fn waste(&self, host: Host) -> Vec<Harm> {
-        let (subject, wanted) = (Subject::Host(host), self.wanted(host));
+        let subject = Subject::Host(host);
+        let wanted = self.wanted(host);
         let up = self.diary.times_up(subject).map(|up| up.start..up.end.min(self.whole.end));
         let up = without(up, periods_of(&self.diary.held_by_policy, host));
         let idle = without(up, wanted.clone()).into_iter().map(|period| Harm {
@@ -215,9 +216,11 @@ impl Judge<'_> {
 
     /// The first week in which the shorter times that `host` was on for nothing add up to too much.
     fn added_up(&self, host: Host, harms: &[Harm]) -> Option<Finding> {
-        let (count, subject) = (Count::HostsOnForNothing, Subject::Host(host));
-        let idle =
-            harms.iter().filter(|it| (it.finding.count, it.finding.subject) == (count, subject));
+        let count = Count::HostsOnForNothing;
+        let subject = Subject::Host(host);
+        let idle = harms
+            .iter()
+            .filter(|harm| (harm.finding.count, harm.finding.subject) == (count, subject));
         let parts = idle.flat_map(|harm| self.unforgiven_parts(harm));
         let short = parts.filter(|part| length(part) <= ON_FOR_NOTHING);
         let wasted = without(short, self.may_be_on(host, AFTERWARDS));
@@ -269,8 +272,8 @@ impl Judge<'_> {
             self.makes_unavoidable(trouble, harm) && self.is_known_in_time(trouble, harm)
         });
         let forgiven = excused.map(|(.., period)| period.clone());
-        let forgiven =
-            forgiven.chain(unavoidable.map(|it| widened(&it.period, Duration::ZERO, RECOVERY)));
+        let forgiven = forgiven
+            .chain(unavoidable.map(|trouble| widened(&trouble.period, Duration::ZERO, RECOVERY)));
         without([period.clone()], forgiven)
     }
 
@@ -370,8 +373,9 @@ impl Judge<'_> {
         // A guest that runs again, perhaps on another host, has no problem any more.
         let runs =
             |guest: Vmid| self.diary.times_up(Subject::Guest(guest)).any(|up| up.contains(&at));
-        let host =
-            warning.host.or(warning.guest.and_then(|it| self.diary.host_of.get(&it).copied()));
+        let host = warning
+            .host
+            .or(warning.guest.and_then(|guest| self.diary.host_of.get(&guest).copied()));
         let Some(host) = host else { return false };
         // The reminder of a drain says nothing about a defect that its host has as well.
         if warning.code == "drained_long" {
@@ -400,8 +404,11 @@ impl Judge<'_> {
     }
 
     fn had_other_trouble(&self, warning: &Warning) -> bool {
-        let periods =
-            self.diary.troubles.iter().map(|it| widened(&it.period, Duration::ZERO, RECOVERY));
+        let periods = self
+            .diary
+            .troubles
+            .iter()
+            .map(|trouble| widened(&trouble.period, Duration::ZERO, RECOVERY));
         periods.filter(|period| period.contains(&warning.at)).count() > 1
     }
 }

@@ -148,7 +148,8 @@ fn figures(outcomes: &[Outcome], days: u32) -> Value {
 
 /// A panic fails the test as a broken promise does.
 fn panicked() -> Outcome {
-    let (count, subject) = (Count::PromisesBroken, Subject::Home);
+    let count = Count::PromisesBroken;
+    let subject = Subject::Home;
     let finding = Finding { count, subject, period: Default::default(), what: "a panic".into() };
     Outcome { findings: vec![finding], ..Outcome::default() }
 }
@@ -179,7 +180,8 @@ fn print_findings(seed: u64, household: &Household, outcome: &Outcome) {
     let mut seen = std::collections::BTreeSet::new();
     let different = outcome.findings.iter().filter(|finding| seen.insert(&finding.what));
     for finding in different.take(FINDINGS_SHOWN) {
-        let (shape, at) = (household.home.shape, times.shown(finding.period.start));
+        let shape = household.home.shape;
+        let at = times.shown(finding.period.start);
         let lasted = match periods::length(&finding.period).as_secs() / 60 {
             0 => String::new(),
             minutes => format!(" ({minutes} min)"),
@@ -198,7 +200,8 @@ fn write_files(seed: u64, case: &Case, outcome: &mut Outcome) -> String {
         .extend(findings.map(|found| (found.period.start, format!("WRONG: {}", found.what))));
     outcome.log.sort_by_key(|(at, _)| *at);
     let log = outcome.log.iter().map(|(at, line)| format!("{} {line}\n", times.shown(*at)));
-    let (story, path) = (case.story(&outcome.events), folder.join(format!("{seed}.yaml")));
+    let story = case.story(&outcome.events);
+    let path = folder.join(format!("{seed}.yaml"));
     fs::create_dir_all(&folder)
         .and_then(|()| fs::write(path.with_extension("log"), String::from_iter(log)))
         .and_then(|()| fs::write(&path, &story))

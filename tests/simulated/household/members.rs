@@ -21,7 +21,10 @@ async fn wake_all(house: &House) -> Option<Taken<'_>> {
     let mut hosts =
         Vec::from_iter(house.world().hosts().map(|host| host_named(host.name.as_str())));
     let is_possible = hosts.iter().all(|host| owner::is_usable(house, host));
-    let owner = house.take(OWNER).filter(|_| is_possible && !house.is_taken(HOLIDAY))?;
+    let owner = house.take(OWNER)?;
+    if !is_possible || house.is_taken(HOLIDAY) {
+        return None;
+    }
     hosts.retain(|host| house.home.may_sleep(host));
     house.tell_spot(json!({ "up": hosts, "for": written(LEASE), "yes": true }));
     house.diary().by_hand.extend(hosts.iter().map(|host| (*host, house.next(LEASE))));
@@ -39,7 +42,10 @@ async fn reload(house: &House) {
 }
 
 pub async fn add_host(house: &House, random: &mut Rng) -> Option<()> {
-    let rule = house.home.rule_of_fourth_host().filter(|_| !is_member(house))?;
+    let rule = house.home.rule_of_fourth_host()?;
+    if is_member(house) {
+        return None;
+    }
     let _owner = wake_all(house).await?;
     let unknown = house.trouble(Cause::Harmless, Subject::Host(FOURTH_HOST));
     house.happen(json!({ "add_node": { "host": FOURTH_HOST, "mac": FOURTH_MAC } }));

@@ -50,7 +50,8 @@ pub async fn wait_for(house: &House, host: Host) -> Option<()> {
     // A host that is about to shut down still looks up.
     house.wait(minutes(1)).await;
     let is_up = house.until(house.home.boot[host] + minutes(5), || house.is_up(host)).await;
-    let (subject, waited) = (Subject::Host(host), asked..house.now());
+    let subject = Subject::Host(host);
+    let waited = asked..house.now();
     house.diary().uses.push(Use { subject, host, needs: None, waited, cut_off: None });
     is_up.then_some(())
 }
@@ -64,7 +65,10 @@ pub async fn lease(house: &House, host: Host, length: Duration) -> Option<()> {
 /// The owner begins some work on `host`, and wakes it unless its window is open.
 pub async fn sit_down(house: &House, host: Host) -> Option<Taken<'_>> {
     let is_possible = is_usable(house, host) && !house.is_paused(host) && !house.is_taken(HOLIDAY);
-    let owner = house.take(OWNER).filter(|_| is_possible)?;
+    let owner = house.take(OWNER)?;
+    if !is_possible {
+        return None;
+    }
     if !house.is_up(host) || !house.is_in_window(host, minutes(45)) {
         lease(house, host, hours(1)).await?;
         house.wait(minutes(5)).await;
@@ -90,14 +94,16 @@ pub fn switch_on(house: &House, host: Host) {
 /// The owner shuts `host` down at the machine. This ends when the host is on again.
 pub async fn shut_down(house: &House, host: Host, hands: Taken<'_>) {
     let is_there =
-        |vmid: &&Vmid| house.world().guest(**vmid).is_some_and(|it| it.host.as_str() == host);
+        |vmid: &&Vmid| house.world().guest(**vmid).is_some_and(|guest| guest.host.as_str() == host);
     let stranded = house.home.movers.iter().filter(is_there).map(|guest| Subject::Guest(*guest));
     let stranded = Vec::from_iter(stranded);
-    let _missed = Vec::from_iter(stranded.iter().map(|it| house.trouble(Cause::Harmless, *it)));
+    let _missed =
+        Vec::from_iter(stranded.iter().map(|guest| house.trouble(Cause::Harmless, *guest)));
     house.happen(json!({ "press": host }));
     house.skip_window(host);
     house.excuse(SHUT_DOWN_BY_OWNER, Subject::Host(host), house.next(hours(12) + minutes(15)));
-    let (pause, first) = (house.diary().pauses.len() - 1, house.now());
+    let pause = house.diary().pauses.len() - 1;
+    let first = house.now();
     for guest in &stranded {
         house.excuse(DOWN_WITH_ITS_HOST, *guest, first..NEVER);
     }
@@ -165,10 +171,13 @@ pub async fn follow_remedy(house: &House, warning: Warning, random: &mut Rng) ->
     let is_repaired = || house.home.sleepers.iter().all(|host| !house.is_taken(host));
     house.wait(minutes(random.u64(60..600))).await;
     // `spot test-wake` names a guest that cannot leave, and the owner tries again when it is gone.
-    let tested = warning.host.filter(|_| warning.code == "unproven");
+    let tested = if warning.code == "unproven" { warning.host } else { None };
     let is_held = || tested.is_some_and(|host| is_held_by_trial(house, host));
     house.until(NEVER, || is_repaired() && !is_held()).await;
-    let owner = when_free(house).await.filter(|_| !is_gone())?;
+    let owner = when_free(house).await?;
+    if is_gone() {
+        return None;
+    }
     // A whole rule is quoted as an item of a list.
     let lines = policy_lines(&warning.remedy).into_iter();
     match lines.map(|line| line.get(0).cloned().unwrap_or(line)).find(Value::is_object) {

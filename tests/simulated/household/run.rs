@@ -111,7 +111,7 @@ impl Household {
             home: self.home.clone(),
             house: OnceCell::new(),
             to_come: RefCell::new(
-                self.episodes.iter().map(|it| (it.begins(), it.clone())).collect(),
+                self.episodes.iter().map(|episode| (episode.begins(), episode.clone())).collect(),
             ),
             running: RefCell::default(),
             outbox: RefCell::new(Outbox::for_all(Severity::Warning, TimeZone::UTC)),
@@ -206,7 +206,8 @@ impl Run {
     /// Notes what has happened in the simulated cluster.
     fn read_world(&self, stage: &Simulation) {
         let since_start = |at: Timestamp| at.duration_since(stage.start).unsigned_abs();
-        let (mut world, mut diary) = (stage.world(), self.house().diary());
+        let mut world = stage.world();
+        let mut diary = self.house().diary();
         diary.look_at(&world, stage.clock.now().monotonic);
         if self.changes.replace(world.changes()) != world.changes() {
             diary.backups.extend(world.completed_backups().map(|(at, _)| since_start(at)));
@@ -260,7 +261,8 @@ impl Hooks for Run {
             self.begin(self.left_alone, chores::move_in);
             self.begin(self.left_alone, hardware::follow_machine_versions);
         }
-        let (house, now) = (self.house(), stage.clock.now().monotonic);
+        let house = self.house();
+        let now = stage.clock.now().monotonic;
         house.clock.set(now);
         self.read_world(stage);
         let mut to_come = self.to_come.borrow_mut();
@@ -277,9 +279,12 @@ impl Hooks for Run {
         self.running.borrow_mut().retain_mut(|(until, episode)| {
             now < *until && episode.as_mut().poll(&mut context).is_pending()
         });
-        for (at, event) in house.done.take().into_iter().filter(|_| self.meter.is_none()) {
-            self.log(at, format!("event: {event}"));
-            self.outcome.borrow_mut().events.push((at, event));
+        let done = house.done.take();
+        if self.meter.is_none() {
+            for (at, event) in done {
+                self.log(at, format!("event: {event}"));
+                self.outcome.borrow_mut().events.push((at, event));
+            }
         }
         house.for_spot.take()
     }

@@ -112,7 +112,7 @@ impl Case {
 fn block(key: &str, value: &Value, indent: &str) -> String {
     let lines: String = match value {
         Value::Array(items) => {
-            items.iter().map(|it| format!("{indent}  - {}\n", flow(it))).collect()
+            items.iter().map(|element| format!("{indent}  - {}\n", flow(element))).collect()
         }
         Value::Object(keys) if indent.len() < 4 => {
             keys.iter().map(|(key, value)| block(key, value, &format!("{indent}  "))).collect()

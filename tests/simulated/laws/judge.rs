@@ -97,7 +97,8 @@ impl Verdict {
             self.judge_reply(order, exchange);
         }
         // The undo of a repeated command takes back the earlier one too.
-        let is_new = !sequence.steps[..place].iter().any(|it| step.order.repeats(&it.order));
+        let is_new =
+            !sequence.steps[..place].iter().any(|earlier| step.order.repeats(&earlier.order));
         let can_be_undone = is_new && !shares_beginning(&step.order, &exchanges[0]);
         match (step.sequel, exchanges) {
             (_, [command, ..]) if command.reply.is_none() => {}
@@ -130,9 +131,13 @@ impl Verdict {
         let mut expected = command.before.as_of(undo.after.at);
         if !undo.before.host_is_on || !command.before.host_is_on {
             let ended = ended_by(command);
-            let is_down = command.after.now().iter().any(|it| it.kind == Kind::Pause);
-            let may_stay_ended = |it: &Instruction| {
-                is_down && it.kind == Kind::Lease && ended.contains(it) && !found.contains(it)
+            let is_down =
+                command.after.now().iter().any(|instruction| instruction.kind == Kind::Pause);
+            let may_stay_ended = |instruction: &Instruction| {
+                is_down
+                    && instruction.kind == Kind::Lease
+                    && ended.contains(instruction)
+                    && !found.contains(instruction)
             };
             expected.retain(|instruction| !may_stay_ended(instruction));
         }
@@ -184,7 +189,7 @@ impl Verdict {
                 return Some(format!("{ended} no longer stands"));
             }
             let silent =
-                [reply.as_slice(), preview].into_iter().find(|it| !names(it, &ended, order))?;
+                [reply.as_slice(), preview].into_iter().find(|text| !names(text, &ended, order))?;
             Some(format!("{:?} ends {ended}, and says only {silent:?}", order.verb))
         });
         self.note(law, breach);
@@ -198,7 +203,8 @@ impl Verdict {
     ) {
         let law = Law::UsualHoursStay;
         self.compared.push(law);
-        let Some(guest) = guests.iter().find(|it| usual.contains(it) != running.contains(it))
+        let Some(guest) =
+            guests.iter().find(|guest| usual.contains(guest) != running.contains(guest))
         else {
             return;
         };
@@ -258,8 +264,8 @@ fn difference(
     expected: &BTreeSet<Instruction>,
     found: &BTreeSet<Instruction>,
 ) -> Option<String> {
-    let missing = expected.difference(found).map(|it| format!("{it} is missing"));
-    let extra = found.difference(expected).map(|it| format!("{it} stands"));
+    let missing = expected.difference(found).map(|instruction| format!("{instruction} is missing"));
+    let extra = found.difference(expected).map(|instruction| format!("{instruction} stands"));
     let all = Vec::from_iter(missing.chain(extra));
     (!all.is_empty()).then(|| format!("{when}, {}", all.join(", and ")))
 }

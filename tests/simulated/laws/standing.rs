@@ -71,7 +71,10 @@ impl Standing {
 
     /// These instructions at a later time: some have begun, and some have run out.
     pub fn as_of(&self, now: Timestamp) -> BTreeSet<Instruction> {
-        let lasting = self.instructions.iter().filter(|it| it.until.is_none_or(|end| now < end));
+        let lasting = self
+            .instructions
+            .iter()
+            .filter(|instruction| instruction.until.is_none_or(|end| now < end));
         let later = lasting.map(|instruction| Instruction {
             from: instruction.from.filter(|from| now < *from),
             ..instruction.clone()

@@ -234,7 +234,7 @@ fn play(events: &str, plant: Plant) -> Result<Rc<Planter>, Failed> {
     let text = format!("{HOME}policy: {POLICY}\nevents: [{events}]\n");
     let file = PolicyFile { name: "planted.yaml".into(), text };
     let reading = Story::read(&file, &no_bundles);
-    let story = reading.story.filter(|_| reading.faults.is_empty());
+    let story = if reading.faults.is_empty() { reading.story } else { None };
     let story = story.ok_or_else(|| render(&reading.faults, &[file]))?;
     let planter = Rc::new(Planter { plant, statements: Statements::default() });
     block_on_local(play::play(story.home(), &planter));

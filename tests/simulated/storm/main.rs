@@ -212,7 +212,8 @@ fn failing(played: &Played) -> Option<(Failing, String)> {
     if let Err(fault) = played.settled() {
         return Some((Failing::Unrest, fault));
     }
-    let (undone, open) = (played.left_undone(), played.never_ended());
+    let undone = played.left_undone();
+    let open = played.never_ended();
     match (undone.is_empty(), open.is_empty()) {
         (false, _) => Some((Failing::Undone, undone.join("; "))),
         (true, false) => Some((Failing::Unended, open.join("; "))),
@@ -242,7 +243,8 @@ fn survives(seed: u64, figures: &Mutex<Figures>) -> Result<(), Failed> {
     let shown = pass(&drawn, &rows);
     let log = shown.played.map(|played| played.log()).unwrap_or_default();
     let script: String = rows.iter().map(|row| format!("{row}\n")).collect();
-    let (all, left) = (drawn.rows.len(), rows.len());
+    let all = drawn.rows.len();
+    let left = rows.len();
     let sentence = shown.failing.map_or(sentence, |(_, sentence)| sentence);
     let cut = format!("{:?}, cut from {all} rows to {left}", drawn.features);
     Err(format!("seed {seed}: {sentence}\n{cut}:\n{script}{log}").into())

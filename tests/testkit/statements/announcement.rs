@@ -107,7 +107,9 @@ impl Announcement {
             .map(|at| world.zone().to_datetime(at).strftime("%a %H:%M").to_string());
         let why = host.why().map_or("", |reason| &reason.sentence);
         let blocks = Vec::from_iter(host.holds.iter().map(|block| block.code.as_str()));
-        let (name, state, kind) = (&host.name, host.state.word(), self.claim.kind);
+        let name = &host.name;
+        let state = host.state.word();
+        let kind = self.claim.kind;
         format!("{name} {kind:?} {time} (said at {made}), but it is {state}: {why} {blocks:?}")
     }
 }

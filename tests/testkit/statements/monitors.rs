@@ -75,7 +75,8 @@ impl Monitors {
 
     pub fn check(&mut self, turn: &Turn<'_>) -> Vec<String> {
         let Turn { published, world, .. } = *turn;
-        let (status, now) = (&published.status, world.now());
+        let status = &published.status;
+        let now = world.now();
         self.starts.follow(turn);
         let mut wrong = Vec::new();
         for host in &status.hosts {
@@ -112,20 +113,23 @@ impl Monitors {
 impl HostHistory {
     fn follow(&mut self, view: &HostView, turn: &Turn<'_>) {
         let world = turn.world;
-        let (name, now) = (&view.name, world.now());
+        let name = &view.name;
+        let now = world.now();
         let is_on = world.phase(name).is_some_and(Phase::in_cluster);
         let is_woken = turn.wakes(name);
         let is_sent_off = turn.powers_off(name);
         self.was_up = world.phase(name) == Some(Phase::Up);
         self.is_lost &= !is_on;
-        self.woken_since = self
-            .woken_since
-            .or(is_woken.then_some(now))
-            .filter(|_| !is_on && view.desired == Some(Wants::On));
-        self.sent_off_since = self
-            .sent_off_since
-            .or(is_sent_off.then_some(now))
-            .filter(|_| is_on && view.desired == Some(Wants::Off));
+        self.woken_since = if !is_on && view.desired == Some(Wants::On) {
+            self.woken_since.or(is_woken.then_some(now))
+        } else {
+            None
+        };
+        self.sent_off_since = if is_on && view.desired == Some(Wants::Off) {
+            self.sent_off_since.or(is_sent_off.then_some(now))
+        } else {
+            None
+        };
         let is_api_dead =
             self.was_up && world.host(name).is_some() && world.api_state(name) != ApiState::Answers;
         self.api_dead_since = is_api_dead.then(|| self.api_dead_since.unwrap_or(now));

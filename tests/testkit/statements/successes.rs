@@ -17,7 +17,8 @@ pub(super) struct Successes {
 impl Successes {
     pub fn check(&mut self, status: &Status, world: &World) -> Vec<String> {
         let key = |command: &CommandView| (command.id.clone(), command.at);
-        let done = status.commands.iter().flatten().filter(|it| it.state == CommandState::Done);
+        let done =
+            status.commands.iter().flatten().filter(|command| command.state == CommandState::Done);
         let before = std::mem::replace(&mut self.reported, done.clone().map(key).collect());
         done.filter(|command| !before.contains(&key(command)) && !is_achieved(command, world))
             .map(|command| format!("`{}` wrongly reports: {}", command.id, command.sentence))

@@ -66,7 +66,8 @@ impl AnnouncedTimes {
     }
 
     pub fn check(&mut self, turn: &Turn<'_>) -> Vec<String> {
-        let (status, now) = (&turn.published.status, turn.world.now());
+        let status = &turn.published.status;
+        let now = turn.world.now();
         let is_clock_right = status.at.duration_since(now).unsigned_abs() < NOTICED_WITHIN;
         if status.mode != ModeCode::Act || !is_clock_right {
             return Vec::new();

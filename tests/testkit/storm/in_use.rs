@@ -45,7 +45,8 @@ pub fn loads(seed: u64, within: Duration) -> Vec<Scripted> {
         let begins =
             Duration::from_secs(random.u64(..within.saturating_sub(LONGEST_USE).as_secs()));
         let lasts = if random.u8(..4) == 0 { 60 } else { random.u64(600..LONGEST_USE.as_secs()) };
-        let (every, lasting) = (Span(Duration::from_mins(4)), Span(Duration::from_mins(1)));
+        let every = Span(Duration::from_mins(4));
+        let lasting = Span(Duration::from_mins(1));
         let bursts = random.bool().then_some(Bursts { every, lasting });
         let busy = Load {
             guest,

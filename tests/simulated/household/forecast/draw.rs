@@ -80,7 +80,9 @@ fn add_odd_hours(home: &mut Home, host: Host, random: &mut Rng) {
     if chance(random, 15) {
         policy["hosts"][host]["min_off"] = json!("90m");
     }
-    if let Some(window) = home.windows.get(host).filter(|_| chance(random, 25)) {
+    if let Some(window) = home.windows.get(host)
+        && chance(random, 25)
+    {
         let from = format!("{:02}:{}", window.to_hour % 24, pick(random, &[20, 55]));
         let run = json!({ "from": from, "for": "1h" });
         list(&mut policy["policies"])
@@ -90,7 +92,8 @@ fn add_odd_hours(home: &mut Home, host: Host, random: &mut Rng) {
 
 /// Its disk is local, so it can neither leave its host nor be stopped.
 fn add_guest_without_rule(home: &mut Home, random: &mut Rng) {
-    let (kind, host) = (pick(random, &["vm", "ct"]), pick(random, &home.sleepers));
+    let kind = pick(random, &["vm", "ct"]);
+    let host = pick(random, &home.sleepers);
     let mut unruled = guest(Vmid(150), kind, "unruled", host);
     unruled["onboot"] = json!(random.bool());
     list(&mut home.story["guests"]).push(unruled);
