@@ -133,7 +133,7 @@ fn form(why: Option<&str>, to: &str, name: &str) -> Response {
                 label for="password" { "Password" }
                 input id="password" name="password" type="password" required
                     autocomplete="current-password" aria-describedby="password-note";
-                p.small id="password-note" { "It is set in spot.yaml: " code { "page: { password: … }" } }
+                p.small id="password-note" { "If you have forgotten it, run " code { "spot setup --new-password" } " as root." }
                 button.primary type="submit" { "Log in" }
             }
         }
