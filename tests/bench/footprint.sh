@@ -52,9 +52,10 @@ after=$(wc -l <"$folder/requests")
 memory() { sed -nE "s/^$1:[^0-9]*([0-9]+) kB/\1/p" "/proc/$service/status"; }
 
 awk -v bytes="$(stat -Lc %s "$spot")" -v now="$(memory VmRSS)" -v most="$(memory VmHWM)" \
+    -v own="$(memory RssAnon)" \
     -v threads="$(sed -nE 's/^Threads:[^0-9]*//p' "/proc/$service/status")" \
     -v requests=$((after - before)) -v turns="$QUIET_TURNS" 'BEGIN {
         printf "{\"bench\":\"footprint\",\"binary_bytes\":%d,\"memory_kib\":%d,", bytes, now
-        printf "\"memory_most_kib\":%d,\"threads\":%d,", most, threads
+        printf "\"memory_own_kib\":%d,\"memory_most_kib\":%d,\"threads\":%d,", own, most, threads
         printf "\"requests_per_quiet_turn\":%.2f}\n", requests / turns
     }'
