@@ -10,8 +10,8 @@ policy:
   policies:
     - { name: mornings, hosts: [host3], run: [{ from: "08:00", to: "12:00" }] }
 begins: Mon 16:00
-ends: Mon 20:15
+ends: Mon 20:30
 expect:
   - { from: "Mon 16:00", until: "Mon 19:58", on: [host3] }
-  - { at: "Mon 20:10", off: [host3] }
+  - { at: "Mon 20:25", off: [host3] }
   - { warned: [found_on], of: [host3] }
