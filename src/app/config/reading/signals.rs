@@ -60,12 +60,7 @@ impl ConfigReader<'_> {
                 ),
             },
         };
-        // A faulty `every` has been reported, and makes the signal invalid.
-        let every = match every {
-            Some(written) => Some(written?),
-            None => None,
-        };
-        Some(SignalSource { protocol: protocol?, every })
+        Some(SignalSource { protocol: protocol?, every: unless_faulty(every)? })
     }
 
     /// Reports the keys that belong to another kind of source.
