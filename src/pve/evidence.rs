@@ -24,40 +24,48 @@ const MOST_VOTES_IN_ALL: u32 = 33 * MOST_VOTES;
 /// corosync.conf nests three levels deep (`quorum`, `device`, `net`).
 const DEEPEST_SECTION: usize = 8;
 
+/// Why a report is no evidence.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ReportError {
+    /// Its figures disagree with each other. Corosync's tools read them one after the other, so
+    /// this also happens in a sound cluster, if a host joins or leaves just then.
+    #[error("{0}")]
+    Inconsistent(String),
+    /// A part is missing or garbled, or the report comes from another host.
+    #[error("{0}")]
+    Unreadable(String),
+}
+
+impl From<String> for ReportError {
+    fn from(why: String) -> ReportError {
+        ReportError::Unreadable(why)
+    }
+}
+
 /// Parses `report` of `node`; `host` translates node names.
-pub fn read(report: &str, node: &str, host: impl Fn(&str) -> HostName) -> Result<Evidence, String> {
+pub fn read(
+    report: &str,
+    node: &str,
+    host: impl Fn(&str) -> HostName,
+) -> Result<Evidence, ReportError> {
     let cluster = section(report, "info about cluster")?;
     let conf_text = command(&cluster, "cat /etc/pve/corosync.conf")?;
     let (conf, ids) = corosync_conf(&conf_text)?;
     let status = Status::read(&command(&cluster, "pvecm status")?)?;
     if let Some(contradiction) = status.contradiction() {
-        return Err(contradiction);
+        return Err(ReportError::Inconsistent(contradiction));
     }
     status.check_against_nodes(&command(&cluster, "pvecm nodes")?)?;
     let reporting_node = ids.get(&status.node_id).map(String::as_str);
     if reporting_node != Some(node) {
-        return Err(format!(
+        return Err(ReportError::Unreadable(format!(
             "the report is {}'s, not {node}'s",
             reporting_node.map_or_else(|| format!("node number {}", status.node_id), str::to_owned)
-        ));
+        )));
     }
-    let mut members = BTreeMap::new();
-    for row in status.members {
-        let name = ids.get(&row.id).ok_or_else(|| {
-            format!("member number {} is not in corosync.conf's nodelist", row.id)
-        })?;
-        let is_another_node = |(node, addresses): (&String, &Vec<String>)| {
-            node != name && (*node == row.name || addresses.contains(&row.name))
-        };
-        if conf.addresses.iter().any(is_another_node) {
-            return Err(format!("the membership table calls number {} {}", row.id, row.name));
-        }
-        if members.insert(host(name), row.votes).is_some() {
-            return Err(format!("{name} is listed twice in the membership table"));
-        }
-    }
+    let members = members_by_host(status.members, &ids, &conf, &host)?;
     if !members.contains_key(&host(node)) {
-        return Err(format!("{node} is not in its own membership table"));
+        return Err(ReportError::Unreadable(format!("{node} is not in its own membership table")));
     }
     let mut addresses = conf.addresses.get(node).cloned().unwrap_or_default();
     for address in interface_addresses(report) {
@@ -80,6 +88,31 @@ pub fn read(report: &str, node: &str, host: impl Fn(&str) -> HostName) -> Result
         addresses,
         cards: crate::wake_cards::read(report),
     })
+}
+
+/// The votes in the membership table by host; `ids` has the node names from corosync.conf.
+fn members_by_host(
+    rows: Vec<Row>,
+    ids: &BTreeMap<u32, String>,
+    conf: &CorosyncConf,
+    host: impl Fn(&str) -> HostName,
+) -> Result<BTreeMap<HostName, MemberVotes>, String> {
+    let mut members = BTreeMap::new();
+    for row in rows {
+        let name = ids.get(&row.id).ok_or_else(|| {
+            format!("member number {} is not in corosync.conf's nodelist", row.id)
+        })?;
+        let is_another_node = |(node, addresses): (&String, &Vec<String>)| {
+            node != name && (*node == row.name || addresses.contains(&row.name))
+        };
+        if conf.addresses.iter().any(is_another_node) {
+            return Err(format!("the membership table calls number {} {}", row.id, row.name));
+        }
+        if members.insert(host(name), row.votes).is_some() {
+            return Err(format!("{name} is listed twice in the membership table"));
+        }
+    }
+    Ok(members)
 }
 
 /// The lines of the section `==== title ====`.
@@ -263,14 +296,15 @@ impl Status {
 
     /// Compares the membership table with the output of `pvecm nodes`, which the report shows right
     /// before and which must have the same members and votes.
-    fn check_against_nodes(&self, text: &str) -> Result<(), String> {
+    fn check_against_nodes(&self, text: &str) -> Result<(), ReportError> {
         let Membership { members, device_votes } = membership(text, "pvecm nodes")?;
         let votes_by_id = |rows: &[Row]| -> BTreeMap<u32, (u32, bool)> {
             rows.iter().map(|row| (row.id, (row.votes.votes, row.local))).collect()
         };
         if votes_by_id(&members) != votes_by_id(&self.members) || device_votes != self.device_votes
         {
-            return Err("`pvecm nodes` and `pvecm status` show different votes or members".into());
+            let why = "`pvecm nodes` and `pvecm status` show different votes or members";
+            return Err(ReportError::Inconsistent(why.into()));
         }
         Ok(())
     }

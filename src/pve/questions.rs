@@ -21,6 +21,7 @@ use spot_model::{
 };
 
 use super::client::ReadError;
+use super::evidence::ReportError;
 use super::question_kinds::{is_retried, name};
 use super::{JobContext, TASK_POLL_INTERVAL, api_name, equipment, evidence, tasks, wire};
 use crate::read_limiter;
@@ -43,11 +44,18 @@ pub struct ApiJob<'a> {
     working: Option<WorkGuard>,
     /// Hosts whose last failure was transient, so that a retry may succeed.
     unreached: BTreeSet<HostName>,
+    /// A report was inconsistent, as when a host joins or leaves while it is written.
+    got_inconsistent_report: bool,
 }
 
 impl<'a> ApiJob<'a> {
     pub fn new(context: &'a JobContext, working: WorkGuard) -> ApiJob<'a> {
-        ApiJob { context, working: Some(working), unreached: BTreeSet::new() }
+        ApiJob {
+            context,
+            working: Some(working),
+            unreached: BTreeSet::new(),
+            got_inconsistent_report: false,
+        }
     }
 
     pub fn context(&self) -> &'a JobContext {
@@ -63,8 +71,12 @@ impl<'a> ApiJob<'a> {
         self.working.unwrap_or_default()
     }
 
-    /// Whether this answer failed only because a host that is online could not be reached just now.
+    /// Whether this answer may have failed only because of the moment at which it was read: the
+    /// membership was changing, or a host that is online could not be reached just now.
     pub fn is_worth_retrying(&self, question: &Question, found: &StampedAnswer) -> bool {
+        if self.got_inconsistent_report {
+            return true;
+        }
         let incomplete = match &found.answer {
             Ok(Answer::Replications(all)) => !all.unread.is_empty(),
             Ok(_) => false,
@@ -200,8 +212,9 @@ impl<'a> ApiJob<'a> {
         let node = endpoints.node(host);
         let reported = Some(self.now());
         let report = self.at(host, self.context.client.report(host, node)).await?;
-        let evidence = evidence::read(&report, node, |node| endpoints.host(node))
-            .map_err(|why| format!("the report of {host}: {why}"))?;
+        let evidence = evidence::read(&report, node, |node| endpoints.host(node));
+        self.got_inconsistent_report = matches!(evidence, Err(ReportError::Inconsistent(_)));
+        let evidence = evidence.map_err(|why| format!("the report of {host}: {why}"))?;
         let observed = ObservedEquipment { equipment: equipment::read(&report), reported };
         self.context.cache.borrow_mut().equipment.insert(host.clone(), observed);
         Ok(Answer::Evidence(evidence.into()))

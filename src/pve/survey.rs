@@ -327,7 +327,7 @@ impl Survey {
             nics: nics(&report),
             cards: crate::wake_cards::read(&report),
             guest_nics: guest_nics(&report),
-            evidence: evidence::read(&report, node, host),
+            evidence: evidence::read(&report, node, host).map_err(|why| why.to_string()),
             equipment: crate::equipment::read(&report),
         })
     }

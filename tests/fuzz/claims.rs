@@ -85,7 +85,7 @@ pub fn scalars(text: &str) {
 /// A host's report is refused with a message, or contains consistent votes.
 pub fn report(text: &str) {
     match spot_pve::evidence::read(text, "pve1", |node| node.into()) {
-        Err(why) => assert!(!why.is_empty()),
+        Err(why) => assert!(!why.to_string().is_empty()),
         Ok(read) => {
             let counted: u32 = read.members.values().map(|member| member.votes).sum();
             assert_eq!(read.total, counted + read.device_votes.unwrap_or(0));

@@ -258,7 +258,7 @@ fn missing_or_garbled_parts_are_named() {
         };
         match read(&spoiled, "pve1", host) {
             Ok(read) => panic!("{from} → {to}: read as {read:?}"),
-            Err(said) => assert!(said.contains(why), "{from} → {to}: {said}"),
+            Err(said) => assert!(said.to_string().contains(why), "{from} → {to}: {said}"),
         }
     }
 }
@@ -266,10 +266,11 @@ fn missing_or_garbled_parts_are_named() {
 #[test]
 fn a_report_of_another_host_is_rejected() {
     let said = read(&recorded("9.2-votes-3-1-1"), "pve2", host).unwrap_err();
-    assert_eq!(said, "the report is pve1's, not pve2's");
+    assert_eq!(said.to_string(), "the report is pve1's, not pve2's");
     // A node name that starts with another one is a different node.
     let longer = recorded("9.2-votes-3-1-1").replace("pve1", "pve10");
-    assert_eq!(read(&longer, "pve1", host).unwrap_err(), "the report is pve10's, not pve1's");
+    let said = read(&longer, "pve1", host).unwrap_err();
+    assert_eq!(said.to_string(), "the report is pve10's, not pve1's");
     assert!(read(&longer, "pve10", host).is_ok());
 }
 
@@ -281,7 +282,7 @@ fn a_stopped_corosync_is_reported_in_its_own_words() {
     let text = "# pvecm status\nCannot initialize CMAP service\n\n";
     let said =
         read(&format!("{}{text}{}", &good[..start], &good[end..]), "pve1", host).unwrap_err();
-    assert!(said.contains("Cannot initialize CMAP service"), "{said}");
+    assert!(said.to_string().contains("Cannot initialize CMAP service"), "{said}");
 }
 
 #[test]

@@ -1,6 +1,8 @@
 //! Reports corrupted in transit by the in-memory transport. Each becomes a gap that names its host
 //! and the reason, and none becomes evidence.
 
+use std::cell::Cell;
+use std::rc::Rc;
 use std::time::Duration;
 
 use spot_backend::{Backend, Call, Clock, Reply, Transport, TransportError};
@@ -17,6 +19,8 @@ enum Spoil {
     Nothing,
     /// Replaces every occurrence of the first string by the second.
     Replace(&'static str, &'static str),
+    /// Like `Replace`, but only in the first report.
+    ReplaceOnce(&'static str, &'static str),
     /// Truncates the report before this string.
     Cut(&'static str),
     Empty,
@@ -28,7 +32,7 @@ enum Spoil {
 struct Spoiling {
     inner: MemoryTransport<LeapClock>,
     clock: LeapClock,
-    spoil: Spoil,
+    spoil: Rc<Cell<Spoil>>,
 }
 
 impl Transport for Spoiling {
@@ -42,9 +46,13 @@ impl Transport for Spoiling {
         }
         let body: serde_json::Value = serde_json::from_slice(&reply.body).unwrap();
         let text = body["data"].as_str().unwrap();
-        let spoiled = match self.spoil {
+        let spoil = self.spoil.get();
+        if let Spoil::ReplaceOnce(..) = spoil {
+            self.spoil.set(Spoil::Nothing);
+        }
+        let spoiled = match spoil {
             Spoil::Nothing => text.to_owned(),
-            Spoil::Replace(from, to) => {
+            Spoil::Replace(from, to) | Spoil::ReplaceOnce(from, to) => {
                 assert!(text.contains(from), "the report does not show {from}");
                 text.replace(from, to)
             }
@@ -72,7 +80,7 @@ async fn evidence(world: World, spoil: Spoil, host: &str) -> Result<CowArc<Evide
     let hosts = world.hosts().map(end).collect();
     let world = world.share(&clock);
     let inner = MemoryTransport::new(world.clone(), clock.clone());
-    let transport = Spoiling { inner, clock: clock.clone(), spoil };
+    let transport = Spoiling { inner, clock: clock.clone(), spoil: Rc::new(Cell::new(spoil)) };
     let endpoints =
         Endpoints { hosts, prefer: vec!["host1".into()], token: "spot@pve!spot".into() };
     let mut backend = PveBackend::new(transport, MemoryWaker::new(world), clock, endpoints);
@@ -125,6 +133,25 @@ fn a_damaged_report_is_a_gap_with_host_and_cause() {
     }
     alone(async {
         assert!(evidence(World::reference(), Spoil::Nothing, "host2").await.is_ok());
+    });
+}
+
+/// A real corosync showed a total with one vote more than its table, while a host was joining.
+#[test]
+fn a_report_that_was_written_while_the_membership_changed_is_read_again() {
+    let total_has_changed = Spoil::ReplaceOnce("Total votes:      4", "Total votes:      5");
+    let table_has_changed = Spoil::ReplaceOnce("         1          3 host1\n", "");
+    for spoil in [total_has_changed, table_has_changed] {
+        alone(async {
+            let read = evidence(World::reference(), spoil, "host2").await.unwrap();
+            assert_eq!((read.members.len(), read.total), (2, 4));
+        });
+    }
+    // Any other damage is reported at once, because it rarely goes away by itself.
+    alone(async {
+        let garbled = Spoil::ReplaceOnce("Quorate:          Yes", "Quorate:          Ye");
+        let said = evidence(World::reference(), garbled, "host2").await.unwrap_err();
+        assert!(said.contains("neither Yes nor No"), "{said}");
     });
 }
 

@@ -65,8 +65,10 @@ fn seen(reports: &[Result<String, &str>]) -> Observation {
         };
         seen.hosts.insert(host(id), look);
         let text = report.as_ref().map_err(|why| (*why).to_owned());
-        let read = text
-            .and_then(|text| evidence::read(text, host(id).as_str(), |name| HostName::from(name)));
+        let read = text.and_then(|text| {
+            let read = evidence::read(text, host(id).as_str(), |name| HostName::from(name));
+            read.map_err(|why| why.to_string())
+        });
         let read = read
             .map(|evidence| Answer::Evidence(evidence.into()))
             .map_err(|why| Gap { what: format!("evidence of {}", host(id)), why });
