@@ -27,11 +27,6 @@ impl PowerOffProgress {
         self != PowerOffProgress::NotBegun
     }
 
-    /// Whether `spot` is running hooks, moving guests or waiting for the host to go off.
-    pub fn is_active(self) -> bool {
-        self >= PowerOffProgress::Leaving
-    }
-
     pub fn is_requested(self) -> bool {
         self == PowerOffProgress::Requested
     }
@@ -39,16 +34,25 @@ impl PowerOffProgress {
 
 impl Ledger {
     pub fn power_off_progress(&self, host: &HostName) -> PowerOffProgress {
-        let is_open = self.operation(&Move::PowerOff(host.clone())).is_some();
         if self.stopping().contains(host) {
             PowerOffProgress::Requested
-        } else if is_open || self.draining(host) || self.host(host).prepares_sleep() {
+        } else if self.is_leaving(host) {
             PowerOffProgress::Leaving
         } else if self.stopped_for_power_off(host).is_some() {
             PowerOffProgress::GuestsAreDown
         } else {
             PowerOffProgress::NotBegun
         }
+    }
+
+    /// Whether `spot` is running hooks, moving guests or waiting for the host to go off. Unlike
+    /// [`Ledger::power_off_progress`] it does not search the guests, so it may be asked for each
+    /// of them.
+    pub fn is_leaving(&self, host: &HostName) -> bool {
+        self.stopping().contains(host)
+            || self.operation(&Move::PowerOff(host.clone())).is_some()
+            || self.draining(host)
+            || self.host(host).prepares_sleep()
     }
 
     /// The hosts whose power-off is [`PowerOffProgress::Requested`].

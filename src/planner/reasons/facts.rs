@@ -267,8 +267,7 @@ impl<'a> Facts<'a> {
         &self,
         host: &HostName,
     ) -> impl Iterator<Item = (&'a Rule, &'a RestWhen)> {
-        let is_up =
-            || self.ledger.host(host).member && !self.ledger.power_off_progress(host).is_active();
+        let is_up = || self.ledger.host(host).member && !self.is_leaving(host);
         self.policy
             .rest_conditions(host)
             .filter(move |(_, rest)| !(self.has_ceased(&rest.is) && is_up()))
@@ -283,7 +282,7 @@ impl<'a> Facts<'a> {
 
     /// Whether `host` is being drained or powered off.
     pub fn is_leaving(&self, host: &HostName) -> bool {
-        self.ledger.power_off_progress(host).is_active()
+        self.ledger.is_leaving(host)
     }
 
     pub fn lead(&self, host: &HostName) -> Duration {
