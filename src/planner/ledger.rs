@@ -310,7 +310,7 @@ impl Ledger {
     }
 
     pub fn frozen(&self) -> impl Iterator<Item = &HostName> {
-        self.hosts.iter().filter(|(_, record)| record.frozen().is_some()).map(|(host, _)| host)
+        self.hosts.iter().filter(|(_, record)| record.is_frozen()).map(|(host, _)| host)
     }
 
     /// The open operation with this purpose.

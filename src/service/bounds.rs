@@ -47,7 +47,7 @@ fn may_power_off(host: &HostFacts<'_>) -> Result<(), StaysOn> {
     if host.rules.tier == Tier::Low {
         return Err(StaysOn::AlwaysOn);
     }
-    if host.record.frozen().is_some() {
+    if host.record.is_frozen() {
         return Err(StaysOn::Frozen);
     }
     if host.record.drained().is_some_and(|drain| !host.was_sent_down_after(drain.since)) {
@@ -278,7 +278,7 @@ fn frozen(ledger: &Ledger, seen: &Observation) -> BTreeSet<HostName> {
     let renamed = seen
         .hosts
         .iter()
-        .filter(|(_, host)| ledger.host(&HostName::from(host.node.as_str())).frozen().is_some());
+        .filter(|(_, host)| ledger.host(&HostName::from(host.node.as_str())).is_frozen());
     ledger.frozen().chain(renamed.map(|(name, _)| name)).cloned().collect()
 }
 

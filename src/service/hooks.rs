@@ -77,8 +77,7 @@ pub(super) fn next_after_on(ledger: &Ledger, seen: &Observation, now: Timestamp)
     for (host, record) in &ledger.hosts {
         let hooks = &record.hooks;
         let awaits_retry = hooks.failure.is_some() && hooks.next_try().is_none_or(|at| now < at);
-        let is_left_alone =
-            record.frozen().is_some() || ledger.power_off_progress(host).is_requested();
+        let is_left_alone = record.is_frozen() || ledger.power_off_progress(host).is_requested();
         if let Some(hook) = hooks.due.first()
             && hooks.running.is_none()
             && !awaits_retry

@@ -311,7 +311,7 @@ impl OfflineState {
             booked: record.bookings.iter().map(|lease| lease.since).min(),
             ended: record.ended.clone(),
             guests: Vec::new(),
-            frozen: record.frozen().is_some(),
+            frozen: record.is_frozen(),
             draining: record.drained().is_some(),
             testing_wake: self.ledger.test_wakes.contains_key(name),
             proven: record.proof.is_some(),

@@ -247,7 +247,7 @@ fn every_plan_is_valid_and_explains_every_omission() {
         let story = || format!("seed {seed}\n{plan:#?}");
 
         let frozen = |request: &Request| {
-            request.hosts().into_iter().any(|host| ledger.host(host).frozen().is_some())
+            request.hosts().into_iter().any(|host| ledger.host(host).is_frozen())
         };
         assert_eq!(of(&plan, frozen).next(), None, "frozen; {}", story());
 

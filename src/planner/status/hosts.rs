@@ -320,7 +320,7 @@ impl StatusInputs<'_> {
             was_asked_for: record.was_asked_for,
             guests: running.map(|(vmid, _)| *vmid).collect(),
             booked: record.bookings.iter().map(|lease| lease.since).min(),
-            frozen: record.frozen().is_some(),
+            frozen: record.is_frozen(),
             draining: record.drained().is_some(),
             testing_wake: self.ledger.test_wakes.contains_key(name),
             proven: settings

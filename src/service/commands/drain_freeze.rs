@@ -205,7 +205,7 @@ impl CommandContext<'_> {
     /// Ends a freeze, even of a host that is no longer in any policy, which would otherwise stay
     /// frozen forever.
     pub(super) fn unfreeze(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {
-        if self.ledger.host(name).frozen().is_some() {
+        if self.ledger.host(name).is_frozen() {
             let entry = Entry::Unfrozen { host: name.clone(), by: by.to_owned() };
             return Ok(Accepted::recording(
                 entry,

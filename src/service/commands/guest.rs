@@ -207,7 +207,7 @@ impl CommandContext<'_> {
                 "it is stopped on {host}, and guests cannot migrate from a host that is off"
             ))));
         }
-        if self.ledger.host(host).frozen().is_some() {
+        if self.ledger.host(host).is_frozen() {
             return Err(refused!("lies_frozen", guest = vmid, host));
         }
         let runs = migrates_as_running(vmid, guest)?;

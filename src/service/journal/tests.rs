@@ -464,7 +464,7 @@ fn a_journal_of_schema_1_is_converted_completely() {
     assert_eq!((lease.by.as_str(), lease.because.as_deref()), ("root", Some("a lease that lasts")));
     assert!(until.is_some_and(|until| until.starts_with("2026-02-04T09:46:42")));
     assert!(ledger.claims.any_in_force(&host3, "2026-02-01T00:00:00Z".parse().unwrap(), &[]));
-    assert!(ledger.host(&host2).frozen().is_some());
+    assert!(ledger.host(&host2).is_frozen());
     assert!(ledger.host(&host3).proof.is_some() && ledger.host(&host3).boots.len() > 10);
     assert!(!ledger.guests[&Vmid(202)].should_run(), "it runs");
     let journal = Journal::read_only(&folder.path().join("journal.db")).unwrap();
@@ -477,6 +477,6 @@ fn a_journal_of_schema_1_is_converted_completely() {
         Some("root".into())
     );
     assert!(ledger.host(&host3).leases.is_empty());
-    assert!(ledger.host(&host2).frozen().is_some());
+    assert!(ledger.host(&host2).is_frozen());
     assert!(ledger.guests[&Vmid(202)].should_run());
 }

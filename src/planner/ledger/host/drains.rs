@@ -44,6 +44,10 @@ impl HostRecord {
         self.hold.as_ref().filter(|hold| hold.what == HostHold::Frozen)
     }
 
+    pub fn is_frozen(&self) -> bool {
+        self.frozen().is_some()
+    }
+
     /// The commands behind its drain. A drain from before schema 7 counts as one.
     pub fn drain_commands(&self) -> Vec<DrainCommand> {
         match self.drained() {

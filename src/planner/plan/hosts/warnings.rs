@@ -102,7 +102,7 @@ fn is_off_or_lost(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// A host that is frozen in a state that contradicts its reasons.
 fn frozen_against_reasons(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
-    let is_frozen = ctx.ledger.host(host).frozen().is_some();
+    let is_frozen = ctx.ledger.host(host).is_frozen();
     let is_on = matches!(ctx.state(host), HostState::On | HostState::Waking(_));
     if is_frozen && ctx.wanted(host) && is_off_or_lost(ctx, host) {
         Some(blocked!("host_frozen/off", host))
@@ -154,7 +154,7 @@ fn off_during_window(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> 
         return None;
     }
     // The owner of a frozen host expects nothing of `spot`, which will not wake it either.
-    if ctx.ledger.host(host).frozen().is_some() {
+    if ctx.ledger.host(host).is_frozen() {
         return None;
     }
     Some(if ctx.drained_by_command(host) {
@@ -339,7 +339,7 @@ fn short_stay(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
 fn why_no_vote_comes(ctx: &PlanContext<'_>) -> Blocked {
     let votes = ctx.ledger.votes.iter().flat_map(|(_, votes)| votes);
     let voters = Vec::from_iter(votes.filter(|(_, votes)| **votes > 0).map(|(host, _)| host));
-    let is_frozen = |host: &HostName| ctx.ledger.host(host).frozen().is_some();
+    let is_frozen = |host: &HostName| ctx.ledger.host(host).is_frozen();
     let is_paused = |host: &HostName| pause_against(ctx, host, Wish::QUORUM).is_some();
     if let Some(&host) = voters.iter().find(|host| is_paused(host) && !is_frozen(host)) {
         return blocked!("rescue_impossible/by_hand", host);

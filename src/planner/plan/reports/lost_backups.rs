@@ -427,7 +427,7 @@ fn describe_absence(
     let mut others = ctx.policy.hosts().keys().filter(|other| *other != host);
     let server = others.find(|other| sleeps_with_storage(ctx, other, backup_job));
     let server = server.map(|host| text!(CAUSES, "remedy/up_server", host)).unwrap_or_default();
-    if ctx.ledger.host(host).frozen().is_some() {
+    if ctx.ledger.host(host).is_frozen() {
         blocked!("backup_failed/frozen", host, job, time, server)
     } else if ctx.ledger.host(host).drained().is_some() {
         blocked!("backup_failed/drained", host, job, time, server)
@@ -456,7 +456,7 @@ fn is_kept_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// Whether a command of the owner keeps this host from waking for its backups.
 fn is_commanded_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
-    record.frozen().is_some()
+    record.is_frozen()
         || record.drained().is_some()
         || paused(ctx, host).is_some_and(|pause| pause.is_instruction())
 }

@@ -138,11 +138,11 @@ fn missed_while_kept_off(
     };
     let id = &job.id;
     let time = format!("{at:.0}");
-    let blocked = if !record.member && record.frozen().is_some() {
+    let blocked = if !record.member && record.is_frozen() {
         blocked!("backup_held_off/frozen", host, job = id, time)
     } else if !record.member && record.drained().is_some() {
         blocked!("backup_held_off/drained", host, job = id, time)
-    } else if has_reason_at(ctx, host, at) || record.frozen().is_some() {
+    } else if has_reason_at(ctx, host, at) || record.is_frozen() {
         return None;
     } else if is_booked_off() {
         blocked!("backup_held_off/booked", host, job = id, time)
@@ -258,7 +258,7 @@ pub fn sleeps_through(
     job: &BackupJob,
 ) -> bool {
     let record = ctx.ledger.host(host);
-    let is_kept_on = record.member && (record.drained().is_some() || record.frozen().is_some());
+    let is_kept_on = record.member && (record.drained().is_some() || record.is_frozen());
     !is_kept_on
         && !is_on_for(ctx, host, job)
         && job.next_run.is_none_or(|at| !is_on_at(ctx.policy, voters, host, at))

@@ -67,7 +67,7 @@ fn awaited_on(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Time
     }
     let (host, since) = host_that_wants(ctx, guest)?;
     // A guest is not fetched from a host that is off or frozen; both are reported elsewhere.
-    let frozen = ctx.ledger.host(&guest.host).frozen().is_some();
+    let frozen = ctx.ledger.host(&guest.host).is_frozen();
     let is_out_of_reach = host != guest.host && !ctx.seen.is_member(&guest.host);
     if frozen || is_out_of_reach {
         return None;
