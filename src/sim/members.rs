@@ -59,3 +59,21 @@ impl World {
         self.membership_changed();
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The HA manager looks up every host that a guest likes.
+    #[test]
+    fn a_guest_no_longer_likes_a_host_that_was_removed() {
+        let home = "
+hosts: [{ name: host1, votes: 3 }, { name: host2, state: off }]
+guests: [{ vmid: 100, kind: vm, host: host1, ha: started, ha_likes: { host1: 1, host2: 2 } }]
+";
+        let mut world = World::read(home).unwrap();
+        world.delete_node(&"host2".into());
+        let liked = world.guests().flat_map(|guest| guest.ha_likes.keys());
+        assert_eq!(Vec::from_iter(liked.map(HostName::as_str)), ["host1"]);
+    }
+}
