@@ -36,6 +36,6 @@ impl ClaimCounts {
 impl fmt::Display for ClaimCounts {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let ClaimCounts { kept, excused, without_time } = self;
-        write!(f, "claims: {kept} kept, {excused} excused, {without_time} worded without a time")
+        write!(f, "Announced times: {kept} kept, {excused} overtaken, {without_time} left open")
     }
 }
