@@ -12,7 +12,8 @@ use spot_policy::votes::{Votes, never_off};
 use crate::fixture::spot;
 
 /// The policies, and the simulated cluster for each.
-const HOMES: [(&str, &str); 9] = [
+const HOMES: [(&str, &str); 10] = [
+    ("policies/three-tiers", "policies/worlds/three-tiers.yaml"),
     ("policies/machines", "policies/worlds/machines.yaml"),
     ("policies", "src/app/cli/demo/world.yaml"),
     ("policies/qdevice", "policies/worlds/qdevice.yaml"),

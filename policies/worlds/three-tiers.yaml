@@ -1,0 +1,23 @@
+# A simulated cluster for policies/three-tiers: a Monday morning, on which host2 and host3 are both off.
+cluster: homelab
+timezone: Europe/Berlin
+start: 2026-11-23T05:00:00Z          # 06:00 in Berlin
+
+hosts:
+  - { name: host1, votes: 3, mac: "a8:a1:59:00:00:01", memory_gib: 16, cores: 4, always_on: true, starts_with_power: true }
+  - { name: host2, votes: 1, mac: "a8:a1:59:00:00:02", memory_gib: 32, cores: 8, state: off, boot_seconds: 60 }
+  - { name: host3, votes: 1, mac: "a8:a1:59:00:00:03", memory_gib: 64, cores: 16, state: off, boot_seconds: 90 }
+
+storages:
+  - { name: local, content: "iso,vztmpl,backup" }
+  - { name: local-lvm, kind: lvmthin, content: "images,rootdir" }
+
+guests:
+  - { vmid: 100, kind: vm, name: router, host: host1, memory_mib: 1024, onboot: true, disks: [{ storage: local-lvm, gib: 8 }] }
+  - { vmid: 101, kind: vm, name: homeassistant, host: host1, memory_mib: 4096, onboot: true, disks: [{ storage: local-lvm, gib: 32 }] }
+  - { vmid: 201, kind: ct, name: jellyfin, host: host2, state: stopped, memory_mib: 4096, cores: 4, onboot: true, disks: [{ storage: local-lvm, gib: 16 }] }
+  - { vmid: 202, kind: vm, name: minecraft, host: host2, state: stopped, memory_mib: 8192, cores: 4, onboot: true, disks: [{ storage: local-lvm, gib: 32 }] }
+  - { vmid: 301, kind: vm, name: desktop, host: host3, state: stopped, memory_mib: 32768, cores: 12, onboot: true, hostpci: ["0000:01:00.0"], disks: [{ storage: local-lvm, gib: 500 }] }
+
+backups:
+  - { id: nightly, schedule: "03:00", storage: local, all: 1, lasts: 20m }
