@@ -1,0 +1,121 @@
+//! Whole screens in typical situations, compared with the transcripts in `tests/screens`.
+//!
+//! `SNAPSHOTS=overwrite cargo test --test it screens` rewrites the transcripts. Read the difference
+//! as a user would before you commit it.
+
+mod scene;
+
+use scene::Scene;
+
+/// A cluster as PVE's installer leaves it, with one vote for each host.
+const STOCK: &str = "
+home: stock
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true } }
+    host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true } }
+  guests: [{ match: { name: build }, otherwise: shutdown }]
+  policies:
+    - { name: office-hours, hosts: [host2], run: [{ from: 'Mon-Fri 08:00', to: '18:00' }] }
+    - { name: render, hosts: [host3], run: [{ from: 'Tue 00:00', for: 6h }] }";
+
+#[test]
+fn a_quiet_day() {
+    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 16:00\nends: Tue 12:00");
+    scene.at("Mon 19:00", "host2 is on for the evening");
+    scene.spot("status");
+    scene.spot("why host2");
+    scene.spot("why jellyfin");
+    scene.spot("plan");
+    scene.spot("agenda --days 2");
+    scene.at("Mon 23:30", "host2 has gone off");
+    scene.spot("status --verbose");
+    scene.spot("why host2");
+    scene.spot("history --last 12");
+    scene.spot("history --week --host host2");
+    scene.matches("quiet-day");
+}
+
+#[test]
+fn up_down_and_undo() {
+    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 09:00\nends: Mon 16:00");
+    scene.at("Mon 10:00", "anna needs her desktop until noon");
+    scene.spot("up host3 --until 12:00");
+    scene.at("Mon 11:00", "she has finished early");
+    scene.spot("down host3");
+    scene.spot("undo host3");
+    scene.matches("up-down-undo");
+}
+
+#[test]
+fn the_first_start() {
+    let untested = STOCK.replace("proven: true", "proven: false");
+    let rest = "hosts: [{ name: host3, state: on }]\nsettings: { mode: dry-run }";
+    let mut scene =
+        Scene::start(&format!("{untested}\n{rest}\nbegins: Mon 19:00\nends: Mon 20:00"));
+    scene.at("Mon 19:15", "a dry run, with all hosts on and no wake tested");
+    scene.spot("status");
+    scene.spot("why host3");
+    scene.spot("plan");
+    scene.spot("agenda --days 2");
+    scene.matches("first-start");
+}
+
+#[test]
+fn a_host_stays_on_for_its_vote() {
+    let mut scene = Scene::start(&format!("{STOCK}\nbegins: Mon 16:00\nends: Mon 22:00"));
+    scene.at("Mon 17:00", "host3 is off, so the cluster needs the vote of host2");
+    scene.spot("status");
+    scene.spot("why host2");
+    scene.spot("agenda --days 2");
+    scene.at("Mon 19:00", "anna wants host2 off anyway");
+    scene.spot("down host2");
+    scene.spot("status");
+    scene.spot("undo host2");
+    scene.matches("vote");
+}
+
+#[test]
+fn a_blocked_power_off() {
+    let mut scene = Scene::start(
+        "home: three-tiers\nbegins: Mon 22:00\nends: Tue 02:00
+events: [{ at: Mon 22:50, backup: { host: host2, guests: [201], for: 2h } }]",
+    );
+    scene.at("Mon 23:10", "a backup runs past the end of the evening");
+    scene.spot("status");
+    scene.spot("why host2");
+    scene.spot("plan");
+    scene.spot("down host2");
+    scene.spot("status");
+    scene.matches("blocked-power-off");
+}
+
+#[test]
+fn a_booking() {
+    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 09:00\nends: Mon 12:00");
+    scene.at("Mon 09:10", "anna books host3 for this evening, and host2 to be off tomorrow");
+    scene.spot("up host3 --from 18:00 --until 22:00");
+    scene.spot("down host2 --from tomorrow --for 24h");
+    scene.spot("status");
+    scene.spot("agenda --days 2");
+    scene.spot("undo host3");
+    scene.matches("booking");
+}
+
+#[test]
+fn a_failed_wake() {
+    let mut scene = Scene::start(
+        "home: three-tiers\nbegins: Mon 16:30\nends: Mon 20:00
+events: [{ at: Mon 16:35, cut: host2 }]",
+    );
+    scene.at("Mon 17:01", "host2 is unplugged, and its evening begins");
+    scene.spot("status");
+    scene.at("Mon 17:30", "it has not come up");
+    scene.notifications();
+    scene.spot("status");
+    scene.spot("why host2");
+    scene.spot("history --last 8");
+    scene.matches("failed-wake");
+}

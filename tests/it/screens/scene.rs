@@ -1,0 +1,355 @@
+//! A story that a test advances step by step, with the built program as its command line.
+//!
+//! The story runs on a thread of its own and waits after every turn. The test answers the program
+//! at a socket in between, so the output does not depend on how fast either of them runs.
+
+use std::cell::{Cell, RefCell};
+use std::fs::{self, File};
+use std::io::{BufRead, BufReader, Write};
+use std::os::unix::net::{UnixListener, UnixStream};
+use std::path::PathBuf;
+use std::process::Stdio;
+use std::rc::Rc;
+use std::sync::{Arc, mpsc};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use spot_model::{Here, HostName};
+use spot_planner::status::{EntryView, LocalClock, Published};
+use spot_policy::text::{PolicyFile, render};
+use spot_remote::control::{
+    ClientMessage, CommandTracker, ControlServer, ServerEnvelope, ServerMessage, VERSION,
+    parse_request,
+};
+use spot_service::alerts::Severity;
+use spot_service::journal::{Journal, JournalStore};
+use spot_service::outbox::{NoticeContent, Outbox};
+use spot_service::{Command, CommandReply, entry_view};
+use spot_story::play::{self, CompletedTurn, Hooks, ScenarioEvent, Simulation};
+use spot_story::{BundledHome, STRIDE, Story, block_on_local};
+use spot_testkit::root;
+use tempfile::TempDir;
+
+use crate::fixture;
+
+/// The user who gives all commands.
+const USER: &str = "anna";
+/// The time zone of all scenes.
+const ZONE: &str = "Europe/Berlin";
+/// What a connection sends to say that the program has exited.
+const EXITED: &str = "exited";
+/// The program only reads the path of the socket from this.
+const CONFIG: &str = "
+hosts: { host1: { url: 'https://127.0.0.1:1', certificate_name: host1.example.org } }
+token: { id: 'spot@pve!spot', env: SPOT_TOKEN }
+wake_only: ['127.0.0.1:1']
+state: .
+socket: spot.sock
+policies: policies
+";
+
+pub struct Scene {
+    steps: mpsc::Sender<Step>,
+    turns: mpsc::Receiver<Turn>,
+    last: Turn,
+    begins: Timestamp,
+    outbox: Outbox,
+    /// The notifications that [`Scene::notifications`] has not returned yet.
+    sent: Vec<(Timestamp, NoticeContent)>,
+    listener: UnixListener,
+    transcript: String,
+    directory: TempDir,
+}
+
+/// What the story does before it waits again.
+struct Step {
+    /// The next turn begins at this time at the latest.
+    until: Duration,
+    /// A command, and whether it is confirmed.
+    command: Option<(Command, bool)>,
+}
+
+struct Turn {
+    /// The time since the story began.
+    at: Duration,
+    published: Arc<Published>,
+    entries: Vec<EntryView>,
+    reply: Option<CommandReply>,
+}
+
+impl Scene {
+    /// Starts a story, which needs no `expect`. Its `home` may also be `three-tiers`.
+    pub fn start(story: &str) -> Scene {
+        let directory = tempfile::tempdir().expect("a directory");
+        fs::write(directory.path().join("spot.yaml"), CONFIG).expect("written");
+        let file = PolicyFile { name: "scene.yaml".into(), text: format!("{story}\nexpect: []\n") };
+        let begins = read(&file).times.begins;
+        let (steps, next_steps) = mpsc::channel();
+        let (completed, turns) = mpsc::channel();
+        let journal = directory.path().join("journal.db");
+        std::thread::spawn(move || {
+            let hooks = Rc::new(Stepper {
+                journal,
+                steps: next_steps,
+                turns: completed,
+                until: Cell::default(),
+                command: RefCell::default(),
+                reply: RefCell::default(),
+            });
+            drop(block_on_local(play::play(read(&file).home(), &hooks)));
+        });
+        Scene {
+            last: turns.recv().expect("a first turn"),
+            steps,
+            turns,
+            begins,
+            outbox: Outbox::for_all(Severity::Remark, zone()),
+            sent: Vec::new(),
+            listener: UnixListener::bind(directory.path().join("spot.sock")).expect("a socket"),
+            transcript: String::new(),
+            directory,
+        }
+    }
+
+    /// Runs the story until the next such time, for example `Mon 08:30`, and writes a heading.
+    pub fn at(&mut self, time: &str, heading: &str) {
+        let shown = |at: &Timestamp| at.to_zoned(zone()).strftime("%a %H:%M").to_string();
+        let minutes = (0..7 * 24 * 60).map(|minute| self.last.at.as_secs() / 60 + minute);
+        let mut times = minutes.map(Duration::from_mins);
+        let until = times.find(|after| shown(&(self.begins + *after)) == time).expect(time);
+        while self.last.at < until {
+            self.step(Step { until, command: None });
+        }
+        self.write(&format!("==== {time}: {heading}"));
+    }
+
+    /// Runs `spot` with these arguments, and writes its output and any exit code but 0.
+    pub fn spot(&mut self, arguments: &str) {
+        let path = self.directory.path().join("output");
+        let output = File::create(&path).expect("created");
+        let mut command = fixture::spot();
+        command.args(arguments.split(' ')).current_dir(self.directory.path());
+        command.envs([("TZ", ZONE), ("COLUMNS", "100")]).stdin(Stdio::null());
+        command.stderr(output.try_clone().expect("a second handle")).stdout(output);
+        let socket = self.directory.path().join("spot.sock");
+        let program = std::thread::spawn(move || {
+            let status = command.status();
+            writeln!(UnixStream::connect(socket).expect("it listens"), "{EXITED}").expect("sent");
+            status.expect("it runs").code().expect("it was not killed")
+        });
+        self.serve();
+        let code = program.join().expect("it has exited");
+        let output = fs::read_to_string(path).expect("UTF-8").replace("Using ./spot.yaml\n", "");
+        self.write(&screen(arguments, &output, code));
+    }
+
+    /// Gives the service a command, and runs the story until it replies.
+    pub fn submit(&mut self, command: Command, confirmed: bool) -> CommandReply {
+        self.step(Step { until: self.last.at, command: Some((command, confirmed)) });
+        loop {
+            if let Some(reply) = self.last.reply.take() {
+                return reply;
+            }
+            self.step(Step { until: Duration::MAX, command: None });
+        }
+    }
+
+    /// What the service has published after its last turn.
+    pub fn published(&self) -> Arc<Published> {
+        self.last.published.clone()
+    }
+
+    /// Writes the notifications that were sent since the last call.
+    pub fn notifications(&mut self) {
+        let names = self.last.published.status.guest_names();
+        for (at, content) in std::mem::take(&mut self.sent) {
+            let clock = LocalClock { now: at, zone: zone() };
+            let severity = if content.over { "over" } else { content.severity.word() };
+            let mut text = format!("Notification at {} ({severity})", clock.when(at));
+            for (sentence, remedy) in &content.sentences {
+                text += &format!("\n  {}", clock.with_names(&sentence.as_str().into(), &names));
+                if !remedy.is_empty() {
+                    text += &format!("\n  → {}", clock.with_names(&remedy.as_str().into(), &names));
+                }
+            }
+            self.write(&text);
+        }
+    }
+
+    /// Adds a paragraph to the transcript.
+    pub fn write(&mut self, text: &str) {
+        self.transcript += &format!("{}\n\n", text.trim_end());
+    }
+
+    /// Compares the transcript with `tests/screens/NAME.txt`.
+    pub fn matches(self, name: &str) {
+        assert_snapshot(name, &self.transcript);
+    }
+
+    fn step(&mut self, step: Step) {
+        self.steps.send(step).expect("the story has not ended");
+        self.last = self.turns.recv().expect("the story has not ended");
+        let status = &self.last.published.status;
+        self.sent.extend(self.outbox.contents(status).into_iter().map(|sent| (status.at, sent)));
+    }
+
+    /// Responds to the program, one connection after the other, until it has exited.
+    fn serve(&mut self) {
+        let mut followed = Vec::new();
+        loop {
+            let (stream, _) = self.listener.accept().expect("a connection");
+            for line in BufReader::new(&stream).lines().map_while(Result::ok) {
+                if line == EXITED {
+                    return;
+                }
+                let request = parse_request(line.as_bytes()).expect("a valid request");
+                match request.what {
+                    ClientMessage::Query(query) => send(&stream, self.control().query(query)),
+                    ClientMessage::Command(command) => {
+                        let reply = self.submit(command, request.confirmed);
+                        if let CommandReply::Accepted { follow, .. } = &reply {
+                            followed.clone_from(follow);
+                        }
+                        send(&stream, ServerMessage::CommandReply(reply));
+                    }
+                    ClientMessage::Follow(_) => self.feed(&stream, std::mem::take(&mut followed)),
+                    ClientMessage::Admin(what) => panic!("a scene cannot do {what:?}"),
+                }
+            }
+        }
+    }
+
+    /// Sends every turn to the program until the commands that it follows have ended.
+    fn feed(&mut self, stream: &UnixStream, followed: Vec<String>) {
+        let mut tracker = CommandTracker::new(followed);
+        loop {
+            let status = &self.last.published.status;
+            send(stream, ServerMessage::Status(Box::new(status.clone())));
+            tracker.update(status);
+            if tracker.unfulfilled().is_some() {
+                return;
+            }
+            self.step(Step { until: Duration::MAX, command: None });
+            for entry in &self.last.entries {
+                send(stream, ServerMessage::Entry(entry.clone()));
+            }
+        }
+    }
+
+    /// The server of the real service, with the state of the last turn. It only answers queries.
+    fn control(&self) -> ControlServer {
+        let journal = self.directory.path().join("journal.db");
+        let for_past = journal.clone();
+        let read_history = move |host: Option<&HostName>, since, limit| {
+            spot_service::history(&journal, host, since, limit)
+        };
+        ControlServer {
+            mailbox: tokio::sync::mpsc::channel(1).0,
+            published: tokio::sync::watch::channel(self.published()).1,
+            entries: tokio::sync::broadcast::Sender::new(1),
+            read_history: Arc::new(read_history),
+            read_past: Arc::new(move |from| spot_service::timeline(&for_past, from)),
+            backup_took: Arc::new(|_| None),
+            restart_check: Arc::new(|| None),
+            admin: tokio::sync::mpsc::channel(1).0,
+        }
+    }
+}
+
+/// A command with its output, as a terminal shows them, and any exit code but 0.
+pub fn screen(arguments: &str, output: &str, code: i32) -> String {
+    let exit = if code == 0 { String::new() } else { format!("(exit code {code})\n") };
+    format!("$ spot {arguments}\n{output}{exit}")
+}
+
+/// Compares `text` with `tests/screens/NAME.txt`, or rewrites that with `SNAPSHOTS=overwrite`.
+pub fn assert_snapshot(name: &str, text: &str) {
+    let file = root().join(format!("tests/screens/{name}.txt"));
+    let expected = snapbox::Data::read_from(&file, None).raw();
+    let assert = snapbox::Assert::new().action_env(snapbox::assert::DEFAULT_ACTION_ENV);
+    assert.eq(format!("{}\n", text.trim_end()), expected);
+}
+
+/// The world and the policy of the three-tier home.
+pub fn three_tiers() -> [String; 2] {
+    ["policies/worlds/three-tiers.yaml", "policies/three-tiers/home.yaml"]
+        .map(|name| fs::read_to_string(root().join(name)).expect(name))
+}
+
+fn zone() -> TimeZone {
+    TimeZone::get(ZONE).expect("a known zone")
+}
+
+fn read(file: &PolicyFile) -> Story {
+    let reading = Story::read(file, &|name| {
+        let [world, policy] = three_tiers();
+        let home = BundledHome {
+            world: serde_yaml::from_str(&world).expect("a world"),
+            policy: serde_yaml::from_str(&policy).expect("a policy"),
+            here: Here::Host("host1".into()),
+            at: "2026-01-04T23:00:00Z".parse().expect("a time"),
+            doors: Default::default(),
+            initial_entries: Box::new(|_, _| Vec::new()),
+        };
+        if name == "three-tiers" { Ok(home) } else { Err("no scene has this home".to_owned()) }
+    });
+    reading
+        .story
+        .unwrap_or_else(|| panic!("{}", render(&reading.faults, std::slice::from_ref(file))))
+}
+
+fn send(mut stream: &UnixStream, what: ServerMessage) {
+    let line = serde_json::to_string(&ServerEnvelope { v: VERSION, what }).expect("JSON");
+    writeln!(stream, "{line}").expect("the program reads its responses");
+}
+
+/// Hands each turn to the test, and waits for the next step.
+struct Stepper {
+    journal: PathBuf,
+    steps: mpsc::Receiver<Step>,
+    turns: mpsc::Sender<Turn>,
+    until: Cell<Duration>,
+    command: RefCell<Option<(Command, bool)>>,
+    reply: RefCell<Option<CommandReply>>,
+}
+
+impl Hooks for Stepper {
+    fn journal(&self, before: Option<JournalStore>) -> JournalStore {
+        drop(before);
+        Journal::open(&self.journal, "home", "test").expect("the journal opens")
+    }
+
+    fn turn_interval(&self) -> Option<Duration> {
+        Some(STRIDE)
+    }
+
+    fn reactions(&self, _stage: &Simulation) -> Vec<ScenarioEvent> {
+        let event = |(ask, confirmed)| ScenarioEvent::Command { ask, by: USER.into(), confirmed };
+        Vec::from_iter(self.command.take().map(event))
+    }
+
+    fn next_reaction(&self) -> Duration {
+        self.until.get()
+    }
+
+    fn on_reply(&self, _stage: &Simulation, by: &str, _ask: &Command, reply: &CommandReply) {
+        if by == USER {
+            self.reply.replace(Some(reply.clone()));
+        }
+    }
+
+    fn after_turn(&self, _: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        let sent = self.turns.send(Turn {
+            at: turn.at,
+            published: turn.report.published.clone(),
+            entries: turn.report.entries.iter().map(entry_view).collect(),
+            reply: self.reply.take(),
+        });
+        // The story ends with its test.
+        let Some(step) = sent.ok().and_then(|()| self.steps.recv().ok()) else { return turn.at };
+        self.until.set(step.until);
+        self.command.replace(step.command);
+        lasts
+    }
+}
