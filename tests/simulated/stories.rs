@@ -41,6 +41,10 @@ fn main() {
     trials.push(Trial::test("PENDING names stories that there are", move || {
         if unknown.is_empty() { Ok(()) } else { Err(format!("there is no {unknown:?}").into()) }
     }));
+    trials.push(Trial::test(
+        "planted/a failure counts although the close pace passes",
+        pace::a_failure_counts_although_the_close_pace_passes,
+    ));
     trials.extend(files::all().into_iter().filter_map(with_other_doors));
     trials.extend(remedies::trials());
     trials.extend(order::trials());
