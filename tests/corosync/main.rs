@@ -10,8 +10,7 @@
 //! only plays `corosync/histories.yaml` on the daemons. Prints one line of JSON at the end:
 //! `{clusters, points, views, agree, stops_cleared, quorum_lost, refused_needlessly: {reason: n}}`.
 //!
-//! Without root or the packages everything is skipped with a message; with `CI=true` that is a
-//! failure.
+//! Without root or the packages all tests are ignored, with a message. With `CI=true` they fail.
 
 mod agreement;
 mod cluster;
@@ -42,16 +41,8 @@ const SIDE_BY_SIDE: usize = 5;
 fn main() -> ExitCode {
     let mut arguments = Arguments::from_args();
     arguments.test_threads.get_or_insert(SIDE_BY_SIDE);
-    if let Err(why) = able() {
-        // For tests/run, and for people who run this test directly.
-        println!("skipped: {why}");
-        let strict = std::env::var_os("CI").is_some_and(|ci| ci == "true");
-        let none = libtest_mimic::run(&arguments, Vec::new());
-        return if strict { ExitCode::FAILURE } else { none.exit_code() };
-    }
     let seed = setting("SPOT_COROSYNC_SEED").unwrap_or(SEED);
     let clusters = setting("SPOT_COROSYNC_CLUSTERS").unwrap_or(CLUSTERS);
-    println!("seed {seed}, {clusters} clusters");
     let figures = Arc::new(Mutex::new(Figures::default()));
     let walk = |name: String, cluster: Cluster, history: Vec<Step>| {
         let figures = figures.clone();
@@ -79,6 +70,7 @@ fn main() -> ExitCode {
     let asked_for = ["SPOT_COROSYNC_CLUSTERS", "SPOT_COROSYNC_HISTORIES"].map(setting) != [None; 2];
     let trials =
         sample::of(&arguments, trials, |_, name| asked_for || name.starts_with("cluster 0 "));
+    let trials = sample::unless_missing(able().err().as_deref(), trials);
     let conclusion = libtest_mimic::run(&arguments, trials);
     let figures = figures.lock().expect("counting does not panic");
     if figures.clusters > 0 {

@@ -23,6 +23,7 @@ use knocks::{GAMES, Home, LLM, OTHER};
 use libtest_mimic::{Arguments, Failed, Trial};
 use spot_model::{HostName, WolTarget};
 use spot_sim::World;
+use spot_testkit::sample;
 use wires::{SLEEPER, TestNetwork, done, ways};
 
 /// The first argument of this program when it runs inside a machine.
@@ -75,26 +76,16 @@ fn main() -> ExitCode {
         };
     }
     let arguments = Arguments::from_args();
+    let missing = missing().map(|why| format!("no namespaces for magic packets: {why}"));
     let trials_of = |tests: &[(&str, Test)]| {
-        tests.iter().map(|(name, test)| Trial::test(*name, *test)).collect()
+        let trials = tests.iter().map(|(name, test)| Trial::test(*name, *test)).collect();
+        sample::unless_missing(missing.as_deref(), trials)
     };
-    let trials = match missing() {
-        None => {
-            let test_threads = arguments.test_threads.or(Some(DOORS_AT_ONCE));
-            let side_by_side = Arguments { test_threads, ..arguments.clone() };
-            let doors = libtest_mimic::run(&side_by_side, trials_of(doors::TESTS));
-            let packets = libtest_mimic::run(&arguments, trials_of(TESTS));
-            return if doors.has_failed() { doors.exit_code() } else { packets.exit_code() };
-        }
-        // tests/run reads this line, and with CI=true treats it as a failure; so does this test.
-        Some(why) => {
-            println!("skipped: no namespaces for magic packets: {why}");
-            let strict = std::env::var_os("CI").is_some_and(|ci| ci == "true");
-            let refused = move || Err(Failed::from(format!("skipped in CI: {why}")));
-            if strict { vec![Trial::test("namespaces", refused)] } else { Vec::new() }
-        }
-    };
-    libtest_mimic::run(&arguments, trials).exit_code()
+    let test_threads = arguments.test_threads.or(Some(DOORS_AT_ONCE));
+    let side_by_side = Arguments { test_threads, ..arguments.clone() };
+    let doors = libtest_mimic::run(&side_by_side, trials_of(doors::TESTS));
+    let packets = libtest_mimic::run(&arguments, trials_of(TESTS));
+    if doors.has_failed() { doors.exit_code() } else { packets.exit_code() }
 }
 
 /// Why the test cannot run here.

@@ -68,11 +68,10 @@ fn main() {
     let points = sample::size("SPOT_EXHAUSTIVE_POINTS", 1, POINTS);
     let trial = |(home, most): (Home, u64)| {
         let name = format!("{}: no pair of a fault and a command breaks a promise", home.name);
-        Trial::test(name, move || search(&home, most))
+        Trial::test(name, move || search(&home, most.max(1))).with_ignored_flag(most == 0)
     };
     let homes = [(STOCK, points.div_ceil(3)), (REFERENCE, points / 3), (SINGLE, (points + 1) / 3)];
-    let mut trials: Vec<Trial> =
-        homes.into_iter().filter(|(_, most)| *most > 0).map(trial).collect();
+    let mut trials: Vec<Trial> = homes.into_iter().map(trial).collect();
     trials.push(Trial::test("the voter changes whatever happens at any moment", handovers));
     let trials = sample::of(&arguments, trials, |_, name| !name.starts_with("the voter"));
     libtest_mimic::run(&arguments, trials).exit();

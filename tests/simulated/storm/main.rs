@@ -44,7 +44,9 @@ fn main() {
             survives(seed, &figures)
         })
     };
-    let mut trials: Vec<Trial> = (from..from + seeds).map(trial).collect();
+    let listed = sample::size("SPOT_STORM_SEEDS", SEEDS, SEEDS);
+    let mark = |seed: u64| trial(seed).with_ignored_flag(seed >= from + seeds);
+    let mut trials: Vec<Trial> = (from..from + listed).map(mark).collect();
     trials.push(Trial::test("a script is cut to the rows that matter", || {
         is_cut_to_the_rows_that_matter();
         Ok(())
