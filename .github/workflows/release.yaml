@@ -33,19 +33,18 @@ jobs:
           rustup update stable
       - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" PACKAGE_BUILD=no tests/run package
 
-  # Known security holes, licences and sources of the dependencies.
-  deny:
+  # Every story with nearly every poll of the real service, which is too slow for each push.
+  close-pace:
     runs-on: ubuntu-24.04
     permissions: { contents: read }
-    container: docker.io/library/rust:1-bookworm
+    container: docker.io/library/rust:1.95-bookworm
     steps:
       - uses: actions/checkout@v7
-      - run: cargo install --locked cargo-deny
-      - run: tests/run deny
+      - run: tests/run stories --close
 
   # It pushes images, so it waits for all checks too.
   build:
-    needs: [test, package, deny]
+    needs: [test, package, close-pace]
     strategy:
       matrix:
         include:
