@@ -3,7 +3,8 @@
 own host. Both look at the same simulated cluster, one after the other, each as a service that
 changes nothing. ProxLB's first plan is the end of its first pass; spot's is the moment when it
 could act on one; both times are medians of starts one after another, for ProxLB's is mostly work of the
-processor. Ends standard output with one line of JSON; ratios are ProxLB's figure by spot's.
+processor. Requests and CPU time of the start are counted until the requests have settled, because
+spot goes on reading after its first plan. Ends standard output with one line of JSON; ratios are ProxLB's figure by spot's.
 """
 
 import json
@@ -19,14 +20,17 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")).absolute()
-SPOT = TARGET / "measured/spot"
+# With SPOT, that program is measured and nothing is built.
+SPOT = Path(os.environ.get("SPOT", TARGET / "measured/spot")).absolute()
 PYTHON = TARGET / "proxlb/bin/python"
 PROXLB = "2.3.0"
 SECRET = "00000000-0000-0000-0000-000000000000"
 PATIENCE = 180
 STARTS = 5
-# Once spot may act it still looks around; then it has a turn each 30 s, and asks for this once.
-SETTLING, WATCHED = 20, 60
+# The requests of a start have settled when none has come for this many seconds.
+SETTLED = 15
+# Then spot has a turn each 30 s, and asks for this once in each.
+WATCHED = 60
 ONCE_A_TURN = '"path":"/cluster/resources"'
 
 
@@ -108,10 +112,23 @@ def figures(program, requests):
     }
 
 
-def result(first, before, after, passes):
+def settled(program, requests):
+    """The figures once the burst of requests at the start has ended."""
+    until = time.monotonic() + PATIENCE
+    size, since = -1, 0
+    while time.monotonic() < until:
+        if requests.stat().st_size != size:
+            size, since = requests.stat().st_size, time.monotonic()
+        elif time.monotonic() - since >= SETTLED:
+            return figures(program, requests)
+        time.sleep(0.1)
+    sys.exit(f"the requests have not settled within {PATIENCE} s")
+
+
+def result(before, after, passes):
     return {
-        "first_requests": first["requests"],
-        "first_cpu_seconds": round(first["cpu"], 2),
+        "start_requests": before["requests"],
+        "start_cpu_seconds": round(before["cpu"], 2),
         "later_requests": (after["requests"] - before["requests"]) / passes,
         "later_cpu_seconds": round((after["cpu"] - before["cpu"]) / passes, 3),
     }
@@ -122,14 +139,12 @@ def spot(folder, served, hosts, requests, later):
     (folder / "spot.yaml").write_text(config.replace("mode: act", "mode: rehearse"))
     with Program(folder, "spot", SPOT, "run", "--config", "spot.yaml") as program:
         program.says(" is ready", hosts)
-        first = figures(program, requests)
         if not later:
-            return first
-        time.sleep(SETTLING)
-        before = figures(program, requests)
+            return figures(program, requests)
+        before = settled(program, requests)
         time.sleep(WATCHED)
         after = figures(program, requests)
-        return result(first, before, after, after["turns"] - before["turns"])
+        return result(before, after, after["turns"] - before["turns"])
 
 
 def proxlb(folder, served, _hosts, requests, later):
@@ -146,11 +161,11 @@ def proxlb(folder, served, _hosts, requests, later):
     command = [PYTHON, "-m", "proxlb", "--config", "proxlb.yaml", "--dry-run"]
     with Program(folder, "proxlb", *command) as program:
         program.says("Next run in")
-        first = figures(program, requests)
         if not later:
-            return first
+            return figures(program, requests)
+        before = settled(program, requests)
         program.says("Next run in", 2)
-        return result(first, first, figures(program, requests), 1)
+        return result(before, figures(program, requests), 1)
 
 
 def prepare():
@@ -158,7 +173,8 @@ def prepare():
     def run(*command):
         subprocess.run([str(part) for part in command], cwd=ROOT, stdout=sys.stderr, check=True)
 
-    run("cargo", "bench", "--locked", "--profile", "measured", "--bench", "latency", "--no-run")
+    if "SPOT" not in os.environ:
+        run("cargo", "bench", "--locked", "--profile", "measured", "--bench", "latency", "--no-run")
     if not PYTHON.exists():
         run(sys.executable, "-m", "venv", PYTHON.parents[1])
     run(PYTHON, "-m", "pip", "install", "--quiet", f"proxlb=={PROXLB}")
