@@ -34,25 +34,21 @@ pub const ROWS: &[Row] = &[
     ("by_hand", "it was switched on manually", "[spot down {host}]"),
     (
         "door",
-        "{door} got a request at {since}, and keeps it on for {idle} after the last one",
+        "somebody connected to {target} at {since}. It stays on for {idle} after the last request",
         "[spot down {host}]",
     ),
     (
         "door/from",
-        "{client} used {door} at {since}, which keeps it on for {idle} after the last request",
+        "{client} connected to {target} at {since}. It stays on for {idle} after the last request",
         "",
     ),
     (
         "door/port",
-        "{client} connected to port {port} of {door} at {since}, which keeps it on for {idle}",
+        "{client} connected to port {port} of {target} at {since}, which keeps it on for {idle}",
         "",
     ),
     ("knock", "{by} sent it a magic packet", "[spot undo {host} --yes]"),
-    (
-        "knock/guest",
-        "{by} sent a packet for guest {guest}{called}. The host stays on until {idle} after that guest is shut down",
-        "",
-    ),
+    ("knock/guest", "{by} sent a wake-up packet for guest {guest}{called}", ""),
     ("left_behind", "guest {guest} should run, and is stopped on this host", "[spot down {host}]"),
     (
         "storage",
@@ -102,7 +98,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "vote_passed",
-        "another host has replaced it for the quorum; it goes off half an hour after that",
+        "the quorum no longer needs its vote, and spot waits half an hour before it powers it off",
         "[spot down {host}]",
     ),
     (

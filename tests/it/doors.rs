@@ -480,7 +480,7 @@ fn an_ignored_client_wakes_nothing_and_passes_while_the_guest_runs() {
     let later = until(&home, |status| status["at"] != first_turn);
     assert_eq!(later["doors"][1]["asked"], Value::Null, "{later}");
     let why = home.json(&["why", "host3", "--json"]).to_string();
-    assert!(why.contains("192.0.2.40 used door llm"), "{why}");
+    assert!(why.contains("192.0.2.40 connected to "), "{why}");
 }
 
 /// All come from one address, like the visitors behind a proxy that `spot.yaml` does not name.

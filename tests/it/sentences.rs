@@ -437,6 +437,7 @@ fn in_use_is_recommended_only_for_a_rule_without_it() {
         let notice = lines.iter().find(|line| line.what.contains("will be powered off"));
         let notice = &notice.expect("the power-off is announced").what;
         assert_eq!(notice.contains("`in_use: wait`"), is_recommended, "{notice}");
+        assert_eq!(notice.contains("which is missing for guest "), is_recommended, "{notice}");
     }
 }
 

@@ -529,7 +529,7 @@ fn wake_two_hosts_for_guests() -> Result<[Duration; 2], Failed> {
         home.woken_after(&format!("etherwake -i eth0 {LLM}"), "host2")?,
     ];
     let why = home.asked(&["why", "host3"])?;
-    let knocked = why.contains("10.77.0.40 sent a packet for guest games");
+    let knocked = why.contains("10.77.0.40 sent a wake-up packet for guest games");
     // Our packets for host3 arrived at the same ports, and must not count as packets from others.
     let own = why.contains("sent it a magic packet");
     same(&(knocked, own), &(true, false)).map_err(|_| why)?;

@@ -8,6 +8,7 @@ use spot_service::journal::Journal;
 
 use super::{ANSWER_TIMEOUT, CheckRecorder, DoctorContext, DoctorFindings, FindingState};
 use crate::connect;
+use crate::terminal::output::Console;
 
 pub(super) async fn upkeep(
     doctor: &DoctorContext<'_>,
@@ -45,7 +46,8 @@ pub(super) async fn upkeep(
                 list(record.health.pools.keys())
             ));
         }
-        for warning in overdue {
+        for mut warning in overdue {
+            warning.sentence = Console::stdout(seen.at.civil).localised(&warning.sentence);
             results.add_block(FindingState::Warning, warning);
         }
     }

@@ -29,17 +29,18 @@ pub(super) fn end(facts: &Facts<'_>, lease: &Lease) -> Timestamp {
 
 pub(super) fn coded(facts: &Facts<'_>, lease: &Lease) -> (&'static str, String) {
     let idle = facts.seen.doors.get(&lease.by).map(|door| door.idle).unwrap_or_default();
-    let door = Door::name(&lease.by);
+    let target =
+        lease.guest.map_or_else(|| "this host".to_owned(), |guest| format!("guest {guest}"));
     let since = format!("{:.0}", lease.since);
     let idle = about(idle);
     match facts.ledger.door_clients.of(&lease.by).and_then(|clients| clients.opened_by) {
         Some(Caller { client, port: Some(port) }) => {
-            coded!(REASONS, "door/port", client, port, door = lease.by, since, idle)
+            coded!(REASONS, "door/port", client, port, target, since, idle)
         }
         Some(Caller { client, port: None }) => {
-            coded!(REASONS, "door/from", client, door = lease.by, since, idle)
+            coded!(REASONS, "door/from", client, target, since, idle)
         }
-        None => coded!(REASONS, "door", door, since, idle),
+        None => coded!(REASONS, "door", target, since, idle),
     }
 }
 

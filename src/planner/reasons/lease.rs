@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{about, coded};
+use spot_messages::coded;
 use spot_model::{HostName, Vmid};
 use spot_policy::STAYS_AFTER_GUEST;
 
@@ -88,8 +88,7 @@ fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
             coded!(REASONS, "lease_awake", by, because)
         }
         (LeaseOrigin::Knock, Some(guest)) => {
-            let idle = about(stays_after(facts, guest));
-            coded!(REASONS, "knock/guest", by, guest, called = because, idle)
+            coded!(REASONS, "knock/guest", by, guest, called = because)
         }
         (LeaseOrigin::Knock, None) => coded!(REASONS, "knock", by),
         (LeaseOrigin::Start, Some(guest)) => coded!(REASONS, "guest_by_hand", guest),

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::problems::AT_ONCE;
-use spot_messages::{BlockCode, ReasonCode, StateCode};
+use spot_messages::{BlockCode, ReasonCode, StateCode, list};
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::plan::SleepVerdict;
 use spot_planner::plan::hosts::coming_sleeps::{has_use_ceased, is_end_announced};
@@ -225,16 +225,16 @@ impl<'s> Announcement<'s> {
 
     fn how_to_keep_it_on(&self) -> String {
         let command = format!("to keep it on longer, run spot up {}", self.host.name);
-        let would_in_use_help = self.reason.code != ReasonCode::AtWork
-            && self.interrupted_guests().any(|guest| !rule_has_in_use(guest));
-        if would_in_use_help {
-            format!(
-                "{command}; with `in_use: wait` in its rule, a guest is not stopped while it is in \
-                 use"
-            )
-        } else {
-            command
+        let unprotected = self.interrupted_guests().filter(|guest| !rule_has_in_use(guest));
+        let unprotected = Vec::from_iter(unprotected.map(|guest| format!("guest {}", guest.vmid)));
+        if self.reason.code == ReasonCode::AtWork || unprotected.is_empty() {
+            return command;
         }
+        format!(
+            "{command}; spot waits while a guest is in use if its rule has `in_use: wait`, which is \
+             missing for {}",
+            list(&unprotected)
+        )
     }
 }
 

@@ -96,7 +96,7 @@ fn scrub_warning(
     let pools = record.health.pools.iter();
     let overdue =
         pools.filter(|(_, pool)| has_given_up || last_scrub(pool) + SCRUB_OVERDUE_AFTER <= now);
-    let date = overdue.clone().map(|(_, pool)| last_scrub(pool)).max()?.strftime("%F");
+    let date = format!("{:.0}", overdue.clone().map(|(_, pool)| last_scrub(pool)).max()?);
     let pools = Vec::from_iter(overdue.map(|(name, _)| name.as_str()));
     let names = pools.join(" ");
     if has_given_up {
@@ -216,6 +216,8 @@ mod tests {
         record.health.pools.insert("tank".into(), pool);
         assert_eq!(warned(&record, false, 69), "");
         assert!(warned(&record, false, 70).contains("`zpool scrub tank`"));
+        // A full timestamp is shown in local time. Scrubs run at night, when the UTC date differs.
+        assert!(warned(&record, false, 70).contains("since 1970-01-01T00:00:00Z"));
         record.tries.insert(Chore::Scrub, Tries { count: 3, until: day(60) });
         assert!(warned(&record, true, 60).contains("no longer wakes"));
         let mut health = record.health.clone();

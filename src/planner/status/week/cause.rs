@@ -5,7 +5,7 @@ use spot_model::{HostName, Mode};
 
 use crate::ledger::{OnCause, OnKind};
 use crate::plan::{MainReason, Plan};
-use crate::reasons::{DesiredState, Reason, ReasonText};
+use crate::reasons::{DesiredState, Reason, ReasonSource, ReasonText};
 
 /// The cause for which `host` is on now.
 pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
@@ -59,8 +59,14 @@ fn cause_for_reason(host: &HostName, reason: &Reason) -> OnCause {
             Text::from("shorten its windows; `spot advise` shows the hours in which it was used"),
         ),
         (OnKind::Person, code) => (reason.sentence.clone(), shorter_lease(host, code)),
-        (OnKind::InUse, ReasonCode::Door) => {
-            ("one of its doors gets requests".to_owned(), text!(WEEK, "change/in_use"))
+        (OnKind::InUse, ReasonCode::Door) => (
+            "somebody is connecting to it or to one of its guests".to_owned(),
+            text!(WEEK, "change/in_use"),
+        ),
+        (OnKind::InUse, _) if reason.source == ReasonSource::Postponed => {
+            // This includes the minutes after a backup, in which an idle guest is only watched.
+            let sentence = "spot waits for a guest that may still be in use";
+            (sentence.to_owned(), text!(WEEK, "change/in_use"))
         }
         (OnKind::InUse, _) => {
             ("it or one of its guests is in use".to_owned(), text!(WEEK, "change/in_use"))
