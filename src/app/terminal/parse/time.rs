@@ -72,6 +72,7 @@ impl Day {
 
 impl TypedTime {
     fn read(text: &str) -> Option<TypedTime> {
+        let text = &with_clock_times(text);
         if text.trim().eq_ignore_ascii_case("now") {
             Some(TypedTime::Now)
         } else if let Ok(at) = text.parse() {
@@ -149,6 +150,16 @@ impl TypedTime {
             self.on_or_after(now.date(), &now)
         }
     }
+}
+
+/// `text` with `noon` and `midnight` as times. Midnight is the end of a day, as in `Sat 24:00`.
+fn with_clock_times(text: &str) -> String {
+    let words = text.split(' ').map(|word| match word.to_lowercase().as_str() {
+        "noon" => "12:00",
+        "midnight" => "24:00",
+        _ => word,
+    });
+    Vec::from_iter(words).join(" ")
 }
 
 /// The start of an agenda, which may have passed.
@@ -237,6 +248,9 @@ mod tests {
             ("8:00", "2026-11-24T07:00:00Z"),
             ("6 pm", "2026-11-23T17:00:00Z"),
             ("24:00", "2026-11-23T23:00:00Z"),
+            ("midnight", "2026-11-23T23:00:00Z"),
+            ("noon", "2026-11-24T11:00:00Z"),
+            ("Sat at Midnight", "2026-11-28T23:00:00Z"),
             ("2026-11-24 07:30", "2026-11-24T06:30:00Z"),
             ("tomorrow 8:00", "2026-11-24T07:00:00Z"),
             ("Today at 6 pm", "2026-11-23T17:00:00Z"),
