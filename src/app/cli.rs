@@ -1,6 +1,6 @@
 //! The grammar of the command line, and the exit codes.
 //!
-//! A command returns an [`Exit`]: *yes*, or *no* (a fault, a refusal, an exceeded limit, a failed
+//! A command returns an [`Exit`]: *yes*, or *no* (a problem, a refusal, an exceeded limit, a failed
 //! expectation). If a command could not do its work it returns an error, which is printed here,
 //! once, with its causes. So scripts can distinguish "the cluster says no" (1) from "could not ask"
 //! (2). A closed output pipe counts as success, because its reader has read enough.
@@ -70,9 +70,9 @@ pub struct Cli {
 pub enum CliCommand {
     #[command(flatten)]
     Cluster(ClusterCommand),
-    /// Show the upcoming scheduled windows of every host
+    /// Show when each host will be on in the coming days
     Agenda(AgendaArgs),
-    /// Check policy files or spot.yaml for mistakes
+    /// Check policy files or spot.yaml for errors
     Check(check::CheckArgs),
     /// Set everything up, from the API token to a working policy
     Setup(Box<setup::SetupArgs>),
@@ -80,7 +80,7 @@ pub enum CliCommand {
     Init(Box<init::InitArgs>),
     /// Watch spot manage a simulated cluster for a day
     Demo(DemoArgs),
-    /// Serve a simulated cluster that answers like PVE's API
+    /// Serve a simulated cluster with the same API as PVE
     #[command(alias = "pretend")]
     Simulate(SimulateArgs),
     /// Print the completions for a shell
@@ -95,9 +95,9 @@ pub enum CliCommand {
     /// Name the hosts that are off and say how to wake them, for the removal of the package
     #[command(hide = true)]
     HostsOff,
-    /// Print the manual page, or write all pages into a folder
+    /// Print the manual page, or write all pages into a directory
     Man {
-        /// The folder for `spot.1`, `spot-run.1` and the others
+        /// The directory for `spot.1`, `spot-run.1` and the others
         #[arg(long, value_name = "DIR")]
         to: Option<PathBuf>,
     },
@@ -114,7 +114,7 @@ pub enum CliCommand {
 /// The commands that need `spot.yaml` to reach the service, its journal or the cluster.
 #[derive(Debug, Subcommand)]
 pub enum ClusterCommand {
-    /// Show hosts, guests and what is under way
+    /// Show which hosts are on and why, their guests, and any problems
     Status(StatusArgs),
     /// Explain why a host or a guest is on or off
     Why(WhyArgs),
@@ -126,7 +126,7 @@ pub enum ClusterCommand {
     Down(DownArgs),
     /// Take back your `spot up`, `spot down` or `spot drain`, or a booking
     Undo(UndoArgs),
-    /// End a host's drain, or else your leases and anybody's pause
+    /// Return a host to its schedule: end its drain, or else your `up` and anyone's `down`
     Release(UndoArgs),
     /// Move all guests off a host, and keep it on and empty
     #[command(alias = "empty")]
@@ -163,7 +163,7 @@ pub enum ClusterCommand {
 #[derive(Debug, Args)]
 #[command(group(clap::ArgGroup::new("whom").args(["hosts", "guest", "all"])))]
 pub struct UpArgs {
-    /// Hosts, as their policy names them
+    /// Hosts, as named in the policy
     #[arg(value_name = "HOST", value_parser = parse::host)]
     #[arg(required_unless_present_any = ["guest", "all", "program"])]
     pub hosts: Vec<HostName>,
@@ -196,7 +196,7 @@ pub struct UpArgs {
 
 #[derive(Debug, Args)]
 pub struct DrainArgs {
-    /// A host, as its policy names it; with a program, several hosts, drained one after the other
+    /// A host, as named in the policy; with a program, several hosts, drained one after the other
     #[arg(value_name = "HOST", value_parser = parse::host, required_unless_present = "program")]
     pub hosts: Vec<HostName>,
     /// Do not wait for the result; the service continues in the background
@@ -211,7 +211,7 @@ pub struct DrainArgs {
 #[derive(Debug, Args)]
 #[command(group(clap::ArgGroup::new("end").args(["length", "until"])))]
 pub struct DownArgs {
-    /// Hosts, as their policy names them; without an end they stay off until their next window
+    /// Hosts, as named in the policy. Without --for or --until, they stay off until their next window
     #[arg(value_name = "HOST", required_unless_present = "guest", value_parser = parse::host)]
     pub hosts: Vec<HostName>,
     /// Shut down this guest, which spot has started on request, and end the request
@@ -234,14 +234,14 @@ pub struct LeaseArgs {
     #[arg(long = "for", value_name = "DURATION", conflicts_with = "until")]
     #[arg(value_parser = parse::duration, allow_hyphen_values = true)]
     pub length: Option<Duration>,
-    /// The end: 18:00, "tomorrow 8:00", "Sat 09:00", "2026-11-24 07:30", or an RFC 3339 time
+    /// The end: 18:00, midnight, "tomorrow 8:00", "Sat 09:00", "2026-11-24 07:30", or an RFC 3339 time
     #[arg(long, value_name = "TIME")]
     pub until: Option<String>,
 }
 
 #[derive(Debug, Args)]
 pub struct UndoArgs {
-    /// Hosts, as their policy names them
+    /// Hosts, as named in the policy
     #[arg(value_name = "HOST", required = true, value_parser = parse::host)]
     pub hosts: Vec<HostName>,
     /// Cancel only the booking that begins at this time or on this day; `now` means the one that
@@ -252,7 +252,7 @@ pub struct UndoArgs {
 
 #[derive(Debug, Args)]
 pub struct HostArgs {
-    /// A host, as its policy names it
+    /// A host, as named in the policy
     #[arg(value_name = "HOST", value_parser = parse::host)]
     pub host: HostName,
 }
@@ -260,7 +260,7 @@ pub struct HostArgs {
 /// One host, and whether the command waits until it is done.
 #[derive(Debug, Args)]
 pub struct HostWaitArgs {
-    /// A host, as its policy names it
+    /// A host, as named in the policy
     #[arg(value_name = "HOST", value_parser = parse::host)]
     pub host: HostName,
     /// Do not wait for the result; the service continues in the background
@@ -276,13 +276,22 @@ pub struct StatusArgs {
     /// Keep the status up to date on the screen, until you press q or Ctrl-C
     #[arg(long)]
     pub watch: bool,
+    /// Also show hours off, energy, all unfinished commands, and notes that are not problems
+    #[arg(long, short)]
+    pub verbose: bool,
     #[command(flatten)]
     pub output: OutputArgs,
 }
 
+impl StatusArgs {
+    fn detail(&self) -> show::Detail {
+        if self.verbose { show::Detail::Verbose } else { show::Detail::Brief }
+    }
+}
+
 #[derive(Debug, Args)]
 pub struct WhyArgs {
-    /// A host as its policy names it, or a guest by its number or name
+    /// A host as named in the policy, or a guest by its number or name
     #[arg(value_name = "HOST|GUEST", value_parser = parse::host)]
     pub host: HostName,
     #[command(flatten)]
@@ -291,7 +300,7 @@ pub struct WhyArgs {
 
 #[derive(Debug, Args)]
 pub struct AgendaArgs {
-    /// Read policies from this folder (or file) instead of those in spot.yaml
+    /// Read policies from this directory (or file) instead of those in spot.yaml
     #[arg(long, value_name = "DIR")]
     pub policies: Option<PathBuf>,
     /// The start: tomorrow, Sat, a date with or without a time, or an RFC 3339 time [default: now]
@@ -344,16 +353,16 @@ pub struct DemoArgs {
     #[arg(long, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=30))]
     pub days: Option<u16>,
-    /// Serve the web page at this address, and let time run slowly enough to watch
+    /// Serve the web UI at this address, and let time run slowly enough to watch
     #[arg(long, value_name = "ADDR")]
     pub page: Option<std::net::SocketAddr>,
-    /// Inject random faults, using this seed
+    /// Inject random failures, using this seed
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
     /// Log every API request as a line of JSON
     #[arg(long, value_name = "FILE")]
     pub requests: Option<PathBuf>,
-    /// Play story files, and check what each of them expects
+    /// Run these test scenarios (stories), and check what each of them expects
     #[arg(long, value_name = "FILE", num_args = 1.., long_help = demo::STORY_HELP)]
     #[arg(conflicts_with_all = ["policies", "bundle", "world", "days", "page", "seed", "requests"])]
     pub story: Vec<PathBuf>,
@@ -386,7 +395,7 @@ pub struct SimulateArgs {
     /// Speed, as a multiple of real time
     #[arg(long, value_name = "N", default_value_t = 1.0, value_parser = parse::speed)]
     pub speed: f64,
-    /// Inject random faults, using this seed
+    /// Inject random failures, using this seed
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
     /// A file of events that happen in the simulated cluster, with their times

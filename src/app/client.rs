@@ -5,6 +5,7 @@ pub mod service_view;
 pub mod target;
 
 use serde::de::DeserializeOwned;
+use spot_planner::status::{GuestView, Status};
 use spot_remote::control::{ControlClient, ControlError, Query};
 use spot_service::journal::{self, JournalError};
 use target::Target;
@@ -38,6 +39,18 @@ pub fn unresponsive_service<'a>(service: impl Into<Target<'a>>) -> Option<(Strin
         "a service opens its socket again within a minute, and `up` without a service ends by itself; \
          if neither happens: systemctl restart spot",
     ))
+}
+
+/// Adds the guests that the status leaves out, because they were never seen running.
+pub async fn add_stopped_guests(service: Target<'_>, status: &mut Status) {
+    // An older service refuses this query, and then only the guests of its status are known.
+    let stopped = query_service::<Vec<GuestView>>(service, Query::StoppedGuests).await;
+    for guest in stopped.ok().flatten().unwrap_or_default() {
+        // A guest that was stopped between the two queries is in both responses.
+        if status.guests.iter().all(|listed| listed.vmid != guest.vmid) {
+            status.guests.push(guest);
+        }
+    }
 }
 
 /// One document from the service; `None` if none runs.

@@ -468,7 +468,7 @@ fn draw_findings(console: &Console, findings: &[DoctorFinding], listing: Listing
     for finding in findings.iter().filter(|finding| is_listed(finding.state)) {
         let mark = match finding.state {
             FindingState::Good => console.style(Style::Green, "good   "),
-            FindingState::Fault => console.style(Style::Red, "FAULT  "),
+            FindingState::Fault => console.style(Style::Red, "ERROR  "),
             FindingState::Warning => console.style(Style::Yellow, "warning"),
             FindingState::Unknown => console.style(Style::Dim, "unknown"),
         };
@@ -487,7 +487,7 @@ fn draw_findings(console: &Console, findings: &[DoctorFinding], listing: Listing
                 out += &format!("{}\n", console.wrapped(first, indent, &escaped(line)))
             }
         }
-        if finding.how.is_empty() {
+        if finding.how.is_empty() || listing != Listing::All {
             continue;
         }
         let how =
@@ -503,19 +503,16 @@ fn draw(console: &Console, findings: &[DoctorFinding], listing: Listing) -> Stri
     with_counts(draw_findings(console, findings, listing), findings, listing)
 }
 
-/// `out`, and one line that counts the findings.
-fn with_counts(mut out: String, findings: &[DoctorFinding], listing: Listing) -> String {
+/// One line that counts the findings, followed by the `listed` ones.
+fn with_counts(listed: String, findings: &[DoctorFinding], listing: Listing) -> String {
     let count = |state| findings.iter().filter(|finding| finding.state == state).count();
     let faults = count(FindingState::Fault);
     let warnings = count(FindingState::Warning);
     let unknown = count(FindingState::Unknown);
-    if !out.is_empty() {
-        out += "\n";
-    }
-    out += &match faults {
-        0 => "No faults".to_owned(),
-        1 => "1 fault".to_owned(),
-        many => format!("{many} faults"),
+    let mut out = match faults {
+        0 => "No errors".to_owned(),
+        1 => "1 error".to_owned(),
+        many => format!("{many} errors"),
     };
     out += &match warnings {
         0 => String::new(),
@@ -532,5 +529,5 @@ fn with_counts(mut out: String, findings: &[DoctorFinding], listing: Listing) ->
             format!("{} checks passed; `spot doctor -v` lists all.", count(FindingState::Good));
         out += &format!(" {}", hints::adapt_commands(&passed));
     }
-    out + "\n"
+    if listed.is_empty() { out + "\n" } else { format!("{out}\n\n{listed}") }
 }

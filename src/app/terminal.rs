@@ -9,7 +9,7 @@ pub mod questions;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
     Success,
-    /// A fault, a refusal, an exceeded limit or a failed expectation; the command itself has
+    /// A problem, a refusal, an exceeded limit or a failed expectation; the command itself has
     /// reported it.
     Failure,
     /// The exit code of the program that the command has run.

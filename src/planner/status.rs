@@ -19,6 +19,7 @@ mod guests;
 mod history;
 mod hosts;
 mod local;
+mod next_switch;
 mod night;
 mod plan_view;
 mod problems;
@@ -49,9 +50,10 @@ pub use guests::{
 };
 pub use history::{EntryView, History};
 use hosts::StatusInputs;
-pub use hosts::{HostView, LeaseView, WakeAheadView, WakeView};
+pub use hosts::{BlockPlace, HostView, LeaseView, WakeAheadView, WakeView};
 use jiff::Timestamp;
 pub use local::{GuestNames, LocalClock, guest_names};
+pub use next_switch::NextSwitch;
 pub use night::CarrierView;
 pub use plan_view::{MoveView, PlanView};
 pub use problems::{AlertKind, Problem, Severity};
@@ -265,14 +267,9 @@ impl Status {
 
     /// The blocks to show beside the problems: all except permanent limits of the cluster, and
     /// those that are already listed as a problem.
-    ///
-    /// The aim is to show no sentence twice, so the sentences are compared. Code and subject would
-    /// not do: several blocks can share them, and a problem may word its block differently.
     pub fn current_blocks(&self) -> impl Iterator<Item = &BlockView> {
-        self.holds.iter().filter(|hold| {
-            let is_listed = self.problems.iter().any(|problem| problem.sentence == hold.sentence);
-            !is_listed && !hold.code.is_limit()
-        })
+        let problems = Vec::from_iter(&self.problems);
+        self.holds.iter().filter(move |hold| hold.place(None, &problems) == BlockPlace::Blocks)
     }
 
     /// The status after a turn. `plan` already contains the requests that the safety check refused.

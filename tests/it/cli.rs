@@ -219,7 +219,9 @@ fn a_drain_shows_its_effect_on_guests_first_and_undrain_ends_only_the_drain() {
     let (code, out, err) = home.spot(&["wake", "host3", "--for", "2h"]);
     assert_eq!(code, 0, "{out}{err}");
     let (code, out, err) = home.spot(&["drain", "host3"]);
-    assert!(code == 0 && out.starts_with("guests on host3: spot moves desk"), "{code}: {out}{err}");
+    assert!(code == 0 && out.starts_with("host3 is drained"), "{code}: {out}{err}");
+    let (before, _) = out.split_once("top  will be migrated to host1").expect(&out);
+    assert!(before.contains("Guests on host3:\n  desk") && !before.contains("moved"), "{out}");
     assert_eq!((&host3()["emptying"], &host3()["guests"]), (&true.into(), &serde_json::json!([])));
     assert_eq!(home.spot(&["undrain", "host3"]).0, 0);
     assert_eq!(
@@ -247,7 +249,7 @@ fn ctrl_c_leaves_the_work_to_the_service() {
     up.signal("INT");
     let (code, said) = up.ends();
     assert_eq!(code, 1, "{said}");
-    assert!(said.contains("The service carries on"), "{said}");
+    assert!(said.contains("The service continues"), "{said}");
     assert!(said.contains("undo host3"), "{said}");
     service.says("host3 is ready");
 
@@ -694,7 +696,7 @@ fn problems_of_an_installation_are_reported_with_a_remedy() {
     let home = Home::new();
     let right = "11111111-2222-3333-4444-555555555555";
     let (code, said) = doctor(&home, right, |config| config.to_owned());
-    assert!(code == 0 && said.contains("No faults"), "{said}");
+    assert!(code == 0 && said.contains("No errors"), "{said}");
 
     let (code, said) = doctor(&home, "11111111-2222-3333-4444-000000000000", |c| c.to_owned());
     assert!(code == 1 && said.contains("does not accept the token"), "a wrong token: {said}");

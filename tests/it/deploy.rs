@@ -542,7 +542,7 @@ fn the_service_follows_a_repository_and_accepts_webhooks() {
     // The message appears after the next turn, which begins at once.
     let shown = (0..200).map(|_| status()).find(|shown| shown.contains("cannot be followed"));
     let shown = shown.expect("it is shown in the end");
-    for part in ["policy: \"one to spare\" by Ada", "a newer policy was refused"] {
+    for part in [", \"one to spare\" by Ada", "a newer policy was refused"] {
         assert!(shown.contains(part), "{part} in {shown}");
     }
 }

@@ -138,7 +138,7 @@ fn assert_sound(home: &Home) {
     let (code, said) = home.run(&["check", "here/policies"]);
     assert_eq!(code, 0, "{said}");
     let (code, said) = home.run(&["doctor"]);
-    assert!(code == 0 && said.contains("No faults"), "{said}");
+    assert!(code == 0 && said.contains("No errors"), "{said}");
     let secret = home.path("here/credentials/pve-token");
     assert_eq!(fs::read_to_string(&secret).expect("there").trim(), SECRET);
     let mode = fs::metadata(&secret).expect("there").permissions().mode();
@@ -345,7 +345,7 @@ fn a_person_answers_at_a_terminal() {
     }
     let (code, said) = talk.ends();
     assert_eq!(code, 0, "{said}");
-    assert!(said.contains("No faults"), "{said}");
+    assert!(said.contains("No errors"), "{said}");
     assert!(said.contains(&home.cluster.fingerprint("host1")), "the fingerprint was shown: {said}");
     assert!(!said.contains(SECRET), "the secret was not: {said}");
     let policy = home.read("here/policies/home.yaml");

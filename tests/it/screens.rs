@@ -5,7 +5,9 @@
 
 mod scene;
 
-use scene::Scene;
+use scene::{Scene, assert_snapshot, screen, three_tiers};
+
+use crate::fixture::{Home, SECRET};
 
 /// A cluster as PVE's installer leaves it, with one vote for each host.
 const STOCK: &str = "
@@ -33,7 +35,7 @@ fn a_quiet_day() {
     scene.at("Mon 23:30", "host2 has gone off");
     scene.spot("status --verbose");
     scene.spot("why host2");
-    scene.spot("history --last 12");
+    scene.spot("history --last 8");
     scene.spot("history --week --host host2");
     scene.matches("quiet-day");
 }
@@ -42,7 +44,7 @@ fn a_quiet_day() {
 fn up_down_and_undo() {
     let mut scene = Scene::start("home: three-tiers\nbegins: Mon 09:00\nends: Mon 16:00");
     scene.at("Mon 10:00", "anna needs her desktop until noon");
-    scene.spot("up host3 --until 12:00");
+    scene.spot("up host3 --until noon");
     scene.at("Mon 11:00", "she has finished early");
     scene.spot("down host3");
     scene.spot("undo host3");
@@ -65,7 +67,7 @@ fn the_first_start() {
 
 #[test]
 fn a_host_stays_on_for_its_vote() {
-    let mut scene = Scene::start(&format!("{STOCK}\nbegins: Mon 16:00\nends: Mon 22:00"));
+    let mut scene = Scene::start(&format!("{STOCK}\nbegins: Mon 12:30\nends: Mon 22:00"));
     scene.at("Mon 17:00", "host3 is off, so the cluster needs the vote of host2");
     scene.spot("status");
     scene.spot("why host2");
@@ -100,7 +102,7 @@ fn a_booking() {
     scene.spot("down host2 --from tomorrow --for 24h");
     scene.spot("status");
     scene.spot("agenda --days 2");
-    scene.spot("undo host3");
+    scene.spot("undo host3 --from 18:00");
     scene.matches("booking");
 }
 
@@ -116,6 +118,18 @@ events: [{ at: Mon 16:35, cut: host2 }]",
     scene.notifications();
     scene.spot("status");
     scene.spot("why host2");
-    scene.spot("history --last 8");
     scene.matches("failed-wake");
+}
+
+/// `spot doctor` contacts the cluster itself, so it needs one on loopback.
+#[test]
+fn doctor_before_the_first_start() {
+    let [world, policy] = three_tiers();
+    let world = format!("{world}\ntokens: [{{ id: 'root@pam!full', secret: '{SECRET}' }}]\n");
+    let policy = policy.replacen("proven: true", "proven: false", 1);
+    let home = Home::of(&world, &policy).with_env("COLUMNS", "100");
+    let (code, out, _) = home.spot(&["doctor"]);
+    let out =
+        out.replace(" --config spot.yaml", "").replace(&home.cluster.wake_address(), "ADDRESS");
+    assert_snapshot("doctor", &screen("doctor", &out, code));
 }

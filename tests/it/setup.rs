@@ -293,7 +293,7 @@ fn a_host_that_a_guest_keeps_on_is_not_granted_tested_or_missed() {
         let (code, said, ran) = host.setup(&["--yes", "--test-wake=no"]);
         assert_eq!(code, 0, "{said}");
         assert!(!ran.contains("/nodes/") && said.contains("host2 cannot sleep"), "{said}");
-        assert!(said.contains("powers off and wakes host3.") && !said.contains("FAULT"), "{said}");
+        assert!(said.contains("powers off and wakes host3.") && !said.contains("ERROR"), "{said}");
         assert!(said.contains("Reading the history of the guests, 2 in all"), "progress: {said}");
     }
     let (_, said) = host.home.run(&["doctor", "-v"]);
@@ -500,7 +500,7 @@ policies:
         assert!(saved.contains(line), "{line}: {saved}");
     }
     let (code, said, _) = host.setup(&["--yes"]);
-    assert!(code == 0 && said.contains("old is no longer in") && !said.contains("FAULT"), "{said}");
+    assert!(code == 0 && said.contains("old is no longer in") && !said.contains("ERROR"), "{said}");
 }
 
 #[test]

@@ -12,10 +12,11 @@ use std::time::Duration;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan};
+use spot_messages::Text;
 use spot_model::HostName;
 use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::{WeekPeriod, kind_name};
-use spot_planner::status::{Agenda, WindowView};
+use spot_planner::status::{Agenda, Status, WindowView};
 use spot_policy::Policy;
 use spot_remote::control::Query;
 
@@ -39,7 +40,7 @@ const OTHER_REASON: char = '▒';
 /// An hour in which a host may be on.
 const MAYBE_ON: char = '░';
 pub(super) const MAYBE_ON_LEGEND: &str = "may be on, depending on signals and prices, or on how long a backup, the use of a \
-     guest or a fault lasts";
+     guest or a problem lasts";
 const HOURS: i8 = 24;
 
 pub async fn agenda(config: &ConfigPath, args: &AgendaArgs) -> anyhow::Result<Exit> {
@@ -101,6 +102,10 @@ async fn query_agenda(
     args: &AgendaArgs,
 ) -> anyhow::Result<Option<(Agenda, Option<TimeZone>)>> {
     let zone = service.zone();
+    if let Ok(Some(mut status)) = client::query_service::<Status>(service, Query::Status).await {
+        client::add_stopped_guests(service, &mut status).await;
+        output::set_guest_names(status.guest_names());
+    }
     let query = Query::Agenda { days: u32::from(args.days), from: begins(args, zone.as_ref()) };
     let agenda: Option<Agenda> = client::query_service(service, query).await?;
     Ok(agenda.map(|agenda| (agenda, zone)))
@@ -132,7 +137,7 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
         .iana_name()
         .unwrap_or("this machine's zone")
         .to_owned();
-    let mut out = console.style(Style::Dim, &format!("times in {zone}")) + "\n";
+    let mut out = format!("When each host will be on (times in {zone}):\n");
     for (host, windows) in &by_host {
         out += &format!("\n{}\n", console.style(Style::Bold, host.as_str()));
         let planned = agenda.hours_of(host).map(|hours| hours.periods.as_slice());
@@ -145,7 +150,10 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
             out += &table(console, &rows);
         }
         if let Some(why) = why_it_stays_on(agenda, host) {
-            let sentence = format!("it stays on: {}", console.localised(&escaped(why)));
+            let mut sentence = console.localised(&escaped(why));
+            if !Text::from(why).names(host.as_str()) {
+                sentence = format!("it stays on, because {sentence}");
+            }
             out += &console.paragraph("  ", "    ", &sentence);
         }
         for on_demand in agenda.on_demand.iter().filter(|on_demand| on_demand.host == **host) {
@@ -164,21 +172,25 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
 
 /// The sections below the chart.
 fn footer(console: &Console, agenda: &Agenda) -> String {
-    let mut out: String =
-        agenda.doors.iter().map(|door| format!("\n{}\n", escaped(&door.describe()))).collect();
+    let mut out: String = agenda
+        .doors
+        .iter()
+        .map(|door| format!("\n{}.\n", console.localised(&escaped(&door.describe()))))
+        .collect();
     out += &show::bookings(console, &agenda.bookings);
     out += &show::hosts_kept_on(console, &agenda.night);
-    out + &show::voters(console, &agenda.voters)
+    // A chart with the planned hours has the times of the quorum already.
+    if agenda.hours.is_empty() || agenda.days > DRAWN_DAYS {
+        out += &show::voters(console, &agenda.voters);
+    }
+    out
 }
 
 /// Explains those signs of the `chart` that do not stand for a window.
 fn legend(console: &Console, chart: &str) -> String {
     let mut out = String::new();
     if chart.contains(OTHER_REASON) {
-        out += &format!(
-            "\n{OTHER_REASON} on outside its windows, for example because the quorum needs its \
-             vote\n"
-        );
+        out += &format!("\n{OTHER_REASON} on outside its windows\n");
     }
     if chart.contains(MAYBE_ON) {
         out +=
@@ -290,13 +302,23 @@ fn periods_outside_windows(
         let until = (last.until < end && !last.open).then_some(last.until);
         // Times are shown in minutes, so a shorter period would end when it begins.
         if until.is_none_or(|until| first.from + Duration::from_mins(1) <= until) {
-            named.push(NamedPeriod { from: first.from, until, name: kind_name(first.kind) });
+            named.push(NamedPeriod { from: first.from, until, name: cause_name(first) });
         }
     }
     named
 }
 
-/// The time of notice between `period` and the host's power-off, if that follows directly. It is
+/// What keeps a host on in `period`, in a few words.
+fn cause_name(period: &WeekPeriod) -> String {
+    match period.kind {
+        OnKind::Vote => "quorum".to_owned(),
+        // This kind has leases, the power button, and a host that was found running.
+        OnKind::Person => period.sentence.clone(),
+        kind => kind_name(kind),
+    }
+}
+
+/// The delay between `period` and the host's power-off, if that follows directly. It is
 /// listed as a part of `period`, so that the listed end is the time of the power-off.
 fn notice_after<'a>(period: &WeekPeriod, planned: &'a [WeekPeriod]) -> Option<&'a WeekPeriod> {
     let starting_at = |at: Timestamp| planned.iter().find(|next| next.from == at);
@@ -390,7 +412,7 @@ fn is_booked_off(agenda: &Agenda, host: &HostName, times: Range<Timestamp>) -> b
         && !on.iter().any(|on| on.from < times.end && times.start < on.until)
 }
 
-/// `08:00-18:00 office-hours`
+/// `08:00-18:00 office-hours`, or `quorum from 23:00` if the end is not known.
 fn describe_period(console: &Console, date: Date, period: &NamedPeriod) -> String {
     /// Beyond a week, the name of a weekday is ambiguous.
     const WEEKDAY_WITHIN_DAYS: i64 = 6;
@@ -405,15 +427,16 @@ fn describe_period(console: &Console, date: Date, period: &NamedPeriod) -> Strin
         at.strftime(form).to_string()
     };
     let opens = clock(*from);
-    let closes = until.map_or("?".into(), clock);
+    let name = console.localised(&escaped(name));
+    let Some(until) = *until else { return format!("{name} from {opens}") };
+    let closes = clock(until);
     // In the hour that occurs twice when summer time ends, only the zone's abbreviation tells the
     // two times apart.
     let with_zone = |at: Timestamp| console.local(at).strftime("%H:%M %Z").to_string();
-    let (opens, closes) = match *until {
-        Some(at) if closes == opens => (with_zone(*from), with_zone(at)),
-        Some(_) | None => (opens, closes),
-    };
-    format!("{opens}-{closes} {}", escaped(name))
+    if closes == opens {
+        return format!("{}-{} {name}", with_zone(*from), with_zone(until));
+    }
+    format!("{opens}-{closes} {name}")
 }
 
 #[cfg(test)]
@@ -443,7 +466,7 @@ policies:
         let drawn = draw(&console, &Agenda::of(&policy, &[], None, sunday, 2));
         let lines: Vec<&str> = drawn.lines().filter(|line| line.contains("Sun 11-29")).collect();
         let [always, weekend] = lines[..] else { panic!("{drawn}") };
-        assert!(always.ends_with("████  2025-01-02-? always"), "{drawn}");
+        assert!(always.ends_with("████  always from 2025-01-02"), "{drawn}");
         assert!(weekend.ends_with("███·  Sat 09:00-23:00 weekend"), "{drawn}");
     }
 
@@ -457,7 +480,7 @@ policies:
         let periods = vec![WeekPeriod { from, until, kind: OnKind::Guests, sentence, open: false }];
         agenda.hours.push(HostHours { host: "host2".into(), periods });
         let drawn = draw(&Console::stdout(from).in_zone(TimeZone::UTC), &agenda);
-        assert!(drawn.contains("it stays on: guest 130 cannot leave"), "{drawn}");
+        assert!(drawn.contains("it stays on, because guest 130 cannot leave"), "{drawn}");
     }
 
     #[test]

@@ -448,7 +448,7 @@ impl Bundle {
         let with =
             if parts.is_empty() { String::new() } else { format!(" ({})", parts.join(", ")) };
         format!(
-            "It begins as spot {} found that home at {}{with}; moves and boots that were under way \
+            "It begins as spot {} found that home at {}{with}; moves and boots that were in progress \
              then begin anew.",
             escaped(&self.spot),
             self.at.strftime("%Y-%m-%d %H:%M UTC"),

@@ -10,7 +10,7 @@ use spot_service::{Command, CommandReply};
 
 use super::{Cli, DownArgs, LeaseArgs, UndoArgs, UpArgs, Wait, without_service};
 use crate::client;
-use crate::client::command::{Consent, Submitted, confirm_and_submit, follow, print_reply, submit};
+use crate::client::command::{Consent, confirm_and_submit, follow, submit};
 use crate::client::target::Target;
 use crate::terminal::{Exit, output, parse};
 
@@ -35,9 +35,12 @@ fn lease_term(
     let parse_and_echo = |flag: &str, text: &String, after: Timestamp| {
         let at = parse::time(flag, text, &after.to_zoned(zone.clone()));
         let at = at.map_err(anyhow::Error::msg)?;
-        let local = at.to_zoned(zone.clone()).strftime("%a %Y-%m-%d %H:%M");
-        let zone = zone.iana_name().unwrap_or("this machine's time zone");
-        output::remark(&format!("{flag} {local} ({zone})"));
+        // The reply has the time, but not the zone, which the user may not expect.
+        if zone.to_offset(at) != TimeZone::system().to_offset(at) {
+            let local = at.to_zoned(zone.clone()).strftime("%a %Y-%m-%d %H:%M");
+            let zone = zone.iana_name().unwrap_or("the time zone of the policy");
+            output::remark(&format!("{flag} {local} ({zone})"));
+        }
         anyhow::Ok(at)
     };
     let now = crate::now();
@@ -127,22 +130,22 @@ pub(super) async fn execute(
     }
     let submit =
         async |command: Command, confirmed: bool| submit(service, command, confirmed).await;
-    let Submitted { reply, other_leases_remain } =
-        confirm_and_submit(command, Consent::from_yes_flag(cli.yes), submit).await?;
-    if print_reply(&reply)? == Exit::Failure {
+    let submitted = confirm_and_submit(command, Consent::from_yes_flag(cli.yes), submit).await?;
+    let is_followed = wait == Wait::UntilDone
+        && !submitted.other_leases_remain
+        && matches!(&submitted.reply, CommandReply::Accepted { follow, .. } if !follow.is_empty());
+    if submitted.print(is_followed)? == Exit::Failure {
         return Ok(Exit::Failure);
     }
-    if other_leases_remain {
+    if submitted.other_leases_remain {
         output::remark(
             "Not done yet: spot waits until the leases of others have ended. To end them now, \
              repeat the command with --yes.",
         );
         return Ok(Exit::Failure);
     }
-    match reply {
-        CommandReply::Accepted { follow, .. } if wait == Wait::UntilDone && !follow.is_empty() => {
-            self::follow(service, follow).await
-        }
+    match submitted.reply {
+        CommandReply::Accepted { follow, .. } if is_followed => self::follow(service, follow).await,
         _ => Ok(Exit::Success),
     }
 }

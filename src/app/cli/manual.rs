@@ -40,13 +40,17 @@ type Lines = &'static [&'static str];
 /// The usual meanings of the exit codes 0 and 1. That of 2 is the same everywhere.
 const ANSWERED: Lines = &["0: success"];
 const DONE: Lines = &["0: done", "1: refused or not done"];
-const CLEAN: Lines = &["0: no faults", "1: faults were found"];
+const CLEAN: Lines = &["0: no errors", "1: errors were found"];
 const PLAIN: Lines = &["0: done"];
 const FAILED: &str = "2: usage, configuration or connection error";
 
 /// For each command: its name, its examples, and the meanings of its exit codes.
 const MANUAL: &[(&str, Lines, Lines)] = &[
-    ("status", &["spot status", "spot status host3", "spot status --watch"], ANSWERED),
+    (
+        "status",
+        &["spot status", "spot status host3", "spot status --verbose", "spot status --watch"],
+        ANSWERED,
+    ),
     ("why", &["spot why host3", "spot why desktop"], ANSWERED),
     (
         "up",
@@ -101,7 +105,7 @@ const MANUAL: &[(&str, Lines, Lines)] = &[
     (
         "init",
         &["spot init", "spot --config try/spot.yaml init"],
-        &["0: the files were written", "1: faults were found"],
+        &["0: the files were written", "1: errors were found"],
     ),
     (
         "advise",
@@ -140,7 +144,7 @@ const MANUAL: &[(&str, Lines, Lines)] = &[
 /// The examples and the exit codes of `spot` itself.
 const GENERAL_EXAMPLES: Lines =
     &["spot demo", "spot setup", "spot status", "spot up host3 --for 4h"];
-const GENERAL_EXIT_CODES: Lines = &["0: success", "1: refused, not done, or faults were found"];
+const GENERAL_EXIT_CODES: Lines = &["0: success", "1: refused, not done, or errors were found"];
 
 pub fn examples(command: &str) -> Lines {
     let entry = MANUAL.iter().find(|(name, ..)| *name == command);
@@ -206,19 +210,19 @@ pub fn grammar() -> Command {
     grammar.help_template(overview)
 }
 
-/// Writes the page of `spot` to standard output, or those of all commands into a folder.
-pub fn pages(folder: Option<&Path>) -> anyhow::Result<Exit> {
+/// Writes the page of `spot` to standard output, or those of all commands into a directory.
+pub fn pages(directory: Option<&Path>) -> anyhow::Result<Exit> {
     let mut grammar = Cli::command();
     grammar.build();
-    let Some(folder) = folder else {
+    let Some(directory) = directory else {
         output::raw(&page(&grammar)?)?;
         return Ok(Exit::Success);
     };
-    std::fs::create_dir_all(folder)?;
+    std::fs::create_dir_all(directory)?;
     let commands = grammar.get_subcommands().filter(|command| !command.is_hide_set());
     for command in commands.chain([&grammar]) {
         let name = command.get_display_name().unwrap_or(command.get_name());
-        std::fs::write(folder.join(format!("{name}.1")), page(command)?)?;
+        std::fs::write(directory.join(format!("{name}.1")), page(command)?)?;
     }
     Ok(Exit::Success)
 }
@@ -264,17 +268,33 @@ const SYNONYMS: [(&str, &str); 12] = [
     ("silence", "why"),
 ];
 
+const GUEST_TIP: &str = "`spot up --guest` starts a guest, and `spot down --guest` stops it again";
+const SAVINGS_TIP: &str = "`spot status --verbose` shows the energy and money saved, and `spot history --week` shows what would save more";
+
+/// Words that are no command, each with a tip on where to find what the user may be looking for.
+const TIPS: [(&str, &str); 5] = [
+    ("start", GUEST_TIP),
+    ("stop", GUEST_TIP),
+    ("savings", SAVINGS_TIP),
+    ("energy", SAVINGS_TIP),
+    ("cost", SAVINGS_TIP),
+];
+
 /// The error, with hidden names replaced by those that `--help` shows.
 pub fn with_visible_suggestions(mut error: clap::Error) -> clap::Error {
     let is_unknown = error.kind() == ErrorKind::UnknownArgument;
     if is_unknown
         && error.get(ContextKind::InvalidArg).is_some_and(|arg| arg.to_string() == "--guest")
     {
-        let tip = "`spot up --guest` starts a guest, and `spot down --guest` stops it again";
-        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![GUEST_TIP.into()]));
     }
     let typed = error.get(ContextKind::InvalidSubcommand).map(ToString::to_string);
     let word = typed.as_deref().unwrap_or_default();
+    if let Some((_, tip)) = TIPS.iter().find(|(other, _)| *other == word) {
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![(*tip).into()]));
+        // Commands that are only spelt similarly would mislead.
+        error.remove(ContextKind::SuggestedSubcommand);
+    }
     let known = SYNONYMS.iter().find(|(other, _)| *other == word).map(|(_, meant)| *meant);
     // clap suggests neither the words in `SYNONYMS` nor `help`, so they are added here.
     if let Some(meant) = known.or_else(|| nearest(word, ["help"].into_iter())) {
@@ -328,6 +348,9 @@ mod tests {
             ("statsu", "'status'"),
             ("wke", "'wake'"),
             ("stop", "'down'"),
+            ("stop", "spot down --guest"),
+            ("start", "spot up --guest"),
+            ("savings", "spot status --verbose"),
             ("hlep", "'help'"),
         ] {
             let error_text = proposed(typed);

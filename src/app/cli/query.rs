@@ -20,7 +20,7 @@ use spot_service::journal::{HistoryFilter, Journal};
 
 use super::{HistoryArgs, StatusArgs, WhyArgs, narrow, show, watch};
 use crate::client::target::Target;
-use crate::client::{query_service, unresponsive_service};
+use crate::client::{add_stopped_guests, query_service, unresponsive_service};
 use crate::connect::{self, journal_error};
 use crate::terminal::output::{self, Console, escaped};
 use crate::terminal::{Exit, OutputArgs};
@@ -32,23 +32,21 @@ const ENTRIES_AT_MOST: u32 = 10_000;
 
 pub async fn status(service: Target<'_>, args: &StatusArgs) -> anyhow::Result<Exit> {
     if args.watch {
-        return watch::watch(service, args.host.as_ref(), args.output).await;
+        return watch::watch(service, args).await;
     }
-    let status: Status = match query_service(service, Query::Status).await? {
+    let mut status: Status = match query_service(service, Query::Status).await? {
         Some(status) => status,
         None => offline_state(service)?.status(),
     };
-    print_status(&narrow::to_host(status, args.host.as_ref())?, args.output)?;
-    Ok(Exit::Success)
-}
-
-fn print_status(status: &Status, format: OutputArgs) -> anyhow::Result<()> {
-    if format.json {
-        output::json(status)
+    if args.output.json {
+        output::json(&narrow::to_host(status, args.host.as_ref())?)?;
     } else {
+        add_stopped_guests(service, &mut status).await;
         let console = Console::stdout(status.at).with_guest_names(status.guest_names());
-        Ok(output::raw(show::status(&console, status).as_bytes())?)
+        let status = narrow::to_host(status, args.host.as_ref())?;
+        output::raw(show::status(&console, &status, args.detail()).as_bytes())?;
     }
+    Ok(Exit::Success)
 }
 
 pub async fn plan(service: Target<'_>, format: OutputArgs) -> anyhow::Result<Exit> {
@@ -62,7 +60,9 @@ pub async fn plan(service: Target<'_>, format: OutputArgs) -> anyhow::Result<Exi
     if format.json {
         output::json(&plan)?;
     } else if service_runs {
-        output::raw(show::plan(&console, &plan).as_bytes())?;
+        let status: Option<Status> = query_service(service, Query::Status).await?;
+        let hosts = status.map(|status| status.hosts).unwrap_or_default();
+        output::raw(show::plan(&console, &plan, &hosts).as_bytes())?;
     } else {
         output::raw(show::plan_without_service(&console, &plan).as_bytes())?;
     }
@@ -101,14 +101,7 @@ async fn why_guest(
     mut status: Status,
     args: &WhyArgs,
 ) -> anyhow::Result<Exit> {
-    // An older service refuses this query, and then only the guests of its status are known.
-    let stopped = query_service::<Vec<GuestView>>(service, Query::StoppedGuests).await;
-    for guest in stopped.ok().flatten().unwrap_or_default() {
-        // A guest that was stopped between the two queries is in both answers.
-        if status.guests.iter().all(|listed| listed.vmid != guest.vmid) {
-            status.guests.push(guest);
-        }
-    }
+    add_stopped_guests(service, &mut status).await;
     let templates = query_service::<Vec<GuestView>>(service, Query::Templates).await;
     let templates = templates.ok().flatten().unwrap_or_default();
     super::why::guest(&status, &templates, args.host.as_str(), args.output)
@@ -319,6 +312,8 @@ impl OfflineState {
             ready: record.ready,
             wake: None,
             ahead: None,
+            next_switch: None,
+            next_reason: None,
             savings: Savings::default(),
             usage: Usage::default(),
         }

@@ -1,4 +1,5 @@
-//! Status, plan and why for people, with the most important information at the top.
+//! Status, plan and why for people. The first line answers the question, and each fact has one
+//! place on a screen.
 
 mod host;
 mod plan;
@@ -11,11 +12,14 @@ mod tests;
 pub use host::{host_briefly, why};
 pub use plan::{plan, plan_without_service};
 pub use sections::{
-    blocks, bookings, forecasts, hosts_kept_on, problems_to_accept, under_way, voters,
+    blocks, bookings, forecasts, hosts_kept_on, in_progress, problems_to_accept, voters,
 };
-pub use status::{how_stopped, status, status_observed_at};
+pub use status::{Detail, how_stopped, status, status_observed_at};
 
 use crate::terminal::output::{Console, Style};
+
+const DRY_RUN: &str = "This is a dry run: spot only carries out your commands. To let it switch \
+                       hosts by itself, set `mode: act` in spot.yaml.";
 
 /// `body` below its heading; nothing if `body` is empty.
 fn section(console: &Console, title: &str, body: &str) -> String {
@@ -26,7 +30,14 @@ fn heading(console: &Console, text: &str) -> String {
     format!("\n{}\n", console.style(Style::Bold, text))
 }
 
-/// Styles each line separately, because `Console::style` would escape the line breaks.
-fn style_lines(console: &Console, style: Style, lines: &str) -> String {
-    lines.lines().map(|line| console.style(style, line)).collect::<Vec<_>>().join("\n")
+/// A paragraph in one style. Each line is styled separately, because `Console::style` would escape
+/// the line breaks.
+fn styled_paragraph(console: &Console, style: Style, text: &str) -> String {
+    console.wrapped("", "", text).lines().map(|line| console.style(style, line) + "\n").collect()
+}
+
+/// The parts of a screen that have content, with an empty line between them.
+fn screen(parts: &[String]) -> String {
+    let parts = parts.iter().map(|part| part.trim_start_matches('\n'));
+    Vec::from_iter(parts.filter(|part| !part.is_empty())).join("\n")
 }

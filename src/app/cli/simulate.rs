@@ -149,9 +149,9 @@ fn announce(headline: &str, server: &RunningServer, device_config: &str) -> anyh
     Ok(output::raw(out.as_bytes())?)
 }
 
-/// Random faults for all hosts and guests of the simulated cluster.
+/// Random failures for all hosts and guests of the simulated cluster.
 pub fn fault_scope(world: &World, days: u16) -> FaultScope {
-    /// With more faults a day, the effect of a single one would be hard to see.
+    /// With more failures a day, the effect of a single one would be hard to see.
     const FAULTS_A_DAY: usize = 6;
     let span = std::time::Duration::from_secs(u64::from(days) * 24 * 3600);
     FaultScope::over(world, span, FAULTS_A_DAY * usize::from(days))

@@ -9,17 +9,17 @@ use std::io::{IsTerminal, Read};
 use std::sync::Arc;
 
 use nix::sys::termios::{LocalFlags, SetArg, Termios, tcgetattr, tcsetattr};
-use spot_model::HostName;
 use spot_planner::status::Status;
-use spot_remote::control::FeedEvent;
+use spot_remote::control::{FeedEvent, Query};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 
-use super::{narrow, show};
+use super::show::Detail;
+use super::{StatusArgs, narrow, show};
 use crate::client;
 use crate::client::target::Target;
+use crate::terminal::Exit;
 use crate::terminal::output::{self, Console};
-use crate::terminal::{Exit, OutputArgs};
 
 /// Switches to the alternate screen without a cursor; and back.
 const ENTER_ALTERNATE_SCREEN: &[u8] = b"\x1b[?1049h\x1b[?25l\x1b[2J";
@@ -75,11 +75,8 @@ impl Drop for Screen {
     }
 }
 
-pub async fn watch(
-    target: Target<'_>,
-    host: Option<&HostName>,
-    format: OutputArgs,
-) -> anyhow::Result<Exit> {
+pub async fn watch(target: Target<'_>, args: &StatusArgs) -> anyhow::Result<Exit> {
+    let (host, format, detail) = (args.host.as_ref(), args.output, args.detail());
     let Some(client) = client::connect_service(target).await? else {
         if let Some((sentence, remedy)) = client::unresponsive_service(target) {
             anyhow::bail!("{sentence}; {remedy}");
@@ -100,7 +97,7 @@ pub async fn watch(
             event = feed.next() => event.map_err(client::with_remedy)?,
             _ = resized.recv() => {
                 if let (Some(status), Some(_)) = (&shown, &screen) {
-                    draw(status)?;
+                    draw(status, detail)?;
                 }
                 continue;
             }
@@ -111,13 +108,14 @@ pub async fn watch(
             None => anyhow::bail!("the service has ended"),
             Some(FeedEvent::Entry(_)) => continue,
             Some(FeedEvent::Status(status)) => {
-                let status = Box::new(narrow::to_host(*status, host)?);
+                let status = if format.json { *status } else { completed(target, *status).await };
+                let status = Box::new(narrow::to_host(status, host)?);
                 if format.json {
                     output::json_line(&status)?;
                 } else if screen.is_some() {
-                    draw(&status)?;
+                    draw(&status, detail)?;
                 } else {
-                    print_if_changed(&status, &mut last_printed)?;
+                    print_if_changed(&status, detail, &mut last_printed)?;
                 }
                 shown = Some(status);
             }
@@ -125,10 +123,19 @@ pub async fn watch(
     }
 }
 
-fn draw(status: &Status) -> anyhow::Result<()> {
+/// The status as `spot status` shows it. That of the feed has no forecast and no stopped guests.
+async fn completed(target: Target<'_>, from_feed: Status) -> Status {
+    // If the service has just ended, the feed reports that next.
+    let queried = client::query_service(target, Query::Status).await;
+    let mut status = queried.ok().flatten().unwrap_or(from_feed);
+    client::add_stopped_guests(target, &mut status).await;
+    status
+}
+
+fn draw(status: &Status, detail: Detail) -> anyhow::Result<()> {
     let console = Console::stdout(status.at).with_guest_names(status.guest_names());
     let height = output::height().unwrap_or(DEFAULT_HEIGHT);
-    Ok(output::raw(frame(&show::status(&console, status), height).as_bytes())?)
+    Ok(output::raw(frame(&show::status(&console, status, detail), height).as_bytes())?)
 }
 
 /// `text` with the escape codes that overwrite the screen from its top and clear the remainder.
@@ -154,12 +161,16 @@ fn frame(text: &str, height: usize) -> String {
 
 /// Prints the status if it differs from the last one. Both are compared with a fixed time of
 /// observation, so that a new time alone does not count.
-fn print_if_changed(status: &Status, last_printed: &mut Option<String>) -> anyhow::Result<()> {
+fn print_if_changed(
+    status: &Status,
+    detail: Detail,
+    last_printed: &mut Option<String>,
+) -> anyhow::Result<()> {
     let console = Console::stdout(status.at).with_guest_names(status.guest_names());
-    let timeless = show::status_observed_at(&console, status, jiff::Timestamp::UNIX_EPOCH);
+    let timeless = show::status_observed_at(&console, status, detail, jiff::Timestamp::UNIX_EPOCH);
     if last_printed.as_ref() != Some(&timeless) {
         let between = if last_printed.is_none() { "" } else { "\n" };
-        output::raw(format!("{between}{}", show::status(&console, status)).as_bytes())?;
+        output::raw(format!("{between}{}", show::status(&console, status, detail)).as_bytes())?;
     }
     *last_printed = Some(timeless);
     Ok(())

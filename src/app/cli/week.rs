@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use spot_messages::phrase;
 use spot_planner::ledger::OnKind;
-use spot_planner::status::week::{HostWeek, Week, days, kind_name};
+use spot_planner::status::week::{DAYS, HostWeek, Week, days, kind_name};
 
 use crate::terminal::output::{Console, Style, escaped, table};
 
@@ -11,7 +11,9 @@ use crate::terminal::output::{Console, Style, escaped, table};
 const CELLS: i32 = 48;
 
 pub fn show(console: &Console, week: &Week) -> String {
-    let mut out = String::new();
+    let mut out = format!(
+        "Why each host was on in the past {DAYS} days, and the plan for the next {DAYS}:\n\n"
+    );
     for host in &week.hosts {
         out += &format!("{}\n", console.style(Style::Bold, host.host.as_str()));
         // A host that is always on gets no calendar, which would be one letter throughout.
@@ -31,7 +33,12 @@ pub fn show(console: &Console, week: &Week) -> String {
     let legend = kinds.collect::<Vec<_>>().join(", ");
     let mut paragraph = |text: &str| out += &console.paragraph("", "  ", text);
     if !legend.is_empty() {
-        paragraph(&format!("{legend}. Small letters are planned. A dot is off, or not observed."));
+        let blank = if week.unobserved.is_empty() {
+            ""
+        } else {
+            ", and a blank means that spot did not run"
+        };
+        paragraph(&format!("{legend}. Lower-case letters are planned. A dot means off{blank}."));
     }
     if week.hosts.iter().flat_map(|host| &host.planned).any(|period| period.open) {
         paragraph(&format!("? {}.", super::agenda::MAYBE_ON_LEGEND));
@@ -59,6 +66,9 @@ fn calendar(console: &Console, week: &Week, host: &HostWeek) -> String {
         let middles = (0..CELLS).map(|nth| begin + cell * nth + cell / 2);
         let cells: String = middles.map(|middle| cell_at(week, host, middle)).collect();
         let today = if (begin..end).contains(&week.at) { "  today" } else { "" };
+        if cells.trim().is_empty() {
+            continue;
+        }
         let line = format!("  {:8}{cells}{today}", day.strftime("%a %d").to_string());
         out += &format!("{}\n", line.trim_end());
     }
@@ -71,7 +81,7 @@ fn cell_at(week: &Week, host: &HostWeek, at: Timestamp) -> char {
         Some(period) if at < week.at => letter(period.kind),
         Some(period) if period.open => '?',
         Some(period) => letter(period.kind).to_ascii_lowercase(),
-        None if (week.from..week.until).contains(&at) => '.',
+        None if week.covers(at) => '.',
         None => ' ',
     }
 }

@@ -6,8 +6,8 @@ use serde::Serialize;
 use spot_messages::list;
 use spot_model::{HostName, RunState};
 use spot_planner::status::{
-    BlockView, ForecastView, GuestView, ModeCode, OperationView, OtherwiseCode, Problem, RunCode,
-    Status,
+    BlockPlace, BlockView, ForecastView, GuestView, ModeCode, OperationView, OtherwiseCode,
+    Problem, RunCode, Status,
 };
 
 use super::{narrow, show};
@@ -23,7 +23,7 @@ pub(super) struct GuestReport<'s> {
     at: Timestamp,
     mode: &'s ModeCode,
     guest: &'s GuestView,
-    /// Its migration, if one is under way.
+    /// Its migration, if one is in progress.
     #[serde(rename = "undertakings")]
     operations: Vec<OperationView>,
     holds: Vec<BlockView>,
@@ -142,9 +142,12 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
     for line in lines {
         out += &console.paragraph("  ", "    ", &line);
     }
-    out + &show::under_way(console, &report.operations)
-        + &show::blocks(console, &report.holds)
+    let problems = Vec::from_iter(report.problems.iter().filter(|problem| !problem.accepted));
+    let is_listed = |block: &&BlockView| block.place(None, &problems) != BlockPlace::Problems;
+    let blocks = Vec::from_iter(report.holds.iter().filter(is_listed).cloned());
+    out + &show::in_progress(console, &report.operations, &[])
         + &show::problems_to_accept(console, &report.problems)
+        + &show::blocks(console, &blocks)
         + &show::forecasts(console, &report.forecasts)
 }
 
@@ -154,7 +157,7 @@ fn why_off(console: &Console, guest: &GuestView) -> Vec<String> {
     if let Some(stop) = &guest.stop_record {
         let how = show::how_stopped(stop.how);
         let since = console.when(stop.since);
-        lines.push(format!("It has been off since {since}: {how}."));
+        lines.push(format!("It has been off since {since} ({how})."));
         lines.extend(stop.why.as_deref().map(escaped));
     } else if let Some(since) = guest.left_off {
         lines.push(format!(
@@ -210,7 +213,7 @@ fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
     let doors = status.doors.iter().filter(|door| door.guest == Some(guest.vmid));
     let sentences =
         doors.flat_map(|door| [vec![door.describe()], door.describe_address()].concat());
-    lines.extend(sentences.map(|sentence| console.localised(&escaped(&sentence))));
+    lines.extend(sentences.map(|sentence| console.localised(&escaped(&sentence)) + "."));
     lines
 }
 
@@ -222,7 +225,7 @@ fn placement(console: &Console, status: &Status, guest: &GuestView) -> Vec<Strin
     match &guest.rule {
         // Without an observation it is unknown which rule matches.
         None if status.quorate.is_none() => {}
-        None => lines.push("No rule of the policies matches it.".to_owned()),
+        None => lines.push("No guest rule of the policy matches it.".to_owned()),
         Some(rule) => {
             if rule.pinned {
                 lines.push("Its rule pins it, so it is never moved.".to_owned());
@@ -231,30 +234,28 @@ fn placement(console: &Console, status: &Status, guest: &GuestView) -> Vec<Strin
                 let hosts = Vec::from_iter(prefer.iter().map(HostName::as_str)).join(", then ");
                 lines.push(format!("Its rule prefers {}.", escaped(&hosts)));
             }
-            lines.extend(otherwise_sentence(&rule.otherwise).map(str::to_owned));
+            // The forecast for a guest that prefers no host says the same, and why.
+            let has_forecast = status.forecasts.iter().any(|forecast| forecast.guest == guest.vmid);
+            if !prefer.is_empty() || !has_forecast {
+                lines.extend(otherwise_sentence(&rule.otherwise, !prefer.is_empty()));
+            }
         }
     }
     let names = prefer.iter().take_while(|host| **host != guest.host).chain([&guest.host]);
     let hosts = names.filter_map(|name| status.hosts.iter().find(|host| host.name == *name));
-    lines.extend(hosts.map(|host| show::host_briefly(console, host)));
+    lines.extend(hosts.map(|host| show::host_briefly(console, host, &status.mode)));
     lines
 }
 
 /// What a rule's `otherwise` does to the guest; `None` for a value that this version does not know.
-fn otherwise_sentence(otherwise: &OtherwiseCode) -> Option<&'static str> {
-    Some(match otherwise {
-        OtherwiseCode::Migrate => {
-            "If its host goes off and no preferred host is on, it moves to any other."
-        }
-        OtherwiseCode::Hibernate => {
-            "If its host goes off and no preferred host takes it, it is hibernated."
-        }
-        OtherwiseCode::ShutDown => {
-            "If its host goes off and no preferred host takes it, it is shut down."
-        }
-        OtherwiseCode::KeepAwake => {
-            "As long as it cannot move to a preferred host, it keeps its present host on."
-        }
+fn otherwise_sentence(otherwise: &OtherwiseCode, prefers_hosts: bool) -> Option<String> {
+    let then = match otherwise {
+        OtherwiseCode::Migrate => "it moves to any other host",
+        OtherwiseCode::Hibernate => "it is hibernated",
+        OtherwiseCode::ShutDown => "it is shut down",
+        OtherwiseCode::KeepAwake => "it keeps that host on",
         OtherwiseCode::Other(_) => return None,
-    })
+    };
+    let unless = if prefers_hosts { " and no preferred host can take it" } else { "" };
+    Some(format!("If its host is due to turn off{unless}, {then}."))
 }

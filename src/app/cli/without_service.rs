@@ -17,9 +17,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{broadcast, mpsc, oneshot, watch};
 
 use super::{Cli, Wait};
-use crate::client::command::{
-    Consent, ProgressPrinter, Submitted, confirm_and_submit, print_reply,
-};
+use crate::client::command::{Consent, ProgressPrinter, Submitted, confirm_and_submit};
 use crate::config::Config;
 use crate::terminal::{Exit, output};
 use crate::{connect, daemon};
@@ -116,7 +114,7 @@ async fn follow(
     publications: &mut watch::Receiver<Arc<Published>>,
     entries: &mut broadcast::Receiver<EntryView>,
 ) -> anyhow::Result<Exit> {
-    let exit = print_reply(&submitted.reply)?;
+    let exit = submitted.print(!submitted.other_leases_remain)?;
     if exit != Exit::Success || submitted.other_leases_remain {
         return Ok(Exit::Failure);
     }
@@ -147,7 +145,7 @@ async fn follow(
     }
 }
 
-/// The present policy of a folder, or the last valid one of a branch. The branch is fetched only if
+/// The present policy of a directory, or the last valid one of a branch. The branch is fetched only if
 /// there is none, because the user is waiting.
 async fn load_policy(config: &Config) -> anyhow::Result<(Box<Policy>, Commit)> {
     let mut source = PolicySource::new(&config.policies, &config.state);
@@ -165,7 +163,7 @@ async fn load_policy(config: &Config) -> anyhow::Result<(Box<Policy>, Commit)> {
             | SourceUpdate::Remembered { policy, commit },
         ) => Ok((policy, commit)),
         Some(SourceUpdate::Refused { sentence, .. }) => {
-            anyhow::bail!("{sentence}; spot check shows every fault")
+            anyhow::bail!("{sentence}; spot check shows every error")
         }
         None => anyhow::bail!(unreached.unwrap_or_else(|| "there are no policies".into())),
     }

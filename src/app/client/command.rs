@@ -2,10 +2,10 @@
 //!
 //! A command becomes a journal entry before anything happens, and the service carries it out even
 //! if the client disconnects. So Ctrl-C leaves the work to the service, and says so. The effects on
-//! guests are shown before the command is sent, and a question may stand for as long as its user
-//! thinks: each exchange with the service has a connection of its own.
+//! guests are shown before any question, which may stand for as long as its user thinks: each
+//! exchange with the service has a connection of its own.
 //!
-//! **Does not know:** whether a command can be carried out, or when it is done: the service judges
+//! **Does not know:** whether a command can be carried out, or when it is done: the service decides
 //! that.
 
 use std::io::{IsTerminal, Write};
@@ -56,12 +56,27 @@ pub struct Submitted {
     pub reply: CommandReply,
     /// The command was done only in part: leases of others keep the host on.
     pub other_leases_remain: bool,
+    /// The effects of the command, unless they were shown with a question.
+    effects: Option<DrainPreview>,
 }
 
 impl Submitted {
+    /// Prints the reply, and below it what will happen to each guest. What keeps a host on is left
+    /// to the progress of the command if that `is_followed`.
+    pub fn print(&self, is_followed: bool) -> anyhow::Result<Exit> {
+        let exit = print_reply(&self.reply)?;
+        if let (Exit::Success, Some(effects)) = (exit, &self.effects) {
+            effects.print_guests()?;
+            if !is_followed {
+                effects.print_obstacles()?;
+            }
+        }
+        Ok(exit)
+    }
+
     /// A reply to the command as it was given, with no leases of others left over.
     fn complete(reply: CommandReply) -> Submitted {
-        Submitted { reply, other_leases_remain: false }
+        Submitted { reply, other_leases_remain: false, effects: None }
     }
 
     /// The user has said no.
@@ -102,15 +117,13 @@ pub async fn confirm_and_submit(
     if is_test_wake && may_ask {
         wait_for_card(&command, &submit).await?;
     }
-    if let Some(shown) = preview(&command, &submit).await? {
-        // A test wake always needs an answer: if it fails, the host has to be switched on manually.
-        let asks = may_ask && (is_test_wake || shown.needs_confirmation());
-        // If there is no question, the reply contains these sentences.
-        let first = if asks { &shown.sentences[..] } else { &[] };
-        shown.print(first)?;
-        if asks {
-            return ask_and_submit(command, shown, &submit).await;
-        }
+    let mut effects = preview(&command, &submit).await?;
+    // A test wake always needs an answer: if it fails, the host has to be switched on manually.
+    if let Some(shown) =
+        effects.take_if(|shown| may_ask && (is_test_wake || shown.needs_confirmation()))
+    {
+        shown.print(&shown.sentences)?;
+        return ask_and_submit(command, shown, &submit).await;
     }
     let confirmed = consent != Consent::NotGiven;
     let sentence = match submit(command.clone(), confirmed).await? {
@@ -118,11 +131,14 @@ pub async fn confirm_and_submit(
         reply @ (CommandReply::Accepted { .. }
         | CommandReply::Refused { .. }
         | CommandReply::Preview { .. }) => {
-            return Ok(Submitted::complete(reply));
+            return Ok(Submitted { effects, ..Submitted::complete(reply) });
         }
     };
     if !terminal && let Some(submitted) = submit_unattended(&command, &submit).await? {
-        return Ok(submitted);
+        return Ok(Submitted { effects, ..submitted });
+    }
+    if let Some(shown) = effects {
+        shown.print(&[])?;
     }
     if confirm(&sentence).await? {
         Ok(Submitted::complete(submit(command, CONFIRMED).await?))
@@ -142,7 +158,7 @@ async fn submit_unattended(
         && let reply @ CommandReply::Accepted { .. } = submit(sparing_others, UNCONFIRMED).await?
     {
         let other_leases_remain = matches!(command, Command::Down { .. });
-        return Ok(Some(Submitted { reply, other_leases_remain }));
+        return Ok(Some(Submitted { other_leases_remain, ..Submitted::complete(reply) }));
     }
     // The service asks to confirm `up` and a test wake only in a dry run or in an outage. In mode
     // `act` it must be an outage, so the command goes ahead, and its reply warns of the outage.
@@ -197,11 +213,26 @@ pub struct DrainPreview {
 impl DrainPreview {
     /// Prints the sentences in `first`, and then the effects of the command.
     pub fn print(&self, first: &[Text]) -> anyhow::Result<()> {
+        print_on(&self.console(), first.iter())?;
+        self.print_guests()?;
+        self.print_obstacles()
+    }
+
+    fn print_guests(&self) -> anyhow::Result<()> {
+        let console = self.console();
+        let tables = self.effects.iter().map(|effect| guest_table(&console, effect));
+        Ok(output::raw(tables.collect::<String>().as_bytes())?)
+    }
+
+    /// Prints what keeps the hosts on for now.
+    fn print_obstacles(&self) -> anyhow::Result<()> {
+        print_on(&self.console(), self.effects.iter().flat_map(|effect| &effect.needed))
+    }
+
+    fn console(&self) -> output::Console {
         let guests = self.effects.iter().flat_map(|effect| &effect.guests);
         let names = guest_names(guests.map(|preview| (preview.guest, preview.name.as_deref())));
-        let console = output::Console::stdout(crate::now()).with_guest_names(names);
-        print_on(&console, first.iter())?;
-        print_on(&console, self.effects.iter().flat_map(CommandPreview::sentences))
+        output::Console::stdout(crate::now()).with_guest_names(names)
     }
 
     /// Whether the command affects other users, interrupts a guest, or has effects that are not
@@ -217,6 +248,23 @@ impl DrainPreview {
         let guests = self.effects.iter().flat_map(|effect| &effect.guests);
         (&self.others, guests.map(|guest| GuestPreview { why: None, ..guest.clone() }).collect())
     }
+}
+
+/// What will happen to each guest of a host; nothing if it has none.
+fn guest_table(console: &output::Console, effect: &CommandPreview) -> String {
+    if effect.guests.is_empty() {
+        return String::new();
+    }
+    let row = |guest: &GuestPreview| {
+        let what = console.localised(&output::escaped(&guest.what_will_happen()));
+        vec![format!("  {}", console.guest(guest.guest)), what]
+    };
+    let rows = Vec::from_iter(effect.guests.iter().map(row));
+    format!(
+        "Guests on {}:\n{}",
+        output::escaped(effect.host.as_str()),
+        output::table(console, &rows)
+    )
 }
 
 /// Asks the service what `command` would do. `None` if it drains no host, or would be refused.
@@ -268,7 +316,7 @@ pub async fn preview_test_wake(
     Ok(shown.effects.pop().map(|effect| TestWakePreview { effect, warnings: shown.sentences }))
 }
 
-/// Waits until the service has read whether the host's network card is armed.
+/// Waits until the service has read whether Wake-on-LAN is enabled on the host's network card.
 #[expect(clippy::disallowed_methods, reason = "a person waits, whatever a site's clock says")]
 async fn wait_for_card(
     command: &Command,
@@ -489,7 +537,7 @@ impl ProgressPrinter {
         output::Console::stdout(at).with_guest_names(self.names.clone())
     }
 
-    /// Processes the next status; returns the exit code once no command is under way any more.
+    /// Processes the next status; returns the exit code once no command is in progress any more.
     pub fn update(&mut self, status: &Status) -> anyhow::Result<Option<Exit>> {
         self.names = status.guest_names();
         let lines = self.progress.update(status);
@@ -549,11 +597,9 @@ impl ProgressPrinter {
         let undo = if hosts.is_empty() {
             String::new()
         } else {
-            format!(" To take it back: spot undo {}", hosts.join(" "))
+            format!(" To cancel it, run spot undo {}", hosts.join(" "))
         };
-        output::remark(&format!(
-            "The service carries on with your command: see spot status.{undo}"
-        ));
+        output::remark(&format!("The service continues with your command; see spot status.{undo}"));
     }
 
     /// Removes the overwritten line.

@@ -25,10 +25,10 @@ pub fn uses_systemd() -> bool {
 /// `lab` for `/etc/spot/lab/spot.yaml`, the file of the unit `spot@lab`.
 pub fn instance(config: &Path) -> Option<&str> {
     let usual = Path::new(DEFAULT_FILE);
-    let folder = config.parent()?;
-    let is_in_subfolder =
-        folder.parent() == usual.parent() && config.file_name() == usual.file_name();
-    if is_in_subfolder { folder.file_name()?.to_str() } else { None }
+    let directory = config.parent()?;
+    let is_in_subdirectory =
+        directory.parent() == usual.parent() && config.file_name() == usual.file_name();
+    if is_in_subdirectory { directory.file_name()?.to_str() } else { None }
 }
 
 /// The systemd unit that reads this file, if one does.
@@ -108,7 +108,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_folder_in_the_usual_one_belongs_to_an_instance_of_the_unit() {
+    fn a_directory_in_the_usual_one_belongs_to_an_instance_of_the_unit() {
         for (file, expected) in [
             ("/etc/spot/spot.yaml", Some("spot")),
             ("/etc/spot/lab/spot.yaml", Some("spot@lab")),

@@ -96,6 +96,28 @@ impl GuestPreview {
         ))
     }
 
+    /// The words that follow its name in a list, such as `will be migrated to host1`.
+    pub fn what_will_happen(&self) -> String {
+        let to = self.to.as_ref().map(HostName::as_str).unwrap_or_default();
+        let mut words = match self.outcome {
+            OutcomeCode::Moves => format!("will be migrated to {to}"),
+            OutcomeCode::Restarts => format!("will be shut down, and started again on {to}"),
+            OutcomeCode::Hibernates => "will be hibernated".to_owned(),
+            OutcomeCode::ShutsDown => "will be shut down".to_owned(),
+            OutcomeCode::Stays => "will stay on this host for now".to_owned(),
+            OutcomeCode::Unknown | OutcomeCode::Other(_) => {
+                "may be migrated or stopped; spot is still reading its configuration".to_owned()
+            }
+        };
+        if self.in_use && self.interrupted() {
+            words += ", although it is in use";
+        }
+        match self.why.clone().or_else(|| self.possible_loss()) {
+            Some(note) => format!("{words} ({note})"),
+            None => words,
+        }
+    }
+
     pub fn interrupted(&self) -> bool {
         use OutcomeCode::*;
         matches!(self.outcome, Restarts | Hibernates | ShutsDown)

@@ -98,8 +98,7 @@ impl DoorView {
         let idle = about(Duration::from_secs(self.idle_seconds));
         match self.guest {
             Some(guest) => format!(
-                "{host} is also on while {door} (guest {guest}) gets requests, and for {idle} \
-                 afterwards"
+                "{host} is also on while guest {guest} gets requests, and for {idle} afterwards"
             ),
             None => {
                 format!("{host} is also on while {door} gets requests, and for {idle} afterwards")
@@ -113,10 +112,9 @@ impl DoorView {
         let mut sentences = Vec::new();
         let Some(own_address) = &self.own_address else { return sentences };
         if let Some(address) = own_address.address {
-            let door = &self.name;
             let ports = own_address.ports.join(", ");
             sentences.push(format!(
-                "door {door} listens at {address}, port {ports}, while its guest or machine is off"
+                "spot listens at {address}, port {ports}, while its guest or machine is off"
             ));
         }
         if !own_address.reconnecting.is_empty() {

@@ -10,7 +10,11 @@ use spot_messages::{BlockCode, PurposeCode, ReasonCode, StageCode, StateCode, Te
 use spot_model::{HostName, Mode, Observation, Tier, Vmid};
 use spot_policy::Policy;
 
-use super::{BlockView, OperationView, Price, ReasonView, Savings, Usage, WindowView, power_draw};
+use super::week::WeekPeriod;
+use super::{
+    BlockView, NextSwitch, OperationView, Price, Problem, ReasonView, Savings, Usage, WindowView,
+    power_draw,
+};
 use crate::ledger::{EndedLease, HostRecord, Lease, Ledger, Wants};
 use crate::plan::hosts::ahead::{WakeDelay, WakeEstimate};
 use crate::plan::{MainReason, Plan};
@@ -66,6 +70,12 @@ pub struct HostView {
     pub wake: Option<WakeView>,
     /// The wake planned for its next window.
     pub ahead: Option<WakeAheadView>,
+    /// When it next goes off or comes on; absent if that is not known, or spot does not switch it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_switch: Option<NextSwitch>,
+    /// What keeps it on after its main reason has ended; absent if nothing does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_reason: Option<WeekPeriod>,
     /// What it has saved by being off.
     #[serde(default)]
     pub savings: Savings,
@@ -111,6 +121,11 @@ impl HostView {
         self.state == StateCode::On && self.desired == Some(Wants::Off)
     }
 
+    /// Whether it is off or lost although it should be on.
+    pub fn should_be_on(&self) -> bool {
+        self.state.is_down() && self.desired == Some(Wants::On)
+    }
+
     /// The one reason to show for its state.
     pub fn why(&self) -> Option<&ReasonView> {
         self.main_reason.as_ref().or(self.reasons.first())
@@ -121,23 +136,34 @@ impl HostView {
         self.main_reason.as_ref().filter(|main| !self.reasons.contains(main))
     }
 
+    /// The block that is its main reason.
+    pub fn main_block(&self) -> Option<&BlockView> {
+        let main = self.kept_on_by()?;
+        self.holds.iter().find(|block| block.sentence == main.sentence)
+    }
+
     /// Since when it has been in its state. The field `since` is when it last joined or left the
     /// cluster, which for a starting host is when it went off.
     pub fn state_since(&self, operations: &[OperationView]) -> Option<Timestamp> {
-        let purpose = match self.state {
-            StateCode::Starting => PurposeCode::Wake,
-            StateCode::ShuttingDown => PurposeCode::Rest,
-            _ => return self.since,
-        };
-        let is_current = |operation: &&OperationView| {
-            operation.host == self.name && operation.purpose.code() == purpose
-        };
-        match operations.iter().find(is_current) {
+        if !self.state.is_in_transition() {
+            return self.since;
+        }
+        match operations.iter().find(|operation| self.is_switched_by(operation)) {
             Some(operation) => Some(operation.since),
             // A host that spot did not wake is first seen when it joins.
             None if self.stage == StageCode::Booting => self.since,
             None => None,
         }
+    }
+
+    /// Whether it is starting or shutting down because of this operation.
+    pub fn is_switched_by(&self, operation: &OperationView) -> bool {
+        operation.host == self.name
+            && matches!(
+                (&self.state, operation.purpose.code()),
+                (StateCode::Starting, PurposeCode::Wake)
+                    | (StateCode::ShuttingDown, PurposeCode::Rest)
+            )
     }
 
     /// When the last of its reasons to be on ends; `None` if one has no end.
@@ -147,15 +173,60 @@ impl HostView {
         ends?.into_iter().max()
     }
 
-    /// One sentence for each reason that says how it ends. For a frozen host only the freeze is
-    /// named, because the end of another reason changes nothing.
+    /// One sentence for each reason that says how it ends.
     pub fn ends(&self) -> impl Iterator<Item = Text> {
-        let counts = |reason: &&ReasonView| !self.frozen || reason.code == ReasonCode::Frozen;
-        self.reasons.iter().filter(counts).filter_map(ReasonView::end)
+        self.deciding_reasons().filter_map(ReasonView::end)
+    }
+
+    /// What would end its reasons. One command may end several of them.
+    pub fn remedies(&self) -> Vec<Text> {
+        let mut remedies = Vec::new();
+        for ReasonView { remedy, .. } in self.deciding_reasons() {
+            if !remedy.is_empty() && !remedies.contains(remedy) {
+                remedies.push(remedy.clone());
+            }
+        }
+        remedies
+    }
+
+    /// For a frozen host only the freeze counts, because the end of another reason changes nothing.
+    fn deciding_reasons(&self) -> impl Iterator<Item = &ReasonView> {
+        self.reasons.iter().filter(|reason| !self.frozen || reason.code == ReasonCode::Frozen)
     }
 }
 
+/// The one part of a screen that shows a block.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BlockPlace {
+    /// It has become a problem.
+    Problems,
+    /// It is the reason why its host is on.
+    Host,
+    /// It is a permanent limit of the cluster.
+    Limits,
+    Blocks,
+}
+
 impl BlockView {
+    /// Where it belongs on a screen that shows these `problems` and the main reason of its `host`.
+    ///
+    /// Code and subject do not identify the problem of a block: several blocks can share them, and
+    /// a problem may word its block differently. So the sentences are compared.
+    pub fn place(&self, host: Option<&HostView>, problems: &[&Problem]) -> BlockPlace {
+        if problems.iter().any(|problem| problem.sentence == self.sentence) {
+            BlockPlace::Problems
+        } else if host
+            .and_then(HostView::kept_on_by)
+            .is_some_and(|main| main.sentence == self.sentence)
+        {
+            BlockPlace::Host
+        } else if self.code.is_limit() {
+            BlockPlace::Limits
+        } else {
+            BlockPlace::Blocks
+        }
+    }
+
     /// Whether `until` is the time of the next try, as after a failure or a refusal of the safety
     /// check. Nobody knows when such a block ends.
     pub fn is_retried(&self) -> bool {
@@ -329,6 +400,8 @@ impl StatusInputs<'_> {
             ready: record.ready,
             wake: self.wake(name, settings.map(|host| host.boot_within)),
             ahead: self.plan.ahead.get(name).map(|estimate| WakeAheadView::of(name, estimate)),
+            next_switch: None,
+            next_reason: None,
             savings: Savings::of(&record.off_times, watts.as_ref(), self.price, self.seen.at.civil),
             usage: Usage::of(observed, draw),
         }

@@ -40,6 +40,9 @@ pub struct Week {
     pub from: Timestamp,
     pub until: Timestamp,
     pub hosts: Vec<HostWeek>,
+    /// The past times in which the service did not run; absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unobserved: Vec<UnobservedTime>,
     /// Null if no host that may sleep was on for long.
     pub saves_most: Option<BestChange>,
 }
@@ -51,6 +54,13 @@ pub struct HostWeek {
     pub planned: Vec<WeekPeriod>,
     /// The sums of `past`, the longest first.
     pub causes: Vec<CauseTotal>,
+}
+
+/// A time for which it is unknown whether hosts were on.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct UnobservedTime {
+    pub from: Timestamp,
+    pub until: Timestamp,
 }
 
 /// A period in which a host is on.
@@ -109,7 +119,19 @@ impl Week {
             .collect();
         let cluster = status.cluster.clone();
         let saves_most = best_change(&hosts);
-        Week { version: VERSION, cluster, at: status.at, from, until, hosts, saves_most }
+        let at = status.at;
+        let clipped = times
+            .unobserved
+            .iter()
+            .map(|time| UnobservedTime { from: time.start.max(from), until: time.end.min(at) });
+        let unobserved = clipped.filter(|time| time.from < time.until).collect();
+        Week { version: VERSION, cluster, at, from, until, hosts, unobserved, saves_most }
+    }
+
+    /// Whether the week says if a host is on at this time.
+    pub fn covers(&self, at: Timestamp) -> bool {
+        (self.from..self.until).contains(&at)
+            && !self.unobserved.iter().any(|time| (time.from..time.until).contains(&at))
     }
 
     /// The kinds that occur, for the legend.

@@ -334,7 +334,10 @@ impl ControlServer {
         let published = self.published.borrow().clone();
         let status = &published.status;
         let document = match query {
-            Query::Status => serde_json::to_value(with_config_change(status, &self.restart_check)),
+            Query::Status => {
+                let status = published.status_with_forecast();
+                serde_json::to_value(with_config_change(status, &self.restart_check))
+            }
             Query::Plan => serde_json::to_value(&published.plan),
             Query::Settings => serde_json::to_value((self.restart_check)()),
             Query::Templates => serde_json::to_value(&published.templates),
@@ -344,7 +347,10 @@ impl ControlServer {
                 serde_json::to_value(zone.and_then(|zone| zone.iana_name()))
             }
             Query::Why { host } => match published.why(&host) {
-                Some(why) => serde_json::to_value(why),
+                Some(mut why) => {
+                    published.add_forecast(std::slice::from_mut(&mut why.host));
+                    serde_json::to_value(why)
+                }
                 None => return unknown_host(status, &host),
             },
             Query::Week { host: Some(host) } if published.why(&host).is_none() => {
@@ -456,7 +462,7 @@ impl EventFeed {
                 changed = self.published.changed() => {
                     changed.ok()?;
                     let published = self.published.borrow_and_update().clone();
-                    let status = with_config_change(&published.status, &self.restart_check);
+                    let status = with_config_change(published.status.clone(), &self.restart_check);
                     return Some(ServerMessage::Status(Box::new(status)));
                 }
             }
@@ -466,8 +472,8 @@ impl EventFeed {
 
 /// Adds whether spot.yaml has changed. That is checked for each request, because the file may have
 /// been saved since the last turn.
-fn with_config_change(status: &Status, restart_check: &RestartCheck) -> Status {
-    Status { config_change: restart_check(), ..status.clone() }
+fn with_config_change(status: Status, restart_check: &RestartCheck) -> Status {
+    Status { config_change: restart_check(), ..status }
 }
 
 fn unknown_host(status: &Status, host: &spot_model::HostName) -> ServerMessage {

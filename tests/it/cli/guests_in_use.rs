@@ -41,8 +41,8 @@ fn status_why_and_the_page_say_who_is_in_use_and_who_is_needed() {
     let mut service = home.service();
     service.says("guest 201 is in use");
     for (command, words) in [
-        (&["status"][..], "201 jellyfin (in use)"),
-        (&["status"], "200 nas (needed by 201)"),
+        (&["status"][..], "jellyfin (201, in use)"),
+        (&["status"], "nas (200, needed by jellyfin)"),
         (&["why", "jellyfin"], "It is in use."),
         (&["why", "nas"], "It is needed by"),
     ] {

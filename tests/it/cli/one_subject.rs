@@ -14,7 +14,7 @@ fn status_and_why_show_one_host_or_guest() {
         "{status}"
     );
     let (_, out, _) = home.spot(&["status", "host1"]);
-    assert!(out.contains("100 router") && !out.contains("host2"), "{out}");
+    assert!(out.contains("router (100)") && !out.contains("host2"), "{out}");
 
     let router = home.json(&["why", "router", "--json"]);
     Shape::named("why-guest").holds(&router);

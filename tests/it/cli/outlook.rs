@@ -7,11 +7,14 @@ fn no_wake_is_announced_for_a_window_that_is_paused() {
     let policy = POLICY.replace(":02' }", ":02', wake: { proven: true } }");
     let home = Home::of(WORLD, &policy);
     let _service = home.service();
-    let announced = || home.spot(&["status", "host2"]).1.contains("wakes at");
-    assert!(announced());
+    let announced = || {
+        let (status, plan) = (home.spot(&["status", "host2"]).1, home.spot(&["plan"]).1);
+        [status.contains("on at 20:00"), plan.contains("to be ready by 20:00")]
+    };
+    assert_eq!(announced(), [true; 2]);
     let (code, out, err) = home.spot(&["down", "host2", "--for", "20h"]);
     assert_eq!(code, 0, "{out}{err}");
-    assert!(!announced());
+    assert_eq!(announced(), [false; 2]);
 }
 
 #[test]

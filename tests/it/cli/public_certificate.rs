@@ -36,7 +36,7 @@ fn doctor_advises_the_name_in_place_of_the_pin_and_only_that_name_is_accepted() 
     assert!(said.contains("is pinned") && said.contains("certificate_name: host1"), "{said}");
     verify_as("host1");
     let said = doctor();
-    assert!(said.contains("vouched for by a public CA") && said.contains("No faults"), "{said}");
+    assert!(said.contains("vouched for by a public CA") && said.contains("No errors"), "{said}");
     verify_as("host2");
     assert!(doctor().contains("which spot.yaml does not accept"));
 }

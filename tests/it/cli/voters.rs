@@ -37,14 +37,15 @@ fn status_why_and_agenda_name_the_voter_and_its_handover() {
     let mut service = home.service();
     service.says("kept on for the quorum: host3");
     let names_it = |line: &&str| line.contains(HANDOVER) && line.contains("17:30");
-    for command in ["status", "agenda"] {
-        let (_, out, err) = home.spot(&[command]);
-        let (_, voters) = out.split_once("VOTERS").unwrap_or_else(|| panic!("{out}{err}"));
-        let line = voters.lines().find(names_it);
-        assert!(line.is_some_and(|line| line.trim_start().starts_with("host3")), "{out}");
-    }
+    let (_, out, err) = home.spot(&["status", "--verbose"]);
+    let (_, voters) = out.split_once("ON FOR THE QUORUM").unwrap_or_else(|| panic!("{out}{err}"));
+    let line = voters.lines().find(names_it);
+    assert!(line.is_some_and(|line| line.trim_start().starts_with("host3")), "{out}");
+    let (_, out, err) = home.spot(&["agenda"]);
+    let (successor, _) = out.split_once("\nhost3\n").unwrap_or_else(|| panic!("{out}{err}"));
+    assert!(successor.contains("17:30-Tue 04:00 quorum"), "{out}");
     let (_, out, err) = home.spot(&["why", "host3"]);
-    assert!(out.lines().any(|line| names_it(&line)), "{out}{err}");
+    assert!(out.contains(HANDOVER) && out.contains("turn off at 17:30"), "{out}{err}");
     let agenda = home.json(&["agenda", "--json"]);
     Shape::named("agenda").holds(&agenda);
     let voter = json!({ "host": "host3", "sentence": HANDOVER, "until": "2026-11-23T17:30:00Z" });

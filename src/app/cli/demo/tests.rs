@@ -139,13 +139,13 @@ fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
         let page = tokio::task::LocalSet::new().block_on(&runtime, overview(&published));
         let mut console = Console::stdout(now);
         console.width = 1_000;
-        let table = show::status(&console, status);
+        let table = show::status(&console, status, show::Detail::Brief);
         for host in status.hosts.iter().filter(|host| host.state == StateCode::On) {
             let name = &host.name;
             let sentence = &host.why().expect("a reason").sentence;
             let row = table.lines().find(|line| line.trim().starts_with(&format!("{name}  ")));
             let why = show::why(&console, &published.why(name).unwrap());
-            for text in [row.expect("a row"), why.lines().nth(1).unwrap(), &card(&page, name)] {
+            for text in [row.expect("a row"), why.lines().nth(3).unwrap(), &card(&page, name)] {
                 assert!(tells(text, sentence), "{now}: `{text}` lacks `{sentence}`");
             }
             let code = match host.main_reason.as_ref().map(|main| &main.code) {
@@ -191,7 +191,7 @@ fn the_setup_the_agenda_and_the_week_give_the_hours_that_then_come() {
     let drawn = agenda::draw(&Console::stdout(now).in_zone(zone.clone()), &agenda);
     assert!(drawn.contains("Tue 11-24  ▒·······██████████▒▒▒▒▒▒"), "{drawn}");
     let unwrapped = Vec::from_iter(drawn.split_whitespace()).join(" ");
-    assert!(unwrapped.contains("18:00-Tue 00:30 vote"), "{drawn}");
+    assert!(unwrapped.contains("18:00-Tue 00:30 quorum"), "{drawn}");
 
     // The setup shows the hours of its advice, and at its end the next sleep.
     assert_eq!(

@@ -27,8 +27,8 @@ pub fn is_program(name: &OsStr) -> bool {
     if name.as_encoded_bytes().contains(&b'/') {
         return is_executable(Path::new(name));
     }
-    let folders = std::env::var_os("PATH").unwrap_or_else(|| DEFAULT_PATH.into());
-    std::env::split_paths(&folders).any(|folder| is_executable(&folder.join(name)))
+    let directories = std::env::var_os("PATH").unwrap_or_else(|| DEFAULT_PATH.into());
+    std::env::split_paths(&directories).any(|directory| is_executable(&directory.join(name)))
 }
 
 /// How a program has ended.
@@ -85,7 +85,7 @@ impl Program {
         } else if shown.contains('/') {
             format!("{shown} is not executable. Run `chmod +x {shown}`")
         } else {
-            format!("{shown} is not in your PATH. Write ./{shown} for the file in this folder")
+            format!("{shown} is not in your PATH. Write ./{shown} for the file in this directory")
         })
     }
 

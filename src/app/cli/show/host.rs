@@ -1,88 +1,209 @@
 //! The state of one host and its reasons: briefly for tables, and in full for `spot why`.
 
-use spot_messages::ReasonCode;
-use spot_planner::ledger::Wants;
-use spot_planner::status::{BlockView, HostView, ReasonView, StateCode, WhyView, WindowView};
+use std::time::Duration;
 
-use super::heading;
-use super::sections::{blocks, bookings, hosts_kept_on, problems_to_accept, under_way};
+use jiff::Timestamp;
+use spot_messages::{BlockCode, ReasonCode, Text, remedy_for_reason};
+use spot_planner::ledger::{OnKind, Wants};
+use spot_planner::status::week::DAYS;
+use spot_planner::status::{
+    BlockPlace, BlockView, HostView, ModeCode, NextSwitch, Problem, ReasonView, StageCode,
+    StateCode, WhyView, WindowView,
+};
+
+use super::sections::{blocks, bookings, hosts_kept_on, in_progress, problems_to_accept};
+use super::{screen, section};
 use crate::terminal::hints::adapt_commands;
 use crate::terminal::output::{Console, Style, escaped};
+
+/// A pause before a window ends a little early, so that the host can boot. If the host is on within
+/// this time after the end of a pause, both are shown as one event.
+const BOOT_AFTER_PAUSE: Duration = Duration::from_mins(10);
 
 /// All details of one host.
 pub fn why(console: &Console, why: &WhyView) -> String {
     let host = &why.host;
-    let since = host.state_since(&why.operations);
-    let since = since.map_or(String::new(), |at| format!(" since {}", console.when(at)));
+    let problems = Vec::from_iter(why.problems.iter().filter(|problem| !problem.accepted));
+    let is_listed = |block: &&BlockView| match block.place(Some(host), &problems) {
+        BlockPlace::Blocks => true,
+        // `spot plan` has the limits of the whole cluster.
+        BlockPlace::Limits => block.host.is_some(),
+        BlockPlace::Problems | BlockPlace::Host => false,
+    };
+    let other_blocks =
+        Vec::from_iter(host.holds.iter().chain(&why.holds).filter(is_listed).cloned());
+    let is_explained = host.next_reason.as_ref().is_some_and(|next| next.kind == OnKind::Guests);
+    let carrier = why.night.as_ref().filter(|_| !is_explained);
+    screen(&[
+        console.paragraph("", "", &headline(console, why)),
+        section(console, "REASONS", &reasons(console, host, &problems)),
+        facts(console, why, &problems),
+        in_progress(console, &why.operations, std::slice::from_ref(host)),
+        problems_to_accept(console, &why.problems),
+        blocks(console, &other_blocks),
+        bookings(console, &why.bookings),
+        hosts_kept_on(console, carrier.cloned().as_slice()),
+        remedies(console, why, &problems),
+    ])
+}
+
+/// `host2 has been on since 07:58. It will turn off at 00:30.`
+fn headline(console: &Console, why: &WhyView) -> String {
+    let host = &why.host;
     let name = console.style(Style::Bold, host.name.as_str());
-    let mut out = format!("{name} is {}{since}{}.\n", state(console, host), desired_suffix(host));
-    if let Some(obstacle) = host.kept_on_by() {
-        out += &console.paragraph("  still on: ", "    ", &reason(console, obstacle));
-    }
-    // A reason to be off does not explain why a host is on, so it is not introduced by `because`.
-    let should_be_off = host.should_be_off();
-    let should_be_on = host.desired == Some(Wants::On);
-    for shown in &host.reasons {
-        let because = if should_be_off {
-            "  should be off: "
-        } else if should_be_on && shown.keeps_off() {
-            "  "
-        } else {
-            "  because "
-        };
-        out += &console.paragraph(because, "    ", &reason(console, shown));
-    }
-    if !host.guests.is_empty() {
-        let list: Vec<String> = host.guests.iter().map(|guest| console.guest(*guest)).collect();
-        out += &console.paragraph("  guests: ", "    ", &list.join(", "));
-    }
-    let test_wake = if host.proven {
-        "it can be woken".to_owned()
-    } else {
-        format!(
-            "it has not passed a test wake, so spot does not power it off by itself; run {}",
-            adapt_commands(&format!("spot test-wake {}", host.name))
-        )
+    let state = state(console, host);
+    let present = match host.state_since(&why.operations) {
+        Some(at) => format!("has been {state} since {}", console.when(at)),
+        None => format!("is {state}"),
     };
-    if host.may_sleep() {
-        out += &console.paragraph("  ", "    ", &next_window(console, why));
-        out += &console.paragraph("  ", "    ", &test_wake);
-    }
-    out += &under_way(console, &why.operations);
-    let all_blocks: Vec<BlockView> = host.holds.iter().chain(&why.holds).cloned().collect();
-    out += &blocks(console, &all_blocks);
-    out += &problems_to_accept(console, &why.problems);
-    out += &bookings(console, &why.bookings);
-    out += &hosts_kept_on(console, why.night.as_slice());
-    let changes: Vec<String> = host.ends().map(|end| console.text(&end)).collect();
-    if !changes.is_empty() {
-        out += &heading(console, "WHAT CHANGES THAT");
-        for change in changes {
-            out += &console.paragraph("  ", "    ", &change);
+    let but = match desired_suffix(host).strip_prefix(", ") {
+        Some(desired) => format!(", but {desired}"),
+        None => String::new(),
+    };
+    let (it, will) = match why.mode {
+        ModeCode::DryRun => ("Without the dry run, it", "would"),
+        _ => ("It", "will"),
+    };
+    let next = match &host.next_switch {
+        Some(NextSwitch::Off { at, certain }) => {
+            let earliest = if *certain { "" } else { " at the earliest" };
+            format!("{it} {will} turn off at {}{earliest}.", console.when(*at))
         }
-    }
-    out
-}
-
-/// The next window of a host, whether or not it is on now.
-fn next_window(console: &Console, why: &WhyView) -> String {
-    let Some(window @ WindowView { opens, closes, .. }) = &why.next_window else {
-        return "next window: none".into();
+        Some(NextSwitch::On { at, certain, because }) => {
+            let will = if *certain { will } else { "may" };
+            let because = console.localised(&escaped(because));
+            format!("{it} {will} be on again at {} ({because}).", console.when(*at))
+        }
+        Some(NextSwitch::StaysOn) => format!("No power-off is planned in the next {DAYS} days."),
+        Some(NextSwitch::StaysOff) => format!("No wake is planned in the next {DAYS} days."),
+        None => String::new(),
     };
-    let until = closes.map_or(String::new(), |at| format!(" until {}", console.when(at)));
-    format!("next window: {}, {}{until}", escaped(&window.named()), console.when(*opens))
+    format!("{name} {present}{but}. {next}")
 }
 
-/// `host3 is on: its strongest reason`
-pub fn host_briefly(console: &Console, host: &HostView) -> String {
-    let why = why_briefly(console, host);
-    let why = if why.is_empty() { why } else { format!(": {why}") };
-    format!(
-        "{} is {}{}{why}",
-        escaped(host.name.as_str()),
-        state(console, host),
-        desired_suffix(host)
-    )
+/// The reasons of a host, the one for its present state first.
+fn reasons(console: &Console, host: &HostView, problems: &[&Problem]) -> String {
+    let mut lines = Vec::new();
+    let own = host.reasons.iter().map(|shown| reason(console, host, shown));
+    match obstacle(console, host, problems) {
+        // A reason to be off does not explain why a host is on, so it is introduced.
+        Some(obstacle) => {
+            lines.push(obstacle);
+            lines.extend(own.map(|reason| format!("it should be off, because {reason}")));
+        }
+        None => lines.extend(own),
+    }
+    if let Some(next) = &host.next_reason
+        && !host.reasons.iter().any(|reason| reason.explains(next))
+    {
+        let sentence = console.localised(&escaped(&next.sentence));
+        lines.push(format!("from {}, {sentence}", console.when(next.from)));
+    }
+    lines.iter().map(|line| console.paragraph("  ", "    ", line)).collect()
+}
+
+/// The guests of the host, the progress of its wake, its next window, and a missing test wake.
+fn facts(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
+    let host = &why.host;
+    let mut lines = Vec::new();
+    // PVE does not know the state of the guests on a host that is off.
+    if !host.guests.is_empty() && !is_before_boot(host) {
+        let guests = Vec::from_iter(host.guests.iter().map(|guest| console.guest(*guest)));
+        lines.push(format!("Guests: {}", guests.join(", ")));
+    }
+    if let Some(wake) = host.wake.as_ref().filter(|wake| wake.wake_rounds > 0) {
+        lines.push(format!("Rounds of wake-up packets sent: {}", wake.wake_rounds));
+    }
+    let is_in_headline = |window: &&WindowView| matches!(host.next_switch, Some(NextSwitch::On { at, .. }) if at == window.opens);
+    if let Some(window) = why.next_window.as_ref().filter(|window| !is_in_headline(window))
+        && host.may_sleep()
+    {
+        let from = console.when(window.opens);
+        let until = window.closes.map(|at| format!(" until {}", console.when(at)));
+        let name = escaped(&window.named());
+        lines.push(format!("Next window: {name}, from {from}{}", until.unwrap_or_default()));
+    }
+    let is_problem = |block: &&BlockView| block.place(None, problems) == BlockPlace::Problems;
+    if let Some(at) = next_try(host.holds.iter().filter(is_problem)) {
+        lines.push(format!("Next try: {}", console.when(at)));
+    }
+    let is_about_waking =
+        |block: &BlockView| matches!(block.code, BlockCode::Unproven | BlockCode::WakeFailing);
+    let is_said_elsewhere = host.holds.iter().any(is_about_waking) || will_stay_on_untested(host);
+    if host.may_sleep() && !host.proven && !is_said_elsewhere {
+        lines.push(adapt_commands(&format!(
+            "Waking it has not been tested, so spot will not power it off by itself. To test it, \
+             run `spot test-wake {}`.",
+            host.name
+        )));
+    }
+    lines.iter().map(|line| console.paragraph("", "  ", line)).collect()
+}
+
+/// Whether only the missing test wake will keep the host on after its main reason.
+fn will_stay_on_untested(host: &HostView) -> bool {
+    !host.proven && host.next_reason.as_ref().is_some_and(|next| next.kind == OnKind::Blocked)
+}
+
+/// Whether the host is off, or is being woken and has not appeared yet.
+pub(super) fn is_before_boot(host: &HostView) -> bool {
+    host.state == StateCode::Off || host.stage == StageCode::Calling
+}
+
+/// When `spot` next tries what one of these blocks prevents.
+fn next_try<'a>(blocks: impl Iterator<Item = &'a BlockView>) -> Option<Timestamp> {
+    blocks.filter(|block| block.is_retried()).filter_map(|block| block.until).min()
+}
+
+/// What would change the state of the host.
+fn remedies(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
+    let host = &why.host;
+    let is_wanted_on = host.state == StateCode::On && host.desired == Some(Wants::On);
+    let mut remedies = match host.kept_on_by() {
+        // Its remedy is listed with the problem.
+        Some(_) if is_kept_on_by_problem(host, problems) => Vec::new(),
+        Some(obstacle) => vec![obstacle.remedy.clone()],
+        // Whatever keeps it off is listed with its remedy, and ending a reason would not help.
+        None if host.should_be_on() => Vec::new(),
+        None => host.remedies(),
+    };
+    match host.next_reason.as_ref().map(|next| next.kind) {
+        Some(OnKind::Vote) => {
+            let vote = remedy_for_reason(&ReasonCode::Votes, &host.name);
+            if !remedies.contains(&vote) {
+                remedies.push(vote);
+            }
+        }
+        Some(_) if will_stay_on_untested(host) => {
+            remedies.push(format!("spot test-wake {}", host.name).into());
+        }
+        Some(OnKind::Guests) => {
+            remedies.extend(why.night.iter().map(|carrier| Text::from(carrier.remedy.as_str())));
+        }
+        _ => {}
+    }
+    remedies.retain(|remedy| !remedy.is_empty());
+    let is_unneeded = host.reasons.iter().all(|reason| reason.code == ReasonCode::Nothing);
+    let title = if host.state == StateCode::Off && host.switchable() && is_unneeded {
+        remedies.push(format!("spot up {}", host.name).into());
+        "TO TURN IT ON NOW"
+    } else if host.kept_on_by().is_some()
+        || (is_wanted_on && host.switchable() && !host.reasons.iter().any(is_instruction))
+    {
+        "TO TURN IT OFF SOONER"
+    } else {
+        "TO CHANGE THAT"
+    };
+    let line = |remedy: &Text| console.paragraph("  ", "    ", &console.text(remedy));
+    section(console, title, &remedies.iter().map(line).collect::<String>())
+}
+
+/// `host3 is on (its strongest reason).`
+pub fn host_briefly(console: &Console, host: &HostView, mode: &ModeCode) -> String {
+    let why = why_briefly(console, host, mode, &[]);
+    let why = if why.is_empty() { why } else { format!(" ({why})") };
+    let name = escaped(host.name.as_str());
+    format!("{name} is {}{}{why}.", state(console, host), desired_suffix(host))
 }
 
 pub(super) fn state(console: &Console, host: &HostView) -> String {
@@ -99,32 +220,75 @@ pub(super) fn state(console: &Console, host: &HostView) -> String {
 pub(super) fn desired_suffix(host: &HostView) -> &'static str {
     if host.should_be_off() {
         ", should be off"
-    } else if host.desired == Some(Wants::On) && host.state.is_down() {
+    } else if host.should_be_on() {
         ", should be on"
     } else {
         ""
     }
 }
 
-/// The progress of a wake, the strongest reason, and the other instructions that are in force.
-pub(super) fn why_briefly(console: &Console, host: &HostView) -> String {
-    let mut parts = Vec::new();
-    if let Some(wake) = &host.wake {
-        let since = console.when(wake.since);
-        parts.push(format!("wake-up packets since {since}: {}", wake.wake_rounds));
+/// The main reason and what follows it, the instructions in force, and the next switch. `problems`
+/// are those on the same screen.
+pub(super) fn why_briefly(
+    console: &Console,
+    host: &HostView,
+    mode: &ModeCode,
+    problems: &[&Problem],
+) -> String {
+    let first = host.reasons.first();
+    let mut main = first.map(|shown| reason(console, host, shown));
+    if let Some(obstacle) = obstacle(console, host, problems) {
+        main =
+            Some(main.map_or(obstacle.clone(), |to_go_off| format!("{to_go_off}, but {obstacle}")));
     }
-    let reasons = host.reasons.first().into_iter().chain(host.kept_on_by());
-    let reasons = reasons.map(|shown| reason(console, shown));
-    parts.extend(reasons.reduce(|to_go_off, obstacle| format!("{to_go_off}, but {obstacle}")));
+    if let Some((main, next)) = main.as_mut().zip(host.next_reason.as_ref()) {
+        *main += &match next.kind {
+            OnKind::Vote => ", then the quorum".to_owned(),
+            _ => format!(", then {}", console.localised(&escaped(&next.sentence))),
+        };
+    }
+    let mut parts = Vec::from_iter(main);
     let instructions = host.reasons.iter().skip(1).filter(|other| is_instruction(other));
-    parts.extend(instructions.map(|shown| reason(console, shown)));
-    parts.extend(host.ahead.iter().map(|ahead| console.localised(&escaped(&ahead.sentence))));
-    if host.testing_wake
-        && host.reasons.first().is_none_or(|reason| reason.code != ReasonCode::Proving)
-    {
-        parts.push("its test wake is under way".to_owned());
+    parts.extend(instructions.map(|shown| reason(console, host, shown)));
+    if host.testing_wake && first.is_none_or(|reason| reason.code != ReasonCode::Proving) {
+        parts.push("its test wake is in progress".to_owned());
     }
+    let is_problem = |block: &&BlockView| block.place(None, problems) == BlockPlace::Problems;
+    let next_try = next_try(host.holds.iter().filter(is_problem));
+    parts.extend(next_try.map(|at| format!("next try at {}", console.when(at))));
+    parts.extend(next_switch(console, host, mode).map(|(_, words)| words));
     parts.join("; ")
+}
+
+/// The time of the host's next switch, and a table cell such as `off at 00:30`.
+pub(super) fn next_switch(
+    console: &Console,
+    host: &HostView,
+    mode: &ModeCode,
+) -> Option<(Timestamp, String)> {
+    let would = if *mode == ModeCode::DryRun { "would be " } else { "" };
+    let (at, before, after) = match host.next_switch.as_ref()? {
+        NextSwitch::Off { at, certain: true } => (at, format!("{would}off at"), ""),
+        NextSwitch::Off { at, certain: false } => (at, format!("{would}off at"), " or later"),
+        NextSwitch::On { at, certain: true, .. } => (at, format!("{would}on at"), ""),
+        NextSwitch::On { at, certain: false, .. } => (at, "may be on at".to_owned(), ""),
+        NextSwitch::StaysOn | NextSwitch::StaysOff => return None,
+    };
+    Some((*at, format!("{before} {}{after}", console.when(*at))))
+}
+
+/// What keeps a host on that should be off. A problem on the same screen is only referred to.
+fn obstacle(console: &Console, host: &HostView, problems: &[&Problem]) -> Option<String> {
+    let obstacle = host.kept_on_by()?;
+    Some(if is_kept_on_by_problem(host, problems) {
+        "a problem keeps it on (see PROBLEMS)".to_owned()
+    } else {
+        reason(console, host, obstacle)
+    })
+}
+
+fn is_kept_on_by_problem(host: &HostView, problems: &[&Problem]) -> bool {
+    host.main_block().is_some_and(|block| block.place(None, problems) == BlockPlace::Problems)
 }
 
 /// Whether `reason` is a person's instruction to keep a host off, drained or frozen.
@@ -133,17 +297,24 @@ fn is_instruction(reason: &ReasonView) -> bool {
     matches!(reason.code, BookedOff | Emptying | Frozen | LeaseRest | ShutByHand)
 }
 
-fn reason(console: &Console, reason: &ReasonView) -> String {
-    let from = match reason.since {
-        Some(at) if reason.code == ReasonCode::Ahead => format!(", from {}", console.when(at)),
-        Some(_) | None => String::new(),
+/// A reason with its end, unless the sentence or the host's next switch has that time.
+fn reason(console: &Console, host: &HostView, reason: &ReasonView) -> String {
+    let sentence = Text::from(reason.sentence.as_str());
+    let is_next_switch = |end: Timestamp| match host.next_switch {
+        Some(NextSwitch::Off { at, certain: true }) => at == end,
+        Some(NextSwitch::On { at, certain: true, .. }) => {
+            (at - BOOT_AFTER_PAUSE..=at).contains(&end)
+        }
+        _ => false,
     };
-    let until = match reason.until {
-        Some(at) => format!(", until {}", console.when(at)),
-        None if is_instruction(reason) => {
+    let time = match (reason.since, reason.until) {
+        (Some(at), _) if reason.code == ReasonCode::Ahead => format!(", at {}", console.when(at)),
+        (_, Some(at)) if is_next_switch(at) || sentence.names_time(at) => String::new(),
+        (_, Some(at)) => format!(", until {}", console.when(at)),
+        (_, None) if is_instruction(reason) => {
             format!(", until you run {}", console.text(&reason.remedy))
         }
-        None => String::new(),
+        (_, None) => String::new(),
     };
-    format!("{}{from}{until}", console.localised(&escaped(&reason.sentence)))
+    format!("{}{time}", console.localised(&escaped(&reason.sentence)))
 }

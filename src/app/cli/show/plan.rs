@@ -1,46 +1,32 @@
-//! The page of `spot plan`.
+//! The screen of `spot plan`.
 
 use spot_messages::BlockCode;
-use spot_planner::status::{ModeCode, MoveView, PlanView};
+use spot_planner::status::{HostView, ModeCode, MoveView, NextSwitch, PlanView};
 
-use super::sections::{blocks, forecasts, hosts_kept_on, purpose};
-use super::style_lines;
-use crate::terminal::output::{Console, Style, escaped};
+use super::host::next_switch;
+use super::sections::{blocks, forecasts, hosts_kept_on, is_single_request, purpose};
+use super::{DRY_RUN, screen, section, styled_paragraph};
+use crate::terminal::output::{Console, Style, escaped, table};
 
-/// The next planned steps.
-pub fn plan(console: &Console, plan: &PlanView) -> String {
-    let mut out = String::new();
-    if plan.mode == ModeCode::DryRun {
-        let text = "Dry run: only manual commands are carried out. `mode: act` in spot.yaml lets \
-                    spot act by itself.";
-        out +=
-            &format!("{}\n\n", style_lines(console, Style::Yellow, &console.wrapped("", "", text)));
-    }
+/// The next planned steps. `hosts` are those of the status, with their next switches.
+pub fn plan(console: &Console, plan: &PlanView, hosts: &[HostView]) -> String {
+    let dry_run = if plan.mode == ModeCode::DryRun { DRY_RUN } else { "" };
     let is_blind = plan.holds.iter().any(|block| block.code == BlockCode::Unseen);
-    match plan.moves.as_slice() {
-        [] if is_blind => {
-            out += "Nothing is planned, because spot does not see the whole cluster.\n"
-        }
-        [] => out += "Nothing to do.\n",
-        moves => {
-            for planned_move in moves {
-                out += &describe_move(console, planned_move);
-            }
-        }
-    }
-    for ahead in &plan.ahead {
-        out += &format!("{} {}\n", ahead.host, console.localised(&escaped(&ahead.sentence)));
-    }
-    out += &blocks(console, &plan.holds);
-    out += &forecasts(console, &plan.forecasts);
-    out += &hosts_kept_on(console, &plan.night);
-    if let Some(at) = plan.revisit_at {
-        out += &format!(
-            "\n{}\n",
-            console.style(Style::Dim, &format!("next check {}", console.stamp(at)))
-        );
-    }
-    out
+    let is_blocked = plan.holds.iter().any(|block| !block.code.is_limit() && !block.code.is_need());
+    let now = match plan.moves.as_slice() {
+        [] if is_blind => "Nothing is planned, because spot cannot see the whole cluster.\n".into(),
+        [] if is_blocked => "spot cannot do anything now.\n".into(),
+        [] => "Nothing to do now.\n".into(),
+        moves => moves.iter().map(|planned| describe_move(console, planned)).collect(),
+    };
+    screen(&[
+        styled_paragraph(console, Style::Yellow, dry_run),
+        now,
+        blocks(console, &plan.holds),
+        later(console, plan, hosts),
+        forecasts(console, &plan.forecasts),
+        hosts_kept_on(console, &plan.night),
+    ])
 }
 
 /// Shown instead of a plan while no service runs.
@@ -48,12 +34,37 @@ pub fn plan_without_service(console: &Console, plan: &PlanView) -> String {
     "There is no plan, because no service runs.\n".to_owned() + &blocks(console, &plan.holds)
 }
 
-fn describe_move(console: &Console, planned_move: &MoveView) -> String {
-    let purpose = console.style(Style::Bold, &purpose(console, &planned_move.purpose));
-    let because = console.localised(&escaped(&planned_move.because));
+fn describe_move(console: &Console, planned: &MoveView) -> String {
+    let purpose = console.style(Style::Bold, &purpose(console, &planned.purpose));
+    let because = console.localised(&escaped(&planned.because));
     let mut out = console.paragraph(&format!("{purpose}: "), "  ", &because);
-    for request in &planned_move.requests {
-        out += &console.paragraph("    next: ", "      ", &console.localised(&escaped(request)));
+    if !is_single_request(&planned.purpose) {
+        for request in &planned.requests {
+            let request = console.localised(&escaped(request));
+            out += &console.paragraph("    next: ", "      ", &request);
+        }
     }
     out
+}
+
+/// The next power-off and the next wake of each host, in the order of their times.
+fn later(console: &Console, plan: &PlanView, hosts: &[HostView]) -> String {
+    let mut events = Vec::new();
+    for ahead in &plan.ahead {
+        events.push((ahead.wakes_at, &ahead.host, console.localised(&escaped(&ahead.sentence))));
+    }
+    for host in hosts {
+        // The planned wake is the same event in more detail.
+        let is_listed = match (&host.next_switch, &host.ahead) {
+            (Some(NextSwitch::On { at, .. }), Some(ahead)) => ahead.wakes_at <= *at,
+            _ => false,
+        };
+        if !is_listed && let Some((at, words)) = next_switch(console, host, &plan.mode) {
+            events.push((at, &host.name, words));
+        }
+    }
+    events.sort();
+    let rows =
+        events.into_iter().map(|(_, host, words)| vec![escaped(&format!("  {host}")), words]);
+    section(console, "LATER", &table(console, &Vec::from_iter(rows)))
 }

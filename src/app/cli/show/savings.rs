@@ -1,9 +1,47 @@
-//! The tables of `spot status` about time off, energy and money.
+//! What `spot status` says about time off, energy and money.
 
+use spot_messages::list;
 use spot_planner::status::{HostView, PeriodSavings, Savings, Status};
 
 use super::{heading, section};
 use crate::terminal::output::{Console, Style, escaped, table};
+
+/// `Power: about 86 W. Saved this month: 1.7 kWh (0.53 EUR).`, as far as these are known.
+pub(super) fn summary(console: &Console, status: &Status) -> String {
+    let sentences =
+        Vec::from_iter(power(status).into_iter().chain(saved_this_month(console, status)));
+    if sentences.is_empty() {
+        String::new()
+    } else {
+        console.paragraph("", "  ", &sentences.join(" "))
+    }
+}
+
+fn power(status: &Status) -> Option<String> {
+    let (known, unknown): (Vec<&HostView>, Vec<&HostView>) =
+        status.hosts.iter().partition(|host| host.usage.watts.is_some());
+    let watts = known.iter().filter_map(|host| host.usage.watts).reduce(|sum, more| sum + more)?;
+    let about = if known.iter().all(|host| host.usage.measured) { "" } else { "about " };
+    let without = match unknown.as_slice() {
+        [] => String::new(),
+        hosts => format!(", not counting {}", list(hosts.iter().map(|host| &host.name))),
+    };
+    Some(escaped(&format!("Power: {about}{watts} W{without}.")))
+}
+
+fn saved_this_month(console: &Console, status: &Status) -> Option<String> {
+    /// Less than this is rounded to 0.0 kWh.
+    const LEAST_SHOWN_KWH: f64 = 0.05;
+    let this_month = console.local(status.at).strftime("%Y-%m").to_string();
+    let mut totals = status.energy.months.iter().filter(|month| month.host.is_none());
+    let total = totals.find(|total| total.month == this_month)?;
+    let kwh = Some(total.saved_kwh.number()).filter(|kwh| *kwh >= LEAST_SHOWN_KWH)?;
+    let money = match total.saved_money.zip(status.energy.currency.as_deref()) {
+        Some((money, currency)) => format!(" ({:.2} {})", money.number(), escaped(currency)),
+        None => String::new(),
+    };
+    Some(format!("Saved this month: {kwh:.1} kWh{money}."))
+}
 
 /// Hours off and the resulting savings, for hosts that were ever off.
 pub(super) fn time_off(console: &Console, status: &Status) -> String {
@@ -29,7 +67,7 @@ pub(super) fn time_off(console: &Console, status: &Status) -> String {
     let mut rows = vec![titles.map(|title| console.style(Style::Dim, title)).to_vec()];
     rows.extend(sleepers.iter().map(|host| row(&escaped(host.name.as_str()), &host.savings)));
     if sleepers.len() > 1 {
-        rows.push(row("together", &status.savings));
+        rows.push(row("total", &status.savings));
     }
     heading(console, "TIME OFF") + &table(console, &rows)
 }

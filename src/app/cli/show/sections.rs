@@ -1,37 +1,40 @@
-//! The sections that several pages share. A section without content is an empty string.
+//! The sections that several screens share. A section without content is an empty string.
 
 use spot_messages::Text;
 use spot_planner::status::{
-    BlockView, BookingView, CarrierView, ForecastView, OperationView, Problem, Purpose, VoterView,
+    BlockView, BookingView, CarrierView, ForecastView, HostView, OperationView, Problem, Purpose,
+    PurposeCode, VoterView,
 };
 
 use super::{heading, section};
 use crate::terminal::hints::adapt_commands;
 use crate::terminal::output::{Console, Style, escaped, table};
 
-pub fn under_way(console: &Console, operations: &[OperationView]) -> String {
-    if operations.is_empty() {
-        return String::new();
-    }
+/// The operations in progress, except those that the state of one of the `hosts` stands for.
+pub fn in_progress(console: &Console, operations: &[OperationView], hosts: &[HostView]) -> String {
     let mut rows = Vec::new();
     for operation in operations {
-        let requests =
-            operation.requests.iter().map(|request| console.localised(&escaped(request)));
+        if hosts.iter().any(|host| host.is_switched_by(operation)) {
+            continue;
+        }
+        let requests = operation.requests.iter().filter(|_| !is_single_request(&operation.purpose));
         let migrations = operation
             .migrations
             .iter()
             .map(|migration| format!("guest {}: {}", migration.guest, migration.describe()));
-        let migrations = migrations.map(|text| console.localised(&text));
-        let steps: Vec<String> = requests.chain(migrations).collect();
-        let what = if steps.is_empty() { "waiting".to_owned() } else { steps.join("; ") };
-        let since = console.when(operation.since);
+        let steps = Vec::from_iter(requests.cloned().chain(migrations));
         rows.push(vec![
             format!("  {}", purpose(console, &operation.purpose)),
-            format!("since {since}"),
-            what,
+            format!("since {}", console.when(operation.since)),
+            console.localised(&escaped(&steps.join("; "))),
         ]);
     }
-    heading(console, "UNDER WAY") + &table(console, &rows)
+    section(console, "IN PROGRESS", &table(console, &rows))
+}
+
+/// Whether the request of such an operation says nothing beyond its purpose.
+pub(super) fn is_single_request(purpose: &Purpose) -> bool {
+    matches!(purpose.code(), PurposeCode::Rest | PurposeCode::Stop)
 }
 
 /// The purpose of an operation, with the guest's name.
@@ -55,14 +58,15 @@ pub fn bookings(console: &Console, bookings: &[BookingView]) -> String {
     section(console, "BOOKINGS", &out)
 }
 
-/// The problems that are not accepted, each with the line that accepts it. That line is never
-/// wrapped, so that it can be copied.
+/// The problems that are not accepted, each with its remedy and the line that accepts it. That
+/// line is never wrapped, so that it can be copied.
 pub fn problems_to_accept(console: &Console, problems: &[Problem]) -> String {
     let mut out = String::new();
     for problem in problems.iter().filter(|problem| !problem.accepted) {
         out += &console.wrapped("  ", "  ", &console.text(&problem.sentence.as_str().into()));
-        let how = format!("To get no more notifications about it, {}:", Problem::HOW_TO_ACCEPT);
-        out += &format!("\n{}", console.wrapped("    ", "    ", &how));
+        out += &format!("\n{}", remedy_line(console, &problem.remedy));
+        let how = format!("To stop its notifications, {}:", Problem::HOW_TO_ACCEPT);
+        out += &console.wrapped("    ", "    ", &how);
         out += &format!("\n      {}\n", escaped(&problem.accept_line()));
     }
     section(console, "PROBLEMS", &out)
@@ -92,11 +96,17 @@ pub(super) fn block_lines(console: &Console, blocks: &[BlockView]) -> String {
         let about = about.map_or(String::new(), |host| format!("{host}: "));
         let text = format!("{about}{}{until}", console.text(&sentence));
         out += &console.paragraph("  ", "  ", &text);
-        if !block.remedy.is_empty() {
-            out += &console.paragraph("    → ", "      ", &console.text(&block.remedy));
-        }
+        out += &remedy_line(console, &block.remedy);
     }
     out
+}
+
+/// The line below a problem or block; nothing if there is no remedy.
+pub(super) fn remedy_line(console: &Console, remedy: &Text) -> String {
+    if remedy.is_empty() {
+        return String::new();
+    }
+    console.paragraph("    → ", "      ", &console.text(remedy))
 }
 
 /// Guests that will not migrate when a window opens or closes.
@@ -125,7 +135,7 @@ pub fn voters(console: &Console, voters: &[VoterView]) -> String {
         ]
     };
     let rows: Vec<Vec<String>> = voters.iter().map(row).collect();
-    section(console, "VOTERS", &table(console, &rows))
+    section(console, "ON FOR THE QUORUM", &table(console, &rows))
 }
 
 /// Hosts that stay on for guests, and what would let each of them sleep.
@@ -135,5 +145,5 @@ pub fn hosts_kept_on(console: &Console, carriers: &[CarrierView]) -> String {
         format!("{sentence}\n{}\n", console.wrapped("    → ", "      ", &escaped(&carrier.remedy)))
     };
     let lines: String = carriers.iter().map(lines).collect();
-    section(console, "WHEN ALL WINDOWS AND LEASES HAVE ENDED", &lines)
+    section(console, "KEPT ON FOR GUESTS, AFTER ALL WINDOWS AND LEASES", &lines)
 }

@@ -1,114 +1,130 @@
-//! The page of `spot status`.
+//! The screen of `spot status`.
 
 use jiff::Timestamp;
 use spot_messages::BlockCode;
 use spot_planner::ledger::StopCause;
 use spot_planner::status::{
-    CommandState, CommandView, EvidenceCode, GuestView, ModeCode, Problem, RunCode, Status,
-    VoterView, VotesView,
+    BlockPlace, BlockView, CommandState, CommandView, CommandWant, EvidenceCode, GuestView,
+    HostView, ModeCode, Problem, RunCode, Status, VoterView, VotesView,
 };
 use spot_service::alerts::{refused_policy_sentence, unreached_policy_sentence};
 
-use super::host::{desired_suffix, state, why_briefly};
-use super::savings::{energy, time_off};
-use super::sections::{blocks, bookings, under_way, voters};
-use super::{heading, section, style_lines};
+use super::host::{desired_suffix, is_before_boot, state, why_briefly};
+use super::sections::{blocks, bookings, in_progress, remedy_line, voters};
+use super::{DRY_RUN, savings, screen, section, styled_paragraph};
 use crate::terminal::hints::adapt_commands;
 use crate::terminal::output::{Console, Style, escaped, table};
 
-/// The whole cluster on one page.
-pub fn status(console: &Console, status: &Status) -> String {
-    status_observed_at(console, status, status.at)
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Detail {
+    Brief,
+    /// Also the notes that are no problems, all commands, and the tables of hours and energy.
+    Verbose,
 }
 
-/// The status page, with `observed` shown as the time of the observation.
-pub fn status_observed_at(console: &Console, status: &Status, observed: Timestamp) -> String {
-    let mut out = header(console, status, observed);
-    out += &problems(console, &status.problems);
-    out.push('\n');
-    out += &hosts(console, status);
-    out += &guests(console, status);
-    out += &under_way(console, &status.operations);
-    out += &bookings(console, &status.bookings);
-    out += &voters(console, &VoterView::all(&status.hosts));
-    out += &commands(console, status.commands.as_deref().unwrap_or_default());
-    out += &blocks(console, &Vec::from_iter(status.current_blocks().cloned()));
-    out += &time_off(console, status);
-    out += &energy(console, status);
-    if !status.gaps.is_empty() {
-        out += &heading(console, "NOT VISIBLE");
-        for gap in &status.gaps {
-            out += &console.paragraph("  ", "  ", &escaped(gap));
-        }
+/// The whole cluster on one screen.
+pub fn status(console: &Console, status: &Status, detail: Detail) -> String {
+    status_observed_at(console, status, detail, status.at)
+}
+
+/// The same, with `observed` shown as the time of the last poll.
+pub fn status_observed_at(
+    console: &Console,
+    status: &Status,
+    detail: Detail,
+    observed: Timestamp,
+) -> String {
+    let is_verbose = detail == Detail::Verbose;
+    let if_verbose = |text: String| if is_verbose { text } else { String::new() };
+    let (problems, notes): (Vec<&Problem>, Vec<&Problem>) =
+        status.problems.iter().partition(|problem| problem.fault || problem.needs_attention());
+    let dry_run = if status.mode == ModeCode::DryRun { DRY_RUN } else { "" };
+    let gaps = status.gaps.iter().map(|gap| console.paragraph("  ", "  ", &escaped(gap)));
+    let mut footer = if is_verbose { String::new() } else { savings::summary(console, status) };
+    footer += &policy(console, status, detail);
+    footer += &last_poll(console, observed, if is_verbose { 0 } else { notes.len() });
+    screen(&[
+        styled_paragraph(console, Style::Yellow, dry_run),
+        warnings(console, status),
+        section(console, "PROBLEMS", &problem_lines(console, &problems)),
+        console.paragraph("", "  ", &quorum(console, status, detail)),
+        hosts(console, status, &problems),
+        guests(console, status),
+        in_progress(console, &status.operations, &status.hosts),
+        blocks(console, &other_blocks(status)),
+        commands(console, status.commands.as_deref().unwrap_or_default(), detail),
+        bookings(console, &status.bookings),
+        section(console, "NOT VISIBLE", &gaps.collect::<String>()),
+        if_verbose(section(console, "NOTES", &problem_lines(console, &notes))),
+        if_verbose(voters(console, &VoterView::all(&status.hosts))),
+        if_verbose(savings::time_off(console, status)),
+        if_verbose(savings::energy(console, status)),
+        footer,
+    ])
+}
+
+/// `Cluster homelab has quorum: 3 of 3 votes, 2 needed.`
+fn quorum(console: &Console, status: &Status, detail: Detail) -> String {
+    if status.standalone {
+        return "This is a standalone host, so it needs no quorum.".to_owned();
     }
-    out
+    let cluster = match &status.cluster {
+        Some(name) => format!("Cluster {}", console.style(Style::Bold, name)),
+        None => "The cluster".to_owned(),
+    };
+    let state = match status.quorate {
+        Some(true) => console.style(Style::Green, "has quorum"),
+        Some(false) => console.style(Style::Red, "has NO quorum"),
+        None => console.style(Style::Red, "cannot be seen, so its quorum is unknown"),
+    };
+    let VotesView {
+        present: Some(present), expected: Some(expected), needed: Some(needed), ..
+    } = status.votes
+    else {
+        return format!("{cluster} {state}.");
+    };
+    let source = match (detail, &status.votes.source) {
+        (Detail::Verbose, Some(EvidenceCode::Configured)) => " (counted from corosync.conf)",
+        _ => "",
+    };
+    format!("{cluster} {state}: {present} of {expected} votes, {needed} needed{source}.")
 }
 
-fn header(console: &Console, status: &Status, observed: Timestamp) -> String {
-    let mut parts =
-        vec![console.style(Style::Bold, status.cluster.as_deref().unwrap_or("cluster"))];
-    parts.push(match &status.mode {
-        ModeCode::DryRun => {
-            console.style(Style::Yellow, "dry run (only manual commands are carried out)")
-        }
-        mode => escaped(mode.as_str()),
-    });
-    parts.push(if status.standalone {
-        "standalone".to_owned()
-    } else {
-        quorum(console, status.quorate, &status.votes)
-    });
-    parts.push(match &status.policy.commit {
-        Some(commit) => {
-            // A commit is usually identified by its first characters.
-            let short: String = commit.chars().take(12).collect();
-            match status.policy.taken {
-                Some(taken) => format!("policy {} since {}", escaped(&short), console.when(taken)),
-                None => format!("policy {}", escaped(&short)),
-            }
-        }
-        None => console.style(Style::Red, "no policy"),
-    });
-    let mut out = console.wrapped("", "  ", &parts.join(" · "));
-    out += &format!(
-        "\n{}\n",
-        console.style(
-            Style::Dim,
-            &format!("seen {} {}", console.stamp(observed), console.local(observed).strftime("%Z"))
-        )
-    );
-    if let (Some(subject), Some(author)) = (&status.policy.subject, &status.policy.author) {
-        let committed = status.policy.committed.map(|at| format!(", {}", console.when(at)));
-        let text = format!(
-            "policy: \"{}\" by {}{}",
-            escaped(subject),
-            escaped(author),
-            committed.unwrap_or_default()
-        );
-        out +=
-            &format!("{}\n", style_lines(console, Style::Dim, &console.wrapped("", "  ", &text)));
+/// `Policy: 1a2b3c4, "Longer evenings" by Ada, in force since Mon 06:00.`
+fn policy(console: &Console, status: &Status, detail: Detail) -> String {
+    let policy = &status.policy;
+    let Some(commit) = &policy.commit else {
+        return styled_paragraph(console, Style::Red, "There is no policy.");
+    };
+    // A commit is usually identified by its first characters.
+    let mut parts = vec![commit.chars().take(12).collect::<String>()];
+    if let (Some(subject), Some(author)) = (&policy.subject, &policy.author) {
+        parts.push(format!("\"{subject}\" by {author}"));
     }
-    out + &warnings(console, status)
+    let committed = policy.committed.filter(|_| detail == Detail::Verbose);
+    parts.extend(committed.map(|at| format!("committed {}", console.when(at))));
+    parts.extend(policy.taken.map(|at| format!("in force since {}", console.when(at))));
+    console.paragraph("", "  ", &escaped(&format!("Policy: {}.", parts.join(", "))))
 }
 
-fn quorum(console: &Console, quorate: Option<bool>, votes: &VotesView) -> String {
-    let word = match quorate {
-        Some(true) => console.style(Style::Green, "quorate"),
-        Some(false) => console.style(Style::Red, "NOT quorate"),
-        None => console.style(Style::Red, "quorum unknown"),
+fn last_poll(console: &Console, observed: Timestamp, hidden_notes: usize) -> String {
+    let at = console.local(observed).strftime("%Y-%m-%d %H:%M:%S %Z");
+    let notes = match hidden_notes {
+        0 => String::new(),
+        1 => " `spot status --verbose` shows 1 note.".to_owned(),
+        many => format!(" `spot status --verbose` shows {many} notes."),
     };
-    let Some(present) = votes.present else { return word };
-    let Some(expected) = votes.expected else { return word };
-    let Some(needed) = votes.needed else { return word };
-    let spare = match votes.spare {
-        Some(spare) if spare >= 0 => format!(", {spare} to spare"),
-        Some(_) | None => String::new(),
+    styled_paragraph(console, Style::Dim, &adapt_commands(&format!("Last poll: {at}.{notes}")))
+}
+
+/// The blocks that are neither a problem, nor a limit, nor the reason in the row of their host.
+fn other_blocks(status: &Status) -> Vec<BlockView> {
+    let problems = Vec::from_iter(&status.problems);
+    let is_listed = |block: &&BlockView| {
+        let host = status.hosts.iter().find(|host| Some(&host.name) == block.host.as_ref());
+        block.place(host, &problems) == BlockPlace::Blocks
     };
-    let source = match votes.source {
-        Some(EvidenceCode::Configured) => " as configured",
-        Some(_) | None => "",
-    };
-    format!("{word}, {present} of {expected} votes{source} ({needed} needed{spare})")
+    status.holds.iter().filter(is_listed).cloned().collect()
 }
 
 /// What is wrong with the policy, the service or its configuration, unless a problem says so.
@@ -144,7 +160,7 @@ fn warnings(console: &Console, status: &Status) -> String {
 }
 
 /// Each problem with its severity, and below it the remedy.
-fn problems(console: &Console, problems: &[Problem]) -> String {
+fn problem_lines(console: &Console, problems: &[&Problem]) -> String {
     let mut out = String::new();
     for problem in problems {
         let word = if problem.accepted { "accepted" } else { problem.severity.word() };
@@ -159,79 +175,76 @@ fn problems(console: &Console, problems: &[Problem]) -> String {
         let since = console.when(problem.since);
         let sentence = console.text(&problem.sentence.as_str().into());
         out += &console.paragraph("  ", "    ", &format!("{mark}: {sentence} (since {since})"));
-        if !problem.remedy.is_empty() {
-            out += &console.paragraph("    → ", "      ", &console.text(&problem.remedy));
-        }
+        out += &remedy_line(console, &problem.remedy);
     }
-    section(console, "PROBLEMS", &out)
+    out
 }
 
-fn hosts(console: &Console, status: &Status) -> String {
+fn hosts(console: &Console, status: &Status, problems: &[&Problem]) -> String {
     let titles = ["HOST", "TIER", "STATE", "SINCE", "WHY"];
     let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
     for host in &status.hosts {
+        let mut why = why_briefly(console, host, &status.mode, problems);
+        if let Some(block) = host.main_block()
+            && block.place(Some(host), problems) == BlockPlace::Host
+            && !block.remedy.is_empty()
+        {
+            why += &format!(" → {}", console.text(&block.remedy));
+        }
         rows.push(vec![
             escaped(host.name.as_str()),
             host.tier.map_or("-".into(), |tier| tier.to_string()),
             state(console, host) + desired_suffix(host),
             host.state_since(&status.operations).map_or("-".into(), |since| console.when(since)),
-            why_briefly(console, host),
+            why,
         ]);
     }
     table(console, &rows)
 }
 
-/// The guests that use each host, and those that `spot` stopped and will start again.
+/// The guests of each host.
 fn guests(console: &Console, status: &Status) -> String {
     let mut rows = Vec::new();
     for host in &status.hosts {
-        let on_host = status.guests.iter().filter(|guest| guest.host == host.name);
-        let (stopped, active): (Vec<&GuestView>, Vec<&GuestView>) =
-            on_host.partition(|view| view.stop_record.is_some());
-        let mut list = Vec::new();
-        for view in active {
-            list.push(guest(view) + &demand_suffix(console, view));
-        }
-        for view in stopped {
-            list.push(stopped_guest_line(console, view) + &demand_suffix(console, view));
-        }
+        let mut on_host =
+            Vec::from_iter(status.guests.iter().filter(|view| view.host == host.name));
+        on_host.sort_by_key(|view| view.vmid);
+        let list = Vec::from_iter(on_host.into_iter().map(|view| guest(console, view, host)));
         if !list.is_empty() {
-            let name = format!("  {}", escaped(host.name.as_str()));
-            rows.push(vec![name, list.join(", ")]);
+            rows.push(vec![format!("  {}", escaped(host.name.as_str())), list.join(", ")]);
         }
     }
     section(console, "GUESTS", &table(console, &rows))
 }
 
-/// Who needs the guest, in brackets; empty if nobody does.
-fn demand_suffix(console: &Console, guest: &GuestView) -> String {
+/// `desktop (201)`, with its state if it is not simply running, and with who needs it.
+pub(super) fn guest(console: &Console, guest: &GuestView, host: &HostView) -> String {
+    let mut notes = Vec::new();
+    match (&guest.stop_record, &guest.status) {
+        (Some(stop), _) => notes.push(how_stopped(stop.how).to_owned()),
+        // PVE calls the guests of a host that is off `unknown`.
+        (None, _) if is_before_boot(host) => notes.push("stopped".to_owned()),
+        (None, RunCode::Running) => {}
+        (None, other) => notes.push(escaped(other.as_str())),
+    }
     if let Some(lease) = &guest.asked {
-        format!(" (needed on {} by {})", lease.host, console.localised(&escaped(&lease.by)))
+        let by = console.localised(&escaped(&lease.by));
+        notes.push(format!("requested on {} by {by}", lease.host));
     } else if guest.in_use.is_some() {
-        " (in use)".to_owned()
-    } else if guest.needed_by.is_empty() {
-        String::new()
-    } else {
-        format!(" (needed by {})", spot_messages::list(&guest.needed_by))
+        notes.push("in use".to_owned());
+    } else if !guest.needed_by.is_empty() {
+        let users = guest.needed_by.iter().map(|user| console.guest(*user));
+        notes.push(format!("needed by {}", spot_messages::list(users)));
     }
-}
-
-/// `201 gpu-box`, with PVE's state if it is not simply running.
-pub(super) fn guest(guest: &GuestView) -> String {
-    let name = guest.name.as_deref().filter(|name| !name.is_empty());
-    let name = name.map_or(String::new(), |name| format!(" {}", escaped(name)));
-    match &guest.status {
-        RunCode::Running => format!("{}{name}", guest.vmid),
-        other => format!("{}{name} ({})", guest.vmid, escaped(other.as_str())),
-    }
-}
-
-pub(super) fn stopped_guest_line(console: &Console, guest: &GuestView) -> String {
-    let name = guest.name.as_deref().map_or(String::new(), |name| format!(" {}", escaped(name)));
-    let stop = guest.stop_record.as_ref();
-    let how = stop.map_or("stopped by spot", |stop| how_stopped(stop.how));
-    let since = stop.map_or(String::new(), |stop| format!(" since {}", console.when(stop.since)));
-    format!("{}{name} ({how}{since})", guest.vmid)
+    let number = guest.vmid.to_string();
+    let label = match guest.name.as_deref().filter(|name| !name.is_empty()) {
+        Some(name) => {
+            notes.insert(0, number);
+            escaped(name)
+        }
+        None => number,
+    };
+    if notes.is_empty() { label } else { format!("{label} ({})", notes.join(", ")) }
 }
 
 pub fn how_stopped(cause: StopCause) -> &'static str {
@@ -244,17 +257,24 @@ pub fn how_stopped(cause: StopCause) -> &'static str {
     }
 }
 
-/// The commands that are not in the state `done`, each with its remedy.
-fn commands(console: &Console, commands: &[CommandView]) -> String {
+/// The commands that are not done, each with its remedy.
+fn commands(console: &Console, commands: &[CommandView], detail: Detail) -> String {
+    let is_shown = |command: &&CommandView| match command.state {
+        CommandState::Done => false,
+        CommandState::Late => true,
+        // The row of its host or its block says what it waits for.
+        CommandState::Refused if command.hold.is_some() || command.want == CommandWant::Down => {
+            detail == Detail::Verbose
+        }
+        CommandState::Refused => true,
+        CommandState::UnderWay | CommandState::Cancelled => detail == Detail::Verbose,
+    };
     let mut out = String::new();
-    for command in commands.iter().filter(|command| command.state != CommandState::Done) {
+    for command in commands.iter().filter(is_shown) {
         let by = command.by.as_deref().map_or(String::new(), |by| format!("{}, ", escaped(by)));
         let asked = format!("{} ({by}{})", escaped(&command.sentence), console.when(command.since));
         out += &console.paragraph("  ", "    ", &console.localised(&asked));
-        if !command.remedy.is_empty() {
-            let remedy = console.text(&command.remedy);
-            out += &console.paragraph("    → ", "      ", &remedy);
-        }
+        out += &remedy_line(console, &command.remedy);
     }
     section(console, "COMMANDS", &out)
 }

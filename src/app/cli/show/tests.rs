@@ -1,14 +1,15 @@
-//! The wording and the layout of the pages.
+//! The wording and the layout of the screens.
 
 use spot_model::{GuestKind, Vmid};
 use spot_planner::ledger::StopCause;
 use spot_planner::status::{
-    BlockView, GuestView, ModeCode, PeriodSavings, PlanView, Status, StoppedBySpotView, Thousandths,
+    BlockView, GuestView, HostView, ModeCode, PeriodSavings, PlanView, Status, StoppedBySpotView,
+    Thousandths,
 };
 
 use super::savings::savings_briefly;
 use super::sections::block_lines;
-use super::status::{guest, stopped_guest_line};
+use super::status::guest;
 use super::*;
 
 fn shown(vmid: u32, name: &str, status: &str, cause: Option<StopCause>) -> GuestView {
@@ -55,7 +56,7 @@ fn a_problem_stands_above_the_hosts_and_is_not_repeated_as_a_block() {
     let mut all = Status::blank(now);
     all.problems = serde_json::from_value(failure.clone()).unwrap();
     all.holds = serde_json::from_value(failure).unwrap();
-    let shown = status(&Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC), &all);
+    let shown = status(&Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC), &all, Detail::Brief);
     let (above, below) = shown.split_once("HOST").unwrap();
     assert!(above.contains("nas did not wake (since 18:00)\n    → check its cable"), "{shown}");
     assert!(!below.contains("did not wake"), "{shown}");
@@ -79,51 +80,71 @@ fn the_end_of_a_delay_is_shown_once() {
     assert_eq!(block_lines(&console, &both), lines);
 }
 
+fn host(state: &str) -> HostView {
+    serde_json::from_value(serde_json::json!({
+        "name": "nas", "state": state, "since": "2026-11-23T09:00:00Z", "reasons": [],
+        "holds": [], "guests": [], "frozen": false, "emptying": false, "proving": false,
+        "proven": true }))
+    .unwrap()
+}
+
 #[test]
-fn a_stopped_guest_is_shown_with_its_name_and_how_and_when_it_stopped() {
-    let console =
-        Console::stdout("2026-11-23T18:00:00Z".parse().unwrap()).in_zone(jiff::tz::TimeZone::UTC);
-    assert_eq!(guest(&shown(201, "gpu", "running", None)), "201 gpu");
-    assert_eq!(guest(&shown(202, "", "paused", None)), "202 (paused)");
-    for (how, text) in [
-        (StopCause::Hibernated, "203 desktop (hibernated by spot since 17:02)"),
-        (StopCause::ShutDown, "203 desktop (shut down by spot since 17:02)"),
+fn a_guest_is_shown_with_its_name_and_how_it_stopped() {
+    let console = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
+    let (on, off) = (host("awake"), host("resting"));
+    let stopped = |how| shown(203, "desktop", "stopped", Some(how));
+    for (view, host, text) in [
+        (shown(201, "gpu", "running", None), &on, "gpu (201)"),
+        (shown(202, "", "paused", None), &on, "202 (paused)"),
+        (shown(202, "", "unknown", None), &off, "202 (stopped)"),
+        (stopped(StopCause::Hibernated), &off, "desktop (203, hibernated by spot)"),
+        (stopped(StopCause::ShutDown), &off, "desktop (203, shut down by spot)"),
+        (shown(204, "\u{1b}[2J", "running", None), &on, "\\u{1b}[2J (204)"),
     ] {
-        assert_eq!(
-            stopped_guest_line(&console, &shown(203, "desktop", "stopped", Some(how))),
-            text
-        );
+        assert_eq!(guest(&console, &view, host), text);
     }
-    assert_eq!(guest(&shown(204, "\u{1b}[2J", "running", None)), "204 \\u{1b}[2J");
+}
+
+#[test]
+fn a_power_off_in_progress_is_only_the_state_of_its_host() {
+    let now = "2026-11-23T18:01:00Z".parse().unwrap();
+    let mut all = Status { hosts: vec![host("leaving")], ..Status::blank(now) };
+    all.operations = serde_json::from_value(serde_json::json!([{ "id": 1, "host": "nas",
+        "purpose": "rest nas", "requests": ["power off nas"], "since": "2026-11-23T18:00:00Z" }]))
+    .unwrap();
+    let shown =
+        status(&Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC), &all, Detail::Verbose);
+    assert!(shown.contains("shutting down  18:00") && !shown.contains("power off"), "{shown}");
 }
 
 #[test]
 fn a_host_is_starting_since_its_wake_began_not_since_it_went_off() {
     let now = "2026-11-23T18:01:00Z".parse().unwrap();
     let mut all = Status::blank(now);
-    all.hosts = serde_json::from_value(serde_json::json!([{
-        "name": "nas", "state": "waking", "since": "2026-11-23T09:00:00Z", "reasons": [],
-        "holds": [], "guests": [], "frozen": false, "emptying": false, "proving": false,
-        "proven": true }]))
-    .unwrap();
+    all.hosts = vec![host("waking")];
     all.operations = serde_json::from_value(serde_json::json!([{ "id": 1, "host": "nas",
         "purpose": "wake nas", "requests": [], "since": "2026-11-23T18:00:00Z" }]))
     .unwrap();
     let console = Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC);
     let rendered = why(&console, &all.why(&"nas".into()).unwrap());
     assert!(rendered.lines().next().unwrap().ends_with(" since 18:00."), "{rendered}");
-    assert!(!status(&console, &all).contains("09:00"));
+    assert!(!status(&console, &all, Detail::Brief).contains("09:00"));
 }
 
 #[test]
 fn the_width_counts_columns_and_no_colour_codes() {
     assert_eq!(crate::terminal::output::display_width("映画 cafe\u{301}"), 9);
     let console = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
-    assert_eq!(style_lines(&console, Style::Yellow, "! one\n  two").lines().count(), 2);
+    assert_eq!(
+        styled_paragraph(&console, Style::Yellow, &"one ".repeat(console.width / 2 - 1))
+            .lines()
+            .count(),
+        2
+    );
     assert_eq!(console.style(Style::Yellow, "one\ntwo").lines().count(), 1);
     let dry_run = PlanView { mode: ModeCode::DryRun, ..PlanView::default() };
-    let drawn = plan(&console, &dry_run);
-    assert!(drawn.starts_with("Dry run: ") && !drawn.contains("\\u{"), "{drawn}");
+    let drawn = plan(&console, &dry_run, &[]);
+    assert!(drawn.starts_with("This is a dry run: ") && !drawn.contains("\\u{"), "{drawn}");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 //! Only time in which the service ran is counted.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use jiff::Timestamp;
 use spot_model::HostName;
@@ -13,6 +14,9 @@ use crate::ledger::{Entry, OnCause};
 pub struct OnTimes {
     /// In order of time; only the last period of a host may still be open.
     pub(super) hosts: BTreeMap<HostName, Vec<OnTime>>,
+    /// The times in which the service did not run. They begin at `Timestamp::MIN` before its first
+    /// start, and end at `Timestamp::MAX` while it is stopped.
+    pub(super) unobserved: Vec<Range<Timestamp>>,
     last_entry: Option<Timestamp>,
 }
 
@@ -38,11 +42,16 @@ impl OnTimes {
                     end(times, at);
                 }
             }
-            Entry::Stopped => self.end_all(at),
+            Entry::Stopped => {
+                self.end_all(at);
+                self.unobserved.push(at..Timestamp::MAX);
+            }
             // After a crash, nothing is known from the last sign of life on.
             Entry::Started { alive, .. } => {
-                let known_until = self.last_entry.max(*alive).unwrap_or(at).min(at);
+                let known_until = self.last_entry.max(*alive).unwrap_or(Timestamp::MIN).min(at);
                 self.end_all(known_until);
+                self.unobserved.pop_if(|time| time.end == Timestamp::MAX);
+                self.unobserved.push(known_until..at);
             }
             _ => {}
         }

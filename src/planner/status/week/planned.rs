@@ -142,6 +142,11 @@ impl<'p> Outlook<'p> {
         Some(Outlook::new(policy.as_deref()?, backups, &vote_outlook, status.at, days))
     }
 
+    /// The time up to which it reaches.
+    pub fn end(&self) -> Timestamp {
+        self.times.end
+    }
+
     /// The hours of a host by its windows and its vote alone.
     pub fn by_policy(&self, host: &HostName) -> HostHours {
         let outlook = self.policy.host(host).map(HostOutlook::by_policy).unwrap_or_default();

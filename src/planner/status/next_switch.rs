@@ -1,0 +1,137 @@
+//! When a host will really go off or come on. The end of one reason does not tell: another one may
+//! follow it. So this is read from the same hours that the week and the agenda show.
+
+use jiff::Timestamp;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use spot_messages::{ReasonCode, StateCode};
+
+use super::hosts::HostView;
+use super::week::{DAYS, HostHours, Outlook, WeekPeriod};
+use super::{Published, ReasonView, Status};
+use crate::ledger::OnKind;
+
+/// What happens to a host next if nobody intervenes. In a dry run it is what would happen.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "what", rename_all = "snake_case")]
+pub enum NextSwitch {
+    /// It goes off. If that is not `certain`, `at` is the earliest time.
+    Off { at: Timestamp, certain: bool },
+    /// It is on again. If that is not `certain`, it depends on a signal, a price or a repair.
+    On { at: Timestamp, certain: bool, because: String },
+    /// It is on for the next seven days.
+    StaysOn,
+    /// It is off for the next seven days.
+    StaysOff,
+}
+
+impl Published {
+    /// The status with the next switch of each host. That takes a forecast of the whole week, so it
+    /// is made on request and not in every turn.
+    pub fn status_with_forecast(&self) -> Status {
+        let mut status = self.status.clone();
+        self.add_forecast(&mut status.hosts);
+        status
+    }
+
+    /// Sets `next_switch` and `next_reason` of these hosts.
+    pub fn add_forecast(&self, hosts: &mut [HostView]) {
+        let Some(outlook) = Outlook::of(self, DAYS) else { return };
+        for host in hosts.iter_mut().filter(|host| host.switchable()) {
+            let hours = outlook.hours(host);
+            host.next_switch = next_switch(&host.state, &hours, self.status.at, outlook.end());
+            host.next_reason = next_reason(host, &hours, self.status.at);
+        }
+    }
+}
+
+impl ReasonView {
+    /// Whether the forecast has `period` for this reason.
+    pub fn explains(&self, period: &WeekPeriod) -> bool {
+        let is_vote =
+            matches!(self.code, ReasonCode::Votes | ReasonCode::NextVoter | ReasonCode::Rescue);
+        self.sentence == period.sentence || (is_vote && period.kind == OnKind::Vote)
+    }
+}
+
+/// `None` if the time depends on something whose end nobody knows. The forecast stops at `end`.
+fn next_switch(
+    state: &StateCode,
+    hours: &HostHours,
+    now: Timestamp,
+    end: Timestamp,
+) -> Option<NextSwitch> {
+    let is_up = matches!(state, StateCode::On | StateCode::Starting);
+    let (off_at, _) = hours.next_sleep(now);
+    if off_at == now {
+        let Some(first) = hours.periods.first() else {
+            return (*state == StateCode::Off).then_some(NextSwitch::StaysOff);
+        };
+        // The time in which a host boots ahead of a window does not say what it is needed for.
+        let cause = hours.periods.iter().find(|period| period.kind != OnKind::Switching);
+        let because = cause.unwrap_or(first).sentence.clone();
+        return Some(NextSwitch::On { at: first.from, certain: !first.open, because });
+    }
+    if !is_up {
+        return None;
+    }
+    if off_at < end && hours.next_change(now).is_some() {
+        return Some(NextSwitch::Off { at: off_at, certain: true });
+    }
+    match hours.periods.iter().find(|period| period.open) {
+        Some(open) => {
+            (now < open.from).then_some(NextSwitch::Off { at: open.from, certain: false })
+        }
+        None => Some(NextSwitch::StaysOn),
+    }
+}
+
+/// What keeps the host on, without a break, after its main reason has ended.
+fn next_reason(host: &HostView, hours: &HostHours, now: Timestamp) -> Option<WeekPeriod> {
+    let main = host.main_reason.as_ref()?;
+    let ends = main.until?;
+    let (off_at, _) = hours.next_sleep(now);
+    let certain = hours.periods.iter().take_while(|period| !period.open && period.until <= off_at);
+    let mut later = certain.filter(|period| ends < period.until);
+    later.find(|period| period.kind != OnKind::Switching && !main.explains(period)).cloned()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    fn at(hour: u64) -> Timestamp {
+        Timestamp::UNIX_EPOCH + Duration::from_hours(hour)
+    }
+
+    #[test]
+    fn only_a_time_that_the_forecast_knows_is_announced() {
+        use NextSwitch::*;
+        let (on, off) = (StateCode::On, StateCode::Off);
+        let wake = |certain| On { at: at(5), certain, because: "evenings".into() };
+        for (state, periods, expected) in [
+            (&on, &[(0, 2, false), (2, 6, false)][..], Some(Off { at: at(6), certain: true })),
+            (&on, &[(0, 2, false), (2, 6, true)], Some(Off { at: at(2), certain: false })),
+            (&on, &[(0, 6, true)], None),
+            (&on, &[(0, 9, false)], Some(StaysOn)),
+            (&on, &[], None),
+            (&off, &[(5, 6, false)], Some(wake(true))),
+            (&off, &[(5, 6, true)], Some(wake(false))),
+            (&off, &[(0, 6, false)], None),
+            (&off, &[], Some(StaysOff)),
+        ] {
+            let period = |&(from, until, open): &(u64, u64, bool)| WeekPeriod {
+                from: at(from),
+                until: at(until),
+                kind: OnKind::Schedule,
+                sentence: "evenings".into(),
+                open,
+            };
+            let hours =
+                HostHours { host: "host2".into(), periods: periods.iter().map(period).collect() };
+            assert_eq!(next_switch(state, &hours, at(0), at(9)), expected, "{state} {periods:?}");
+        }
+    }
+}
