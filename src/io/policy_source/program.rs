@@ -5,6 +5,7 @@
 //! background processes, and only with the transport of the owner's URL. It has its own process
 //! group, which is killed as a whole at a limit, because `ssh` and `index-pack` are its children.
 
+use std::convert::Infallible;
 use std::ffi::{OsStr, OsString};
 use std::fs;
 use std::path::Path;
@@ -158,16 +159,20 @@ impl RunningProgram {
                 let status = child.wait().await.map_err(|why| GitError::Absent(why.to_string()))?;
                 Ok((printed, status))
             };
+            let drain = async {
+                collect_stderr(&mut complaints, &mut stderr_bytes).await;
+                std::future::pending::<Infallible>().await
+            };
             tokio::select! {
                 ended = work => ended?,
                 full = until_too_large(limits.folder) => return Err(GitError::TooLarge(full)),
-                never = collect_stderr(&mut complaints, &mut stderr_bytes) => match never {},
+                never = drain => match never {},
             }
         };
         // The program ended by itself, so there is nothing to kill.
         self.group.disarm();
-        let last = async { match collect_stderr(&mut complaints, &mut stderr_bytes).await {} };
-        let _timed_out = tokio::time::timeout(STDERR_GRACE, last).await;
+        let rest = collect_stderr(&mut complaints, &mut stderr_bytes);
+        let _timed_out = tokio::time::timeout(STDERR_GRACE, rest).await;
         let (printed, status) = ended;
         if status.success() {
             Ok(printed)
@@ -184,20 +189,12 @@ async fn read_limited(from: &mut (impl AsyncRead + Unpin), most: u64) -> Result<
     if bytes.len() as u64 > most { Err(GitError::TooLarge(most)) } else { Ok(bytes) }
 }
 
-/// Reads all error output, so that the pipe never fills up, and keeps its beginning.
-async fn collect_stderr(
-    from: &mut (impl AsyncRead + Unpin),
-    stderr_bytes: &mut Vec<u8>,
-) -> std::convert::Infallible {
+/// Reads the error output to its end, so that the pipe never fills up, and keeps its beginning.
+async fn collect_stderr(from: &mut (impl AsyncRead + Unpin), stderr_bytes: &mut Vec<u8>) {
     let mut part = [0; 4096];
-    loop {
-        match from.read(&mut part).await {
-            Ok(0) | Err(_) => std::future::pending().await,
-            Ok(read) => {
-                let room = COMPLAINT_BYTES.saturating_sub(stderr_bytes.len());
-                stderr_bytes.extend_from_slice(&part[..read.min(room)]);
-            }
-        }
+    while let Ok(read @ 1..) = from.read(&mut part).await {
+        let room = COMPLAINT_BYTES.saturating_sub(stderr_bytes.len());
+        stderr_bytes.extend_from_slice(&part[..read.min(room)]);
     }
 }
 
@@ -277,6 +274,17 @@ mod tests {
             Err(GitError::TooLarge(3)),
             "more than was allowed"
         );
+    }
+
+    #[test]
+    fn a_call_ends_with_git_unless_a_child_keeps_the_error_output_open() {
+        let limits = GitLimits { within: STDERR_GRACE, ..LIMITS };
+        // On a busy machine, a single call may take this long by itself.
+        assert!((0..20).any(|_| run(&["version"], limits).is_ok()), "each call waited");
+        let lingering = "alias.x=!echo 'fatal: no' >&2; sleep 5 >/dev/null & exit 3";
+        let limits = GitLimits { within: Duration::from_secs(4), ..LIMITS };
+        let failed = GitError::Exited { code: Some(3), complaint: "no".into() };
+        assert_eq!(run(&["-c", lingering, "x"], limits), Err(failed));
     }
 
     /// An alias that would run for an hour, with a child process.
