@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::super::Commit;
 use super::super::program::{self, GitError, GitLimits, bytes_in, git};
-use super::{Branch, LISTING_BYTES, Signers};
+use super::{Branch, GitTransport, LISTING_BYTES, Signers};
 
 /// The branch's reference in the mirror.
 pub(super) const NEWEST: &str = "refs/spot/newest";
@@ -21,6 +21,10 @@ const FETCH_TIMEOUT: Duration = Duration::from_secs(90);
 const LOCAL_GIT_TIMEOUT: Duration = Duration::from_secs(20);
 /// The longest subject or name that is kept.
 const WORDS_CHARACTERS: usize = 200;
+/// A repository on this machine usually belongs to root, and git refuses to read that of another
+/// user. The owner has named it in `spot.yaml`, and `upload-pack` runs none of its hooks. git does
+/// not pass its own `-c` options on to that program.
+const LOCAL_UPLOAD_PACK: &str = "--upload-pack=git -c 'safe.directory=*' upload-pack";
 
 /// Why a step failed, with its remedy.
 #[derive(Debug)]
@@ -64,11 +68,18 @@ const REMEDIES: &[(&str, &str)] = &[
         "it wants to know who asks: use ssh with a key, or a credential helper of git",
     ),
     ("Authentication failed", "the credential helper of git gives a wrong password or token"),
-    ("dubious ownership", "git config --global --add safe.directory REPOSITORY, as spot's user"),
+    (
+        "dubious ownership",
+        "on the git server, give the repository to the user that spot logs in as",
+    ),
     ("couldn't find remote ref", "look at `branch` in spot.yaml, or push it"),
     ("not allowed", "an `insteadOf` of git's configuration leads to another transport"),
     ("cannot run ssh", "install the ssh client: apt install openssh-client"),
-    ("does not appear to be a git repository", "look at `git` in spot.yaml"),
+    (
+        "does not appear to be a git repository",
+        "check `git` in spot.yaml; a local repository must be readable by the user spot, and \
+         the service cannot see /root, /home and /tmp",
+    ),
 ];
 
 impl From<GitError> for MirrorError {
@@ -138,10 +149,20 @@ impl Mirror<'_> {
         Ok(String::from_utf8_lossy(&printed).trim().to_owned())
     }
 
+    /// The arguments of a command that reads `reference` from the branch's repository.
+    fn with_remote<'a>(&'a self, command: &[&'a str], reference: &'a str) -> Vec<&'a str> {
+        let mut arguments = command.to_vec();
+        if self.branch.transport == GitTransport::File {
+            arguments.push(LOCAL_UPLOAD_PACK);
+        }
+        arguments.extend(["--", &self.branch.url, reference]);
+        arguments
+    }
+
     /// The length of the repository's object ids; an error if the branch does not exist.
     pub(super) async fn remote_id_length(&self) -> Result<usize, MirrorError> {
         let reference = format!("refs/heads/{}", self.branch.name);
-        let arguments = ["ls-remote", "--exit-code", "--", &self.branch.url, &reference];
+        let arguments = self.with_remote(&["ls-remote", "--exit-code"], &reference);
         let limits =
             GitLimits { within: LOCAL_GIT_TIMEOUT, output_bytes: LISTING_BYTES, folder: None };
         match self.git(&arguments, limits).await {
@@ -176,7 +197,7 @@ impl Mirror<'_> {
         Ok(())
     }
 
-    /// Fetches the branch with its whole history.
+    /// Fetches the branch with all the history that the repository has.
     pub(super) async fn fetch(&self) -> Result<(), MirrorError> {
         self.prepare().await?;
         if bytes_in(&self.folder) > LARGEST_MIRROR_BYTES {
@@ -184,17 +205,17 @@ impl Mirror<'_> {
             self.prepare().await?;
         }
         let refspec = format!("+refs/heads/{}:{NEWEST}", self.branch.name);
-        let arguments = [
+        let command = [
             "fetch",
             "--quiet",
             "--no-tags",
             "--no-write-fetch-head",
             "--no-auto-maintenance",
             "--no-recurse-submodules",
-            "--",
-            &self.branch.url,
-            &refspec,
+            // Without this, git ignores the branch of a shallow clone, and still reports success.
+            "--update-shallow",
         ];
+        let arguments = self.with_remote(&command, &refspec);
         let limits = GitLimits {
             within: FETCH_TIMEOUT,
             output_bytes: LISTING_BYTES,

@@ -331,6 +331,23 @@ fn a_sha256_repository_is_supported() {
 }
 
 #[test]
+fn a_shallow_clone_is_followed() {
+    let mut home = Home::new();
+    home.commit("first", GOOD);
+    let id = home.commit("second", GOOD);
+    let origin = format!("file://{}", home.work().display());
+    let clone = home.folder.path().join("shallow").display().to_string();
+    home.git(&["clone", "--quiet", "--depth=1", &origin, &clone]);
+    let branch = Branch::new(&clone, "main", "policies", Duration::from_secs(60)).unwrap();
+    let mut source = home.source_of(branch);
+    assert_eq!(taken(&mut source).0.id, id);
+    home.commit("third", OTHER);
+    home.git(&["-C", &clone, "pull", "--quiet", "--ff-only"]);
+    let (commit, spare) = taken(&mut source);
+    assert_eq!((commit.rewritten, spare), (false, 1));
+}
+
+#[test]
 fn hooks_of_the_mirror_do_not_run() {
     let mut home = Home::new();
     home.commit("good", GOOD);
