@@ -9,7 +9,8 @@
 # The quorum needs two of the three hosts, so host2 and host3 take turns. host2 sleeps while host3
 # renders, and stays on for its vote while host3 sleeps. `spot quorum` shows what may be off together.
 #
-# Check this file with `spot check policies`; try it with `spot demo`.
+# Check this file with `spot check policies`; try it with
+# `spot demo --policies policies --world policies/worlds/homelab.yaml`.
 
 timezone: Europe/Berlin
 

@@ -379,7 +379,7 @@ fn visits(home: &Home, name: &str, door: &Door, from: Timestamp) -> Vec<(Duratio
 }
 
 /// The journal of a host that `spot` woke a day ago, so that no lease keeps it on.
-fn woken_before(host: &HostName, start: Timestamp) -> [Entry; 2] {
+pub fn woken_before(host: &HostName, start: Timestamp) -> [Entry; 2] {
     [
         Entry::HostJoined { host: host.clone(), first_look: true, same_boot: false },
         Entry::HostUp {

@@ -216,6 +216,10 @@ impl Browser {
         let size = "return [innerWidth, document.documentElement.scrollHeight]";
         let size = self.script(size).await;
         let clip = json!({ "x": 0, "y": 0, "width": size[0], "height": size[1], "scale": 1 });
+        self.cropped_picture(clip, place).await;
+    }
+
+    async fn cropped_picture(&self, clip: Value, place: &Path) {
         let params = json!({ "format": "png", "captureBeyondViewport": true, "clip": clip });
         let shot = self.chromium("Page.captureScreenshot", params).await;
         let file = fs::File::create(place).expect("a place for it");
@@ -759,10 +763,9 @@ fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
     });
 }
 
-/// `spot demo --page`: the reference day, watched live.
+/// `spot demo --page`, watched live.
 ///
-/// With `SPOT_PICTURES=FOLDER` it continues until a person asks for host3, and stores the pictures
-/// for the manual there.
+/// With `SPOT_PICTURES=FOLDER` it stores the pictures for the manual there.
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
 fn a_demo_can_be_watched_live_and_accepts_commands() {
@@ -776,15 +779,15 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
         let url = line.split_whitespace().find(|word| word.starts_with("http://")).expect("where");
         browser.goto(url).await;
         browser.script("window.sameAsBefore = true").await;
-        // host2 comes up for its window, guests migrate to it, and the page shows their progress.
-        let host2 = host("host2");
+        // host3 comes up on request, a guest migrates to it, and the page shows the progress.
+        let host3 = host("host3");
         browser
-            .until(&format!("document.querySelector(\"{host2}\").dataset.state === 'waking'"))
+            .until(&format!("document.querySelector(\"{host3}\").dataset.state === 'waking'"))
             .await;
         browser.until("document.querySelector('progress.guest')").await;
         browser.until("/\\w+: .* of .* GB, \\d+ MB.s/.test(document.body.innerText)").await;
         browser
-            .until(&format!("document.querySelector(\"{host2}\").dataset.state === 'awake'"))
+            .until(&format!("document.querySelector(\"{host3}\").dataset.state === 'awake'"))
             .await;
         assert_eq!(
             browser.script("return window.sameAsBefore").await,
@@ -804,6 +807,7 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
         browser.click("button.primary").await;
         browser.until("document.querySelector('form[action=\"/logout\"]')").await;
         if let Some(place) = std::env::var_os("SPOT_PICTURES") {
+            demo.says(PAST_WEEK_IS_COMPLETE);
             pictures(browser, url, Path::new(&place)).await;
         }
         browser.goto(&format!("{url}ask/freeze/host1")).await;
@@ -819,19 +823,40 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
     });
 }
 
-/// The time on the page, in hours.
-const HOURS: &str = "(() => {
-    const time = document.getElementById('clock').innerText.split(' ')[1];
-    const [hour, minute] = time.split(':').map(Number);
-    return hour + minute / 60;
-})()";
+const PAST_WEEK_IS_COMPLETE: &str = "The past week and its savings are now complete";
 
-/// Takes pictures on a desktop by day and on a phone by night, while something happens. This takes
-/// minutes of real time, but a wait is limited to one, so it waits by quarters of an hour.
+/// With `SPOT_PICTURES=FOLDER` it stores the picture for the README there.
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
+fn the_past_week_of_the_three_tiers_is_drawn() {
+    browsed(async |browser| {
+        let folder = tempfile::tempdir().expect("a folder");
+        let mut demo = spot();
+        demo.current_dir(spot_testkit::root().join("policies")).env("TMPDIR", folder.path());
+        demo.args(["demo", "--policies", "three-tiers", "--world", "worlds/three-tiers.yaml"]);
+        let mut demo = Running::start(demo.args(["--page", "127.0.0.1:0"]));
+        let line = demo.says("The page is at ");
+        let url = line.split_whitespace().find(|word| word.starts_with("http://")).expect("where");
+        demo.says(PAST_WEEK_IS_COMPLETE);
+        browser.dressed(1100, "light").await;
+        browser.goto(&format!("{url}week")).await;
+        browser.until("/\\b168\\sh/.test(document.getElementById('past').innerText)").await;
+        if let Some(place) = std::env::var_os("SPOT_PICTURES") {
+            let clip = "const { x, y, width, height } =
+                document.getElementById('past').getBoundingClientRect();
+                return { x, y, width, height, scale: 1 }";
+            let place = Path::new(&place).join("three-tiers.png");
+            browser.cropped_picture(browser.script(clip).await, &place).await;
+        }
+    });
+}
+
+/// Takes pictures on a desktop by day and on a phone by night.
 async fn pictures(browser: &Browser, url: &str, place: &Path) {
-    // One night of host3 is skipped, and it is booked for Saturday.
+    // host3 is booked for Thursday and Saturday, so that host2 can skip Thursday's evening.
     for action in [
-        "off/host3?from=2026-11-26T00:00&until=2026-11-27T00:00",
+        "on/host3?from=2026-11-26T12:00&until=2026-11-26T23:30",
+        "off/host2?from=2026-11-26T17:00&until=2026-11-26T23:00",
         "on/host3?from=2026-11-28T10:00&until=2026-11-28T22:00",
     ] {
         browser.goto(&format!("{url}ask/book-{action}")).await;
@@ -839,16 +864,7 @@ async fn pictures(browser: &Browser, url: &str, place: &Path) {
         browser.until("location.pathname === '/week'").await;
     }
     browser.dressed(1280, "light").await;
-    for quarter in 32..=35 {
-        browser.until(&format!("{HOURS} * 4 >= {quarter}")).await;
-    }
-    browser.until("document.querySelector('.lane[data-state=resting]')").await;
     browser.picture(&place.join("week.png")).await;
-    browser.goto(url).await;
-    for quarter in 36..=41 {
-        browser.until(&format!("{HOURS} * 4 >= {quarter}")).await;
-    }
-    browser.until("document.querySelector('progress.guest')").await;
     for (width, dress, name) in [(1280, "light", "page.png"), (PHONE, "dark", "phone.png")] {
         browser.dressed(width, dress).await;
         browser.goto(url).await;

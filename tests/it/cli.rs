@@ -7,6 +7,7 @@ mod announced;
 mod another_hour;
 mod bookings;
 mod bundle;
+mod demo;
 mod guests_in_use;
 mod one_subject;
 mod outlook;
@@ -907,9 +908,9 @@ fn the_demo_shows_a_day_without_a_violation() {
     let kinds = |kind: &str| events.iter().any(|event| event["kind"] == kind);
     assert!(kinds("lease_granted"));
     assert!(events.iter().any(|event| event["what"] == "blocked: a backup runs on host3"));
-    // host2 and host3 take turns with the vote, so each of them sleeps for hours.
-    for host in ["host2", "host3"] {
-        assert!(summary["awake_hours"][host].as_f64().is_some_and(|on| on < 18.0), "{summary}");
+    // host2 sleeps while host3 is on and has the vote.
+    for (host, at_most) in [("host2", 22.0), ("host3", 5.0)] {
+        assert!(summary["awake_hours"][host].as_f64().is_some_and(|on| on < at_most), "{summary}");
     }
     let served = fs::read_to_string(&requests).expect("written");
     let first: Value = serde_json::from_str(served.lines().next().expect("a request")).unwrap();
@@ -929,9 +930,12 @@ fn the_demo_tells_its_day_in_about_forty_lines() {
     assert!(day.lines().count() <= 38, "{out}");
     for once in [
         "the power-off of host3 waits: a backup runs on host3",
-        "guest render runs only on host3, so it is shut down while host3 is off",
+        "guest desktop runs only on host3, so it is shut down while host3 is off",
         "host2 is off: nothing needs it",
         "▒ vote",
+        "guest minecraft moved host2 → host3",
+        "refused: host2 stays on",
+        "(2 live)",
     ] {
         assert_eq!(day.matches(once).count(), 1, "{once}: {out}");
     }
@@ -947,8 +951,10 @@ fn the_demo_wakes_a_host_and_lets_it_sleep_by_the_policy_of_the_readme() {
     let demo = spot().args(["demo", "--policies"]).arg(folder.path()).output();
     let (code, out, err) = exit_and_output(&demo.expect("it runs"));
     assert_eq!(code, 0, "{err}");
-    let (_, evening) = out.split_once("wake host3: policy evenings").expect(&out);
-    assert!(evening.contains("host3 is off") && evening.contains("··████████████··"), "{out}");
+    for part in ["host2 is off", "host3 is off", "▒████████████▒", "QDevice would save"]
+    {
+        assert!(out.contains(part), "{part}: {out}");
+    }
 }
 
 /// A guest that stays keeps its host on for months.

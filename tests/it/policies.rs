@@ -12,10 +12,11 @@ use spot_policy::votes::{Votes, never_off};
 use crate::fixture::spot;
 
 /// The policies, and the simulated cluster for each.
-const HOMES: [(&str, &str); 10] = [
+const HOMES: [(&str, &str); 11] = [
     ("policies/three-tiers", "policies/worlds/three-tiers.yaml"),
     ("policies/machines", "policies/worlds/machines.yaml"),
-    ("policies", "src/app/cli/demo/world.yaml"),
+    ("policies", "policies/worlds/homelab.yaml"),
+    ("policies/default-votes", "policies/worlds/default-votes.yaml"),
     ("policies/qdevice", "policies/worlds/qdevice.yaml"),
     ("policies/five-hosts", "policies/worlds/five-hosts.yaml"),
     ("policies/local-model", "policies/worlds/local-model.yaml"),
@@ -112,7 +113,7 @@ fn the_demo_names_the_rules_that_match_none_of_its_guests() {
     let folder = tempfile::tempdir().expect("a folder");
     let policy = "hosts: { host1: { tier: low } }\nguests:\n\
                   - { match: { name: router }, pinned: true }\n\
-                  - { match: { name: jellyfin }, otherwise: shutdown }\n";
+                  - { match: { name: plex }, otherwise: shutdown }\n";
     std::fs::write(folder.path().join("home.yaml"), policy).expect("written");
     let mut demo = spot();
     demo.env("TMPDIR", folder.path()).args(["demo", "--policies"]).arg(folder.path());

@@ -22,7 +22,7 @@ const HOMES: [&str; 8] = [
     include_str!("../../src/story/shapes/single.yaml"),
     include_str!("../../src/app/cli/demo/stock.yaml"),
     include_str!("../../src/app/cli/demo/habits.yaml"),
-    include_str!("../../src/app/cli/demo/world.yaml"),
+    include_str!("../../policies/worlds/homelab.yaml"),
 ];
 const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 /// Times are minutes since Monday 00:00.

@@ -6,10 +6,12 @@
 //! wake-up packets stay in memory.
 
 mod advice;
+mod home;
 mod hours;
 mod narrator;
 mod pace;
 mod page;
+mod past_week;
 mod script;
 mod setup;
 mod stories;
@@ -18,50 +20,38 @@ mod summary;
 mod tests;
 mod wording;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
-use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::Context;
+use home::{Home, Origin};
 use jiff::Timestamp;
 use narrator::{EventPrinter, Format, Narrator, UserEvent};
 use pace::{Publications, SkippingBackend};
-use script::{Script, UserCommand};
-use serde_json::Value;
+use script::UserCommand;
 use spot_backend::{AnyBackend, Backend, Clock, WorkGuard};
-use spot_messages::list;
-use spot_model::{HostName, Mode, Tier};
-use spot_planner::status::{CommandState, Published};
-use spot_policy::text::{self, PolicyFile};
-use spot_policy::{GuestTraits, Policy};
+use spot_model::Mode;
+use spot_planner::ledger::Entry;
+use spot_planner::status::{CommandState, Published, StateCode};
+use spot_policy::Policy;
 use spot_pve::{Endpoint, Endpoints, PveBackend};
 use spot_service::journal::{Journal, JournalStore};
-use spot_service::{InboxReceivers, PolicyUpdate, Service, ServiceSettings, Submission};
-use spot_sim::{
-    LeapClock, Log, MemoryTransport, MemoryWaker, SharedWorld, Tally, World, draw_faults,
-};
+use spot_service::{Command, InboxReceivers, PolicyUpdate, Service, ServiceSettings, Submission};
+use spot_sim::{LeapClock, Log, MemoryTransport, MemoryWaker, SharedWorld, Tally};
 use summary::DemoSummary;
 use tokio::sync::{Notify, mpsc, oneshot, watch};
 
 use super::bundle::Bundle;
 use super::{DemoArgs, simulate};
-use crate::check;
 use crate::connect::journal_error;
 use crate::terminal::Exit;
 use crate::terminal::output::{self, Console, Style};
 
-/// The defaults without `--policies` and `--world`: three hosts with equal votes on a working day.
-const POLICIES: &str = include_str!("../../../policies/homelab.yaml");
-const WORLD: &str = include_str!("demo/world.yaml");
 /// This long after a command, the service knows whether it can be carried out.
 const JUDGED_WITHIN: Duration = Duration::from_secs(40);
 /// The number of commands that wait for the next turn.
 const MAILBOX_SIZE: usize = 16;
-
-/// The maximum length of a demo that runs until Ctrl-C.
-const DAYS_AT_MOST: u16 = 30;
 
 pub use stories::HELP as STORY_HELP;
 
@@ -78,47 +68,11 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
     play(args, Home::read(args)?).await
 }
 
-/// The cluster of a demo, its policy, and what happens there.
-struct Home {
-    policy: Policy,
-    world: World,
-    script: Script,
-    bundle: Option<Bundle>,
-    days: u16,
-}
-
-impl Home {
-    fn read(args: &DemoArgs) -> anyhow::Result<Home> {
-        let days = args.days.unwrap_or(if args.page.is_some() { DAYS_AT_MOST } else { 1 });
-        let bundle = args.bundle.as_deref().map(Bundle::read).transpose()?;
-        let policy = match &bundle {
-            Some(bundle) => bundle.policy()?,
-            None => policy(args.policies.as_deref())?,
-        };
-        let world = match (&bundle, &args.world) {
-            (Some(bundle), _) => bundle.world(),
-            (None, Some(path)) => simulate::read_text(path)?,
-            (None, None) => built_in_world(&policy)?,
-        };
-        let mut world = World::read(&world).map_err(anyhow::Error::msg)?;
-        if args.policies.is_some() {
-            warn_of_unused_rules(&policy, &world);
-        }
-        let mut script = Script::new(&policy, &world);
-        if let Some(bundle) = &bundle {
-            // With a bundle, no commands are added to those in its journal.
-            script = script.without_people(bundle.here());
-        }
-        world.add_script(script.cluster_events(&policy)?);
-        if let Some(seed) = args.seed {
-            world.add_script(draw_faults(seed, &simulate::fault_scope(&world, days)));
-        }
-        Ok(Home { policy, world, script, bundle, days })
-    }
-}
-
 async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
-    let Home { policy, world, script, bundle, days } = home;
+    let past_week = args.page.map(|_| past_week::start(&home)).transpose()?;
+    let initial_entries = home.initial_entries();
+    let Home { policy, origin, world, script, days, .. } = home;
+    let bundle = origin.bundle();
     let start = world.start();
     let (clock, setting_up) = start_clock(start, args.page.is_some());
     let cluster = world.cluster().to_owned();
@@ -131,7 +85,7 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let store = journal(folder.as_ref(), &cluster)?;
     let here = script.here.clone();
     let settings = ServiceSettings { cluster, mode: Mode::Act, here, price: Some(page::price()) };
-    let service = new_service(backend, store, settings, &policy, bundle.as_ref())?;
+    let service = new_service(backend, store, settings, &initial_entries, bundle)?;
     let published = service.published();
 
     let console = Console::stdout(start).in_zone(script.zone.clone());
@@ -140,13 +94,13 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let (user_events, user_event_receiver) = mpsc::unbounded_channel();
     let narrator =
         Narrator::new(printer, world.clone(), user_event_receiver, output_closed.clone());
-    narrator.print_introduction(days, &policy, bundle.as_ref())?;
+    narrator.print_introduction(days, &policy, bundle)?;
     let narrating = tokio::task::spawn_local(narrator.narrate(service.entries().subscribe()));
 
     let (mailbox, submissions) = mpsc::channel(MAILBOX_SIZE);
-    if let Some((listen, folder)) = args.page.zip(folder.as_ref()) {
-        let page = page::open(listen, folder, &service, mailbox.clone(), &script.zone).await?;
-        tokio::task::spawn_local(page);
+    if let Some(((listen, folder), past_week)) = args.page.zip(folder.as_ref()).zip(past_week) {
+        let page = page::open(listen, folder, &service, mailbox.clone(), &script.zone, past_week);
+        tokio::task::spawn_local(page.await?);
     } else {
         // This switches the skipping of idle turns on. A page needs a clock that runs evenly.
         publications.get_or_init(|| published.clone());
@@ -169,7 +123,7 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
         summary.print_json()?;
     } else {
         let published = published.borrow().clone();
-        print_hours(&console, &store, &published, &tally, start..clock.true_instant())?;
+        print_hours(&console, &store, &published, &tally, &origin, start..clock.true_instant())?;
         summary.print_briefly(&console)?;
         if bundle.is_none() {
             suggest(&console, args)?;
@@ -201,17 +155,15 @@ fn start_clock(start: Timestamp, has_page: bool) -> (LeapClock, WorkGuard) {
     (clock, setting_up)
 }
 
-/// The service of the demo. With a bundle, it begins with that bundle's journal and doors.
+/// The service of the demo. With a bundle, it has that bundle's doors.
 fn new_service(
     backend: impl Backend + 'static,
     mut store: JournalStore,
     settings: ServiceSettings,
-    policy: &Policy,
+    initial_entries: &[Entry],
     bundle: Option<&Bundle>,
 ) -> anyhow::Result<Service<AnyBackend>> {
-    if let Some(bundle) = bundle {
-        store.record(backend.now(), &bundle.entries(policy)).map_err(journal_error)?;
-    }
+    store.record(backend.now(), initial_entries).map_err(journal_error)?;
     let mut service = Service::new(AnyBackend::new(backend), store, settings);
     if let Some(bundle) = bundle {
         service.set_doors(&bundle.doors());
@@ -256,14 +208,20 @@ fn print_hours(
     store: &JournalStore,
     published: &Published,
     tally: &Tally,
+    origin: &Origin,
     played: Range<Timestamp>,
 ) -> anyhow::Result<()> {
     let week = hours::week(store.journal(), published)?;
-    output::line(&hours::bars(console, &week, tally, played.start, played.end))?;
+    let untested = hours::kept_on_untested(&week, &published.status);
+    output::line(&hours::bars(console, &week, &untested, tally, &played))?;
     let length = played.end.duration_since(played.start).unsigned_abs();
     let saved = hours::saved(&published.status.savings, length);
     for line in console.wrapped("", "", &saved).lines() {
         output::line(&console.style(Style::Bold, line))?;
+    }
+    let votes = hours::cost_of_votes(&week, &untested, published, origin, length);
+    for sentence in hours::untested_wakes(&untested).into_iter().chain(votes) {
+        output::line(&console.wrapped("", "", &sentence))?;
     }
     Ok(())
 }
@@ -272,7 +230,7 @@ fn print_hours(
 fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
     let first = match args.page {
         Some(_) => ("demo --seed 7", "the same day with random faults"),
-        None => ("demo --page 127.0.0.1:8010", "the same day in the web UI"),
+        None => ("demo --page 127.0.0.1:8010", "the same home in the web UI"),
     };
     let commands = [
         first,
@@ -289,63 +247,6 @@ fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
 fn program() -> String {
     let program = std::env::args_os().next().unwrap_or_else(|| "spot".into());
     output::escaped(&program.to_string_lossy())
-}
-
-/// Names the guest rules that match no simulated guest. An owner's policies are written for other
-/// guests, and without this remark the demo would seem to show what those rules do.
-fn warn_of_unused_rules(policy: &Policy, world: &World) {
-    let rule_of = |guest: &spot_sim::guests::Guest| {
-        let rule = policy.guest_rule(&GuestTraits {
-            vmid: guest.vmid,
-            kind: guest.kind,
-            name: Some(guest.name.as_str()),
-            tags: &guest.tags(),
-            pool: guest.pool(),
-        })?;
-        Some(policy.rule_number(rule))
-    };
-    let used: BTreeSet<usize> = world.guests().filter_map(rule_of).collect();
-    let unused = (0..policy.guest_rules().len()).filter(|number| !used.contains(number));
-    let unused: Vec<String> = unused.map(|number| format!("guests[{number}]")).collect();
-    if !unused.is_empty() {
-        let rules = list(&unused);
-        output::remark(&format!(
-            "No guest of the simulated cluster matches {rules} of the policies. `--bundle` \
-             simulates your own cluster, and `--world` any other."
-        ));
-    }
-}
-
-fn policy(named: Option<&Path>) -> anyhow::Result<Policy> {
-    if let Some(path) = named {
-        return check::load_policy(path);
-    }
-    let file = PolicyFile { name: "homelab.yaml".into(), text: POLICIES.into() };
-    text::read(&[file]).policy.context("the built-in policies are not valid")
-}
-
-/// The built-in cluster. If the hosts of `tier: low` are a majority, only they are on at first: the
-/// others would never go off, because `spot` powers off only hosts that it has seen to wake.
-fn built_in_world(policy: &Policy) -> anyhow::Result<String> {
-    let mut world: Value = serde_yaml::from_str(WORLD)?;
-    let is_low = |name: &Value| {
-        let name = HostName::new(name.as_str().unwrap_or_default());
-        policy.host(&name).is_some_and(|host| host.tier == Tier::Low)
-    };
-    let hosts = world["hosts"].as_array_mut().context("the built-in cluster has no hosts")?;
-    let low_hosts = hosts.iter().filter(|host| is_low(&host["name"])).count();
-    if 2 * low_hosts <= hosts.len() {
-        return Ok(WORLD.to_owned());
-    }
-    for host in hosts {
-        host["state"] = if is_low(&host["name"]) { "on" } else { "off" }.into();
-    }
-    for guest in world["guests"].as_array_mut().into_iter().flatten() {
-        if !is_low(&guest["host"]) {
-            guest["state"] = "stopped".into();
-        }
-    }
-    Ok(world.to_string())
 }
 
 /// The simulated user.
@@ -369,6 +270,9 @@ impl User {
         for UserCommand { at, command, typed } in commands {
             let after = at.duration_since(start).unsigned_abs();
             working = self.clock.sleep_until(after, working).await;
+            if self.is_pointless(&command) {
+                continue;
+            }
             self.report(UserEvent::Typed(format!("{} runs `{typed}`", script::USER)));
             let by = script::USER.to_owned();
             let submission = Submission { command, by, confirmed: true, reply_to: None };
@@ -384,6 +288,14 @@ impl User {
         // An error means that the service has ended already.
         let _ = end_sender.send(());
         drop(working);
+    }
+
+    /// Nobody turns off a host that is off.
+    fn is_pointless(&self, command: &Command) -> bool {
+        let Command::Down { hosts, .. } = command else { return false };
+        let published = self.published.borrow();
+        let mut named = published.status.hosts.iter().filter(|host| hosts.contains(&host.name));
+        named.all(|host| host.state == StateCode::Off)
     }
 
     fn refusal_since(&self, sent: Timestamp) -> Option<String> {

@@ -1,16 +1,23 @@
-//! The end of a demo: the hours of each host as bars, and what their sleep has saved.
+//! The end of a demo: the hours of each host as bars, what their sleep has saved, and what the
+//! votes have cost.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::{BlockCode, list};
+use spot_model::HostName;
 use spot_planner::ledger::OnKind;
-use spot_planner::status::week::{HostWeek, Week};
-use spot_planner::status::{ClusterHistory, EntryKind, Published, Savings};
+use spot_planner::status::week::{self, CauseTotal, HostWeek, Week};
+use spot_planner::status::{ClusterHistory, EntryKind, Published, Savings, Status};
 use spot_service::journal::{HistoryFilter, Journal};
 use spot_sim::Tally;
 
+use super::home::Origin;
+use super::page;
 use crate::terminal::output::{Console, Style, display_width, escaped};
 
+const DAY: Duration = Duration::from_hours(24);
 /// A bar has a sign for each half hour of the last day.
 const CELL: Duration = Duration::from_mins(30);
 const CELLS: u32 = 48;
@@ -27,14 +34,27 @@ pub fn week(journal: &Journal, published: &Published) -> anyhow::Result<Week> {
     Ok(Week::of(published, &past.on_times, None))
 }
 
-/// The bars of the last day before `end`. The hours beside them are those of the whole demo.
+/// The hosts that could not sleep because waking them has not been tested. The planner gives such a
+/// host the vote, as it stays on anyway, so other votes would not have saved its hours.
+pub fn kept_on_untested(week: &Week, status: &Status) -> Vec<HostName> {
+    let is_untested =
+        |name: &HostName| status.hosts.iter().any(|host| host.name == *name && !host.proven);
+    let is_idle = |cause: &CauseTotal| {
+        cause.kind == OnKind::Vote || cause.code == BlockCode::Unproven.as_str()
+    };
+    let idle = week.hosts.iter().filter(|hours| hours.causes.iter().any(is_idle));
+    idle.map(|hours| hours.host.clone()).filter(is_untested).collect()
+}
+
+/// The bars of the last day that was `played`. The hours beside them are those of the whole demo.
 pub fn bars(
     console: &Console,
     week: &Week,
+    untested: &[HostName],
     tally: &Tally,
-    start: Timestamp,
-    end: Timestamp,
+    played: &Range<Timestamp>,
 ) -> String {
+    let Range { start, end } = *played;
     let from = start.max(end - CELL * CELLS);
     let cells = (0..CELLS).map(|nth| from + CELL * nth).take_while(|cell| *cell + CELL / 2 < end);
     let cells = Vec::from_iter(cells);
@@ -48,27 +68,28 @@ pub fn bars(
     let mut out = format!("\n{}\n", console.style(Style::Bold, title));
     out += &format!("  {:width$}  {}\n", "", console.style(Style::Dim, axis.trim_end()));
     for hours in &week.hosts {
-        let bar = String::from_iter(cells.iter().map(|cell| sign(hours, *cell + CELL / 2)));
+        let is_untested = untested.contains(&hours.host);
+        let signs = cells.iter().map(|cell| sign(hours, *cell + CELL / 2, is_untested));
+        let bar = String::from_iter(signs);
         let on = Duration::from_secs(tally.awake_seconds(&hours.host)).as_secs_f64() / 3600.0;
         out += &format!("  {:width$}  {bar}  {on:4.1} h\n", name(hours));
     }
     out + &format!("  {:width$}  {}\n", "", console.style(Style::Dim, LEGEND))
 }
 
-fn sign(hours: &HostWeek, at: Timestamp) -> char {
+fn sign(hours: &HostWeek, at: Timestamp, is_untested: bool) -> char {
     let period = hours.past.iter().find(|period| (period.from..period.until).contains(&at));
     match period.map(|period| period.kind) {
         None => '·',
         Some(OnKind::AlwaysOn | OnKind::Schedule) => '█',
         Some(OnKind::Person) => '▓',
-        Some(OnKind::Vote) => '▒',
+        Some(OnKind::Vote) if !is_untested => '▒',
         Some(_) => '░',
     }
 }
 
 /// What was saved within `length`, compared with hosts that idle instead of sleeping.
 pub fn saved(savings: &Savings, length: Duration) -> String {
-    const DAY: Duration = Duration::from_hours(24);
     let off = Duration::from_secs(savings.total.asleep_seconds.unwrap_or(0));
     let off = format!("Hosts were off for {:.1} h", off.as_secs_f64() / 3600.0);
     let (Some(kwh), Some(money), Some(currency)) =
@@ -78,9 +99,76 @@ pub fn saved(savings: &Savings, length: Duration) -> String {
     };
     let saved =
         format!("{off} and saved {:.2} kWh, or {:.2} {currency}", kwh.number(), money.number());
+    format!("{saved}{}.", a_year(money.number(), currency, length))
+}
+
+/// ` (55 EUR a year)`, if `money` was counted for at least a day.
+fn a_year(money: f64, currency: &str, length: Duration) -> String {
     if length < DAY {
-        return format!("{saved}.");
+        return String::new();
     }
-    let a_year = money.number() * (DAY * 365).div_duration_f64(length);
-    format!("{saved} ({a_year:.0} {currency} a year).")
+    format!(" ({:.0} {currency} a year)", money * (DAY * 365).div_duration_f64(length))
+}
+
+pub fn untested_wakes(untested: &[HostName]) -> Option<String> {
+    let hosts = list(untested.iter().map(|host| escaped(host.as_str())));
+    let them = if untested.len() == 1 { "it" } else { "them" };
+    (!untested.is_empty()).then(|| {
+        format!(
+            "{hosts} could not sleep, because waking {them} has not been tested. To simulate a \
+             tested host, give it a `mac` and `wake: {{ proven: true }}` in the policy."
+        )
+    })
+}
+
+/// How long hosts were on only for the quorum within `length`, and what that has cost.
+pub fn cost_of_votes(
+    week: &Week,
+    untested: &[HostName],
+    published: &Published,
+    origin: &Origin,
+    length: Duration,
+) -> Option<String> {
+    let mut voters = Vec::new();
+    let mut hours = 0.0;
+    let mut kwh = Some(0.0);
+    for host in week.hosts.iter().filter(|host| !untested.contains(&host.host)) {
+        // A cause has no remedy if guests would keep the host on anyway.
+        let is_avoidable =
+            |cause: &&CauseTotal| cause.kind == OnKind::Vote && !cause.remedy.is_empty();
+        let seconds = host.causes.iter().filter(is_avoidable).map(|cause| cause.seconds).sum();
+        let on = Duration::from_secs(seconds).as_secs_f64() / 3600.0;
+        if on < 1.0 {
+            continue;
+        }
+        voters.push(escaped(host.host.as_str()));
+        hours += on;
+        let watts = published.policy.as_ref()?.host(&host.host)?.watts.figures;
+        kwh = kwh.zip(watts).map(|(kwh, watts)| kwh + on * (watts.idle - watts.off) / 1000.0);
+    }
+    let (were, their) = match voters.len() {
+        0 => return None,
+        1 => ("was", "its vote"),
+        _ => ("were", "their votes"),
+    };
+    let counted = length.min(DAY * week::DAYS);
+    let period = if counted < length { " of the last week" } else { "" };
+    let fact = format!(
+        "{} {were} on for {hours:.1} h{period} only because the cluster needed {their}.",
+        list(&voters)
+    );
+    let amount = kwh.map_or("these hours".to_owned(), |kwh| {
+        let price = page::price();
+        let money = kwh * f64::from(page::PRICE_MILLIONTHS) / 1e6;
+        format!("another {kwh:.2} kWh{}", a_year(money, &price.currency, counted))
+    });
+    // Which remedies are safe depends on storages and HA. Both suit the built-in cluster.
+    Some(match origin {
+        Origin::BuiltIn => {
+            format!("{fact} More votes for the always-on host or a QDevice would save {amount}.")
+        }
+        Origin::WorldFile | Origin::Bundle(_) => {
+            format!("{fact} `spot quorum --advise` shows how to save {amount}.")
+        }
+    })
 }

@@ -15,14 +15,15 @@ use std::time::Duration;
 use jiff::tz::TimeZone;
 use spot_backend::Backend;
 use spot_model::HostName;
-use spot_planner::status::{EntryView, Price};
+use spot_planner::status::{EntryView, Price, ServiceTrouble};
 use spot_pve::Secret;
 use spot_remote::control::ControlServer;
 use spot_remote::web::{self, ProcessCounters, ServiceFeed, Web};
 use spot_service::{Service, Submission};
 use tokio::sync::broadcast::error::RecvError;
-use tokio::sync::{broadcast, mpsc};
+use tokio::sync::{broadcast, mpsc, watch};
 
+use super::past_week::{self, PastWeek};
 use crate::terminal::{output, parse};
 
 const PASSWORD: &str = "demo";
@@ -30,8 +31,9 @@ const PASSWORD: &str = "demo";
 const BUSY_INTERVAL: Duration = Duration::from_secs(5);
 /// How much faster than real time the clock runs then: a host boots in ten seconds.
 const BUSY_SPEED: u32 = 10;
-/// While nothing happens, time runs faster.
-const QUIET_SPEED: u32 = 1_000;
+/// While nothing happens, time runs faster, but the times in a dialog must still hold when it has
+/// been read.
+const QUIET_SPEED: u32 = 30;
 
 /// The number of folder names that are tried.
 const FOLDER_ATTEMPTS: u32 = 100;
@@ -41,9 +43,11 @@ pub fn pause(leap: Duration) -> Duration {
     if leap <= BUSY_INTERVAL { leap / BUSY_SPEED } else { leap / QUIET_SPEED }
 }
 
-/// The price of a kilowatt-hour in the simulated home.
+/// The price of a kilowatt-hour in the simulated home, in millionths of a euro.
+pub const PRICE_MILLIONTHS: u32 = 320_000;
+
 pub fn price() -> Price {
-    Price { per_kwh_millionths: 320_000, currency: "EUR".into() }
+    Price { per_kwh_millionths: PRICE_MILLIONTHS.into(), currency: "EUR".into() }
 }
 
 /// A folder for the journal, which the page reads from disk; removed at the end of the demo.
@@ -92,17 +96,24 @@ pub async fn open<S: Backend>(
     service: &Service<S>,
     mailbox: mpsc::Sender<Submission>,
     zone: &TimeZone,
+    past_week: watch::Receiver<PastWeek>,
 ) -> anyhow::Result<impl Future<Output = ()> + use<S>> {
     let listener = web::bind(listen)
         .await
         .map_err(|trouble| anyhow::anyhow!("{}; give another --page", trouble.sentence))?;
     let journal_for_search = folder.journal();
     let journal_for_past = folder.journal();
+    let published = past_week::added_to(service.published(), past_week.clone());
+    let past = move |from| {
+        let history = past_week.borrow().history(&journal_for_past, from);
+        history
+            .map_err(|error| ServiceTrouble { sentence: error.sentence(), remedy: error.remedy() })
+    };
     let feed = ServiceFeed {
         mailbox,
-        published: service.published(),
+        published,
         search: Arc::new(move |wanted| spot_service::search(&journal_for_search, wanted)),
-        past: Arc::new(move |from| spot_service::timeline(&journal_for_past, from)),
+        past: Arc::new(past),
         process_counters: Arc::new(ProcessCounters::default),
     };
     let api = api(folder, service, &feed);
@@ -115,8 +126,8 @@ pub async fn open<S: Backend>(
     };
     let place = web::url_of(listener.local_addr()?);
     output::remark(&format!(
-        "The page is at {place} (log in with the password `{PASSWORD}` to use its buttons); \
-         Ctrl-C ends the demo."
+        "The page is at {place} (log in with the password `{PASSWORD}` to use its buttons). Its \
+         clock runs up to {QUIET_SPEED} times as fast as yours. Ctrl-C ends the demo."
     ));
     let program = super::program();
     output::remark(&format!(
@@ -134,7 +145,7 @@ fn api<S: Backend>(folder: &JournalFolder, service: &Service<S>, feed: &ServiceF
     };
     let control = ControlServer {
         mailbox: feed.mailbox.clone(),
-        published: service.published(),
+        published: feed.published.clone(),
         entries: relayed(service.entries().subscribe()),
         read_history: Arc::new(read_history),
         read_past: feed.past.clone(),
@@ -179,11 +190,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_boot_plays_slowly_and_a_quiet_day_quickly() {
+    fn a_boot_can_be_watched_and_a_dialog_can_be_read() {
         let turns = |length: u64, every: u64| {
             pause(Duration::from_secs(every)) * u32::try_from(length / every).unwrap()
         };
         assert_eq!(turns(100, 2).as_secs(), 10);
-        assert!(turns(24 * 3600, 30) < Duration::from_secs(90));
+        assert!(turns(10 * 60, 30) >= Duration::from_secs(20), "ten quiet minutes");
     }
 }

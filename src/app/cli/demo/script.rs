@@ -1,26 +1,34 @@
-//! What people do on each day of a demo. The hosts are chosen by the policies, so that any home can
+//! What people do in each week of a demo. The hosts are chosen by the policies, so that any home can
 //! be shown.
 
 use std::time::Duration;
 
-use jiff::Timestamp;
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
+use jiff::{Timestamp, ToSpan};
 use spot_model::{Here, HostName, Tier};
 use spot_policy::Policy;
 use spot_service::Command;
 use spot_sim::{Scripted, World};
 
 pub const USER: &str = "anna";
-/// A backup begins on the strongest host, if that is in one of its windows then.
-const BACKUP_AT: Time = Time::constant(8, 10, 0, 0);
+/// When the user requests the strongest host on each day of a week, and for how many hours. If the
+/// demo begins on a Monday, that is for work on two days, and for games on three.
+const REQUESTS: [Option<(Time, u64)>; 7] = [
+    Some((Time::constant(9, 10, 0, 0), 4)),
+    None,
+    Some((Time::constant(19, 30, 0, 0), 3)),
+    Some((Time::constant(9, 0, 0, 0), 8)),
+    Some((Time::constant(20, 0, 0, 0), 5)),
+    Some((Time::constant(13, 0, 0, 0), 7)),
+    None,
+];
+/// A backup of that host begins shortly before the first request ends.
+const BACKUP_AT: Time = Time::constant(12, 55, 0, 0);
 const BACKUP_LASTS: &str = "40m";
-/// The user asks for that host …
-const UP_AT: Time = Time::constant(10, 15, 0, 0);
-/// … and in the evening turns off the host that then has the second vote.
-const DOWN_AT: Time = Time::constant(19, 0, 0, 0);
-/// Both commands are for this long.
-const HOURS: u64 = 2;
+/// On the first night, the user turns off the host that then has the second vote.
+const DOWN_AT: Time = Time::constant(23, 30, 0, 0);
+const DOWN_HOURS: u64 = 2;
 const DAY: Duration = Duration::from_hours(24);
 
 /// A command of the user.
@@ -65,49 +73,44 @@ impl Script {
         Script { strongest: None, voter: None, here, ..self }
     }
 
-    /// `time` on the first day; `None` if the demo begins after it.
-    fn on_first_day(&self, time: Time) -> Option<Timestamp> {
-        let day = self.start.to_zoned(self.zone.clone()).date();
-        self.zone.to_timestamp(day.to_datetime(time)).ok().filter(|at| self.start <= *at)
+    /// `time` on the given day, where the first is 0; `None` if the demo begins after it.
+    fn on_day(&self, day: u16, time: Time) -> Option<Timestamp> {
+        let first = self.start.to_zoned(self.zone.clone()).date();
+        let date = first.checked_add(i32::from(day).days()).ok()?;
+        self.zone.to_timestamp(date.to_datetime(time)).ok().filter(|at| self.start <= *at)
     }
 
     /// The events in the simulated cluster: a backup that `spot` has to wait for.
-    pub fn cluster_events(&self, policy: &Policy) -> anyhow::Result<Vec<Scripted>> {
-        let (Some(host), Some(at)) = (&self.strongest, self.on_first_day(BACKUP_AT)) else {
-            return Ok(Vec::new());
-        };
-        if policy.scheduled(host, at, &[]).next().is_none() {
-            return Ok(Vec::new());
-        }
+    pub fn cluster_events(&self) -> anyhow::Result<Vec<Scripted>> {
+        let at = self.up(0).and(self.on_day(0, BACKUP_AT));
+        let (Some(host), Some(at)) = (&self.strongest, at) else { return Ok(Vec::new()) };
         let backup = serde_json::json!({ "host": host, "kind": "vzdump", "for": BACKUP_LASTS });
         Ok(serde_json::from_value(serde_json::json!([{ "at": at, "task": backup }]))?)
     }
 
-    /// The commands in order of time, the same every day.
+    /// The commands of the first `days` days, in order of time.
     pub fn commands(&self, days: u16) -> Vec<UserCommand> {
-        let first_day = Vec::from_iter(self.up().into_iter().chain(self.down()));
-        let mut commands = Vec::new();
-        for day in 0..u32::from(days) {
-            for daily in &first_day {
-                commands.push(UserCommand { at: daily.at + DAY * day, ..daily.clone() });
-            }
-        }
+        let end = self.start + DAY * u32::from(days);
+        let all = (0..=days).filter_map(|day| self.up(day)).chain(self.down());
+        let mut commands = Vec::from_iter(all.filter(|command| command.at < end));
+        commands.sort_by_key(|command| command.at);
         commands
     }
 
-    fn up(&self) -> Option<UserCommand> {
+    fn up(&self, day: u16) -> Option<UserCommand> {
         let host = self.strongest.as_ref()?;
+        let (time, hours) = REQUESTS[usize::from(day) % REQUESTS.len()]?;
         let command = Command::Up {
             from: None,
             hosts: vec![host.clone()],
             guest: None,
             until: None,
-            for_seconds: Some(HOURS * 3600),
+            for_seconds: Some(hours * 3600),
             because: None,
             alone: false,
         };
-        let typed = format!("spot up {host} --for {HOURS}h");
-        Some(UserCommand { at: self.on_first_day(UP_AT)?, command, typed })
+        let typed = format!("spot up {host} --for {hours}h");
+        Some(UserCommand { at: self.on_day(day, time)?, command, typed })
     }
 
     fn down(&self) -> Option<UserCommand> {
@@ -116,10 +119,10 @@ impl Script {
         let command = Command::Down {
             hosts,
             until: None,
-            for_seconds: Some(HOURS * 3600),
+            for_seconds: Some(DOWN_HOURS * 3600),
             leave_others: false,
         };
-        let typed = format!("spot down {host} --for {HOURS}h");
-        Some(UserCommand { at: self.on_first_day(DOWN_AT)?, command, typed })
+        let typed = format!("spot down {host} --for {DOWN_HOURS}h");
+        Some(UserCommand { at: self.on_day(0, DOWN_AT)?, command, typed })
     }
 }

@@ -65,14 +65,18 @@ impl DemoSummary {
         output::json_line(&SummaryLine { summary: self })
     }
 
-    /// The main counts in one sentence.
+    /// The main counts in two lines.
     pub fn print_briefly(&self, console: &Console) -> anyhow::Result<()> {
+        let Self { wakes, power_offs, migrations: live, guests_lost, .. } = self;
+        let migrations = match live + self.restarts {
+            0 => "0".to_owned(),
+            all => format!("{all} ({live} live)"),
+        };
+        output::line(&format!(
+            "Wakes: {wakes}, power-offs: {power_offs}, migrations: {migrations}"
+        ))?;
         let mut counts = format!(
-            "Wakes: {}, power-offs: {}, migrations: {}, guests lost: {}, without quorum: {} s",
-            self.wakes,
-            self.power_offs,
-            self.migrations + self.restarts,
-            self.guests_lost,
+            "Guests lost: {guests_lost}, without quorum: {} s",
             self.seconds_without_quorum
         );
         if self.bad_luck > 0 {

@@ -1,19 +1,24 @@
 //! All surfaces tell the same about the day of the demo.
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
+use std::path::Path;
 use std::rc::Rc;
 
 use jiff::SignedDuration;
 use jiff::tz::TimeZone;
 use spot_messages::ReasonCode;
-use spot_planner::ledger::{Entry, OnCause, OnKind};
+use spot_model::{Here, HostName};
+use spot_planner::ledger::{OnCause, OnKind};
 use spot_planner::status::week::{HostHours, OnTimes, Week};
-use spot_planner::status::{Agenda, ClusterHistory, StateCode};
+use spot_planner::status::{Agenda, ClusterHistory};
 use spot_remote::web::{ProcessCounters, ServiceFeed, Web, WebSettings};
-use spot_story::play::{self, CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation};
+use spot_sim::World;
+use spot_story::play::{self, CompletedTurn, Hooks, Simulation};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
+use super::script::Script;
 use super::*;
 use crate::cli::{agenda, show};
 
@@ -50,33 +55,26 @@ impl Hooks for Day {
     }
 }
 
-fn play_the_day() -> Rc<Day> {
-    let policy = policy(None).unwrap();
-    let mut world = World::read(WORLD).unwrap();
-    let script = Script::new(&policy, &world);
-    world.add_script(script.cluster_events(&policy).unwrap());
-    let start = world.start();
-    let commands = script.commands(1).into_iter().map(|UserCommand { at, command, .. }| {
-        let by = script::USER.into();
-        let event = ScenarioEvent::Command { ask: command, by, confirmed: true };
-        (at.duration_since(start).unsigned_abs(), event)
-    });
-    let scenario = Scenario {
-        name: "demo".into(),
-        events: commands.collect(),
-        world,
-        initial_entries: Vec::new(),
-        policy: PolicyUpdate::Valid { policy: Box::new(policy), commit: "demo".to_owned().into() },
-        mode: Mode::Act,
-        here: script.here,
-        doors: BTreeMap::new(),
-        signals: BTreeMap::new(),
-        lasts: Duration::from_hours(24),
-        truth: None,
-    };
+fn play_the_day(home: Home) -> Rc<Day> {
     let day = Rc::new(Day::default());
-    drop(spot_story::block_on_local(play::play(scenario, &day)));
+    drop(spot_story::block_on_local(play::play(past_week::scenario(home), &day)));
     day
+}
+
+fn built_in_home() -> Home {
+    let policy = home::policy(None).unwrap();
+    let world = home::built_in_world(&policy).unwrap();
+    Home::new(policy, Origin::BuiltIn, world, 1).unwrap()
+}
+
+/// A home whose hosts take turns with the vote by their schedules alone.
+fn home_with_two_schedules() -> Home {
+    let policies = Path::new(env!("CARGO_MANIFEST_DIR")).join("policies");
+    let policy = home::policy(Some(&policies)).unwrap();
+    let world_text = std::fs::read_to_string(policies.join("worlds/homelab.yaml")).unwrap();
+    let world = World::read(&world_text).unwrap();
+    let script = Script::new(&policy, &world).without_people(Here::Host("host1".into()));
+    Home { policy, origin: Origin::WorldFile, world_text, world, script, days: 1 }
 }
 
 /// The overview of the web UI.
@@ -124,7 +122,7 @@ fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let mut kinds = BTreeSet::new();
     let mut differs_since = BTreeMap::new();
-    let mut turns = play_the_day().turns.take();
+    let mut turns = play_the_day(built_in_home()).turns.take();
     // Within an hour, a turn that changes nothing need not be drawn again.
     turns.dedup_by_key(|(Published { status, .. }, causes)| {
         let hosts = status
@@ -173,7 +171,7 @@ fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
 
 #[test]
 fn the_setup_the_agenda_and_the_week_give_the_hours_that_then_come() {
-    let day = play_the_day();
+    let day = play_the_day(home_with_two_schedules());
     let host2 = HostName::from("host2");
     let turns = day.turns.take();
     let [afternoon, night, morning]: [Timestamp; 3] = ["23T16:00", "24T00:30", "24T08:00"]

@@ -1,4 +1,4 @@
-# The home of `spot demo`: three hosts with one vote each, on a Monday in November at 6 in the morning.
+# A simulated cluster for policies/homelab.yaml: three hosts with one vote each, on a Monday at 6 in the morning.
 # host1 is on as always. host3 renders and has the second vote, so host2 sleeps.
 cluster: homelab
 start: 2026-11-23T05:00:00Z          # 06:00 in Berlin

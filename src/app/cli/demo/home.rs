@@ -1,0 +1,170 @@
+//! The home of a demo: its simulated cluster, its policy, and what happens there.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use anyhow::Context;
+use serde_json::Value;
+use spot_advise::trial::woken_before;
+use spot_messages::list;
+use spot_model::{HostName, Tier};
+use spot_planner::ledger::Entry;
+use spot_policy::text::{self, PolicyFile};
+use spot_policy::{GuestTraits, Policy};
+use spot_sim::{World, draw_faults};
+
+use super::script::Script;
+use crate::check;
+use crate::cli::bundle::Bundle;
+use crate::cli::{DemoArgs, simulate};
+use crate::terminal::output;
+
+/// The defaults without `--policies` and `--world`: three hosts with one vote each.
+const POLICIES: &str = include_str!("../../../../policies/default-votes/home.yaml");
+const WORLD: &str = include_str!("../../../../policies/worlds/default-votes.yaml");
+
+/// The maximum length of a demo that runs until Ctrl-C.
+const DAYS_AT_MOST: u16 = 30;
+
+/// Where the simulated cluster comes from.
+pub enum Origin {
+    BuiltIn,
+    WorldFile,
+    Bundle(Box<Bundle>),
+}
+
+pub struct Home {
+    pub policy: Policy,
+    pub origin: Origin,
+    /// The world file of `world`, without the events that the demo adds.
+    pub world_text: String,
+    pub world: World,
+    pub script: Script,
+    pub days: u16,
+}
+
+impl Home {
+    pub fn read(args: &DemoArgs) -> anyhow::Result<Home> {
+        let days = args.days.unwrap_or(if args.page.is_some() { DAYS_AT_MOST } else { 1 });
+        let bundle = args.bundle.as_deref().map(Bundle::read).transpose()?;
+        let policy = match &bundle {
+            Some(bundle) => bundle.policy()?,
+            None => policy(args.policies.as_deref())?,
+        };
+        let (world_text, origin) = match (bundle, &args.world) {
+            (Some(bundle), _) => (bundle.world(), Origin::Bundle(Box::new(bundle))),
+            (None, Some(path)) => (simulate::read_text(path)?, Origin::WorldFile),
+            (None, None) => (built_in_world(&policy)?, Origin::BuiltIn),
+        };
+        let mut home = Home::new(policy, origin, world_text, days)?;
+        if args.policies.is_some() {
+            warn_of_unused_rules(&home.policy, &home.world);
+        }
+        if let Some(seed) = args.seed {
+            let faults = draw_faults(seed, &simulate::fault_scope(&home.world, days));
+            home.world.add_script(faults);
+        }
+        Ok(home)
+    }
+
+    pub fn new(
+        policy: Policy,
+        origin: Origin,
+        world_text: String,
+        days: u16,
+    ) -> anyhow::Result<Home> {
+        let mut world = World::read(&world_text).map_err(anyhow::Error::msg)?;
+        let mut script = Script::new(&policy, &world);
+        if let Some(bundle) = origin.bundle() {
+            // With a bundle, no commands are added to those in its journal.
+            script = script.without_people(bundle.here());
+        }
+        world.add_script(script.cluster_events()?);
+        Ok(Home { policy, origin, world_text, world, script, days })
+    }
+
+    /// What the journal contains when the service starts.
+    pub fn initial_entries(&self) -> Vec<Entry> {
+        match &self.origin {
+            Origin::BuiltIn => after_setup(&self.policy, &self.world),
+            Origin::WorldFile => Vec::new(),
+            Origin::Bundle(bundle) => bundle.entries(&self.policy),
+        }
+    }
+}
+
+impl Origin {
+    pub fn bundle(&self) -> Option<&Bundle> {
+        match self {
+            Origin::Bundle(bundle) => Some(bundle),
+            Origin::BuiltIn | Origin::WorldFile => None,
+        }
+    }
+}
+
+/// The journal after `spot setup`: the hosts that are on have passed their test wake. Otherwise they
+/// would never sleep, because `spot` powers off only hosts that it has seen to wake.
+fn after_setup(policy: &Policy, world: &World) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    for host in world.hosts().filter(|host| host.phase.in_cluster()).map(|host| &host.name) {
+        if let Some(settings) = policy.host(host)
+            && settings.tier != Tier::Low
+            && !settings.macs.is_empty()
+        {
+            entries.extend(woken_before(host, world.start()));
+            entries
+                .push(Entry::WakeProven { host: host.clone(), print: settings.wake_fingerprint() });
+        }
+    }
+    entries
+}
+
+pub fn policy(named: Option<&Path>) -> anyhow::Result<Policy> {
+    if let Some(path) = named {
+        return check::load_policy(path);
+    }
+    let file = PolicyFile { name: "home.yaml".into(), text: POLICIES.into() };
+    text::read(&[file]).policy.context("the built-in policies are not valid")
+}
+
+/// The built-in cluster, adapted to the policy: its hosts have the policy's MAC addresses, and
+/// those of `tier: low` are on.
+pub fn built_in_world(policy: &Policy) -> anyhow::Result<String> {
+    let mut world: Value = serde_yaml::from_str(WORLD)?;
+    for host in world["hosts"].as_array_mut().context("the built-in cluster has no hosts")? {
+        let name = HostName::new(host["name"].as_str().unwrap_or_default());
+        let Some(settings) = policy.host(&name) else { continue };
+        if let Some(mac) = settings.macs.first() {
+            host["mac"] = mac.to_string().into();
+        }
+        if settings.tier == Tier::Low {
+            host["state"] = "on".into();
+        }
+    }
+    Ok(world.to_string())
+}
+
+/// Names the guest rules that match no simulated guest. An owner's policies are written for other
+/// guests, and without this remark the demo would seem to show what those rules do.
+fn warn_of_unused_rules(policy: &Policy, world: &World) {
+    let rule_of = |guest: &spot_sim::guests::Guest| {
+        let rule = policy.guest_rule(&GuestTraits {
+            vmid: guest.vmid,
+            kind: guest.kind,
+            name: Some(guest.name.as_str()),
+            tags: &guest.tags(),
+            pool: guest.pool(),
+        })?;
+        Some(policy.rule_number(rule))
+    };
+    let used: BTreeSet<usize> = world.guests().filter_map(rule_of).collect();
+    let unused = (0..policy.guest_rules().len()).filter(|number| !used.contains(number));
+    let unused: Vec<String> = unused.map(|number| format!("guests[{number}]")).collect();
+    if !unused.is_empty() {
+        let rules = list(&unused);
+        output::remark(&format!(
+            "No guest of the simulated cluster matches {rules} of the policies. `--bundle` \
+             simulates your own cluster, and `--world` any other."
+        ));
+    }
+}
