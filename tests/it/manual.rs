@@ -1,11 +1,15 @@
 //! The manual is checked like code: its links lead somewhere, and its example policies are valid.
 
+mod git;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 use spot_testkit::root;
 use spot_testkit::story::policy_of;
+
+use crate::fixture::{run, spot};
 
 /// All pages, with their texts.
 fn pages() -> Vec<(PathBuf, String)> {
@@ -15,6 +19,15 @@ fn pages() -> Vec<(PathBuf, String)> {
     let paths = entries.map(|entry| entry.expect("an entry").path());
     let pages = paths.filter(|path| path.extension().is_some_and(|ending| ending == "md"));
     pages.map(|path| (path.clone(), fs::read_to_string(path).expect("a page"))).collect()
+}
+
+/// The fenced blocks in `language` between this heading of a page and the next.
+fn blocks_of(page: &str, heading: &str, language: &str) -> Vec<String> {
+    let text = fs::read_to_string(root().join(page)).expect("a page");
+    let (_, below) = text.split_once(&format!("# {heading}\n")).expect(heading);
+    let section = below.split("\n## ").next().unwrap_or(below);
+    let blocks = section.split("```").filter_map(|block| block.strip_prefix(language));
+    blocks.filter_map(|block| block.strip_prefix('\n')).map(str::to_owned).collect()
 }
 
 /// Whether the page has a heading with this anchor, as GitHub forms it.
@@ -80,4 +93,31 @@ fn the_example_policies_are_valid() {
             assert_eq!(policy_of(page, &text).err(), None, "{block}");
         }
     }
+}
+
+#[test]
+fn the_recipe_for_cron_keeps_the_hours_of_its_crontab() {
+    let recipe = blocks_of("docs/recipes.md", "Coming from cron and etherwake", "yaml").concat();
+    let mut policy: Value = serde_yaml::from_str(&recipe).expect("it is YAML");
+    policy["timezone"] = json!("Europe/Berlin");
+    policy["hosts"]["host1"] = json!({ "tier": "low" });
+    let story = json!({
+        "home": "reference",
+        "hosts": [{ "name": "host2", "state": "off" }],
+        "guests": [{ "vmid": 200, "kind": "ct", "host": "host2", "state": "stopped", "onboot": true }],
+        "policy": policy,
+        "begins": "Fri 16:30",
+        "ends": "Sat 17:30",
+        "expect": [
+            { "at": "Fri 16:45", "off": ["host2"] },
+            { "from": "Fri 17:00", "until": "Fri 23:00", "on": ["host2"] },
+            { "at": "Fri 17:05", "running": { "200": "host2" } },
+            { "from": "Fri 23:10", "until": "Sat 17:30", "off": ["host2"], "stopped": [200] },
+        ],
+    });
+    let folder = tempfile::tempdir().expect("a directory");
+    let file = folder.path().join("cron.yaml");
+    fs::write(&file, serde_yaml::to_string(&story).expect("it is YAML")).expect("written");
+    let (code, said) = run(spot().args(["demo", "--story"]).arg(file));
+    assert_eq!(code, 0, "{said}");
 }
