@@ -17,7 +17,7 @@ use jiff::{Timestamp, ToSpan};
 use serde_json_path::JsonPath;
 use spot_backend::{Clock, WorkGuard};
 use spot_model::{Period, SignalReading, SignalValues};
-use spot_pve::Secret;
+use spot_pve::{Fingerprint, Secret};
 use tokio::sync::watch;
 
 use self::limits::RateLimiter;
@@ -81,6 +81,8 @@ pub struct SignalRequest {
     pub headers: BTreeMap<String, Secret>,
     /// JSON to send by POST.
     pub post: Option<String>,
+    /// The certificates that are accepted; without any, the system's CAs verify the server.
+    pub pins: Vec<Fingerprint>,
 }
 
 impl SignalSource {
@@ -272,7 +274,8 @@ mod tests {
     fn get(url: &str, token: Option<&str>, json: Option<&str>) -> SignalProtocol {
         let url = Secret::new(url);
         let token = token.map(Secret::new);
-        let request = SignalRequest { url, token, headers: BTreeMap::new(), post: None };
+        let request =
+            SignalRequest { url, token, headers: BTreeMap::new(), post: None, pins: Vec::new() };
         SignalProtocol::Http(request, json.map(str::to_owned))
     }
 
@@ -331,8 +334,13 @@ mod tests {
             let answer = format!("HTTP/1.1 200 OK\r\ncontent-length: {}\r\n\r\n{body}", body.len());
             let (read, _) = from(&answer, |port| {
                 let url = Secret::new(format!("http://127.0.0.1:{port}/"));
-                let request =
-                    SignalRequest { url, token: None, headers: BTreeMap::new(), post: None };
+                let request = SignalRequest {
+                    url,
+                    token: None,
+                    headers: BTreeMap::new(),
+                    post: None,
+                    pins: Vec::new(),
+                };
                 SignalProtocol::Count(request, JsonPath::parse(path).unwrap())
             });
             match count {

@@ -30,7 +30,7 @@ use spot_story::{STRIDE, Story, block_on_local, no_bundles};
 use spot_testkit::ports::free_address;
 use tempfile::TempDir;
 
-use crate::fixture::spot;
+use crate::fixture::{Home, spot};
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 const PASSWORD: &str = "open-sesame";
@@ -601,6 +601,39 @@ async fn a_signal_sends_its_own_headers_and_no_refusal_repeats_a_secret() {
     let why = signals::read(signal, jiff::Timestamp::UNIX_EPOCH).await.expect_err("403");
     assert_eq!(why, "the source answers 403 Forbidden: no … or … is known");
     assert!(source.has_heard("x-api-key: open-sesame") && source.has_heard("accept: text/csv"));
+}
+
+/// The signal of the manual's recipe for a backup server on a PVE host.
+#[tokio::test]
+async fn a_signal_counts_the_tasks_of_a_backup_server_with_a_pinned_certificate() {
+    let world = "
+hosts: [{ name: host1 }]
+machines: [{ name: backup, kind: pbs }]
+script: [{ after: 0s, task: { host: backup, kind: verify, for: 1h } }]
+";
+    let home = Home::without_policy(world, 1);
+    let printed: serde_yaml::Value = serde_yaml::from_str(&home.config).expect("it is YAML");
+    let server = &printed["machines"]["backup"];
+    let text = |value: &serde_yaml::Value| value.as_str().expect("it is text").to_owned();
+    let (url, pin, token) =
+        (text(&server["pbs"]), text(&server["pins"][0]), text(&server["token"]["id"]));
+    let read = async |pins: &str| {
+        let config = config(&format!(
+            "signals: {{ pbs_tasks: {{ {pins} json: /data,
+                url: '{url}/api2/json/nodes/localhost/tasks?running=1&limit=0',
+                headers: {{ Authorization: 'PBSAPIToken {token}:{}' }} }} }}",
+            crate::fixture::SECRET
+        ));
+        signals::read(&config.expect("valid").signals["pbs_tasks"], jiff::Timestamp::UNIX_EPOCH)
+            .await
+    };
+    let counted = read(&format!("pins: ['{pin}'],")).await;
+    assert_eq!(counted, Ok(spot_model::SignalValues::One("1".into())));
+    let other = read(&format!("pins: ['{}'],", "00".repeat(32))).await.expect_err("another pin");
+    assert!(other.contains("not under its `pins`") && other.contains(&pin), "{other}");
+    assert!(read("").await.is_err(), "no CA has signed it");
+    let plain = format!("signals: {{ a: {{ url: 'http://127.0.0.1:1', pins: ['{pin}'] }} }}");
+    assert!(config(&plain).err().expect("refused").concat().contains("https://"));
 }
 
 #[test]

@@ -371,6 +371,7 @@ pub const SIGNAL: Section = Section {
         key("post", Text("JSON"), "", "A body that is sent by POST.").with(&["url"]),
         key("token", SECRET, "", "A bearer token.").with(&["url"]),
         key("headers", Named(&Either(&[TEXT, SECRET])), "", "Further headers of the request, such as `X-Api-Key`.").with(&["url"]),
+        DEVICE_PINS.with(&["url"]),
         key("nut", Text("UPS@SERVER"), "", "A UPS at a NUT server; the port is 3493 unless you append `:PORT`."),
         key("variable", Text("name"), "`ups.status`", "The NUT variable to read. For `ups.status`, the value of the signal is `online` or `battery`.").with(&["nut"]),
         key("port", Text("ADDRESS:PORT"), "", "A TCP port, such as `192.168.1.20:445`. The signal is `open` if it accepts connections, else `closed`."),

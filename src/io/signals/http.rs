@@ -4,7 +4,7 @@
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 use serde::de::IgnoredAny;
 use serde_json::Value;
-use spot_pve::Secret;
+use spot_pve::{Secret, Trust};
 
 use super::{SignalRequest, json};
 use crate::explanation;
@@ -17,7 +17,7 @@ const OPERATORS: [&str; 7] = ["or", "and", "unless", "by", "without", "on", "ign
 
 /// Returns the body of the answer. Errors omit the URL, because it may contain a key.
 pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
-    let client = client(Proxy::FromEnvironment).user_agent(USER_AGENT).build().map_err(cause)?;
+    let client = client_for(request)?;
     let url = encoded(request.url.reveal());
     let builder = match &request.post {
         Some(body) => {
@@ -37,7 +37,7 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
         owners_headers.insert(HeaderName::try_from(name).map_err(|_| unfit())?, value);
     }
     // The owner's headers replace the usual ones of the same name.
-    let mut answer = builder.headers(owners_headers).send().await.map_err(cause)?;
+    let mut answer = builder.headers(owners_headers).send().await.map_err(why_unsent)?;
     let mut body = Vec::new();
     while let Some(part) = answer.chunk().await.map_err(cause)? {
         if body.len() + part.len() > LARGEST_BYTES {
@@ -53,6 +53,24 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
         Some(why) => format!("the source answers {status}: {why}"),
         None => format!("the source answers {status}"),
     })
+}
+
+fn client_for(request: &SignalRequest) -> Result<reqwest::Client, String> {
+    let mut builder = client(Proxy::FromEnvironment).user_agent(USER_AGENT);
+    if !request.pins.is_empty() {
+        let tls = spot_pve::tls_config(&Trust::Pins(request.pins.clone()))?;
+        builder = builder.tls_backend_preconfigured(tls);
+    }
+    builder.build().map_err(cause)
+}
+
+fn why_unsent(error: reqwest::Error) -> String {
+    match spot_pve::unpinned(&error) {
+        Some(shown) => {
+            format!("the source shows a certificate that is not under its `pins`: {shown}")
+        }
+        None => cause(error),
+    }
 }
 
 /// The server's explanation, without the secrets that it was sent.

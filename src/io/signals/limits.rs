@@ -80,7 +80,13 @@ mod tests {
             ("https://api.github.com/repos/a/b", 60, hour),
         ] {
             let headers = Default::default();
-            let request = SignalRequest { url: Secret::new(url), token: None, headers, post: None };
+            let request = SignalRequest {
+                url: Secret::new(url),
+                token: None,
+                headers,
+                post: None,
+                pins: Vec::new(),
+            };
             let limits = RateLimiter::default();
             let start = Duration::from_secs(7);
             // Two signals, each of which asks again as soon as it has read.

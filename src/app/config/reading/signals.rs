@@ -91,13 +91,21 @@ impl ConfigReader<'_> {
         });
         let token = entries.get("token").map(|at| self.secret_at(at).map(|(secret, _)| secret));
         let headers = entries.get("headers").map(|at| self.headers(at, token.is_some(), what));
+        let pins = entries.get("pins").map(|at| self.pins(at, what));
         let url = Secret::new(self.url_entry(entries, at)?);
+        if let Some(at) = entries.get("pins")
+            && !url.reveal().to_ascii_lowercase().starts_with("https://")
+        {
+            let why = format!("`pins` of {what} needs a `url` that begins with https://");
+            return self.fault(at, why);
+        }
         let headers = unless_faulty(headers)?.unwrap_or_default();
         let request = SignalRequest {
             url,
             headers,
             token: unless_faulty(token)?,
             post: unless_faulty(post)?,
+            pins: unless_faulty(pins)?.unwrap_or_default(),
         };
         let uses_date = request.post.iter().any(|post| post.contains(DATE))
             || request.url.reveal().contains(DATE);
