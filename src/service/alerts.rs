@@ -427,6 +427,18 @@ fn arrival_alert(host: &HostView, reason: &ReasonView, began: Timestamp) -> Opti
                  it alone"
             ),
         ),
+        ReasonCode::CameBack if host.may_be_in_use_unnoticed => {
+            let sentence = format!(
+                "{name} came up again right after its power-off. spot cannot tell whether it is in \
+                 use, so it stays on until you run spot down {name}"
+            );
+            let remedy = "with `busy_while` in its policy, it goes off when it is unused; if it was \
+                          not switched on manually, check its firmware's wake-up and power-loss \
+                          settings";
+            let wording = Wording { sentence, remedy: remedy.to_owned() };
+            let key = AlertTopic::CameBack.host_key(host);
+            return Some(event_alert(key, AlertKind::Hosts, Severity::Warning, wording));
+        }
         ReasonCode::CameBack => (
             AlertTopic::CameBack,
             "if it was not switched on manually, check its firmware's wake-up and power-loss \

@@ -289,6 +289,7 @@ impl OfflineState {
         let leases = LeaseView::all(&active_with_ends(facts, name), record);
         HostView {
             was_asked_for: false,
+            may_be_in_use_unnoticed: false,
             name: name.clone(),
             node: None,
             tier: None,

@@ -34,6 +34,8 @@ pub struct DesiredState {
     pub may_be_rebooting: bool,
     /// It is a machine, whose crash looks like a manual shutdown.
     pub may_have_crashed: bool,
+    /// It is a machine that stays on without a reason, because its use cannot be seen.
+    pub may_be_in_use_unnoticed: bool,
     /// Set if a signal pauses its schedule, with the name of that signal.
     pub paused_by_signal: Option<ReasonText>,
     /// A test wake needs it off now, whatever its reasons. (`spot down` shows in `pauses` instead.)
@@ -116,6 +118,7 @@ impl DesiredState {
             may_be_rebooting: facts.shut_down_manually(host).is_some()
                 && facts.may_be_rebooting(host),
             may_have_crashed: facts.seen.is_machine(host),
+            may_be_in_use_unnoticed: facts.may_be_in_use_unnoticed(host),
             paused_by_signal: signal::schedule_pause(facts, host).map(ReasonText::new),
             off_for_test_wake: ways::test_wants_it_off(facts, host),
         }

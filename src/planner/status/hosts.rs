@@ -53,6 +53,10 @@ pub struct HostView {
     /// A person has asked for it or its guests since its last sleep. Only notifications use this.
     #[serde(skip)]
     pub was_asked_for: bool,
+    /// It is a machine that `spot` leaves on, because its use cannot be seen. Only notifications
+    /// use this.
+    #[serde(skip)]
+    pub may_be_in_use_unnoticed: bool,
     /// Guests that run on it.
     pub guests: Vec<Vmid>,
     pub frozen: bool,
@@ -389,6 +393,7 @@ impl StatusInputs<'_> {
             leases,
             ended: ended_leases(record),
             was_asked_for: record.was_asked_for,
+            may_be_in_use_unnoticed: desired.is_some_and(|desired| desired.may_be_in_use_unnoticed),
             guests: running.map(|(vmid, _)| *vmid).collect(),
             booked: record.bookings.iter().map(|lease| lease.since).min(),
             frozen: record.is_frozen(),
