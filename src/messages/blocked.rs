@@ -363,6 +363,11 @@ pub const ROWS: &[Row] = &[
         "`spot history --week` shows what kept it on",
     ),
     (
+        "stays_on_daily/guest",
+        "{host} has not slept for three days, because guest {guest} keeps being started and is then left idle",
+        "let whatever starts that guest also shut it down, or give the guest `run` hours in its rule",
+    ),
+    (
         "sleep_undone",
         "spot stops moving guests off {host} for a day: guest {guest} came back three times",
         "find out what moves or starts guest {guest}, such as the HA manager or a script; to try again at once: [spot down {host}]",
@@ -386,6 +391,11 @@ pub const ROWS: &[Row] = &[
         "backup_lost/guest",
         "backup job {job}, whose storage needs guest {guest}, failed on {on} ({time}): {status}",
         "start that guest if it is stopped, or raise `before` under `for_backups` if it was still booting; then repeat the backup in PVE",
+    ),
+    (
+        "backup_lost/deleted",
+        "backup job {job} failed on {host} ({time}), and lists {guests}, which spot does not find in the cluster",
+        "remove deleted guests from the job under Datacenter → Backup",
     ),
     (
         "backup_lost/unfinished",
@@ -723,6 +733,51 @@ pub const ROWS: &[Row] = &[
         "backup_failed/frozen",
         "backup job {job} failed or left guests out, because {host} was off ({time})",
         "[spot unfreeze {host}] first; [spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
+    ),
+    (
+        "backup_hibernated/manually",
+        "backup job {job} ({time}) cannot back up guest {guest}, which was hibernated manually on {host}",
+        "resume that guest in PVE before the job, or shut it down instead of hibernating it",
+    ),
+    (
+        "backup_hibernated/stop_mode",
+        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}; spot does not resume it, because job {stopper} has mode stop and would close its open work",
+        "under Datacenter → Backup, give {stopper} the mode Snapshot, or schedule it for a time when that guest runs",
+    ),
+    (
+        "backup_hibernated/catch_up",
+        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}; PVE repeats the job right after the next boot, before spot can resume the guest",
+        "let a policy with `for_backups` wake {host} for this job",
+    ),
+    (
+        "backup_hibernated/hours",
+        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host} and outside its own `run` hours",
+        "give that guest a window for the job, or run the job at another time",
+    ),
+    (
+        "backup_hibernated",
+        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}; spot does not resume it, because {why}",
+        "resume that guest in PVE before the job, or repeat the backup once it runs again",
+    ),
+    (
+        "backup_hibernated/failed",
+        "backup job {job} did not back up guest {guest} ({time}), because it was hibernated on {host}",
+        "repeat the backup in PVE once that guest runs again",
+    ),
+    (
+        "backup_wake",
+        "{host} was shut down manually, and spot will wake it at {at} for a backup (policy {policy})",
+        "to keep it off, for example while you work on it: [spot drain {host}]",
+    ),
+    (
+        "backup_missed/disks",
+        "{host} serves {served} and is off when backup job {job} runs ({time}), so PVE cannot read the disks of guest {stopped}",
+        "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
+    ),
+    (
+        "backup_missed/node",
+        "backup job {job} runs only on {host}, so it skips {guests} after a migration to another host ({time})",
+        "under Datacenter → Backup, set the node of {job} to All",
     ),
     (
         "backup_missed/disabled",

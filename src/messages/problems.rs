@@ -97,6 +97,11 @@ impl BlockCode {
             Trouble => urgent(Service, CONFIRMATION_DELAY).fault(Always).with(&[Local]),
             BackupFailed | BackupLost => warning(Service, AT_ONCE),
             BackupHeldOff => warning(Service, TRANSIENT_FAULT_GRACE).with(&[Event, Forecast]),
+            // The same VM is hibernated again every night, which must not warn every night.
+            BackupHibernated => {
+                warning(Service, TRANSIENT_FAULT_GRACE).until(QuietWeek).with(&[FullDelay])
+            }
+            BackupWake => warning(Hosts, CONFIRMATION_DELAY),
             BackupMissed => warning(Service, FORECAST_STANDS_FOR),
             BackupsUnseen => warning(Service, TRANSIENT_FAULT_GRACE).with(&[FullDelay]),
             ClockUnsure | PoolHidden => {
@@ -166,6 +171,8 @@ impl BlockCode {
             | DoorNotPermitted | DoorUnusable | DoorUnused | DoorWithoutTarget | FrozenUnknown
             | NeedsMismatch | NoBackupJob | NoUrl | ServesBackups | StorageUndeclared
             | UnknownHost => Subject::AnyName,
+            BackupHibernated => Subject::AnyName,
+            BackupWake => Subject::HostOrGuest,
             BackupsUnseen | DeviceSilent | HaNoSpareVote | NeedsCircle | NoPrices
             | NotListening | RescueImpossible | RightMissing | VotesInDisorder | Other(_) => {
                 Subject::Varies

@@ -35,12 +35,27 @@ pub struct BackupJob {
     /// The job names a hook script. A script in `/etc/vzdump.conf` cannot be seen.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_script: bool,
+    /// The job has mode `stop`, so it shuts running guests down. A default mode in
+    /// `/etc/vzdump.conf` cannot be seen.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub stops_guests: bool,
 }
 
 impl BackupJob {
     /// Whether the job backs up this guest while it is on `host`.
     pub fn covers(&self, host: &HostName, guest: Vmid, pool: Option<&str>) -> bool {
         self.node.as_ref().is_none_or(|node| node == host) && self.whose.includes(guest, pool)
+    }
+
+    /// The VMIDs in its list for which `exists` is false. PVE tries to back those up on every host
+    /// on which the job runs, and fails (`PVE/API2/VZDump.pm`).
+    pub fn deleted_guests(&self, exists: impl Fn(Vmid) -> bool) -> Vec<Vmid> {
+        match &self.whose {
+            BackupSelection::Only(named) => {
+                named.iter().copied().filter(|vmid| !exists(*vmid)).collect()
+            }
+            BackupSelection::AllBut(_) | BackupSelection::Pool(_) => Vec::new(),
+        }
     }
 
     /// Its first run after `time`, by its schedule. If `zone` does not explain the run that PVE has

@@ -239,6 +239,10 @@ impl ObservedGuest {
         self.lock.as_deref() == Some("backup")
     }
 
+    pub fn is_hibernated(&self) -> bool {
+        self.lock.as_deref() == Some("suspended")
+    }
+
     /// Whether it is stopped, and neither hibernated nor being worked on.
     pub fn is_plainly_stopped(&self) -> bool {
         self.status == RunState::Stopped && self.lock.is_none()

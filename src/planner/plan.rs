@@ -41,7 +41,7 @@ pub use placement::pool::{
 pub use recent_objections::RecentObjections;
 pub use reports::forecast::Forecast;
 pub use reports::guest_use::GuestUse;
-pub use reports::missed_backups::{is_on_at, missed, sleeps_through};
+pub use reports::missed_backups::{is_on_at, missed, moved_from_node, sleeps_through};
 pub use reports::outcome::GuestOutcome;
 use reports::{forecast, outage, outcome, overdue};
 use spot_model::operation::{Operation, OperationStage};
@@ -54,7 +54,8 @@ use crate::ledger::{Entry, Ledger, NotMoved, SHORTEST_SLEEP};
 use crate::reasons::door_address::DoorAddressView;
 use crate::reasons::knock::{KnockTarget, watched_macs};
 use crate::reasons::{
-    AnnouncedEnd, Blocked, Blocker, DesiredState, Facts, PlanResult, blocked, schedule, signal,
+    AnnouncedEnd, Blocked, Blocker, DesiredState, Facts, PlanResult, backup_resume, blocked,
+    schedule, signal,
 };
 
 /// After the last sign of another `spot`, nothing is moved or switched off for this long.
@@ -254,6 +255,10 @@ fn report_in_every_turn(
     collected: &mut StageOutput,
 ) {
     reports::lost_backups::report(ctx, collected, &mut plan.findings);
+    plan.findings.extend(reports::hibernated_backups::report(ctx, &plan.vote_outlook, collected));
+    let jobs = &ctx.ledger.backups.jobs;
+    plan.findings.extend(moved_from_node(ctx, &plan.vote_outlook, jobs));
+    plan.findings.extend(warnings::backup_wakes(ctx));
     plan.findings.extend(reports::watchdog::report(ctx));
     plan.coming_sleeps =
         hosts::coming_sleeps::report(ctx, &plan.vote_outlook, &before.coming_sleeps);
@@ -528,6 +533,10 @@ fn note_revisit_times(ctx: &PlanContext<'_>) {
         edges.extend(desired.reasons.iter().filter_map(|reason| reason.until));
         edges.extend(ctx.ledger.host(host).off_bookings.iter().map(|off| off.from));
         edges.extend(desired.pauses.iter().filter_map(|pause| pause.drops_at().or(pause.until)));
+    }
+    if ctx.guests().any(|guest| guest.is_hibernated()) {
+        let runs = ctx.ledger.backups.jobs.iter().filter_map(|job| job.next_run);
+        edges.extend(runs.map(|at| at - backup_resume::RESUMED_AHEAD));
     }
     for at in edges {
         ctx.replan_if_future(at);

@@ -7,6 +7,7 @@
 
 pub mod activity;
 pub mod backup_needs;
+pub mod backup_resume;
 mod blocked;
 pub(crate) mod booking;
 pub mod cheapest;

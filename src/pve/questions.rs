@@ -412,6 +412,7 @@ impl<'a> ApiJob<'a> {
                 whose: job.whose,
                 repeats: job.repeats,
                 has_script: job.has_script,
+                stops_guests: job.stops_guests,
             })
         };
         Ok(Answer::BackupJobs(jobs.into_iter().map(job).collect::<Result<_, ReadError>>()?))

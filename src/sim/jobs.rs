@@ -217,7 +217,8 @@ impl World {
         }
     }
 
-    /// The guests on `host` that a job backs up.
+    /// The guests on `host` that a job backs up, and the deleted ones that it still lists. Every
+    /// host tries those (`PVE/API2/VZDump.pm`).
     fn selected_guests(&self, job: &Job, host: &HostName) -> Vec<Vmid> {
         let listed = job.numbers("vmid");
         let excluded = job.numbers("exclude");
@@ -230,7 +231,9 @@ impl World {
             let by_pool = pool.is_some() && guest.pool.as_deref() == pool;
             by_all || by_pool || listed.contains(&number)
         });
-        selected.map(|guest| guest.vmid).collect()
+        let deleted =
+            listed.iter().copied().map(Vmid).filter(|vmid| !self.guests.contains_key(vmid));
+        selected.map(|guest| guest.vmid).chain(deleted).collect()
     }
 }
 

@@ -248,6 +248,9 @@ fn backup(original: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Va
     if job.repeats {
         entry["repeat-missed"] = 1.into();
     }
+    if job.stops_guests {
+        entry["mode"] = "stop".into();
+    }
     if job.has_script {
         entry["script"] = "/usr/local/bin/hook".into();
     }

@@ -392,3 +392,42 @@ fn doctor_and_quorum_say_that_two_node_lets_no_host_sleep() {
         assert!(!said.contains("1 needed"), "{said}");
     }
 }
+
+#[test]
+fn backups_that_will_fail_or_skip_a_guest_are_reported() {
+    let world = "
+hosts: [{ name: host1, votes: 3 }, { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02' }]
+storages: [{ name: nas, shared: true, kind: nfs }, { name: dump, kind: dir, content: backup }]
+guests:
+  - { vmid: 100, kind: vm, host: host1, disks: [{ storage: nas }], state: hibernated }
+  - { vmid: 130, kind: vm, host: host2, disks: [{ storage: nas }] }
+  - { vmid: 131, kind: vm, host: host2, disks: [{ storage: nas }] }
+backups:
+  - { id: first, schedule: '02:00', storage: dump, node: host1, vmid: '100,999' }
+  - { id: cold, schedule: '03:00', storage: dump, node: host2, vmid: '130', mode: stop }
+  - { id: warm, schedule: '12:00', storage: dump, vmid: '131' }
+tokens: [{ id: 'spot@pve!spot', secret: '11111111-2222-3333-4444-555555555555', rights: suffices }]
+";
+    let policy = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
+guests:
+  - { match: { vmid: [130, 131] }, prefer: [host2], otherwise: { hibernate: { else: shutdown } } }
+policies:
+  - { name: backups, hosts: [host2], for_backups: { storage: dump } }
+";
+    let (_, out, _) = Home::at_speed(world, policy, 1).spot(&["doctor"]);
+    let out = Vec::from_iter(out.split_whitespace()).join(" ");
+    for expected in [
+        "cannot back up guest 100, which was hibernated manually on host1",
+        "job cold has mode stop",
+        "backup job first lists guest 999",
+        "backup job first does not wake host2",
+        "`serves: [{ storage: dump, busy_when: backups }]`",
+    ] {
+        assert!(out.contains(expected), "{expected}\n{out}");
+    }
+    assert!(!out.contains("cannot back up guest 131"), "spot resumes that one\n{out}");
+}

@@ -609,6 +609,7 @@ async fn a_signal_counts_the_tasks_of_a_backup_server_with_a_pinned_certificate(
     let world = "
 hosts: [{ name: host1 }]
 machines: [{ name: backup, kind: pbs }]
+tokens: [{ id: 'spot@pve!spot', secret: '11111111-2222-3333-4444-555555555555', rights: suffices }]
 script: [{ after: 0s, task: { host: backup, kind: verify, for: 1h } }]
 ";
     let home = Home::without_policy(world, 1);

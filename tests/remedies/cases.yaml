@@ -208,6 +208,15 @@ cases:
       guests: [{ vmid: 130, kind: ct, host: host3, state: stopped, disks: [{ storage: nas }] }]
       backups: [{ id: morning, schedule: "08:25", storage: nas, vmid: "130", lasts: 1m }]
       ends: Mon 08:28
+  blocked backup_missed/disks:
+    at: Mon 08:10
+    then: { on: [host2], backed_up: [130] }
+    story:
+      storages: [{ name: san, kind: iscsi, shared: true, served_by: host2 }]
+      guests: [{ vmid: 130, kind: vm, host: host1, state: stopped, disks: [{ storage: san }] }]
+      backups: [{ id: morning, schedule: "08:55", storage: nas, vmid: "130", lasts: 1m }]
+      policy: { hosts: { host2: { serves: [{ storage: san, busy_when: guests }] } } }
+      ends: Mon 08:58
   blocked backup_held_off/paused:
     at: Mon 08:05
     then: { backed_up: [130] }
@@ -725,6 +734,7 @@ cases:
       ends: Mon 08:20
 
 not_played:
+  blocked backup_wake: it is no block; the story a-drain-calls-off-the-night-wake carries it out
   blocked reboot_stuck: no story can run a program; src/service/tests/jobs.rs carries it out
   blocked storage_undeclared: it is no block; the story a-host-serves-a-storage-that-its-policy-omits carries it out
   causes remedy/stuck_on_voter: it is part of a warning, and of no block

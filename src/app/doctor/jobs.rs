@@ -8,10 +8,14 @@ use jiff::tz::TimeZone;
 use spot_messages::{list, phrase};
 use spot_model::calendar_event::CalendarEvent;
 use spot_model::{Answer, BackupJob, HostName, Question};
+use spot_planner::ledger::Ledger;
 use spot_planner::plan::reports::checks::undeclared_storages;
+use spot_planner::plan::reports::hibernated_backups;
 use spot_planner::plan::{
-    VoteOutlook, is_on_at, missed, plan_without_journal, sleeps_through, voters_without_journal,
+    VoteOutlook, is_on_at, missed, moved_from_node, plan_without_journal, sleeps_through,
+    voters_without_journal,
 };
+use spot_planner::reasons::foreign_backups::ForeignBackups;
 use spot_policy::{Policy, Serves};
 
 use super::backups::JOBS_NOT_LISTED;
@@ -208,6 +212,12 @@ fn backups(
     };
     let mut collides = false;
     plan_without_journal(policy, &doctor.seen, |ctx| {
+        let enabled = jobs.iter().filter(|job| job.enabled);
+        let hibernated = enabled.flat_map(|job| hibernated_backups::foreseen(ctx, voters, job));
+        for skipped in hibernated.chain(moved_from_node(ctx, voters, jobs)) {
+            collides = true;
+            results.add_block(FindingState::Warning, skipped);
+        }
         for job in jobs.iter().filter(|job| job.enabled) {
             let mut asleep = affected_hosts(doctor, policy, job);
             asleep.retain(|host| sleeps_through(ctx, voters, host, job));
@@ -238,6 +248,54 @@ fn backups(
     if !collides {
         results.good("every host that a backup needs is on for it");
     }
+    for (sentence, remedy) in doubts_about_jobs(doctor, policy, jobs) {
+        results.warning(sentence, remedy);
+    }
+}
+
+/// Jobs that list deleted guests, or whose directory may belong to a host that sleeps through them;
+/// each as a sentence and its remedy.
+fn doubts_about_jobs(
+    doctor: &DoctorContext<'_>,
+    policy: &Policy,
+    jobs: &[BackupJob],
+) -> Vec<(String, String)> {
+    let seen = &doctor.seen;
+    let mut ledger = Ledger::default();
+    ledger.backups.jobs = jobs.to_vec();
+    let mut doubts = Vec::new();
+    for job in jobs.iter().filter(|job| job.enabled) {
+        let id = &job.id;
+        let deleted = job.deleted_guests(|vmid| seen.guests.contains_key(&vmid));
+        if !deleted.is_empty() && seen.is_complete() {
+            let guests = list(deleted.iter().map(|guest| format!("guest {guest}")));
+            doubts.push((
+                format!(
+                    "backup job {id} lists {guests}, which spot does not find in the cluster; PVE \
+                     fails a job that lists a deleted guest"
+                ),
+                "remove deleted guests from the job under Datacenter → Backup".to_owned(),
+            ));
+        }
+        let spared =
+            ForeignBackups { policy, seen, ledger: &ledger }.spared_by_unshared_directory(job);
+        if let Some((storage, node)) = job.storage.as_ref().zip(job.node.as_ref())
+            && !spared.is_empty()
+        {
+            let hosts = list(&spared);
+            doubts.push((
+                format!(
+                    "backup job {id} does not wake {hosts}, because its storage {storage} is not \
+                     marked as shared, and so seems to be a disk of {node}"
+                ),
+                format!(
+                    "if that directory is mounted from another host, add `serves: [{{ storage: \
+                     {storage}, busy_when: backups }}]` to that host in its policy"
+                ),
+            ));
+        }
+    }
+    doubts
 }
 
 /// Hosts that may be powered off and that the job needs: the one that serves its storage, and the

@@ -1,11 +1,14 @@
-//! Changes of PVE's backup jobs, backups that began or ended, and when PVE's scheduler starts.
+//! Changes of PVE's backup jobs, backups that began or ended, starts of guests that belong to a
+//! backup, and when PVE's scheduler starts.
 
 use std::time::Duration;
 
-use spot_model::{Answer, ObservationPart, ObservedTask, Question, TaskKind};
+use spot_model::{Answer, BackupJob, ObservationPart, ObservedTask, Question, TaskKind, Vmid};
 
+use super::interruptions::EXPLAINS_STOP_FOR;
 use super::{ChangeDetector, whole_seconds};
-use crate::ledger::Entry;
+use crate::ledger::{Entry, RESTART_WITHIN, StopCause};
+use crate::reasons::{Facts, backup_resume};
 
 /// A `startall` task that begins within this time after its host became ready is PVE's own
 /// start-up. A later one was started by a person.
@@ -52,6 +55,52 @@ impl ChangeDetector<'_> {
         for entry in entries {
             self.note(entry);
         }
+    }
+
+    /// The entry for a VM that `spot` has just started, if that resumed it for a backup. It must be
+    /// made while the ledger still has the VM as hibernated.
+    pub(super) fn resumed_for_backup(&self, vmid: Vmid) -> Option<Entry> {
+        let record = self.ledger.guest(vmid);
+        let stays_off = record.is_off_after_request();
+        let was_hibernated = matches!(record.stopped(), Some((_, StopCause::Hibernated)));
+        if !was_hibernated && !stays_off {
+            return None;
+        }
+        let facts = Facts::new(self.policy?, self.seen, &self.ledger, self.at);
+        let guest = facts.guest(vmid)?;
+        if !guest.rule.is_some_and(|rule| rule.otherwise.hibernates()) {
+            return None;
+        }
+        // The job may have fallen due while the VM was loading its memory.
+        let is_in_progress =
+            |job: &&BackupJob| self.ledger.backups.is_in_progress(job, &guest.host, self.at);
+        let job = backup_resume::job_within(&facts, guest, backup_resume::RESUMED_AHEAD)
+            .or_else(|| backup_resume::jobs_of(&facts, guest).find(is_in_progress))?;
+        Some(Entry::GuestResumedForBackup { guest: vmid, job: job.id.clone(), stays_off })
+    }
+
+    /// The entry that precedes a `start`, if the hook script of a backup seems to have stopped that
+    /// guest and now starts it again. The tasks of such a script look like those of a person.
+    pub(super) fn restarted_by_hook(&self, start: &Entry) -> Option<Entry> {
+        let Entry::GuestRunning { guest, by_others: true, host: Some(host), .. } = start else {
+            return None;
+        };
+        let record = self.ledger.guest(*guest);
+        let stopped = record.earlier_run.filter(|_| !record.is_restarted_at(self.at))?.ended;
+        let started = self.seen.guests.get(guest)?.up_since(self.at).unwrap_or(self.at);
+        let has_script = self.ledger.backups.jobs.iter().any(|job| {
+            job.enabled && job.has_script && job.node.as_ref().is_none_or(|node| node == host)
+        });
+        let spans_both = |task: &ObservedTask| {
+            // A stop is recorded somewhat later than it happened.
+            let ended = task.ended_at.unwrap_or(self.at);
+            (task.started..=ended + EXPLAINS_STOP_FOR).contains(&stopped)
+                && started <= ended + RESTART_WITHIN
+        };
+        let tasks = self.seen.tasks.iter();
+        let mut backups = tasks.filter(|task| task.kind == TaskKind::Backup && task.host == *host);
+        (has_script && backups.any(spans_both))
+            .then_some(Entry::GuestRestartedByHook { guest: *guest })
     }
 
     /// The entries for the backups that the ledger has as running, and that no longer run.

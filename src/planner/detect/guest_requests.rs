@@ -43,7 +43,11 @@ impl ChangeDetector<'_> {
             }
             Request::StartGuest { guest, host, .. } => {
                 if self.ledger.guest(*guest).runs().is_none() {
+                    let resumed = self.resumed_for_backup(*guest);
                     self.note_running(*guest, host, "started by spot");
+                    if let Some(entry) = resumed {
+                        self.note(entry);
+                    }
                 }
             }
             Request::ResumeGuest { guest, host } => {
@@ -145,7 +149,8 @@ impl ChangeDetector<'_> {
         let record = self.ledger.guest(vmid);
         let memory = match how {
             Migration::Live => {
-                Guest { vmid, seen, record, rule: None, door: None }.memory(self.at)?
+                Guest { vmid, seen, record, rule: None, door: None, is_backup_server: false }
+                    .memory(self.at)?
             }
             Migration::Restart | Migration::Offline => 0,
         };

@@ -109,6 +109,9 @@ impl ChangeDetector<'_> {
             }
         }
         if let Some(entry) = self.start_or_stop(guest, observed) {
+            if let Some(restart) = self.restarted_by_hook(&entry) {
+                self.note(restart);
+            }
             self.note(entry);
         }
         let record = self.ledger.guest(guest);

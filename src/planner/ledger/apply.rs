@@ -196,6 +196,21 @@ impl Ledger {
             | Entry::SendingChanged { .. }
             | Entry::SleepPostponed { .. }
             | Entry::PostponementEnded { .. } => {}
+            Entry::GuestResumedForBackup { guest, stays_off, .. } => {
+                let record = self.guest_mut(*guest);
+                record.resumed_for_backup = true;
+                if *stays_off {
+                    record.run_origin = Some(RunOrigin::Request);
+                }
+            }
+            Entry::GuestKeptAfterBackup { guest } => {
+                self.guest_mut(*guest).resumed_for_backup = false;
+            }
+            Entry::GuestRestartedByHook { guest } => {
+                if let Some(run) = &mut self.guest_mut(*guest).earlier_run {
+                    run.ended = at;
+                }
+            }
             Entry::GuestInUse { guest, .. } => {
                 if let Some(brought_up) = &mut self.guest_mut(*guest).brought_up {
                     brought_up.used = true;

@@ -49,6 +49,8 @@ pub enum LossKind {
     Unfinished,
     /// The host slept, as its policy says.
     Asleep,
+    /// The task failed, and these guests were hibernated.
+    Hibernated(Vec<Vmid>),
     /// The policy has the host on for the job, but the owner had told it to stay off.
     Skipped,
 }

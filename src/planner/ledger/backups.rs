@@ -174,6 +174,13 @@ impl Backups {
         })
     }
 
+    /// Whether `job` is about to begin or runs on `host`.
+    pub fn is_in_progress(&self, job: &BackupJob, host: &HostName, now: Timestamp) -> bool {
+        let running = self.running.values().filter(|backup| backup.host == *host);
+        self.awaited(now).any(|(due, _)| due.id == job.id)
+            || running.flat_map(|backup| self.runs_of(backup)).any(|(id, _)| id == job.id)
+    }
+
     /// Every run that is due or in progress, as the policies' windows need them. `spared_by` names
     /// the hosts that a job needs nothing of.
     pub fn runs(
@@ -226,6 +233,7 @@ mod tests {
         BackupJob {
             repeats: false,
             has_script: false,
+            stops_guests: false,
             id: id.into(),
             storage: Some(storage.into()),
             schedule: String::new(),

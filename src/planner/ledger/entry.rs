@@ -617,6 +617,22 @@ pub enum Entry {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         host: Option<HostName>,
     },
+    /// `spot` has resumed a hibernated VM because `job` is about to back it up.
+    GuestResumedForBackup {
+        guest: Vmid,
+        job: String,
+        /// The VM last ran only for a request, so it still does not return with its host.
+        #[serde(default, skip_serializing_if = "is_default")]
+        stays_off: bool,
+    },
+    /// A VM that was resumed for its backup has got another reason to run.
+    GuestKeptAfterBackup {
+        guest: Vmid,
+    },
+    /// The start of this guest that follows continues the run that a backup's hook script ended.
+    GuestRestartedByHook {
+        guest: Vmid,
+    },
     /// A guest that a person brought up was seen in use for the first time.
     GuestInUse {
         guest: Vmid,

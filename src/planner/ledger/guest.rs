@@ -135,6 +135,9 @@ pub struct GuestRecord {
     /// `None`: the run is treated like one that somebody started in PVE.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub run_origin: Option<RunOrigin>,
+    /// Its last run was only for a backup: `spot` had hibernated it, and resumed it for that.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub resumed_for_backup: bool,
     /// The command that is to end its last run, or has ended it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stop_request: Option<StopRequest>,
@@ -173,6 +176,11 @@ impl GuestRecord {
     /// host.
     pub fn is_only_requested(&self) -> bool {
         matches!(self.run_origin, Some(RunOrigin::Request | RunOrigin::EndedRequest))
+    }
+
+    /// Whether it runs only for a backup, and is to be hibernated again afterwards.
+    pub fn runs_for_backup(&self) -> bool {
+        self.resumed_for_backup && self.runs().is_some()
     }
 
     pub fn is_off_after_request(&self) -> bool {
@@ -282,6 +290,7 @@ impl GuestRecord {
     /// on its last one.
     pub(super) fn started(&mut self, at: Timestamp, host: Option<&HostName>, by_others: bool) {
         self.started_manually = by_others;
+        self.resumed_for_backup = self.runs_for_backup();
         let last_host = self.last.as_ref().map(|last| &last.host);
         let Some(host) = host.or(last_host).cloned() else { return };
         self.home.get_or_insert(Home { host: host.clone(), since: None });

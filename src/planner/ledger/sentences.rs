@@ -42,6 +42,9 @@ impl Entry {
             | Entry::GuestHarmed { guest, .. }
             | Entry::GuestHarmDropped { guest, .. }
             | Entry::GuestInUse { guest, .. }
+            | Entry::GuestResumedForBackup { guest, .. }
+            | Entry::GuestKeptAfterBackup { guest }
+            | Entry::GuestRestartedByHook { guest }
             | Entry::UseChanged { guest: Some(guest), .. }
             | Entry::SendingChanged { guest, .. }
             | Entry::GuestStartFailed { guest, .. }
@@ -339,6 +342,16 @@ impl fmt::Display for Entry {
             Entry::GuestStartedLate { guest, host, .. } => {
                 format!("guest {guest} was started on {host}, which had no other reason to be on")
             }
+            Entry::GuestResumedForBackup { guest, job, .. } => {
+                format!("guest {guest} was resumed for backup job {job}")
+            }
+            Entry::GuestKeptAfterBackup { guest } => {
+                format!("guest {guest} keeps running after its backup")
+            }
+            Entry::GuestRestartedByHook { guest } => format!(
+                "guest {guest} was stopped during a backup with a hook script, so its start counts \
+                 as a restart"
+            ),
             Entry::GuestInUse { guest, until } => {
                 format!(
                     "guest {guest} is in use, and is not stopped while that lasts, until \

@@ -1,5 +1,6 @@
 //! The stages that move, start and stop guests.
 
+pub(super) mod after_backup;
 pub(super) mod drain;
 pub(super) mod needs;
 pub(super) mod pacing;

@@ -3,6 +3,7 @@
 pub mod checks;
 pub mod forecast;
 pub(super) mod guest_use;
+pub mod hibernated_backups;
 pub(super) mod lost_backups;
 pub(super) mod missed_backups;
 pub(super) mod outage;

@@ -74,10 +74,12 @@ fn idle_thresholds(idle: Idle) -> Thresholds {
 }
 
 /// The settings under `in_use` of a guest's rule, if that says to wait. A door at the guest's own
-/// address implies it, because such a door hears no requests while the guest runs.
+/// address implies it, because such a door hears no requests while the guest runs. So does serving
+/// a PBS storage, because the server verifies, prunes and collects garbage after a job has ended.
 pub fn use_settings(guest: Guest<'_>) -> Option<&UseSettings> {
     let rule = guest.rule?;
-    let is_implied = guest.door == Some(DoorKind::OwnAddress) && !rule.ignores_load();
+    let is_implied = (guest.door == Some(DoorKind::OwnAddress) || guest.is_backup_server)
+        && !rule.ignores_load();
     rule.use_settings().or(is_implied.then_some(&WAIT))
 }
 

@@ -1,11 +1,13 @@
 //! The guests that must run for a backup job: those that serve the storage it writes to, or a
-//! storage with a disk that it reads. And how long their starts and PVE's own start-up take.
+//! storage with a disk that it reads. And how long their starts, the resumes of hibernated VMs and
+//! PVE's own start-up take.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use spot_model::{BackupJob, HostName, Vmid};
 
+use super::backup_resume::{is_hibernated_by_spot, jobs_of};
 use super::facts::{Facts, Guest};
 
 /// The time that a guest is given from its start until it serves, unless its startup delay in PVE
@@ -64,8 +66,9 @@ pub fn time_for_starts(facts: &Facts<'_>, host: &HostName) -> Duration {
             window.opening.opens.duration_since(first.opening.opens).unsigned_abs();
         let mut guests = guests_to_start(facts, host, policy);
         guests.retain(|vmid| facts.ledger.guest(*vmid).runs().is_none());
+        let resumed = resumed_for(facts, host, &backups.storage, is_hibernated_by_spot);
         Some(
-            until_jobs_can_run(facts, host, &guests)
+            until_jobs_can_run(facts, host, guests, &resumed)
                 .saturating_sub(opens_later_by + backups.before),
         )
     });
@@ -82,12 +85,41 @@ pub fn time_after_a_sleep(facts: &Facts<'_>, host: &HostName, policy: &str) -> D
         guests.extend(facts.dependencies.transitive_needs_of(server.vmid));
     }
     guests.retain(|vmid| facts.ledger.guest(*vmid).runs().is_none_or(|run| run.host == *host));
-    until_jobs_can_run(facts, host, &guests)
+    let will_be_hibernated = |guest: Guest<'_>| {
+        let hibernates = guest.rule.is_some_and(|rule| rule.otherwise.hibernates());
+        is_hibernated_by_spot(guest) || (hibernates && guest.record.runs().is_some())
+    };
+    let backups = facts.policy.backups(host).filter(|(name, _)| *name == policy);
+    let resumed = Vec::from_iter(
+        backups.flat_map(|(_, jobs)| resumed_for(facts, host, &jobs.storage, will_be_hibernated)),
+    );
+    until_jobs_can_run(facts, host, guests, &resumed)
 }
 
-/// The time from the boot of `host` until PVE's scheduler runs and these `guests` serve.
-fn until_jobs_can_run(facts: &Facts<'_>, host: &HostName, guests: &BTreeSet<Vmid>) -> Duration {
-    let servers = time_to_start(facts, guests);
+/// The VMs of `host` that are resumed for the backups to `storage`, of those that are `hibernated`.
+fn resumed_for(
+    facts: &Facts<'_>,
+    host: &HostName,
+    storage: &str,
+    hibernated: impl Fn(Guest<'_>) -> bool,
+) -> Vec<Vmid> {
+    let resumes = |job: &BackupJob| !job.stops_guests && job.storage.as_deref() == Some(storage);
+    let guests = facts.guests_on(host).filter(|guest| hibernated(*guest));
+    guests.filter(|guest| jobs_of(facts, *guest).any(resumes)).map(|guest| guest.vmid).collect()
+}
+
+/// The time from the boot of `host` until PVE's scheduler runs, these `guests` serve, and the
+/// `resumed` VMs run. Those are resumed together, after the guests that they need.
+fn until_jobs_can_run(
+    facts: &Facts<'_>,
+    host: &HostName,
+    mut guests: BTreeSet<Vmid>,
+    resumed: &[Vmid],
+) -> Duration {
+    let needed = resumed.iter().flat_map(|vmid| facts.dependencies.transitive_needs_of(*vmid));
+    guests.extend(needed.filter(|vmid| facts.guest(*vmid).is_some_and(|it| it.host == *host)));
+    let resumes = if resumed.is_empty() { Duration::ZERO } else { GUEST_STARTS_IN };
+    let servers = time_to_start(facts, &guests) + resumes;
     pve_startup_time(facts, host).map_or(servers, |startup| startup + servers.max(STARTUP_MARGIN))
 }
 

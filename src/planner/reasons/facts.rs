@@ -45,6 +45,8 @@ pub struct Guest<'a> {
     pub rule: Option<&'a GuestRule>,
     /// The kind of door that leads to the guest. If it has both kinds, `OwnAddress` counts.
     pub door: Option<DoorKind>,
+    /// By its rule it serves a storage of type `pbs`.
+    pub is_backup_server: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -160,6 +162,12 @@ impl Deref for Guest<'_> {
     }
 }
 
+/// Whether the storage with this `name` is on a Proxmox Backup Server.
+pub fn is_pbs(seen: &Observation, name: &str) -> bool {
+    let mut listed = seen.storages.iter().filter(|storage| storage.name == name);
+    listed.any(|storage| storage.kind.as_deref() == Some("pbs"))
+}
+
 struct Windows<'a> {
     open: Vec<ScheduledWindow<'a>>,
     next: Vec<ScheduledWindow<'a>>,
@@ -212,7 +220,10 @@ impl<'a> Facts<'a> {
             let traits = GuestTraits::of(*vmid, observed, || record.name.as_deref());
             let doors = seen.doors.values().filter(|door| door.guest() == Some(*vmid));
             let door = doors.map(DoorKind::of).max();
-            Guest { vmid: *vmid, seen: observed, record, rule: matcher.rule(&traits), door }
+            let rule = matcher.rule(&traits);
+            let is_backup_server =
+                rule.is_some_and(|rule| rule.serves.iter().any(|name| is_pbs(seen, name)));
+            Guest { vmid: *vmid, seen: observed, record, rule, door, is_backup_server }
         };
         let guests = seen
             .guests

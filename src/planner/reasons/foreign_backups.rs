@@ -6,11 +6,14 @@
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
-use spot_model::{BackupJob, BackupRun, HostName, Observation};
+use spot_model::{BackupJob, BackupRun, HostName, Observation, ObservedStorage};
 use spot_policy::{Host, Policy, Serves};
 
 use super::dependencies::Dependencies;
 use crate::ledger::Ledger;
+
+/// The storage that PVE creates on each host's own disk.
+const OWN_DIRECTORY: &str = "local";
 
 /// What is known of the jobs, and of what serves their storages.
 #[derive(Clone, Copy)]
@@ -20,7 +23,7 @@ pub struct ForeignBackups<'a> {
     pub ledger: &'a Ledger,
 }
 
-impl ForeignBackups<'_> {
+impl<'a> ForeignBackups<'a> {
     /// PVE's backups that are due or running, each with the hosts that it spares.
     pub fn runs(self, now: Timestamp) -> Vec<BackupRun> {
         self.ledger.backups.runs(now, |job| self.spared_by(job))
@@ -39,11 +42,25 @@ impl ForeignBackups<'_> {
             return BTreeSet::new();
         }
         let dependencies = Dependencies::of(self.policy, self.seen, self.ledger);
-        if !self.is_location_known(storage, node, &dependencies) {
+        // Any host may serve a shared storage that the policy does not name.
+        if self.local_storage(storage, node).is_none() && !self.has_server(storage, &dependencies) {
             return BTreeSet::new();
         }
         hosts.retain(|host| !self.may_run_a_server(host, &dependencies));
         hosts
+    }
+
+    /// The hosts that sleep through `job` only because its storage is a directory that is not
+    /// marked as shared. Such a directory may still be the mount of another host's export.
+    pub fn spared_by_unshared_directory(self, job: &BackupJob) -> BTreeSet<HostName> {
+        let (Some(node), Some(storage)) = (&job.node, &job.storage) else { return BTreeSet::new() };
+        let is_directory =
+            self.local_storage(storage, node).is_some_and(|it| it.kind.as_deref() == Some("dir"));
+        let dependencies = Dependencies::of(self.policy, self.seen, self.ledger);
+        if !is_directory || storage == OWN_DIRECTORY || self.has_server(storage, &dependencies) {
+            return BTreeSet::new();
+        }
+        self.spared_by(job)
     }
 
     /// Whether a job explains why `host` is woken for backups to `storage`. If none does, the owner
@@ -59,19 +76,14 @@ impl ForeignBackups<'_> {
             && self.ledger.backups.jobs.iter().any(may_run_on_host)
     }
 
-    /// Whether `storage` lies on `node` itself, or the policy says what serves it. Any host may
-    /// serve another shared storage.
-    fn is_location_known(
-        self,
-        storage: &str,
-        node: &HostName,
-        dependencies: &Dependencies,
-    ) -> bool {
-        let is_local = self
-            .seen
-            .storages
-            .iter()
-            .any(|listed| listed.host == *node && listed.name == storage && !listed.shared);
+    /// The entry of `storage`, if it lies on `node` itself.
+    fn local_storage(self, storage: &str, node: &HostName) -> Option<&'a ObservedStorage> {
+        let mut storages = self.seen.storages.iter();
+        storages.find(|listed| listed.host == *node && listed.name == storage && !listed.shared)
+    }
+
+    /// Whether the policy says what serves `storage`.
+    fn has_server(self, storage: &str, dependencies: &Dependencies) -> bool {
         let serves_storage = |(host, settings): (&HostName, &Host)| {
             let is_declared = settings
                 .serves
@@ -83,8 +95,7 @@ impl ForeignBackups<'_> {
             // A machine that is woken for backups to a storage is taken to be its server.
             self.seen.is_machine(host) && self.policy.is_on_for_backups(host, storage)
         };
-        is_local
-            || self.policy.hosts().iter().any(serves_storage)
+        self.policy.hosts().iter().any(serves_storage)
             || dependencies.servers().any(|(served, _)| served == storage)
     }
 

@@ -14,6 +14,7 @@ use spot_policy::{BytesPerSecond, GuestRule, GuestTraits, Matcher, Otherwise, Po
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
 use crate::plan::{Forecast, GuestUse, Plan};
 use crate::reasons::dependencies::Dependencies;
+use crate::reasons::facts::is_pbs;
 
 codes! {
     /// PVE's status of a guest; `Other` is `stopped`, `paused`, …
@@ -57,6 +58,9 @@ pub struct GuestView {
     /// It runs because somebody asked `spot` for it, so `spot down --guest` may stop it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub started_on_request: bool,
+    /// It serves a PBS storage, which implies `in_use: wait`. Only notifications use this.
+    #[serde(skip)]
+    pub is_backup_server: bool,
     /// The guests that it needs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub needs: Vec<Vmid>,
@@ -283,6 +287,11 @@ fn with_needs(
 ) -> Vec<GuestView> {
     let Some(policy) = policy else { return guests };
     let dependencies = Dependencies::of(policy, seen, ledger);
+    for (storage, server) in dependencies.servers() {
+        if let Some(guest) = guests.iter_mut().find(|guest| guest.vmid == server) {
+            guest.is_backup_server |= is_pbs(seen, storage);
+        }
+    }
     for guest in &mut guests {
         guest.needs = dependencies.needs_of(guest.vmid).collect();
         let users = dependencies.users_of(guest.vmid);
@@ -335,6 +344,7 @@ impl GuestView {
             in_use: None,
             rule: rule.map(GuestRuleView::from),
             needs: Vec::new(),
+            is_backup_server: false,
             needed_by: Vec::new(),
             name: traits.name.map(str::to_owned),
         }

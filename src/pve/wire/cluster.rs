@@ -192,6 +192,7 @@ pub struct BackupEntry {
     pub whose: BackupSelection,
     pub repeats: bool,
     pub has_script: bool,
+    pub stops_guests: bool,
 }
 
 pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
@@ -213,6 +214,8 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
         repeats: Option<bool>,
         #[serde(default, deserialize_with = "text")]
         script: Option<String>,
+        #[serde(default, deserialize_with = "text")]
+        mode: Option<String>,
         #[serde(default, deserialize_with = "text")]
         vmid: Option<String>,
         #[serde(default, deserialize_with = "text")]
@@ -241,6 +244,7 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
             next_run: entry.next_run,
             repeats: entry.repeats == Some(true),
             has_script: entry.script.is_some_and(|path| !path.is_empty()),
+            stops_guests: entry.mode.is_some_and(|mode| mode == "stop"),
         })
     };
     data::<Vec<Entry>>(body)?.into_iter().map(job).collect()

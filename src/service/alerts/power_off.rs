@@ -273,7 +273,7 @@ fn stops_with(guest: &GuestView, host: &HostView) -> bool {
 }
 
 fn rule_has_in_use(guest: &GuestView) -> bool {
-    guest.rule.as_ref().is_some_and(|rule| rule.has_in_use)
+    guest.is_backup_server || guest.rule.as_ref().is_some_and(|rule| rule.has_in_use)
 }
 
 /// Whether a lease of `host` may be for this guest.

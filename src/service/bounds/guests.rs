@@ -46,6 +46,11 @@ pub(super) fn guest_bounds(
 
     let to_start_again = ledger.guests.iter().filter(|(_, record)| record.stopped().is_some());
     bounds.may_start.extend(to_start_again.map(|(vmid, _)| vmid));
+    // A VM that `spot` hibernated after a request does not return with its host, but is resumed
+    // for its backups.
+    let hibernated = seen.guests.iter().filter(|(_, guest)| guest.is_hibernated());
+    let hibernated = hibernated.map(|(vmid, _)| *vmid);
+    bounds.may_start.extend(hibernated.filter(|vmid| ledger.guest(*vmid).is_off_after_request()));
     let leases = ledger.hosts.values().flat_map(|record| &record.leases);
     let at_doors = leases.filter(|lease| lease.origin == LeaseOrigin::Door);
     bounds.may_start.extend(at_doors.filter_map(|lease| lease.guest));

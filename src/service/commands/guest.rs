@@ -215,7 +215,14 @@ impl CommandContext<'_> {
         // configuration. If that is unknown, the plan reads it and reports the result.
         let unknown = GuestFacts::default();
         let record = self.ledger.guest(vmid);
-        let guest = Guest { vmid, seen: guest, record, rule: Some(rule), door: None };
+        let guest = Guest {
+            vmid,
+            seen: guest,
+            record,
+            rule: Some(rule),
+            door: None,
+            is_backup_server: false,
+        };
         match migration_method(self.seen, guest, runs, guest.facts(self.seen).unwrap_or(&unknown)) {
             Err(why) if runs || rule_names_its_host => stays(Some(why.to_string().into())),
             Err(Blocker::Intrinsic(why)) => Err(refused!(

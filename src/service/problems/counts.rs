@@ -1,5 +1,6 @@
 //! Symptoms that show only when they repeat: a host that "loses" an hour every day, by being on
-//! when it should be off, and a door that keeps waking its guest for nobody.
+//! when it should be off, a host that an idle guest keeps on day after day, and a door that keeps
+//! waking its guest for nobody.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -22,6 +23,8 @@ const WAKES_COUNT_FOR: Duration = Duration::from_hours(24);
 pub(super) struct SymptomCounts {
     /// The last day on which each host lost an hour, and how many such days there were in a row.
     lost_days: BTreeMap<HostName, (Date, u32)>,
+    /// The same for the days on which only an idle guest kept a host on.
+    idle_guest_days: BTreeMap<HostName, (Date, u32)>,
     /// When each door began its last wakes that nobody used.
     unused_wakes: BTreeMap<String, Vec<Timestamp>>,
     #[serde(skip)]
@@ -61,6 +64,7 @@ impl SymptomCounts {
     pub fn completed(&self) -> SymptomCounts {
         SymptomCounts {
             lost_days: self.lost_days.clone(),
+            idle_guest_days: self.idle_guest_days.clone(),
             unused_wakes: self.unused_wakes.clone(),
             ..SymptomCounts::default()
         }
@@ -96,16 +100,17 @@ impl SymptomCounts {
         if lost.length <= LOST_A_DAY {
             return false;
         }
-        let (last_day, days_in_a_row) = self.lost_days.entry(host.clone()).or_insert((today, 1));
-        if *last_day != today {
-            *days_in_a_row =
-                if last_day.tomorrow().ok() == Some(today) { *days_in_a_row + 1 } else { 1 };
-            *last_day = today;
-        }
+        let days_in_a_row = count_day(&mut self.lost_days, host, today);
         // If more than the hour was lost before the current delay began, another delay is to
         // blame: a punctual sleep in the evening is not reported for the hours of the morning.
         let current_delay_crossed_limit = lost.earlier <= LOST_A_DAY;
-        *days_in_a_row >= DAYS_IN_A_ROW && current_delay_crossed_limit
+        days_in_a_row >= DAYS_IN_A_ROW && current_delay_crossed_limit
+    }
+
+    /// Counts a turn in which only an idle guest keeps `host` on, and returns whether that has
+    /// happened on several days in a row.
+    pub fn is_kept_on_daily(&mut self, host: &HostName, today: Date) -> bool {
+        count_day(&mut self.idle_guest_days, host, today) >= DAYS_IN_A_ROW
     }
 
     /// Follows one turn, and returns the doors that have just had one unused wake too many.
@@ -173,6 +178,16 @@ impl SymptomCounts {
             }
         }
     }
+}
+
+/// Counts `today` for `host`, and returns the number of its days in a row.
+fn count_day(days: &mut BTreeMap<HostName, (Date, u32)>, host: &HostName, today: Date) -> u32 {
+    let (last_day, in_a_row) = days.entry(host.clone()).or_insert((today, 1));
+    if *last_day != today {
+        *in_a_row = if last_day.tomorrow().ok() == Some(today) { *in_a_row + 1 } else { 1 };
+        *last_day = today;
+    }
+    *in_a_row
 }
 
 fn had_requests_since(door: &DoorView, opened: Timestamp) -> bool {

@@ -125,6 +125,17 @@ fn verdict(
     let is_set_aside = host.is_some_and(is_set_aside);
     let is_long_past = last_found + EVENT_RETENTION <= status.at;
     match proof {
+        // The announced wake has come or was called off. Neither calls for an all-clear.
+        Proof::NotFound if problem.code == BlockCode::BackupWake => {
+            Verdict { is_solved: false, is_dropped: true }
+        }
+        // While a host is lost or kept off for a repair, nothing shows whether its policy is fixed.
+        Proof::NotFound
+            if problem.code == BlockCode::BackupMissed
+                && (is_in(StateCode::Lost) || (is_set_aside && !is_in(StateCode::On))) =>
+        {
+            Verdict { is_solved: false, is_dropped: is_long_past }
+        }
         Proof::NotFound if problem.code == BlockCode::BackupMissed && is_in(StateCode::Off) => {
             Verdict { is_solved: last_found + LOSS_SHOWS_WITHIN <= status.at, is_dropped: false }
         }

@@ -10,7 +10,7 @@ use spot_messages::{BlockCode, ReasonCode, StageCode, StateCode};
 use spot_model::{HostName, Observation, Vmid};
 use spot_planner::ledger::{Ledger, Wants};
 use spot_planner::plan::Plan;
-use spot_planner::reasons::{Blocked, blocked};
+use spot_planner::reasons::{Blocked, GuestScope, Reason, blocked};
 use spot_planner::status::{BlockView, GuestView, HostView, OtherwiseCode, Status};
 use spot_policy::Policy;
 
@@ -23,6 +23,8 @@ const WAKE_IS_JUDGED_WITHIN: Duration = Duration::from_mins(2);
 const WAKE_LASTS_AT_MOST: Duration = Duration::from_hours(1);
 /// A task that has run for longer is taken to hang.
 const WORK_LASTS_AT_MOST: Duration = Duration::from_hours(24);
+/// A host that idle guests keep on is reported when it has not slept for this long.
+const SLEEPLESS_FOR: Duration = Duration::from_hours(72);
 
 /// What a turn of an armed service has led to.
 pub(super) struct Outcomes<'a> {
@@ -39,6 +41,7 @@ impl Outcomes<'_> {
         for host in &self.status.hosts {
             found.extend(self.not_ready(host));
             found.extend(self.stays_on(host, counts));
+            found.extend(self.kept_on_by_idle_guest(host, counts));
         }
         let missing = self.plan.missing_guests.iter();
         found.extend(missing.filter_map(|(guest, host)| self.guest_down(*guest, host)));
@@ -96,6 +99,30 @@ impl Outcomes<'_> {
             symptoms.push(blocked!("stays_on_daily", host, cause));
         }
         symptoms.into_iter().filter_map(|symptom| self.alert(symptom, block)).collect()
+    }
+
+    /// A host that never sleeps, because something starts a guest every day. Each start gives the
+    /// host a reason to be on, so it never counts as one that should be off.
+    fn kept_on_by_idle_guest(&self, view: &HostView, counts: &mut SymptomCounts) -> Option<Alert> {
+        let host = &view.name;
+        // A guest in use gives its host a reason with another code.
+        let started_guest = |reason: &Reason| match reason.guests {
+            GuestScope::Only(guest) if reason.code == ReasonCode::GuestByHand => Some(guest),
+            GuestScope::Only(_) | GuestScope::All | GuestScope::None => None,
+        };
+        let reasons = &self.plan.desired.get(host)?.reasons;
+        let started: Vec<Vmid> = reasons.iter().map(started_guest).collect::<Option<_>>()?;
+        let guest = started.into_iter().find(|guest| view.guests.contains(guest))?;
+        if !view.switchable() || is_kept_on_by_policy(view, self.status) {
+            return None;
+        }
+        let zone = self.policy.zone().cloned().unwrap_or(TimeZone::UTC);
+        let is_daily = counts.is_kept_on_daily(host, zone.to_datetime(self.status.at).date());
+        let came_up = self.ledger.host(host).came_up?;
+        if !is_daily || self.status.at < came_up + SLEEPLESS_FOR {
+            return None;
+        }
+        self.alert(blocked!("stays_on_daily/guest", host, guest), None)
     }
 
     /// Whether the policy keeps a host on, or has it wait for something before its power-off.

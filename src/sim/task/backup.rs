@@ -26,32 +26,39 @@ impl World {
             return self.end_task(id, if has_failed { "job errors" } else { EXIT_OK });
         };
         let now = self.now;
-        let takes = self.interrupt_for_backup(id, next, mode, each);
+        let takes = self.may_back_up(next).and_then(|()| {
+            let takes = self.interrupt_for_backup(id, next, mode, each);
+            takes.ok_or_else(|| "it cannot be stopped".to_owned())
+        });
         if let Some(guest) = self.guests.get_mut(&next).filter(|guest| guest.lock.is_none()) {
             guest.lock = Some("backup".into());
             // vzdump starts a stopped VM itself, paused and without a task of its own.
-            if guest.kind == GuestKind::Vm
-                && guest.run == GuestRunState::Stopped
-                && !guest.hibernated
-            {
+            if guest.kind == GuestKind::Vm && guest.run == GuestRunState::Stopped {
                 guest.run = GuestRunState::Paused;
                 guest.runs_for_backup = true;
                 guest.since = now;
             }
         }
         self.add_to_task_log(id, format!("INFO: Starting Backup of VM {next}"));
-        if takes.is_none() {
-            self.add_to_task_log(
-                id,
-                format!("ERROR: Backup of VM {next} failed - it cannot be stopped"),
-            );
+        if let Err(why) = &takes {
+            self.add_to_task_log(id, format!("ERROR: Backup of VM {next} failed - {why}"));
         }
         let task = self.tasks.get_mut(&id).expect("it runs");
         task.guest = Some(next);
         task.backed_up.push(next);
-        task.has_backup_errors |= takes.is_none();
+        task.has_backup_errors |= takes.is_err();
         task.action = TaskAction::Backup { mode, each, left: left.collect() };
         self.queue_task_step(id, takes.unwrap_or(SHORT), Step::Next);
+    }
+
+    /// vzdump cannot lock a guest that is locked already, such as a hibernated VM
+    /// (`PVE/AbstractConfig.pm`). It would wait for another backup, so that lock does not count.
+    fn may_back_up(&self, vmid: Vmid) -> Result<(), String> {
+        let guest = self.guests.get(&vmid).ok_or_else(|| format!("unable to find VM '{vmid}'"))?;
+        match guest.lock.as_deref() {
+            None | Some("backup") => Ok(()),
+            Some(lock) => Err(format!("VM is locked ({lock})")),
+        }
     }
 
     /// Backs up several guests of one host, one at a time.

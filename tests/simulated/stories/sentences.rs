@@ -17,6 +17,26 @@ const CASES: &[Case] = &[
         never_says: &["no longer needed"],
     },
     Case {
+        story: "a-pc-switched-on-again-stays-on",
+        says: &["stays on until you run spot down studio", "`busy_while`"],
+        never_says: &["studio stays on at least until"],
+    },
+    Case {
+        story: "a-long-repair-is-warned-of-a-day-before-the-backup",
+        says: &["spot undrain host2"],
+        never_says: &["write a policy"],
+    },
+    Case {
+        story: "a-lost-host-asks-for-no-backup-policy",
+        says: &["host2 went off unexpectedly"],
+        never_says: &["PVE does not back up"],
+    },
+    Case {
+        story: "a-job-that-lists-a-deleted-guest-fails",
+        says: &["lists guest 999"],
+        never_says: &[],
+    },
+    Case {
         story: "all-hosts-are-frozen-for-electrical-work",
         says: &["host2 has one, but is frozen", "switch host3 on, or spot unfreeze host3"],
         never_says: &["spot wakes it again", "spot tries to wake", "cannot wake any host"],

@@ -17,6 +17,5 @@ policy:
 begins: Mon 20:00
 ends: Tue 04:00
 expect:
-  - { until: "Tue 00:00", warned: [goes_off], of: [host3] }
   - { from: "Tue 03:00", until: "Tue 03:45", warned: [backup_lost], of: [121] }
   - { not_over: [121] }

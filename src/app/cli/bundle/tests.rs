@@ -151,6 +151,7 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
             jobs: vec![BackupJob {
                 repeats: false,
                 has_script: false,
+                stops_guests: false,
                 id: "backup-hunter2".into(),
                 storage: Some("secret-storage".into()),
                 schedule: "sat 02:30".into(),

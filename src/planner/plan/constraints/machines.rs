@@ -10,6 +10,7 @@ use super::needs::is_running;
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
+use crate::reasons::backup_resume::jobs_of;
 use crate::reasons::storage::{is_mounted, served, served_by_guest, servers};
 use crate::reasons::{DesiredState, PlanResult, Urgency, blocked, outage};
 
@@ -93,8 +94,15 @@ pub fn ask(ctx: &PlanContext<'_>) {
     let storages = served_by_machines.chain(served_by_absent_hosts).chain(served_by_stopped_guests);
     for storage in storages.filter(|storage| ctx.seen.is_member(&storage.host)) {
         for guest in ctx.guests_on(&storage.host) {
+            // PVE starts a stopped VM for its backup, and reports nothing about it meanwhile.
+            if guest.locked_by_backup() && !is_running(ctx, guest) {
+                continue;
+            }
             if guest.status.may_run() || ctx.asked_for(guest.vmid) || ctx.should_run(guest) {
                 ctx.ask_every(Question::Guest(guest.vmid), CONFIGURATION_READ_EVERY);
+            } else if jobs_of(ctx, guest).next().is_some() {
+                // Its backup reads its disks, although it does not run.
+                ctx.ask_every(Question::Guest(guest.vmid), USERS_READ_EVERY);
             }
         }
     }

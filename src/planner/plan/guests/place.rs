@@ -65,7 +65,9 @@ pub fn place(ctx: &PlanContext<'_>, reservations: &mut Reservations) -> StageOut
             None => preference(ctx, reservations, guest),
         };
         if runs {
-            if let Some(preference) = preference {
+            if let Some(preference) = preference
+                && !guest.record.runs_for_backup()
+            {
                 let number = guest.rule.map_or(usize::MAX, |rule| ctx.policy.rule_number(rule));
                 preferences.entry(number).or_default().push(preference);
             }

@@ -25,7 +25,8 @@ use crate::plan::constraints::{copies, machines, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
 use crate::reasons::{
-    Blocked, Blocker, DesiredState, Guest, GuestScope, PlanResult, Reason, lease, outage, timed,
+    Blocked, Blocker, DesiredState, Guest, GuestScope, PlanResult, Reason, backup_resume, lease,
+    outage, timed,
 };
 
 /// A host that has been up for this long without a `startall` task will not run one.
@@ -44,7 +45,8 @@ const RESUME_DELAY_AFTER_BUTTON: Duration = Duration::from_mins(20);
 /// A stopped guest that should run.
 pub struct PendingStart<'a> {
     pub guest: Guest<'a>,
-    /// A person asked for it by its number.
+    /// A person asked for it by its number, or it is resumed for a backup. It then skips the start
+    /// order, and does not move to a host that it prefers.
     pub asked: bool,
     /// The host it moves to first, if it cannot or need not run on its present one.
     pub fetch_to: Option<HostName>,
@@ -57,10 +59,24 @@ pub fn pending_start<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<Pend
     }
     pending_start_for_itself(ctx, guest).or_else(|| {
         let is_needed = ctx.needs.to_start.contains(&guest.vmid);
-        let starts =
-            is_needed && ctx.open_to_guests(&guest.host) && !ctx.is_being_drained(&guest.host);
-        starts.then_some(PendingStart { guest, asked: false, fetch_to: None })
+        let is_for_backup = is_resumed_for_backup(ctx, guest);
+        let starts = (is_needed || is_for_backup)
+            && ctx.open_to_guests(&guest.host)
+            && !ctx.is_being_drained(&guest.host);
+        starts.then_some(PendingStart { guest, asked: is_for_backup, fetch_to: None })
     })
+}
+
+fn is_resumed_for_backup(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    guest.is_hibernated() && backup_resume::due_job(ctx, guest).is_some()
+}
+
+/// Whether a VM that was resumed for its backup would be started now in any case.
+pub fn runs_in_any_case(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let returns_with_host = !guest.record.is_only_requested()
+        && (ctx.desired_state(&guest.host).is_some_and(DesiredState::brings_guests)
+            || starts_for_use_at(ctx, guest).is_some());
+    returns_with_host || guest.has_schedule() || ctx.asked_for(guest.vmid)
 }
 
 /// Whether a guest that does not run will be started as soon as its host is ready.
@@ -144,6 +160,7 @@ fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
         // The guest may have been stopped to free its PCI card for the guest that the host is on
         // for.
         Some(StopCause::ByPolicy) => !pci_cards::is_host_on_only_for_others(ctx, guest),
+        Some(StopCause::Hibernated) if guest.record.resumed_for_backup => false,
         Some(StopCause::ShutDown | StopCause::Hibernated | StopCause::Died) | None => {
             stopped_in_this_boot || guest.has_schedule()
         }
@@ -379,7 +396,9 @@ fn ensure_start_data_read(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostNa
 }
 
 fn why_started(ctx: &PlanContext<'_>, pending: &PendingStart<'_>) -> &'static str {
-    if pending.asked {
+    if pending.asked && !ctx.asked_for(pending.guest.vmid) {
+        "PVE cannot back it up while it is hibernated"
+    } else if pending.asked {
         "it was requested"
     } else if ctx.needs.to_start.contains(&pending.guest.vmid) {
         "another guest needs it"

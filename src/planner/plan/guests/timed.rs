@@ -1,5 +1,6 @@
 //! Shuts down the guests that a policy wants down now, in PVE's reverse start order. In an outage
-//! these include the guests that would stop with a host which cannot be powered off.
+//! these include the guests that would stop with a host which cannot be powered off. VMs that were
+//! resumed for a backup are hibernated again here too.
 
 use std::collections::BTreeSet;
 
@@ -7,6 +8,7 @@ use spot_messages::BlockCode;
 use spot_model::request::Move;
 use spot_model::{HostName, Vmid};
 
+use super::after_backup;
 use super::stopping::{StopOrder, hibernation, shutdown};
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::constraints::migratable::{configuration, why_configuration_unknown};
@@ -61,6 +63,14 @@ pub fn stop(ctx: &PlanContext<'_>) -> StopOutput {
             let because =
                 format!("{condition} (policy {policy}), and {host} cannot be powered off");
             stops.push(DueStop { guest, how, because });
+        }
+    }
+    output.entries.extend(after_backup::kept(ctx));
+    for guest in ctx.guests().filter(|guest| after_backup::is_due_to_hibernate(ctx, *guest)) {
+        let is_planned = stops.iter().any(|stop| stop.guest.vmid == guest.vmid);
+        if !is_planned && guest.status.can_shut_down() && ctx.open_to_guests(&guest.host) {
+            let because = "it was resumed only for its backup".to_owned();
+            stops.push(DueStop { guest, how: StopMethod::Hibernate, because });
         }
     }
     output.add(plan_in_order(ctx, &stops));

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use jiff::Timestamp;
 use spot_messages::{BlockCode, about, list};
 use spot_model::{HostName, RunState, Signal};
 
@@ -14,6 +15,7 @@ use crate::plan::constraints::copies;
 use crate::plan::constraints::rules::{locked, may_go_anywhere};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::{HostState, is_outside};
+use crate::reasons::pause::window_after;
 use crate::reasons::{
     ActivePause, Blocked, Guest, GuestScope, Reason, ReasonSource, Wish, blocked, cheapest,
     pause_against, signal, timed,
@@ -27,6 +29,8 @@ const DRAIN_FORGOTTEN_AFTER: Duration = Duration::from_secs(24 * 3600);
 const FENCE_REPORTED_FOR: Duration = Duration::from_hours(24);
 /// The guests of a host stop at most this long before it is off.
 const MAX_DRAIN_TIME: Duration = Duration::from_mins(20);
+/// A wake of a host that was shut down manually is announced this long before.
+const BACKUP_WAKE_WARNED_AHEAD: Duration = Duration::from_hours(12);
 
 pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
     let mut blocked = Vec::new();
@@ -164,12 +168,51 @@ fn off_during_window(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> 
     })
 }
 
-/// Says when a host that was shut down manually can be switched on again.
-fn shut_down_manually(ctx: &PlanContext<'_>, host: &HostName, pause: &ActivePause) -> Blocked {
+/// The hosts that were shut down manually, and will soon be woken for a backup outside their
+/// windows. The owner may be working inside such a host, and not think of that wake.
+pub fn backup_wakes(ctx: &PlanContext<'_>) -> Vec<Blocked> {
+    if ctx.seen.is_dry_run {
+        return Vec::new();
+    }
+    let hosts = ctx.policy.hosts().iter().filter(|(_, settings)| settings.can_wake());
+    hosts.filter_map(|(host, _)| backup_wake(ctx, host)).collect()
+}
+
+fn backup_wake(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
+    let desired = ctx.desired_state(host)?;
+    let pause = desired.paused().filter(|pause| pause.by == PausedBy::Shutdown)?;
+    let stays_off = desired.drained.is_some()
+        || desired.left_alone.is_some()
+        || desired.paused_by_signal.is_some();
+    if stays_off
+        || desired.wanted()
+        || desired.may_be_rebooting
+        || ctx.state(host) != HostState::Off
+    {
+        return None;
+    }
+    let (policy, window) = window_after(ctx, host, pause.since)?;
+    let mut bookings = ctx.ledger.host(host).bookings.iter();
+    let is_expected = ctx.policy.opening(host, window.opens, &[]).is_some()
+        || bookings.any(|booking| booking.since <= window.opens);
+    let at = wake_after(ctx, host, pause)?;
+    if is_expected || ctx.replan_if_future(at - BACKUP_WAKE_WARNED_AHEAD) {
+        return None;
+    }
+    Some(blocked!("backup_wake", host, at = format!("{at:.0}"), policy))
+}
+
+/// When `host` is woken at the end of `pause`.
+fn wake_after(ctx: &PlanContext<'_>, host: &HostName, pause: &ActivePause) -> Option<Timestamp> {
     let wake =
         ctx.policy.host(host).and_then(|settings| ahead::announced_estimate(ctx, host, settings));
     let delayed_until = wake.and_then(|wake| wake.delay).map(|(_, until)| until);
-    let mut ends = match delayed_until.or(pause.until) {
+    delayed_until.or(pause.until)
+}
+
+/// Says when a host that was shut down manually can be switched on again.
+fn shut_down_manually(ctx: &PlanContext<'_>, host: &HostName, pause: &ActivePause) -> Blocked {
+    let mut ends = match wake_after(ctx, host, pause) {
         Some(until) => format!("spot wakes it again at {until:.0}"),
         None => "no wake is scheduled".to_owned(),
     };

@@ -326,6 +326,12 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
         let not_moved = if guest.pinned() { NotMoved::Pinned } else { NotMoved::BatchWork };
         return apply_otherwise(ctx, guest, pinned, not_moved);
     }
+    // A VM that was resumed for its backup returns to the state that it had.
+    if guest.record.runs_for_backup()
+        && let Ok(hibernation @ Departure::Hibernate(_)) = departure_without_target(ctx, guest)
+    {
+        return Ok(hibernation);
+    }
     // A guest whose rule allows neither a stop nor another host stays in any case, so its
     // configuration need not be read.
     let keeps_awake_by_rule = guest.rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake);

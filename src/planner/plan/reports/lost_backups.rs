@@ -18,10 +18,12 @@ use crate::ledger::backups::ALL_BEGUN_WITHIN;
 use crate::ledger::{Entry, LeaveCause};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::backup_needs::servers_for;
-use crate::reasons::{Blocked, blocked, paused};
+use crate::reasons::{Blocked, Guest, blocked, paused};
 
 /// PVE repeats a missed run within this time after a boot, unless its start-up still goes on.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_mins(10);
+/// The status of a task that has run to its end, but has failed for some of its guests.
+const SOME_GUESTS_FAILED: &str = "job errors";
 
 /// The journal entries for the jobs whose last run has a result that the ledger does not have yet.
 pub fn judge(ctx: &PlanContext<'_>) -> Vec<Entry> {
@@ -42,11 +44,11 @@ pub fn report(ctx: &PlanContext<'_>, all: &mut StageOutput, findings: &mut Vec<B
     for job in &ctx.ledger.backups.jobs {
         let result = ctx.ledger.backups.results.get(&job.id);
         let Some(loss) = result.and_then(|result| result.problem.as_ref()) else { continue };
-        let problem = describe(ctx, job, loss);
+        let problems = describe(ctx, job, loss);
         if missing_host(loss).is_some_and(|host| is_off_since(ctx, host, loss.due)) {
-            all.blocked.push(problem);
+            all.blocked.extend(problems);
         } else {
-            findings.push(problem);
+            findings.extend(problems);
         }
     }
 }
@@ -56,7 +58,10 @@ fn missing_host(loss: &Loss) -> Option<&HostName> {
     match &loss.kind {
         LossKind::NeededHostOff(host) => Some(host),
         LossKind::Skipped => Some(&loss.host),
-        LossKind::Failed { .. } | LossKind::Unfinished | LossKind::Asleep => None,
+        LossKind::Failed { .. }
+        | LossKind::Unfinished
+        | LossKind::Asleep
+        | LossKind::Hibernated(_) => None,
     }
 }
 
@@ -179,8 +184,10 @@ impl<'a> Run<'a> {
         if task.and_then(ObservedTask::succeeded) == Some(true) {
             return Some(HostResult::Succeeded);
         }
-        if let Some(status) = task.and_then(|task| task.exit_status.clone()) {
-            return Some(self.result_of_failure(status));
+        if let Some(task) = task
+            && let Some(status) = task.exit_status.clone()
+        {
+            return Some(self.result_of_failure(task, status));
         }
         if is_member {
             return task.is_none().then_some(HostResult::Lost(LossKind::Unfinished));
@@ -188,9 +195,14 @@ impl<'a> Run<'a> {
         self.result_while_off(host, task.is_some())
     }
 
-    /// The result of a task that has failed with this `status`. A storage server that is down may
-    /// explain it.
-    fn result_of_failure(self, status: String) -> HostResult {
+    /// The result of a task that has failed with this `status`. A hibernated VM or a storage server
+    /// that is down may explain it.
+    fn result_of_failure(self, task: &ObservedTask, status: String) -> HostResult {
+        let mut hibernated = self.guests_on(&task.host);
+        hibernated.retain(|vmid| self.ctx.guest(*vmid).is_some_and(|it| was_hibernated(it, task)));
+        if status == SOME_GUESTS_FAILED && !hibernated.is_empty() {
+            return HostResult::Lost(LossKind::Hibernated(hibernated));
+        }
         let servers = self.servers();
         let down = servers.iter().filter(|server| match server.guest {
             Some(guest) => self.ctx.ledger.guest(guest).runs().is_none(),
@@ -307,11 +319,13 @@ impl<'a> Run<'a> {
         !is_on_time(&self) && runs.iter().any(is_on_time)
     }
 
-    /// A job for all guests starts a task even on a host where it covers none of them.
+    /// A job for all guests starts a task even on a host where it covers none of them. So does one
+    /// that lists a deleted guest.
     fn starts_task_on(self, host: &HostName) -> bool {
         let is_for_all = matches!(self.job.whose, BackupSelection::AllBut(_));
         let runs_there = self.job.node.as_ref().is_none_or(|node| node == host);
-        (is_for_all && runs_there) || self.covers(host)
+        (runs_there && (is_for_all || !deleted_guests(self.ctx, self.job).is_empty()))
+            || self.covers(host)
     }
 
     /// Whether PVE starts this run and the `other` at the same time on `host`.
@@ -384,11 +398,35 @@ impl<'a> Run<'a> {
     }
 }
 
-fn describe(ctx: &PlanContext<'_>, backup_job: &BackupJob, loss: &Loss) -> Blocked {
+/// Whether a guest was hibernated when `task` began. After a boot, `spot` resumes a VM moments after
+/// PVE has repeated a missed job.
+fn was_hibernated(guest: Guest<'_>, task: &ObservedTask) -> bool {
+    let is_resumed_since = guest.rule.is_some_and(|rule| rule.otherwise.hibernates())
+        && !guest.record.started_manually
+        && guest.record.runs().is_some_and(|run| task.started <= run.at);
+    guest.is_hibernated() || is_resumed_since
+}
+
+fn deleted_guests(ctx: &PlanContext<'_>, job: &BackupJob) -> Vec<Vmid> {
+    job.deleted_guests(|vmid| ctx.seen.guests.contains_key(&vmid))
+}
+
+/// The problem of a job; one for each VM if it has failed for hibernated VMs.
+fn describe(ctx: &PlanContext<'_>, backup_job: &BackupJob, loss: &Loss) -> Vec<Blocked> {
     let job = &backup_job.id;
     let time = format!("{:.0}", loss.due);
     let on = &loss.host;
-    match &loss.kind {
+    let deleted = deleted_guests(ctx, backup_job);
+    let problem = match &loss.kind {
+        LossKind::Hibernated(guests) => {
+            let describe =
+                |guest: Vmid| blocked!("backup_hibernated/failed", job, guest, time, host = on);
+            return guests.iter().copied().map(describe).collect();
+        }
+        LossKind::Failed { status, .. } if status == SOME_GUESTS_FAILED && !deleted.is_empty() => {
+            let guests = list(deleted.iter().map(|guest| format!("guest {guest}")));
+            blocked!("backup_lost/deleted", job, host = on, time, guests)
+        }
         LossKind::NeededHostOff(host) => describe_absence(ctx, backup_job, host, &time),
         LossKind::Skipped => describe_absence(ctx, backup_job, on, &time),
         LossKind::Failed { status, server } => match server {
@@ -412,7 +450,8 @@ fn describe(ctx: &PlanContext<'_>, backup_job: &BackupJob, loss: &Loss) -> Block
         },
         LossKind::Unfinished => blocked!("backup_lost/unfinished", job, host = on, time),
         LossKind::Asleep => blocked!("backup_lost/skipped", job, host = on, time),
-    }
+    };
+    vec![problem]
 }
 
 /// The loss of a run for which `host` was off.

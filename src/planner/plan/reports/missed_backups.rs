@@ -3,22 +3,25 @@
 //! something keeps it off.
 //!
 //! Each host that is on backs up its own guests; PVE silently skips the guests of all others. A
-//! guest that migrates before its host sleeps is backed up on its new host.
+//! guest that migrates before its host sleeps is backed up on its new host, unless the job is bound
+//! to one node.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::list;
 use spot_model::{BackupJob, HostName, RunState, StorageConfig, Tier};
 use spot_policy::{BusyWhen, Policy, Serves};
 
 use super::forecast::for_guest;
-use crate::ledger::RESTART_WITHIN;
+use crate::ledger::{Presence, RESTART_WITHIN};
 use crate::plan::constraints::inhibit::backups::waits_for_next_run;
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::VoteOutlook;
 use crate::reasons::backup_needs::servers_for;
+use crate::reasons::storage::{is_mounted, served};
 use crate::reasons::time_off::is_not_ready;
 use crate::reasons::{Blocked, Guest, Rank, blocked, outage, paused};
 
@@ -26,7 +29,10 @@ use crate::reasons::{Blocked, Guest, Rank, blocked, outage, paused};
 pub(super) const BEGINS_WITHIN: Duration = Duration::from_mins(1);
 /// Nobody knows how long a signal will keep a host off, so only a job that is due within this time
 /// is reported.
-const SIGNAL_HORIZON: Duration = Duration::from_mins(30);
+pub(super) const NEAR_HORIZON: Duration = Duration::from_mins(30);
+/// A drain, a freeze or a hibernation is often over within hours, so a job that it will cost is
+/// reported only this long before.
+pub(super) const WARNED_AHEAD: Duration = Duration::from_hours(24);
 
 /// Everything that the jobs will miss in their next run, if the `voters` are on as foreseen.
 /// `storages` are those that the API token may see.
@@ -72,12 +78,98 @@ fn missed_on_host(
     let job = following.as_ref().unwrap_or(job);
     let Some(at) = job.next_run else { return Vec::from_iter(drained) };
     let mut missed = Vec::from_iter(missed_while_kept_off(ctx, host, job, at).or(drained));
-    if sleeps_through(ctx, voters, host, job) {
-        missed.extend(
-            server_asleep(ctx, host, job, at).or_else(|| guests_asleep(ctx, host, job, at)),
-        );
+    // A lost host has a warning of its own, and no policy would bring it back.
+    if !sleeps_through(ctx, voters, host, job) || ctx.ledger.host(host).presence() == Presence::Lost
+    {
+        return missed;
+    }
+    let asleep = server_asleep(ctx, host, job, at)
+        .or_else(|| guests_asleep(ctx, host, job, at))
+        .or_else(|| disks_asleep(ctx, voters, host, job, at));
+    if !is_set_aside_and_off(ctx, host) {
+        missed.extend(asleep);
+    } else if asleep.is_some() && missed.is_empty() {
+        missed.extend(missed_while_set_aside(ctx, host, job, at));
     }
     missed
+}
+
+/// Whether `host` is off, and no policy wakes it until the owner ends its freeze or drain.
+fn is_set_aside_and_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let record = ctx.ledger.host(host);
+    !record.member && (record.is_frozen() || record.drained().is_some())
+}
+
+/// The warning about a run that needs such a host, from a day before the run.
+fn missed_while_set_aside(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Option<Blocked> {
+    if ctx.replan_if_future(at - WARNED_AHEAD) || at + BEGINS_WITHIN <= ctx.now {
+        return None;
+    }
+    let time = format!("{at:.0}");
+    Some(if ctx.ledger.host(host).is_frozen() {
+        blocked!("backup_held_off/frozen", host, job = job.id, time)
+    } else {
+        blocked!("backup_held_off/drained", host, job = job.id, time)
+    })
+}
+
+/// Whether a person or a signal keeps `host` off for the run of `job` at this time.
+pub(super) fn is_held_off(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> bool {
+    is_set_aside_and_off(ctx, host) || missed_while_kept_off(ctx, host, job, at).is_some()
+}
+
+/// The jobs that are bound to one node, and skip guests that `spot` moves away while that node
+/// sleeps. PVE reports no error for those, and a wake for the job does not bring them back.
+pub fn moved_from_node(
+    ctx: &PlanContext<'_>,
+    voters: &VoteOutlook,
+    jobs: &[BackupJob],
+) -> Vec<Blocked> {
+    let skipped_by = |job: &BackupJob| {
+        let (host, at) = job.node.as_ref().zip(job.next_run)?;
+        if is_on_at(ctx.policy, voters, host, at) {
+            return None;
+        }
+        let has_other_job = |guest: &Guest<'_>| {
+            let mut others = jobs.iter().filter(|other| other.node.as_ref() != Some(host));
+            others.any(|other| {
+                other.enabled && other.whose.includes(guest.vmid, guest.pool.as_deref())
+            })
+        };
+        let covered =
+            ctx.guests().filter(|guest| job.covers(host, guest.vmid, guest.pool.as_deref()));
+        let skipped = Vec::from_iter(
+            covered.filter(|guest| is_moved_from(ctx, *guest, host) && !has_other_job(guest)),
+        );
+        let first = skipped.first()?.vmid;
+        let guests = list(skipped.iter().map(|guest| format!("guest {}", with_name(*guest))));
+        let time = format!("{at:.0}");
+        Some(blocked!("backup_missed/node", job = job.id, host, guests, time).guest(first))
+    };
+    jobs.iter().filter_map(skipped_by).collect()
+}
+
+/// Whether `spot` has migrated a guest away from `host`, or will when that host sleeps.
+fn is_moved_from(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bool {
+    if guest.host != *host {
+        let has_left = guest.record.placed.as_ref().is_some_and(|moved| moved.from == *host);
+        return has_left && guest.preferred_hosts().contains(host);
+    }
+    // Without its configuration, nothing is known of what may keep the guest in place.
+    ctx.seen.is_member(host)
+        && guest.status == RunState::Running
+        && guest.facts(ctx.seen).is_some()
+        && for_guest(ctx, guest).is_none()
 }
 
 /// Whether the policy has `host` on for the run of a job at this time, and the job needs it: for
@@ -138,10 +230,8 @@ fn missed_while_kept_off(
     };
     let id = &job.id;
     let time = format!("{at:.0}");
-    let blocked = if !record.member && record.is_frozen() {
-        blocked!("backup_held_off/frozen", host, job = id, time)
-    } else if !record.member && record.drained().is_some() {
-        blocked!("backup_held_off/drained", host, job = id, time)
+    let blocked = if is_set_aside_and_off(ctx, host) {
+        missed_while_set_aside(ctx, host, job, at)?
     } else if has_reason_at(ctx, host, at) || record.is_frozen() {
         return None;
     } else if is_booked_off() {
@@ -150,7 +240,7 @@ fn missed_while_kept_off(
         blocked!("backup_held_off/paused", host, job = id, time)
     } else {
         let (_, condition, _) = ctx.pausing_signal(host)?;
-        if at > ctx.now + SIGNAL_HORIZON || ctx.wanted(host) {
+        if at > ctx.now + NEAR_HORIZON || ctx.wanted(host) {
             return None;
         }
         if outage::suspends(ctx, host) {
@@ -286,6 +376,41 @@ fn server_asleep(
     Some(blocked!(MACHINES, "backup_missed", host, job = job.id, time, storage))
 }
 
+/// A job that fails because a stopped guest of another host has a disk on a storage of `host`. A
+/// guest that runs would keep `host` on.
+fn disks_asleep(
+    ctx: &PlanContext<'_>,
+    voters: &VoteOutlook,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Option<Blocked> {
+    // A machine is on while any host has its file system mounted.
+    let mut storages = served(ctx, host).filter(|storage| {
+        !(ctx.seen.is_machine(host) && is_mounted(storage))
+            && !sleeps_through(ctx, voters, &storage.host, job)
+    });
+    let (served, stopped) = storages.find_map(|storage| {
+        let is_on_it = |guest: &Guest<'_>| {
+            guest.facts(ctx.seen).is_some_and(|config| config.needed.contains(&storage.name))
+        };
+        let users = Vec::from_iter(ctx.guests_on(&storage.host).filter(is_on_it));
+        if users.iter().any(|user| {
+            user.record.runs().is_some()
+                || (user.status == RunState::Running && !user.locked_by_backup())
+        }) {
+            return None;
+        }
+        let stopped = users.into_iter().find(|guest| {
+            job.covers(&guest.host, guest.vmid, guest.pool.as_deref()) && !guest.record.should_run()
+        })?;
+        Some((&storage.name, stopped.vmid))
+    })?;
+    let storage = job.storage.as_deref().unwrap_or("STORAGE");
+    let time = format!("{at:.0}");
+    Some(blocked!("backup_missed/disks", host, served, job = job.id, time, stopped, storage))
+}
+
 /// The guests of `host` that a job skips because `host` is off at that time.
 fn guests_asleep(
     ctx: &PlanContext<'_>,
@@ -386,6 +511,7 @@ policies:
             whose: BackupSelection::default(),
             repeats: false,
             has_script: false,
+            stops_guests: false,
         };
         let night = at("02:00");
         let only_104 = missed_by(&night, true, "", false);

@@ -83,6 +83,7 @@ fn due(guest: u32, storage: &str) -> Answer {
     Answer::BackupJobs(vec![BackupJob {
         repeats: false,
         has_script: false,
+        stops_guests: false,
         id: "nightly".into(),
         storage: Some(storage.into()),
         schedule: "20:20".into(),

@@ -1,0 +1,25 @@
+# The owner follows the warning, and host2 stays off.
+home: reference
+guests:
+  - { vmid: 130, kind: vm, name: office, host: host2, disks: [{ storage: nas }] }
+backups:
+  - { id: nightly, schedule: "02:00", storage: nas, vmid: "130", lasts: 20m }
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests:
+    - { match: { vmid: [130] }, otherwise: shutdown }
+  policies:
+    - { name: backups, hosts: [host2], for_backups: { storage: nas, before: 5m } }
+    - { name: office, hosts: [host2], run: [{ from: "Mon-Fri 08:00", for: 10h }] }
+begins: Mon 16:00
+events:
+  - { at: "Mon 17:00", press: host2 }
+  - { at: "Mon 17:45", drain: host2, yes: true }
+ends: Tue 03:00
+expect:
+  - { warned: [backup_wake, backup_held_off], of: [host2] }
+  - { from: "Mon 17:10", off: [host2] }

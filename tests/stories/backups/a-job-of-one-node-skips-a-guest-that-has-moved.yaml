@@ -1,0 +1,23 @@
+# The VM spends the night on host1, and the wake of host2 for the job does not bring it back.
+home: reference
+guests:
+  - { vmid: 130, kind: vm, name: office, host: host2, disks: [{ storage: nas }] }
+backups:
+  - { id: nightly, schedule: "02:00", storage: nas, vmid: "130", node: host2, lasts: 20m }
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests:
+    - { match: { vmid: [130] }, prefer: [host2] }
+  policies:
+    - { name: backups, hosts: [host2], for_backups: { storage: nas, before: 5m } }
+    - { name: office, hosts: [host2], run: [{ from: "Mon-Fri 08:00", for: 10h }] }
+begins: Mon 12:00
+ends: Tue 03:00
+expect:
+  - { at: "Tue 02:00", running: { 130: host1 } }
+  - { until: "Mon 19:30", warned: [backup_missed], of: [130] }
+  - { from: "Mon 19:30", at_most: { notices: 0 } }

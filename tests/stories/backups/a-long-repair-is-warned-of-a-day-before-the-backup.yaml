@@ -1,0 +1,21 @@
+# host2, which is always on for its vote, stays drained and off. No policy would wake it, so the remedy is to undrain it.
+home: stock
+backups:
+  - { id: weekly, schedule: "thu 01:00", storage: local, vmid: "103", lasts: 20m }
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests:
+    - { match: { vmid: [103] }, otherwise: keep-awake }
+begins: Tue 07:30
+events:
+  - { at: "Tue 12:00", drain: host2, yes: true }
+  - { at: "Tue 12:10", stop_guest: 103 }
+  - { at: "Tue 12:15", down: host2, yes: true }
+ends: Wed 02:00
+expect:
+  - { from: "Tue 12:00", until: "Wed 00:55", at_most: { notices: 0 } }
+  - { from: "Wed 01:00", warned: [backup_held_off], of: [host2] }

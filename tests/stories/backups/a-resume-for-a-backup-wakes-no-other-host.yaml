@@ -1,0 +1,25 @@
+# The VM needs a guest that sleeps with host3.
+home: reference
+hosts: [{ name: host3, state: on }]
+guests:
+  - { vmid: 130, kind: vm, name: office, host: host2, disks: [{ storage: nas }] }
+  - { vmid: 131, kind: vm, name: database, host: host3, disks: [{ storage: nas }] }
+backups:
+  - { id: nightly, schedule: "02:00", storage: nas, vmid: "130", lasts: 20m }
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests:
+    - { match: { vmid: [130] }, prefer: [host2], otherwise: { hibernate: { else: shutdown } }, needs: [131] }
+    - { match: { vmid: [131] }, prefer: [host3], otherwise: shutdown }
+  policies:
+    - { name: backups, hosts: [host2], for_backups: { storage: nas, before: 5m } }
+    - { name: office, hosts: [host2, host3], run: [{ from: "Mon-Fri 08:00", for: 10h }] }
+begins: Mon 12:00
+ends: Tue 03:00
+expect:
+  - { from: "Mon 19:00", saved: [130], off: [host3] }
+  - { from: "Mon 18:00", until: "Mon 18:45", warned: [backup_hibernated], of: [130] }

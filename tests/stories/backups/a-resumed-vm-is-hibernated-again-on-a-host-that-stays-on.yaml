@@ -1,0 +1,28 @@
+# host2 is on all night for another guest. The hibernated VM runs for its backup only, and returns with the window.
+home: reference
+guests:
+  - { vmid: 130, kind: vm, name: office, host: host2, disks: [{ storage: nas }] }
+  - { vmid: 131, kind: vm, name: game, host: host2, state: stopped, disks: [{ storage: nas }] }
+backups:
+  - { id: nightly, schedule: "02:00", storage: nas, vmid: "130", lasts: 20m }
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests:
+    - { match: { vmid: [130] }, prefer: [host2], otherwise: { hibernate: { else: shutdown } } }
+    - { match: { vmid: [131] }, prefer: [host2], otherwise: shutdown }
+  policies:
+    - { name: office, hosts: [host2], run: [{ from: "Mon-Fri 08:00", for: 10h }] }
+    - { name: backups, hosts: [host2], for_backups: { storage: nas, before: 5m } }
+begins: Mon 12:00
+events:
+  - { at: "Mon 23:00", up: 131, for: 12h }
+ends: Tue 08:30
+expect:
+  - { from: "Mon 19:00", until: "Tue 01:40", saved: [130] }
+  - { from: "Tue 02:00", until: "Tue 03:00", backed_up: [130] }
+  - { from: "Tue 02:30", until: "Tue 07:00", saved: [130], running: { 131: host2 } }
+  - { at: "Tue 08:15", running: { 130: host2 } }
