@@ -14,7 +14,7 @@ pub const ROWS: &[Row] = &[
     ("down", "{host} is set to stay off until {until}", ""),
     (
         "down/voter",
-        "{voter} stays on until another host replaces it for the quorum: [spot up {host}]",
+        "{voter} can turn off once another host provides the vote for the quorum: [spot up {host}]",
         "",
     ),
     ("down/drained", "{host} is drained, so it is set to stay off [until spot undrain {host}]", ""),

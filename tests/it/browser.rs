@@ -406,12 +406,13 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
         };
         browser.goto(&home.url("/")).await;
         says("a.switch", "Turn off").await;
+        says("a.keep", "Keep on").await;
         browser.goto(&home.url("/ask/up/host2?hours=8&because=films")).await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host2'").await;
         let reasons = format!("return document.querySelector(\"{host2} .why\").innerText");
         let before = browser.script(&reasons).await;
-        assert!(before.to_string().contains("(films). Kept on until"), "{before}");
+        assert!(before.to_string().contains("(films). Until"), "{before}");
         press("a.switch", "/ask/down/host2").await;
         // A pinned guest blocks the sleep, so the host is not said to be turning off.
         says(".why", "anna switched it off").await;

@@ -4,6 +4,7 @@
 //! as a user would before you commit it.
 
 mod scene;
+mod web;
 
 use scene::{Scene, assert_snapshot, screen, three_tiers};
 

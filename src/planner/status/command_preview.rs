@@ -18,6 +18,10 @@ use crate::plan::{GuestOutcome, Plan, PreviousTurn, outcomes};
 pub struct CommandPreview {
     pub host: HostName,
     pub guests: Vec<GuestPreview>,
+    /// What will happen to the guests of a host that stays on for now, once it can turn off. Only
+    /// the service's process knows them.
+    #[serde(skip)]
+    pub later_guests: Vec<GuestPreview>,
     /// What keeps the host on for now, one sentence each.
     pub needed: Vec<String>,
     /// The sentences in `needed` that are reasons and not blocks. Only the service's process knows
@@ -144,14 +148,16 @@ impl CommandPreview {
         let desired = plan.desired.get(host);
         let stays_on = desired.is_some_and(|desired| desired.wants(record) == Some(Wants::On));
         let mut guests = Vec::new();
-        // A host that stays on keeps its guests, unless it is drained.
-        if is_on && (is_drained || !stays_on) {
+        if is_on {
             for (guest, outcome) in outcomes(policy, seen, ledger, now, before, host) {
                 let in_use = plan.in_use.contains_key(&guest);
                 let preview = GuestPreview::of(guest, name(guest), outcome, in_use);
                 guests.push(preview.with_optional_mounts(seen));
             }
         }
+        // A host that stays on keeps its guests for now, unless it is drained.
+        let keeps_guests = stays_on && !is_drained;
+        let later_guests = if keeps_guests { std::mem::take(&mut guests) } else { Vec::new() };
         let mut reasons = Vec::new();
         let mut needed = Vec::new();
         if is_on && !is_drained {
@@ -165,7 +171,14 @@ impl CommandPreview {
             needed.extend(reasons.iter().cloned());
             needed.extend(blocks.map(|block| block.sentence.clone()));
         }
-        CommandPreview { host: host.clone(), guests, needed, reasons, reading_card: false }
+        CommandPreview {
+            host: host.clone(),
+            guests,
+            later_guests,
+            needed,
+            reasons,
+            reading_card: false,
+        }
     }
 
     /// Whether the command interrupts any guest, as far as known.
@@ -237,6 +250,7 @@ mod tests {
         let preview = CommandPreview {
             host: "host2".into(),
             guests,
+            later_guests: vec![],
             needed: vec![],
             reasons: vec![],
             reading_card: false,
@@ -261,6 +275,7 @@ mod tests {
         let preview = CommandPreview {
             host: "host2".into(),
             guests,
+            later_guests: vec![],
             needed: vec![],
             reasons: vec![],
             reading_card: false,

@@ -60,7 +60,7 @@ impl HostAction {
     /// The label of its button, and a description.
     pub(super) fn label_and_description(self, host: &HostView) -> (String, String) {
         match self {
-            HostAction::Up if is_on(host) => {
+            HostAction::Up if !host.state.is_down() => {
                 ("Keep on".to_owned(), "It stays on for as long as you choose.".to_owned())
             }
             HostAction::Up => advice!(PAGE, "up"),
@@ -109,7 +109,7 @@ impl HostAction {
     pub(super) fn phrase(self, host: &HostView) -> String {
         let name = &host.name;
         match self {
-            HostAction::Up if is_on(host) => format!("keep {name} on"),
+            HostAction::Up if !host.state.is_down() => format!("keep {name} on"),
             HostAction::Up => format!("turn on {name}"),
             HostAction::Down => format!("turn off {name}"),
             HostAction::Drain => format!("drain {name}"),

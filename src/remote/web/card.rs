@@ -1,11 +1,11 @@
-//! A host as a card: its state, what is wrong with it, one line of why, and one button.
+//! A host as a card: its state, what is wrong with it, one line of why, and its buttons.
 
 use jiff::Timestamp;
 use maud::{Markup, html};
 use spot_messages::{BlockCode, ReasonCode};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{
-    BlockView, HostView, ModeCode, ReasonView, StateCode, WindowView, escaped,
+    BlockView, HostView, ModeCode, NextSwitch, ReasonView, StateCode, WindowView, escaped,
 };
 
 use super::page::{PageContext, host_path};
@@ -40,7 +40,7 @@ pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> M
                 }
             }
             div.lines { (body) (another_hour::button(ctx, host)) }
-            (host_controls::main_button(ctx, host))
+            div.switches { (host_controls::main_button(ctx, host)) (host_controls::keep_on(ctx, host)) }
         }
     }
 }
@@ -58,7 +58,7 @@ fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup
     if let Some(main) = host.kept_on_by()
         && fault.as_ref() != Some(&main.sentence)
     {
-        return with_end(ctx, &main.sentence, "until", main.until);
+        return reason_with_forecast(ctx, host, main);
     }
     if let Some(hold) = block_against_wake(ctx, host) {
         return with_end(ctx, &hold.sentence, hold.until_label(), hold.until);
@@ -74,7 +74,7 @@ fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup
         (Some(next), Some(pause)) if wakes_at.is_some() && pause.until == wakes_at => {
             html! { (ctx.sentence(&pause.sentence)) " " span.dim { (next) } }
         }
-        (_, Some(first)) => reason(ctx, host, first),
+        (_, Some(first)) => reason_with_forecast(ctx, host, first),
         (next, None) => next.unwrap_or_default(),
     }
 }
@@ -104,24 +104,49 @@ fn is_off_by_schedule(host: &HostView) -> bool {
     host.reasons.first().is_none_or(|reason| reason.until.is_none())
 }
 
-pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView) -> Markup {
-    let is_last_to_end = last_to_end(host).is_some_and(|last| std::ptr::eq(last, reason));
-    let keeps_on = host.state == StateCode::On && is_last_to_end;
+/// A reason with its own end, after which another reason may keep the host on.
+pub(super) fn reason(ctx: &PageContext<'_>, reason: &ReasonView) -> Markup {
+    html! {
+        (reason_sentence(ctx, reason))
+        @if let Some(until) = reason.until { (ctx.time_note("until", until)) }
+    }
+}
+
+fn reason_sentence(ctx: &PageContext<'_>, reason: &ReasonView) -> Markup {
     html! {
         // The sentence of a window is only the name of its policy.
         @if reason.code == ReasonCode::Window {
             "Scheduled by " (ctx.words(&reason.sentence)) "."
         } @else { (ctx.sentence(&reason.sentence)) }
-        @if let Some(until) = reason.until {
-            (ctx.time_note(if keeps_on { "kept on until" } else { "until" }, until))
-        }
     }
 }
 
-/// The reason to be on that has the latest end; of several with the same end, the first one.
-fn last_to_end(host: &HostView) -> Option<&ReasonView> {
-    let to_be_on = host.reasons.iter().rev().filter(|reason| !reason.keeps_off());
-    to_be_on.max_by_key(|reason| reason.until)
+/// A reason, and when the host really turns off. Without a forecast it has its own end instead.
+fn reason_with_forecast(ctx: &PageContext<'_>, host: &HostView, main: &ReasonView) -> Markup {
+    match power_off_forecast(ctx, host) {
+        Some(power_off) => html! { (reason_sentence(ctx, main)) " " span.dim { (power_off) } },
+        None => reason(ctx, main),
+    }
+}
+
+/// When a host that is on will turn off, as far as the forecast knows.
+pub(super) fn power_off_forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup> {
+    let (turns, stays) = match ctx.status().mode {
+        ModeCode::Act => ("Turns", "Stays"),
+        _ => ("Would turn", "Would stay"),
+    };
+    Some(match host.next_switch.as_ref()? {
+        NextSwitch::Off { at, certain: true } => html! { (turns) " off at " (ctx.when(*at)) "." },
+        NextSwitch::Off { at, certain: false } => {
+            html! { (stays) " on until at least " (ctx.when(*at)) "." }
+        }
+        NextSwitch::StaysOn => html! {
+            (stays) " on all week"
+            @if let Some(next) = &host.next_reason { ": " (ctx.words(&next.sentence)) }
+            "."
+        },
+        NextSwitch::On { .. } | NextSwitch::StaysOff => return None,
+    })
 }
 
 /// The next window, if the host is not already meant to be on. A wake is promised only if one is

@@ -9,6 +9,9 @@ use spot_planner::status::week::WeekPeriod;
 use super::page::{PageContext, percent};
 use super::prose::with_capital;
 
+/// The hours of each day that have a mark.
+const MARKED_HOURS: [i8; 3] = [6, 12, 18];
+
 pub(super) struct Chart<'a> {
     pub ctx: &'a PageContext<'a>,
     /// Each day with its end.
@@ -27,6 +30,7 @@ impl Chart<'_> {
                     span.today[is_today] {
                         @if is_today { "Today" } @else { (day.strftime("%a").to_string()) }
                         " " span.date { (day.day()) }
+                        span.marks { @for hour in MARKED_HOURS { span { (hour) } } }
                     }
                 }
             }
@@ -54,6 +58,10 @@ impl Chart<'_> {
                         (self.bar(period.from, period.until, &self.describe(period)))
                     }
                 }
+                @for mark in self.hour_marks() {
+                    @let x = percent(self.position(mark.timestamp()));
+                    line.hour x1=(x) x2=(x) y1=(if mark.hour() == 12 { "60%" } else { "80%" }) y2="100%" {}
+                }
                 @for (day, _) in self.days.iter().skip(1) {
                     @let x = percent(self.position(day.timestamp()));
                     line.day x1=(x) x2=(x) y1="0" y2="100%" {}
@@ -61,6 +69,11 @@ impl Chart<'_> {
                 line.now x1=(now) x2=(now) y1="0" y2="100%" {}
             }
         }
+    }
+
+    fn hour_marks(&self) -> impl Iterator<Item = Zoned> {
+        let marks_of = |day: Zoned| MARKED_HOURS.map(|hour| day.with().hour(hour).build().ok());
+        self.days.iter().flat_map(move |(day, _)| marks_of(day.clone())).flatten()
     }
 
     pub fn begins_unknown(&self) -> bool {

@@ -11,10 +11,8 @@ use spot_planner::status::{
 use super::buttons::{release_guest, start_guest, stop_guest};
 use super::page::{PageContext, encoded, host_path};
 
-/// With more running guests than this, each host has a folded list of its own.
-const RUNNING_SHOWN: usize = 24;
-/// So many guests with a button are shown; the others are folded.
-const STOPPED_SHOWN: usize = 12;
+/// With more guests than this, each host has a folded list of its own.
+const GUESTS_SHOWN: usize = 24;
 /// The address of the list.
 pub(super) const ADDRESS: &str = "/#guests-title";
 
@@ -25,40 +23,23 @@ pub(super) fn shortcut(ctx: &PageContext<'_>) -> Markup {
     }
 }
 
-/// Guests with a button come first: the user's own, those that ran before, and then the others.
+/// The guests by their numbers, so that none changes its place when it starts or stops.
 pub(super) fn section(ctx: &PageContext<'_>) -> Markup {
-    let (mut first, mut running): (Vec<_>, Vec<_>) = all(ctx).partition(|guest| {
-        can_start(ctx, guest) || guest.started_on_request || request_of_user(ctx, guest).is_some()
-    });
-    first.sort_by_key(|guest| {
-        (
-            request_of_user(ctx, guest).is_none(),
-            !guest.started_on_request,
-            !was_seen_stopping(guest),
-        )
-    });
-    running.sort_by_key(|guest| (ctx.place_of(&guest.host), &guest.host));
-    let folded = first.split_off(STOPPED_SHOWN.min(first.len()));
-    if running.len() <= RUNNING_SHOWN {
-        first.append(&mut running);
-    }
+    let mut guests = Vec::from_iter(all(ctx));
+    guests.sort_by_key(|guest| guest.vmid);
+    let mut folded = if guests.len() > GUESTS_SHOWN { std::mem::take(&mut guests) } else { vec![] };
+    folded.sort_by_key(|guest| (ctx.place_of(&guest.host), &guest.host));
     html! {
         section.card aria-labelledby="guests-title" {
             h2 id="guests-title" { "Guests" }
             div id="guests" data-live {
                 @if all(ctx).next().is_none() { p.empty { "spot has not seen any guests." } }
-                (rows(ctx, &first))
-                @for guests in running.chunk_by(|guest, next| guest.host == next.host) {
+                (rows(ctx, &guests))
+                @for guests in folded.chunk_by(|guest, next| guest.host == next.host) {
                     @let host = guests[0].host.as_str();
                     details.more id={ "guests-of-" (encoded(host)) } {
-                        summary { "Running on " (escaped(host)) " (" (guests.len()) ")" }
+                        summary { "On " (escaped(host)) " (" (guests.len()) ")" }
                         (rows(ctx, guests))
-                    }
-                }
-                @if !folded.is_empty() {
-                    details.more id="stopped-guests" {
-                        summary { "Other stopped guests" " (" (folded.len()) ")" }
-                        (rows(ctx, &folded))
                     }
                 }
             }
@@ -183,7 +164,7 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     let status = ctx.status();
     let host = status.hosts.iter().find(|host| host.name == guest.host);
     html! { dl {
-        @if guest.name.is_none() { dt { "Name" } dd { "PVE tells it only while the host is on." } }
+        @if guest.name.is_none() { dt { "Name" } dd { "PVE reports it only while the host is on." } }
         dt { "Host" } dd { a href=(host_path(&guest.host)) { (escaped(guest.host.as_str())) } }
         @if guest.started_on_request && request_of_user(ctx, guest).is_some() {
             dt { "Your request" }

@@ -37,13 +37,14 @@ pub(super) async fn page(
     }
     let ctx = PageContext::new(&web, &headers);
     let name = HostName::new(name);
-    let Some(why) = ctx.published.why(&name) else {
+    let Some(mut why) = ctx.published.why(&name) else {
         return refusal(
             StatusCode::NOT_FOUND,
             &format!("No host is named {name}."),
             "No policy names it, and the cluster does not list it.",
         );
     };
+    ctx.published.add_forecast(std::slice::from_mut(&mut why.host));
     let past = web.past(ctx.status().at).await.unwrap_or_default();
     let search =
         HistorySearch { host: Some(name.clone()), limit: ENTRIES, ..HistorySearch::default() };
@@ -116,10 +117,12 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         (listed(&faults))
         div.why {
             @for reason in &host.reasons {
-                p { (card::reason(ctx, host, reason)) }
+                p { (card::reason(ctx, reason)) }
                 @if is_worth_showing(ctx, host, &reason.remedy) { div.small { (ctx.remedy(&reason.remedy)) } }
             }
         }
+        @if let Some(power_off) = card::power_off_forecast(ctx, host) { p { strong { (power_off) } } }
+        (shell_advice(ctx, host))
         (host_controls::commands(ctx, host))
         @if !open.is_empty() {
             ul.plain { @for operation in &open { (under_way::row(ctx, operation, past)) } }
@@ -131,18 +134,29 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
     }
 }
 
-/// Whether the remedy of a reason offers more than the main button of the host does.
+/// Whether the remedy of a reason has a button that the main button of the host does not replace.
 fn is_worth_showing(ctx: &PageContext<'_>, host: &HostView, remedy: &Text) -> bool {
+    let main = HostAction::primary(ctx.status(), host);
     // For a frozen host only the main button, which unfreezes it, has an effect.
-    if remedy.is_empty() || host.frozen {
-        return false;
-    }
-    let mut offers = remedy.pieces().into_iter().filter_map(|(_, offer)| offer);
-    match (offers.next(), offers.next()) {
-        (Some(only), None) => {
-            Some(HostAction::from(only.verb)) != HostAction::primary(ctx.status(), host)
+    !host.frozen && offered_actions(remedy).iter().any(|action| Some(*action) != main)
+}
+
+fn offered_actions(remedy: &Text) -> Vec<HostAction> {
+    let offers = remedy.pieces().into_iter().filter_map(|(_, offer)| offer);
+    offers.map(|offer| offer.verb.into()).collect()
+}
+
+/// The remedies that need a shell or an editor. They are folded, because a phone has neither.
+fn shell_advice(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    let mut remedies = host.remedies();
+    remedies.retain(|remedy| offered_actions(remedy).is_empty());
+    html! {
+        @if !remedies.is_empty() {
+            details.more id="shell-advice" {
+                summary { "How to change this" }
+                @for remedy in &remedies { (ctx.remedy(remedy)) }
+            }
         }
-        _ => true,
     }
 }
 

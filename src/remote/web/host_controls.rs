@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 use spot_messages::BlockCode;
-use spot_planner::status::{CommandState, CommandView, HostView, escaped};
+use spot_planner::status::{CommandState, CommandView, HostView, StateCode, escaped};
 
 use super::bookings;
 use super::buttons::{HostAction, address};
@@ -21,6 +21,24 @@ pub(super) fn main_button(ctx: &PageContext<'_>, host: &HostView) -> Markup {
             span.fixed { "Not managed" }
         }
     }
+}
+
+/// The second button of a host that is on and could otherwise turn off.
+pub(super) fn keep_on(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    html! {
+        @if offers_keep_on(ctx, host) {
+            @let (title, meaning) = HostAction::Up.label_and_description(host);
+            a.button.keep href=(address(HostAction::Up, host)) title=(meaning) {
+                (title) span.unseen { " " (escaped(host.name.as_str())) }
+            }
+        }
+    }
+}
+
+fn offers_keep_on(ctx: &PageContext<'_>, host: &HostView) -> bool {
+    ctx.offers_actions()
+        && host.state == StateCode::On
+        && HostAction::primary(ctx.status(), host) == Some(HostAction::Down)
 }
 
 /// The commands for a host that are under way, late, refused or cancelled.
@@ -68,6 +86,9 @@ pub(super) fn more_actions(ctx: &PageContext<'_>, host: &HostView) -> Markup {
         offered.extend(
             HostAction::all().filter(|action| action.applies_to(host) && Some(*action) != main),
         );
+    }
+    if offers_keep_on(ctx, host) {
+        offered.retain(|action| *action != HostAction::Up);
     }
     let offers_bookings = ctx.offers_actions() && host.switchable();
     html! {

@@ -1,5 +1,5 @@
 //! `GET /`: the whole home at a glance. The most important parts come first: open problems, hosts
-//! and their buttons, what is in progress, then the summary and the guests.
+//! and their buttons, what is in progress, then the guests and the summary.
 
 use std::time::Duration;
 
@@ -36,8 +36,8 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
         Err(trouble) => (Default::default(), Some(trouble)),
     };
     let windows = windows(&ctx);
-    let status = ctx.status();
-    let hosts = &status.hosts;
+    let mut hosts = ctx.status().hosts.clone();
+    ctx.published.add_forecast(&mut hosts);
     let body = html! {
         (headline(&ctx))
         (alarms(&ctx, trouble.as_ref()))
@@ -46,15 +46,15 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
             h2.unseen id="hosts-title" { "Hosts" }
             @if hosts.is_empty() { p.card.empty { "No hosts yet: spot has not seen the cluster, and no policy names a host." } } @else {
                 div.hosts.many[hosts.len() > CARDS] {
-                    @for shown in hosts { (card::card(&ctx, shown, &windows)) }
+                    @for shown in &hosts { (card::card(&ctx, shown, &windows)) }
                 }
             }
         }
         (now::now(&ctx, &past))
         (gaps(&ctx))
         (ctx.visitor())
-        (summary_tiles(&ctx))
         (guests::section(&ctx))
+        (summary_tiles(&ctx))
         (footer(&ctx))
     };
     ctx.draw("Overview", "/", &body)

@@ -100,7 +100,9 @@ pub(super) fn page(
                 }
                 p.choice {
                     button.primary type="submit" disabled[!is_possible && !has_time] {
-                        @if is_booking { "Save booking" } @else { (title) }
+                        @if is_booking { "Save booking" }
+                        @else if is_down && !reasons_to_stay_on(preview).is_empty() { "Turn off when possible" }
+                        @else { (title) }
                     }
                     a.button href=(action.result_page()) { "Back" }
                 }
@@ -219,27 +221,52 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
     };
     let holds: Vec<&BlockView> = plan.holds.iter().filter(is_relevant).collect();
     // Blocked actions are listed below with their remedies.
-    let stays_on = Vec::from_iter(effects.iter().flat_map(|effect| &effect.reasons));
-    let effects = effects.iter().filter_map(CommandPreview::of_guests);
+    let stays_on = reasons_to_stay_on(preview);
     let not_about_others = sentences.iter().filter(|sentence| !others.contains(sentence));
     html! {
         @if !stays_on.is_empty() {
             div.note.warn id="stays-on" {
                 @for reason in stays_on { p { strong { (ctx.sentence(reason)) } } }
-                p { "You can still confirm. spot then powers the host off as soon as it is no \
-                     longer needed." }
+                p { "You can still confirm. It will then turn off as soon as it is no longer needed." }
             }
         }
         @for sentence in others { p.note.warn { (ctx.text(sentence)) } }
         ul.plain {
             @for sentence in not_about_others { li.move { (ctx.text(sentence)) } }
-            @for sentence in effects { li.move { (ctx.sentence(&sentence)) } }
         }
+        @for effect in effects { (guests(ctx, effect)) }
         @if is_for_now && !holds.is_empty() {
             h2 { "Blocked for now" }
             ul.plain { @for hold in holds { (ctx.blocked(hold)) } }
         }
         @if is_for_now && !plan.moves.is_empty() { (next_steps(ctx, &plan.moves)) }
+    }
+}
+
+/// Why the host cannot turn off yet, apart from blocks.
+fn reasons_to_stay_on(preview: &PreviewResult) -> Vec<&String> {
+    match preview {
+        Ok(CommandReply::Preview { effects, .. }) => {
+            effects.iter().flat_map(|effect| &effect.reasons).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// What will happen to each guest of a host, now or when it can turn off.
+fn guests(ctx: &PageContext<'_>, effect: &CommandPreview) -> Markup {
+    let (heading, guests) = match effect.later_guests.as_slice() {
+        [] => ("Guests", effect.guests.as_slice()),
+        later => ("When it turns off", later),
+    };
+    html! {
+        @if !guests.is_empty() {
+            h2 { (heading) }
+            dl { @for guest in guests {
+                dt { (ctx.guest(guest.guest)) } " "
+                dd { (ctx.localise(&guest.what_will_happen())) }
+            } }
+        }
     }
 }
 

@@ -365,7 +365,7 @@ fn page_of_host3(published: Published, past: ClusterHistory) -> String {
 }
 
 #[test]
-fn only_the_longest_reason_says_until_when_a_host_is_kept_on() {
+fn the_end_of_a_reason_is_not_called_the_end_of_the_time_on() {
     let reasons = json!({ "reasons": [
         { "code": "window", "sentence": "policy day", "until": "2026-11-23T12:00:00Z" },
         { "code": "lease_awake", "sentence": "it was requested", "until": "2026-11-23T17:00:00Z" },
@@ -373,7 +373,7 @@ fn only_the_longest_reason_says_until_when_a_host_is_kept_on() {
     let mut published = blank();
     published.status.hosts = vec![host("host3", "awake", &reasons)];
     let text = read(&page_of_host3(published, ClusterHistory::default()));
-    says(&text, &["policy day. Until 13:00", "It was requested. Kept on until 18:00"]);
+    says(&text, &["policy day. Until 13:00", "It was requested. Until 18:00"]);
 }
 
 #[test]
@@ -465,5 +465,5 @@ fn a_guest_without_a_name_says_why() {
         "status": "unknown", "put_away": null }]);
     published.stopped = serde_json::from_value(guests).expect("guests");
     let text = read(&drawn(published, ClusterHistory::default()));
-    says(&text, &["Name not known yet vm 301", "PVE tells it only while the host is on."]);
+    says(&text, &["Name not known yet vm 301", "PVE reports it only while the host is on."]);
 }

@@ -1,0 +1,123 @@
+//! The text of the web UI's confirmations, and typical notifications.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use jiff::tz::TimeZone;
+use spot_backend::Secret;
+use spot_planner::status::{ClusterHistory, Published};
+use spot_remote::web::{ProcessCounters, ServiceFeed, Web, WebSettings};
+use spot_service::{SearchResults, Submission};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::{mpsc, watch};
+
+use super::STOCK;
+use super::scene::Scene;
+
+const PASSWORD: &str = "correct-horse-battery";
+
+#[test]
+fn confirmations_in_the_three_tier_home() {
+    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 16:30\nends: Mon 22:00");
+    scene.at("Mon 19:00", "host2 is on for the evening");
+    confirmation(&mut scene, "/ask/down/host2");
+    confirmation(&mut scene, "/ask/up/host3");
+    confirmation(&mut scene, "/ask/book-off/host2?from=2026-01-06T00:00&until=2026-01-07T00:00");
+    scene.matches("web-confirmations");
+}
+
+#[test]
+fn the_confirmation_for_a_host_whose_vote_is_needed() {
+    let mut scene = Scene::start(&format!("{STOCK}\nbegins: Mon 16:00\nends: Mon 22:00"));
+    scene.at("Mon 17:00", "host3 is off, so the cluster needs the vote of host2");
+    confirmation(&mut scene, "/ask/down/host2");
+    scene.matches("web-confirmation-vote");
+}
+
+#[test]
+fn notifications_of_a_bad_day() {
+    let mut scene = Scene::start(
+        "home: three-tiers\nbegins: Mon 08:00\nends: Tue 05:00
+events:
+  - { at: Mon 09:00, press: host3 }
+  - { at: Mon 18:00, stop_guest: 202 }
+  - { at: Mon 19:00, crash: host2 }
+  - { at: Mon 22:00, cut: host3 }",
+    );
+    scene.at("Tue 04:30", "host3 was switched on manually, host2 crashed, and host3 is unplugged");
+    scene.notifications();
+    scene.matches("notifications");
+}
+
+/// Writes the text of the page at `path`, as a user sees it who has logged in.
+fn confirmation(scene: &mut Scene, path: &'static str) {
+    let (mailbox, mut submissions) = mpsc::channel(1);
+    let published = scene.published();
+    let browser = std::thread::spawn(move || {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        let page = visit(published, mailbox, path);
+        tokio::task::LocalSet::new().block_on(&runtime.expect("a runtime"), page)
+    });
+    // The mailbox closes when the web UI ends with its thread.
+    while let Some(Submission { command, reply_to, .. }) = submissions.blocking_recv() {
+        let reply = scene.submit(command, true);
+        reply_to.expect("the page waits").send(reply).expect("it still waits");
+    }
+    let page = browser.join().expect("the page was loaded");
+    scene.write(&format!("GET {path}\n{}", text_of(&page)));
+}
+
+async fn visit(published: Arc<Published>, mailbox: mpsc::Sender<Submission>, path: &str) -> String {
+    let (_service, published) = watch::channel(published);
+    let feed = ServiceFeed {
+        mailbox,
+        published,
+        search: Arc::new(|_| Ok(SearchResults::default())),
+        past: Arc::new(|from| Ok(ClusterHistory { from, ..ClusterHistory::default() })),
+        process_counters: Arc::new(ProcessCounters::default),
+    };
+    let settings = WebSettings {
+        password: Some(Secret::new(PASSWORD)),
+        names: Vec::new(),
+        private: false,
+        proxies: Vec::new(),
+        zone: TimeZone::UTC,
+    };
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let address = listener.local_addr().expect("its address");
+    tokio::task::spawn_local(Web::new(feed, settings).serve(listener));
+    let login = "POST /login HTTP/1.0\r\nOrigin: http://spot\r\n\
+                 Content-Type: application/x-www-form-urlencoded";
+    let response = request(address, login, &format!("name=anna&password={PASSWORD}")).await;
+    let cookie = response.lines().find_map(|line| line.strip_prefix("set-cookie: "));
+    let cookie = cookie.and_then(|line| line.split(';').next()).expect(&response);
+    request(address, &format!("GET {path} HTTP/1.0\r\nCookie: {cookie}"), "").await
+}
+
+async fn request(address: SocketAddr, head: &str, body: &str) -> String {
+    let mut stream = TcpStream::connect(address).await.expect("it listens");
+    let request = format!("{head}\r\nHost: spot\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+    stream.write_all(request.as_bytes()).await.expect("sent");
+    let mut response = String::new();
+    stream.read_to_string(&mut response).await.expect("a response");
+    response
+}
+
+/// The title and the form of a page, with a line for each block and brackets around each button.
+fn text_of(page: &str) -> String {
+    let form = &page[page.find("<h1").expect(page)..page.rfind("</form>").expect(page)];
+    let mut text = String::new();
+    for part in form.split('<').skip(1) {
+        let (tag, words) = part.split_once('>').expect("the end of a tag");
+        text += match tag.split(' ').next() {
+            Some("p" | "li" | "h2" | "dt" | "label" | "summary") => "\n",
+            Some("a" | "button") => "[",
+            Some("/a" | "/button") => "] ",
+            _ => "",
+        };
+        text += words;
+    }
+    let lines = text.replace("] \n[", "] [");
+    Vec::from_iter(lines.lines().map(str::trim).filter(|line| !line.is_empty())).join("\n  ")
+}
