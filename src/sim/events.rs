@@ -10,8 +10,8 @@ use super::file::CardSetting;
 use super::guests::HaRequested;
 use super::hardware::QuorumChange;
 use super::power::Phase;
-use super::script::{DeviceState, Event, Load, Subject};
-use super::task::{Caller, InjectedFailure, TaskAction};
+use super::script::{BulkSelection, DeviceState, Event, Load, Subject};
+use super::task::{BulkAction, Caller, InjectedFailure, TaskAction};
 use super::world::{QueuedEvent, TaskFault, World};
 
 impl World {
@@ -192,6 +192,17 @@ impl World {
             Event::Snapshot { guest, lasting } => self.snapshot(*guest, lasting.0),
             Event::Rollback { guest, lasting, starts } => {
                 self.roll_back(*guest, lasting.0, *starts)
+            }
+            Event::BulkStart(selection) => self.begin_bulk(BulkAction::Start, selection),
+            Event::BulkShutdown(selection) => self.begin_bulk(BulkAction::Shutdown, selection),
+            Event::BulkSuspend(selection) => self.begin_bulk(BulkAction::Suspend, selection),
+            Event::BulkMigrate { host, guests, datacenter, to } => {
+                let selection = BulkSelection {
+                    host: host.clone(),
+                    guests: guests.clone(),
+                    datacenter: *datacenter,
+                };
+                self.begin_bulk(BulkAction::Migrate(to.clone()), &selection)
             }
             Event::Backup { host, mode, guests, lasting } => {
                 self.back_up_manually(host, guests, *mode, lasting.0)

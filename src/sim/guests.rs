@@ -249,6 +249,10 @@ impl Guest {
         !self.deaf && self.run == GuestRunState::Running
     }
 
+    pub(crate) fn is_ha_managed(&self) -> bool {
+        self.ha.is_some()
+    }
+
     /// Whether the HA manager should keep it running on `host`.
     pub(crate) fn ha_wants(&self, host: &HostName) -> bool {
         self.host == *host && self.ha.as_ref().is_some_and(|ha| ha.requested == "started")
@@ -269,7 +273,7 @@ impl Guest {
     }
 
     /// PVE's start order: by `order`, guests without one last, then by number.
-    fn place_in_order(&self) -> (u32, Vmid) {
+    pub(crate) fn place_in_order(&self) -> (u32, Vmid) {
         (self.startup.order.unwrap_or(u32::MAX), self.vmid)
     }
 }

@@ -12,7 +12,7 @@ use jiff::Timestamp;
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 
 use super::file::{CardSetting, HostFile, ProcessorFile};
-use super::guests::GuestRunState;
+use super::guests::{Guest, GuestRunState};
 use super::hardware::QuorumChange;
 use super::qemu::QemuVersion;
 use super::tally::SafetyRule;
@@ -29,6 +29,8 @@ const RESETS_AFTER_LEAVING: Duration = Duration::from_secs(3);
 /// From the last stopped guest to the end of the API (recorded: a host still answers 5 s after the
 /// shutdown request, and leaves after 12).
 const DAEMONS_STOP: Duration = Duration::from_secs(6);
+/// From the end of stopall until the HA agent stops its own guests.
+const HA_AGENT_STOPS: Duration = Duration::from_secs(2);
 /// The network is up this long before corosync joins; until then connections are refused.
 const REFUSES_BEFORE_JOINING: Duration = Duration::from_secs(4);
 /// From the first API answer to the start of the guests.
@@ -42,7 +44,7 @@ const REPORT_EVERY: Duration = Duration::from_secs(10);
 /// Packets to a lost host go unanswered for this long; then there is no route to it.
 const SILENT_AFTER_VANISHING: Duration = Duration::from_secs(40);
 /// How long a guest may take to stop before PVE's stopall kills it.
-const STOPALL_PATIENCE: u32 = 180;
+pub(crate) const STOPALL_PATIENCE: u32 = 180;
 /// No caller can have seen a start or crash that happened this shortly before its request.
 pub(crate) const TOO_RECENT_TO_SEE: Duration = Duration::from_secs(10);
 /// The interval of the HA manager.
@@ -100,6 +102,7 @@ pub(crate) enum PowerStep {
     StartScheduler,
     Report,
     StopGuests,
+    StopHaGuests,
     CloseApi,
     Leave,
     PowerGone,
@@ -566,6 +569,7 @@ impl World {
                 let takes = self.start_all(name);
                 queue_step(self, takes, PowerStep::StartScheduler);
             }
+            PowerStep::StartScheduler if self.hosts[name].phase != Phase::Up => {}
             PowerStep::StartScheduler => self.start_scheduler(name),
             PowerStep::Report => {
                 if self.hosts[name].phase.api_answers() {
@@ -576,8 +580,18 @@ impl World {
             }
             PowerStep::StopGuests => {
                 self.host_mut(name).phase = Phase::Stopping;
-                let patience = self.stop_all(name, STOPALL_PATIENCE);
-                queue_step(self, patience + DAEMONS_STOP, PowerStep::CloseApi);
+                // systemd stops pvescheduler, then pve-guests, and then the HA agent.
+                self.host_mut(name).scheduler_since = None;
+                let takes = self.stop_all(name, STOPALL_PATIENCE);
+                if self.runs_ha_guests(name) {
+                    queue_step(self, takes + HA_AGENT_STOPS, PowerStep::StopHaGuests);
+                } else {
+                    queue_step(self, takes + DAEMONS_STOP, PowerStep::CloseApi);
+                }
+            }
+            PowerStep::StopHaGuests => {
+                let takes = self.stop_with_host(name, STOPALL_PATIENCE, Guest::is_ha_managed);
+                queue_step(self, takes + DAEMONS_STOP, PowerStep::CloseApi);
             }
             PowerStep::CloseApi => {
                 self.host_mut(name).phase = Phase::Closing;

@@ -357,6 +357,19 @@ pub enum Event {
         #[serde(default)]
         starts: bool,
     },
+    /// PVE's Bulk Start, by root@pam like the other bulk actions.
+    BulkStart(BulkSelection),
+    BulkShutdown(BulkSelection),
+    /// Hibernates VMs.
+    BulkSuspend(BulkSelection),
+    BulkMigrate {
+        host: HostName,
+        #[serde(default)]
+        guests: BTreeSet<Vmid>,
+        #[serde(default)]
+        datacenter: bool,
+        to: HostName,
+    },
     /// A backup of the guests on one host, one at a time.
     Backup {
         host: HostName,
@@ -407,6 +420,20 @@ pub enum Event {
     Knock(Subject),
     /// The load of a guest, or of a host itself, from now on.
     Load(Load),
+}
+
+/// The guests of a bulk action.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct BulkSelection {
+    /// The host that runs the task.
+    pub host: HostName,
+    /// By default all guests. The start, shutdown and suspend of a host then skip HA guests.
+    #[serde(default)]
+    pub guests: BTreeSet<Vmid>,
+    /// The action of PVE 9 for the whole datacenter, which takes guests of any host.
+    #[serde(default)]
+    pub datacenter: bool,
 }
 
 /// The number of a guest, or the name of a host.
@@ -569,6 +596,10 @@ impl Event {
             | Event::EditVotes { host, .. }
             | Event::Knock(Subject::Host(host))
             | Event::QdeviceDaemon { host, .. } => vec![host],
+            Event::BulkStart(bulk) | Event::BulkShutdown(bulk) | Event::BulkSuspend(bulk) => {
+                vec![&bulk.host]
+            }
+            Event::BulkMigrate { host, to, .. } => vec![host, to],
             Event::Load(load) => load.host.iter().collect(),
             Event::CreateGuest(guest) => vec![&guest.host],
             Event::Answers(fault) => fault.host.iter().collect(),

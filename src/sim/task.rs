@@ -5,6 +5,7 @@
 //! whose host loses power never writes its last line; the host ends it at its next boot.
 
 mod backup;
+mod bulk_actions;
 mod guest_power;
 mod migration;
 
@@ -16,6 +17,8 @@ use jiff::Timestamp;
 use serde_json::value::RawValue;
 use spot_model::{HostName, Vmid};
 
+pub(crate) use self::bulk_actions::BulkAction;
+use self::bulk_actions::BulkProgress;
 use super::flapping::GuestAction;
 use super::guests::{Guest, GuestRunState};
 use super::interruptions::{BackupMode, GuestChange};
@@ -188,6 +191,8 @@ pub(crate) enum Step {
     Switch,
     /// startall starts this guest.
     StartOne(Vmid),
+    /// A bulk action continues with its next guest, if the last one is done.
+    Bulk(BulkProgress),
     /// vzdump continues with its next guest.
     Next,
     Change(Vmid, GuestChange),
@@ -356,6 +361,9 @@ impl World {
         match exit_status {
             EXIT_OK => task.log.push("TASK OK".into()),
             EXIT_UNEXPECTED => {}
+            warnings if warnings.starts_with("WARNINGS: ") => {
+                task.log.push(format!("TASK {warnings}"))
+            }
             error => task.log.push(format!("TASK ERROR: {error}")),
         }
         task.ended = Some((now, exit_status.to_owned()));
@@ -460,6 +468,7 @@ impl World {
             Step::StartOne(guest) => {
                 self.start_guest_as(&host, guest, &Caller::root());
             }
+            Step::Bulk(progress) => self.continue_bulk(id, progress),
             Step::Next => self.next_backup(id),
             Step::Change(guest, change) => self.change_guest(guest, change),
             Step::Done => self.complete_task(id),

@@ -153,6 +153,10 @@ fn is_ordinary(event: &Event) -> bool {
             | Event::RebootGuest { .. }
             | Event::Snapshot { .. }
             | Event::Rollback { .. }
+            | Event::BulkStart(_)
+            | Event::BulkShutdown(_)
+            | Event::BulkSuspend(_)
+            | Event::BulkMigrate { .. }
             | Event::CreateGuest(_)
             | Event::DeleteGuest(_)
             | Event::Migrate { .. }

@@ -140,7 +140,14 @@ pub(super) fn route(
         }
         ("GET", ["services"]) => {
             context.require_privilege(&acl_path, "Sys.Audit")?;
-            forwarded(context, node, &[], |_| Ok(services().into()))
+            forwarded(context, node, &[], |context| Ok(Value::Array(services(context)).into()))
+        }
+        ("GET", ["services", name, "state"]) => {
+            context.require_privilege(&acl_path, "Sys.Audit")?;
+            forwarded(context, node, &[], |context| {
+                let service = services(context).into_iter().find(|entry| entry["name"] == *name);
+                Ok(service.ok_or_else(|| bad_parameter("service", "unknown service"))?.into())
+            })
         }
         ("GET", ["time"]) => {
             context.require_privilege(&acl_path, "Sys.Audit")?;
@@ -412,8 +419,10 @@ fn set_config(context: &mut RequestContext) -> Answer {
     Ok(Value::Null.into())
 }
 
-fn services() -> Value {
+fn services(context: &RequestContext) -> Vec<Value> {
+    let scheduler_runs = context.world.hosts[&context.executing_host].scheduler_since.is_some();
     let entry = |(name, runs): (&str, bool)| {
+        let runs = if name == "pvescheduler" { scheduler_runs } else { runs };
         json!({
             "active-state": if runs { "active" } else { "inactive" },
             "desc": name, "name": name, "service": name,

@@ -104,7 +104,7 @@ impl World {
         }
     }
 
-    pub(super) fn start_manually(&mut self, vmid: Vmid) {
+    pub(crate) fn start_manually(&mut self, vmid: Vmid) {
         let Some(host) = self.guests.get(&vmid).map(|guest| guest.host.clone()) else { return };
         if self.hosts[&host].phase.api_answers() && self.quorate(&host) {
             self.log_event("owner", format!("starts guest {vmid} on {host}"));
@@ -157,7 +157,7 @@ impl World {
     }
 
     /// Another program or a person starts an ordinary migration.
-    pub(super) fn migrate_manually(&mut self, vmid: Vmid, to: &HostName) {
+    pub(crate) fn migrate_manually(&mut self, vmid: Vmid, to: &HostName) {
         let Some(guest) = self.guests.get(&vmid) else {
             return;
         };

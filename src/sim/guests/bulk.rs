@@ -48,14 +48,33 @@ impl World {
         at
     }
 
-    /// PVE's stopall: shuts the guests down in reverse order and stops those that exceed their
-    /// timeout. Returns how long it will take.
+    /// PVE's stopall at a shutdown, which skips the guests of the HA manager. Returns how long it
+    /// will take.
     pub(crate) fn stop_all(&mut self, host: &HostName, patience_seconds: u32) -> Duration {
         let task = self.begin_task(host, "stopall", None, &Caller::root(), TaskAction::Nothing);
+        let takes = self.stop_with_host(host, patience_seconds, |guest| !guest.is_ha_managed());
+        self.queue_task_step(task, takes, Step::Done);
+        takes
+    }
+
+    pub(crate) fn runs_ha_guests(&self, host: &HostName) -> bool {
+        let mut on_host = self.guests.values().filter(|guest| guest.host == *host);
+        on_host.any(|guest| guest.is_ha_managed() && guest.run != GuestRunState::Stopped)
+    }
+
+    /// Shuts the selected guests down in reverse order and stops those that exceed their timeout.
+    /// Returns how long it will take.
+    pub(crate) fn stop_with_host(
+        &mut self,
+        host: &HostName,
+        patience_seconds: u32,
+        is_selected: fn(&Guest) -> bool,
+    ) -> Duration {
         let mut running: Vec<Guest> = self
             .guests
             .values()
             .filter(|guest| guest.host == *host && guest.run != GuestRunState::Stopped)
+            .filter(|guest| is_selected(guest))
             .cloned()
             .collect();
         running.sort_by_key(|guest| std::cmp::Reverse(guest.place_in_order()));
@@ -82,7 +101,6 @@ impl World {
             self.guests.get_mut(&guest.vmid).expect("just listed").went_with_host = true;
             longest = longest.max(takes + Duration::from_millis(500));
         }
-        self.queue_task_step(task, longest, Step::Done);
         longest
     }
 
