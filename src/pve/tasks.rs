@@ -44,10 +44,10 @@ impl<'a> Upid<'a> {
         let seconds = i64::from_str_radix(started, 16).map_err(|_| garbled())?;
         let started = outside_time::from_seconds(seconds).ok_or_else(garbled)?;
         // The node becomes part of a path, so only characters that PVE allows in names are
-        // accepted.
+        // accepted. The other parts may contain anything but `/` and spaces (`pve-common`,
+        // `UPID.pm`), such as the `#` of an Entra user. The transport percent-encodes them.
         let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'-';
-        let breaks_path = |b: u8| matches!(b, b'/' | b' ' | b'?' | b'#' | b'%');
-        if node.is_empty() || !node.bytes().all(is_allowed) || text.bytes().any(breaks_path) {
+        if node.is_empty() || !node.bytes().all(is_allowed) || text.contains(['/', ' ']) {
             return Err(garbled());
         }
         Ok(Upid { node, started, kind, id, user })
@@ -284,6 +284,14 @@ mod tests {
         assert_eq!((upid.node, upid.kind, upid.id), ("pve1", "qmigrate", "100"));
         assert_eq!(upid.started.as_second(), 0x6B03_C034);
         assert_eq!(upid.user, "root@pam!full");
+    }
+
+    #[test]
+    fn a_user_name_may_contain_characters_with_a_meaning_in_urls() {
+        for user in ["ann_example.org#EXT#@oidc", "50%@pve", "who?@pve"] {
+            let text = format!("UPID:pve1:00000600:0008360B:6B03C034:qmstart:100:{user}:");
+            assert_eq!(Upid::parse(&text).map(|upid| upid.user), Ok(user));
+        }
     }
 
     fn lines(text: &[&str]) -> Vec<String> {

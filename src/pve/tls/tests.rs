@@ -726,3 +726,11 @@ fn any_response_head_is_read_or_rejected_with_a_message_and_never_followed() {
         assert!(read > HEADS / 10 && read < HEADS, "{read} of {HEADS} were read");
     });
 }
+
+#[test]
+fn a_task_id_stays_one_segment_of_the_path() {
+    assert_eq!(
+        super::encoded_path("/nodes/a/tasks/UPID:a:ann#EXT#%41?@oidc:/status"),
+        "/nodes/a/tasks/UPID:a:ann%23EXT%23%2541%3F%40oidc:/status"
+    );
+}
