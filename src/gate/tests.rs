@@ -953,16 +953,16 @@ fn a_host_that_is_shut_down_manually_counts_as_off() {
     let last = world.seen.tasks.len() - 1;
     world.seen.tasks[last].exit_status = Some("OK".into());
     assert_eq!(world.verdict(), "votes");
-    // A later task shows that the host stays on: it was the web page's bulk shutdown, or was
-    // cancelled.
-    let mut goes_on = world.clone();
-    let later = ObservedTask {
-        kind: TaskKind::Other,
-        started: at(NOW - 2).civil,
-        ..world.seen.tasks[last].clone()
-    };
-    goes_on.seen.tasks.push(later);
-    assert_eq!(goes_on.verdict(), "cleared");
+    // Other work proves nothing, but the start of its guests after a boot does.
+    for (kind, verdict) in [(TaskKind::Console, "votes"), (TaskKind::StartAll, "cleared")] {
+        let mut goes_on = world.clone();
+        goes_on.seen.tasks.push(task(kind, "host2", NOW - 2, Some(NOW - 1)));
+        assert_eq!(goes_on.verdict(), verdict, "{kind:?}");
+    }
+    // A Bulk Shutdown that has ended leaves the host on.
+    let mut bulk = world.clone();
+    bulk.seen.tasks[last].starter = TaskStarter::Person;
+    assert_eq!(bulk.verdict(), "cleared");
     // A shutdown before the last boot, or long ago, does not count.
     for began in [NOW - 4_500, NOW - 1_000] {
         world.seen.tasks[last].started = at(began).civil;
@@ -1067,7 +1067,19 @@ fn a_host_whose_shutdown_waits_for_migrations_counts_as_leaving() {
     ];
     assert_eq!(world.verdict(), "hosts_up", "no guest is sent there");
     world.seen.tasks.push(task(TaskKind::Other, "host3", NOW - 3, None));
-    assert_eq!(world.verdict(), "cleared", "life went on");
+    assert_eq!(world.verdict(), "hosts_up", "other work does not end a shutdown");
+}
+
+#[test]
+fn a_later_stop_of_a_guest_does_not_prolong_a_shutdown_that_never_came() {
+    for (starter, began) in [(TaskStarter::Us, NOW - 700), (TaskStarter::Person, NOW - 60)] {
+        let mut world = changed(power_off(), |w| w.bounds.spare = 1);
+        *world.seen.tasks = vec![
+            task(TaskKind::StopAll, "host2", NOW - 1500, Some(NOW - 1499)),
+            ObservedTask { starter, ..task(TaskKind::Stop, "host2", began, Some(began + 5)) },
+        ];
+        assert_eq!(world.verdict(), "cleared", "{starter:?}");
+    }
 }
 
 #[test]

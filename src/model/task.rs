@@ -36,8 +36,10 @@ pub enum TaskKind {
     Backup,
     /// Restores a guest from a backup. PVE does not say from which storage.
     Restore,
-    /// Starts all guests of a host: at boot, or by a person.
+    /// Starts guests of a host: at its boot if the starter is `System`, or else in a Bulk Start.
     StartAll,
+    /// Stops guests of a host: at its shutdown if the starter is `System`, or else in a Bulk
+    /// Shutdown.
     StopAll,
     /// A console of the web interface, which runs as long as its browser tab is open.
     Console,
@@ -93,6 +95,17 @@ impl ObservedTask {
         self.exit_status.as_ref().map(|text| text == "OK" || text.starts_with("WARNINGS: "))
     }
 
+    /// Whether it is the task with which PVE starts the guests of a host that has booted.
+    pub fn is_host_boot(&self) -> bool {
+        self.kind == TaskKind::StartAll && self.starter == TaskStarter::System
+    }
+
+    /// Whether it is the task with which PVE stops the guests of a host that shuts down. A Bulk
+    /// Shutdown by root counts too, until the client has ruled that out (`pve::bulk_actions`).
+    pub fn is_host_shutdown(&self) -> bool {
+        self.kind == TaskKind::StopAll && self.starter == TaskStarter::System
+    }
+
     /// Whether a person or another program started it.
     pub fn by_others(&self) -> bool {
         matches!(self.starter, TaskStarter::Person | TaskStarter::Program)
@@ -107,9 +120,9 @@ const CONSOLE_COUNTS_FOR: SignedDuration = SignedDuration::from_hours(24);
 pub const SHUTDOWN_AT_MOST: SignedDuration = SignedDuration::from_mins(15);
 
 /// Whether a host that booted at `up_since` is shutting down, judged by its tasks. When systemd
-/// stops `pve-guests`, all guests are stopped (`pve-manager`, `pve-guests.service`), and only tasks
-/// that belong to the shutdown follow. With `shutdown_policy=migrate` the HA manager moves its
-/// guests away, which may take long (`pve-ha-manager`).
+/// stops `pve-guests`, all guests but those of the HA manager are stopped (`pve-manager`,
+/// `pve-guests.service`). Then the HA manager stops its guests, or with `shutdown_policy=migrate`
+/// moves them away, which may take long (`pve-ha-manager`).
 ///
 /// Without running guests the task itself ends within a second, while the host may stay on for
 /// minutes.
@@ -131,32 +144,31 @@ pub fn shutdown_began(
     age: SignedDuration,
 ) -> Option<Timestamp> {
     let on_host = || tasks.iter().filter(|task| task.host == *host);
-    let stopall = on_host()
-        .filter(|task| task.kind == TaskKind::StopAll && task.starter == TaskStarter::System)
+    let began = on_host()
+        .filter(|task| task.is_host_shutdown())
         .filter(|task| up_since.is_none_or(|since| task.started >= since))
         .map(|task| task.started)
         .max()?;
-    let is_part_of_shutdown = |task: &ObservedTask| match task.kind {
-        TaskKind::StopAll | TaskKind::Stop => true,
-        TaskKind::Migrate => {
-            task.starter != TaskStarter::Program && task.starter != TaskStarter::Us
+    let mut since = Vec::from_iter(on_host().filter(|task| task.started >= began));
+    since.sort_by_key(|task| task.started);
+    let mut last_sign = began;
+    for task in since {
+        // Other work proves nothing, because the API accepts it until late in a shutdown.
+        let has_booted = task.is_host_boot() && task.started > began;
+        let has_stayed_on = task.started.duration_since(last_sign) > SHUTDOWN_AT_MOST;
+        if has_booted || has_stayed_on {
+            return None;
         }
-        TaskKind::Start
-        | TaskKind::Restart
-        | TaskKind::Hibernate
-        | TaskKind::Delete
-        | TaskKind::Backup
-        | TaskKind::StartAll
-        | TaskKind::Console
-        | TaskKind::Restore
-        | TaskKind::Other => false,
-    };
-    // A bulk shutdown from the web interface looks the same, but other tasks follow it.
-    let since = || on_host().filter(|task| task.started >= stopall);
-    let other_work_followed =
-        since().any(|task| task.started > stopall && !is_part_of_shutdown(task));
-    let last_sign = since()
-        .map(|task| if task.running() { now } else { task.ended_at.unwrap_or(task.started) });
-    let lately = last_sign.max().is_some_and(|last| now.duration_since(last) <= age);
-    (!other_work_followed && lately).then_some(stopall)
+        if may_be_part_of_shutdown(task) {
+            let ended = if task.running() { now } else { task.ended_at.unwrap_or(task.started) };
+            last_sign = last_sign.max(ended);
+        }
+    }
+    (now.duration_since(last_sign) <= age).then_some(began)
+}
+
+/// PVE runs the steps of a shutdown as root, never with an API token.
+fn may_be_part_of_shutdown(task: &ObservedTask) -> bool {
+    matches!(task.kind, TaskKind::StopAll | TaskKind::Stop | TaskKind::Migrate)
+        && !matches!(task.starter, TaskStarter::Us | TaskStarter::Program)
 }

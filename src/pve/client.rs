@@ -261,6 +261,12 @@ impl Client {
         self.get(to, path, &[], READ_LIMIT, wire::node_status).await
     }
 
+    /// Whether the service pvescheduler runs.
+    pub async fn scheduler_runs(&self, to: &HostName, node: &str) -> Result<bool, ReadError> {
+        let path = format!("/nodes/{node}/services/pvescheduler/state");
+        self.get(to, path, &[], READ_LIMIT, wire::service_runs).await
+    }
+
     /// The host's own time, in seconds since 1970.
     pub async fn node_time(&self, to: &HostName, node: &str) -> Result<i64, ReadError> {
         let path = format!("/nodes/{node}/time");

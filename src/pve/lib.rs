@@ -19,6 +19,7 @@
 //!
 //! **Does not know:** policies, plans, the gate, the ledger.
 
+mod bulk_actions;
 pub mod client;
 mod counted;
 mod dated;
@@ -50,6 +51,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::time::Duration;
 
+use bulk_actions::BulkActions;
 use client::Client;
 pub use counted::{CallCounts, CountingTransport};
 use dated::{DateRecorder, HostClocks};
@@ -184,6 +186,9 @@ struct ResultCache {
     guests: CowArc<Guests>,
     shared: BTreeSet<String>,
     tasks: Option<TaskList>,
+    bulk_actions: BulkActions,
+    /// The number of jobs that are asking a host about a `stopall` task.
+    stopall_checks: usize,
     /// The uptime in each node's last report to the cluster, and when that report was first seen.
     reports: BTreeMap<String, (u64, Moment)>,
     /// What the last readable report of each host showed. It is kept longer than its evidence.
@@ -389,6 +394,31 @@ impl PveBackend {
         });
     }
 
+    /// Starts a job for each `stopall` in the last poll that may have been a Bulk Shutdown.
+    fn check_stopalls(&mut self, began: Moment) {
+        {
+            let cache = self.context.cache.borrow();
+            let mut tasks = cache.tasks.iter().flat_map(|list| list.tasks.iter());
+            if !tasks.any(|task| cache.bulk_actions.is_undecided(task)) {
+                return;
+            }
+        }
+        let seen = self.cached_observation(began);
+        let due = self.context.cache.borrow_mut().bulk_actions.due_checks(&seen);
+        for stopall in due {
+            let context = self.context.clone();
+            let working = self.clock.working();
+            context.cache.borrow_mut().stopall_checks += 1;
+            self.jobs.get_mut().spawn_local(async move {
+                let mut job = ApiJob::new(&context, working);
+                bulk_actions::check(&mut job, &stopall).await;
+                let mut cache = context.cache.borrow_mut();
+                cache.stopall_checks -= 1;
+                cache.notify_caller(job.end());
+            });
+        }
+    }
+
     /// Reads the state of a task that has just begun until it ends.
     fn watch(&self, upid: &str) {
         let task = Question::Task(upid.to_owned());
@@ -475,16 +505,8 @@ impl PveBackend {
         seen
     }
 
-    /// The cache as an observation. `late` lists the quick questions that were not answered in
-    /// time.
-    fn observation(&self, began: Moment, late: &[&Question]) -> Observation {
-        {
-            let mut cache = self.context.cache.borrow_mut();
-            cache.unshown.clear();
-            if let Some(poll) = &mut cache.poll {
-                poll.shown = true;
-            }
-        }
+    /// What the cache holds, with every `startall` and `stopall` of root as PVE's own.
+    fn cached_observation(&self, began: Moment) -> Observation {
         let cache = self.context.cache.borrow();
         let mut seen = match &cache.poll {
             Some(poll) => poll.observation(&self.context.endpoints(), &cache),
@@ -503,6 +525,22 @@ impl PveBackend {
         {
             poll::as_standalone(&mut seen, host, &cache);
         }
+        seen
+    }
+
+    /// The cache as an observation. `late` lists the quick questions that were not answered in
+    /// time.
+    fn observation(&self, began: Moment, late: &[&Question]) -> Observation {
+        {
+            let mut cache = self.context.cache.borrow_mut();
+            cache.unshown.clear();
+            if let Some(poll) = &mut cache.poll {
+                poll.shown = true;
+            }
+        }
+        let mut seen = self.cached_observation(began);
+        self.context.cache.borrow_mut().bulk_actions.remember(&seen);
+        self.context.cache.borrow().bulk_actions.attribute(&mut seen);
         for question in late {
             let seconds = OBSERVE_LIMIT.as_secs();
             let why = format!("no answer within {seconds} s");
@@ -574,6 +612,7 @@ impl Backend for PveBackend {
         loop {
             if !poll_has_ended && !self.context.cache.borrow().is_polling {
                 poll_has_ended = true;
+                self.check_stopalls(began);
                 for question in questions.iter().filter(waits_for_poll) {
                     self.start_question(question);
                 }
@@ -581,6 +620,7 @@ impl Backend for PveBackend {
             let waits = {
                 let cache = self.context.cache.borrow();
                 cache.is_polling
+                    || cache.stopall_checks > 0
                     || questions
                         .iter()
                         .any(|question| is_quick(question) && cache.awaits_first_answer(question))

@@ -5,7 +5,8 @@
 
 use jiff::Timestamp;
 use spot_model::{
-    CowArc, HostName, MigrationProgress, ObservedTask, TaskKind, TaskStarter, Vmid, outside_time,
+    CowArc, HostName, MigrationProgress, ObservedTask, SHUTDOWN_AT_MOST, TaskKind, TaskStarter,
+    Vmid, outside_time,
 };
 
 use super::Endpoints;
@@ -150,31 +151,54 @@ fn task_kind(kind: &str) -> TaskKind {
 }
 
 /// Guest tasks that a host runs while it boots or shuts down belong to `root@pam`, like those of a
-/// person. They are attributed to the host-wide task that they are part of.
+/// person. They are attributed to the host-wide task that they are part of. Here every `startall`
+/// and `stopall` of root counts as PVE's own; `bulk_actions` knows the exceptions.
 fn attribute_to_hosts(listed: &mut [ListedTask]) {
-    let host_tasks: Vec<ObservedTask> = listed
-        .iter()
-        .map(|listed| &listed.task)
-        .filter(|task| task.starter == TaskStarter::System && task.guest.is_none())
-        .cloned()
-        .collect();
+    let host_tasks = boots_and_shutdowns(listed.iter().map(|listed| &listed.task));
     for ListedTask { task, is_by_root, .. } in listed {
         if task.starter == TaskStarter::Person
             && *is_by_root
-            && host_tasks.iter().any(|host_task| is_step_of_host_task(task, host_task))
+            && is_step_of_boot_or_shutdown(task, &host_tasks)
         {
             task.starter = TaskStarter::System;
         }
     }
 }
 
-fn is_step_of_host_task(task: &ObservedTask, host_task: &ObservedTask) -> bool {
-    let kinds_fit = match host_task.kind {
-        TaskKind::StartAll => task.kind == TaskKind::Start,
-        TaskKind::StopAll => matches!(task.kind, TaskKind::Stop | TaskKind::Hibernate),
-        _ => false,
+/// The `startall` and `stopall` tasks that count as PVE's own.
+pub(crate) fn boots_and_shutdowns<'a>(
+    tasks: impl Iterator<Item = &'a ObservedTask>,
+) -> Vec<ObservedTask> {
+    tasks.filter(|task| task.is_host_boot() || task.is_host_shutdown()).cloned().collect()
+}
+
+/// Whether a task of root for a guest belongs to one of `host_tasks`.
+pub(crate) fn is_step_of_boot_or_shutdown(
+    task: &ObservedTask,
+    host_tasks: &[ObservedTask],
+) -> bool {
+    let is_step = |host_task: &ObservedTask| match host_task.kind {
+        TaskKind::StartAll => task.kind == TaskKind::Start && began_during(task, host_task),
+        _ => {
+            matches!(task.kind, TaskKind::Stop | TaskKind::Hibernate)
+                && began_during(task, host_task)
+        }
     };
-    kinds_fit && began_during(task, host_task)
+    host_tasks.iter().any(is_step) || is_stop_after_stopall(task, host_tasks)
+}
+
+/// The `stopall` of a shutdown skips the guests of the HA manager, which stops them afterwards.
+fn is_stop_after_stopall(task: &ObservedTask, host_tasks: &[ObservedTask]) -> bool {
+    if task.kind != TaskKind::Stop || task.ha {
+        return false;
+    }
+    let is_earlier =
+        |other: &&ObservedTask| other.host == task.host && other.started <= task.started;
+    let last = host_tasks.iter().filter(is_earlier).max_by_key(|other| other.started);
+    last.is_some_and(|last| {
+        last.is_host_shutdown()
+            && last.ended_at.is_some_and(|at| task.started.duration_since(at) <= SHUTDOWN_AT_MOST)
+    })
 }
 
 /// A backup in mode `stop` shuts a VM down as `root@pam`, whoever has started that backup. It stops

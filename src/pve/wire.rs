@@ -30,7 +30,8 @@ pub use guest::{
 };
 pub use host::{
     CephDaemon, NodeStatus, ceph_daemons, ceph_disks, ceph_monitors, ceph_noout, ceph_safety,
-    node_status, node_time, storages_missing, takes_connections, volumes, wake_address,
+    node_status, node_time, service_runs, storages_missing, takes_connections, volumes,
+    wake_address,
 };
 pub use qemu::{qemu_machines, running_machine};
 pub use resources::{GuestResource, NodeResource, Resources, StorageResource, resources};

@@ -1,18 +1,12 @@
 //! Changes of PVE's backup jobs, backups that began or ended, starts of guests that belong to a
 //! backup, and when PVE's scheduler starts.
 
-use std::time::Duration;
-
 use spot_model::{Answer, BackupJob, ObservationPart, ObservedTask, Question, TaskKind, Vmid};
 
 use super::interruptions::EXPLAINS_STOP_FOR;
 use super::{ChangeDetector, whole_seconds};
 use crate::ledger::{Entry, RESTART_WITHIN, StopCause};
 use crate::reasons::{Facts, backup_resume};
-
-/// A `startall` task that begins within this time after its host became ready is PVE's own
-/// start-up. A later one was started by a person.
-const STARTUP_BEGINS_WITHIN: Duration = Duration::from_mins(6);
 
 impl ChangeDetector<'_> {
     /// Measures PVE's start-up on the hosts that are woken for backups.
@@ -25,10 +19,7 @@ impl ChangeDetector<'_> {
             }
             let Some(ready) = record.ready else { continue };
             let startups = self.seen.tasks.iter().filter(|task| {
-                task.host == *host
-                    && task.kind == TaskKind::StartAll
-                    && record.booted <= Some(task.started)
-                    && task.started < ready + STARTUP_BEGINS_WITHIN
+                task.host == *host && task.is_host_boot() && record.booted <= Some(task.started)
             });
             let Some(ended) = startups.filter_map(|task| task.ended_at).max() else { continue };
             let seconds = whole_seconds(ended, ready);

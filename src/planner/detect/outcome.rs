@@ -93,7 +93,7 @@ fn power_off_outcome(pending: PendingRequest<'_>, host: &HostName) -> Option<Out
     let is_shutting_down = seen.tasks.iter().any(|task| {
         let is_recent = task.started >= seen.at.civil - STOP_BEGINS_WITHIN;
         task.host == *host
-            && task.kind == TaskKind::StopAll
+            && task.is_host_shutdown()
             && task.started >= sent.requested_at - CLOCK_SKEW
             && (task.running() || is_recent)
     });

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{HostName, TaskKind, TaskStarter};
+use spot_model::HostName;
 
 use crate::ledger::{CountQDevice, LeaveCause, OffRecord};
 use crate::reasons::Facts;
@@ -58,8 +58,7 @@ fn departures<'a>(
     // A host that is back already has no record of being off. Only the task that stopped its guests
     // still shows its shutdown.
     let tasks = facts.seen.tasks.iter();
-    let shutdowns =
-        tasks.filter(|task| task.kind == TaskKind::StopAll && task.starter == TaskStarter::System);
+    let shutdowns = tasks.filter(|task| task.is_host_shutdown());
     still_off.chain(shutdowns.map(|task| (&task.host, task.started)))
 }
 

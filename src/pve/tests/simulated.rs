@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use spot_backend::Backend;
 use spot_model::request::{Migration, Request, RequestResult};
-use spot_model::{Answer, GuestKind, HostName, Observation, Question, RunState, Vmid, WolTarget};
+use spot_model::{
+    Answer, GuestKind, HostName, Observation, Question, RunState, TaskKind, Vmid, WolTarget,
+};
 use spot_sim::{LeapClock, Log, MemoryTransport, MemoryWaker, SharedWorld, World};
 
 use super::alone;
@@ -427,4 +429,103 @@ fn requests_fit_every_pve_release() {
             assert_eq!(served.is_empty(), first.starts_with('9') && second.starts_with('9'));
         });
     }
+}
+
+impl Home {
+    /// Carries out an event, which is written as in a script.
+    fn apply(&self, event: &str) {
+        let event: spot_sim::Event = serde_json::from_str(event).unwrap();
+        self.world.lock().unwrap().apply_event(&event);
+    }
+}
+
+/// The tasks of host2, oldest first, each as its type and its starter.
+fn starters(seen: &Observation) -> Vec<String> {
+    let mut tasks = Vec::from_iter(seen.tasks.iter().filter(|task| task.host.as_str() == "host2"));
+    tasks.sort_by_key(|task| (task.started, task.upid.clone()));
+    let describe = |task: &spot_model::ObservedTask| {
+        format!("{} {:?}", task.label.split(' ').next().unwrap(), task.starter)
+    };
+    tasks.into_iter().map(describe).collect()
+}
+
+fn has_ended(seen: &Observation, kind: TaskKind) -> bool {
+    seen.tasks.iter().any(|task| task.kind == kind && !task.running())
+}
+
+/// host2 has an ordinary guest, and one of the HA manager that is slow to shut down.
+fn with_an_ha_guest() -> World {
+    let text = "hosts: [{ name: host1, votes: 2 }, { name: host2 }]
+guests:
+  - { vmid: 100, kind: vm, host: host2, onboot: true }
+  - { vmid: 101, kind: vm, host: host2, ha: started, shutdown_seconds: 50 }
+";
+    World::read(text).unwrap()
+}
+
+#[test]
+fn bulk_actions_of_root_belong_to_a_person_and_are_checked_once() {
+    alone(async {
+        let requests = Arc::new(Mutex::new(0));
+        let counted = requests.clone();
+        let mut home =
+            Home::of(with_an_ha_guest(), Arc::new(move |_| *counted.lock().unwrap() += 1));
+        let host2 = HostName::from("host2");
+        home.apply(r#"{"bulk_shutdown":{"host":"host2"}}"#);
+        home.until(|seen| seen.is_shutting_down(&host2)).await;
+        let seen = home.until(|seen| has_ended(seen, TaskKind::StopAll)).await;
+        assert!(!seen.is_shutting_down(&host2));
+
+        home.apply(r#"{"bulk_start":{"host":"host2"}}"#);
+        home.until(|seen| has_ended(seen, TaskKind::StartAll)).await;
+        home.wait(60).await;
+        *requests.lock().unwrap() = 0;
+        let seen = home.backend.observe(&[]).await;
+        let expected = ["stopall Person", "qmshutdown Person", "startall Person", "qmstart Person"];
+        assert_eq!(starters(&seen), expected);
+        assert_eq!(*requests.lock().unwrap(), 3);
+    });
+}
+
+#[test]
+fn a_reboot_belongs_to_pve_although_an_ha_guest_outlasts_its_stopall() {
+    for keeps_uptime in [false, true] {
+        alone(async move {
+            let mut home = Home::of(with_an_ha_guest(), Arc::new(|_| {}));
+            if keeps_uptime {
+                home.apply(r#"{"keeps_uptime":"host2"}"#);
+            }
+            home.apply(r#"{"reboot":"host2"}"#);
+            let seen = home.until(|seen| has_ended(seen, TaskKind::StopAll)).await;
+            assert_eq!(seen.guests[&Vmid(101)].status, RunState::Running);
+            assert!(seen.is_shutting_down(&"host2".into()));
+
+            home.until(|seen| has_ended(seen, TaskKind::StartAll)).await;
+            home.wait(30).await;
+            // A second `startall` is a person's, however soon after the boot.
+            home.apply(r#"{"bulk_start":{"host":"host2","guests":[100]}}"#);
+            home.wait(30).await;
+            let seen = home.backend.observe(&[]).await;
+            let found = starters(&seen);
+            let shutdown = ["stopall System", "qmshutdown System", "qmshutdown System"];
+            assert_eq!(found[..3], shutdown, "{found:?}");
+            assert_eq!(found[3..5], ["startall System", "qmstart System"], "{found:?}");
+            assert_eq!(found.last().unwrap(), "startall Person", "{found:?}");
+            assert!(!seen.is_shutting_down(&"host2".into()));
+        });
+    }
+}
+
+#[test]
+fn a_stopall_counts_as_a_shutdown_until_its_host_says_otherwise() {
+    alone(async {
+        let mut home = Home::of(with_an_ha_guest(), Arc::new(|_| {}));
+        let host2 = HostName::from("host2");
+        home.apply(r#"{"answers":{"path":"pvescheduler","times":2,"how":{"status":500}}}"#);
+        home.apply(r#"{"bulk_shutdown":{"host":"host2"}}"#);
+        let doubtful = home.until(|seen| has_ended(seen, TaskKind::StopAll)).await;
+        assert!(doubtful.is_complete() && doubtful.is_shutting_down(&host2));
+        let sure = home.until(|seen| !seen.is_shutting_down(&host2)).await;
+        assert!((60..90).contains(&sure.at.since(doubtful.at).as_secs()));
+    });
 }

@@ -50,6 +50,17 @@ pub fn node_time(body: &[u8]) -> Result<i64, String> {
     time.ok_or_else(|| "`time` is missing or garbled".into())
 }
 
+/// `GET /nodes/{n}/services/{service}/state`. PVE reports `unknown` if it could not ask systemd.
+pub fn service_runs(body: &[u8]) -> Result<bool, String> {
+    #[derive(Deserialize)]
+    struct Service {
+        #[serde(default, deserialize_with = "text")]
+        state: Option<String>,
+    }
+    let state = data::<Service>(body)?.state.filter(|state| state != "unknown");
+    Ok(state.ok_or("the state of the service is missing")? == "running")
+}
+
 /// `GET /nodes/{n}/storage`: enabled but inactive storages for guest disks. Backup storages are
 /// left out, because the host can take guests without them.
 pub fn storages_missing(body: &[u8]) -> Result<Vec<String>, String> {

@@ -86,7 +86,8 @@ impl ChangeDetector<'_> {
         let since = self.ledger.guest(guest).arrived().map_or(last.at, |at| at.max(last.at));
         let stopall = self.bulk_stop(host, since..=self.at);
         shutting_down(&self.seen.tasks, host, self.ledger.host(host).booted, self.at)
-            || stopall.is_some_and(|stopall| self.rebooted_after(stopall))
+            || stopall
+                .is_some_and(|stopall| stopall.is_host_shutdown() && self.rebooted_after(stopall))
     }
 
     /// Why a VM stopped that was migrated to `host` at `since`. If that host has joined or left the
@@ -136,6 +137,7 @@ impl ChangeDetector<'_> {
         (host_stays_on && !self.rebooted_after(stopall)).then_some(&stopall.label)
     }
 
+    /// The last `stopall` that began on `host` within that period.
     fn bulk_stop(
         &self,
         host: &HostName,
@@ -143,7 +145,8 @@ impl ChangeDetector<'_> {
     ) -> Option<&ObservedTask> {
         let is_bulk_stop =
             |task: &&ObservedTask| task.host == *host && task.kind == TaskKind::StopAll;
-        self.seen.tasks.iter().filter(is_bulk_stop).find(|task| within.contains(&task.started))
+        let stops = self.seen.tasks.iter().filter(is_bulk_stop);
+        stops.filter(|task| within.contains(&task.started)).max_by_key(|task| task.started)
     }
 
     /// Whether a host has rebooted since it stopped all its guests. The reboot may lie between two
@@ -151,12 +154,10 @@ impl ChangeDetector<'_> {
     fn rebooted_after(&self, stopall: &ObservedTask) -> bool {
         let observed = self.seen.hosts.get(&stopall.host);
         let booted = observed.and_then(|observed| observed.up_since(self.at));
-        let is_later_bulk_start = |task: &ObservedTask| {
-            task.host == stopall.host
-                && task.kind == TaskKind::StartAll
-                && task.started > stopall.started
+        let is_later_boot = |task: &ObservedTask| {
+            task.host == stopall.host && task.is_host_boot() && task.started > stopall.started
         };
-        booted > Some(stopall.started) || self.seen.tasks.iter().any(is_later_bulk_start)
+        booted > Some(stopall.started) || self.seen.tasks.iter().any(is_later_boot)
     }
 
     /// Guests that were stopped manually before their host went down: they did not stop with it.
