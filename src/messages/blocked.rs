@@ -101,6 +101,11 @@ pub const ROWS: &[Row] = &[
         "stop the other spot, or give it its own API token; this one continues 30 min after the last sign of it",
     ),
     (
+        "another_spot/earlier",
+        "spot's API token was used just before this service started ({what}), and the journal has no record of that; nothing is moved or powered off for 30 min",
+        "this is normal with a restored or new journal; if another spot uses the token, stop that one",
+    ),
+    (
         "signal_unread",
         "signal {signal} cannot be read, so its last value still applies to {host}: {why}",
         "spot doctor reads each signal of spot.yaml and shows the error",

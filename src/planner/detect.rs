@@ -274,7 +274,12 @@ impl ChangeDetector<'_> {
         for task in &self.seen.tasks {
             if self.ledger.tasks.is_from_other_instance(task, self.at) {
                 let what = known_tasks::describe(task);
-                self.note(Entry::OtherInstanceSeen { upid: task.upid.clone(), what });
+                let host_is_ahead = self.seen.clocks.get(&task.host).copied().unwrap_or_default();
+                let before_start = self
+                    .ledger
+                    .started
+                    .is_some_and(|started| task.started.duration_since(started) < host_is_ahead);
+                self.note(Entry::OtherInstanceSeen { upid: task.upid.clone(), what, before_start });
             }
         }
     }

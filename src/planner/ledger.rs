@@ -221,6 +221,9 @@ pub struct Ledger {
     /// When another `spot` was last seen using the same API token, and what it did.
     #[serde(rename = "stranger")]
     pub other_instance: Option<(Timestamp, String)>,
+    /// The same for a task from before the start of the service, which may have been its own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier_task: Option<(Timestamp, String)>,
     /// While the clock is in doubt: when it was last trusted.
     pub clock_stepped: Option<Timestamp>,
     /// Reported blocks that still apply.

@@ -465,6 +465,11 @@ fn may_act(ctx: &PlanContext<'_>) -> PlanResult {
     if let Some((at, what)) = &ctx.ledger.other_instance {
         ctx.not_before(*at + PAUSE_AFTER_OTHER_INSTANCE, || blocked!("another_spot", what))?;
     }
+    if let Some((at, what)) = &ctx.ledger.earlier_task {
+        ctx.not_before(*at + PAUSE_AFTER_OTHER_INSTANCE, || {
+            blocked!("another_spot/earlier", what).part(&Blocked::BEFORE_START)
+        })?;
+    }
     rights::hidden_pool(ctx).map_or(Ok(()), Blocked::lasting)
 }
 

@@ -360,6 +360,11 @@ pub(crate) fn block_alert(block: &BlockView, status: &Status) -> Option<Alert> {
     if waits_for_undrain(block) && !is_interrupted(block, status) {
         return None;
     }
+    // After the journal was restored or deleted, such a task is most likely this service's own.
+    if block.code == BlockCode::AnotherSpot && block.part.as_deref() == Some(Blocked::BEFORE_START)
+    {
+        return None;
+    }
     // A host that wastes power is reported sooner than after a day, because a daily window ends
     // its block before that.
     if concerns_unneeded_host(block, status, &StateCode::On) {

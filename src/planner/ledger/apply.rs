@@ -297,9 +297,11 @@ impl Ledger {
             // Only the history reads it.
             Entry::OnFor { .. } => {}
             Entry::ClockSettled => self.clock_stepped = None,
-            Entry::OtherInstanceSeen { upid, what } => {
+            Entry::OtherInstanceSeen { upid, what, before_start } => {
                 self.tasks.remember(at, upid);
-                self.other_instance = Some((at, what.clone()));
+                let last =
+                    if *before_start { &mut self.earlier_task } else { &mut self.other_instance };
+                *last = Some((at, what.clone()));
             }
             Entry::Begun { id, purpose, .. } => {
                 self.last_operation = self.last_operation.max(*id);

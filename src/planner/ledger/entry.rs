@@ -802,6 +802,10 @@ pub enum Entry {
     OtherInstanceSeen {
         upid: String,
         what: String,
+        /// The task began before this service started, so it may be one of `spot`'s own that a
+        /// restored or empty journal lacks.
+        #[serde(default, skip_serializing_if = "is_default")]
+        before_start: bool,
     },
 
     // Hooks.

@@ -528,6 +528,9 @@ impl fmt::Display for Entry {
                 format!("the clock differs from that of the hosts by {length}")
             }
             Entry::ClockSettled => "the clock is right again".to_owned(),
+            Entry::OtherInstanceSeen { what, before_start: true, .. } => {
+                format!("found an earlier task of spot's API token that the journal lacks: {what}")
+            }
             Entry::OtherInstanceSeen { what, .. } => {
                 format!("another program uses spot's API token: {what}")
             }

@@ -120,6 +120,8 @@ impl Blocked {
     pub const POWER_CUT: &str = "power_cut";
     /// A value of `part`: the guest only waits in line behind others in an ordinary start.
     pub const IN_TURN: &str = "in_turn";
+    /// A value of `part`: the unknown task began before the service started.
+    pub const BEFORE_START: &str = "before_start";
 
     pub fn temporary<T>(self) -> PlanResult<T> {
         Err(Blocker::Temporary(self))

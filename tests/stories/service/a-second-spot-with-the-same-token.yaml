@@ -20,5 +20,6 @@ events:
   - { at: "Mon 17:50", token_starts_guest: 103 }
 ends: Mon 21:30
 expect:
+  - { from: "Mon 17:50", until: "Mon 18:00", warned: [another_spot] }
   - { from: "Mon 17:50", until: "Mon 18:18", on: [host2], running: { 101: host2, 102: host2 } }
   - { at: "Mon 19:45", off: [host2], running: { 101: host1, 102: host1, 103: host1 } }
