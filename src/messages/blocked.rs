@@ -133,12 +133,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "rescue_impossible/by_hand",
-        "the cluster has too few votes; {host} has one, and was shut down manually",
+        "the cluster has too few votes; {host} has {votes}, and was shut down manually",
         "[spot up {host}]",
     ),
     (
         "rescue_impossible/frozen",
-        "the cluster has too few votes; {host} has one, but is frozen and stays off",
+        "the cluster has too few votes; {host} has {votes}, but is frozen and stays off",
         "switch it on, or [spot unfreeze {host}]",
     ),
     (

@@ -8,6 +8,7 @@ mod causes;
 mod counts;
 mod faults;
 mod monitors;
+mod planned_reboots;
 mod proof;
 mod renewal;
 mod skipped_backups;
@@ -22,6 +23,7 @@ use faults::is_fault;
 pub use faults::{guest_fault, host_fault, listed_fault};
 use jiff::Timestamp;
 pub use monitors::{MonitorAnswer, monitor_answer};
+use planned_reboots::PlannedReboots;
 use proof::Ending;
 use renewal::ReportedCauses;
 use serde::{Deserialize, Serialize};
@@ -172,6 +174,7 @@ pub struct ProblemList {
     backup_results: BTreeMap<String, JobResult>,
     /// The backups that the owner has skipped on purpose.
     skipped_backups: Vec<AlertKey>,
+    planned_reboots: PlannedReboots,
     /// The guests whose signal is a problem, and has not been read since.
     unread_guests: Vec<Vmid>,
     /// The state at the last write to the journal. The list is written again when it differs from
@@ -307,10 +310,11 @@ impl ProblemList {
             .map(|at| if was_paused { status.at } else { at });
         let recovered = explained.map_or(Timestamp::MIN, |explained| explained + RECOVERY_GRACE);
         let paused = known.map_or(Duration::ZERO, |known| known.paused_by(status.at));
+        let rebooted = self.planned_reboots.explains_until(&problem).unwrap_or(Timestamp::MIN);
         let tracked = TrackedProblem {
             proof: proof::required(&problem, status),
             cause,
-            due: recovered.max(problem.since + paused + after),
+            due: recovered.max(rebooted).max(problem.since + paused + after),
             paused,
             paused_since: None,
             last_found: status.at,
@@ -447,8 +451,8 @@ impl ProblemList {
         (revisions.collect(), self.counts.completed())
     }
 
-    /// Copies the facts of this turn that decide whether a problem may end, and whether a failed
-    /// backup is only a remark. [`ProblemList::update`] reads them, so this must come first.
+    /// Copies the facts of this turn that decide whether a problem is due or may end, and whether a
+    /// failed backup is only a remark. [`ProblemList::update`] reads them, so this must come first.
     fn refresh_facts(
         &mut self,
         policy: Option<&Policy>,
@@ -459,6 +463,9 @@ impl ProblemList {
         self.unjudged = proof::unjudged(seen);
         self.backup_results.clone_from(&ledger.backups.results);
         self.skipped_backups = skipped_backups::intended(ledger, &self.skipped_backups, now);
+        self.planned_reboots = policy
+            .map(|policy| PlannedReboots::find(policy, seen, ledger, now))
+            .unwrap_or_default();
         self.unread_guests = self
             .tracked
             .values()

@@ -38,7 +38,7 @@ const CASES: &[Case] = &[
     },
     Case {
         story: "all-hosts-are-frozen-for-electrical-work",
-        says: &["host2 has one, but is frozen", "switch host3 on, or spot unfreeze host3"],
+        says: &["host2 has 1 vote, but is frozen", "switch host3 on, or spot unfreeze host3"],
         never_says: &["spot wakes it again", "spot tries to wake", "cannot wake any host"],
     },
 ];

@@ -23,6 +23,3 @@ expect:
   - { from: "Mon 10:05", until: "Mon 12:00", stopped: [150] }
   - { from: "Mon 12:20", running: { 150: host2 } }
   - { warned: [guest_waits], of: [102] }
-  - { warned: [low_absent], of: [host1] }
-  - { warned: [no_quorum] }
-  - { warned: [rescue_impossible], of: [host1] }

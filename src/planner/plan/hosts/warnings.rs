@@ -16,6 +16,7 @@ use crate::plan::constraints::rules::{locked, may_go_anywhere};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::{HostState, is_outside};
 use crate::reasons::pause::window_after;
+use crate::reasons::votes::votes_of;
 use crate::reasons::{
     ActivePause, Blocked, Guest, GuestScope, Reason, ReasonSource, Wish, blocked, cheapest,
     pause_against, signal, timed,
@@ -384,11 +385,15 @@ fn why_no_vote_comes(ctx: &PlanContext<'_>) -> Blocked {
     let voters = Vec::from_iter(votes.filter(|(_, votes)| **votes > 0).map(|(host, _)| host));
     let is_frozen = |host: &HostName| ctx.ledger.host(host).is_frozen();
     let is_paused = |host: &HostName| pause_against(ctx, host, Wish::QUORUM).is_some();
+    let its_votes = |host: &HostName| match votes_of(ctx, host) {
+        1 => "1 vote".to_owned(),
+        votes => format!("{votes} votes"),
+    };
     if let Some(&host) = voters.iter().find(|host| is_paused(host) && !is_frozen(host)) {
-        return blocked!("rescue_impossible/by_hand", host);
+        return blocked!("rescue_impossible/by_hand", host, votes = its_votes(host));
     }
     match voters.iter().find(|host| is_frozen(host) && is_off_or_lost(ctx, host)) {
-        Some(&host) => blocked!("rescue_impossible/frozen", host),
+        Some(&host) => blocked!("rescue_impossible/frozen", host, votes = its_votes(host)),
         None => blocked!("rescue_impossible"),
     }
 }

@@ -1,0 +1,16 @@
+# host1 (3 votes) is drained, and crashes. That is no reboot, so the lost quorum is reported at once.
+home: reference
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low, boot_within: 10m }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+begins: Sat 09:50
+events:
+  - { at: "Sat 10:00", up: [host1, host2, host3], for: 2h }
+  - { at: "Sat 10:05", drain: host1, yes: true }
+  - { at: "Sat 10:30:00", crash: host1 }
+ends: Sat 10:33
+expect:
+  - { from: "Sat 10:30", warned: [no_quorum] }
