@@ -256,6 +256,48 @@ expect: []",
     assert!(remedy.contains("qnetd: outside") && !remedy.contains("otherwise"), "{remedy}");
 }
 
+/// The last status of a morning on which host2 runs guest 130, with these keys and this rule.
+fn status_with_guest(keys: &str, rule: &str) -> Status {
+    let story = format!(
+        "{HOSTS}
+  guests: [{{ match: {{ vmid: [130] }}, {rule} }}]
+  policies: [{{ name: day, hosts: [host2], run: [{{ from: '08:00', to: '09:30' }}] }}]
+hosts: [{{ name: host2, bridges: [vmbr1] }}]
+storages: [{{ name: local, content: iso }}]
+guests: [{{ vmid: 130, kind: vm, host: host2, disks: [{{ storage: nas }}], {keys} }}]
+begins: Mon 09:00
+ends: Mon 09:12"
+    );
+    Said::of(&story).last()
+}
+
+#[test]
+fn the_outlook_for_the_night_proposes_no_shutdown_where_another_remedy_fits() {
+    let affinity = "ha: started, ha_likes: { host2: 1 }";
+    let image = "config: { ide2: 'local:iso/debian.iso,media=cdrom' }";
+    for (keys, rule, expected) in [
+        (affinity, "otherwise: migrate", &["ha-manager"][..]),
+        (affinity, "otherwise: shutdown", &["ha-manager", "otherwise: migrate"]),
+        ("ha: started", "otherwise: shutdown", &["otherwise: migrate"]),
+        ("ha: started", "pinned: true", &["stop or migrate guest 130"]),
+        (image, "otherwise: migrate", &["eject the image"]),
+    ] {
+        let night = status_with_guest(keys, rule).night;
+        let [carrier] = &night[..] else { panic!("{keys}, {rule}: {night:?}") };
+        let remedy = &carrier.remedy;
+        assert!(expected.iter().all(|words| remedy.contains(words)), "{keys}, {rule}: {remedy}");
+        assert!(!remedy.contains("shutdown"), "{keys}, {rule}: {remedy}");
+    }
+}
+
+#[test]
+fn the_forecast_names_a_missing_bridge_even_if_the_rule_allows_no_other_host() {
+    let card = "config: { net0: 'virtio=BC:24:11:00:01:30,bridge=vmbr1' }";
+    let forecasts = status_with_guest(card, "prefer: [host2], otherwise: shutdown").forecasts;
+    let expected = "vm 130 needs the bridge vmbr1, which host1 does not have";
+    assert!(forecasts.iter().any(|found| found.sentence.starts_with(expected)), "{forecasts:?}");
+}
+
 #[test]
 fn nobody_is_told_to_shut_down_a_guest_that_may_run_the_qdevice() {
     let day = "

@@ -122,10 +122,14 @@ fn combine_obstacles(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> Option<
 }
 
 /// The keys of a rule that lift all of these obstacles. If one of them has no such key, a shutdown
-/// is proposed. If the guest's rule allows that already, each obstacle keeps its own remedy.
+/// is proposed. If that would not help, or an image only needs to be ejected, each obstacle keeps
+/// its own remedy.
 fn remedy_for_all(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> String {
     let keys: Option<Vec<&str>> = found.iter().map(|(obstacle, _)| obstacle.lifted_by()).collect();
-    if keys.is_none() && guest.may_be_shut_down() {
+    let is_easy_to_remove = |(obstacle, _): &(Obstacle, Blocked)| {
+        *obstacle == Obstacle::Image || obstacle.lifted_by().is_some()
+    };
+    if keys.is_none() && (!would_shutdown_help(guest) || found.iter().all(is_easy_to_remove)) {
         let remedies = found.iter().map(|(_, blocked)| blocked.remedy.to_string());
         return Vec::from_iter(remedies).join("; also ");
     }
@@ -146,9 +150,24 @@ fn remedy_for_all(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> String {
     }
 }
 
-/// Adds `otherwise: shutdown` to the remedy of an obstacle, unless the guest's rule has it.
+/// Whether `otherwise: shutdown` in its rule would change anything. `spot` shuts down no guest of
+/// the HA manager.
+pub fn would_shutdown_help(guest: Guest<'_>) -> bool {
+    guest.ha.is_none() && !guest.may_be_shut_down()
+}
+
+/// The remedy for a guest that its own rule keeps on its host.
+pub fn stop_remedy(guest: Guest<'_>) -> String {
+    if would_shutdown_help(guest) {
+        phrase!(CAUSES, "remedy/stop", vmid = guest.vmid)
+    } else {
+        format!("stop or migrate guest {}", guest.vmid)
+    }
+}
+
+/// Adds `otherwise: shutdown` to the remedy of an obstacle, if that would help.
 pub fn or_shut_down(guest: Guest<'_>, obstacle: Blocked) -> Blocked {
-    if guest.may_be_shut_down() {
+    if !would_shutdown_help(guest) {
         return obstacle;
     }
     let remedy = phrase!(CAUSES, "remedy/or_shutdown", remedy = obstacle.remedy, vmid = guest.vmid);
@@ -316,6 +335,13 @@ mod tests {
                 assert_eq!(remedy.contains("otherwise: shutdown"), is_proposed, "{remedy}");
             }
         }
+    }
+
+    #[test]
+    fn no_shutdown_is_proposed_for_an_image_beside_what_a_rule_can_allow() {
+        let remedy = leaves(GuestKind::Vm, &[VolumeKind::Iso, VolumeKind::Disk], "").unwrap_err();
+        assert!(remedy.contains("eject") && remedy.contains("local_disks: move"), "{remedy}");
+        assert!(!remedy.contains("shutdown"), "{remedy}");
     }
 
     #[test]

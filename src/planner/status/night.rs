@@ -30,7 +30,7 @@ impl CarrierView {
             Some((guest, Blocked { sentence, remedy, .. })) => {
                 (format!("{carried}; guest {guest} {sentence}"), remedy.to_string())
             }
-            None => (carried, remedy(host, carries, inputs)),
+            None => (carried, remedy(carries, inputs)),
         };
         let sentence = if inputs.seen.is_member(host) {
             phrase!(REASONS, "night", host, why)
@@ -41,22 +41,30 @@ impl CarrierView {
     }
 }
 
-/// What would let `host` sleep. `otherwise: shutdown` is proposed only for guests that lack it, and
-/// never for those on a host that is always on.
-fn remedy(host: &HostName, carries: &CarriedGuests, inputs: &StatusInputs<'_>) -> String {
+/// What would let a host sleep. `otherwise: shutdown` is proposed only for guests that lack it, and
+/// never for those of the HA manager or on a host that is always on.
+fn remedy(carries: &CarriedGuests, inputs: &StatusInputs<'_>) -> String {
     let StatusInputs { policy, seen, ledger, .. } = inputs;
     let mut without_shutdown = Vec::new();
     let mut any_may_be_stopped = false;
+    let mut remedies = Vec::new();
     for vmid in &carries.guests {
         let Some((policy, guest)) = policy.zip(seen.guests.get(vmid)) else { continue };
         if policy.host(&guest.host).is_some_and(|host| host.tier == Tier::Low) {
             continue;
         }
         let traits = GuestTraits::of(*vmid, guest, || ledger.guest(*vmid).name.as_deref());
-        if !policy.guest_rule(&traits).is_some_and(|rule| rule.otherwise.interrupts()) {
+        let rule = policy.guest_rule(&traits);
+        let may_be_stopped = rule.is_some_and(|rule| rule.otherwise.interrupts());
+        if guest.ha.is_some() {
+            if may_be_stopped && rule.is_some_and(|rule| !rule.pinned) {
+                remedies.push(phrase!(CAUSES, "remedy/ha", vmid = *vmid));
+            }
+            continue;
+        }
+        any_may_be_stopped |= may_be_stopped;
+        if !rule.is_some_and(|rule| rule.otherwise.shuts_down()) {
             without_shutdown.push(*vmid);
-        } else if guest.ha.is_none() {
-            any_may_be_stopped = true;
         }
     }
     // Unless the policy says where the QDevice runs, any guest may be running it, so even a guest
@@ -72,7 +80,6 @@ fn remedy(host: &HostName, carries: &CarriedGuests, inputs: &StatusInputs<'_>) -
     }
     let proposes_shutdown = !without_shutdown.is_empty();
     let guests = CarriedGuests { guests: without_shutdown, ..carries.clone() }.named();
-    let mut remedies = Vec::new();
     let missing_gib = carries.bytes.div_ceil(1 << 30);
     if missing_gib > 0 {
         let hosts = list(carries.full.first());
@@ -82,9 +89,7 @@ fn remedy(host: &HostName, carries: &CarriedGuests, inputs: &StatusInputs<'_>) -
         remedies.push(format!("set `otherwise: shutdown` for {guests}"));
     }
     if remedies.is_empty() {
-        return format!(
-            "`spot why {host}` shows what keeps its guests there once it is not needed"
-        );
+        return format!("stop or migrate {}", carries.named());
     }
     remedies.join(", or ")
 }
@@ -113,9 +118,6 @@ mod tests {
         let plan = &Plan::default();
         let inputs = StatusInputs { policy: Some(&policy), seen: &seen, ledger, plan, price: None };
         let carries = CarriedGuests { guests: vec![Vmid(153), Vmid(201)], full: vec![], bytes: 0 };
-        assert_eq!(
-            remedy(&"big".into(), &carries, &inputs),
-            "set `otherwise: shutdown` for guest 201"
-        );
+        assert_eq!(remedy(&carries, &inputs), "set `otherwise: shutdown` for guest 201");
     }
 }

@@ -13,10 +13,24 @@ use spot_model::{Answer, Equipment, GuestFacts, HostName, Question};
 use crate::ledger::AttemptKind;
 use crate::plan::context::{Freshness, PlanContext, PlannedMove};
 use crate::reasons::obstacle::or_shut_down;
-use crate::reasons::{Blocker, Guest, PlanResult, blocked};
+use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};
 
 /// A host that lacks a bridge or a machine version is asked this often whether it has it now.
 const LACK_READ_EVERY: Duration = Duration::from_mins(30);
+
+/// What keeps a guest from starting on each other host whose equipment is known, told of the first.
+pub fn lacking_on_other_hosts(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
+    let facts = guest.facts(ctx.seen)?;
+    let is_known = |host: &&HostName| !ctx.ledger.host(host).equipment.bridges.is_empty();
+    let others = ctx.policy.hosts().keys().filter(|host| **host != guest.host).filter(is_known);
+    let lack = |target: &HostName| {
+        let verdict = has_same_architecture(ctx, guest, target)
+            .and_then(|()| has_bridges(ctx, guest, facts, Migration::Offline, target))
+            .and_then(|()| has_hook_script(ctx, guest, facts, target));
+        verdict.err()?.blocked().cloned()
+    };
+    others.map(lack).collect::<Option<Vec<_>>>()?.into_iter().next()
+}
 
 /// Whether both hosts have the same architecture.
 pub fn has_same_architecture(

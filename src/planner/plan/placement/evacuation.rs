@@ -45,6 +45,7 @@ use crate::plan::constraints::rules::{backoff, fallback_hosts, guest_waits_block
 use crate::plan::constraints::shutdown::stops_anyway;
 use crate::plan::constraints::stopped_ha::must_leave;
 use crate::plan::context::PlanContext;
+use crate::reasons::obstacle::{stop_remedy, would_shutdown_help};
 use crate::reasons::{Blocked, Blocker, Guest, PlanResult, outage};
 
 /// After this, a host's report counts as missing instead of still to come.
@@ -162,7 +163,11 @@ pub fn why_it_stays(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocked {
         Err(Blocker::Lasting(block)) if block.code == BlockCode::GuestStays => block,
         // A lock or a missing answer hides the obstacle for now.
         Ok(_) | Err(_) => {
-            let remedy = phrase!(CAUSES, "remedy/stuck_on_voter", guest = guest.vmid);
+            let remedy = if would_shutdown_help(guest) {
+                phrase!(CAUSES, "remedy/stuck_on_voter", guest = guest.vmid)
+            } else {
+                stop_remedy(guest)
+            };
             keeps_host_on(guest, "it cannot move, and no rule allows spot to stop it", remedy)
         }
     }
@@ -321,8 +326,7 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
     may_leave_now(ctx, guest)?;
     let is_running_batch_work = guest.preemptible() && !guest.is_plainly_stopped();
     if guest.pinned() || is_running_batch_work {
-        let pinned =
-            keeps_host_on(guest, "it is pinned there", phrase!(CAUSES, "remedy/stop", vmid));
+        let pinned = keeps_host_on(guest, "it is pinned there", stop_remedy(guest));
         let not_moved = if guest.pinned() { NotMoved::Pinned } else { NotMoved::BatchWork };
         return apply_otherwise(ctx, guest, pinned, not_moved);
     }

@@ -12,11 +12,13 @@ use spot_policy::Policy;
 
 use crate::ledger::NotMoved;
 use crate::plan::constraints::rules::fallback_hosts;
+use crate::plan::constraints::target::lacking_on_other_hosts;
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::evacuation::{
     Departure, departure_without_target, intrinsic_obstacle, may_stop,
 };
 use crate::plan::placement::staying::{lasting_need, only_always_on};
+use crate::reasons::obstacle::would_shutdown_help;
 use crate::reasons::{Blocker, Guest, PlanResult};
 
 /// This long before a window opens or closes, the facts of its guests are read …
@@ -97,11 +99,13 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
     let host = guest.host.clone();
     let host_sleeps = tier_allows_sleep(ctx.policy, &host);
     let (why, departure, need) = ctx.with_freshness(Freshness::CachedOnly, || {
-        Some((
-            intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps))?,
-            departure_without_target(ctx, guest),
-            lasting_need(ctx, guest, &only_always_on),
-        ))
+        let why = match intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps))? {
+            // Another rule would not let it move either, as with a device of its own.
+            NotMoved::NoOtherHost => lacking_on_other_hosts(ctx, guest)
+                .map_or(NotMoved::NoOtherHost, |lack| NotMoved::Obstacle(lack.sentence)),
+            why => why,
+        };
+        Some((why, departure_without_target(ctx, guest), lasting_need(ctx, guest, &only_always_on)))
     })?;
     let fate =
         if host_sleeps { Fate::on_sleeping_host(guest, &departure) } else { Fate::StaysInPlace };
@@ -121,15 +125,19 @@ pub fn outlasts_lease(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) 
     }
     let vmid = guest.vmid;
     let obstacle = intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps));
-    let remedy = "With `otherwise: shutdown` in its rule, spot shuts it down for you";
+    let remedy = if would_shutdown_help(guest) {
+        ". With `otherwise: shutdown` in its rule, spot shuts it down for you"
+    } else {
+        ""
+    };
     let is_known_to_migrate = guest.status == RunState::Running && guest.facts(ctx.seen).is_some();
     match obstacle {
         Some(why) if guest.host == *host => Some(format!(
-            "guest {vmid} then keeps {host} on until you stop it, because it {why}. {remedy}"
+            "guest {vmid} then keeps {host} on until you stop it, because it {why}{remedy}"
         )),
         Some(_) | None if is_known_to_migrate => None,
         Some(_) | None => Some(format!(
-            "guest {vmid} then keeps {host} on until you stop it, unless it can migrate to another host. {remedy}"
+            "guest {vmid} then keeps {host} on until you stop it, unless it can migrate to another host{remedy}"
         )),
     }
 }

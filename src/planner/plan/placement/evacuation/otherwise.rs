@@ -17,6 +17,7 @@ use crate::plan::constraints::rules::{
     failed_stop, fallback_hosts, guest_waits_block, ignored_shutdown, pve_hibernates,
 };
 use crate::plan::context::PlanContext;
+use crate::reasons::obstacle::stop_remedy;
 use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};
 
 /// What becomes of a guest that no other host takes. This is for callers that want only the kind of
@@ -167,6 +168,6 @@ pub(super) fn block_for_its_state(guest: Guest<'_>) -> Blocked {
 }
 
 pub(super) fn block_for_its_rule(guest: Guest<'_>) -> Blocked {
-    let remedy = phrase!(CAUSES, "remedy/stop", vmid = guest.vmid);
+    let remedy = stop_remedy(guest);
     keeps_host_on(guest, "its rule says `otherwise: keep-awake`", remedy)
 }

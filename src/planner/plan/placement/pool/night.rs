@@ -8,10 +8,12 @@ use std::collections::BTreeSet;
 use spot_model::{HostName, Vmid};
 
 use super::choice::PoolProblem;
-use crate::plan::constraints::migratable::unfit_preferred_hosts;
+use crate::plan::constraints::migratable::{never_goes, unfit_preferred_hosts};
+use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::{StaysOn, kept_for_others, lasting_need, stuck_guest};
-use crate::reasons::{Blocked, Blocker, CarriedGuests, ReasonSource};
+use crate::reasons::obstacle::may_restart;
+use crate::reasons::{Blocked, Blocker, CarriedGuests, Guest, ReasonSource};
 
 /// A host that stays on at night.
 #[derive(Clone, Debug, PartialEq)]
@@ -19,7 +21,7 @@ pub struct Carrier {
     pub host: HostName,
     pub carries: CarriedGuests,
     /// Why the host cannot sleep, told of one of the guests that it carries: what depends on that
-    /// guest, or what the guest would lack on another host that it prefers.
+    /// guest, or what keeps it from migrating.
     pub obstacle: Option<(Vmid, Blocked)>,
 }
 
@@ -72,12 +74,34 @@ fn obstacle(
         return None;
     }
     ctx.guests().filter(|guest| carries.guests.contains(&guest.vmid)).find_map(|guest| {
-        if let Some(need) = lasting_need(ctx, guest, stays_on) {
-            return Some((guest.vmid, need));
-        }
-        unfit_preferred_hosts(ctx, guest).into_iter().find_map(|blocker| match blocker {
-            Blocker::Intrinsic(obstacle) => Some((guest.vmid, obstacle)),
-            Blocker::AwaitingData | Blocker::Temporary(_) | Blocker::Lasting(_) => None,
-        })
+        let obstacle =
+            lasting_need(ctx, guest, stays_on).or_else(|| migration_obstacle(ctx, guest));
+        Some((guest.vmid, obstacle?))
+    })
+}
+
+/// What keeps a guest from a host that it prefers, or else from any other that its rule allows.
+fn migration_obstacle(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
+    let intrinsic = |blocker| match blocker {
+        Blocker::Intrinsic(obstacle) => Some(obstacle),
+        Blocker::AwaitingData | Blocker::Temporary(_) | Blocker::Lasting(_) => None,
+    };
+    let obstacle_on = |host: &HostName| intrinsic(never_goes(ctx, guest, host)?);
+    if guest.pinned() {
+        return None;
+    }
+    let preferred = unfit_preferred_hosts(ctx, guest).into_iter().find_map(intrinsic);
+    let allowed = || fallback_hosts(ctx, guest).find_map(|(host, _)| obstacle_on(host));
+    preferred.or_else(allowed).or_else(|| {
+        // A guest of the HA manager can only migrate, so what prevents that matters under any rule.
+        let is_bound_by_rule = guest.ha.is_some() && fallback_hosts(ctx, guest).next().is_none();
+        let others = ctx.policy.hosts().keys().filter(|host| **host != guest.host);
+        let mut targets = others.filter(|host| is_bound_by_rule && !ctx.seen.is_machine(host));
+        let obstacle = targets.find_map(obstacle_on)?;
+        // The remedy for a container that may not restart names that key already.
+        let needs_rule = may_restart(guest, true).is_ok();
+        let rule = if needs_rule { "; also give its rule `otherwise: migrate`" } else { "" };
+        let remedy = format!("{}{rule}", obstacle.remedy);
+        Some(obstacle.remedy(remedy))
     })
 }
