@@ -992,7 +992,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "obstacle/ha_timeout",
-        "may take {seconds} s to shut down, and the HA manager would stop it hard after 60 s",
+        "may take {seconds} s to shut down, but the HA manager waits only 60 s, so its migration would fail",
         "`ha-manager set ct:{guest} --state ignored` lets spot move it with its own timeout",
     ),
     (

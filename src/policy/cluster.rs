@@ -38,6 +38,7 @@ section! {
         /// How many migrations may run at the same time from or to one host.
         "per_host" per_host: u32 = PER_HOST, 1;
         /// The bandwidth limit for each migration, such as `110 MiB/s` or `1 Gbit/s`.
+        /// Replicated disks are limited by the `rate` of their replication job instead.
         "bandwidth" bandwidth: Option<u64> = RATE, None;
     }
 }

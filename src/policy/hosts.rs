@@ -121,6 +121,7 @@ section! {
         /// of a BMC, smart plug, URL or program under `ways:` in `spot.yaml`.
         "by" by: Vec<String> = WAYS, Vec::new();
         /// The broadcast address of its network, such as 192.168.1.255.
+        /// By default, routers do not forward it to another network; use `relay` for that.
         "broadcast" broadcast: Option<Ipv4Addr> = BROADCAST, None;
         /// Magic packets are sent only through this interface, such as vmbr0.
         "interface" interface: Option<String> = INTERFACE, None;

@@ -126,7 +126,7 @@ fn what_a_guest_would_miss_on_another_host_is_reported() {
         "needs the bridge vmbr1, which host2 does not have",
         "cannot see which hosts have local:snippets/b.sh",
         "pveum acl modify /storage/local --roles SpotSnippets",
-        "the HA manager stops container 201 hard",
+        "the HA manager cannot move container 201 if",
         "the HA manager ignores the `bandwidth`",
         "container 203 mounts /dev/dri",
     ] {

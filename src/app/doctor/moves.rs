@@ -147,8 +147,7 @@ fn migration_risks(moved: Guest<'_>, facts: &GuestFacts, token: &str) -> Vec<Dia
     if moved.kind == GuestKind::Ct && moved.ha.is_some() {
         warnings.push(Diagnosis {
             sentence: format!(
-                "the HA manager stops container {guest} hard if it takes over 60 s to shut down \
-                 for a move"
+                "the HA manager cannot move container {guest} if it takes over 60 s to shut down"
             ),
             remedy: format!("if it needs longer: `ha-manager set ct:{guest} --state ignored`"),
         });

@@ -17,8 +17,8 @@ const COPIED_STORAGE_TYPES: [&str; 5] = ["dir", "btrfs", "zfspool", "lvm", "lvmt
 /// Of these, the types that also copy the snapshots of a container.
 const TYPES_THAT_COPY_SNAPSHOTS: [&str; 2] = ["btrfs", "zfspool"];
 
-/// The HA manager gives a container this long to shut down for a migration, whatever is requested,
-/// and then stops it hard.
+/// The HA manager gives a container this long to shut down for a migration, whatever is requested.
+/// If it still runs then, the migration fails (`pve-ha-manager`, `PVECT.pm`).
 const HA_SHUTDOWN_SECONDS: u32 = 60;
 
 /// The kinds of obstacle, in the order in which they are reported. Each kind is reported once, with

@@ -80,7 +80,7 @@ pub(super) async fn certificates(
     Ok(Answer::Certificates { certificates, zone: zone_name(job, host).await? })
 }
 
-/// PVE renews a certificate that is not its own if the host is configured for ACME. That is assumed
+/// PVE renews a certificate that is not its own if the host has a domain for ACME. That is assumed
 /// if the token may not read the configuration.
 async fn custom_certificate_issuer(
     job: &mut ApiJob<'_>,
@@ -90,8 +90,15 @@ async fn custom_certificate_issuer(
         Err(ReadError::Refused { status: 403, .. }) => return Ok(CertificateIssuer::Acme),
         other => other?,
     };
-    let has_acme = config.keys().any(|key| key.starts_with("acme"));
-    Ok(if has_acme { CertificateIssuer::Acme } else { CertificateIssuer::Custom })
+    Ok(if has_acme_domain(&config) { CertificateIssuer::Acme } else { CertificateIssuer::Custom })
+}
+
+/// An account alone renews nothing. The domains have keys of their own, or stand in `acme` beside
+/// the account (`pve-manager`, `NodeConfig.pm#get_acme_conf`).
+fn has_acme_domain(config: &Fields) -> bool {
+    let acme = text(config, "acme").unwrap_or_default();
+    let mut domains = acme.split(',').filter_map(|option| option.strip_prefix("domains="));
+    domains.any(|list| !list.is_empty()) || config.keys().any(|key| key.starts_with("acmedomain"))
 }
 
 async fn zone_name(job: &mut ApiJob<'_>, host: &HostName) -> Result<String, ReadError> {
@@ -117,6 +124,19 @@ fn text(fields: &Fields, key: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn acme_renews_only_with_a_domain() {
+        for (config, expected) in [
+            (r#"{"acme":"account=default"}"#, false),
+            (r#"{"acme":"account=default,domains=pve1.example.org"}"#, true),
+            (r#"{"acmedomain0":"pve1.example.org"}"#, true),
+            ("{}", false),
+        ] {
+            let fields: Fields = serde_json::from_str(config).unwrap();
+            assert_eq!(has_acme_domain(&fields), expected, "{config}");
+        }
+    }
 
     #[test]
     fn only_missing_tools_or_a_missing_module_mean_that_there_is_no_zfs() {
