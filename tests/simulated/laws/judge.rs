@@ -1,4 +1,4 @@
-//! Compares what the laws say must be equal. It knows no wishes, and looks at no log and no power.
+//! Compares what the laws say must be equal. It knows nothing of the planner.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -7,7 +7,10 @@ use serde::Serialize;
 use spot_model::Vmid;
 
 use crate::play::{Exchange, play};
-use crate::sequence::{Order, SPARE_GUEST, Sequel, Sequence, Step, USUAL_GUEST, Verb, clock_time};
+use crate::sequence::{
+    Home, Order, SPARE_GUEST, STORY_BEGINS, Sequel, Sequence, Step, USUAL_GUEST, Verb, clock_time,
+};
+use crate::served::Demand;
 use crate::standing::{Instruction, Kind};
 
 /// A command is taken this much before or after the time of the status that shows it.
@@ -24,13 +27,32 @@ pub enum Law {
     NothingEndsInSilence = 3,
     #[serde(rename = "5")]
     UsualHoursStay = 5,
+    #[serde(rename = "6")]
+    RequestedGuestRuns = 6,
 }
 
-pub const LAWS: [Law; 4] = [
+impl Law {
+    /// The fewest comparisons that so many `sequences` must yield: a third of the usual number,
+    /// less a few for the luck of a small sample. With fewer, commands were probably refused.
+    pub fn fewest_comparisons(self, sequences: usize) -> usize {
+        const LUCK: usize = 3;
+        let usual_in_a_hundred = match self {
+            Law::UndoTakesBackOne => 75,
+            Law::RepeatingCountsOnce => 60,
+            Law::NothingEndsInSilence => 500,
+            Law::UsualHoursStay => 30,
+            Law::RequestedGuestRuns => 60,
+        };
+        (sequences * usual_in_a_hundred / 300).saturating_sub(LUCK)
+    }
+}
+
+pub const LAWS: [Law; 5] = [
     Law::UndoTakesBackOne,
     Law::RepeatingCountsOnce,
     Law::NothingEndsInSilence,
     Law::UsualHoursStay,
+    Law::RequestedGuestRuns,
 ];
 
 #[derive(Clone, Debug)]
@@ -48,11 +70,19 @@ pub struct Verdict {
     pub breaches: Vec<Breach>,
 }
 
-/// Plays the sequence. Law 5 takes further days, so it is judged only if it is among the `laws`.
+/// Plays the sequence. Laws 5 and 6 take further hours or days, which are played only if they are
+/// among the `laws`. Law 5 is not checked for the moving guest, whose hours depend on where it sleeps.
 pub fn judge(sequence: &Sequence, laws: &[Law]) -> Verdict {
     let has_requests = sequence.steps.iter().any(|step| step.order.requests_guest());
-    let waits_for_window = has_requests && laws.contains(&Law::UsualHoursStay);
-    let ends = if waits_for_window { sequence.undisturbed_at() } else { sequence.ends() };
+    let waits_for_window =
+        has_requests && sequence.home != Home::TwoHosts && laws.contains(&Law::UsualHoursStay);
+    let ends = if waits_for_window {
+        sequence.undisturbed_at()
+    } else if has_requests && laws.contains(&Law::RequestedGuestRuns) {
+        sequence.expired_at() + Duration::from_mins(5)
+    } else {
+        sequence.ends()
+    };
     let played = play(sequence, ends);
     let mut verdict = Verdict::default();
     let mut guests = BTreeSet::new();
@@ -66,6 +96,9 @@ pub fn judge(sequence: &Sequence, laws: &[Law]) -> Verdict {
             guests.extend(step.order.guest);
             counts_as_started |= step.order.guest == Some(SPARE_GUEST) && is_a_start(step, own);
         }
+    }
+    for demand in &played.demands {
+        verdict.judge_demand(demand);
     }
     if counts_as_started {
         guests.remove(&SPARE_GUEST);
@@ -99,7 +132,12 @@ impl Verdict {
         // The undo of a repeated command takes back the earlier one too.
         let is_new =
             !sequence.steps[..place].iter().any(|earlier| step.order.repeats(&earlier.order));
-        let can_be_undone = is_new && !shares_beginning(&step.order, &exchanges[0]);
+        // An undo names a host, and that of a request for a guest is only a guess.
+        let mut before_undo = exchanges.iter().take(exchanges.len() - 1);
+        let may_name_wrong_host = step.order.requests_guest()
+            && before_undo.any(|command| command.after.has_request_elsewhere(step.order.by));
+        let can_be_undone =
+            is_new && !may_name_wrong_host && !shares_beginning(&step.order, &exchanges[0]);
         match (step.sequel, exchanges) {
             (_, [command, ..]) if command.reply.is_none() => {}
             (Sequel::Undo, [command, undo]) if can_be_undone => {
@@ -117,8 +155,7 @@ impl Verdict {
             }
             _ => {}
         }
-        let command =
-            format!("{} {{ {} }}", clock_time(step.at), step.order.written(sequence.home));
+        let command = format!("{} {{ {} }}", clock_time(step.at), step.order.written());
         for breach in &mut self.breaches[known..] {
             breach.what = format!("{command}: {}", breach.what);
         }
@@ -193,6 +230,18 @@ impl Verdict {
             Some(format!("{:?} ends {ended}, and says only {silent:?}", order.verb))
         });
         self.note(law, breach);
+    }
+
+    fn judge_demand(&mut self, demand: &Demand) {
+        let law = Law::RequestedGuestRuns;
+        self.compared.push(law);
+        let Demand { guest, missed_at: Some(missed_at), .. } = demand else { return };
+        let at = clock_time(STORY_BEGINS + *missed_at);
+        self.breaches.push(Breach {
+            law,
+            what: format!("{at}: guest {guest} is requested, but is down without a warning"),
+            expectation: Some(format!("{{ at: \"{at}\", running: [{guest}] }}")),
+        });
     }
 
     fn judge_usual_hours(

@@ -9,6 +9,7 @@ mod play;
 #[path = "../household/seeds.rs"]
 mod seeds;
 mod sequence;
+mod served;
 mod shrink;
 mod standing;
 
@@ -37,19 +38,23 @@ fn laws_hold(threads: usize) -> Result<(), Failed> {
     let played = seeds::play_each(seeds, threads, |seed| Some((seed, play_seed(seed))), || None);
     let sequences = played.len();
     let verdicts: BTreeMap<u64, Verdict> = played.into_iter().flatten().collect();
-    for law in LAWS {
-        write_first_breach(law, &verdicts);
-    }
     let compared = count(verdicts.values().flat_map(|verdict| verdict.compared.iter().copied()));
     let breaches = verdicts.values().flat_map(|verdict| &verdict.breaches);
     let broken = count(breaches.map(|breach| breach.law));
     let figures =
         json!({ "from": from, "sequences": sequences, "compared": compared, "broken": broken });
     println!("\n{figures}");
+    for law in LAWS {
+        write_first_breach(law, &verdicts);
+    }
+    let is_hardly_checked = |law: &Law| compared[law] < law.fewest_comparisons(sequences);
     if verdicts.len() < sequences {
         Err("a sequence panicked".into())
     } else if broken.values().any(|times| *times > 0) {
         Err("a law was broken".into())
+    } else if let Some(law) = LAWS.into_iter().find(is_hardly_checked) {
+        let (found, fewest) = (compared[&law], law.fewest_comparisons(sequences));
+        Err(format!("law {} had only {found} comparisons, and needs {fewest}", law as u8).into())
     } else {
         Ok(())
     }

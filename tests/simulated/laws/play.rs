@@ -13,6 +13,7 @@ use spot_story::play::{self, CompletedTurn, Hooks, Pace, ScenarioEvent, Simulati
 use spot_story::{Story, block_on_local, no_bundles};
 
 use crate::sequence::Sequence;
+use crate::served::{Demand, Watcher};
 use crate::standing::Standing;
 
 /// The longest time between two turns while nothing happens.
@@ -33,6 +34,7 @@ pub struct Played {
     pub exchanges: Vec<Exchange>,
     /// The guests that run in the end.
     pub running: BTreeSet<Vmid>,
+    pub demands: Vec<Demand>,
 }
 
 pub fn play(sequence: &Sequence, ends: Duration) -> Played {
@@ -48,19 +50,26 @@ pub fn play(sequence: &Sequence, ends: Duration) -> Played {
             log.to_come.push_back(command);
         }
     }
-    let person = Rc::new(Person { host: sequence.home.host(), log: RefCell::new(log) });
+    let orders = sequence.steps.iter().flat_map(|step| step.orders());
+    let mut hosts = Vec::from_iter(orders.map(|(_, order)| order.host));
+    // The story may end with an undrain.
+    hosts.push(sequence.home.hosts()[0]);
+    let person = Rc::new(Person { hosts, log: RefCell::new(log) });
     let stage = block_on_local(play::play(scenario, &person));
     let world = stage.world();
     let running = world.guests().filter(|guest| guest.run == GuestRunState::Running);
+    let log = person.log.take();
     Played {
-        exchanges: person.log.take().exchanges,
+        exchanges: log.exchanges,
+        demands: log.watcher.demands(),
         running: running.map(|guest| guest.vmid).collect(),
     }
 }
 
 /// Looks at the preview of each command, as the command line does, and gives it in the next turn.
 struct Person {
-    host: &'static str,
+    /// The host of each command.
+    hosts: Vec<&'static str>,
     log: RefCell<Log>,
 }
 
@@ -74,6 +83,24 @@ struct Log {
     before: Standing,
     preview: Option<Vec<String>>,
     exchanges: Vec<Exchange>,
+    watcher: Watcher,
+}
+
+impl Log {
+    fn note_answer(&mut self, command: &Command, reply: CommandReply, standing: Standing) {
+        if matches!(command, Command::Preview { .. }) {
+            self.before = standing;
+            self.preview = sentences(reply);
+            self.due = self.to_come.pop_front();
+        } else {
+            self.exchanges.push(Exchange {
+                before: self.before.clone(),
+                preview: self.preview.take(),
+                reply: sentences(reply),
+                after: standing,
+            });
+        }
+    }
 }
 
 impl Hooks for Person {
@@ -100,25 +127,18 @@ impl Hooks for Person {
 
     fn after_turn(
         &self,
-        _stage: &Simulation,
+        stage: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
-        let mut log = self.log.borrow_mut();
-        let Some((command, reply)) = log.answered.take() else { return lasts };
-        let standing = Standing::read(turn.report.status(), self.host);
-        if matches!(command, Command::Preview { .. }) {
-            log.before = standing;
-            log.preview = sentences(reply);
-            log.due = log.to_come.pop_front();
-        } else {
-            let exchange = Exchange {
-                before: log.before.clone(),
-                preview: log.preview.take(),
-                reply: sentences(reply),
-                after: standing,
-            };
-            log.exchanges.push(exchange);
+        let log = &mut *self.log.borrow_mut();
+        let status = turn.report.status();
+        if let Some((command, reply)) = log.answered.take() {
+            let standing = Standing::read(status, self.hosts[log.exchanges.len()]);
+            log.note_answer(&command, reply, standing);
+        }
+        if let Some(last) = log.exchanges.last() {
+            log.watcher.look(&last.after, status, &stage.world(), turn.at);
         }
         lasts
     }

@@ -30,10 +30,12 @@ impl Case {
     /// A story cannot expect instructions, so for laws 1 to 3 only its comment says what is wrong.
     pub fn story(&self) -> String {
         let Breach { law, what, expectation } = &self.breach;
-        let ends = if *law == Law::UsualHoursStay {
-            self.sequence.undisturbed_at()
-        } else {
-            self.sequence.ends()
+        let ends = match law {
+            Law::UsualHoursStay => self.sequence.undisturbed_at(),
+            Law::RequestedGuestRuns => self.sequence.expired_at(),
+            Law::UndoTakesBackOne | Law::RepeatingCountsOnce | Law::NothingEndsInSilence => {
+                self.sequence.ends()
+            }
         };
         let story = self.sequence.story(ends, expectation.as_deref().unwrap_or_default());
         format!("# Law {} is broken. {what}\n{story}", *law as u8)
@@ -52,6 +54,7 @@ fn simpler_sequences(sequence: &Sequence) -> Vec<Sequence> {
         let plainer_steps = [
             Step { sequel: Sequel::Nothing, ..*step },
             Step { restarts: false, ..*step },
+            Step { migrates_to: None, ..*step },
             Step { confirms_sequel: false, ..*step },
             Step { order: Order { yes: false, ..step.order }, ..*step },
         ];

@@ -29,12 +29,14 @@ pub struct Instruction {
     pub until: Option<Timestamp>,
 }
 
-/// The instructions for one host at one moment.
+/// The instructions for one host at one moment, and the requests for guests, which may be on any.
 #[derive(Clone, Debug, Default)]
 pub struct Standing {
     pub at: Timestamp,
     pub host_is_on: bool,
     instructions: BTreeSet<Instruction>,
+    /// The requests that other hosts hold.
+    elsewhere: BTreeSet<Instruction>,
 }
 
 /// The fields that leases, pauses and bookings have in common.
@@ -52,12 +54,21 @@ impl Standing {
         let document = json!(status);
         let host = items(&document["hosts"]).find(|host| host["name"] == name).expect("the host");
         let is_its = |item: &&Value| item["host"] == name;
+        let leases = items(&document["hosts"]).flat_map(|holder| {
+            items(&holder["leases"]).map(move |lease| (&holder["name"], lease, Kind::Pause))
+        });
+        let bookings = items(&document["bookings"])
+            .map(|booking| (&booking["host"], booking, Kind::BookedOff));
         let mut instructions = BTreeSet::new();
-        for lease_or_pause in items(&host["leases"]) {
-            instructions.insert(Instruction::read(lease_or_pause, Kind::Pause));
-        }
-        for booking in items(&document["bookings"]).filter(is_its) {
-            instructions.insert(Instruction::read(booking, Kind::BookedOff));
+        let mut elsewhere = BTreeSet::new();
+        for (holder, published, off) in leases.chain(bookings) {
+            let instruction = Instruction::read(published, off);
+            if *holder == name {
+                instructions.insert(instruction);
+            } else if instruction.guest.is_some() {
+                elsewhere.insert(instruction.clone());
+                instructions.insert(instruction);
+            }
         }
         if host["emptying"] == true {
             let mut commands = items(&document["commands"]).filter(is_its);
@@ -66,7 +77,12 @@ impl Standing {
             let kind = Kind::Drain;
             instructions.insert(Instruction { kind, by, guest: None, from: None, until: None });
         }
-        Standing { at: status.at, host_is_on: host["state"] == "awake", instructions }
+        Standing { at: status.at, host_is_on: host["state"] == "awake", instructions, elsewhere }
+    }
+
+    /// Whether another host holds a request of this user.
+    pub fn has_request_elsewhere(&self, user: &str) -> bool {
+        self.elsewhere.iter().any(|request| request.by == user)
     }
 
     /// These instructions at a later time: some have begun, and some have run out.
