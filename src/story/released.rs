@@ -60,6 +60,14 @@ const ALSO_IN_FORCE: [&str; 4] = [
     "host16 is awake: window",
 ];
 
+/// The bookings in the journals of 0.5.0 and 0.6.0.
+const BOOKED: [&str; 4] = [
+    "host21 off for anna from 2030-01-07T06:20:00Z until 2030-04-01T00:00:00Z",
+    "host21 off for ben from 2030-05-06T00:00:00Z until 2030-05-07T00:00:00Z",
+    "host21 off for phone from 2030-06-03T00:00:00Z until 2030-06-17T00:00:00Z",
+    "host13 on for anna from 2030-07-01T10:00:00Z until 2030-07-01T12:00:00Z",
+];
+
 /// Opens the journal, and keeps the last status and ledger.
 struct Reopened {
     journal: PathBuf,
@@ -260,19 +268,7 @@ fn what_version_0_5_0_left_in_force_is_in_force_again() {
         IN_FORCE.into_iter().filter(|line| !replaced.iter().any(|old| line.starts_with(old)));
     assert_in_force(same.chain(ALSO_IN_FORCE).chain(own), &status, &ledger);
 
-    let bookings = status.bookings.iter().map(|booking| {
-        let BookingView { host, by, from, until, .. } = booking;
-        format!("{host} {} for {by} from {from} until {until}", booking.state())
-    });
-    assert_eq!(
-        Vec::from_iter(bookings),
-        [
-            "host21 off for anna from 2030-01-07T06:20:00Z until 2030-04-01T00:00:00Z",
-            "host21 off for ben from 2030-05-06T00:00:00Z until 2030-05-07T00:00:00Z",
-            "host21 off for phone from 2030-06-03T00:00:00Z until 2030-06-17T00:00:00Z",
-            "host13 on for anna from 2030-07-01T10:00:00Z until 2030-07-01T12:00:00Z",
-        ]
-    );
+    assert_eq!(booked(&status), BOOKED);
     let requested = status.guests.iter().filter(|guest| guest.started_on_request);
     assert_eq!(Vec::from_iter(requested.map(|guest| guest.vmid.0)), [208, 209, 222]);
 
@@ -295,6 +291,59 @@ fn what_version_0_5_0_left_in_force_is_in_force_again() {
         let found = problem.map(|problem| (problem.since.to_string(), problem.accepted));
         assert_eq!(found, Some((since.to_owned(), accepted)), "{code}");
     }
+}
+
+#[test]
+fn what_version_0_6_0_left_in_force_is_in_force_again() {
+    let (status, ledger) = reopen("journal-7");
+    let own = [
+        "host2 awake for phone until 2030-05-01T12:00:00Z: music",
+        "ledger: host2 has 3 leases",
+        "host3 awake for anna until 2030-04-01T12:00:00Z, guest 222",
+        "host3 awake for ben (job 99157487) until 2030-01-07T08:01:24.30818411Z: sh",
+        "host3 awake for phone until 2030-05-01T12:00:00Z: third",
+        "host4 rest for phone until 2030-10-01T12:00:00Z",
+        "host8 awake for 127.0.0.1 until 2030-11-03T06:04:39.84451622Z, guest 208: games",
+        "host10 awake for ben until 2030-03-01T12:00:00Z",
+        "host10 awake for phone until 2030-02-01T12:00:00Z",
+        "host17 is awake: at_work",
+        "host18 is resting: nothing",
+        "host19 is awake: guest_by_hand",
+        "host21 is resting: booked_off",
+        "host22 awake for anna until 2030-04-01T12:00:00Z, guest 224",
+        "host22 rest for ben until 2030-08-01T12:00:00Z",
+        "host22 rest for phone until 2030-09-01T12:00:00Z",
+        "guest 218 will be started again: shut_down",
+        "guest 226 will be started again: shut_down",
+    ];
+    let replaced = ["ledger: host2 has", "host8 awake for"];
+    let same =
+        IN_FORCE.into_iter().filter(|line| !replaced.iter().any(|old| line.starts_with(old)));
+    assert_in_force(same.chain(ALSO_IN_FORCE).chain(own), &status, &ledger);
+    assert_eq!(booked(&status), BOOKED);
+    let requested = status.guests.iter().filter(|guest| guest.started_on_request);
+    assert_eq!(Vec::from_iter(requested.map(|guest| guest.vmid.0)), [208, 209, 222, 224]);
+
+    let begun = ledger.leases().filter_map(|(host, lease)| Some((host, lease.tag.booked_from?)));
+    let begun = Vec::from_iter(begun.map(|(host, from)| format!("{host} {from}")));
+    assert_eq!(begun, ["host10 2030-01-07T06:30:00Z"]);
+    for (code, since, accepted) in [
+        ("certificate_ends", "2030-01-07T04:18:30.802566935Z", false),
+        ("scrub_overdue", "2030-01-07T04:45:38.700869225Z", true),
+        ("wake_failing", "2030-01-07T04:25:09.303508025Z", false),
+    ] {
+        let problem = status.problems.iter().find(|problem| problem.code.as_str() == code);
+        let found = problem.map(|problem| (problem.since.to_string(), problem.accepted));
+        assert_eq!(found, Some((since.to_owned(), accepted)), "{code}");
+    }
+}
+
+fn booked(status: &Status) -> Vec<String> {
+    let bookings = status.bookings.iter().map(|booking| {
+        let BookingView { host, by, from, until, .. } = booking;
+        format!("{host} {} for {by} from {from} until {until}", booking.state())
+    });
+    bookings.collect()
 }
 
 fn word(value: &impl Serialize) -> String {
