@@ -135,6 +135,15 @@ impl TypedTime {
             .any(|at| at == beginning.timestamp())
     }
 
+    fn day(self) -> Option<Day> {
+        match self {
+            TypedTime::WholeDay(day) | TypedTime::DayAndTime(day, _) | TypedTime::EndOfDay(day) => {
+                Some(day)
+            }
+            TypedTime::Now | TypedTime::Instant(_) | TypedTime::TimeOfDay(_) => None,
+        }
+    }
+
     /// Whether this is a day such as `Sat` or `tomorrow`, without a time of day.
     fn is_relative_day(self) -> bool {
         matches!(self, TypedTime::WholeDay(Day::Today | Day::Tomorrow | Day::Next(_)))
@@ -206,9 +215,9 @@ fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp
 /// The beginning of the booking that `spot undo --from` names; `None` stands for the word `now`.
 ///
 /// `beginnings` are those of the host's bookings. A day without a time means the booking of that
-/// day if there is exactly one, and otherwise its midnight. If no booking begins at the next
-/// occurrence of a time such as `Sat 09:00`, it means the latest booking that has begun at such a
-/// time.
+/// day if there is exactly one, and otherwise its midnight. A time such as `Sat 09:00` means
+/// its next occurrence, or a booking that has begun at such a time. Words that fit several bookings
+/// are an error.
 pub fn booking(
     text: &str,
     now: &Zoned,
@@ -226,13 +235,31 @@ pub fn booking(
         (TypedTime::WholeDay(_), [only]) => **only,
         _ => at,
     };
-    if beginnings.iter().any(|begins| begins.as_second() / 60 == coming.as_second() / 60) {
+    let minute = |at: &Timestamp| at.as_second() / 60;
+    let is_booked = beginnings.iter().any(|begins| minute(begins) == minute(&coming));
+    // `tomorrow` names a booking that has begun only if it can mean nothing else.
+    if is_booked && typed.day() == Some(Day::Tomorrow) {
         return Ok(Some(coming));
     }
+    let local = |at: Timestamp| at.to_zoned(now.time_zone().clone());
     let begun = beginnings.iter().copied().filter(|begins| *begins <= now.timestamp());
-    let named =
-        begun.filter(|begins| typed.could_have_named(&begins.to_zoned(now.time_zone().clone())));
-    Ok(Some(named.max().unwrap_or(coming)))
+    let fits = |begins: &Timestamp| {
+        typed == TypedTime::WholeDay(Day::Next(local(*begins).weekday()))
+            || typed.could_have_named(&local(*begins))
+    };
+    let mut named = Vec::from_iter(begun.filter(fits));
+    named.extend(is_booked.then_some(coming));
+    named.sort();
+    named.dedup_by_key(|at| minute(at));
+    if named.len() > 1 {
+        let dates = named.iter().map(|at| local(*at).strftime("%Y-%m-%dT%H:%M").to_string());
+        return Err(format!(
+            "--from {text} fits more than one booking, so none was cancelled: give the date too, \
+             as in --from {}",
+            Vec::from_iter(dates).join(" or --from ")
+        ));
+    }
+    Ok(Some(named.pop().unwrap_or(coming)))
 }
 
 #[cfg(test)]
@@ -310,7 +337,28 @@ mod tests {
         for text in ["Sat 18:00", "19:00", "2026-11-27 18:00"] {
             assert_ne!(booking(text, &now, &[begun]), Ok(Some(begun)), "{text}");
         }
-        assert_eq!(booking("Fri 18:00", &now, &[begun, coming]), Ok(Some(coming)));
+        assert_eq!(booking("Fri 18:00", &now, &[coming]), Ok(Some(coming)));
+    }
+
+    #[test]
+    fn words_that_fit_two_bookings_name_neither() {
+        let now: Zoned = "2026-11-23T09:06:00+01:00[Europe/Berlin]".parse().unwrap();
+        let [begun, tomorrow, next_week]: [Timestamp; 3] =
+            [23, 24, 30].map(|day| format!("2026-11-{day}T08:05:00Z").parse().unwrap());
+        let named = |text| booking(text, &now, &[begun, tomorrow, next_week]);
+        for (text, other) in [
+            ("Mon 09:05", "2026-11-30T09:05"),
+            ("Mon", "2026-11-30T09:05"),
+            ("09:05", "2026-11-24T09:05"),
+        ] {
+            let why = named(text).unwrap_err();
+            assert!(why.ends_with(&format!("--from 2026-11-23T09:05 or --from {other}")), "{why}");
+        }
+        assert_eq!(named("2026-11-23T09:05"), Ok(Some(begun)));
+        assert_eq!(named("2026-11-30T09:05"), Ok(Some(next_week)));
+        assert_eq!(named("today 09:05"), Ok(Some(begun)));
+        assert_eq!(named("tomorrow 09:05"), Ok(Some(tomorrow)));
+        assert_eq!(booking("Mon 09:05", &now, &[begun, begun]), Ok(Some(begun)));
     }
 
     #[test]
