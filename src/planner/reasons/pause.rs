@@ -10,11 +10,13 @@ use spot_policy::calendar::Opening;
 
 use super::facts::{Facts, next_windows};
 use super::order::{Rank, Wish, wins};
-use crate::ledger::{Pause, PausedBy, WINDOW_COUNTS_AS_OPEN};
+use crate::ledger::{Ledger, Pause, PausedBy, WINDOW_COUNTS_AS_OPEN};
 
 /// For this long after a manual shutdown, a host may be open for repair. A `spot down` of a
 /// `when_full` host without windows lasts just as long.
 const STAYS_OFF_FOR: Duration = Duration::from_hours(12);
+/// A service reads its policy within this time after its start.
+const POLICY_READ_WITHIN: Duration = Duration::from_mins(1);
 
 /// A pause: the schedule of a host does not apply now.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -151,8 +153,7 @@ pub fn window_after<'a>(
     since: Timestamp,
 ) -> Option<(&'a str, Opening)> {
     let record = facts.ledger.host(host);
-    // Windows of a new policy count only from the time at which that policy came into force.
-    let counted_from = facts.ledger.policy_in_force_since().max(record.last_booked_off);
+    let counted_from = windows_count_from(facts.ledger).max(record.last_booked_off);
     let after = (since + WINDOW_COUNTS_AS_OPEN).max(counted_from.unwrap_or(since));
     let (policy, first) = facts.policy.next_opening(host, after, &facts.backups)?;
     if record.booked_off_until(first.opens).is_none() {
@@ -161,6 +162,17 @@ pub fn window_after<'a>(
     let later = next_windows(facts.policy, facts.ledger, host, first.opens, &facts.backups);
     let next = later.into_iter().min_by_key(|window| window.opening.opens)?;
     Some((next.policy, next.opening))
+}
+
+/// The windows of a new policy end a pause only if they open after it came into force. A policy
+/// that the service finds at its start may have been written at any time of its absence, so the
+/// windows that opened in that time count too.
+fn windows_count_from(ledger: &Ledger) -> Option<Timestamp> {
+    let taken = ledger.policy_in_force_since()?;
+    let was_found_at_start = ledger
+        .started
+        .is_some_and(|started| (started..started + POLICY_READ_WITHIN).contains(&taken));
+    Some(ledger.noted_before.filter(|_| was_found_at_start).unwrap_or(taken))
 }
 
 fn wake_for(facts: &Facts<'_>, host: &HostName, opens: Timestamp) -> Option<Timestamp> {
