@@ -51,6 +51,11 @@ pub const ROWS: &[Row] = &[
     ("knock/guest", "{by} sent a wake-up packet for guest {guest}{called}", ""),
     ("left_behind", "guest {guest} should run, and is stopped on this host", "[spot down {host}]"),
     (
+        "left_behind/requested",
+        "guest {guest} is requested, and has not moved to {to} yet",
+        "[spot down {host}]",
+    ),
+    (
         "storage",
         "{user} needs its storage {storage}",
         "switch off the hosts that have this storage",

@@ -51,7 +51,9 @@ pub(crate) use self::votes::ledger_with_votes;
 use crate::ledger::{Entry, Ledger, known_tasks};
 use crate::reasons::desired::{AnnouncedEnd, end_now};
 use crate::reasons::facts::Facts;
-use crate::reasons::{activity, booking, cheapest, idle, in_use, knock, sending, signal, upkeep};
+use crate::reasons::{
+    activity, booking, cheapest, idle, in_use, knock, requests, sending, signal, upkeep,
+};
 
 /// A drained host that has not begun to stop after this time has ignored its power-off request.
 const STOP_BEGINS_WITHIN: Duration = Duration::from_secs(600);
@@ -72,9 +74,21 @@ pub fn changes(
     now: Timestamp,
     ends: &mut BTreeMap<HostName, AnnouncedEnd>,
 ) -> Vec<Entry> {
-    let (noticed, ledger) = notice(policy, ledger, seen);
+    let (mut noticed, ledger) = notice(policy, ledger, seen);
     let Some(policy) = policy else { return noticed };
-    let facts = &Facts::new(policy, seen, &ledger, now);
+    let mut after_moves;
+    let mut facts = Facts::new(policy, seen, &ledger, now);
+    // Requests move first, so that they begin and end on the host that holds them now.
+    let moves = requests::moves(&facts);
+    if !moves.is_empty() {
+        after_moves = Ledger::clone(&ledger);
+        for entry in &moves {
+            apply(&mut after_moves, seen.at.civil, entry).expect("a lease concerns no operation");
+        }
+        facts = Facts::new(policy, seen, &after_moves, now);
+        noticed.extend(moves);
+    }
+    let facts = &facts;
     let with_trusted_clock = |changes: fn(&Facts<'_>) -> Vec<Entry>| {
         if facts.is_clock_in_doubt() { Vec::new() } else { changes(facts) }
     };

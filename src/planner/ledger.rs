@@ -36,6 +36,7 @@ pub mod learned;
 mod lease;
 pub mod legacy;
 mod links;
+mod moved_requests;
 mod not_moved;
 mod off_booking;
 mod off_times;

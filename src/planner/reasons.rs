@@ -33,6 +33,7 @@ pub mod outage;
 pub mod pause;
 pub mod pve_settings;
 mod reason;
+pub mod requests;
 pub mod schedule;
 pub mod sending;
 pub mod signal;

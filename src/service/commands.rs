@@ -25,6 +25,7 @@ mod instructions;
 mod job;
 mod knock;
 mod lease;
+mod moved_requests;
 mod numbering;
 mod progress;
 mod release;
@@ -46,7 +47,7 @@ use spot_model::{
 };
 use spot_planner::detect;
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger};
-use spot_planner::reasons::{Facts, active};
+use spot_planner::reasons::{Facts, active, requests};
 use spot_planner::status::CommandWant;
 use spot_policy::{Host, Policy};
 
@@ -82,6 +83,8 @@ pub(super) struct Accepted {
     pub sentences: Vec<Text>,
     /// The sentences that name other users who need the host.
     pub others: Vec<Text>,
+    /// What a user at a terminal must agree to first. Without a terminal nobody is asked.
+    pub caution: Vec<Text>,
     /// How to take the command back. A preview leaves this out.
     pub afterwards: Vec<Text>,
     /// The commands whose end can be waited for.
@@ -114,6 +117,7 @@ impl Accepted {
         self.entries.extend(more.entries);
         self.sentences.extend(more.sentences);
         self.others.extend(more.others);
+        self.caution.extend(more.caution);
         self.afterwards.extend(more.afterwards);
     }
 }
@@ -350,38 +354,37 @@ impl CommandContext<'_> {
         Some(Facts::new(self.policy?, self.seen, self.ledger, self.now.civil))
     }
 
-    /// The leases of a host that are in force, including those of guests that are migrating to it.
+    /// The leases of a host that are in force, including those that depend on it.
     fn active_leases(&self, name: &HostName) -> Vec<Lease> {
-        let Some(facts) = self.facts() else { return Vec::new() };
-        let arriving = self.arriving_leases(name).map(|(_, lease)| lease);
-        let arriving = arriving.filter(|lease| lease.until.is_none_or(|end| facts.now < end));
-        active(&facts, name).chain(arriving).cloned().collect()
+        let dependent = self.dependent_leases(name).into_iter().map(|(_, lease)| lease);
+        self.active_leases_held_by(name).into_iter().chain(dependent).collect()
     }
 
-    /// The leases of manually started guests that are migrating to `name`, each with the host that
-    /// holds it until the guest has arrived.
-    fn arriving_leases(&self, name: &HostName) -> impl Iterator<Item = (&HostName, &Lease)> {
-        let migrations = self.ledger.requested().filter_map(move |request| {
-            let Request::Migrate { guest, from, to, .. } = request else { return None };
-            (to == name).then_some((*guest, from))
-        });
-        migrations.flat_map(move |(guest, from)| {
-            let is_for_guest = move |lease: &&Lease| {
-                lease.origin == LeaseOrigin::Start && lease.guest == Some(guest)
+    fn active_leases_held_by(&self, name: &HostName) -> Vec<Lease> {
+        self.facts().map_or_else(Vec::new, |facts| active(&facts, name).cloned().collect())
+    }
+
+    /// The leases in force that other hosts hold, but that need `name`: their guests are migrating
+    /// to it, or cannot leave it yet. Each comes with the host that holds it.
+    fn dependent_leases(&self, name: &HostName) -> Vec<(HostName, Lease)> {
+        let Some(facts) = self.facts() else { return Vec::new() };
+        let mut leases = requests::stranded_by_power_off(&facts, name);
+        for request in self.ledger.requested() {
+            let Request::Migrate { guest, from, to, .. } = request else { continue };
+            let arrives = |lease: &&Lease| {
+                to == name && lease.guest == Some(*guest) && lease.origin != LeaseOrigin::Door
             };
-            self.ledger
-                .host(from)
-                .leases
-                .iter()
-                .filter(is_for_guest)
-                .map(move |lease| (from, lease))
-        })
+            let arriving = active(&facts, from).filter(arrives);
+            leases.extend(arriving.map(|lease| (from.clone(), lease.clone())));
+        }
+        leases
     }
 
     /// The entry by which the user `by` ends a lease of `name`.
     fn end_lease(&self, name: &HostName, lease: &Lease, by: &str) -> Entry {
-        let arriving = self.arriving_leases(name).find(|(_, arriving)| *arriving == lease);
-        let holding_host = arriving.map_or(name, |(from, _)| from);
+        let dependent = self.dependent_leases(name);
+        let elsewhere = dependent.iter().find(|(_, other)| other == lease);
+        let holding_host = elsewhere.map_or(name, |(holder, _)| holder);
         // The holder is notified, unless that is only the address that sent a wake-up packet.
         let notifies_holder = by != lease.by && lease.origin != LeaseOrigin::Knock;
         let other_user = if notifies_holder { Some(by.to_owned()) } else { None };

@@ -287,6 +287,9 @@ pub enum CommandReply {
         /// The sentences that name other users who need the host.
         #[serde(default)]
         others: Vec<Text>,
+        /// What a user at a terminal must agree to first. Without a terminal nobody is asked.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        caution: Option<Box<str>>,
         #[serde(default)]
         effects: Vec<CommandPreview>,
         plan: Box<PlanView>,

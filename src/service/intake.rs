@@ -268,13 +268,15 @@ impl<S: Backend> Service<S> {
             return Err(CommandReply::refused(trouble.sentence, trouble.remedy));
         }
         let now = self.backend.now();
-        let Accepted { entries, mut sentences, others, .. } = self.judge(submission, seen, now)?;
+        let Accepted { entries, mut sentences, others, caution, .. } =
+            self.judge(submission, seen, now)?;
+        let caution = (!caution.is_empty()).then(|| caution.join("; ").into_boxed_str());
         let ends = self.context(seen, now).names_ended_by(&entries);
         let (Some(policy), Some(forecast)) = (self.policy(), self.plan_as_if(&entries, seen, now)?)
         else {
             let effects = Vec::new();
             let plan = Box::default();
-            return Ok(CommandReply::Preview { sentences, others, effects, plan, ends });
+            return Ok(CommandReply::Preview { sentences, others, caution, effects, plan, ends });
         };
         let Forecast { ledger, previous_turn, plan } = forecast;
         let status = Status::of(Some(policy), seen, &ledger, &plan, &self.service_state());
@@ -291,7 +293,7 @@ impl<S: Backend> Service<S> {
         // The missing guest configurations are read in the next turn, for the next preview.
         self.questions.extend(plan.questions.iter().cloned());
         let plan = Box::new(PlanView::of(&plan, &status));
-        Ok(CommandReply::Preview { sentences, others, effects, plan, ends })
+        Ok(CommandReply::Preview { sentences, others, caution, effects, plan, ends })
     }
 
     /// Plans as if `entries` were journaled; `None` without a policy.

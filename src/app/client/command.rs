@@ -117,6 +117,9 @@ pub async fn confirm_and_submit(
     if is_test_wake && may_ask {
         wait_for_card(&command, &submit).await?;
     }
+    if may_ask && !agrees_to_release(&command, &submit).await? {
+        return Ok(Submitted::unconfirmed());
+    }
     let mut effects = preview(&command, &submit).await?;
     // A test wake always needs an answer: if it fails, the host has to be switched on manually.
     if let Some(shown) =
@@ -145,6 +148,21 @@ pub async fn confirm_and_submit(
     } else {
         Ok(Submitted::unconfirmed())
     }
+}
+
+/// Asks before a `spot release` that would cancel the user's bookings. The answer confirms nothing
+/// else, so the command is still sent without a confirmation.
+async fn agrees_to_release(
+    command: &Command,
+    submit: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
+) -> anyhow::Result<bool> {
+    if matches!(command, Command::Release { .. })
+        && let CommandReply::Preview { caution: Some(caution), .. } =
+            submit(Command::Preview { of: Box::new(command.clone()) }, UNCONFIRMED).await?
+    {
+        return confirm(&caution).await;
+    }
+    Ok(true)
 }
 
 /// Tries to get by without the confirmation that the service wants, because there is no terminal.

@@ -125,6 +125,9 @@ impl Ledger {
             | Entry::HookEnded { host, .. }
             | Entry::HooksDue { host, .. }
             | Entry::PowerOffDeclined { host, .. } => self.host_mut(host).apply(at, entry),
+            Entry::RequestMoved { guest, by, from, to, booked_from } => {
+                self.move_request(*guest, by, *booked_from, [from, to]);
+            }
             Entry::PlugRestored { host, way } => self.plug_restored(at, host, way),
             // `door_clients` applies these.
             Entry::DoorCalled { .. }

@@ -93,6 +93,12 @@ impl LeaseTally {
             }
             Entry::GuestMoved { guest, from, to, .. }
             | Entry::GuestMovedAway { guest, from, to, .. } => self.follow_guest(*guest, from, to),
+            Entry::RequestMoved { guest, by, from, to, booked_from: None } => {
+                let key = claim_key(by, Some(*guest));
+                if let Some(until) = self.claims_mut(from).remove(&key) {
+                    self.add(to, key, until, true);
+                }
+            }
             Entry::GuestGone { guest } => {
                 for claims in self.0.values_mut() {
                     claims.retain(|key, _| holder_for_guest(key, *guest).is_none());

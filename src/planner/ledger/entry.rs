@@ -212,6 +212,16 @@ pub enum Entry {
         guest: Option<Vmid>,
         why: String,
     },
+    /// The leases that `by` has for a guest now keep another host on.
+    RequestMoved {
+        guest: Vmid,
+        by: String,
+        from: HostName,
+        to: HostName,
+        /// Set if not the leases have moved, but the booking that begins at this time.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        booked_from: Option<Timestamp>,
+    },
     /// `spot down --from`.
     OffBooked {
         host: HostName,

@@ -51,6 +51,31 @@ impl Lease {
         }
     }
 
+    /// The entry that moves the leases of this holder for this guest; `None` if it has no guest.
+    pub fn moved(&self, from: &HostName, to: &HostName) -> Option<Entry> {
+        self.move_entry(from, to, None)
+    }
+
+    /// The entry that moves this booking; `None` if it has no guest.
+    pub fn booking_moved(&self, from: &HostName, to: &HostName) -> Option<Entry> {
+        self.move_entry(from, to, Some(self.since))
+    }
+
+    fn move_entry(
+        &self,
+        from: &HostName,
+        to: &HostName,
+        booked_from: Option<Timestamp>,
+    ) -> Option<Entry> {
+        Some(Entry::RequestMoved {
+            guest: self.guest?,
+            by: self.by.clone(),
+            from: from.clone(),
+            to: to.clone(),
+            booked_from,
+        })
+    }
+
     /// The entry that removes this lease from the bookings of `host`.
     pub fn unbooked(&self, host: &HostName, why: String) -> Entry {
         Entry::BookingEnded {

@@ -556,6 +556,9 @@ impl HostRecord {
             self.ended.push(EndedLease { at, by: lease.by.clone(), ended_by: ended_by.to_owned() });
         }
         self.leases.retain(|lease| !ends(lease));
+        if let (Some(holder), None) = (holder, ended_by) {
+            self.undo_log.forget_job(holder);
+        }
     }
 
     fn extend_leases(&mut self, holder: &str, guest: Option<Vmid>, until: Timestamp) {

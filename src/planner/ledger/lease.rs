@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_model::Vmid;
+use spot_model::{HostName, Vmid};
 
 /// The holder of the lease of a host that was switched on manually.
 pub const BY_HAND: &str = "by hand";
@@ -35,7 +35,7 @@ impl std::fmt::Display for CommandNumber {
 }
 
 /// What ties a lease to the command that made it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CommandTag {
     /// `None` if no command made it, and up to schema 6.
@@ -47,6 +47,9 @@ pub struct CommandTag {
     /// A `spot down` had ended the lease, and `spot undo` has brought it back.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_restored: bool,
+    /// The host that the command chose for its guest, if another one holds the request now.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub asked_on: Option<HostName>,
 }
 
 impl CommandTag {

@@ -162,6 +162,13 @@ impl fmt::Display for Entry {
             Entry::BookingEnded { host, by, from, why, .. } => {
                 format!("the booking of {by} for {host} from {from:.0} is over: {why}")
             }
+            Entry::RequestMoved { guest, by, from, to, booked_from: None } => {
+                format!("the request by {by} for guest {guest} now keeps {to} on instead of {from}")
+            }
+            Entry::RequestMoved { guest, by, from, to, booked_from: Some(begins) } => format!(
+                "the booking by {by} for guest {guest} at {begins:.0} now wakes {to} instead of \
+                 {from}"
+            ),
             Entry::ShutdownEnded { host, why } => {
                 format!("the manual shutdown of {host} no longer keeps it off: {why}")
             }

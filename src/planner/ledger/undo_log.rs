@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+use spot_model::Vmid;
 
 use super::lease::{CommandNumber, Lease};
 use super::pause::Pause;
@@ -75,6 +76,31 @@ impl UndoLog {
         }
         self.0.retain(|(number, _)| in_force.contains(number));
         self.0.drain(..self.0.len().saturating_sub(UNDO_STEPS));
+    }
+
+    /// Adds what the log of another host says about the leases for `guest`, whose request has moved
+    /// here from that host.
+    pub(super) fn take_over(&mut self, other: UndoLog, guest: Vmid) {
+        for (command, Replaced { mut leases, .. }) in other.0 {
+            leases.retain(|lease| lease.guest == Some(guest));
+            let is_known = self.0.iter().any(|(known, _)| *known == command);
+            if !leases.is_empty() && !is_known {
+                self.0.push((command, Replaced { leases, pause: None }));
+            }
+        }
+        self.0.sort_by_key(|(command, _)| *command);
+    }
+
+    /// Whether an undo could bring back a lease of this holder.
+    pub fn has_lease_of(&self, holder: &str) -> bool {
+        self.0.iter().flat_map(|(_, replaced)| &replaced.leases).any(|lease| lease.by == holder)
+    }
+
+    /// Forgets the leases of a job that has ended.
+    pub(super) fn forget_job(&mut self, holder: &str) {
+        for replaced in self.records_mut() {
+            replaced.leases.retain(|lease| lease.by != holder || lease.job_user().is_none());
+        }
     }
 
     pub(super) fn records_mut(&mut self) -> impl Iterator<Item = &mut Replaced> {

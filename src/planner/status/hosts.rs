@@ -266,6 +266,9 @@ impl WakeAheadView {
                 "would wake at {wakes} to be ready by {ready}, but has quiet hours until {until} \
                  ({takes})"
             ),
+            (Some((WakeDelay::TimeOff, until)), _) => {
+                format!("wakes at {until}, because it was told to stay off until then ({takes})")
+            }
             (None, Some(_)) => {
                 format!("has been waking since {wakes} to be ready by {ready} ({takes})")
             }

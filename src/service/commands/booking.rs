@@ -178,9 +178,9 @@ impl CommandContext<'_> {
     fn bookings(&self, host: &HostName, why: &str) -> Vec<Booking> {
         let record = self.ledger.host(host);
         let mut bookings = Vec::new();
-        for lease in &record.bookings {
-            let ending = vec![lease.unbooked(host, why.to_owned())];
-            bookings.push(Booking { view: BookingView::on(host, lease), ending });
+        for (holder, lease) in self.booked_leases(host) {
+            let ending = vec![lease.unbooked(holder, why.to_owned())];
+            bookings.push(Booking { view: BookingView::on(holder, lease), ending });
         }
         for booking in &record.off_bookings {
             let ending = vec![Entry::OffBookingEnded {
@@ -196,10 +196,12 @@ impl CommandContext<'_> {
 
     /// The bookings to be on that have become leases.
     fn begun_bookings(&self, host: &HostName, by: &str) -> Vec<Booking> {
-        let begun = self.unexpired_leases(host).filter(|lease| lease.tag.booked_from.is_some());
-        let with_ending = |lease: &Lease| {
-            let ending = self.end_only(host, std::slice::from_ref(lease), by).entries;
-            Booking { view: BookingView::on(host, lease), ending }
+        let held = self.unexpired_leases(host).map(|lease| (host, lease));
+        let leases = held.chain(self.moved_leases(host, by));
+        let begun = leases.filter(|(_, lease)| lease.tag.booked_from.is_some());
+        let with_ending = |(holder, lease): (&HostName, &Lease)| {
+            let ending = self.end_only(holder, std::slice::from_ref(lease), by).entries;
+            Booking { view: BookingView::on(holder, lease), ending }
         };
         begun.map(with_ending).collect()
     }

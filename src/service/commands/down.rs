@@ -49,8 +49,9 @@ impl CommandContext<'_> {
                 |other: &Lease| (&other.by, other.guest) == (&lease.by, lease.guest);
             !(spares_others && others.iter().any(has_its_holder))
         };
-        let arriving = self.arriving_leases(name).map(|(_, lease)| lease);
-        let leases = self.ledger.host(name).leases.iter().chain(arriving);
+        let dependent = self.dependent_leases(name);
+        let leases =
+            self.ledger.host(name).leases.iter().chain(dependent.iter().map(|(_, lease)| lease));
         let mut accepted = Accepted::default();
         for lease in leases.filter(|lease| is_ended(lease)) {
             accepted.entries.push(self.end_lease(name, lease, by));

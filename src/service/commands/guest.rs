@@ -4,6 +4,7 @@
 //! host. A guest that cannot migrate in its present state also runs on its present host: a
 //! hibernated guest resumes where its memory is, a guest on a host that is off cannot leave it, and
 //! a guest that uses a device of its host stays there. The reply says which applies, and why.
+//! If that changes later, the request moves to another host (`planner/reasons/requests.rs`).
 
 use spot_messages::{Text, list, text};
 use spot_model::request::Request;
@@ -31,7 +32,7 @@ impl CommandContext<'_> {
         lease_request: &LeaseRequest<'_>,
     ) -> Result<Accepted, CommandReply> {
         let mut accepted = self.up_guest(vmid, lease_request)?;
-        let host = self.target_host(vmid, self.seen_guest(vmid)?)?.host;
+        let host = self.host_for_guest(vmid)?;
         let afterwards = self.facts().and_then(|facts| outlasts_lease(&facts, vmid, &host));
         let afterwards = afterwards.or_else(|| self.usual_hours(vmid, &host, lease_request));
         accepted.sentences.extend(afterwards.map(Text::from));
@@ -171,6 +172,11 @@ impl CommandContext<'_> {
         }
         // A locked guest is not refused: the lease waits until the lock is gone, as a window does.
         Ok(guest)
+    }
+
+    /// The host that gets a new request for this guest.
+    pub(super) fn host_for_guest(&self, vmid: Vmid) -> Result<HostName, CommandReply> {
+        Ok(self.target_host(vmid, self.seen_guest(vmid)?)?.host)
     }
 
     /// The host of a guest, or that to which `spot` is migrating it.

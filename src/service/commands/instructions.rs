@@ -109,11 +109,14 @@ impl CommandContext<'_> {
 pub(crate) fn standing_names(ledger: &Ledger) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for (host, record) in &ledger.hosts {
+        for lease in record.leases.iter().chain(&record.bookings) {
+            // A request keeps its name when it moves to another host.
+            let first = lease.tag.asked_on.as_ref().unwrap_or(host);
+            let guest = lease.guest.map_or(0, |guest| guest.0);
+            names.insert(format!("{first}/lease-{guest}/{}", lease.number()));
+        }
         let mut add =
             |kind: &str, number: CommandNumber| names.insert(format!("{host}/{kind}/{number}"));
-        for lease in record.leases.iter().chain(&record.bookings) {
-            add(&format!("lease-{}", lease.guest.map_or(0, |guest| guest.0)), lease.number());
-        }
         for pause in &record.pauses {
             add("pause", pause.number());
         }

@@ -99,6 +99,11 @@ impl CommandContext<'_> {
             if stays_on && record.rebooted_by.as_deref() == Some(holder) {
                 entries.push(Entry::RebootNoLongerExpected { host: host.clone() });
             }
+            // A `spot down` has ended this lease already, and its undo must not bring it back.
+            if record.undo_log.has_lease_of(holder) {
+                let lease = Lease { by: holder.to_owned(), ..Lease::default() };
+                entries.push(lease.ended(host, "its program has ended".to_owned(), None));
+            }
         }
         entries
     }

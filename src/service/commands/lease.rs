@@ -69,10 +69,26 @@ impl CommandContext<'_> {
         guest: Option<&GuestRef>,
         lease_request: &LeaseRequest<'_>,
     ) -> Result<Accepted, CommandReply> {
+        let Some(guest) = guest else { return self.lease_all(hosts, None, lease_request) };
+        self.ensure_guests_are_seen()?;
+        let guest = self.guest_number(guest)?;
+        let entries = self.gather_requests(guest, &self.host_for_guest(guest)?, lease_request);
+        let ledger = self.ledger_after(&entries).expect("a lease concerns no operation");
+        let context = CommandContext { ledger: &ledger, ..*self };
+        let mut accepted = Accepted { entries, ..Accepted::default() };
+        accepted.add(context.lease_all(hosts, Some(guest), lease_request)?);
+        Ok(accepted)
+    }
+
+    fn lease_all(
+        &self,
+        hosts: &[HostName],
+        guest: Option<Vmid>,
+        lease_request: &LeaseRequest<'_>,
+    ) -> Result<Accepted, CommandReply> {
         let mut accepted = Accepted::default();
         if let Some(guest) = guest {
-            self.ensure_guests_are_seen()?;
-            accepted.add(self.ask_for_guest(self.guest_number(guest)?, lease_request)?);
+            accepted.add(self.ask_for_guest(guest, lease_request)?);
         }
         if !hosts.is_empty() || guest.is_none() {
             accepted.add(self.for_each_host(hosts, |name, host| {

@@ -138,8 +138,11 @@ impl ProgressTracker {
             let continued = previous.get(&id).filter(|known| {
                 known.since == active.since && known.state != CommandState::Cancelled
             });
+            // A request for a guest may have moved to another host.
+            let host = active.host.clone();
             let mut command = continued.cloned().unwrap_or(active);
             if !command.has_ended() {
+                command.host = host;
                 command = self.evaluate(turn, &busy, command);
             }
             commands.insert(id, command);

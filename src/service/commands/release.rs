@@ -2,7 +2,7 @@
 
 use spot_messages::{Text, text};
 use spot_model::HostName;
-use spot_planner::ledger::{Entry, HostRecord, Lease, Pause};
+use spot_planner::ledger::{Entry, Lease, Pause};
 
 use super::instructions::{describe_lease, describe_leases, describe_pause, still_applies};
 use super::{Accepted, CommandContext, CommandReply, Requester};
@@ -46,8 +46,8 @@ impl CommandContext<'_> {
             ))));
         }
         let others = self.leases_of_others(host, by);
-        if has_ended_nothing && !record.bookings.is_empty() {
-            let has_own_booking = has_booking_by(record, by);
+        if has_ended_nothing && !self.booked_leases(host).is_empty() {
+            let has_own_booking = self.has_booking_by(host, by);
             if has_own_booking || others.is_empty() {
                 return self.cancel_later_leases(host, requester);
             }
@@ -92,7 +92,20 @@ impl CommandContext<'_> {
             let lease = describe_lease(host, lease, by);
             accepted.sentences.push(text!(REPLIES, "others/end", leases = lease));
         }
+        for (holder, lease) in self.moved_leases(host, by) {
+            accepted.add(self.end_moved_lease(holder, lease, by));
+        }
+        accepted.sentences.dedup();
         accepted
+    }
+
+    /// Ends a lease that has moved to `holder`. The entry ends all leases that the user has there
+    /// for the same guest, so the reply names each of them.
+    fn end_moved_lease(&self, holder: &HostName, moved: &Lease, by: &str) -> Accepted {
+        let ends = |lease: &&Lease| lease.by == by && lease.guest == moved.guest;
+        let leases = Vec::from_iter(self.unexpired_leases(holder).filter(ends).cloned());
+        let sentence = text!(REPLIES, "others/end", leases = describe_leases(holder, &leases, by));
+        Accepted::recording(self.end_lease(holder, moved, by), sentence)
     }
 
     /// Ends the pauses for which `ends` is true, and names each of them.
@@ -167,10 +180,11 @@ impl CommandContext<'_> {
         host: &HostName,
         requester: Requester<'_>,
     ) -> Result<Accepted, CommandReply> {
-        let has_own_booking = has_booking_by(self.ledger.host(host), requester.by);
+        let has_own_booking = self.has_booking_by(host, requester.by);
         let mut accepted = Accepted::default();
-        let bookings = self.ledger.host(host).bookings.iter();
-        for booking in bookings.filter(|booking| !has_own_booking || booking.by == requester.by) {
+        let mut bookings = self.booked_leases(host);
+        bookings.retain(|(_, booking)| !has_own_booking || booking.by == requester.by);
+        for (holder, booking) in bookings {
             let Lease { by, since, .. } = booking;
             if !has_own_booking && !requester.confirmed {
                 return Err(CommandReply::refused(
@@ -178,18 +192,20 @@ impl CommandContext<'_> {
                     format!("to cancel it all the same: spot release {host} --yes"),
                 ));
             }
-            accepted.entries.push(booking.unbooked(host, format!("{} ended it", requester.by)));
+            accepted.entries.push(booking.unbooked(holder, format!("{} ended it", requester.by)));
             let sentence = format!("the booking by {by} for {host} from {since:.0} is cancelled");
             if has_own_booking {
                 accepted.sentences.push(sentence.into());
+                let caution = format!("this cancels your booking for {host} from {since:.0}");
+                accepted.caution.push(caution.into());
             } else {
                 accepted.mention_others(sentence.into());
             }
         }
         Ok(accepted)
     }
-}
 
-fn has_booking_by(record: &HostRecord, user: &str) -> bool {
-    record.bookings.iter().any(|booking| booking.by == user)
+    fn has_booking_by(&self, host: &HostName, user: &str) -> bool {
+        self.booked_leases(host).iter().any(|(_, booking)| booking.by == user)
+    }
 }

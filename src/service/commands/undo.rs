@@ -16,18 +16,28 @@ impl CommandContext<'_> {
         requester: Requester<'_>,
     ) -> Result<Accepted, CommandReply> {
         let instructions = self.instructions(host, requester.by);
-        let Some(latest) = self.instruction_to_undo(host, &instructions, requester) else {
-            return Err(self.nothing_to_end(host, requester.by));
-        };
+        let own_latest = self.latest_command(host, requester.by);
+        let moved = self.moved_leases(host, requester.by).into_iter();
+        let moved = moved.filter(|(_, lease)| Some(lease.number()) >= own_latest);
+        let moved = moved.max_by_key(|(_, lease)| lease.number());
+        // One command can lease both a host and a guest that has left it since.
+        let latest = self
+            .instruction_to_undo(host, &instructions, requester)
+            .filter(|latest| moved.is_none_or(|(_, lease)| lease.number() == latest.number()));
         let mut accepted = match latest {
-            Instruction::Lease(lease) => self.undo_up(host, lease, requester.by)?,
-            Instruction::Pause(pause) => self.undo_pause(host, pause, requester)?,
-            Instruction::Drain(drain) => self.end_drain_command(host, drain, requester.by),
-            Instruction::TestWake { .. } => self.cancel_test_wake(host, requester.by),
-            Instruction::ManualShutdown(_) => self.end_manual_shutdown(host, requester.by),
+            Some(Instruction::Lease(lease)) => self.undo_up(host, lease, requester.by)?,
+            Some(Instruction::Pause(pause)) => self.undo_pause(host, pause, requester)?,
+            Some(Instruction::Drain(drain)) => self.end_drain_command(host, drain, requester.by),
+            Some(Instruction::TestWake { .. }) => self.cancel_test_wake(host, requester.by),
+            Some(Instruction::ManualShutdown(_)) => self.end_manual_shutdown(host, requester.by),
+            None if moved.is_some() => Accepted::default(),
+            None => return Err(self.nothing_to_end(host, requester.by)),
         };
+        if let Some((holder, lease)) = moved {
+            accepted.add(self.undo_up(holder, lease, requester.by)?);
+        }
         for instruction in instructions.iter().rev() {
-            if !is_same_command(instruction, latest) {
+            if latest.is_none_or(|latest| !is_same_command(instruction, latest)) {
                 accepted.sentences.push(still_applies(&instruction.describe(host, requester.by)));
             }
         }

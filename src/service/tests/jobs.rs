@@ -172,3 +172,17 @@ async fn up_wakes_a_drained_host_that_has_powered_off_instead_of_rebooting() {
     home.later(600).await;
     assert!(!home.notifications().await.contains(&"reboot_stuck".to_owned()));
 }
+
+#[tokio::test]
+async fn undoing_a_down_restores_the_lease_of_a_job_only_while_it_runs() {
+    for (has_ended, expected) in [(false, &["anna (job 7)"][..]), (true, &[])] {
+        let mut home = Fixture::with_job().await;
+        home.ask_as(down("host3"), true).await;
+        if has_ended {
+            home.ask(job(JobStep::End)).await;
+        }
+        let reply = reply_text(home.ask(Command::Undo { host: "host3".into() }).await.0);
+        assert!(reply.starts_with("taken"), "{reply}");
+        assert_eq!(home.holders(), expected);
+    }
+}

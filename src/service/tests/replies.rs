@@ -175,3 +175,20 @@ async fn nothing_is_promised_to_stop_while_the_clock_may_be_wrong() {
     let reply = context.evaluate(&down("host3"), anna).unwrap().sentences.join("; ");
     assert!(reply.contains("host3 stays on for as long as"), "{reply}");
 }
+
+#[tokio::test]
+async fn no_wake_is_announced_before_the_end_of_a_time_off() {
+    let hosts = vec![HostName::from("host2")];
+    let at = |time: &str| format!("2026-11-23T{time}:00Z").parse::<jiff::Timestamp>().unwrap();
+    let until = Some(at("08:00"));
+    for time_off in [
+        Command::BookOff { hosts: hosts.clone(), from: at("07:48"), until, for_seconds: None },
+        Command::Down { hosts, until, for_seconds: None, leave_others: false },
+    ] {
+        let mut home = Fixture::started(Mode::Act).await;
+        let (_, report) = home.ask(time_off).await;
+        let wake = report.status().hosts[1].ahead.as_ref().expect("host2 has a window at 08:00");
+        assert_eq!(wake.wakes_at, at("08:00"));
+        assert!(wake.sentence.starts_with("wakes at 2026-11-23T08:00"), "{}", wake.sentence);
+    }
+}

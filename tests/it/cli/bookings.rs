@@ -1,6 +1,7 @@
 //! `spot down --from`, `spot down --guest`, and `spot undo` as the one word that takes things back.
 
 use super::{Home, POLICY, Shape, WORLD};
+use crate::init::Talking;
 
 #[test]
 fn a_booking_is_shown_and_cancelled_by_the_command_in_its_reply() {
@@ -35,6 +36,28 @@ fn a_booking_is_shown_and_cancelled_by_the_command_in_its_reply() {
     let left = home.json(&["status", "--json"])["bookings"].to_string();
     assert!(left.contains("2026-11-24T06:00") && !left.contains("T19:30"), "{left}");
     assert_eq!(cancel_tomorrow(), 0);
+}
+
+#[test]
+fn release_asks_at_a_terminal_before_it_cancels_a_booking() {
+    let home = Home::new();
+    let _service = home.service();
+    let book = || home.spot(&["up", "host3", "--from", "tomorrow 9:00", "--for", "2h", "--yes"]).0;
+    let is_booked = || home.json(&["status", "--json"])["bookings"].to_string().contains("host3");
+    let release = home.command(&["release", "host3"]);
+    let words = [release.get_program()].into_iter().chain(release.get_args());
+    let line = Vec::from_iter(words.map(|word| format!("'{}'", word.display()))).join(" ");
+    assert_eq!(book(), 0);
+    for (answer, code, stays) in [("n", 1, true), ("y", 0, false)] {
+        let mut talk = Talking::start(home.program("script").args(["-qefc", &line, "/dev/null"]));
+        talk.says("cancels your booking for host3");
+        talk.says("Go on?");
+        talk.answer(answer);
+        assert_eq!((talk.ends().0, is_booked()), (code, stays), "{answer}");
+    }
+    // A script is not asked.
+    assert_eq!(book(), 0);
+    assert_eq!((home.spot(&["release", "host3"]).0, is_booked()), (0, false));
 }
 
 #[test]

@@ -24,7 +24,7 @@ use crate::plan::guests::start::startall_runs;
 use crate::plan::guests::transfers::{Link, Network, Transfer};
 use crate::reasons::obstacle::may_restart;
 use crate::reasons::storage::servers;
-use crate::reasons::{Facts, Guest, ReasonSource, backup_needs, outage};
+use crate::reasons::{Facts, Guest, Rank, ReasonSource, backup_needs, outage, pauses, requests};
 
 /// For this long after a storage server has come up, its boot counts as at least
 /// [`UNMEASURED_BOOT_TIME`].
@@ -63,6 +63,8 @@ pub struct WakeEstimate {
 pub enum WakeDelay {
     MinOff,
     QuietHours,
+    /// `spot down` with a named end, or a booking to be off.
+    TimeOff,
 }
 
 impl WakeEstimate {
@@ -167,8 +169,11 @@ pub(super) fn announced_estimate(
     if estimate.begun.is_some() {
         return Some(estimate);
     }
-    if record.bookings.iter().any(|booked| booked.since == estimate.opens) {
-        return (!outage::keeps_off(ctx, host)).then_some(WakeEstimate { delay: None, ..estimate });
+    let mut bookings = record.bookings.iter().filter(|booked| booked.since == estimate.opens);
+    if bookings.clone().next().is_some() {
+        let is_certain = bookings.any(|booked| requests::is_host_certain(ctx, host, booked));
+        return (is_certain && !outage::keeps_off(ctx, host))
+            .then_some(WakeEstimate { delay: None, ..estimate });
     }
     let is_paused = ctx.pausing_signal(host).is_some()
         || outage::against_use(ctx, host, None).is_some()
@@ -220,6 +225,12 @@ fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<W
     let min_off = end_of_min_off(ctx, host, settings).map(|end| end.min(opens));
     if let Some(end) = min_off.filter(|end| estimate.due_at() < *end) {
         estimate.delay = Some((WakeDelay::MinOff, end));
+    }
+    let timed_down = pauses(ctx, host).into_iter().find(|pause| pause.rank == Rank::TimedDown);
+    let time_off =
+        timed_down.and_then(|pause| pause.until).max(record.booked_off_until(estimate.wakes_at()));
+    if let Some(end) = time_off.filter(|end| estimate.wakes_at() < *end) {
+        estimate.delay = Some((WakeDelay::TimeOff, end));
     }
     let quiet = ctx.policy.quiet_now(host, estimate.wakes_at());
     if let Some(end) = quiet.and_then(|quiet| quiet.closes) {

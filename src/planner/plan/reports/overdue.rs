@@ -67,9 +67,11 @@ fn awaited_on(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Time
     }
     let (host, since) = host_that_wants(ctx, guest)?;
     // A guest is not fetched from a host that is off or frozen; both are reported elsewhere.
+    // But a request cannot follow its guest to a host that no policy names.
     let frozen = ctx.ledger.host(&guest.host).is_frozen();
     let is_out_of_reach = host != guest.host && !ctx.seen.is_member(&guest.host);
-    if frozen || is_out_of_reach {
+    let strands_request = ctx.policy.host(&guest.host).is_none() && ctx.asked_for(guest.vmid);
+    if frozen || (is_out_of_reach && !strands_request) {
         return None;
     }
     Some((host, since))

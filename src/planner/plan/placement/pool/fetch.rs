@@ -1,5 +1,7 @@
 //! Wakes a host for stopped guests that lie there and should run again: `spot` had stopped them, or
 //! the host was lost. The host is woken once. The guests then start or move, and it sleeps again.
+//!
+//! Also keeps a host on until a requested guest has left it for the host that it was requested on.
 
 use std::time::Duration;
 
@@ -12,7 +14,7 @@ use crate::plan::context::PlanContext;
 use crate::plan::placement::capacity::{Reservations, has_room};
 use crate::plan::placement::evacuation::may_stop;
 use crate::reasons::schedule::kept_off;
-use crate::reasons::{Guest, GuestScope, Reason, ReasonSource};
+use crate::reasons::{Guest, GuestScope, Reason, ReasonSource, outage, requests};
 
 /// A host that was woken for a stopped guest stays on for it this long at most.
 const FETCH_WITHIN: Duration = Duration::from_mins(30);
@@ -26,7 +28,28 @@ pub fn reasons(ctx: &PlanContext<'_>) -> Vec<(HostName, Reason)> {
             reasons.push((host, reason));
         }
     }
+    let hosts = ctx.policy.hosts().keys();
+    reasons.extend(hosts.filter_map(|host| Some((host.clone(), reason_to_hand_over(ctx, host)?))));
     reasons
+}
+
+/// The reason of `host` to stay on for a requested guest that its sleep would stop, or leave behind.
+fn reason_to_hand_over(ctx: &PlanContext<'_>, host: &HostName) -> Option<Reason> {
+    let record = ctx.ledger.host(host);
+    let is_going_off = !record.member || ctx.ledger.power_off_progress(host).is_requested();
+    if is_going_off || record.hold.is_some() || ctx.wanted(host) {
+        return None;
+    }
+    requests::waiting_on(ctx, host).find_map(|(to, lease)| {
+        let guest = ctx.guest(lease.guest?)?;
+        let would_be_down = !guest.status.may_run() || guest.may_sleep_with_host();
+        let is_overruled = record.down_since() > Some(lease.since)
+            || ctx.ledger.test_wakes.contains_key(host)
+            || outage::affecting(ctx, host, Some(guest)).is_some();
+        let sentence = coded!(REASONS, "left_behind/requested", guest = guest.vmid, to);
+        (would_be_down && !is_overruled)
+            .then(|| Reason::new(ReasonSource::Fetch, sentence, lease.since))
+    })
 }
 
 /// The reason of its host to be on for this guest, if it has one.
