@@ -36,7 +36,7 @@ use spot_io::hooks::WithHooks;
 use spot_io::machines::{RealLink, WithMachines};
 use spot_io::policy_source::{PolicyOrigin, PolicySource, Reachability, SourceUpdate};
 use spot_model::{HostName, Knock, Mode};
-use spot_pve::resolver::Resolver;
+use spot_net::Resolver;
 use spot_pve::{CallCounts, PveBackend};
 use spot_remote::control::{self, AdminRequest, ControlServer};
 use spot_remote::{notify, web};

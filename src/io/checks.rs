@@ -13,11 +13,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::time::Duration;
 
-use spot_backend::Backend;
 use spot_backend::link::Program;
+use spot_backend::{Backend, Secret};
 use spot_model::request::{Request, RequestResult};
 use spot_model::{Answer, Gap, HostName, Moment, Observation, Question, StampedAnswer};
-use spot_pve::Secret;
 use tokio::task::JoinSet;
 
 use crate::http::{self, Proxy};

@@ -274,7 +274,7 @@ mod tests {
                 String::from_utf8(asked).unwrap()
             });
             let hook = HostHook {
-                method: CheckMethod::Url(spot_pve::Secret::new(url)),
+                method: CheckMethod::Url(spot_backend::Secret::new(url)),
                 limit: Duration::from_secs(20),
             };
             let end = call(&hook, &run("host3", "drain")).await;

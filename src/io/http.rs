@@ -6,7 +6,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use spot_backend::connection_error::describe;
-use spot_pve::resolver::Resolver;
+use spot_net::Resolver;
 
 /// How `spot` names itself to servers on the internet.
 pub const USER_AGENT: &str = concat!("spot/", env!("CARGO_PKG_VERSION"));

@@ -15,9 +15,9 @@ use std::time::Duration;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan};
 use serde_json_path::JsonPath;
-use spot_backend::{Clock, WorkGuard};
+use spot_backend::{Clock, Secret, WorkGuard};
 use spot_model::{Period, SignalReading, SignalValues};
-use spot_pve::{Fingerprint, Secret};
+use spot_net::Fingerprint;
 use tokio::sync::watch;
 
 use self::limits::RateLimiter;

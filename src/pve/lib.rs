@@ -36,7 +36,6 @@ mod question_kinds;
 mod questions;
 mod read_limiter;
 mod requests;
-pub mod resolver;
 mod survey;
 pub mod tasks;
 pub mod tls;
@@ -71,12 +70,13 @@ use spot_model::{
     Answer, Answers, CowArc, Gap, GuestKind, Guests, HostName, Moment, Observation,
     ObservedEquipment, Question, StampedAnswer,
 };
+pub use spot_net::{Fingerprint, Trust};
 pub use survey::{
     HaOptions, ReportFacts, Survey, SurveyedCluster, SurveyedJob, SurveyedNode, WakeProperty,
     nics_behind,
 };
 use tasks::TaskList;
-pub use tls::{Access, ApiAddress, Fingerprint, Secret, TlsTransport, Trust, tls_config, unpinned};
+pub use tls::{Access, ApiAddress, Secret, TlsTransport};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use wait::Wait;

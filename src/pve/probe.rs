@@ -13,11 +13,10 @@ use jiff::civil::DateTime;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{DigitallySignedStruct, SignatureScheme};
+use spot_net::Fingerprint;
+use spot_net::tls::{SignatureVerifier, public_name, server_name};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
-
-use super::Fingerprint;
-use super::tls::{SignatureVerifier, public_name, server_name};
 
 /// A LAN answers within milliseconds.
 const LIMIT: Duration = Duration::from_secs(6);

@@ -8,35 +8,25 @@
 //! The token's secret is sent in one header, marked as sensitive, and appears in no error, log line
 //! or `Debug` output.
 
-mod estimate;
-mod public;
-
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::fmt;
-use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use estimate::{WithEstimatedTime, is_not_valid_yet};
 use http::header::{
     AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, DATE, HeaderValue, TRANSFER_ENCODING,
 };
 use jiff::fmt::rfc2822;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-pub(super) use public::public_name;
-use public::{NotPublic, PublicAuthorities};
-use rustls::client::WebPkiServerVerifier;
-use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::CryptoProvider;
-use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
-use rustls::{CertificateError, DigitallySignedStruct, OtherError, RootCertStore, SignatureScheme};
+use rustls::CertificateError;
 pub use spot_backend::Secret;
 use spot_backend::connection_error::{certificate, find};
 use spot_backend::{Call, ClockOffset, Method, Reply, Transport, TransportError};
 use spot_model::HostName;
 use spot_model::upkeep::CertificateIssuer;
+use spot_net::tls::{Mismatch, NotPublic, client_config, has_expired, is_not_valid_yet};
+use spot_net::{Resolver, Trust};
 
 /// A LAN answers within milliseconds. A host that is off never answers while its address is still
 /// in the kernel's neighbour table.
@@ -45,89 +35,6 @@ const CONNECT_LIMIT: Duration = Duration::from_secs(5);
 const IDLE_LIMIT: Duration = Duration::from_secs(4);
 /// `/cluster/resources` of 10,000 guests is about 4 MiB; a report is well below 1 MiB.
 const BODY_LIMIT_BYTES: usize = 16 << 20;
-
-/// The SHA-256 fingerprint of a certificate, as PVE shows it: `AB:CD:…`.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Fingerprint(pub [u8; 32]);
-
-impl Fingerprint {
-    pub fn of(certificate: &[u8]) -> Fingerprint {
-        let digest = ring::digest::digest(&ring::digest::SHA256, certificate);
-        let mut bytes = [0; 32];
-        bytes.copy_from_slice(digest.as_ref());
-        Fingerprint(bytes)
-    }
-}
-
-impl FromStr for Fingerprint {
-    type Err = String;
-
-    /// Accepts 64 hexadecimal digits in either case, with or without colons or blanks, also after
-    /// the `sha256 Fingerprint=` that openssl prints.
-    fn from_str(text: &str) -> Result<Fingerprint, String> {
-        let bare = text.rsplit('=').next().unwrap_or_default();
-        let digits: Vec<u8> = bare.bytes().filter(|b| !b": ".contains(b)).collect();
-        if digits.len() != 64 || !digits.iter().all(u8::is_ascii_hexdigit) {
-            return Err(format!(
-                "`{text}` is not a SHA-256 fingerprint: 32 pairs of hexadecimal digits with colons, \
-                 as `pvenode cert info` shows them"
-            ));
-        }
-        let value = |digit: u8| (digit as char).to_digit(16).expect("checked above") as u8;
-        let mut bytes = [0; 32];
-        for (byte, pair) in bytes.iter_mut().zip(digits.chunks_exact(2)) {
-            *byte = value(pair[0]) << 4 | value(pair[1]);
-        }
-        Ok(Fingerprint(bytes))
-    }
-}
-
-impl fmt::Display for Fingerprint {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (index, byte) in self.0.iter().enumerate() {
-            write!(f, "{}{byte:02X}", if index == 0 { "" } else { ":" })?;
-        }
-        Ok(())
-    }
-}
-
-impl fmt::Debug for Fingerprint {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
-    }
-}
-
-/// How a host's certificate is verified.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Trust {
-    /// Any of these fingerprints; several are allowed because PVE renews certificates.
-    Pins(Vec<Fingerprint>),
-    /// Issued by this CA (PEM) for the address in the URL.
-    Authority(Vec<u8>),
-    /// One of these fingerprints, or issued by that CA, so that renewed certificates are accepted.
-    Either(Vec<Fingerprint>, Vec<u8>),
-    /// Issued for this name by a CA that the system trusts, whatever the address in the URL; or one
-    /// of these fingerprints.
-    Public { name: String, pins: Vec<Fingerprint> },
-}
-
-impl Trust {
-    /// Whether `certificate`, shown with those of its `issuers`, is trusted for the host at `url`.
-    pub fn trusts(&self, url: &str, certificate: &[u8], issuers: &[CertificateDer<'_>]) -> bool {
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let (Ok(verifier), Some(name)) = (verifier(self, provider), server_name(url)) else {
-            return false;
-        };
-        let shown = CertificateDer::from(certificate);
-        verifier.verify_server_cert(&shown, issuers, &name, &[], UnixTime::now()).is_ok()
-    }
-}
-
-/// The name or address that the certificate for `https://ADDRESS:PORT` must contain.
-pub(super) fn server_name(url: &str) -> Option<ServerName<'static>> {
-    let url = reqwest::Url::parse(url).ok()?;
-    ServerName::try_from(url.host_str()?.trim_matches(['[', ']']).to_owned()).ok()
-}
 
 /// One host's own address.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -217,7 +124,7 @@ fn client(
         .https_only(true)
         .http1_only()
         .no_proxy()
-        .dns_resolver(crate::resolver::Resolver::shared().clone())
+        .dns_resolver(Resolver::shared().clone())
         .redirect(reqwest::redirect::Policy::none())
         .retry(reqwest::retry::never())
         .connect_timeout(CONNECT_LIMIT)
@@ -225,189 +132,6 @@ fn client(
         .pool_max_idle_per_host(max_idle_connections)
         .build()
         .map_err(|why| format!("cannot prepare TLS: {}", innermost_cause(&why)))
-}
-
-fn verifier(
-    trust: &Trust,
-    provider: Arc<CryptoProvider>,
-) -> Result<Arc<dyn ServerCertVerifier>, String> {
-    let (pins, authority) = match trust {
-        Trust::Pins(pins) => (pins, None),
-        Trust::Authority(pem) => return Ok(authority(pem, provider)?),
-        Trust::Either(pins, pem) => (pins, Some(Issuer::Own(authority(pem, provider.clone())?))),
-        Trust::Public { name, pins } => {
-            (pins, Some(Issuer::Public(PublicAuthorities::of_system()?, name.clone())))
-        }
-    };
-    Ok(Arc::new(PinVerifier {
-        pins: pins.clone(),
-        authority,
-        signatures: SignatureVerifier(provider),
-    }))
-}
-
-fn authority(
-    pem: &[u8],
-    provider: Arc<CryptoProvider>,
-) -> Result<Arc<WebPkiServerVerifier>, String> {
-    let mut roots = RootCertStore::empty();
-    for certificate in CertificateDer::pem_slice_iter(pem) {
-        let certificate =
-            certificate.map_err(|why| format!("the `ca` file is not a PEM certificate ({why})"))?;
-        roots
-            .add(certificate)
-            .map_err(|why| format!("a certificate of the `ca` file is not usable ({why})"))?;
-    }
-    WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build().map_err(|_| {
-        "the `ca` file holds no certificate; give PVE's /etc/pve/pve-root-ca.pem".to_owned()
-    })
-}
-
-/// The fingerprint that a server showed, if the connection failed because it is not pinned.
-pub fn unpinned(error: &reqwest::Error) -> Option<Fingerprint> {
-    find::<Mismatch>(error).map(|mismatch| mismatch.shown)
-}
-
-/// The settings of a client that accepts only the certificates that `trust` names.
-pub fn tls_config(trust: &Trust) -> Result<rustls::ClientConfig, String> {
-    client_config(trust, ClockOffset::default())
-}
-
-fn client_config(trust: &Trust, offset: ClockOffset) -> Result<rustls::ClientConfig, String> {
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let verifier = verifier(trust, provider.clone())?;
-    let verifier = Arc::new(WithEstimatedTime { verifier, offset });
-    let config = rustls::ClientConfig::builder_with_provider(provider)
-        .with_safe_default_protocol_versions()
-        .map_err(|why| format!("cannot prepare TLS: {why}"))?
-        .dangerous()
-        .with_custom_certificate_verifier(verifier)
-        .with_no_client_auth();
-    Ok(config)
-}
-
-/// Verifies that the server holds the certificate's private key; otherwise anyone could present a
-/// copy. Shared by all verifiers that apply their own rules to certificates.
-#[derive(Debug)]
-pub(super) struct SignatureVerifier(pub Arc<CryptoProvider>);
-
-impl SignatureVerifier {
-    pub(super) fn tls12(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        let algorithms = &self.0.signature_verification_algorithms;
-        rustls::crypto::verify_tls12_signature(message, certificate, signature, algorithms)
-    }
-
-    pub(super) fn tls13(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        let algorithms = &self.0.signature_verification_algorithms;
-        rustls::crypto::verify_tls13_signature(message, certificate, signature, algorithms)
-    }
-
-    pub(super) fn schemes(&self) -> Vec<SignatureScheme> {
-        self.0.signature_verification_algorithms.supported_schemes()
-    }
-}
-
-/// Accepts the pinned certificates, whatever their names and dates, and those that the CA issued.
-#[derive(Debug)]
-struct PinVerifier {
-    pins: Vec<Fingerprint>,
-    /// Certificates of this issuer are accepted beside the pinned ones.
-    authority: Option<Issuer>,
-    signatures: SignatureVerifier,
-}
-
-/// Who may have issued a certificate that is not pinned.
-#[derive(Debug)]
-enum Issuer {
-    /// The CA of spot.yaml, for the address in the URL.
-    Own(Arc<WebPkiServerVerifier>),
-    /// Any of the system's CAs, for this name.
-    Public(PublicAuthorities, String),
-}
-
-/// The pinned fingerprints and the one the host presented.
-#[derive(Debug)]
-struct Mismatch {
-    expected: Vec<Fingerprint>,
-    shown: Fingerprint,
-}
-
-impl fmt::Display for Mismatch {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let expected: Vec<String> = self.expected.iter().map(Fingerprint::to_string).collect();
-        write!(f, "expected {}, shown {}", expected.join(" or "), self.shown)
-    }
-}
-
-impl Error for Mismatch {}
-
-fn has_expired(error: &rustls::Error) -> bool {
-    use CertificateError::{Expired, ExpiredContext};
-    matches!(error, rustls::Error::InvalidCertificate(Expired | ExpiredContext { .. }))
-}
-
-/// Ends a handshake with a cause that can be found in the error later.
-fn refusal(cause: impl Error + Send + Sync + 'static) -> rustls::Error {
-    CertificateError::Other(OtherError(Arc::new(cause))).into()
-}
-
-impl ServerCertVerifier for PinVerifier {
-    fn verify_server_cert(
-        &self,
-        end_entity: &CertificateDer<'_>,
-        intermediates: &[CertificateDer<'_>],
-        server_name: &ServerName<'_>,
-        ocsp: &[u8],
-        now: UnixTime,
-    ) -> Result<ServerCertVerified, rustls::Error> {
-        let shown = Fingerprint::of(end_entity);
-        if self.pins.contains(&shown) {
-            return Ok(ServerCertVerified::assertion());
-        }
-        let mismatch = || refusal(Mismatch { expected: self.pins.clone(), shown });
-        let is_about_dates = |error: &rustls::Error| has_expired(error) || is_not_valid_yet(error);
-        match &self.authority {
-            Some(Issuer::Own(authority)) => authority
-                .verify_server_cert(end_entity, intermediates, server_name, ocsp, now)
-                .map_err(|error| if is_about_dates(&error) { error } else { mismatch() }),
-            Some(Issuer::Public(authorities, name)) => {
-                authorities.verify(end_entity, intermediates, name, now)
-            }
-            None => Err(mismatch()),
-        }
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        self.signatures.tls12(message, certificate, signature)
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        self.signatures.tls13(message, certificate, signature)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.signatures.schemes()
-    }
 }
 
 impl Transport for TlsTransport {

@@ -6,7 +6,7 @@ use spot_backend::Clock;
 use spot_io::address::Address;
 use spot_io::policy_source::{PolicySource, Reachability};
 use spot_io::signals::{self, SignalProtocol, SignalSource};
-use spot_pve::resolver::Resolver;
+use spot_net::Resolver;
 use spot_remote::control::ControlServer;
 use spot_remote::notify::{self, Channel, NoticeCounts};
 use spot_remote::{home_assistant, web};

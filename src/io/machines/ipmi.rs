@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use spot_backend::Secret;
 use spot_backend::link::{MachineLink, Program};
-use spot_pve::Secret;
-use spot_pve::resolver::Resolver;
+use spot_net::Resolver;
 
 use super::reading::PowerReading;
 use super::{shutdown, web};

@@ -13,8 +13,7 @@ use rustls::CertificateError;
 use spot_backend::connection_error::{describe, find};
 use spot_backend::link::{MachineLink, Program, ProgramOutput, WebCall, WebReply};
 use spot_backend::{Method, TransportError};
-use spot_pve::resolver::Resolver;
-use spot_pve::{Fingerprint, Trust};
+use spot_net::{Fingerprint, Resolver, Trust};
 use tokio::time::timeout;
 
 use super::redfish;
@@ -64,7 +63,7 @@ fn client(
         .pool_max_idle_per_host(0)
         .http1_title_case_headers();
     if let Some(pins) = pins {
-        let tls = spot_pve::tls_config(&Trust::Pins(pins.to_vec()))?;
+        let tls = spot_net::tls_config(&Trust::Pins(pins.to_vec()))?;
         builder = builder.tls_backend_preconfigured(tls);
     }
     builder.build().map_err(cause)
@@ -73,14 +72,14 @@ fn client(
 /// The fingerprint that a server shows. No certificate is accepted, so no request is sent.
 async fn shown_by(call: &WebCall) -> Option<Fingerprint> {
     let refused = client(Some(&[]), call.limit).ok()?.get(&call.url).send().await.err()?;
-    spot_pve::unpinned(&refused)
+    spot_net::unpinned(&refused)
 }
 
 impl DeviceClient {
     async fn fault(&self, call: &WebCall, error: reqwest::Error) -> TransportError {
         let to = &call.to;
         let error = error.without_url();
-        if let Some(shown) = spot_pve::unpinned(&error) {
+        if let Some(shown) = spot_net::unpinned(&error) {
             return TransportError::Untrusted(format!(
                 "{to} shows a certificate that is not under its `pins`: {shown}"
             ));

@@ -6,12 +6,12 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::Value;
-use spot_backend::Method;
 use spot_backend::link::WebCall;
+use spot_backend::{Method, Secret};
 use spot_model::{
     Gap, HostName, MachineInfo, Observation, ObservedHost, PowerDeviceInfo, PowerDeviceKind,
 };
-use spot_pve::{Fingerprint, Secret};
+use spot_net::Fingerprint;
 use url::{Position, Url};
 
 use crate::address::host_of;

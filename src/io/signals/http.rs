@@ -4,7 +4,8 @@
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 use serde::de::IgnoredAny;
 use serde_json::Value;
-use spot_pve::{Secret, Trust};
+use spot_backend::Secret;
+use spot_net::Trust;
 
 use super::{SignalRequest, json};
 use crate::explanation;
@@ -58,14 +59,14 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
 fn client_for(request: &SignalRequest) -> Result<reqwest::Client, String> {
     let mut builder = client(Proxy::FromEnvironment).user_agent(USER_AGENT);
     if !request.pins.is_empty() {
-        let tls = spot_pve::tls_config(&Trust::Pins(request.pins.clone()))?;
+        let tls = spot_net::tls_config(&Trust::Pins(request.pins.clone()))?;
         builder = builder.tls_backend_preconfigured(tls);
     }
     builder.build().map_err(cause)
 }
 
 fn why_unsent(error: reqwest::Error) -> String {
-    match spot_pve::unpinned(&error) {
+    match spot_net::unpinned(&error) {
         Some(shown) => {
             format!("the source shows a certificate that is not under its `pins`: {shown}")
         }

@@ -65,7 +65,7 @@ impl RateLimiter {
 
 #[cfg(test)]
 mod tests {
-    use spot_pve::Secret;
+    use spot_backend::Secret;
 
     use super::*;
 

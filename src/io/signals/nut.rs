@@ -1,7 +1,7 @@
 //! Reads a variable of a UPS from a NUT server (`upsd`): one line for the request, one for the
 //! answer.
 
-use spot_pve::resolver::Resolver;
+use spot_net::Resolver;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 
 /// The power source of the UPS, as flags such as `OL CHRG` or `OB DISCHRG LB`.

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use spot_pve::resolver::Resolver;
+use spot_net::Resolver;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 

@@ -18,7 +18,7 @@ pub(super) struct WithEstimatedTime {
     pub offset: ClockOffset,
 }
 
-pub(super) fn is_not_valid_yet(error: &rustls::Error) -> bool {
+pub fn is_not_valid_yet(error: &rustls::Error) -> bool {
     use CertificateError::{NotValidYet, NotValidYetContext};
     matches!(error, rustls::Error::InvalidCertificate(NotValidYet | NotValidYetContext { .. }))
 }

@@ -19,7 +19,7 @@ pub(super) struct PublicAuthorities(Arc<WebPkiServerVerifier>);
 
 #[derive(Debug, thiserror::Error)]
 #[error("a certificate that this system's CAs do not accept for {name}: it {why}")]
-pub(super) struct NotPublic {
+pub struct NotPublic {
     name: String,
     why: &'static str,
 }
