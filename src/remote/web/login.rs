@@ -83,9 +83,11 @@ fn referring_path(headers: &HeaderMap) -> &str {
     path.and_then(local_path).filter(|path| !path.starts_with("/login")).unwrap_or("/")
 }
 
-/// `text`, if it is a path on this site. `//example.org` is not, and browsers treat `\` as `/`.
+/// `text`, if it is a path on this site. `//example.org` is not, and browsers treat `\` as `/` and
+/// drop tabs and line breaks. A real path has all but printable ASCII percent-encoded.
 fn local_path(text: &str) -> Option<&str> {
-    let is_local = text.starts_with('/') && !text.starts_with("//") && !text.contains('\\');
+    let is_plain = text.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'\\');
+    let is_local = is_plain && text.starts_with('/') && !text.starts_with("//");
     is_local.then_some(text)
 }
 

@@ -387,7 +387,11 @@ fn the_login_redirects_only_to_the_requested_page() {
             fixture.post("/login", "\nReferer: http://spot/ask/up/host1", "password=no").await;
         assert!(wrong.body.contains("name=\"to\" value=\"/ask/up/host1\""), "{}", wrong.body);
         assert_eq!(leads("", &format!("{given}&to=/ask/up/host1")).await, "/ask/up/host1");
-        assert_eq!(leads("", &format!("{given}&to=//evil.example.net")).await, "/");
+        for odd in ["", "%5C", "%09", "%0A", "%0D", "%00", "%7F", "+", "%C2%A0"] {
+            let body = format!("{given}&to=/{odd}/evil.example.net");
+            assert_eq!(leads("", &body).await, "/", "{odd}");
+        }
+        assert_eq!(leads("\nReferer: http://spot/\t/evil.example.net", &given).await, "/");
     });
 }
 
