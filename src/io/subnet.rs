@@ -5,13 +5,17 @@ use std::net::IpAddr;
 
 use nix::ifaddrs::{InterfaceAddress, getifaddrs};
 use nix::sys::socket::SockaddrStorage;
+use spot_model::Mac;
 use spot_model::door::AddressRange;
 
 /// It is shown as `192.168.1.0/24`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Subnet {
     range: AddressRange,
     prefix_length: u32,
+    /// This machine's address in it, and the interface that has it.
+    pub own_address: IpAddr,
+    pub interface: String,
 }
 
 impl Subnet {
@@ -22,8 +26,14 @@ impl Subnet {
         around.max_by_key(|subnet| subnet.prefix_length)
     }
 
-    pub fn range(self) -> AddressRange {
+    pub fn range(&self) -> AddressRange {
         self.range
+    }
+
+    /// The hardware address of its interface.
+    pub fn mac(&self) -> Option<Mac> {
+        let mut entries = getifaddrs().ok()?.filter(|entry| entry.interface_name == self.interface);
+        entries.find_map(|entry| entry.address?.as_link_addr()?.addr()).map(Mac)
     }
 
     fn of(entry: &InterfaceAddress) -> Option<Subnet> {
@@ -31,8 +41,11 @@ impl Subnet {
             IpAddr::V4(mask) => mask.to_bits().count_ones(),
             IpAddr::V6(mask) => mask.to_bits().count_ones(),
         };
-        let range = AddressRange::subnet(ip(entry.address?)?, prefix_length)?;
-        Some(Subnet { range, prefix_length })
+        let own_address = ip(entry.address?)?;
+        let range = AddressRange::subnet(own_address, prefix_length)?;
+        // A further address of an interface may have a label, as in `vmbr0:1`.
+        let interface = entry.interface_name.split(':').next()?.to_owned();
+        Some(Subnet { range, prefix_length, own_address, interface })
     }
 }
 

@@ -4,9 +4,12 @@
 //! options say otherwise, and a guest only if its options and one of its network cards say so
 //! (`pve-firewall`, `Firewall.pm`). Reading all that needs only `Sys.Audit` and `VM.Audit`.
 
+mod addresses;
+
+use addresses::{AddressBook, Addresses};
 use serde_json::Value;
 use spot_model::door::{AddressRange, PortRange, Protocol};
-use spot_model::{GuestKind, HostName, Vmid};
+use spot_model::{GuestKind, HostName, Mac, Vmid};
 
 use super::Survey;
 use super::wire::Scalar;
@@ -36,55 +39,118 @@ impl FirewallOwner {
     }
 }
 
+/// Where packets come from, and where they arrive on this machine.
+#[derive(Clone, Debug)]
+pub struct Ingress {
+    /// The subnet of the clients.
+    pub subnet: AddressRange,
+    /// The addresses to which they may be sent.
+    pub destination: AddressRange,
+    /// The name of this machine's interface in that subnet, and its hardware address.
+    pub interface: String,
+    pub mac: Option<Mac>,
+}
+
 /// The inbound side of a firewall that is on.
 #[derive(Clone, Debug)]
 pub struct Firewall {
     /// In the order in which they apply.
     rules: Vec<Rule>,
     accepts_by_default: bool,
+    /// The network cards of a guest; `None` for a host.
+    cards: Option<Vec<GuestCard>>,
 }
 
 impl Firewall {
-    /// Whether it lets packets to all these ports in from `subnet`, or from the clients that the
-    /// owner has chosen for them.
-    pub fn admits(&self, ports: PortRange, subnet: AddressRange) -> bool {
+    /// Whether it lets packets to all these ports in from the subnet of `ingress`, or from the
+    /// clients that the owner has chosen for them.
+    pub fn admits(&self, ports: PortRange, ingress: &Ingress) -> bool {
+        let interface = match &self.cards {
+            None => Some(ingress.interface.as_str()),
+            Some(cards) => match card_of(cards, ingress) {
+                Some(card) if !card.is_filtered => return true,
+                card => card.map(|card| card.name.as_str()),
+            },
+        };
+        let rules = Vec::from_iter(self.rules.iter().filter(|rule| rule.applies_at(interface)));
         (ports.first..=ports.last).all(|port| {
-            let first = self.rules.iter().find(|rule| rule.decides(ports.protocol, port, subnet));
+            let first = rules.iter().find(|rule| rule.decides(ports.protocol, port, ingress));
             first.map_or(self.accepts_by_default, |rule| rule.accepts)
         })
     }
 }
 
 #[derive(Clone, Debug)]
+struct GuestCard {
+    /// `net0`. The rules of a guest use this name, and not the one inside the guest.
+    name: String,
+    mac: Option<Mac>,
+    is_filtered: bool,
+}
+
+impl GuestCard {
+    fn all(config: &Value) -> Vec<GuestCard> {
+        let read = |(name, line): (&String, &Value)| {
+            name.strip_prefix("net")?.parse::<u32>().ok()?;
+            let mut options = line.as_str()?.split(',');
+            Some(GuestCard {
+                name: name.clone(),
+                mac: options.clone().find_map(|option| option.split_once('=')?.1.parse().ok()),
+                is_filtered: options.any(|option| option == "firewall=1"),
+            })
+        };
+        config.as_object().into_iter().flatten().filter_map(read).collect()
+    }
+}
+
+/// `None` if the guest has several cards and none has the hardware address, as with a bond.
+fn card_of<'c>(cards: &'c [GuestCard], ingress: &Ingress) -> Option<&'c GuestCard> {
+    match cards {
+        [only] => Some(only),
+        cards => cards.iter().find(|card| card.mac.is_some() && card.mac == ingress.mac),
+    }
+}
+
+#[derive(Clone, Debug)]
 struct Rule {
     accepts: bool,
+    interface: Option<String>,
     protocol: Option<String>,
     /// As in `7,9,8000:8100`.
     ports: Option<String>,
-    /// Addresses, an alias or an IP set.
-    source: Option<String>,
-    has_destination: bool,
+    source: Option<Addresses>,
+    destination: Option<Addresses>,
 }
 
 impl Rule {
     /// `None` for an outbound rule, and for a macro, which stands for the ports of another service.
-    fn read(entry: &Value) -> Option<Rule> {
+    async fn read(entry: &Value, book: &mut AddressBook<'_>) -> Result<Option<Rule>, String> {
         let applies = is_enabled(entry)
             && text(entry, "type").as_deref() == Some("in")
             && text(entry, "macro").is_none();
-        applies.then(|| Rule {
+        if !applies {
+            return Ok(None);
+        }
+        Ok(Some(Rule {
             accepts: text(entry, "action").as_deref() == Some("ACCEPT"),
+            interface: text(entry, "iface"),
             protocol: text(entry, "proto"),
             ports: text(entry, "dport"),
-            source: text(entry, "source"),
-            has_destination: text(entry, "dest").is_some(),
-        })
+            source: book.resolve(text(entry, "source")).await?,
+            destination: book.resolve(text(entry, "dest")).await?,
+        }))
+    }
+
+    /// If the interface is unknown, a rule for a single one is assumed to apply only if it blocks.
+    fn applies_at(&self, interface: Option<&str>) -> bool {
+        let Some(own) = &self.interface else { return true };
+        interface.map_or(!self.accepts, |interface| interface == own)
     }
 
     /// Whether this rule settles what happens to the packets. One that accepts named ports does so
-    /// whatever its source, because the owner has chosen those clients. Any other must apply to the
-    /// whole subnet.
-    fn decides(&self, protocol: Protocol, port: u16, subnet: AddressRange) -> bool {
+    /// whatever its addresses, because the owner has chosen those clients. Any other must apply to
+    /// the whole subnet.
+    fn decides(&self, protocol: Protocol, port: u16, ingress: &Ingress) -> bool {
         let names = match protocol {
             Protocol::Tcp => ["tcp", "6"],
             Protocol::Udp => ["udp", "17"],
@@ -94,13 +160,16 @@ impl Rule {
         if is_other_protocol || is_other_port {
             return false;
         }
+        let covers = |addresses: &Option<Addresses>, range| match addresses {
+            None => true,
+            // The devices that an IP set excepts are the owner's choice too.
+            Some(addresses) if self.accepts => addresses.cover(range),
+            Some(addresses) => addresses.cover(range) && !addresses.except_part_of(range),
+        };
         let is_owners_choice = self.accepts && self.ports.is_some();
-        is_owners_choice || (!self.has_destination && self.applies_to_all_of(subnet))
-    }
-
-    fn applies_to_all_of(&self, subnet: AddressRange) -> bool {
-        let Some(source) = &self.source else { return true };
-        source.split(',').filter_map(AddressRange::parse).any(|range| range.includes(subnet))
+        is_owners_choice
+            || (covers(&self.source, ingress.subnet)
+                && covers(&self.destination, ingress.destination))
     }
 }
 
@@ -113,45 +182,59 @@ fn has_port(list: &str, port: u16) -> bool {
 }
 
 impl Survey {
-    /// The firewall of `owner`, asked at `to`; `None` if it is off.
+    /// The firewall of `owner`, asked at `to`; `None` if it is off. `hosts_subnet` is what PVE
+    /// calls `local_network`, unless the owner has defined that alias.
     pub async fn firewall(
         &self,
         to: &HostName,
         owner: &FirewallOwner,
+        hosts_subnet: Option<AddressRange>,
     ) -> Result<Option<Firewall>, String> {
         let datacenter = self.data(to, format!("{DATACENTER}/options")).await?;
         if !is_enabled(&datacenter) {
             return Ok(None);
         }
-        let options = self.data(to, format!("{}/firewall/options", owner.path())).await?;
+        let own = format!("{}/firewall", owner.path());
+        let options = self.data(to, format!("{own}/options")).await?;
         let is_host = owner.guest.is_none();
-        let is_on = if is_host {
-            text(&options, "enable").is_none() || is_enabled(&options)
-        } else {
-            is_enabled(&options)
-                && has_filtered_card(&self.data(to, format!("{}/config", owner.path())).await?)
-        };
-        if !is_on {
+        if !text(&options, "enable").map_or(is_host, |_| is_enabled(&options)) {
             return Ok(None);
         }
-        let mut rules = self.rules(to, owner.rules_path()).await?;
-        if is_host {
-            rules.extend(self.rules(to, format!("{DATACENTER}/rules")).await?);
-        }
+        let mut book = AddressBook::new(self, to, (!is_host).then_some(own), hosts_subnet);
+        let (rules, cards) = if is_host {
+            let mut rules = self.rules(to, owner.rules_path(), &mut book).await?;
+            rules.extend(self.rules(to, format!("{DATACENTER}/rules"), &mut book).await?);
+            (rules, None)
+        } else {
+            let cards = GuestCard::all(&self.data(to, format!("{}/config", owner.path())).await?);
+            if !cards.iter().any(|card| card.is_filtered) {
+                return Ok(None);
+            }
+            (self.rules(to, owner.rules_path(), &mut book).await?, Some(cards))
+        };
         let policy = text(if is_host { &datacenter } else { &options }, "policy_in");
-        Ok(Some(Firewall { rules, accepts_by_default: policy.as_deref() == Some("ACCEPT") }))
+        Ok(Some(Firewall { rules, cards, accepts_by_default: policy.as_deref() == Some("ACCEPT") }))
     }
 
     /// The rules at `path`, with those of each security group in its place.
-    async fn rules(&self, to: &HostName, path: String) -> Result<Vec<Rule>, String> {
+    async fn rules(
+        &self,
+        to: &HostName,
+        path: String,
+        book: &mut AddressBook<'_>,
+    ) -> Result<Vec<Rule>, String> {
         let mut rules = Vec::new();
         for entry in entries(&self.data(to, path).await?) {
             let Some(group) = group_of(entry) else {
-                rules.extend(Rule::read(entry));
+                rules.extend(Rule::read(entry, book).await?);
                 continue;
             };
             let members = self.data(to, format!("{DATACENTER}/groups/{group}")).await?;
-            rules.extend(entries(&members).filter_map(Rule::read));
+            // The rules of a group apply at the interface for which it is inserted.
+            for member in entries(&members) {
+                let rule = Rule::read(member, book).await?;
+                rules.extend(rule.map(|rule| Rule { interface: text(entry, "iface"), ..rule }));
+            }
         }
         Ok(rules)
     }
@@ -162,14 +245,11 @@ fn group_of(entry: &Value) -> Option<String> {
     if !is_enabled(entry) || text(entry, "type").as_deref() != Some("group") {
         return None;
     }
-    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '_');
-    text(entry, "action").filter(|name| name.chars().all(is_plain))
+    text(entry, "action").filter(|name| is_plain_name(name))
 }
 
-fn has_filtered_card(config: &Value) -> bool {
-    let lines = config.as_object().into_iter().flatten();
-    let mut cards = lines.filter(|(key, _)| key.starts_with("net"));
-    cards.any(|(_, line)| line.as_str().is_some_and(|line| line.contains("firewall=1")))
+fn is_plain_name(name: &str) -> bool {
+    name.chars().all(|letter| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '_'))
 }
 
 /// `enable` may be any number.
@@ -183,4 +263,38 @@ fn entries(list: &Value) -> impl Iterator<Item = &Value> {
 
 fn text(entry: &Value, key: &str) -> Option<String> {
     serde_json::from_value::<Scalar>(entry.get(key)?.clone()).ok()?.text()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_guest_is_judged_at_the_card_that_has_the_hardware_address() {
+        let config = json!({
+            "net0": "virtio=BC:24:11:00:00:00,bridge=vmbr0,firewall=1",
+            "net1": "name=eth1,bridge=vmbr1,firewall=1,hwaddr=BC:24:11:00:00:01",
+            "net2": "virtio=BC:24:11:00:00:02,bridge=vmbr2",
+        });
+        let accept_at_net1 = Rule {
+            accepts: true,
+            interface: Some("net1".into()),
+            protocol: None,
+            ports: None,
+            source: None,
+            destination: None,
+        };
+        let cards = Some(GuestCard::all(&config));
+        let firewall = Firewall { rules: vec![accept_at_net1], accepts_by_default: false, cards };
+        let subnet = AddressRange::parse("192.168.1.0/24").unwrap();
+        let ports = PortRange { protocol: Protocol::Tcp, first: 8010, last: 8010 };
+        let admitted = [0, 1, 2, 9].map(|card| {
+            let mac = Some(Mac([0xbc, 0x24, 0x11, 0, 0, card]));
+            let ingress = Ingress { subnet, destination: subnet, interface: "eth0".into(), mac };
+            firewall.admits(ports, &ingress)
+        });
+        assert_eq!(admitted, [false, true, true, false]);
+    }
 }

@@ -56,7 +56,7 @@ pub use counted::{CallCounts, CountingTransport};
 use dated::{DateRecorder, HostClocks};
 pub use endpoints::{Endpoint, Endpoints};
 pub use evidence::corosync_file;
-pub use firewall::{Firewall, FirewallOwner};
+pub use firewall::{Firewall, FirewallOwner, Ingress};
 pub use history::{GuestLoad, LoadSample, SampleState};
 pub use interfaces::Nic;
 use poll::PollResult;

@@ -471,7 +471,7 @@ fn route(mut context: RequestContext) -> Answer {
         ("GET", ["nodes", node, "firewall", _]) => {
             firewall::read(&context, &format!("/nodes/{node}"), "Sys.Audit")
         }
-        ("GET", ["nodes", _, "qemu" | "lxc", vmid, "firewall", _]) => {
+        ("GET", ["nodes", _, "qemu" | "lxc", vmid, "firewall", _, ..]) => {
             firewall::read(&context, &format!("/vms/{vmid}"), "VM.Audit")
         }
         (_, ["nodes", node, subpath @ ..]) => node::route(context, &method, node, subpath),

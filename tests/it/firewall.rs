@@ -109,3 +109,56 @@ fn a_firewall_that_drops_nothing_needs_no_rule() {
         assert_eq!(found["state"], "good", "{here}\n{firewall}{found:#}");
     }
 }
+
+#[test]
+fn a_rule_counts_only_at_its_interface() {
+    // The hosts of a simulated cluster are reached through `lo`.
+    let rules = "
+  /nodes/host1/firewall/rules:
+    - { type: in, action: DROP, enable: 1, iface: vmbr1 }
+    - { type: in, action: ACCEPT, enable: 1, proto: tcp, dport: '8010', iface: lo }
+    - { type: in, action: ACCEPT, enable: 1, proto: tcp, dport: '2222', iface: vmbr1 }
+    - { type: group, action: all, enable: 1, iface: vmbr1 }
+    - { type: group, action: wake, enable: 1, iface: lo }
+  /cluster/firewall/groups/all: [{ type: in, action: ACCEPT, enable: 1 }]
+  /cluster/firewall/groups/wake: [{ type: in, action: ACCEPT, enable: 1, proto: udp }]
+";
+    let found = finding("host1", &format!("{ON}{rules}"));
+    assert!(matches!(commands(&found)[..], [only] if only.contains("--dport 2222")), "{found:#}");
+}
+
+#[test]
+fn aliases_and_ip_sets_stand_for_their_addresses() {
+    let names = "
+  /cluster/firewall/aliases:
+    - { name: LAN, cidr: 127.0.0.0/8 }
+    - { name: pve, cidr: 127.0.0.1 }
+    - { name: vpn, cidr: 10.8.0.0/24 }
+  /cluster/firewall/ipset: [{ name: home }, { name: abroad }]
+  /cluster/firewall/ipset/home: [{ cidr: dc/lan }, { cidr: 127.0.0.9, nomatch: 1 }]
+  /cluster/firewall/ipset/abroad: [{ cidr: 0.0.0.0/1 }, { cidr: lan, nomatch: 1 }]
+  /nodes/host1/lxc/105/firewall/options: { enable: 1 }
+  /nodes/host1/lxc/105/firewall/aliases: [{ name: vpn, cidr: 127.0.0.0/8 }]
+  /nodes/host1/lxc/105/firewall/ipset: [{ name: own }]
+  /nodes/host1/lxc/105/firewall/ipset/own: [{ cidr: vpn }]
+";
+    let host = ("host1", "/nodes/host1");
+    let guest = ("{ vmid: 105 }", "/nodes/host1/lxc/105");
+    for ((here, path), fields, missing) in [
+        (host, "source: dc/lan", 0),
+        (host, "source: +home", 0),
+        (host, "source: +management", 0),
+        (host, "source: vpn", 3),
+        (host, "source: +dc/abroad", 3),
+        (host, "source: +sdn/vnet0-all", 3),
+        // Wake-up packets do not go to the host's own address.
+        (host, "source: lan, dest: pve", 1),
+        (guest, "source: +guest/own", 0),
+        (guest, "source: dc/vpn", 3),
+    ] {
+        let rule = format!("{{ type: in, action: ACCEPT, enable: 1, {fields} }}");
+        let found = finding(here, &format!("{ON}{names}  {path}/firewall/rules: [{rule}]\n"));
+        let printed = if found["state"] == "good" { 0 } else { commands(&found).len() };
+        assert_eq!(printed, missing, "{here}, {fields}: {found:#}");
+    }
+}

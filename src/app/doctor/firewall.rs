@@ -10,7 +10,7 @@ use spot_messages::list;
 use spot_model::door::{PortRange, Protocol};
 use spot_model::{Here, HostName, Observation};
 use spot_policy::Policy;
-use spot_pve::{Firewall, FirewallOwner, Survey};
+use spot_pve::{Firewall, FirewallOwner, Ingress, Survey};
 
 use super::DoctorFindings;
 use crate::config::Config;
@@ -41,12 +41,24 @@ impl Listener {
         })
     }
 
-    fn is_admitted(&self, firewall: &Firewall, subnet: Subnet) -> bool {
-        self.ports.iter().all(|ports| firewall.admits(*ports, subnet.range()))
+    fn is_admitted(&self, firewall: &Firewall, subnet: &Subnet) -> bool {
+        let destination = match (self.address, self.protocol) {
+            (Some(address), _) => address.into(),
+            (None, Protocol::Tcp) => subnet.own_address.into(),
+            // Wake-up packets are broadcasts.
+            (None, Protocol::Udp) => subnet.range(),
+        };
+        let ingress = Ingress {
+            subnet: subnet.range(),
+            destination,
+            interface: subnet.interface.clone(),
+            mac: subnet.mac(),
+        };
+        self.ports.iter().all(|ports| firewall.admits(*ports, &ingress))
     }
 
     /// The command that adds its rule, in front of all others.
-    fn command(&self, owner: &FirewallOwner, subnet: Subnet) -> String {
+    fn command(&self, owner: &FirewallOwner, subnet: &Subnet) -> String {
         let protocol = match self.protocol {
             Protocol::Tcp => "tcp",
             Protocol::Udp => "udp",
@@ -76,18 +88,20 @@ pub(super) async fn firewall(
     }
     let mut results = findings.start(CODE, format!("PVE's firewall options and rules for {label}"));
     let manual = "if it is on, add the rules in \"PVE's firewall\" of the manual's \"Installing\"";
-    let firewall = match survey.firewall(asked, &owner).await {
+    let hosts_subnet = subnet_of_hosts(config, survey, asked).await;
+    let local_network = hosts_subnet.as_ref().map(Subnet::range);
+    let firewall = match survey.firewall(asked, &owner, local_network).await {
         Ok(Some(firewall)) => firewall,
         Ok(None) => return results.good(format!("PVE's firewall is off for {label}")),
         Err(why) => {
             return results.unknown(format!("PVE's firewall could not be read: {why}"), manual);
         }
     };
-    let hosts_subnet = subnet_of_hosts(config, survey, asked).await;
     let mut blocked = Vec::new();
     let mut commands = String::new();
     for listener in &listeners {
-        let Some(subnet) = listener.address.and_then(Subnet::around).or(hosts_subnet) else {
+        let own_subnet = listener.address.and_then(Subnet::around);
+        let Some(subnet) = own_subnet.as_ref().or(hosts_subnet.as_ref()) else {
             let sentence = format!(
                 "PVE's firewall is on for {label}, and this machine is in no subnet of the hosts, \
                  so spot cannot tell which rules it needs"

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::{Answer, RequestContext};
 
-/// Answers a `GET` of options, of rules or of a security group, for the owner at `acl_path`.
+/// Answers a `GET` of options, rules, a security group, aliases or IP sets, for the owner at `acl_path`.
 pub(super) fn read(context: &RequestContext, acl_path: &str, privilege: &'static str) -> Answer {
     context.require_privilege(acl_path, privilege)?;
     context.check_parameters(&[], &[])?;
