@@ -18,6 +18,16 @@ body:
         Run `spot history --bundle bundle.json` where spot is installed, and drag the file into this box.
         It contains no names, addresses or secrets, and lets us replay the problem on a simulated copy of
         your cluster. If spot cannot connect to your cluster, leave this empty, and paste its error above.
+  - type: textarea
+    id: log
+    attributes:
+      label: Debug log
+      description: >-
+        If you can repeat the problem, set `SPOT_OPTIONS="--log-level debug"` in /etc/default/spot, run
+        `systemctl restart spot`, repeat it, and paste the output of `journalctl -u spot --since -30min`.
+        For a single command, add `--log-level debug`. The log contains no secrets, but it does contain the
+        names and addresses of your hosts and guests.
+      render: text
   - type: input
     id: versions
     attributes:

@@ -44,6 +44,7 @@ use spot_service::{Command, GuestRef};
 use crate::client::service_view;
 use crate::client::target::{Remote, Target};
 use crate::config_path::ConfigPath;
+use crate::logging::{self, LogLevel};
 use crate::terminal::output::{self, OutputError};
 use crate::terminal::{Exit, OutputArgs, hints, parse};
 use crate::{advise, check, connect, daemon, doctor, init, notify, quorum, setup};
@@ -62,6 +63,10 @@ pub struct Cli {
     /// Answer yes to every question
     #[arg(long, short, global = true)]
     pub yes: bool,
+    /// Log to standard error at this level; `debug` shows every request [default: RUST_LOG, or
+    /// `info` for the service]
+    #[arg(long, global = true, value_enum, value_name = "LEVEL")]
+    pub(crate) log_level: Option<LogLevel>,
     #[command(subcommand)]
     pub command: CliCommand,
 }
@@ -434,6 +439,10 @@ pub fn main() -> ExitCode {
         _ => ConfigPath::to_read(named),
     };
     hints::init(&cli.config_path.path, cli.config_path.named);
+    // The service has a log of its own, which never blocks.
+    if !matches!(cli.command, CliCommand::Cluster(ClusterCommand::Run(_))) {
+        logging::begin_for_command(cli.log_level);
+    }
     match dispatch(&cli) {
         Ok(Exit::Success) => ExitCode::SUCCESS,
         Ok(Exit::Failure) => ExitCode::FAILURE,
@@ -605,7 +614,7 @@ async fn run_cluster_command(
         ClusterCommand::Advise(args) => advise::advise(config()?, path, args, cli.yes).await,
         ClusterCommand::Quorum(args) => quorum::quorum(config()?, args).await,
         ClusterCommand::Reload(_) => reload::reload(config()?).await,
-        ClusterCommand::Run(args) => daemon::run(path, config()?, args).await,
+        ClusterCommand::Run(args) => daemon::run(path, config()?, args, cli.log_level).await,
     }
 }
 

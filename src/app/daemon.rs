@@ -46,6 +46,7 @@ use spot_sim::ScaledClock;
 use tokio::sync::{Notify, mpsc, watch};
 
 use crate::config::Config;
+use crate::logging::LogLevel;
 use crate::terminal::{Exit, output, parse};
 use crate::{check, connect, local_machine};
 
@@ -64,8 +65,13 @@ const BACKUP_LOOKBACK: Duration = Duration::from_secs(7 * 24 * 3600);
 /// The cluster's name until it is known.
 const NAMELESS: &str = "cluster";
 
-pub async fn run(config_file: &Path, config: &Config, args: &RunArgs) -> anyhow::Result<Exit> {
-    let log = ServiceLog::begin();
+pub async fn run(
+    config_file: &Path,
+    config: &Config,
+    args: &RunArgs,
+    log_level: Option<LogLevel>,
+) -> anyhow::Result<Exit> {
+    let log = ServiceLog::begin(log_level);
     let exit = async {
         match args.clock {
             None => {

@@ -17,6 +17,7 @@ mod doctor;
 mod files;
 mod init;
 mod local_machine;
+mod logging;
 mod notify;
 mod quorum;
 mod setup;

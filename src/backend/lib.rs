@@ -15,6 +15,7 @@ pub mod link;
 mod real_clock;
 pub mod revision;
 mod secret;
+mod stopwatch;
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -28,6 +29,7 @@ pub use secret::Secret;
 use spot_model::request::{Request, RequestResult};
 use spot_model::upkeep::CertificateIssuer;
 use spot_model::{HostName, Moment, Observation, Question};
+pub use stopwatch::Stopwatch;
 
 /// A cluster that can be observed and given requests.
 pub trait Backend {

@@ -21,6 +21,7 @@ use tokio::task::JoinSet;
 
 use crate::http::{self, Proxy};
 use crate::process;
+use crate::request_log::logged;
 
 /// The placeholder for the host's name in a command or URL.
 const HOST: &str = "{host}";
@@ -105,7 +106,7 @@ impl<S: Backend> WithChecks<S> {
                 Some(_) if !known => {
                     Err(format!("spot.yaml has no host {host}, so the check is not run"))
                 }
-                Some(check) => busy(&check, &host).await,
+                Some(check) => logged_busy(&name, &check, &host).await,
                 None => Err(format!("spot.yaml has no check {name}; add it under `checks`")),
             };
             let answer = answer.map(Answer::Check).map_err(|why| Gap { what, why });
@@ -159,8 +160,13 @@ impl<S: Backend> Backend for WithChecks<S> {
     }
 }
 
-/// Whether a host is busy according to one check.
-pub async fn busy(check: &BusyCheck, host: &HostName) -> Result<bool, String> {
+/// Whether a host is busy according to the check `name`. The request is written to the debug log.
+pub async fn logged_busy(name: &str, check: &BusyCheck, host: &HostName) -> Result<bool, String> {
+    let describe = |is_busy: &bool| format!("{host} is {}", if *is_busy { "busy" } else { "idle" });
+    logged("check", name, busy(check, host), describe).await
+}
+
+async fn busy(check: &BusyCheck, host: &HostName) -> Result<bool, String> {
     match &check.method {
         CheckMethod::Run(words) => run(words, host, check.timeout).await,
         CheckMethod::Url(url) => {

@@ -21,6 +21,7 @@ use crate::checks::CheckMethod;
 use crate::explanation::without_secrets;
 use crate::http::{self, Proxy};
 use crate::process;
+use crate::request_log::{logged, ok};
 
 /// The placeholder for the host's name in a command or URL.
 const HOST: &str = "{host}";
@@ -96,7 +97,7 @@ impl<S: Backend> WithHooks<S> {
         let run = run.clone();
         self.jobs.spawn_local(async move {
             let end = match hook {
-                Ok(hook) => call(&hook, &run).await,
+                Ok(hook) => logged("hook", &run.hook, call(&hook, &run), ok).await,
                 Err(why) => Err(why),
             };
             let what = format!("hook {} of {}", run.hook, run.host);

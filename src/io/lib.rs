@@ -9,6 +9,7 @@ pub mod http;
 pub mod machines;
 pub mod policy_source;
 pub mod process;
+pub mod request_log;
 pub mod signals;
 pub mod subnet;
 pub mod wol;

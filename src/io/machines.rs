@@ -47,6 +47,8 @@ use tokio::task::JoinSet;
 use ways::Ways;
 pub use ways::{read, switch_on};
 
+use crate::request_log::{logged, ok};
+
 /// A machine in the same network answers within milliseconds.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
 /// Turns that follow each other sooner use the same answer.
@@ -390,7 +392,8 @@ pub async fn probe_machine(
 ) -> ProbeResult {
     let found = match &machine.probe {
         MachineProbe::Tcp(address) => {
-            link.connect(address, ANSWER_TIMEOUT).await.map(|()| ProbeResult::Serves(None))
+            let connected = link.connect(address, ANSWER_TIMEOUT);
+            logged("device", name.as_str(), connected, ok).await.map(|()| ProbeResult::Serves(None))
         }
         MachineProbe::Pbs(api) => {
             pbs::uptime(link, name.as_str(), api).await.map(ProbeResult::Serves)

@@ -23,6 +23,7 @@ use cache::CachedPolicy;
 pub use checkout::read_at_revision;
 pub use folder::read_folder;
 use jiff::Timestamp;
+use spot_backend::Stopwatch;
 use spot_backend::revision::SHORT_DIGITS;
 pub use spot_backend::revision::{Commit, Reachability};
 use spot_policy::Policy;
@@ -230,7 +231,14 @@ impl PolicySource {
         let in_force = self.cached.as_ref().map(|cached| &cached.commit);
         let found = match &mut self.poller {
             SourcePoller::Folder(poller) => poller.poll().map(evaluate),
-            SourcePoller::Branch(poller) => poller.fetch(in_force).await,
+            SourcePoller::Branch(poller) => {
+                let took = Stopwatch::start();
+                let found = poller.fetch(in_force).await;
+                // Git's own error is left out, because it may quote the URL.
+                let outcome = if poller.reach().trouble.is_some() { "failed" } else { "OK" };
+                tracing::debug!("request to the git repository: {outcome} after {took}");
+                found
+            }
         }?;
         Some(self.keep_valid(found))
     }

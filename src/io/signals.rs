@@ -145,7 +145,7 @@ pub fn follow<C: Clock>(
                 // Now, or later if the rate limit of a public server requires it.
                 let read_at = limits.reserve(source.request(), clock.now().monotonic);
                 let _rested = clock.sleep_until(read_at, WorkGuard::untracked()).await;
-                let value = read(&source, clock.now().civil).await;
+                let value = logged_read(&name, &source, clock.now().civil).await;
                 failures = if value.is_ok() { 0 } else { failures + 1 };
                 note(&name, SignalReading { at: clock.now().civil, value });
                 let next = read_at + source.pause(failures);
@@ -156,6 +156,19 @@ pub fn follow<C: Clock>(
             }
         });
     }
+}
+
+/// Like [`read`], and writes the request to the debug log.
+pub async fn logged_read(
+    name: &str,
+    source: &SignalSource,
+    now: Timestamp,
+) -> Result<SignalValues, String> {
+    let describe = |values: &SignalValues| match values {
+        SignalValues::One(value) => format!("value {value}"),
+        SignalValues::List(periods) => format!("a list of length {}", periods.len()),
+    };
+    crate::request_log::logged("signal", name, read(source, now), describe).await
 }
 
 /// The current value or list of a signal, or why it cannot be read.

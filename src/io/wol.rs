@@ -16,6 +16,7 @@ pub mod listener;
 mod raw;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::rc::Rc;
 
@@ -222,6 +223,24 @@ impl SendReport {
         }
     }
 
+    /// Like [`SendReport::record`], for one packet that is written to the debug log. Its content is
+    /// not, because it may include the SecureOn password.
+    fn record_packet(
+        &mut self,
+        mac: Mac,
+        by: &str,
+        destination: impl Display,
+        outcome: std::io::Result<usize>,
+    ) {
+        match &outcome {
+            Ok(_) => tracing::debug!("wake-up packet for {mac} via {by} to {destination}: sent"),
+            Err(why) => {
+                tracing::debug!("wake-up packet for {mac} via {by} to {destination}: {why}")
+            }
+        }
+        self.record(by, outcome);
+    }
+
     /// One sent packet counts as success; without any, the error gives the reason.
     fn result(self) -> Result<SentPackets, String> {
         let faults: Vec<String> = self.faults.into_iter().collect();
@@ -270,15 +289,16 @@ impl NetworkWaker {
                 }
             };
             for destination in destinations(target, source) {
-                sent.record(&source.interface, socket.send_to(&packet, destination).await);
+                let outcome = socket.send_to(&packet, destination).await;
+                sent.record_packet(target.mac, &source.interface, destination, outcome);
             }
         }
         let links = interfaces.links(target);
         if let Some(frames) = frames {
             for (name, link) in &links {
                 has_tried = true;
-                for outcome in frames.send(link, target.mac, &packet) {
-                    sent.record(name, outcome);
+                for (destination, outcome) in frames.send(link, target.mac, &packet) {
+                    sent.record_packet(target.mac, name, destination, outcome);
                 }
             }
         }
@@ -304,7 +324,8 @@ impl NetworkWaker {
         };
         for destination in &self.wake_only {
             let by = format!("wake_only {destination}");
-            sent.record(&by, send_plain(&packet, *destination).await);
+            let outcome = send_plain(&packet, *destination).await;
+            sent.record_packet(target.mac, &by, destination, outcome);
         }
     }
 }

@@ -9,7 +9,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use spot_backend::{AnyTransport, Call, Method, Reply, Transport, TransportError};
+use spot_backend::{AnyTransport, Call, Method, Reply, Stopwatch, Transport, TransportError};
 use spot_model::request::RequestResult;
 use spot_model::{DeviceLink, HostName, Mac, rights};
 
@@ -91,6 +91,22 @@ impl Client {
         &self.transport
     }
 
+    /// Sends a call, and writes it to the debug log.
+    async fn send(&self, call: Call) -> Result<Reply, TransportError> {
+        if !tracing::enabled!(tracing::Level::DEBUG) {
+            return self.transport.send(call).await;
+        }
+        let request = format!("request to {}: {} {}", call.to, call.method.as_str(), call.path);
+        let took = Stopwatch::start();
+        let reply = self.transport.send(call).await;
+        let line = match &reply {
+            Ok(reply) => format!("{request}: status {} after {took}", reply.status),
+            Err(why) => format!("{request}: failed after {took}: {why}"),
+        };
+        tracing::debug!("{}", line.replace(char::is_control, " "));
+        reply
+    }
+
     /// A GET whose reply is read by `parse`; any status but 200 is an error.
     pub async fn get<R>(
         &self,
@@ -115,7 +131,7 @@ impl Client {
         parse: impl FnOnce(&[u8]) -> Result<R, String>,
     ) -> Result<R, ReadError> {
         let call = Call { to: to.clone(), method, path: path.clone(), params, limit };
-        let reply = self.transport.send(call).await.map_err(|fault| match fault {
+        let reply = self.send(call).await.map_err(|fault| match fault {
             TransportError::Unreached(why) => ReadError::Unreached(why),
             TransportError::Untrusted(why) => ReadError::Untrusted(why),
             TransportError::Lost(why) => ReadError::Lost(why),
@@ -139,7 +155,7 @@ impl Client {
     ) -> RequestResult {
         let limit = REQUEST_LIMIT;
         let call = Call { to: to.clone(), method: Method::Post, path: path.clone(), params, limit };
-        let reply = match self.transport.send(call).await {
+        let reply = match self.send(call).await {
             Ok(reply) => reply,
             Err(TransportError::Unreached(sentence) | TransportError::Untrusted(sentence)) => {
                 return RequestResult::Undelivered { sentence };

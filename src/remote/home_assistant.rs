@@ -145,6 +145,7 @@ async fn poll_connection(mut connection: EventLoop, event_sender: mpsc::Sender<M
     loop {
         let event = match connection.poll().await {
             Ok(Event::Incoming(Packet::ConnAck(_))) => {
+                tracing::debug!("request to home_assistant: connected");
                 if was_connected != Some(true) {
                     tracing::info!("connected to Home Assistant's MQTT broker");
                 }
@@ -155,8 +156,9 @@ async fn poll_connection(mut connection: EventLoop, event_sender: mpsc::Sender<M
             Ok(Event::Incoming(Packet::Publish(message))) => Some(MqttEvent::Received(message)),
             Ok(_) => None,
             Err(why) => {
+                let why = escaped(&why.to_string());
+                tracing::debug!("request to home_assistant: failed: {why}");
                 if was_connected != Some(false) {
-                    let why = escaped(&why.to_string());
                     tracing::warn!("no connection to Home Assistant's MQTT broker: {why}");
                 }
                 was_connected = Some(false);

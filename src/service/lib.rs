@@ -17,6 +17,7 @@ mod block_log;
 mod bounds;
 mod commands;
 mod dead_jobs;
+mod debug_log;
 mod door_addresses;
 mod door_callers;
 mod doors;
@@ -332,6 +333,7 @@ impl<S: Backend> Service<S> {
         let mut seen = self.backend.observe(&questions).await;
         let journaled = inbox_journaled.and_then(|()| self.check_clock(&mut seen));
         self.complete_observation(&mut seen);
+        debug_log::poll(&seen);
 
         let decided = match journaled {
             // While stopping, the state is published but nothing new is requested.

@@ -13,6 +13,7 @@ use spot_planner::plan::work_against_reboot;
 use spot_planner::reasons::{Facts, active};
 use tokio::sync::oneshot;
 
+use super::debug_log::CheckInput;
 use super::{Command, CommandReply, Inbox, JobStep, Service, bounds};
 
 type RebootCheck = (Reboot, oneshot::Sender<CommandReply>);
@@ -97,7 +98,10 @@ impl<S: Backend> Service<S> {
         }
         let bounds = bounds(policy, seen, ledger, &self.settings, now.civil);
         let under_way = Vec::from_iter(ledger.operations.values());
-        match spot_gate::against_reboot(host, &under_way, seen, &bounds) {
+        let objection = spot_gate::against_reboot(host, &under_way, seen, &bounds);
+        CheckInput { under_way: &under_way, seen, bounds: &bounds }
+            .log_reboot(host, objection.as_ref().map(|(refusal, _)| refusal));
+        match objection {
             Some((refusal, questions)) => {
                 // A refusal without a remedy tells the caller that answers are only awaited.
                 let remedy = if refusal.waiting { Text::default() } else { refusal.remedy };

@@ -20,6 +20,7 @@ use spot_policy::Policy;
 use spot_policy::votes::{NeverOff, Votes, never_off};
 
 use super::bounds::bounds;
+use super::debug_log::CheckInput;
 use super::pace::{BUSY_INTERVAL, QUIET_INTERVAL, WAITING_INTERVAL};
 use super::{Service, block_log, hooks};
 use crate::execute;
@@ -149,12 +150,10 @@ impl<S: Backend> Service<S> {
         });
         let requests: Vec<(Move, Request)> = requests.collect();
         let under_way: Vec<_> = ledger.operations.values().collect();
-        spot_gate::check(
-            &requests,
-            &under_way,
-            seen,
-            &bounds(policy, seen, ledger, &self.settings, now.civil),
-        )
+        let bounds = bounds(policy, seen, ledger, &self.settings, now.civil);
+        let ruling = spot_gate::check(&requests, &under_way, seen, &bounds);
+        CheckInput { under_way: &under_way, seen, bounds: &bounds }.log_ruling(&requests, &ruling);
+        ruling
     }
 
     /// Journals what the plan and the safety check have decided.

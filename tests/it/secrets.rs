@@ -1,11 +1,13 @@
 //! Secrets stay secret: a home with known secrets runs for a while, with mistakes and refused
 //! requests. Then everything that the program wrote is searched for them.
 //!
-//! The search covers the output of commands as text and JSON, and the service's log with
-//! backtraces. It covers messages to systemd, every file including the journal and its logs, the
+//! The search covers the output of commands as text and JSON, and the service's most verbose log
+//! with backtraces. It covers messages to systemd, every file including the journal and its logs, the
 //! page, the metrics, and a bundle. It also covers the environment of the owner's own programs, and
 //! the arguments of every process. A part of a secret counts too: any [`TELLING`] consecutive
 //! bytes.
+
+mod debug_log;
 
 use std::fs;
 use std::io::{Read, Write};
@@ -99,6 +101,7 @@ guests:
 fn home_with_secrets() -> Home {
     let mut home = Home::before_setup(WORLD, SPEED, "spot.yaml")
         .with_env("RUST_BACKTRACE", "full")
+        .with_env("RUST_LOG", "trace")
         .with_env("PAGE_PASSWORD", PASSWORD);
     fs::remove_file(home.path("world.yaml")).expect("it is read");
     home.write_with_mode("token", TOKEN, 0o600);

@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use spot_backend::{Clock, RealClock, WorkGuard};
 use spot_io::http::{Proxy, USER_AGENT, cause, client};
+use spot_io::request_log::{logged, ok};
 use spot_messages::BlockCode;
 use spot_planner::blocked;
 use spot_planner::status::Published;
@@ -52,11 +53,14 @@ pub(super) async fn call(
             continue;
         }
         let began = clock.now().monotonic;
-        let outcome = match client.get(dead_man.url.reveal()).send().await {
-            Ok(answer) if answer.status().is_success() => Ok(()),
-            Ok(answer) => Err(format!("it answers {}", answer.status())),
-            Err(why) => Err(cause(why)),
+        let request = async {
+            match client.get(dead_man.url.reveal()).send().await {
+                Ok(answer) if answer.status().is_success() => Ok(()),
+                Ok(answer) => Err(format!("it answers {}", answer.status())),
+                Err(why) => Err(cause(why)),
+            }
         };
+        let outcome = logged("monitor", "dead_man", request, ok).await;
         match &outcome {
             Err(why) if fault.is_none() => {
                 tracing::warn!("the URL of the dead man's switch cannot be reached: {why}")

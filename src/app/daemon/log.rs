@@ -7,10 +7,14 @@
 
 use std::collections::VecDeque;
 use std::fs::File;
-use std::io::{self, IsTerminal, Write};
+use std::io::{self, Write};
 use std::os::fd::AsFd;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use std::time::Duration;
+
+use tracing::level_filters::LevelFilter;
+
+use crate::logging::{self, LogLevel};
 
 /// More lines than an hour of a busy day has.
 const QUEUE_LIMIT: usize = 1_000;
@@ -37,25 +41,15 @@ struct LogQueue {
 }
 
 impl ServiceLog {
-    /// Begins the log; under systemd without timestamps, because systemd adds its own.
-    pub(super) fn begin() -> ServiceLog {
+    pub(super) fn begin(level: Option<LogLevel>) -> ServiceLog {
         // The standard library's own handle has a lock, which a blocked thread would hold.
         let out = io::stderr().as_fd().try_clone_to_owned().map(File::from);
         let log = ServiceLog::to(match out {
             Ok(file) => Box::new(file),
             Err(_closed) => Box::new(io::sink()),
         });
-        let colour = io::stderr().is_terminal() && std::env::var_os("NO_COLOR").is_none();
         let written = log.clone();
-        let lines = tracing_subscriber::fmt()
-            .with_writer(move || written.clone())
-            .with_ansi(colour)
-            .with_target(false)
-            .with_max_level(tracing::Level::INFO);
-        match std::env::var_os("JOURNAL_STREAM") {
-            Some(_) => lines.without_time().init(),
-            None => lines.init(),
-        }
+        logging::begin(level, LevelFilter::INFO, move || written.clone());
         log
     }
 

@@ -11,7 +11,7 @@ use crate::config::Config;
 pub async fn check(config: &Config, host: &HostName, name: &str) -> Result<Value, ServiceTrouble> {
     ensure_known(config, host)?;
     let check = config.checks.get(name).ok_or_else(|| unknown(name))?;
-    Ok(json!(checks::busy(check, host).await))
+    Ok(json!(checks::logged_busy(name, check, host).await))
 }
 
 pub fn find_hook(config: &Config, host: &HostName, name: &str) -> Result<Value, ServiceTrouble> {

@@ -88,7 +88,7 @@ async fn try_check(
                 ),
                 "run spot doctor again while the service runs",
             );
-            checks::busy(check, name).await
+            checks::logged_busy(check_name, check, name).await
         }
         Err(why) => {
             results

@@ -45,7 +45,7 @@ async fn read_once(
 ) {
     let now = doctor.seen.at.civil;
     let mut signal = Signal::default();
-    signal.take(SignalReading { at: now, value: signals::read(source, now).await });
+    signal.take(SignalReading { at: now, value: signals::logged_read(name, source, now).await });
     if let Some((why, _)) = &signal.fault {
         results.fault(
             format!("signal {name} cannot be read: {why}"),

@@ -8,6 +8,7 @@ use spot_net::Resolver;
 
 use super::reading::PowerReading;
 use super::{shutdown, web};
+use crate::request_log::{exit_code, logged};
 
 /// Enough for a login whose every step needs its second try.
 const LIMIT: Duration = Duration::from_secs(30);
@@ -73,8 +74,9 @@ impl<L: MachineLink> IpmiBmc<'_, L> {
         let words = ["ipmitool"].into_iter().chain(OPTIONS).chain(login).chain(owners_options);
         let words = words.chain(command.split(' ')).map(str::to_owned).collect();
         let environment = vec![("IPMI_PASSWORD", self.password.reveal().to_owned())];
-        let ran = self.link.run(Program { words, environment, limit: LIMIT }).await;
-        let ran = ran.map_err(|fault| fault.to_string())?;
+        let ran = self.link.run(Program { words, environment, limit: LIMIT });
+        let ran = logged("device", self.name, ran, |ran| format!("{command}, {}", exit_code(ran)));
+        let ran = ran.await.map_err(|fault| fault.to_string())?;
         match ran.code {
             Some(0) => Ok(ran.output),
             _ => Err(shutdown::failure("ipmitool", self.options, &ran)),

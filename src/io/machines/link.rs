@@ -20,6 +20,7 @@ use super::redfish;
 use super::setup::{MachinesConfig, PowerDevice};
 use crate::http::{Proxy, cause};
 use crate::process;
+use crate::request_log::logged;
 
 /// Shorter than the limit of any call, so that a machine that is off fails as unreached, and its
 /// request is known not to have arrived.
@@ -176,10 +177,15 @@ impl MachineLink for RealLink {
             }
             Ok(WebReply { status, location, body: String::from_utf8_lossy(&body).into() })
         };
-        match answered.await {
-            Ok(reply) => Ok(reply),
-            Err(error) => Err(device.fault(&call, error).await),
-        }
+        let answered = async {
+            match answered.await {
+                Ok(reply) => Ok(reply),
+                Err(error) => Err(device.fault(&call, error).await),
+            }
+        };
+        let describe =
+            |reply: &WebReply| format!("{}, status {}", call.method.as_str(), reply.status);
+        logged("device", to, answered, describe).await
     }
 
     async fn run(&self, program: Program) -> Result<ProgramOutput, TransportError> {

@@ -10,6 +10,7 @@ use spot_model::request::RequestResult;
 use super::setup::{MachineConfig, MachineProbe, PowerAction};
 use super::{pbs, web};
 use crate::explanation;
+use crate::request_log::{exit_code, logged};
 
 /// Without an answer by then the request is ambiguous.
 const REQUEST_LIMIT: Duration = Duration::from_secs(10);
@@ -66,10 +67,10 @@ pub(super) async fn by_program(
     words: &[String],
     environment: Vec<(&'static str, String)>,
 ) -> Result<(), RequestResult> {
-    let program = Program { words: words.to_vec(), environment, limit: REQUEST_LIMIT };
-    let ran = link.run(program).await.map_err(web::unanswered)?;
+    let ran = link.run(Program { words: words.to_vec(), environment, limit: REQUEST_LIMIT });
     let (program, arguments) =
         words.split_first().map_or(("", words), |(first, rest)| (first, rest));
+    let ran = logged("program", program, ran, exit_code).await.map_err(web::unanswered)?;
     let sentence = failure(program, arguments, &ran);
     let never_began = SSH_NEVER_BEGAN.iter().any(|words| ran.complaint.contains(words));
     match ran.code {
@@ -131,7 +132,7 @@ pub async fn try_login(
         as_user.iter().cloned().chain(ssh_command.map(str::to_owned)).chain(arguments.to_vec());
     // The service has no agent, whatever the user who runs this has.
     let environment = vec![("SSH_AUTH_SOCK", String::new())];
-    let ran = link.run(Program { words: words.collect(), environment, limit: REQUEST_LIMIT }).await;
-    let ran = ran.map_err(|fault| fault.to_string())?;
+    let ran = link.run(Program { words: words.collect(), environment, limit: REQUEST_LIMIT });
+    let ran = logged("program", ssh, ran, exit_code).await.map_err(|fault| fault.to_string())?;
     if ran.output.contains(LOGGED_IN) { Ok(()) } else { Err(failure(ssh, arguments, &ran)) }
 }

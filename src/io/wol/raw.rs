@@ -57,10 +57,16 @@ impl FrameSocket {
     }
 
     /// Sends a broadcast and a frame to `mac`; returns both results.
-    pub fn send(&self, link: &EthernetLink, mac: Mac, payload: &[u8]) -> [io::Result<usize>; 2] {
+    pub fn send(
+        &self,
+        link: &EthernetLink,
+        mac: Mac,
+        payload: &[u8],
+    ) -> [(Mac, io::Result<usize>); 2] {
         [BROADCAST, mac.0].map(|to| {
             let frame = link.frame(to, payload);
-            Ok(sendto(self.0.as_raw_fd(), &frame, &link.0, MsgFlags::MSG_DONTWAIT)?)
+            let sent = sendto(self.0.as_raw_fd(), &frame, &link.0, MsgFlags::MSG_DONTWAIT);
+            (Mac(to), sent.map_err(io::Error::from))
         })
     }
 }

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderValue, LOCATION};
-use spot_backend::{Secret, connection_error};
+use spot_backend::{Secret, Stopwatch, connection_error};
 use spot_io::http::{Proxy, USER_AGENT, cause, client};
 use spot_planner::status::ServiceTrouble;
 use url::{Host, Url};
@@ -72,7 +72,15 @@ impl RemoteService {
         let request = self.client.post(format!("{url}api/v1/control"));
         let request = request.header(AUTHORIZATION, self.authorization.clone());
         let sent = request.header(CONTENT_TYPE, "application/json").body(line).send();
+        let took = Stopwatch::start();
         let sent = tokio::time::timeout(SILENT_AT_MOST, sent).await;
+        match &sent {
+            Ok(Ok(response)) => {
+                let status = response.status().as_u16();
+                tracing::debug!("request to SPOT_URL: status {status} after {took}");
+            }
+            Ok(Err(_)) | Err(_) => tracing::debug!("request to SPOT_URL: failed after {took}"),
+        }
         let response =
             sent.map_err(|_| ControlError::TimedOut)?.map_err(|fault| unreached(url, fault))?;
         let header = |name| response.headers().get(name).and_then(|value| value.to_str().ok());

@@ -16,6 +16,7 @@ use serde_json::json;
 use spot_backend::Secret;
 use spot_backend::connection_error::describe;
 use spot_io::http::{Proxy, USER_AGENT, cause, client};
+use spot_io::request_log::{logged, ok};
 
 use super::{Notice, Severity};
 
@@ -83,6 +84,14 @@ pub enum SendError {
     Permanent(String),
 }
 
+impl std::fmt::Display for SendError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let (SendError::Temporary(why) | SendError::Doubtful(why) | SendError::Permanent(why)) =
+            self;
+        f.write_str(why)
+    }
+}
+
 impl Provider {
     /// The channel's name in logs and metrics.
     pub fn name(&self) -> &'static str {
@@ -95,6 +104,10 @@ impl Provider {
     }
 
     pub async fn send(&self, notice: &Notice) -> Result<(), SendError> {
+        logged("notification channel", self.name(), self.deliver(notice), ok).await
+    }
+
+    async fn deliver(&self, notice: &Notice) -> Result<(), SendError> {
         match self {
             Provider::Ntfy { server, topic, token } => {
                 // Sent as JSON, because headers cannot contain `→` or `ä`.
@@ -317,10 +330,7 @@ pub async fn send_test(
         offers: Vec::new(),
     };
     match tokio::time::timeout(super::SEND_TIMEOUT, provider.send(&notice)).await {
-        Ok(Ok(())) => Ok(()),
-        Ok(Err(
-            SendError::Temporary(why) | SendError::Doubtful(why) | SendError::Permanent(why),
-        )) => Err(why),
+        Ok(sent) => sent.map_err(|why| why.to_string()),
         Err(_elapsed) => Err("it does not answer".into()),
     }
 }

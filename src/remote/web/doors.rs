@@ -111,7 +111,7 @@ impl Doors {
         if !is_open {
             return None;
         }
-        self.probes.get(name)?.failure().await
+        self.probes.get(name)?.failure(name).await
     }
 
     /// Asks for the door, and waits until it is refused, or is open and its service answers: until

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use spot_io::http::{Proxy, cause, client};
+use spot_io::request_log::{logged, ok};
 use spot_model::door::DoorCheck;
 use tokio::net::TcpStream;
 use tokio::sync::Mutex;
@@ -38,15 +39,18 @@ impl DoorProbe {
     }
 
     /// Why the service does not answer; `None` if it does.
-    pub(super) async fn failure(&self) -> Option<String> {
+    pub(super) async fn failure(&self, door: &str) -> Option<String> {
+        const KIND: &str = "the service behind door";
         let mut failed = self.failed.lock().await;
         if self.answered.load(Ordering::Relaxed) {
             return None;
         }
         if failed.as_ref().is_none_or(|(at, _)| auth::now() >= *at + AGAIN_AFTER) {
             let result = match &self.check {
-                DoorCheck::Port(address) => connect(address).await.map(drop),
-                DoorCheck::Url(url) => get(url).await,
+                DoorCheck::Port(address) => {
+                    logged(KIND, door, connect(address), ok).await.map(drop)
+                }
+                DoorCheck::Url(url) => logged(KIND, door, get(url), ok).await,
             };
             self.answered.store(result.is_ok(), Ordering::Relaxed);
             *failed = result.err().map(|why| (auth::now(), why));
