@@ -216,9 +216,10 @@ fn is_numbered(key: &str, prefix: &str) -> bool {
 }
 
 /// FNV-1a of what the owner has configured. A migration renames volumes, a backup adds a lock and a
-/// snapshot, and notes and tags do not affect a start.
+/// snapshot, PVE 9.3 adds a `uid`, and notes and tags do not affect a start.
 fn checksum(config: &BTreeMap<String, String>) -> u32 {
-    const IGNORED: [&str; 6] = ["digest", "lock", "parent", "description", "tags", "vmgenid"];
+    const IGNORED: [&str; 7] =
+        ["digest", "lock", "parent", "description", "tags", "uid", "vmgenid"];
     let volumes: BTreeMap<&str, &str> = storages(config).collect();
     let lines = config.iter().filter(|(key, _)| !IGNORED.contains(&key.as_str()));
     let parts = lines.flat_map(|(key, line)| match volumes.get(key.as_str()) {
@@ -590,6 +591,7 @@ mod tests {
         let before = of_container(&[disk, card]).checksum;
         let moved = [("rootfs", "lvm:vm-201-disk-1,size=8G"), card, ("lock", "backup")];
         assert_eq!(of_container(&moved).checksum, before);
+        assert_eq!(of_container(&[disk, card, ("uid", "0193a7c2")]).checksum, before);
         assert_ne!(of_container(&[disk, ("net0", "bridge=vmbr0")]).checksum, before);
         assert_ne!(of_container(&[("rootfs", "nas:vm-201-disk-0,size=8G"), card]).checksum, before);
     }
