@@ -66,6 +66,7 @@ pub(crate) fn home(request: Request) -> World {
     let permissions = Permissions {
         token: "spot@pve!spot".into(),
         by_path: BTreeMap::from([("/vms".to_owned(), everything)]),
+        expires: None,
     };
     seen.answers.insert(Question::Permissions, stamp(Answer::Permissions(permissions)));
     let stopped = LiveGuest {

@@ -383,6 +383,7 @@ fn dangers() -> Vec<(&'static str, World)> {
     };
     let blind = Permissions {
         token: "spot@pve!spot".into(),
+        expires: None,
         by_path: BTreeMap::from([(
             "/vms".to_owned(),
             BTreeMap::from([("VM.Audit".to_owned(), false)]),

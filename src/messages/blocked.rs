@@ -307,6 +307,16 @@ pub const ROWS: &[Row] = &[
         "check its power and its network; `spot doctor` shows why it does not answer",
     ),
     (
+        "wake_failing/token",
+        "spot cannot see whether {host} came up, because PVE refuses the API token {token}",
+        "`spot setup` repairs the token",
+    ),
+    (
+        "token_expires",
+        "the API token {token} expires on {date}. After that, spot cannot see the cluster",
+        "`spot setup` renews it",
+    ),
+    (
         "not_sent",
         "no wake-up packet can be sent to {host}: {why}",
         "check interface, broadcast address and credential under `wake:` in the policy",

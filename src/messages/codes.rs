@@ -182,6 +182,7 @@ codes! {
         StorageMounted "storage_mounted"
         StorageUndeclared "storage_undeclared"
         TaskRunning "task_running"
+        TokenExpires "token_expires"
         TrafficUncounted "traffic_uncounted"
         Trouble "trouble"
         UnknownHost "unknown_host"

@@ -120,6 +120,7 @@ impl BlockCode {
             NotListening => warning(Service, TRANSIENT_FAULT_GRACE).with(&[Local]),
             RightMissing => warning(Service, TRANSIENT_FAULT_GRACE).fault(WhenArmed),
             SignalUnread => warning(Service, TRANSIENT_FAULT_GRACE).with(&[LoggedOnce]),
+            TokenExpires => warning(Service, CONFIRMATION_DELAY),
             Unseen => warning(Service, TRANSIENT_FAULT_GRACE)
                 .fault(OnceRaised)
                 .with(&[BlocksAll, LoggedOnce]),
@@ -174,9 +175,8 @@ impl BlockCode {
             BackupHibernated => Subject::AnyName,
             BackupWake => Subject::HostOrGuest,
             BackupsUnseen | DeviceSilent | HaNoSpareVote | NeedsCircle | NoPrices
-            | NotListening | RescueImpossible | RightMissing | VotesInDisorder | Other(_) => {
-                Subject::Varies
-            }
+            | NotListening | RescueImpossible | RightMissing | TokenExpires | VotesInDisorder
+            | Other(_) => Subject::Varies,
             AlwaysSends | BackupRunning | Busy | BusyWhile | Ceph | CertificateEnds
             | ConfigRose | DrainedLong | Evidence | GuestCannotCome | GuestCopy | GuestInUse
             | GuestLeftPaused | GuestLocked | GuestNeeded | GuestOff | GuestRunsOn | GuestStays

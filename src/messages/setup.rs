@@ -4,6 +4,11 @@ use super::Row;
 
 pub const ROWS: &[Row] = &[
     ("goes_on", "Run `spot setup` again to continue from this step.", ""),
+    (
+        "token_policy",
+        "If PVE's token policy requires an expiry date, add `--expire $(date -d '+30 days' +%s)` to `pveum user token add`.",
+        "",
+    ),
     ("run_there", "Run these commands as root on any host of the cluster:", ""),
     (
         "exists_already",

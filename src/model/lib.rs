@@ -371,6 +371,8 @@ pub struct Permissions {
     /// `user@realm!name`: the token.
     pub token: String,
     pub by_path: BTreeMap<String, BTreeMap<String, bool>>,
+    /// When the token or its user expires; `None` if never, or if PVE does not show it.
+    pub expires: Option<Timestamp>,
 }
 
 impl Permissions {
@@ -437,6 +439,8 @@ pub struct Observation {
     /// Whether that host is quorate; `None` is a gap. A standalone host has no quorum to lose.
     pub quorate: Option<bool>,
     pub config_version: Option<u64>,
+    /// The ID of the API token, if the cluster cannot be read and PVE has refused that token.
+    pub refused_token: Option<String>,
     /// Every host that is configured in `spot.yaml` or listed by PVE.
     pub hosts: BTreeMap<HostName, ObservedHost>,
     /// What each host offers to guests.
@@ -477,6 +481,7 @@ impl Observation {
             standalone: None,
             quorate: None,
             config_version: None,
+            refused_token: None,
             hosts: BTreeMap::new(),
             equipment: BTreeMap::new(),
             machines: BTreeMap::new(),

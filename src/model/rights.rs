@@ -9,8 +9,14 @@
 //! fails. Hibernation has roles of its own, because most clusters do without it.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::Timestamp;
 
 use super::Permissions;
+
+/// The owner is warned this long before the token expires.
+pub const TOKEN_WARNED_BEFORE: Duration = Duration::from_hours(10 * 24);
 
 /// Where a role is granted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -122,6 +128,11 @@ pub fn is_read_only(privilege: &str) -> bool {
 }
 
 impl Permissions {
+    /// When the token expires, if that is soon enough for a warning.
+    pub fn expires_soon(&self, now: Timestamp) -> Option<Timestamp> {
+        self.expires.filter(|expires| *expires <= now + TOKEN_WARNED_BEFORE)
+    }
+
     /// Whether the token sees something, and PVE refuses it every change.
     pub fn read_only(&self) -> bool {
         let mut all = self.by_path.values().flat_map(BTreeMap::keys).peekable();

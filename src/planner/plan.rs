@@ -268,6 +268,8 @@ fn report_in_every_turn(
     plan.findings.extend(crate::reasons::wake_card::obstacles_of_tested_hosts(ctx));
     plan.stuck_voters = reports::stuck_voters::report(ctx, &plan.vote_outlook);
     plan.findings.extend(reports::upkeep::report(ctx));
+    let permissions = ctx.seen.permissions();
+    plan.findings.extend(permissions.and_then(|own| reports::token::expiry_warning(own, ctx.now)));
     plan.upkeep = reports::upkeep::windows(ctx);
     plan.awaited = signal::awaited(ctx);
     plan.watched_macs = watched_macs(ctx);

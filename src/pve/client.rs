@@ -9,6 +9,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use jiff::Timestamp;
 use spot_backend::{AnyTransport, Call, Method, Reply, Stopwatch, Transport, TransportError};
 use spot_model::request::RequestResult;
 use spot_model::{DeviceLink, HostName, Mac, rights};
@@ -73,7 +74,7 @@ impl From<ReadError> for String {
 pub struct Client {
     transport: AnyTransport,
     /// `user@realm!name`, for messages; the transport holds the secret.
-    token: String,
+    pub(crate) token: String,
     /// `spot.yaml` says that the host is in no cluster.
     pub standalone: Cell<bool>,
     /// The caller sends no requests, so a guest may be judged by its configuration if the token may
@@ -261,6 +262,13 @@ impl Client {
         to: &HostName,
     ) -> Result<BTreeMap<String, BTreeMap<String, bool>>, ReadError> {
         self.get(to, "/access/permissions".into(), &[], READ_LIMIT, wire::permissions).await
+    }
+
+    /// When the token or its user expires. Without `Sys.Audit` on `/access/groups`, PVE lists no
+    /// user.
+    pub async fn token_expiry(&self, to: &HostName) -> Result<Option<Timestamp>, ReadError> {
+        let parse = |body: &[u8]| wire::token_expiry(body, &self.token);
+        self.get(to, "/access/users".into(), &[("full", "1")], READ_LIMIT, parse).await
     }
 
     pub async fn report(&self, to: &HostName, node: &str) -> Result<String, ReadError> {
@@ -568,13 +576,11 @@ fn refusal(to: &HostName, token: &str, path: &str, reply: &Reply) -> String {
 /// PVE returns `Authentication failed!` for a wrong secret and for an unknown, expired or disabled
 /// token. While pmxcfs restarts, it may do so for a valid token.
 fn unauthorised(to: &HostName, token: &str, text: &str) -> String {
-    let (user, name) = token.split_once('!').unwrap_or((token, "spot"));
     format!(
-        "{to} does not accept the token {token}: {text} (`pveum user token list {user}` shows it; if \
-         it has expired: `pveum user token modify {user} {name} --expire 0`; if its user has \
-         expired or is disabled: `pveum user modify {user} --enable 1 --expire 0`; if it is \
-         missing, or removed because its secret was lost: `pveum user token add {user} \
-         {name}`)"
+        "{to} does not accept the token {token}: {text} (it is missing or expired, or its secret is \
+         wrong; `spot setup` repairs that. To replace it yourself, also grant its ACLs again with \
+         `spot rights`, write the secret where `token` in spot.yaml points, and restart the \
+         service, because a reload keeps the old secret)"
     )
 }
 
@@ -612,10 +618,9 @@ mod tests {
         assert!(
             sentence.starts_with("host1 does not accept the token spot@pve!spot: Authentication")
         );
-        // Adding a token that is there fails, and an expired one is there.
-        let expired = sentence.find("pveum user token modify spot@pve spot --expire 0");
-        assert!(expired < sentence.find("pveum user token add spot@pve spot"), "{sentence}");
-        assert!(expired.is_some());
+        for step in ["`spot setup`", "ACLs", "`token` in spot.yaml", "restart"] {
+            assert!(sentence.contains(step), "{step}: {sentence}");
+        }
     }
 
     #[test]

@@ -39,6 +39,7 @@ mod requests;
 mod survey;
 pub mod tasks;
 pub mod tls;
+mod token;
 mod wait;
 mod wake;
 mod wake_cards;
@@ -77,6 +78,7 @@ pub use survey::{
 };
 use tasks::TaskList;
 pub use tls::{Access, ApiAddress, Secret, TlsTransport};
+pub use token::TokenState;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use wait::Wait;
@@ -166,6 +168,8 @@ struct ResultCache {
     is_polling: bool,
     /// Refusals of the API token in the current poll, one sentence per host.
     token_refusals: Vec<String>,
+    /// A host has refused the API token, and none has accepted it since.
+    is_token_refused: bool,
     poll: Option<PollResult>,
     /// Notified when a job ends, if a caller waits. The job's guard is sent along, so that time
     /// cannot jump before the result is read.

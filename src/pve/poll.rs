@@ -83,6 +83,7 @@ async fn read_status(job: &mut ApiJob<'_>, poll: &mut PollResult) -> Option<Host
         }
         match job.at(&host, client.cluster_status(&host)).await {
             Ok(status) => {
+                context.cache.borrow_mut().is_token_refused = false;
                 let quorate = status.quorate;
                 if quorate || poll.from.is_none() {
                     poll.from = Some(host.clone());
@@ -96,9 +97,18 @@ async fn read_status(job: &mut ApiJob<'_>, poll: &mut PollResult) -> Option<Host
                 let lacks_privilege = matches!(error, ReadError::Refused { status: 403, .. });
                 poll.unanswered = client.standalone.get()
                     && matches!(error, ReadError::Unreached(_) | ReadError::Lost(_));
-                errors.push(error.to_string());
-                if matches!(error, ReadError::Refused { status: 401, .. }) {
-                    context.cache.borrow_mut().token_refusals.push(error.to_string());
+                let is_about_token = matches!(error, ReadError::Refused { status: 401, .. });
+                // The advice about a refused token is long, so it is given only once.
+                let why = if is_about_token && !refused.is_empty() {
+                    format!("{host} does not accept it either")
+                } else {
+                    error.to_string()
+                };
+                errors.push(why.clone());
+                if is_about_token {
+                    let mut cache = context.cache.borrow_mut();
+                    cache.token_refusals.push(why);
+                    cache.is_token_refused = poll.from.is_none();
                     refused.push(host.clone());
                 }
                 // The same privilege is missing at every host.
@@ -180,13 +190,16 @@ impl PollResult {
     /// replies never arrive in time; the first one already tells the owner what is wrong.
     pub fn late(began: Moment, limit: Duration, refused: &[String]) -> PollResult {
         let mut poll = PollResult::blank(began);
-        let why = match refused {
-            [] => format!("no answer within {} s", limit.as_secs()),
-            refused => refused.join("; "),
+        let (of_status, of_others) = match refused {
+            [] => {
+                let why = format!("no response within {} s", limit.as_secs());
+                (why.clone(), why)
+            }
+            refused => (refused.join("; "), "PVE refuses the API token".to_owned()),
         };
-        for what in [ObservationPart::Status, ObservationPart::Resources, ObservationPart::Tasks] {
-            poll.gap(what, why.clone());
-        }
+        poll.gap(ObservationPart::Status, of_status);
+        poll.gap(ObservationPart::Resources, of_others.clone());
+        poll.gap(ObservationPart::Tasks, of_others);
         poll
     }
 
@@ -250,6 +263,8 @@ impl PollResult {
         }
         cache.backoff_until.extend(self.silent.iter().cloned());
         if self.unanswered {
+            // A standalone host that is off refuses nothing.
+            cache.is_token_refused = false;
             cache.silent_since.get_or_insert(self.began);
         } else if cache.silent_since.take().is_some() {
             // What could not be read while the host was off is asked again at once.
@@ -288,6 +303,8 @@ impl PollResult {
             let local = status.nodes.iter().find(|node| node.local);
             seen.seen_from =
                 local.map(|node| endpoints.host(&node.node)).or_else(|| self.from.clone());
+        } else if cache.is_token_refused {
+            seen.refused_token = Some(endpoints.token.clone());
         }
         self.add_hosts(endpoints, cache, &mut seen);
         seen.guests = self.guests.clone().unwrap_or_default();

@@ -374,10 +374,18 @@ impl<'a> ApiJob<'a> {
 
     async fn permissions(&mut self, host: &HostName) -> Result<Answer, ReadError> {
         let by_path = self.at(host, self.context.client.permissions(host)).await?;
-        Ok(Answer::Permissions(Permissions {
-            token: self.context.endpoints().token.clone(),
-            by_path,
-        }))
+        let expiry = self.at(host, self.context.client.token_expiry(host)).await;
+        // The expiry date is only for a warning, so a failed read must not hide the permissions.
+        let expires = expiry.unwrap_or_else(|_| self.last_token_expiry());
+        let token = self.context.endpoints().token.clone();
+        Ok(Answer::Permissions(Permissions { token, by_path, expires }))
+    }
+
+    fn last_token_expiry(&self) -> Option<jiff::Timestamp> {
+        match &self.context.cache.borrow().answers.get(&Question::Permissions)?.answer {
+            Ok(Answer::Permissions(last)) => last.expires,
+            Ok(_) | Err(_) => None,
+        }
     }
 
     async fn configured_votes(&mut self, host: &HostName) -> Result<Answer, ReadError> {

@@ -180,7 +180,7 @@ impl Survey {
         let asked = [("userid", user)];
         let found = self.client.get(to, path, &asked, READ_LIMIT, wire::permissions).await;
         let by_path = found.map_err(|why| why.to_string())?;
-        Ok(Permissions { token: user.to_owned(), by_path })
+        Ok(Permissions { token: user.to_owned(), by_path, expires: None })
     }
 
     /// Storages, each with its type and the server it names.

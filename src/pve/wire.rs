@@ -12,6 +12,7 @@ mod host;
 mod qemu;
 mod resources;
 mod task;
+mod users;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -39,6 +40,7 @@ use serde::de::{Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, de};
 use spot_model::outside_time::LONGEST_UPTIME_SECONDS;
 pub use task::{TaskEntry, TaskLog, task_log, task_status, tasks};
+pub use users::token_expiry;
 
 /// Any JSON scalar; nested values are skipped. Text is copied only if `T` owns it.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -123,8 +123,11 @@ impl Backend for FakeCluster {
         }
         if let Some(privilege) = self.privilege.get() {
             let by_path = [("/".to_owned(), [(privilege.to_owned(), true)].into())].into();
-            let answer =
-                Ok(Answer::Permissions(Permissions { token: "spot@pve!spot".into(), by_path }));
+            let answer = Ok(Answer::Permissions(Permissions {
+                token: "spot@pve!spot".into(),
+                by_path,
+                expires: None,
+            }));
             seen.answers.insert(Question::Permissions, StampedAnswer { asked: seen.at, answer });
         }
         // An observation takes time, in which all other tasks get to run, whichever is polled
@@ -560,7 +563,7 @@ async fn an_invalid_command_is_refused_with_a_remedy() {
 async fn a_token_that_only_reads_refuses_a_drain_at_once() {
     let mut home = Fixture::started(Mode::Act).await;
     let by_path = [("/".to_owned(), [("Sys.Audit".to_owned(), true)].into())].into();
-    let ours = spot_model::Permissions { token: String::new(), by_path };
+    let ours = spot_model::Permissions { by_path, ..Default::default() };
     let answer = Ok(spot_model::Answer::Permissions(ours));
     let read = spot_model::StampedAnswer { asked: start(), answer };
     home.service.last_observation.as_mut().unwrap().answers.insert(Question::Permissions, read);

@@ -19,6 +19,7 @@ mod node;
 mod past;
 mod report;
 mod tasks;
+mod users;
 mod versions;
 
 use std::collections::BTreeMap;
@@ -453,11 +454,11 @@ fn authenticate(
         return Err(failed);
     };
     match world.tokens.get(id) {
-        Some(token) if token.secret == secret && !token.expired => Ok(token.clone()),
+        Some(token) if token.secret == secret && !world.has_expired(token) => Ok(token.clone()),
         Some(_) | None if asked_release >= versions::ONE_REFUSAL => Err(failed),
         known => Err(ApiRefusal::Credential(versions::refused_token(
             id,
-            known.map(|token| token.expired),
+            known.map(|token| world.has_expired(token)),
         ))),
     }
 }
@@ -487,6 +488,7 @@ fn route(mut context: RequestContext) -> Answer {
         ("GET", ["pools"]) => host_services::pools(&context),
         ("GET", ["pools", pool]) => host_services::pool(&context, pool),
         ("GET", ["access", "permissions"]) => cluster::permissions(&context),
+        ("GET", ["access", "users"]) => users::list(&context),
         (_, ["cluster", subpath @ ..]) => cluster::route(&mut context, &method, subpath),
         _ => Err(ApiRefusal::NotThere),
     }

@@ -172,6 +172,7 @@ impl World {
             Event::TokenExpires(id) | Event::TokenRenewed(id) => {
                 if let Some(token) = self.tokens.get_mut(id) {
                     token.expired = matches!(event, Event::TokenExpires(_));
+                    token.expires_after = None;
                 }
             }
             Event::CreateGuest(file) => self.create_guest(file),

@@ -441,6 +441,9 @@ pub struct TokenFile {
     /// PVE refuses it like an unknown token.
     #[serde(default)]
     pub expired: bool,
+    /// Its expiry date, as the time since the start.
+    #[serde(default)]
+    pub expires_in_days: Option<u16>,
 }
 
 /// `full`, `suffices` (the minimum that `spot` needs), or privileges by path.

@@ -5,6 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
+
+use jiff::Timestamp;
 
 use super::file::{RightsFile, TokenFile};
 use super::task::Caller;
@@ -84,6 +87,8 @@ pub struct Token {
     pub id: String,
     pub secret: String,
     pub expired: bool,
+    /// Its expiry date, as the time since the start of the world.
+    pub expires_after: Option<Duration>,
     rights: Rights,
     /// The user's rights, for a token with rights of its own.
     user: Option<Rights>,
@@ -167,12 +172,14 @@ impl Token {
             rights: RightsFile::Full,
             user_rights: None,
             expired: false,
+            expires_in_days: None,
         };
         let files = if files.is_empty() { std::slice::from_ref(&full) } else { files };
         let token = |file: &TokenFile| Token {
             id: file.id.clone(),
             secret: file.secret.clone(),
             expired: file.expired,
+            expires_after: file.expires_in_days.map(|days| Duration::from_hours(24) * days.into()),
             rights: Rights::read(&file.rights),
             user: file.user_rights.as_ref().map(Rights::read),
         };
@@ -208,9 +215,23 @@ impl World {
     /// Creates a token, or replaces its privileges by path, as `pveum` does.
     pub fn set_token(&mut self, id: &str, secret: &str, by_path: BTreeMap<String, Vec<String>>) {
         let rights = Rights::read(&RightsFile::By(by_path));
-        let token =
-            Token { id: id.into(), secret: secret.into(), expired: false, rights, user: None };
+        let token = Token {
+            id: id.into(),
+            secret: secret.into(),
+            expired: false,
+            expires_after: None,
+            rights,
+            user: None,
+        };
         self.tokens.insert(id.into(), token);
+    }
+
+    pub(crate) fn expiry_of(&self, token: &Token) -> Option<Timestamp> {
+        token.expires_after.map(|after| self.start() + after)
+    }
+
+    pub(crate) fn has_expired(&self, token: &Token) -> bool {
+        token.expired || self.expiry_of(token).is_some_and(|expiry| expiry < self.now())
     }
 
     /// The first token, which tests and demos use.

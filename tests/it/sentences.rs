@@ -379,6 +379,23 @@ fn clients_are_heard_at_the_address_of_a_lost_guest_but_not_on_battery() {
 }
 
 #[test]
+fn a_host_that_boots_while_the_token_is_refused_is_not_blamed() {
+    let said = Said::of_story("a-token-void-for-two-hours");
+    let blocks = said.blocks("wake_failing");
+    assert!(!blocks.is_empty());
+    for block in blocks {
+        assert!(block.sentence.contains("refuses the API token root@pam!full"), "{block:?}");
+    }
+    assert_eq!(said.lines("did not come up"), [""; 0]);
+}
+
+#[test]
+fn the_warning_about_an_expiring_token_ends_with_its_renewal() {
+    let said = Said::of_story("the-expiry-of-the-token-is-announced");
+    assert!(said.last().problems.is_empty(), "{:?}", said.last().problems);
+}
+
+#[test]
 fn the_end_of_a_game_is_no_block() {
     assert_eq!(Said::of_story("warning-after-every-game").blocks("guest_off"), []);
 }

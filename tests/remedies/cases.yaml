@@ -744,6 +744,8 @@ not_played:
   blocked no_url: it is a line of spot.yaml
   blocked door_in_vain: it is a line of spot.yaml
   blocked right_missing/read_only: "`spot rights` only prints commands of PVE; tests/rights shows that they suffice"
+  blocked token_expires: &setup "`spot setup` runs commands of PVE; tests/it/setup/token.rs carries it out"
+  blocked wake_failing/token: *setup
   refusals rehearsal: it is a line of spot.yaml
   refusals in_no_cluster: it is a line of spot.yaml
   # These have several steps, of which none helps alone.

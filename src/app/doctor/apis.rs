@@ -84,6 +84,7 @@ async fn check_endpoint(
             );
         }
         *first_refusal = Some(host.clone());
+        return results.fault(why.to_string(), "run `spot setup` as root");
     }
     results.fault(
         why.to_string(),

@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use spot_messages::{BlockCode, list, row};
 use spot_model::rights::{MissingPrivilege, ROLES, RightsScope, Role, is_read_only};
 use spot_model::{Answer, HostName, Mode, Permissions, Question, Tier};
+use spot_planner::plan::reports::token::expiry_warning;
 
 use super::{
     DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState, answer_to, hosts_kept_on,
@@ -22,6 +23,11 @@ pub(super) async fn rights(doctor: &DoctorContext<'_>, findings: &mut DoctorFind
         Some(Ok(Answer::Permissions(permissions))) => {
             let account = Account::of(doctor).await;
             report_missing(doctor, permissions, &account, findings).await;
+            if let Some(warning) = expiry_warning(permissions, doctor.seen.at.civil) {
+                findings
+                    .start("rights", "GET /access/users")
+                    .add_block(FindingState::Warning, warning);
+            }
             return report_excess(doctor, permissions, &account, findings);
         }
         Some(Err(why)) => doctor.cause_suffix(&why),

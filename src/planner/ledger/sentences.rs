@@ -337,7 +337,7 @@ impl fmt::Display for Entry {
                 format!("{host} can be woken, according to its policy")
             }
             Entry::WakeFailed { host, attempts } => {
-                format!("{host} did not wake (attempt {attempts})")
+                format!("{host} was not seen to wake (attempt {attempts})")
             }
             Entry::GuestMoved { guest, from, to, .. } => {
                 format!("guest {guest} moved {from} → {to}")

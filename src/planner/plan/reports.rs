@@ -11,5 +11,6 @@ pub(super) mod outcome;
 pub(super) mod overdue;
 pub(super) mod returning_guests;
 pub(super) mod stuck_voters;
+pub mod token;
 pub mod upkeep;
 pub(super) mod watchdog;

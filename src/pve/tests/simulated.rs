@@ -294,7 +294,7 @@ fn a_wrong_secret_is_a_gap_with_its_remedy() {
         let seen = backend.observe(&[]).await;
         assert!(!seen.is_complete());
         assert!(seen.gaps[0].why.contains("does not accept the token spot@pve!spot"), "{seen:?}");
-        assert!(seen.gaps[0].why.contains("pveum user token add spot@pve spot"));
+        assert_eq!(seen.refused_token.as_deref(), Some("spot@pve!spot"));
     });
 }
 

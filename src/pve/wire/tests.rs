@@ -33,6 +33,27 @@ fn a_status_without_a_cluster_is_refused() {
 }
 
 #[test]
+fn a_token_expires_with_its_own_date_or_that_of_its_user() {
+    let body = br#"{"data":[
+        {"userid":"root@pam","expire":0,"tokens":null},
+        {"userid":"ada@pve","expire":500,"tokens":[{"tokenid":"spot","expire":900}]},
+        {"userid":"spot@pve","expire":0,"tokens":[
+            {"tokenid":"spot","expire":"700","privsep":1},{"tokenid":"spot2","expire":0}]}]}"#;
+    let expiry = |token| token_expiry(body, token).unwrap().map(|at| at.as_second());
+    let tokens = ["spot@pve!spot", "spot@pve!spot2", "ada@pve!spot", "root@pam!x", "bob@pve!x"];
+    assert_eq!(tokens.map(expiry), [Some(700), None, Some(500), None, None]);
+}
+
+#[test]
+fn the_uid_of_a_guest_changes_nothing() {
+    let guest = |more: &str| {
+        let entry = format!(r#"{{"type":"qemu","id":"qemu/203","vmid":203,"node":"pve3"{more}}}"#);
+        resources(format!(r#"{{"data":[{entry}]}}"#).as_bytes()).unwrap()
+    };
+    assert_eq!(guest(r#","uid":"0193a7c2-7f00-7b1e-8a52-3c9d41e6f0aa""#), guest(""));
+}
+
+#[test]
 fn numbers_may_be_strings() {
     let body = br#"{"data":[
         {"type":"lxc","id":"lxc/203","vmid":"203","node":"pve3","status":"unknown",

@@ -81,6 +81,7 @@ fn title_of(code: &BlockCode) -> Title {
         Trouble => Whole("spot is not switching any hosts"),
         ClockUnsure => Whole("The clock may be wrong"),
         PoolHidden | RightMissing => Whole("The API token lacks a permission"),
+        TokenExpires => Whole("The API token expires soon"),
         KnockDeaf | NotListening => Whole("spot cannot listen on a port"),
         NoPrices => Whole("Prices are missing"),
         NoUrl => Whole("spot.yaml lacks a host's address"),

@@ -231,6 +231,7 @@ fn has_run_since(guest: &GuestView, since: Timestamp) -> bool {
 pub(super) fn unjudged(seen: &Observation) -> Vec<BlockCode> {
     let sources = [
         (BlockCode::RightMissing, Question::Permissions),
+        (BlockCode::TokenExpires, Question::Permissions),
         (BlockCode::BackupMissed, Question::BackupJobs),
         (BlockCode::BackupMissed, Question::Storages),
         (BlockCode::NoBackupJob, Question::BackupJobs),

@@ -15,7 +15,7 @@ use crate::reasons::{Blocked, blocked};
 /// Rights rarely change, and one request a day costs nothing.
 const READ_EVERY: Duration = Duration::from_secs(24 * 3600);
 /// They are read more often while some are missing, because the owner is probably granting them,
-/// and while the data of the cluster is incomplete.
+/// while the token is about to expire, and while the data of the cluster is incomplete.
 const READ_EVERY_WHILE_AMISS: Duration = Duration::from_secs(300);
 
 /// Each missing right. The rights are read when due.
@@ -29,7 +29,9 @@ pub fn missing(ctx: &PlanContext<'_>, is_kept_on: impl Fn(&HostName) -> bool) ->
     let scope = rights_scope(ctx);
     let mut missing = scope.missing(permissions);
     missing.retain(|lacking| !is_needless(ctx, lacking, &is_kept_on));
-    let is_amiss = !missing.is_empty() || !ctx.seen.is_complete();
+    let is_amiss = !missing.is_empty()
+        || !ctx.seen.is_complete()
+        || permissions.expires_soon(ctx.now).is_some();
     ask_for_rights(ctx, if is_amiss { READ_EVERY_WHILE_AMISS } else { READ_EVERY });
 
     let lacks_right_to_read = missing.iter().any(|lacking| is_read_only(lacking.privilege));

@@ -245,7 +245,9 @@ fn end_as_failed(
     desired: &DesiredState,
     wake: &Operation,
 ) -> StageOutput {
-    let because = if wake.ways.is_empty() {
+    let because = if let Some(token) = hidden_by_token(ctx, host) {
+        format!("spot cannot see whether {host} came up, because PVE refuses the API token {token}")
+    } else if wake.ways.is_empty() {
         let limit = about(settings.boot_within);
         let partly = wake.partial_failure.as_ref().map_or(String::new(), |why| format!(" ({why})"));
         format!("{host} did not come up within {limit}{partly}")
@@ -261,6 +263,11 @@ fn end_as_failed(
         output.add(StageOutput::objections([&blocker]));
     }
     output
+}
+
+/// The API token, if `host` cannot be seen because PVE refuses it. A machine is seen without PVE.
+fn hidden_by_token<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<&'a str> {
+    ctx.seen.refused_token.as_deref().filter(|_| !ctx.seen.is_machine(host))
 }
 
 fn report_send_error(host: &HostName, wake: &Operation) -> Option<Blocked> {
@@ -349,7 +356,9 @@ fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> PlanResu
         return Ok(());
     }
     let announced = is_woken_at(ctx, host, next_try).then_some(next_try);
-    let block = if may_be_running(ctx, host) {
+    let block = if let Some(token) = hidden_by_token(ctx, host) {
+        blocked!("wake_failing/token", host, token)
+    } else if may_be_running(ctx, host) {
         blocked!("wake_failing/unseen", host, times)
     } else {
         blocked!("wake_failing", host, times)
