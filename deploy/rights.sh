@@ -103,14 +103,29 @@ if [ -n "$states" ]; then
     role SpotStore Datastore.Audit,Datastore.AllocateSpace
 fi
 
+# The token policy of PVE 9.3 may require an expiry date: in a year, or as late as it allows.
+expire=
+options=$(pvesh get /cluster/options --output-format json 2>/dev/null) || options=
+lifetime=$(echo "$options" | sed -n 's/.*[^-]max-lifetime"\{0,1\}[:=]"\{0,1\}\([0-9]\{1,18\}\).*/\1/p')
+if [ -n "$lifetime" ] || echo "$options" | grep -qE 'require-expiry"?[:=]"?(1|true)'; then
+    year=31536000
+    if [ -z "$lifetime" ] || [ "$lifetime" -gt $year ]; then lifetime=$year; fi
+    expire=$(($(date +%s) + lifetime))
+fi
+
 secret=
 if [ -n "$print" ]; then
     echo "pveum user add $user"
-    echo "pveum user token add $user $token --privsep 1"
+    echo "pveum user token add $user $token --privsep 1${expire:+ --expire $expire}"
 else
     pveum user add "$user" 2>/dev/null || echo "the user $user is there already"
-    secret=$(pveum user token add "$user" "$token" --privsep 1 2>/dev/null) ||
-        echo "the token $user!$token is there already"
+    if ! secret=$(pveum user token add "$user" "$token" --privsep 1 ${expire:+--expire "$expire"} 2>&1); then
+        case $secret in
+            *"already exists"*) echo "the token $user!$token is there already" ;;
+            *) echo "$secret" >&2; exit 1 ;;
+        esac
+        secret=
+    fi
 fi
 
 grant / SpotAudit

@@ -7,13 +7,14 @@ use std::time::Duration;
 
 use spot_backend::link::Program;
 use spot_io::process;
+use spot_messages::phrase;
 use spot_model::HostName;
 
 use super::block_on;
 use crate::terminal::{Exit, output, parse};
 
 const SCRIPT: &str = include_str!("../../../deploy/rights.sh");
-/// The script only prints, so this is reached only on a machine that hangs.
+/// The script only reads PVE's token policy and prints, so this is reached only on a machine that hangs.
 const SCRIPT_TIMEOUT: Duration = Duration::from_secs(60);
 
 #[derive(Debug, clap::Args)]
@@ -52,6 +53,9 @@ pub fn rights(args: &RightsArgs) -> anyhow::Result<Exit> {
         "Run these lines as root on any host of the cluster. `pveum user token add` shows the token's \
          secret once; `spot init` asks for it.",
     );
+    if !printed.output.contains("--expire") {
+        output::remark(&phrase!(SETUP, "token_policy"));
+    }
     output::remark(if args.read_only {
         "`spot doctor` confirms that the token can only read. Before `mode: act`, the commands \
          that `spot rights HOST…` prints add the other rights to the same token."
