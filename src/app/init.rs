@@ -27,6 +27,7 @@ use spot_model::{ClockState, Tier};
 use spot_policy::votes::{Votes, never_off};
 use spot_pve::{Fingerprint, Secret, SurveyedNode};
 use starter::{ask_enforce, ask_macs, ask_tiers, timezone};
+pub use writing::CREDENTIAL as TOKEN_CREDENTIAL;
 use writing::{HostAnswers, InitAnswers, InitPaths, StarterPolicy};
 
 use crate::advise::{AdviseArgs, advise};

@@ -15,6 +15,8 @@ mod service;
 mod summary;
 mod system;
 mod token;
+mod token_policy;
+mod token_repair;
 mod waking;
 mod way_out;
 
@@ -43,7 +45,7 @@ use crate::{check, connect, doctor};
 #[derive(Debug, Default, Args)]
 pub struct SetupArgs {
     /// Create a read-only token, write spot.yaml, and start the service as a dry run. If spot.yaml
-    /// exists, add any host that has joined the cluster since
+    /// exists, repair or renew the token, and add any host that has joined the cluster since
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub connect: Option<bool>,
     #[command(flatten)]
@@ -188,6 +190,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                     self.file.display()
                 ))?;
             }
+            self.repair_token().await?;
             self.ensure_service().await?;
         } else {
             heading(1, "connect to the cluster")?;

@@ -1,6 +1,8 @@
 //! `spot setup`: as a person at a terminal in the demo, and as a script on a PVE host whose
 //! `pveum`, `systemctl` and `/etc/pve` are stand-ins in a temporary folder.
 
+mod token;
+
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener};

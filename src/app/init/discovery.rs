@@ -393,7 +393,8 @@ pub(super) async fn accepted(
     let (first, _, survey) = first_host(url, pin, token, &secret)?;
     let why = format!("{url} refuses this token");
     let remedy = "check its name and secret; `pveum user token list USER` shows when it expires, \
-                  and `pveum user token modify USER NAME --expire 0` removes the expiry date"
+                  and `pveum user token modify USER NAME --expire $(date -d '+30 days' +%s)` \
+                  extends it"
         .to_owned();
     anyhow::ensure!(!survey.refuses_the_token(&first).await, "{why}; {remedy}");
     Ok(secret)

@@ -16,7 +16,7 @@ use crate::terminal::hints::instance;
 
 /// The folder that the package and systemd's unit use.
 const USUAL_FOLDER: &str = "/etc/spot";
-const CREDENTIAL: &str = "pve-token";
+pub const CREDENTIAL: &str = "pve-token";
 /// The same name as in PVE.
 const AUTHORITY: &str = "pve-root-ca.pem";
 

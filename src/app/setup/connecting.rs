@@ -8,7 +8,9 @@ use spot_pve::Fingerprint;
 
 use super::interrupt::defer_interrupts;
 use super::service::ServiceAction;
-use super::{LocalPve, LocalSystem, PveAccounts, Setup, Unfinished, say, show, token};
+use super::{
+    LocalPve, LocalSystem, PveAccounts, Setup, ShownCommand, Unfinished, say, show, token,
+};
 use crate::init::{AccessFiles, FoundAccess};
 use crate::terminal::Exit;
 
@@ -75,8 +77,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         url: &str,
         certificate: Fingerprint,
     ) -> anyhow::Result<String> {
-        let spot_tokens =
-            accounts.tokens.iter().filter(|id| id.split('!').next() == Some(token::USER));
+        let spot_tokens = accounts.tokens.iter().filter(|id| token::is_of_own_user(id));
         let saved = files.token_of_secret(url, certificate, spot_tokens.clone()).await;
         if let (None, Some(other)) = (&saved, spot_tokens.clone().next()) {
             say(&format!(
@@ -86,19 +87,29 @@ impl<S: LocalSystem> Setup<'_, S> {
             ))?;
         }
         let id = saved.unwrap_or_else(|| token::unused_id(accounts));
-        let commands = token::read_only_commands(accounts, &id);
+        let commands = token::read_only_commands(accounts, &id, crate::now());
         say("These commands create an API token that can only read:")?;
         show(&commands)?;
         self.ask_to_connect("Run these commands?")?;
         let _uninterrupted = defer_interrupts().await;
-        let _progress = crate::terminal::questions::Progress::start("Creating the token.");
-        for command in &commands {
+        self.run_token_commands(&commands, files).await?;
+        Ok(id)
+    }
+
+    /// Runs `pveum` commands that have been shown, and saves the secret of a new token.
+    pub(super) async fn run_token_commands(
+        &self,
+        commands: &[ShownCommand],
+        files: &AccessFiles,
+    ) -> anyhow::Result<()> {
+        let _progress = crate::terminal::questions::Progress::start("Setting up the token.");
+        for command in commands {
             // PVE shows the secret only once.
             if let Some(secret) = token::secret_in(command, &self.execute(command).await?)? {
                 files.save_secret(&secret)?;
             }
         }
-        Ok(id)
+        Ok(())
     }
 
     fn ask_to_connect(&mut self, question: &str) -> anyhow::Result<()> {
@@ -151,9 +162,10 @@ fn explain_how_to_create_token() -> anyhow::Result<()> {
         phrase!(SETUP, "run_there")
     ))?;
     let id = format!("{}!spot", token::USER);
-    show(&token::read_only_commands(&PveAccounts::default(), &id))?;
+    show(&token::read_only_commands(&PveAccounts::default(), &id, crate::now()))?;
     say(&format!(
-        "{} `pveum user token add` shows the secret once, as `value`.\n",
-        phrase!(SETUP, "exists_already")
+        "{} `pveum user token add` shows the secret once, as `value`. {}\n",
+        phrase!(SETUP, "exists_already"),
+        phrase!(SETUP, "token_policy")
     ))
 }

@@ -92,7 +92,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             Some(unit) => say(&format!("    systemctl disable --now {unit}"))?,
             None => say("    # end `spot run`, and delete the folder of its spot.yaml")?,
         }
-        if config.access.token.split('!').next() == Some(token::USER) {
+        if token::is_of_own_user(&config.access.token) {
             if self.system.pve()?.is_none() {
                 say("    # and as root on any host:")?;
             }

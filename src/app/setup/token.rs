@@ -1,13 +1,14 @@
-//! The API token: the `pveum` commands that create it read-only, and those that let it power off
+//! The API token: the `pveum` commands that create, extend or replace it, and those that let it power off
 //! exactly the hosts that are to sleep.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::Context;
+use jiff::Timestamp;
 use spot_backend::RealClock;
 use spot_messages::{list, phrase};
-use spot_model::rights::{RightsScope, Role};
+use spot_model::rights::{RightsScope, Role, TOKEN_WARNED_BEFORE};
 use spot_model::{Permissions, Question};
 use spot_pve::Secret;
 
@@ -29,28 +30,103 @@ pub fn unused_id(accounts: &PveAccounts) -> String {
 }
 
 /// The commands that are still needed for `token` to exist and to read.
-pub fn read_only_commands(accounts: &PveAccounts, token: &str) -> Vec<ShownCommand> {
+pub fn read_only_commands(
+    accounts: &PveAccounts,
+    token: &str,
+    now: Timestamp,
+) -> Vec<ShownCommand> {
     let audit = Role::of("/", "Sys.Audit");
     let (guest_role, privilege) = LOOK_AT_GUESTS;
     let mut commands = Vec::new();
     commands.extend(role_command(accounts, audit.name, &audit.list()));
     commands.extend(role_command(accounts, guest_role, privilege));
-    if !accounts.users.contains(USER) {
-        commands.push(ShownCommand::of(&["pveum", "user", "add", USER]));
-    }
-    if !accounts.tokens.contains(token) {
-        let name = token.rsplit('!').next().unwrap_or(token);
-        let add = ["pveum", "user", "token", "add", USER, name, "--privsep", "1"];
-        commands.push(ShownCommand::of(&[&add[..], &["--output-format", "json"]].concat()));
-    }
+    commands.extend(creation_commands(accounts, token, now));
     commands.push(acl_command("modify", "/", audit.name, token));
     commands.push(acl_command("modify", "/vms", guest_role, token));
     commands
 }
 
+/// The commands that create `token` to replace `old`, with the same ACLs. PVE deletes the ACLs of a
+/// token with it, but those of [`USER`] are the same and remain. Without any, it can only read.
+pub fn replacement_commands(
+    accounts: &PveAccounts,
+    old: &str,
+    token: &str,
+    now: Timestamp,
+) -> Vec<ShownCommand> {
+    // The token of another user may have been allowed much more than `spot` needs.
+    let old_acls = accounts.acls.get(old).filter(|_| is_of_own_user(old));
+    let Some(acls) = old_acls.or(accounts.acls.get(USER)) else {
+        return read_only_commands(accounts, token, now);
+    };
+    let mut commands = creation_commands(accounts, token, now);
+    // A user that was deleted has lost its ACLs, and a token has no more than its user.
+    let user: &[&str] = if accounts.acls.contains_key(USER) { &[] } else { &["--users", USER] };
+    commands.extend(acls.iter().map(|acl| {
+        let grant = ["pveum", "acl", "modify", &acl.path, "--roles", &acl.roles, "--tokens", token];
+        let limit: &[&str] = if acl.propagates { &[] } else { &["--propagate", "0"] };
+        ShownCommand::of(&[&grant[..], user, limit].concat())
+    }));
+    commands
+}
+
+/// The commands that make an existing token valid for longer, if it or its user has expired, is
+/// about to, or is disabled. `None` if nothing of that applies, or if it cannot be changed.
+pub fn extension_commands(
+    accounts: &PveAccounts,
+    token: &str,
+    now: Timestamp,
+) -> Option<Vec<ShownCommand>> {
+    let (user, name) = token.split_once('!').filter(|_| accounts.tokens.contains(token))?;
+    let mut commands = Vec::from_iter(user_command(accounts, user, now));
+    // Another user may have been locked out on purpose.
+    if user != USER && !commands.is_empty() {
+        return None;
+    }
+    if accounts.expires_by(token, now + TOKEN_WARNED_BEFORE).is_some() {
+        if accounts.token_policy.forbids_extension {
+            return None;
+        }
+        let expire = accounts.token_policy.next_expiry(now).as_second().to_string();
+        let modify = ["pveum", "user", "token", "modify", user, name, "--expire", &expire];
+        commands.push(ShownCommand::of(&modify));
+    }
+    (!commands.is_empty()).then_some(commands)
+}
+
+pub fn is_of_own_user(token: &str) -> bool {
+    token.split('!').next() == Some(USER)
+}
+
+/// The commands that are still needed for `token` and its user to exist and to be valid.
+fn creation_commands(accounts: &PveAccounts, token: &str, now: Timestamp) -> Vec<ShownCommand> {
+    let mut commands = Vec::from_iter(user_command(accounts, USER, now));
+    if !accounts.tokens.contains(token) {
+        let name = token.rsplit('!').next().unwrap_or(token);
+        let expire =
+            accounts.token_policy.required_expiry(now).map(|at| at.as_second().to_string());
+        let mut add = vec!["pveum", "user", "token", "add", USER, name, "--privsep", "1"];
+        add.extend(expire.iter().flat_map(|expire| ["--expire", expire]));
+        add.extend(["--output-format", "json"]);
+        commands.push(ShownCommand::of(&add));
+    }
+    commands
+}
+
+/// The command that creates `user`, or enables it if it is disabled or about to expire.
+fn user_command(accounts: &PveAccounts, user: &str, now: Timestamp) -> Option<ShownCommand> {
+    if !accounts.users.contains(user) {
+        return Some(ShownCommand::of(&["pveum", "user", "add", user]));
+    }
+    let is_locked = accounts.disabled_users.contains(user)
+        || accounts.expires_by(user, now + TOKEN_WARNED_BEFORE).is_some();
+    let enable = ["pveum", "user", "modify", user, "--enable", "1", "--expire", "0"];
+    is_locked.then(|| ShownCommand::of(&enable))
+}
+
 /// The secret in the output of `pveum user token add`; `None` for other commands.
 pub fn secret_in(command: &ShownCommand, output: &str) -> anyhow::Result<Option<Secret>> {
-    if !command.0.iter().any(|word| word == "token") {
+    if !command.0.windows(2).any(|words| words == ["token", "add"]) {
         return Ok(None);
     }
     let document = output.find('{').map(|start| &output[start..]).unwrap_or_default();
@@ -188,7 +264,7 @@ impl<S: LocalSystem> Setup<'_, S> {
     /// the next step then say what is missing.
     async fn rights_change(&self) -> anyhow::Result<RightsChange> {
         let config = self.config()?;
-        if config.access.token.split('!').next() != Some(USER) {
+        if !is_of_own_user(&config.access.token) {
             return Ok(RightsChange::default());
         }
         let mut backend = connect::backend(&config, None, RealClock::new(true))?;
@@ -207,6 +283,70 @@ impl<S: LocalSystem> Setup<'_, S> {
 mod tests {
     use super::*;
 
+    const NOW: Timestamp = Timestamp::constant(1_000_000, 0);
+    const TOKEN: &str = "spot@pve!spot";
+
+    fn lines(commands: &[ShownCommand]) -> String {
+        Vec::from_iter(commands.iter().map(|command| command.0.join(" "))).join("\n")
+    }
+
+    #[test]
+    fn a_new_token_has_an_expiry_date_that_the_policy_accepts() {
+        for (policy, expire) in [
+            ("require-privilege-separation=1,require-expiry=0", ""),
+            ("require-expiry=1", "--expire 32536000 "),
+            ("default-to-max-lifetime=1,max-lifetime=86400", "--expire 1086400 "),
+            ("max-lifetime=18446744073709551615", "--expire 32536000 "),
+        ] {
+            let accounts =
+                PveAccounts::parse("", &format!("keyboard: de\ntoken-policy: {policy}\n"));
+            let commands = lines(&read_only_commands(&accounts, TOKEN, NOW));
+            assert!(
+                commands.contains(&format!("--privsep 1 {expire}--output-format")),
+                "{commands}"
+            );
+        }
+    }
+
+    #[test]
+    fn only_what_has_expired_and_may_be_changed_is_extended() {
+        let extension = |user: &str, token: &str, policy: &str| {
+            let name = user.split(':').next().unwrap();
+            let user_cfg = format!("user:{user}::::::\ntoken:{name}!spot:{token}:1::");
+            let accounts = PveAccounts::parse(&user_cfg, &format!("token-policy: {policy}"));
+            extension_commands(&accounts, &format!("{name}!spot"), NOW).map(|found| lines(&found))
+        };
+        assert_eq!(
+            extension("spot@pve:1:0", "5", "max-lifetime=100").unwrap(),
+            "pveum user token modify spot@pve spot --expire 1000100"
+        );
+        for user in ["spot@pve:0:0", "spot@pve:1:5"] {
+            let enable = "pveum user modify spot@pve --enable 1 --expire 0";
+            assert_eq!(extension(user, "0", "").unwrap(), enable);
+        }
+        assert_eq!(extension("spot@pve:1:0", "9000000", ""), None);
+        assert_eq!(extension("spot@pve:1:0", "5", "disallow-expiry-extension=1"), None);
+        assert_eq!(extension("ada@pve:0:0", "5", ""), None);
+    }
+
+    /// `pveum user delete` leaves the ACLs of the user's tokens in `user.cfg`.
+    #[test]
+    fn a_deleted_user_gets_its_acls_back_with_the_token() {
+        let accounts = PveAccounts::parse("acl:1:/:spot@pve!spot:SpotAudit:", "");
+        let commands = lines(&replacement_commands(&accounts, TOKEN, TOKEN, NOW));
+        assert!(commands.starts_with("pveum user add spot@pve\n"), "{commands}");
+        assert!(commands.ends_with("--tokens spot@pve!spot --users spot@pve"), "{commands}");
+    }
+
+    #[test]
+    fn a_replacement_gets_no_acl_of_another_user() {
+        let user_cfg = "user:ada@pve:1:0::::::\ntoken:ada@pve!spot:0:1::\n\
+                        acl:1:/:ada@pve,ada@pve!spot:Administrator:";
+        let accounts = PveAccounts::parse(user_cfg, "");
+        let commands = replacement_commands(&accounts, "ada@pve!spot", TOKEN, NOW);
+        assert_eq!(commands, read_only_commands(&accounts, TOKEN, NOW));
+    }
+
     #[test]
     fn a_host_that_no_longer_sleeps_loses_its_right_and_a_new_one_gets_it() {
         let entry = |path: &str, names: &str| {
@@ -217,7 +357,7 @@ mod tests {
             entry("/vms", "VM.Audit,VM.Migrate,VM.PowerMgmt"),
             entry("/nodes/pve2", "Sys.Audit,Sys.PowerMgmt"),
         ];
-        let permissions = Permissions { token: String::new(), by_path: by_path.into() };
+        let permissions = Permissions { by_path: by_path.into(), ..Permissions::default() };
         let commands = |sleeper: &str| {
             let change = RightsChange::of(&permissions, &[sleeper.to_owned()]);
             let commands = change.commands(&PveAccounts::default(), "spot@pve!spot");

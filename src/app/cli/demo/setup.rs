@@ -172,7 +172,7 @@ impl LocalSystem for SimulatedHost {
             url: self.url.clone(),
             certificate: self.certificate.parse().map_err(anyhow::Error::msg)?,
             is_quorate: true,
-            accounts: locked(&self.access).accounts.clone(),
+            accounts: Box::new(locked(&self.access).accounts.clone()),
         }))
     }
 
