@@ -279,11 +279,11 @@ fn named_file(file: &Path, revision: &PolicyRevision) -> anyhow::Result<PathBuf>
     };
     if let Some(other) = revision.files.iter().find(|other| is_beside(Path::new(&other.name))) {
         let why = format!(
-            "{} would be in the same folder as {}, and both would define the same hosts",
+            "{} would be in the same directory as {}, and both would define the same hosts",
             file.display(),
             other.name
         );
-        let remedy = "give --write no file name, or one in another folder".to_owned();
+        let remedy = "give --write no file name, or one in another directory".to_owned();
         anyhow::bail!("{why}; {remedy}");
     }
     Ok(file.to_owned())
@@ -306,7 +306,8 @@ fn usual_file(origin: &PolicyOrigin, revision: &PolicyRevision) -> anyhow::Resul
                 "the policy has {} files, and the proposal is one that replaces them all",
                 many.len()
             ),
-            "give --write a file name outside that folder, and move it there yourself".to_owned(),
+            "give --write a file name outside that directory, and move it there yourself"
+                .to_owned(),
         ),
     };
     Err(anyhow!("{why}; {remedy}"))

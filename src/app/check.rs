@@ -268,7 +268,7 @@ fn locate_policies(
         let config = config.path.display();
         anyhow::bail!(
             "which policies? There is no {config} and no ./{LOCAL_POLICIES}: name a file or \
-             folder with `{usage}`"
+             directory with `{usage}`"
         )
     }
 }
@@ -353,7 +353,7 @@ mod tests {
             line: 7,
             column: 13,
             path: "policies[0].name, or so".into(),
-            ..Diagnostic::of_file("a,b.yaml", "100 % wrong::\nreally", "mend it")
+            ..Diagnostic::of_file("a,b.yaml", "100 % wrong::\nreally", "fix it")
         };
         let warning = Diagnostic {
             severity: Severity::Warning,

@@ -61,7 +61,7 @@ pub fn read_config_for_service(path: &Path) -> anyhow::Result<Config> {
         let config = Config::salvage(path).filter(answers).ok_or(faults)?;
         let place = path.display();
         output::remark(&format!(
-            "{place} has faults (see `spot check {place}`); the command still goes to the running \
+            "{place} has errors (see `spot check {place}`); the command still goes to the running \
              service."
         ));
         Ok(config)
@@ -82,7 +82,7 @@ fn ensure_exists(path: &Path) -> anyhow::Result<()> {
 fn faults_as_error(faults: Vec<String>) -> anyhow::Error {
     match faults.as_slice() {
         [fault] => anyhow::anyhow!("{fault}"),
-        many => anyhow::anyhow!("spot.yaml has {} faults:\n  {}", many.len(), many.join("\n  ")),
+        many => anyhow::anyhow!("spot.yaml has {} errors:\n  {}", many.len(), many.join("\n  ")),
     }
 }
 

@@ -339,7 +339,7 @@ pub fn open_journal(config: &Config, cluster: &str) -> anyhow::Result<JournalSto
     {
         anyhow::bail!(
             "the journal {} is that of the cluster `{other}`, and this one is called `{cluster}`; \
-             move it away, or name another folder as `state:` in spot.yaml",
+             move it away, or name another directory as `state:` in spot.yaml",
             journal.display()
         );
     }
@@ -355,8 +355,9 @@ fn are_different_clusters(first: &str, second: &str) -> bool {
 
 fn listen(config: &Config) -> anyhow::Result<tokio::net::UnixListener> {
     if let Some(folder) = config.socket.parent() {
-        std::fs::create_dir_all(folder)
-            .with_context(|| format!("cannot make the socket's folder {}", folder.display()))?;
+        std::fs::create_dir_all(folder).with_context(|| {
+            format!("cannot create the socket's directory {}", folder.display())
+        })?;
     }
     control::bind(&config.socket)
         .map_err(|trouble| anyhow::anyhow!("{}; {}", trouble.sentence, trouble.remedy))

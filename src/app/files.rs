@@ -26,7 +26,8 @@ pub fn is_starter_policy(text: &str) -> bool {
 
 /// Makes the folder and those above it. One that exists keeps its mode.
 pub fn create_folder(path: &Path, mode: u32) -> anyhow::Result<()> {
-    create_folders(path, mode).with_context(|| format!("cannot make the folder {}", path.display()))
+    create_folders(path, mode)
+        .with_context(|| format!("cannot create the directory {}", path.display()))
 }
 
 fn create_folders(path: &Path, mode: u32) -> std::io::Result<()> {

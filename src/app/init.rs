@@ -401,7 +401,7 @@ async fn ask_token(
     if args.token_id.is_none() && ask.is_interactive() {
         let why = "spot needs an API token of PVE.".to_owned();
         let how = "Begin with a read-only one: `spot rights --read-only` prints the commands that \
-                   create it. Later `spot rights HOST…` adds the rights to act; HOST… are the \
+                   create it. Later `spot rights HOST…` adds the permissions to act; HOST… are the \
                    hosts that may sleep."
             .to_owned();
         say(&format!("{why} {how}"));

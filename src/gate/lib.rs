@@ -540,12 +540,12 @@ fn judge_stage(
         }
     }
     let first_asking = first_asking?;
-    let remedy = "spot asks again and continues when it has the answers".into();
+    let remedy = "spot asks again and continues when it has the responses".into();
     // A question that has failed is reported in preference to one whose answer is on its way.
     let refusal = match first_failed {
         Some((clause, sentence)) => refusal_by(clause, sentence, remedy),
         None => {
-            let sentence = "it waits for answers that are on their way".into();
+            let sentence = "it waits for responses from the cluster".into();
             Refusal { waiting: true, ..refusal_by(first_asking, sentence, remedy) }
         }
     };

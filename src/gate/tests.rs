@@ -404,7 +404,7 @@ fn dangers() -> Vec<(&'static str, World)> {
         (
             "whole_look",
             changed(power_off(), |w| {
-                w.seen.gaps.push(Gap { what: "tasks".into(), why: "no answer".into() });
+                w.seen.gaps.push(Gap { what: "tasks".into(), why: "no response".into() });
             }),
         ),
         ("quorate_now", changed(power_off(), |w| w.seen.quorate = Some(false))),

@@ -194,7 +194,7 @@ async fn get(url: &str, within: Duration) -> Result<bool, String> {
         if why.is_timeout() {
             format!("it did not end within {} s", within.as_secs())
         } else {
-            format!("its URL gave no answer: {}", why.without_url())
+            format!("its URL did not respond: {}", why.without_url())
         }
     };
     let client = http::client(Proxy::FromEnvironment).timeout(within).build().map_err(describe)?;

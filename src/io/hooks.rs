@@ -207,7 +207,7 @@ async fn post(url: &str, run: &HookRun, limit: Duration) -> Result<(), String> {
         if why.is_timeout() {
             format!("its URL did not answer within {} s", limit.as_secs())
         } else {
-            format!("its URL gave no answer: {}", http::cause(why))
+            format!("its URL did not respond: {}", http::cause(why))
         }
     };
     let client = http::client(Proxy::FromEnvironment).timeout(limit).build().map_err(failed)?;

@@ -403,7 +403,7 @@ pub async fn probe_machine(
             link.fetch(call).await.map(|reply| {
                 // A proxy in front of it answers with such an error while it is off.
                 match reply.status {
-                    500.. => ProbeResult::Silent(format!("it answers {}", reply.status)),
+                    500.. => ProbeResult::Silent(format!("it responds with {}", reply.status)),
                     _ => ProbeResult::Serves(None),
                 }
             })

@@ -146,7 +146,7 @@ impl PolicyRevision {
             let why = errors.first().map_or("it cannot be read", |fault| &fault.message);
             let message =
                 format!("this file is left out, because it does not fit the others: {why}");
-            let help = "mend it, or remove it if it is not meant";
+            let help = "fix it, or remove it if it is not a policy";
             let fault = Diagnostic::of_file(name, message, help);
             without_capitals.faults.push(Diagnostic { severity: Severity::Warning, ..fault });
             without_capitals.left_out.push(name.clone());
@@ -360,15 +360,15 @@ fn has_capital_extension(name: &str) -> bool {
 }
 
 fn too_many(folder: &str) -> Diagnostic {
-    let help = "keep the policies in a folder of their own";
-    let message = format!("more than {MOST_FILES} policy files in one folder");
+    let help = "keep the policies in a directory of their own";
+    let message = format!("more than {MOST_FILES} policy files in one directory");
     Diagnostic::of_file(folder, message, help)
 }
 
 fn none_there(folder: &str) -> Diagnostic {
     Diagnostic::of_file(
         folder,
-        "there is no policy file in this folder",
+        "there is no policy file in this directory",
         "write one, such as homelab.yaml; its name ends in .yaml or .yml",
     )
 }

@@ -196,7 +196,7 @@ pub async fn read(source: &SignalSource, now: Timestamp) -> Result<SignalValues,
     } else {
         READ_TIMEOUT
     };
-    let late = |_| Err(format!("no answer within {} s", within.as_secs()));
+    let late = |_| Err(format!("no response within {} s", within.as_secs()));
     tokio::time::timeout(within, asked).await.unwrap_or_else(late)
 }
 
@@ -237,13 +237,13 @@ fn is_no_value(value: &str) -> bool {
 fn checked_value(value: &str) -> Result<String, String> {
     let value = value.trim();
     if value.is_empty() {
-        return Err("the answer is empty".into());
+        return Err("the response is empty".into());
     }
     if is_no_value(value) {
         return Err(format!("the source says `{value}`"));
     }
     if value.chars().count() > LONGEST || value.contains(char::is_control) {
-        return Err("the answer is a whole text; say by `json:` where its value stands".into());
+        return Err("the response is a whole text; say by `json:` where its value stands".into());
     }
     Ok(value.to_owned())
 }
@@ -294,7 +294,7 @@ mod tests {
 
     #[test]
     fn sessions_with_long_play_queues_are_read_up_to_the_size_limit() {
-        let too_large = Err("the answer is larger than 16 MiB".to_owned());
+        let too_large = Err("the response is larger than 16 MiB".to_owned());
         for (length, expected) in [(2 << 20, Ok("1".to_owned())), ((16 << 20) + 1, too_large)] {
             let (start, end) = (r#"[{"NowPlayingQueue": ""#, r#""}]"#);
             let body = [start, &"x".repeat(length - start.len() - end.len()), end].concat();
@@ -448,7 +448,10 @@ mod tests {
             let (read, _) = from(&answer, |port| {
                 get(&format!("http://127.0.0.1:{port}/api?key=hunter2"), Some("a-token"), None)
             });
-            assert_eq!(read.unwrap_err(), format!("the source answers 403 Forbidden: {shown}"));
+            assert_eq!(
+                read.unwrap_err(),
+                format!("the source responds with 403 Forbidden: {shown}")
+            );
         }
     }
 

@@ -43,7 +43,7 @@ pub const ROWS: &[Row] = &[
     (
         "door_unusable/mac",
         "door {door} wakes nothing, because spot cannot tell which network card has {address}",
-        "add the `mac` of that card to door {door} in spot.yaml",
+        "add the `mac` of that NIC to door {door} in spot.yaml",
     ),
     (
         "door_unusable/unread",
@@ -268,7 +268,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "unproven",
-        "{host} stays on, because it is not proven yet that spot can wake it",
+        "{host} stays on, because waking it has not been tested yet",
         "[spot test-wake {host}], or `wake: {proven: true}` in its policy",
     ),
     (
@@ -279,21 +279,21 @@ pub const ROWS: &[Row] = &[
     (
         "unproven/no_card",
         "{host} stays on, because none of its network cards has the MAC address of its policy",
-        "if a card was replaced, correct the address in the policy; `spot doctor` lists the cards",
+        "if a NIC was replaced, correct the address in the policy; `spot doctor` lists the NICs",
     ),
     (
         "unproven/unplugged",
-        "{host} stays on, because its card {card} has no link, so no wake-up packet would reach it",
+        "{host} stays on, because its NIC {card} has no link, so no wake-up packet would reach it",
         "check the cable of {card} and its port on the switch",
     ),
     (
         "unproven/unsupported",
-        "{host} stays on, because the driver of its card {card} no longer offers Wake-on-LAN",
+        "{host} stays on, because the driver of its NIC {card} no longer offers Wake-on-LAN",
         "boot the previous kernel, or find out whether it still wakes: [spot test-wake {host}]",
     ),
     (
         "unproven/disarmed",
-        "{host} stays on, because Wake-on-LAN is no longer enabled on its card {card}",
+        "{host} stays on, because Wake-on-LAN is no longer enabled on its NIC {card}",
         "run `ethtool -s {card} wol g` on {host}; `spot doctor` shows how to keep that after a boot",
     ),
     (

@@ -33,7 +33,7 @@ pub const ROWS: &[Row] = &[
     // Tokens.
     (
         "rights/read_only",
-        "the API token can only read; before `mode: act`, `spot rights {hosts}` adds the other rights",
+        "the API token can only read; before `mode: act`, `spot rights {hosts}` adds the other permissions",
         "",
     ),
     // How things stand.

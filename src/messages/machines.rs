@@ -53,7 +53,7 @@ pub const ROWS: &[Row] = &[
     (
         "stop_failing",
         "{host} did not shut down: {why}",
-        "`spot doctor` checks the login and its rights; to try again at once: [spot down {host}]",
+        "`spot doctor` checks the login and its permissions; to try again at once: [spot down {host}]",
     ),
     // Refusals of the safety check.
     (
@@ -134,7 +134,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "way/no_program",
-        "the program {program} of way {way} does not exist",
+        "the program {program} of wake method {way} does not exist",
         "install it, or correct `on.run` of {way} in spot.yaml",
     ),
     (

@@ -9,8 +9,8 @@ pub const ROWS: &[Row] = &[
     ("nothing", NOTHING, ""),
     // Hosts.
     ("host", "{of}: {key} {from} → {to}", ""),
-    ("host/proven/true", "{of}: its wake counts as proven (wake.proven)", ""),
-    ("host/proven/false", "{of}: its wake no longer counts as proven (wake.proven)", ""),
+    ("host/proven/true", "{of}: its wake counts as tested (wake.proven)", ""),
+    ("host/proven/false", "{of}: its wake no longer counts as tested (wake.proven)", ""),
     ("host/enforce/true", "{of}: switching it on manually no longer keeps it on (enforce)", ""),
     ("host/enforce/false", "{of}: switching it on manually keeps it on again (enforce)", ""),
     ("host/knock/true", "{of}: a magic packet for it keeps it on (knock)", ""),
@@ -22,9 +22,9 @@ pub const ROWS: &[Row] = &[
     // Policies by their names.
     ("policy", "policy {of}: {key} {from} → {to}", ""),
     ("policy/hosts", "policy {of} is for {to}, not {from}", ""),
-    ("policy/for_backups", "policy {of} opens {to}", ""),
+    ("policy/for_backups", "the schedule {of} starts {to}", ""),
     ("policy/for_backups/none", "policy {of} no longer keeps hosts on for backups", ""),
-    ("policy/when_full", "policy {of} opens when {to}", ""),
+    ("policy/when_full", "the schedule {of} starts when {to}", ""),
     ("policy/when_full/none", "policy {of} no longer wakes hosts when others are full", ""),
     // Guests.
     ("guest", "{key} {to}, not {from}", ""),

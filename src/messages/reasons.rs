@@ -9,7 +9,7 @@ pub const ROWS: &[Row] = &[
         "give {host} another tier in its policy if it may be off",
     ),
     ("window", "policy {policy}", "[spot down {host}]"),
-    ("ahead", "policy {policy} opens soon", "[spot down {host}]"),
+    ("ahead", "the schedule {policy} starts soon", "[spot down {host}]"),
     ("ahead/lease", "a booking by {by} begins soon", ""),
     (
         "lease_awake",
@@ -99,7 +99,7 @@ pub const ROWS: &[Row] = &[
     (
         "votes",
         "the cluster needs its votes for the quorum",
-        "keep another host that has votes on with `spot up HOST`; spot quorum --advise names other set-ups",
+        "keep another host that has votes on with `spot up HOST`; spot quorum --advise names other options",
     ),
     (
         "vote_passed",

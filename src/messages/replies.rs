@@ -11,15 +11,15 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("up/drained", ", drained [until spot undrain {host}]", ""),
-    ("down", "{host} is set to stay off until {until}", ""),
+    ("down", "{host} will stay off until {until}", ""),
     (
         "down/voter",
         "{voter} can turn off once another host provides the vote for the quorum: [spot up {host}]",
         "",
     ),
-    ("down/drained", "{host} is drained, so it is set to stay off [until spot undrain {host}]", ""),
+    ("down/drained", "{host} is drained, so it will stay off [until spot undrain {host}]", ""),
     ("down/then", "after that, {off}", ""),
-    ("down/open", "{host} is set to stay off until you wake it: [spot up {host}]", ""),
+    ("down/open", "{host} will stay off until you wake it: [spot up {host}]", ""),
     ("others/end", "this ends {leases}", ""),
     ("others/stand", "{host} stays on for {leases}", ""),
     ("replaces", "this replaces {earlier}", ""),
@@ -87,7 +87,7 @@ pub const ROWS: &[Row] = &[
     (
         "booking/not_yours",
         "{booking} is not yours",
-        "to cancel it all the same: [spot undo {host} --from {from} --yes]",
+        "to cancel it anyway: [spot undo {host} --from {from} --yes]",
     ),
     (
         "booking/unproven",
@@ -108,7 +108,7 @@ pub const ROWS: &[Row] = &[
     (
         "not_yours",
         "the drain, pause or test wake of {host} was not begun by {by}",
-        "to end it all the same: [spot undo {host} --yes]",
+        "to end it anyway: [spot undo {host} --yes]",
     ),
     (
         "not_yours/shutdown",
@@ -118,7 +118,7 @@ pub const ROWS: &[Row] = &[
     (
         "only_others",
         "{host} has no lease of yours, only {leases}",
-        "to end that all the same: [spot undo {host} --yes]",
+        "to end that anyway: [spot undo {host} --yes]",
     ),
     ("in_use", "{host} is on for {leases}", "[spot undo {host}] first"),
     ("in_use/others", "{host} is on for {leases}", "[spot undo {host} --yes] first"),

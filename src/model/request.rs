@@ -292,7 +292,7 @@ impl fmt::Display for RequestResult {
             RequestResult::Refused { sentence } => write!(f, "refused: {sentence}"),
             RequestResult::Undelivered { sentence } => write!(f, "not delivered: {sentence}"),
             RequestResult::Ambiguous { sentence } => {
-                write!(f, "no clear answer ({sentence}); what became of it will be looked up")
+                write!(f, "no clear response ({sentence}); what became of it will be looked up")
             }
         }
     }

@@ -319,7 +319,7 @@ fn add_warnings(reader: &mut Reader<'_>, fields: &Fields<'_>, name: &HostName, h
         reader.warning(
             &fields.place(),
             format!("{name} has no `mac`, so spot can neither wake it nor power it off"),
-            "write `mac: \"…\"` with the address of the card that listens for magic packets",
+            "write `mac: \"…\"` with the address of the NIC that listens for magic packets",
         );
     }
     for key in ["knock", "idle", "upkeep"] {
@@ -351,7 +351,7 @@ const NODE: Notation<String> = value!(defined("node"), NODE_HELP, |text| {
 const MACS: Notation<Vec<Mac>> = Notation { schema: || one_or_more(defined("mac")), read: macs };
 
 fn macs(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> Option<Vec<Mac>> {
-    const HELP: &str = "write it as the card's label or `ip link` shows it, such as \
+    const HELP: &str = "write it as the NIC's label or `ip link` shows it, such as \
                         \"a8:a1:59:00:00:03\"";
     let items = reader.list_or_one(at, HELP)?;
     if items.is_empty() {
@@ -656,7 +656,7 @@ const STARTS: Notation<u32> = value!(
 const METER: Notation<String> = Notation {
     schema: || defined("way"),
     read: |reader, at, _| {
-        reader.word(at, "write the name of a way that spot.yaml defines").map(str::to_owned)
+        reader.word(at, "write the name of a wake method that spot.yaml defines").map(str::to_owned)
     },
 };
 
@@ -705,10 +705,11 @@ const WATTS: Notation<PowerModel> = Notation {
 const WAYS: Notation<Vec<String>> = Notation {
     schema: || one_or_more(defined("way")),
     read: |reader, at, _| {
-        let help = "write `packet` or ways that spot.yaml defines, such as `[packet, bmc3]`";
+        let help =
+            "write `packet` or wake methods that spot.yaml defines, such as `[packet, bmc3]`";
         let items = reader.list_or_one(at, help)?;
         if items.is_empty() {
-            reader.error(&at.place(), "an empty list of ways", help);
+            reader.error(&at.place(), "an empty list of wake methods", help);
         }
         let mut ways: Vec<String> = Vec::new();
         for item in items {

@@ -166,7 +166,7 @@ quorum"
         let described = |was: &str, is: &str| preview(&must_read(was), &must_read(is), monday());
         assert_eq!(
             described(HOME, &party),
-            ["policy office opens once, at 2026-12-24T18:00:00Z, for 5 h"]
+            ["the schedule office starts once, at 2026-12-24T18:00:00Z, for 5 h"]
         );
         assert_eq!(
             described(&party, HOME),

@@ -20,7 +20,7 @@ pub fn schema() -> Value {
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "$defs": with(with(definitions(), "way", super::patterns::text()), "window", windows::schema()),
         "title": "spot policy",
-        "description": "A policy file of spot. All files of the folder are read together.",
+        "description": "A policy file of spot. All files of the directory are read together.",
         "type": "object",
         "additionalProperties": false,
         "properties": {

@@ -244,7 +244,7 @@ pub fn too_large(file: &str, bytes: u64) -> Diagnostic {
     Diagnostic::of_file(
         file,
         format!("this file has {bytes} bytes and was not read: at most 1 MiB is"),
-        "a policy has a few hundred lines; keep other files out of this folder",
+        "a policy has a few hundred lines; keep other files out of this directory",
     )
 }
 

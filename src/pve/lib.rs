@@ -547,7 +547,7 @@ impl PveBackend {
         self.context.cache.borrow().bulk_actions.attribute(&mut seen);
         for question in late {
             let seconds = OBSERVE_LIMIT.as_secs();
-            let why = format!("no answer within {seconds} s");
+            let why = format!("no response within {seconds} s");
             seen.gaps.push(Gap { what: question_kinds::name(question), why });
         }
         seen

@@ -44,7 +44,7 @@ impl PresentedCertificate {
 pub async fn presented_certificate(url: &str) -> Result<PresentedCertificate, String> {
     match tokio::time::timeout(LIMIT, handshake(url)).await {
         Ok(answer) => answer,
-        Err(_) => Err(format!("{url} gave no answer within {} s", LIMIT.as_secs())),
+        Err(_) => Err(format!("{url} did not respond within {} s", LIMIT.as_secs())),
     }
 }
 

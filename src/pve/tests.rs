@@ -40,7 +40,7 @@ impl Transport for Recorded {
         if takes > call.limit {
             let seconds = call.limit.as_secs();
             return Err(TransportError::Lost(format!(
-                "{} gave no answer within {seconds} s",
+                "{} did not respond within {seconds} s",
                 call.to
             )));
         }
@@ -259,7 +259,7 @@ fn without_an_answer_everything_is_unknown_and_no_host_counts_as_absent() {
             fixture.cut(host, 60);
         }
         let seen = fixture.observe(&[]).await;
-        assert!(seen.gaps[0].why.contains("no answer within 5 s"), "{:?}", seen.gaps);
+        assert!(seen.gaps[0].why.contains("no response within 5 s"), "{:?}", seen.gaps);
     });
 }
 
@@ -424,7 +424,7 @@ fn a_late_answer_is_a_gap_now_and_used_later() {
         assert!(seen.answers.is_empty());
         assert_eq!(
             seen.gaps[0].to_string(),
-            "could not see readiness of host2: no answer within 5 s"
+            "could not see readiness of host2: no response within 5 s"
         );
         assert!(seen.is_complete(), "the look itself was whole");
         fixture.wait(4).await;

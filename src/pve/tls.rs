@@ -155,7 +155,7 @@ impl Transport for TlsTransport {
             Ok(Err(failure)) => Err(failure.fault(host, connection)),
             Err(_) => {
                 let seconds = call.limit.as_secs();
-                Err(TransportError::Lost(format!("{host} gave no answer within {seconds} s")))
+                Err(TransportError::Lost(format!("{host} did not respond within {seconds} s")))
             }
         }
     }
@@ -283,7 +283,7 @@ impl Failure {
             TransportError::Unreached(format!("{host} ({url}) cannot be reached: {messages}"))
         } else {
             TransportError::Lost(format!(
-                "{host} ({url}) was lost before its answer was whole: {messages}"
+                "{host} ({url}) was lost before its response was complete: {messages}"
             ))
         }
     }
@@ -304,7 +304,7 @@ fn innermost_cause(error: &reqwest::Error) -> String {
     }
     match messages.pop() {
         Some(innermost) => innermost,
-        None if error.is_timeout() => "no answer in time".into(),
+        None if error.is_timeout() => "no response in time".into(),
         None => "the HTTP client gave up".into(),
     }
 }

@@ -192,8 +192,8 @@ pub(crate) fn data<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, String> 
     };
     match read {
         Ok(Envelope { data: Some(data) }) => Ok(data),
-        Ok(Envelope { data: None }) => Err("the answer holds no data".into()),
-        Err(why) => Err(format!("the answer cannot be read ({why})")),
+        Ok(Envelope { data: None }) => Err("the response holds no data".into()),
+        Err(why) => Err(format!("the response cannot be read ({why})")),
     }
 }
 
@@ -208,7 +208,7 @@ pub fn report(body: &[u8]) -> Result<String, String> {
 
 /// Any reply that consists of a single string.
 pub fn word(body: &[u8]) -> Result<String, String> {
-    data::<Scalar>(body)?.text().ok_or_else(|| "the answer is not text".into())
+    data::<Scalar>(body)?.text().ok_or_else(|| "the response is not text".into())
 }
 
 /// The reply to a POST: a UPID, or nothing.
@@ -218,8 +218,8 @@ pub fn upid(body: &[u8]) -> Result<Option<String>, String> {
         #[serde(default)]
         data: Scalar,
     }
-    let answer: Envelope =
-        serde_json::from_slice(body).map_err(|why| format!("the answer cannot be read ({why})"))?;
+    let answer: Envelope = serde_json::from_slice(body)
+        .map_err(|why| format!("the response cannot be read ({why})"))?;
     Ok(answer.data.text().filter(|text| text.starts_with("UPID:")))
 }
 

@@ -266,7 +266,7 @@ async fn deliver(
         queued.failures += 1;
         if let Some(seconds) = pause {
             if !is_failing {
-                tracing::warn!("notices by {name} fail: {why}");
+                tracing::warn!("notifications by {name} fail: {why}");
             }
             is_failing = true;
             counters.count(name, "tried_again");

@@ -171,10 +171,10 @@ impl FromRequestParts<Web> for ReadAccess {
         match checked {
             BearerCheck::Accepted => Ok(ReadAccess(parts.headers.clone())),
             BearerCheck::Missing => Err(auth::unauthorised(
-                "the page is private: give its password or an API token as the bearer token\n",
+                "the web UI is private: give its password or an API token as the bearer token\n",
             )),
             BearerCheck::Wrong => Err(auth::unauthorised(
-                "the page is private, and this bearer token is neither its password nor an API \
+                "the web UI is private, and this bearer token is neither its password nor an API \
                  token\n",
             )),
             BearerCheck::LockedOut(from, wait) => Err(locked_out(from, wait)),
@@ -432,7 +432,7 @@ async fn resolve_client(State(web): State<Web>, mut request: Request, next: Next
     let client = auth::forwarded_client(request.headers(), proxy, proxies).unwrap_or(proxy);
     let Some(_slot) = web.0.clients.admit(client) else {
         let retry_headers = [(header::RETRY_AFTER, "5"), (header::CONNECTION, "close")];
-        let sentence = "too many requests of yours are under way; try again\n";
+        let sentence = "too many requests of yours are in progress; try again\n";
         return (StatusCode::SERVICE_UNAVAILABLE, retry_headers, sentence).into_response();
     };
     request.extensions_mut().insert(PeerAddress(client));

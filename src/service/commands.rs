@@ -477,17 +477,17 @@ fn acts_in_dry_run(command: &Command, accepted: &Accepted) -> bool {
 fn card_warning(host: &HostName, WakeCard { name: card, wol, .. }: &WakeCard) -> Option<Text> {
     let warning = match wol {
         WolState::Disarmed => format!(
-            "Wake-on-LAN is disabled on card {card} of {host}, so the test will probably fail. To \
+            "Wake-on-LAN is disabled on NIC {card} of {host}, so the test will probably fail. To \
              enable it, run `ethtool -s {card} wol g` on {host}"
         ),
         WolState::Missing => format!(
-            "no card of {host} has the MAC address of its policy, so the test will probably fail"
+            "no NIC of {host} has the MAC address of its policy, so the test will probably fail"
         ),
         WolState::Unplugged => {
-            format!("card {card} of {host} has no link, so the test will probably fail")
+            format!("NIC {card} of {host} has no link, so the test will probably fail")
         }
         WolState::Unshown | WolState::Unsupported => format!(
-            "card {card} of {host} does not support magic packets, so the test will probably fail"
+            "NIC {card} of {host} does not support magic packets, so the test will probably fail"
         ),
         WolState::Armed | WolState::Unknown => return None,
     };

@@ -503,7 +503,7 @@ async fn without_a_writable_journal_no_request_is_sent() {
     assert!(home.service.backend.asked.borrow().is_empty());
     let trouble = report.status().trouble.clone().unwrap();
     assert!(trouble.sentence.ends_with("spot sends no commands to any host"), "{trouble:?}");
-    assert!(trouble.remedy.starts_with("make the state folder writable"), "{trouble:?}");
+    assert!(trouble.remedy.starts_with("make the state directory writable"), "{trouble:?}");
 
     home.service.store.journal().writable(true);
     let report = home.service.turn(Inbox::default()).await;
@@ -811,7 +811,7 @@ async fn a_refused_policy_is_reported_once_even_after_a_restart() {
     assert_eq!(report.entries[0].kind, "policy_taken");
     assert_eq!(report.status().policy.refused, None);
     let report = service.turn(Inbox { policy: Some(refused()), ..Inbox::default() }).await;
-    assert_eq!(report.entries[0].kind, "policy_refused", "and the same fault again is, too");
+    assert_eq!(report.entries[0].kind, "policy_refused", "and the same error again is, too");
 }
 
 #[tokio::test]

@@ -114,7 +114,7 @@ policies:
 ";
     home.write("policies/own.yaml", old);
     let (code, _, err) = home.spot(&["advise", "--write", "policies/second.yaml"]);
-    assert!(code == 2 && err.contains("would be in the same folder as"), "{err}");
+    assert!(code == 2 && err.contains("would be in the same directory as"), "{err}");
     let choices =
         ["--choose", "dns=move-once", "--choose", "desktop=replicate", "--choose", "stop"];
     let figures = ["--watts", "host2=50", "--price", "0,40 EUR", "--write"];

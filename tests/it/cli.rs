@@ -773,7 +773,7 @@ fn a_service_that_cannot_start_reports_the_cause() {
 
     home.configure(|config| config.replace("mode: act", "mode: often\nmoed: act"));
     let (code, _, err) = run(&["run"]);
-    assert!(code == 2 && err.contains("2 faults") && err.contains("`mode`"), "{code}: {err}");
+    assert!(code == 2 && err.contains("2 errors") && err.contains("`mode`"), "{code}: {err}");
     assert!(!err.contains("often") && !err.contains("moed"), "this is the service's log: {err}");
 
     home.configure(|config| config.to_owned());

@@ -421,7 +421,7 @@ fn the_pre_commit_hook_refuses_invalid_policies() {
     repository.git(&["add", "policies"]);
     // … so an unfinished edit does not prevent a commit.
     repository.write("policies/home.yaml", "hosts: [");
-    let (made, said) = repository.commit("good, with an edit under way");
+    let (made, said) = repository.commit("good, with an edit in progress");
     assert!(made, "{said}");
     assert_eq!(repository.git(&["log", "--oneline"]).lines().count(), 2);
 }

@@ -78,11 +78,11 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
         ("votes", "warning", "host2 can never be off", "spot quorum --advise"),
         ("wake_mac", "warning", "PVE would wake host2 at a8:a1:59:00:00:22", "--wakeonlan"),
         ("wake_mac", "fault", "host2 has no network card a8:a1:59:00:00:0f", "a8:a1:59:00:00:02"),
-        ("wake_card", "warning", "no physical card of host2 has", "a8:a1:59:00:00:02 (eno1)"),
+        ("wake_card", "warning", "no physical NIC of host2 has", "a8:a1:59:00:00:02 (eno1)"),
         ("upkeep", "warning", "no ZFS scrub of tank on host2", "`upkeep: true`"),
         ("upkeep", "warning", "the certificate of host2 expired", "pvenode acme cert renew"),
         ("wake_proven", "warning", "has not passed a test wake", "ethtool -s IFACE wol g"),
-        ("busy_while", "fault", "`sessions` gives no clear answer, so host2", "exits with 0"),
+        ("busy_while", "fault", "`sessions` gives no clear response, so host2", "exits with 0"),
         ("ha", "warning", "runs vm:100", "shutdown_policy=migrate"),
         ("serves", "fault", "host2 serves storage nas", "serves: [{ storage: nas"),
     ] {

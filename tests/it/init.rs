@@ -420,7 +420,7 @@ fn a_first_dry_run_has_a_read_only_token_and_default_votes() {
     );
     let home = empty_home(&(world.replace("votes: 3", "votes: 1") + &token));
     let (code, said) = init(&home, &[all_flags(&home), vec!["--advise".into()]].concat());
-    assert!(!said.contains("warning  "), "only faults are listed: {said}");
+    assert!(!said.contains("warning  "), "only errors are listed: {said}");
     let said = said + &home.run(&["doctor", "-v"]).1;
     let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(code, 0, "{said}");

@@ -599,7 +599,7 @@ async fn a_signal_sends_its_own_headers_and_no_refusal_repeats_a_secret() {
     ));
     let signal = &config.expect("valid").signals["jobs"];
     let why = signals::read(signal, jiff::Timestamp::UNIX_EPOCH).await.expect_err("403");
-    assert_eq!(why, "the source answers 403 Forbidden: no … or … is known");
+    assert_eq!(why, "the source responds with 403 Forbidden: no … or … is known");
     assert!(source.has_heard("x-api-key: open-sesame") && source.has_heard("accept: text/csv"));
 }
 

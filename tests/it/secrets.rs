@@ -41,7 +41,7 @@ const DOOR: &str = "juniper-beacon-2290-moss";
 /// The secrets, and their names in a fault.
 const PLANTED: [(&str, &str); 11] = [
     ("the token's secret", TOKEN),
-    ("the page's password", PASSWORD),
+    ("the web UI's password", PASSWORD),
     ("the hook's secret", HOOK),
     ("the dead man's URL", DEAD_MAN),
     ("the SecureOn password", SECURE_ON),
@@ -176,7 +176,7 @@ impl Transcript<'_> {
         page.write_all((asked + body).as_bytes()).expect("sent");
         let mut said = String::new();
         page.read_to_string(&mut said).expect("answered");
-        self.written.push((format!("the page's {method} {path}"), said.clone().into_bytes()));
+        self.written.push((format!("the web UI's {method} {path}"), said.clone().into_bytes()));
         said
     }
 
@@ -243,7 +243,7 @@ fn no_output_of_the_program_contains_a_secret() {
     });
     let mut service =
         Running::start(home.service_command(START).env("NOTIFY_SOCKET", home.path("notify")));
-    let page = service.says("the page is at http://");
+    let page = service.says("the web UI is at http://");
     let page = page.split("http://").nth(1).expect("an address").trim_end_matches('/').to_owned();
     service.says("host1 is ready");
 

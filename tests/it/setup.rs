@@ -52,8 +52,8 @@ fn a_person_gets_from_nothing_to_an_armed_service_in_the_demo() {
     reply(&["games (301) on host3", "arrow keys"], "shutdown");
     reply(&["WHAT WILL HAPPEN", "host3 at 00:14", "Enter saves this as"], "");
     reply(&["pveum acl modify /nodes/host3 --roles SpotNode", "Run these commands? [y/n]"], "y");
-    reply(&["is disabled on card eno1 of host3", "check again"], "");
-    reply(&["is enabled on card eno1 of host3", "games", "Test now?"], "y");
+    reply(&["is disabled on NIC eno1 of host3", "check again"], "");
+    reply(&["is enabled on NIC eno1 of host3", "games", "Test now?"], "y");
     reply(&["host2 woke by packet", "host3 woke by packet", "(Enter for none)"], "no");
     reply(&["The address must begin", "(Enter for none)"], "");
     reply(&["mode: act", "hosts by itself? [y/n]"], "y");

@@ -115,7 +115,7 @@ pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode)
     if home.findings.seen.permissions().is_none_or(|permissions| permissions.read_only()) {
         let nodes = Vec::from_iter(hosts().map(|(_, settings)| settings.node.as_str()));
         step(
-            "Give the API token the rights to switch hosts and guests. This prints the commands \
+            "Give the API token the permissions to switch hosts and guests. This prints the commands \
              to run on any host:"
                 .to_owned(),
             vec![format!("spot rights {}", nodes.join(" "))],

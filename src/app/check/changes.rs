@@ -8,7 +8,7 @@ use super::CheckFormat;
 use crate::terminal::output::{self, Console, escaped};
 
 pub(super) const NEEDS_A_FOLDER: &str = "--against compares policies in a git checkout; name \
-                                         their folder, as in `spot check --against main policies`";
+                                         their directory, as in `spot check --against main policies`";
 
 /// What `policy` changes against the policies at the git `revision`, one sentence each.
 pub(super) async fn since(

@@ -31,7 +31,7 @@ pub fn reference() -> String {
         &grammar.get_arguments().filter(|arg| arg.is_global_set()).map(row).collect::<String>(),
     );
     out += "\nA command exits with 0 on success, with 1 if it was refused, was not done or found \
-            faults, and with 2 after a usage, configuration or connection error.\n";
+            errors, and with 2 after a usage, configuration or connection error.\n";
     let mut explained = Explained::new();
     for (title, commands) in groups {
         out += &format!("\n## {title}\n");

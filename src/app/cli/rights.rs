@@ -58,7 +58,7 @@ pub fn rights(args: &RightsArgs) -> anyhow::Result<Exit> {
     }
     output::remark(if args.read_only {
         "`spot doctor` confirms that the token can only read. Before `mode: act`, the commands \
-         that `spot rights HOST…` prints add the other rights to the same token."
+         that `spot rights HOST…` prints add the other permissions to the same token."
     } else {
         "If the user or the token exists already, PVE says so and the other commands still work."
     });

@@ -59,7 +59,7 @@ pub fn validate(path: &Path, text: &str) -> anyhow::Result<()> {
     Config::parse(path, text, Secrets::Skip).map(drop).map_err(|faults| {
         let faults: Vec<String> = faults.iter().map(|fault| describe(path, fault)).collect();
         anyhow::anyhow!(
-            "the change is not made, because it would be a fault: {}",
+            "the change is not made, because it would be an error: {}",
             faults.join("; ")
         )
     })

@@ -147,9 +147,9 @@ pub const FILE: Section = Section {
         key("token", Keys(&TOKEN), REQUIRED, "The API token of PVE. `spot rights` prints the commands that create it."),
         key("mode", Words(&["dry-run", "act", "rehearse"]), "`dry-run`", "In `dry-run` spot only reports what it would do, and carries out your own commands after a confirmation. In `act` it switches hosts and moves guests by itself. `rehearse` means the same as `dry-run`."),
         key("here", Either(&[Text("host"), Text("`outside`"), Keys(&HERE)]), "", "Where spot itself runs, so that it never powers off its own machine. Without this key nothing is powered off."),
-        key("state", PATH, "`/var/lib/spot`", "The folder of the journal, on a local disk.").restart(),
+        key("state", PATH, "`/var/lib/spot`", "The directory of the journal, on a local disk.").restart(),
         key("socket", PATH, "`/run/spot/spot.sock`", "The socket by which commands reach the service.").restart(),
-        key("policies", Either(&[PATH, Keys(&POLICIES)]), "`/etc/spot/policies`", "The folder or the git repository with the policies."),
+        key("policies", Either(&[PATH, Keys(&POLICIES)]), "`/etc/spot/policies`", "The directory or the git repository with the policies."),
         key("clock", Words(&["check", "trust"]), "`check`", "With `check` nothing is powered off unless systemd says that the clock is synchronised.").restart(),
         key("wake_only", OneOrMore(&ADDRESS), "", "Wake-on-LAN packets go to these addresses and nowhere else. This is meant for tests with a simulated cluster."),
         key("machines", Named(&Keys(&MACHINE)), "", "Machines outside the cluster that spot switches too, such as a NAS or a backup server."),
@@ -182,7 +182,7 @@ pub const HOST: Section = Section {
 const IN_FILE: Key = key("file", PATH, "", "A file that contains only the secret, and that other users cannot read (`chmod 600`).");
 const IN_ENV: Key = key("env", Text("name"), "", "An environment variable of the service.");
 #[rustfmt::skip]
-const IN_CREDENTIAL: Key = key("credential", Text("name"), "", "A systemd credential, or a file of this name in the folder `credentials` beside spot.yaml.");
+const IN_CREDENTIAL: Key = key("credential", Text("name"), "", "A systemd credential, or a file of this name in the directory `credentials` beside spot.yaml.");
 
 #[rustfmt::skip]
 pub const TOKEN: Section = Section {
@@ -211,10 +211,10 @@ pub const POLICIES: Section = Section {
     title: "Policy source",
     about: "The long form of `policies`, with either `folder` or `git`. After an invalid commit the last valid one stays in force.",
     keys: &[
-        key("folder", PATH, "", "A folder of policy files."),
+        key("folder", PATH, "", "A directory of policy files."),
         key("git", Text("URL or path"), "", "A git repository. The address must not contain a password."),
         key("branch", TEXT, "`main`", "The branch to follow.").with(&["git"]),
-        key("path", PATH, "`policies`", "The folder or file inside the repository; `.` is its top.").with(&["git"]),
+        key("path", PATH, "`policies`", "The directory or file inside the repository; `.` is its top.").with(&["git"]),
         key("every", Duration, "`2m`", "How often the branch is fetched; at least `10s`.").with(&["git"]),
         key("key", Either(&[PATH, Keys(&SSH_KEY)]), "", "The private SSH key for the repository.").with(&["git"]),
         key("known_hosts", PATH, "", "A file with the SSH host key of the server.").with(&["git"]),
@@ -301,7 +301,7 @@ pub const METER: Section = Section {
     about: "The long form of `state` or `watts` in an entry of `ways`, for a request that needs more than a URL.",
     keys: &[
         REQUEST_URL, METHOD, BODY,
-        key("json", POINTER, "the whole answer", "Where the value is in the answer, such as `/state`."),
+        key("json", POINTER, "the whole response", "Where the value is in the response, such as `/state`."),
     ],
 };
 
@@ -311,7 +311,7 @@ pub const PAGE: Section = Section {
     about: "The web UI uses plain HTTP. Outside a network that you trust, put a proxy with TLS in front of it.",
     keys: &[
         key("listen", ADDRESS, REQUIRED, "Where it listens, such as `127.0.0.1:8010`."),
-        key("password", SECRET, "", "The password for its buttons; at least 8 characters. Without one the page is read-only."),
+        key("password", SECRET, "", "The password for its buttons; at least 8 characters. Without one the web UI is read-only."),
         key("private", Flag, "`false`", "With `true`, visitors must log in before the web UI shows anything."),
         key("url", Text("URL"), "", "The URL at which browsers reach the web UI, which spot needs for links to it. With this key, notifications have a link that keeps a host on for another hour."),
         key("names", OneOrMore(&Text("name")), "", "Further host names under which browsers may open the web UI. IP addresses and local names are always accepted."),
@@ -365,9 +365,9 @@ pub const SIGNAL: Section = Section {
     about: "An entry of `signals`, read from a `url`, from a UPS by `nut`, or at a TCP `port`.",
     keys: &[
         key("url", URL, "", "The address that returns the value."),
-        key("json", POINTER, "the whole answer", "Where the value is in the answer, such as `/state`.").with(&["url"]),
+        key("json", POINTER, "the whole response", "Where the value is in the response, such as `/state`.").with(&["url"]),
         key("count", Text("JSONPath"), "", "The value is the number of matches of this JSONPath (RFC 9535, without `match()` and `search()`), such as `$[?@.NowPlayingItem]`.").with(&["url"]),
-        key("list", Keys(&LIST), "", "The answer is a list with times, such as hourly prices. If `url` or `post` contains `{date}`, spot sends one request with today's date and one with tomorrow's.").with(&["url"]),
+        key("list", Keys(&LIST), "", "The response is a list with times, such as hourly prices. If `url` or `post` contains `{date}`, spot sends one request with today's date and one with tomorrow's.").with(&["url"]),
         key("post", Text("JSON"), "", "A body that is sent by POST.").with(&["url"]),
         key("token", SECRET, "", "A bearer token.").with(&["url"]),
         key("headers", Named(&Either(&[TEXT, SECRET])), "", "Further headers of the request, such as `X-Api-Key`.").with(&["url"]),
@@ -382,9 +382,9 @@ pub const SIGNAL: Section = Section {
 #[rustfmt::skip]
 pub const LIST: Section = Section {
     title: "Timed list",
-    about: "`list` of a signal: where the list is in the answer, and what its fields are called.",
+    about: "`list` of a signal: where the list is in the response, and what its fields are called.",
     keys: &[
-        key("at", OneOrMore(&POINTER), "the whole answer", "Where the list is in the answer. If you give several pointers, their lists are joined."),
+        key("at", OneOrMore(&POINTER), "the whole response", "Where the list is in the response. If you give several pointers, their lists are joined."),
         key("start", Text("field"), "the entry's key", "The field with the time at which an entry begins, as RFC 3339 or Unix time."),
         key("end", Text("field"), "the next start", "The field with the time at which an entry ends."),
         key("value", Text("field"), "the entry itself", "The field with the value of an entry, such as its price."),

@@ -404,7 +404,7 @@ impl<'f> ConfigReader<'f> {
                 self.fault(
                     at,
                     format!(
-                        "`within` of {what} must be at most {most}s; a later answer is too old"
+                        "`within` of {what} must be at most {most}s; a later response is too old"
                     ),
                 )
             }

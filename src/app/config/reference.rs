@@ -10,11 +10,11 @@ const HEAD: &str = "# spot.yaml
 
 `spot check spot.yaml` checks the file without reading its secrets, and `spot schema config`
 prints a JSON Schema for editors. `systemctl reload spot` (SIGHUP) applies a change without
-ending leases or connections at doors; a faulty file changes nothing. A restart is needed for a new
+ending leases or connections at doors; an invalid file changes nothing. A restart is needed for a new
 or changed systemd credential or environment variable, and for a change of RESTART_KEYS.
 `/usr/share/doc/spot/examples/spot.yaml` is a commented example.
 
-Relative paths start at the folder of the file. An unknown key is an error. A duration is a number
+Relative paths start at the directory of the file. An unknown key is an error. A duration is a number
 with its unit, such as `90s`, `10m` or `4h30m`.
 ";
 

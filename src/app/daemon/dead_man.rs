@@ -56,7 +56,7 @@ pub(super) async fn call(
         let request = async {
             match client.get(dead_man.url.reveal()).send().await {
                 Ok(answer) if answer.status().is_success() => Ok(()),
-                Ok(answer) => Err(format!("it answers {}", answer.status())),
+                Ok(answer) => Err(format!("it responds with {}", answer.status())),
                 Err(why) => Err(cause(why)),
             }
         };

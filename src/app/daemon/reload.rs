@@ -100,12 +100,12 @@ impl RunningConfig {
         let (sentence, remedy) = match state.difference_from(&self.config_file)? {
             Outdated::Faulty(fault) => (
                 format!(
-                    "the service still runs on the old {config_file}, because the new one has a \
-                     fault: {fault}"
+                    "the service still runs on the old {config_file}, because the new one has an \
+                     error: {fault}"
                 ),
                 format!(
                     "correct it before the next restart; `spot check {config_file}` shows every \
-                     fault"
+                     error"
                 ),
             ),
             Outdated::Refused(why) => (

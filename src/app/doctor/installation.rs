@@ -47,7 +47,7 @@ pub(super) async fn installation(config: &Config, findings: &mut DoctorFindings)
 fn mode(config: &Config, findings: &mut DoctorFindings) {
     let mut results = findings.start("mode", "`mode` in spot.yaml");
     match config.mode {
-        Mode::Act => results.good("mode act: spot carries out its plans"),
+        Mode::Act => results.good("spot is active (`mode: act`) and carries out its plans"),
         Mode::DryRun => results.warning(
             "dry run: spot only reports what it would do",
             "write `mode: act` into spot.yaml when you are satisfied with its plans",
@@ -127,7 +127,7 @@ async fn fetches_of_service(config: &Config, results: &mut CheckRecorder<'_>) {
     if let Some(refused) = policy.refused {
         results.warning(
             format!("the newest commit was refused: {}", escaped(&refused)),
-            "correct it and push; spot check shows every fault in the commit that was fetched last",
+            "correct it and push; spot check shows every error in the commit that was fetched last",
         );
     }
 }

@@ -100,7 +100,9 @@ async fn try_check(
         Ok(true) => results.good(format!("`{check_name}` reports {name} as in use")),
         Ok(false) => results.good(format!("`{check_name}` reports {name} as idle")),
         Err(why) => results.fault(
-            format!("`{check_name}` gives no clear answer, so {name} is never powered off: {why}"),
+            format!(
+                "`{check_name}` gives no clear response, so {name} is never powered off: {why}"
+            ),
             "a command exits with 0 for in use and with 1 for idle; a URL answers 200, or 204 for \
              idle",
         ),

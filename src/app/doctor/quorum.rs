@@ -63,7 +63,7 @@ fn standalone(doctor: &DoctorContext<'_>, host: &HostName, findings: &mut Doctor
         ),
         unanswered => {
             let why =
-                unanswered.and_then(Result::err).unwrap_or_else(|| "no answer in time".into());
+                unanswered.and_then(Result::err).unwrap_or_else(|| "no response in time".into());
             results.fault(
                 format!("it is not known whether {host} is in a cluster, so it stays on: {why}"),
                 format!("`pvesh get /cluster/config/join` on {host} shows what PVE answers"),

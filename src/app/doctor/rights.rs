@@ -33,7 +33,7 @@ pub(super) async fn rights(doctor: &DoctorContext<'_>, findings: &mut DoctorFind
         Some(Err(why)) => doctor.cause_suffix(&why),
         Some(Ok(_)) | None => String::new(),
     };
-    let sentence = format!("the rights of the API token are not known{why}");
+    let sentence = format!("the permissions of the API token are not known{why}");
     findings.start("rights", HOW).unknown(sentence, FIX_EARLIER_PROBLEM);
 }
 
@@ -80,7 +80,7 @@ impl<'a> Account<'a> {
             }
             (lacking, true) => {
                 let why = format!(
-                    "the user {user} lacks these rights too, and a new ACL on {path} would \
+                    "the user {user} lacks these permissions too, and a new ACL on {path} would \
                      replace its others"
                 );
                 let so =
@@ -126,7 +126,7 @@ async fn report_missing(
             row!(COMMANDS, "rights/read_only", hosts = scope.sleepers.join(" ")),
         );
     } else if by_path.is_empty() {
-        results.good("the API token has all rights that spot needs");
+        results.good("the API token has all permissions that spot needs");
     }
     if !kept_on.is_empty() {
         results.add(
@@ -150,7 +150,7 @@ async fn report_missing(
         results.fault(
             format!("the API token lacks {} on {path} ({})", names.join(" "), uses.join("; ")),
             format!(
-                "on any host (`spot rights {}` prints the commands for all rights):{}",
+                "on any host (`spot rights {}` prints the commands for all permissions):{}",
                 scope.sleepers.join(" "),
                 account.grant_commands(role, &path, &names)
             ),
@@ -256,11 +256,11 @@ fn report_excess(
         };
         results.warning(
             format!(
-                "the API token has rights that spot never uses: {}",
+                "the API token has permissions that spot never uses: {}",
                 examples.join(", ") + &more
             ),
             format!(
-                "`spot rights` prints the commands that create a user with only the rights that \
+                "`spot rights` prints the commands that create a user with only the permissions that \
                  spot needs; the present user is {user}"
             ),
         );

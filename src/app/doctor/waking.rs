@@ -247,7 +247,7 @@ fn check_card(
         if !host.macs.is_empty() && doctor.reports.get(name).is_some_and(Result::is_ok) {
             results.unknown(
                 format!(
-                    "the report of {name} has no physical card with its MAC address, so none was \
+                    "the report of {name} has no physical NIC with its MAC address, so none was \
                      checked"
                 ),
                 format!("`ethtool IFACE` on {name} should show `Wake-on: g`"),
@@ -259,7 +259,7 @@ fn check_card(
     if let Some(mac) = reported.unnamed_mac(&host.macs) {
         results.warning(
             format!(
-                "card {card} of {name} is in a bond, and may listen only for its own address when \
+                "NIC {card} of {name} is in a bond, and may listen only for its own address when \
                  off"
             ),
             format!("add {mac} to the list under `mac:` of {name} in its policy"),
@@ -283,7 +283,7 @@ fn report_faultless_card(name: &HostName, reported: &WakeCard, results: &mut Che
     if reported.wol == WolState::Unknown {
         results.unknown(
             format!(
-                "the report of {name} does not say whether Wake-on-LAN is enabled on its card \
+                "the report of {name} does not say whether Wake-on-LAN is enabled on its NIC \
                  {card}"
             ),
             format!(
@@ -293,7 +293,7 @@ fn report_faultless_card(name: &HostName, reported: &WakeCard, results: &mut Che
     } else if reported.wakes_on_traffic {
         results.warning(
             format!(
-                "card {card} also wakes {name} on ordinary network activity, so {name} may not \
+                "NIC {card} also wakes {name} on ordinary network activity, so {name} may not \
                  stay off"
             ),
             format!(
@@ -302,7 +302,7 @@ fn report_faultless_card(name: &HostName, reported: &WakeCard, results: &mut Che
             ),
         );
     } else {
-        results.good(format!("Wake-on-LAN is enabled on card {card} of {name}"));
+        results.good(format!("Wake-on-LAN is enabled on NIC {card} of {name}"));
     }
 }
 
@@ -316,7 +316,7 @@ fn card_fault(
     let (sentence, mut remedy) = match reported.wol {
         WolState::Armed | WolState::Unknown => return None,
         WolState::Disarmed => (
-            format!("Wake-on-LAN is disabled on card {card} of {name}"),
+            format!("Wake-on-LAN is disabled on NIC {card} of {name}"),
             format!(
                 "enable it now, as root on {name}:\n    ethtool -s {card} wol g\n\
                 To enable it after every boot, add this line below `iface {card}` in \
@@ -324,25 +324,23 @@ fn card_fault(
             ),
         ),
         WolState::Unplugged => (
-            format!("card {card} of {name} has no link, so no wake-up packet reaches it"),
+            format!("NIC {card} of {name} has no link, so no wake-up packet reaches it"),
             format!(
-                "check its cable, or write the address of a connected card as `mac:` of {name}."
+                "check its cable, or write the address of a connected NIC as `mac:` of {name}."
             ),
         ),
         WolState::Unshown | WolState::Unsupported => (
-            format!(
-                "card {card} of {name} does not support magic packets, according to its driver"
-            ),
-            "turn on Wake-on-LAN in the firmware; or use another card, a BMC or a smart plug"
+            format!("NIC {card} of {name} does not support magic packets, according to its driver"),
+            "turn on Wake-on-LAN in the firmware; or use another NIC, a BMC or a smart plug"
                 .to_owned(),
         ),
         WolState::Missing => {
             let report = doctor.reports.get(name).and_then(|report| report.as_ref().ok());
             let cards = list_cards(doctor, name, report.map_or(&[], |report| &report.nics));
             (
-                format!("no physical card of {name} has the MAC address of its policy"),
+                format!("no physical NIC of {name} has the MAC address of its policy"),
                 format!(
-                    "write a card's address as `mac:` of {name}, not that of a bridge; its cards: \
+                    "write a NIC's address as `mac:` of {name}, not that of a bridge; its NICs: \
                      {cards}"
                 ),
             )
@@ -424,10 +422,10 @@ fn check_test_wake(
 
 fn how_to_enable_and_test(name: &HostName, interface: &str, test: &str) -> String {
     format!(
-        "enable Wake-on-LAN on its card, now and after every boot, then test it:\n    \
+        "enable Wake-on-LAN on its NIC, now and after every boot, then test it:\n    \
         ssh root@{name} ethtool -s {interface} wol g\n    {test}\n\
         In /etc/network/interfaces it belongs under `iface {interface}` as `post-up \
-        /usr/sbin/ethtool -s $IFACE wol g`. A card outside any bridge also needs the line \
+        /usr/sbin/ethtool -s $IFACE wol g`. A NIC outside any bridge also needs the line \
         `auto {interface}`. The firmware must allow waking by network, too."
     )
 }

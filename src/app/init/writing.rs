@@ -208,7 +208,7 @@ impl InitPaths {
 
     fn spot_yaml(&self, draft: &InitAnswers) -> String {
         let mut out = format!(
-            "# How spot reaches cluster {}. The policies say when its hosts run.\n# Relative paths start at this file's folder.\n\n{}hosts:\n",
+            "# How spot reaches cluster {}. The policies say when its hosts run.\n# Relative paths start at this file's directory.\n\n{}hosts:\n",
             quoted_comment(&draft.cluster),
             match draft.authority {
                 Some(_) => VOUCHED,

@@ -90,7 +90,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 say(&format!("    systemctl disable --now {unit}; apt purge spot"))?
             }
             Some(unit) => say(&format!("    systemctl disable --now {unit}"))?,
-            None => say("    # end `spot run`, and delete the folder of its spot.yaml")?,
+            None => say("    # end `spot run`, and delete the directory of its spot.yaml")?,
         }
         if token::is_of_own_user(&config.access.token) {
             if self.system.pve()?.is_none() {

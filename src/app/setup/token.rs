@@ -212,7 +212,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         if !change.grants.is_empty() {
             let hosts = list(self.sleepers.iter().map(|(host, _)| host));
             say(&format!(
-                "The token now needs the rights to move, stop and start guests. It may also power \
+                "The token now needs the permissions to move, stop and start guests. It may also power \
                  off {hosts}, and no other host."
             ))?;
         }
@@ -242,7 +242,9 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
         if !remaining.grants.is_empty() {
             let paths = list(remaining.grants.iter().map(|(path, _)| path));
-            say(&format!("The token still lacks rights on {paths}, so no wake can be tested."))?;
+            say(&format!(
+                "The token still lacks permissions on {paths}, so no wake can be tested."
+            ))?;
             return Err(Unfinished.into());
         }
         Ok(())

@@ -112,7 +112,7 @@ impl DeviceClient {
             _ if error.is_connect() || error.is_builder() => {
                 TransportError::Unreached(format!("{to} cannot be reached: {why}"))
             }
-            _ => TransportError::Lost(format!("{to} gave no whole answer: {why}")),
+            _ => TransportError::Lost(format!("{to} sent an incomplete response: {why}")),
         }
     }
 }

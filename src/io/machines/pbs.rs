@@ -34,7 +34,7 @@ pub async fn uptime(
 ) -> Result<Option<u64>, TransportError> {
     let reply = link.fetch(api.at(STATUS).call(name, READ_LIMIT)).await?;
     if (502..=504).contains(&reply.status) {
-        return Err(TransportError::Unreached(format!("{name} answers {}", reply.status)));
+        return Err(TransportError::Unreached(format!("{name} responds with {}", reply.status)));
     }
     let status: Option<Value> = serde_json::from_str(&reply.body).ok();
     Ok(status.and_then(|status| status["data"]["uptime"].as_u64()))
@@ -62,7 +62,7 @@ pub async fn tasks(
     }
     let status = status?;
     let tasks = tasks?;
-    let unknown = || format!("the answer of {name} is not that of a Proxmox Backup Server");
+    let unknown = || format!("the response of {name} is not that of a Proxmox Backup Server");
     let label = |task: &Value| {
         let kind = task["worker_type"].as_str().unwrap_or("a task").replace('_', " ");
         task["worker_id"].as_str().map_or(kind.clone(), |id| format!("{kind} of {id}"))

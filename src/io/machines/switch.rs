@@ -29,7 +29,7 @@ impl SwitchControl {
         let Some(meter) = &urls.meter else { return Ok(None) };
         let pointer = meter.json.as_deref().unwrap_or_default();
         let watts = web::milliwatts(&value(link, name, meter).await?);
-        watts.map(Some).ok_or_else(|| format!("the answer of {name} has no watts at `{pointer}`"))
+        watts.map(Some).ok_or_else(|| format!("the response of {name} has no watts at `{pointer}`"))
     }
 
     /// `None` if it has no state that can be read.

@@ -40,7 +40,7 @@ fn only_an_unbroken_row_of_readings_proves_a_machine_off() {
     };
     assert!(proves(vec![reading(Some(true))]));
     assert!(!proves(vec![]), "nobody looked in between");
-    for middle in [reading(Some(false)), reading(None), Err("no answer".into())] {
+    for middle in [reading(Some(false)), reading(None), Err("no response".into())] {
         assert!(
             !proves(vec![reading(Some(true)), middle.clone(), reading(Some(true))]),
             "{middle:?}"

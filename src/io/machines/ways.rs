@@ -46,13 +46,27 @@ enum Device<'a, L> {
 impl<'a, L: MachineLink> Ways<'a, L> {
     fn device(&self, name: &'a str) -> Result<Device<'a, L>, String> {
         let Ways { link, setup, paths } = *self;
-        Ok(match setup.ways.get(name).ok_or_else(|| format!("spot.yaml names no way {name}"))? {
-            PowerDevice::Redfish(url) => Device::Redfish(RedfishBmc { link, name, url, paths }),
-            PowerDevice::Ipmi { address, port, user, password, options } => {
-                Device::Ipmi(IpmiBmc { link, name, address, port: *port, user, password, options })
-            }
-            PowerDevice::Urls(switch) => Device::Switch(switch),
-        })
+        Ok(
+            match setup
+                .ways
+                .get(name)
+                .ok_or_else(|| format!("spot.yaml names no wake method {name}"))?
+            {
+                PowerDevice::Redfish(url) => Device::Redfish(RedfishBmc { link, name, url, paths }),
+                PowerDevice::Ipmi { address, port, user, password, options } => {
+                    Device::Ipmi(IpmiBmc {
+                        link,
+                        name,
+                        address,
+                        port: *port,
+                        user,
+                        password,
+                        options,
+                    })
+                }
+                PowerDevice::Urls(switch) => Device::Switch(switch),
+            },
+        )
     }
 
     pub async fn read(&self, name: &'a str) -> Result<PowerReading, String> {

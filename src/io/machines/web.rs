@@ -44,7 +44,7 @@ pub fn document(call: &WebCall, reply: &WebReply) -> Result<Value, String> {
         return Err(refusal(call, reply));
     }
     serde_json::from_str(&reply.body)
-        .map_err(|_| format!("the answer of {} is not valid JSON", call.to))
+        .map_err(|_| format!("the response of {} is not valid JSON", call.to))
 }
 
 /// What the status means, and what the device itself says.
@@ -61,7 +61,7 @@ pub fn refusal(call: &WebCall, reply: &WebReply) -> String {
         301..=308 => {
             format!("{to} redirects elsewhere ({status}); write that address in spot.yaml")
         }
-        _ => format!("{to} answers {status}"),
+        _ => format!("{to} responds with {status}"),
     };
     let credential =
         call.authorization.as_deref().and_then(|header| Some(header.split_once(' ')?.1));

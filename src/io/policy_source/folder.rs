@@ -309,7 +309,7 @@ mod tests {
             let said: Vec<String> = reading.faults.iter().map(|f| f.message.clone()).collect();
             assert!(said.iter().any(|said| said.contains(expected)), "{expected}: {said:?}");
         };
-        says("no policy file in this folder");
+        says("no policy file in this directory");
         write(folder.path(), "a.yaml", GOOD.as_bytes());
         write(folder.path(), "b.yaml", b"hosts:\n  h\xff: {}\n");
         says("line 2 is not UTF-8");

@@ -42,17 +42,17 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
     let mut body = Vec::new();
     while let Some(part) = answer.chunk().await.map_err(cause)? {
         if body.len() + part.len() > LARGEST_BYTES {
-            return Err(format!("the answer is larger than {} MiB", LARGEST_BYTES >> 20));
+            return Err(format!("the response is larger than {} MiB", LARGEST_BYTES >> 20));
         }
         body.extend_from_slice(&part);
     }
     let status = answer.status();
     if status.is_success() {
-        return String::from_utf8(body).map_err(|_| "the answer is not text".to_owned());
+        return String::from_utf8(body).map_err(|_| "the response is not text".to_owned());
     }
     Err(match refusal(request, &String::from_utf8_lossy(&body)) {
-        Some(why) => format!("the source answers {status}: {why}"),
-        None => format!("the source answers {status}"),
+        Some(why) => format!("the source responds with {status}: {why}"),
+        None => format!("the source responds with {status}"),
     })
 }
 
@@ -110,9 +110,11 @@ pub(super) fn value(body: &str, pointer: Option<&str>) -> Result<String, String>
     match json::parse(body, pointer.split('/').count())?.pointer(pointer) {
         Some(Value::String(text)) => Ok(text.clone()),
         Some(Value::Array(items)) => Ok(items.len().to_string()),
-        Some(Value::Object(_)) => Err(format!("`{pointer}` leads to a whole object in the answer")),
+        Some(Value::Object(_)) => {
+            Err(format!("`{pointer}` leads to a whole object in the response"))
+        }
         Some(plain @ (Value::Null | Value::Bool(_) | Value::Number(_))) => Ok(plain.to_string()),
-        None => Err(format!("there is nothing at `{pointer}` in the answer")),
+        None => Err(format!("there is nothing at `{pointer}` in the response")),
     }
 }
 

@@ -34,11 +34,11 @@ fn levels_read_by(path: &JsonPath) -> usize {
 
 /// The document, in which the lists and objects below the first `levels` are empty.
 pub(super) fn parse(body: &str, levels: usize) -> Result<Value, String> {
-    let invalid = |why| format!("the answer is not valid JSON: {why}");
+    let invalid = |why| format!("the response is not valid JSON: {why}");
     serde_json::from_str::<IgnoredAny>(body).map_err(invalid)?;
     let kept = upper_levels(body, levels).ok_or_else(|| {
         format!(
-            "the answer has too many items to be read in {} MiB of memory; ask the source for fewer",
+            "the response has too many items to be read in {} MiB of memory; ask the source for fewer",
             LARGEST_TREE_BYTES >> 20
         )
     })?;

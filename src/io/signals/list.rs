@@ -63,11 +63,11 @@ impl ListFormat {
             }
         }
         if !found {
-            return Err(format!("there is nothing at `{}` in the answer", self.at.join("`, `")));
+            return Err(format!("there is nothing at `{}` in the response", self.at.join("`, `")));
         }
         let periods = to_periods(&entries);
         if periods.is_empty() {
-            return Err("the list in the answer is empty".into());
+            return Err("the list in the response is empty".into());
         }
         Ok(periods)
     }
@@ -78,14 +78,16 @@ impl ListFormat {
             Value::Array(rows) => return Ok(rows.iter().map(|row| (None, row.clone())).collect()),
             Value::Object(fields) => fields,
             _ => {
-                return Err(format!("`{at}` leads to a single value in the answer, not to a list"));
+                return Err(format!(
+                    "`{at}` leads to a single value in the response, not to a list"
+                ));
             }
         };
         let Some(start) = &self.start else {
             return Ok(fields.iter().map(|(key, row)| (Some(key.as_str()), row.clone())).collect());
         };
         let Some(times) = fields.get(start).and_then(Value::as_array) else {
-            return Err(format!("`{at}` leads to no list in the answer{}", field_hint(list)));
+            return Err(format!("`{at}` leads to no list in the response{}", field_hint(list)));
         };
         Ok((0..times.len()).map(|index| (None, row_from_columns(fields, index))).collect())
     }
@@ -283,7 +285,7 @@ mod tests {
         for (body, at, fields, why) in [
             (rows, "/x", ["begin", "", "price"], "nothing at `/x`"),
             (rows, "/n", ["begin", "", "price"], "a single value"),
-            (rows, "", ["begin", "", "price"], "no list in the answer; it has `d`, `n`"),
+            (rows, "", ["begin", "", "price"], "no list in the response; it has `d`, `n`"),
             (rows, "/d", ["start", "", "price"], "no `start`; it has `begin`, `price`"),
             (rows, "/d", ["", "", "price"], "say by `start:`"),
             (rows, "/d", ["begin", "", ""], "say by `value:`"),

@@ -16,7 +16,7 @@ pub(super) async fn read(
     ups: &str,
     variable: &str,
 ) -> Result<String, String> {
-    let lost = |why: std::io::Error| format!("{server}:{port} gives no answer: {why}");
+    let lost = |why: std::io::Error| format!("{server}:{port} does not respond: {why}");
     let mut stream = Resolver::shared().connect(server, port).await.map_err(lost)?;
     stream.write_all(format!("GET VAR {ups} {variable}\n").as_bytes()).await.map_err(lost)?;
     let mut line = String::new();
@@ -37,14 +37,14 @@ fn value(line: &str, ups: &str, variable: &str) -> Result<String, String> {
                 format!("the NUT server's driver does not reach UPS `{ups}`")
             }
             "ACCESS-DENIED" => "the NUT server refuses this machine".into(),
-            other => format!("the NUT server answers {other}"),
+            other => format!("the NUT server responds with {other}"),
         });
     }
     let quoted = line.strip_prefix(&format!("VAR {ups} {variable} \""));
     match quoted.and_then(|rest| rest.strip_suffix('"')) {
         Some(value) => Ok(value.replace("\\\"", "\"").replace("\\\\", "\\")),
         None if line.is_empty() => Err("the NUT server closed the connection".into()),
-        None => Err("the answer is not that of a NUT server".into()),
+        None => Err("the response is not that of a NUT server".into()),
     }
 }
 

@@ -71,14 +71,14 @@ fn end_of_lease(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> Entry {
             format!("guest {guest} was shut down {} ago", about(stays_after(facts, guest)))
         }
     } else {
-        "its time is over".to_owned()
+        "it has expired".to_owned()
     };
     lease.ended(host, why, None)
 }
 
 fn ended_pauses(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let is_over = |pause: &Pause| pause::down_or_idle(facts, host, pause).is_none();
-    facts.ledger.host(host).end_pauses(host, "its time is over", is_over)
+    facts.ledger.host(host).end_pauses(host, "it has expired", is_over)
 }
 
 fn ended_bookings(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
@@ -90,7 +90,7 @@ fn ended_bookings(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let ended = |booking| Entry::OffBookingEnded {
         host: host.clone(),
         booking,
-        why: "its time is over".to_owned(),
+        why: "it has expired".to_owned(),
     };
     over.cloned().map(ended).collect()
 }
@@ -100,7 +100,7 @@ fn ended_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
     // With `enforce`, a manual shutdown does not keep its host off, so it has no end to report.
     let respects_shutdowns = facts.policy.host(host).is_some_and(|settings| !settings.enforce);
     (respects_shutdowns && pause::manual_shutdown(facts, host).is_none())
-        .then(|| Entry::ShutdownEnded { host: host.clone(), why: "its time is over".to_owned() })
+        .then(|| Entry::ShutdownEnded { host: host.clone(), why: "it has expired".to_owned() })
 }
 
 fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Option<Entry> {

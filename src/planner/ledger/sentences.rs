@@ -577,7 +577,7 @@ impl fmt::Display for Entry {
 
 /// The end of a lease or a pause, in whole seconds.
 fn end(until: Option<Timestamp>) -> String {
-    until.map_or("its next window opens".into(), |until| format!("{until:.0}"))
+    until.map_or("its next window starts".into(), |until| format!("{until:.0}"))
 }
 
 /// `text` with `prefix` in front of it; nothing if there is no text.
@@ -676,17 +676,17 @@ fn host_up(host: &HostName, how: BootCause, stays_on_until: Option<Timestamp>) -
 
 fn wake_card_seen(host: &HostName, card: &str, wol: WolState) -> String {
     match wol {
-        WolState::Armed => format!("Wake-on-LAN is enabled on card {card} of {host}"),
-        WolState::Disarmed => format!("Wake-on-LAN is disabled on card {card} of {host}"),
+        WolState::Armed => format!("Wake-on-LAN is enabled on NIC {card} of {host}"),
+        WolState::Disarmed => format!("Wake-on-LAN is disabled on NIC {card} of {host}"),
         WolState::Missing => {
             format!("no network card of {host} has the MAC address of its policy")
         }
-        WolState::Unplugged => format!("card {card} of {host} has no link"),
+        WolState::Unplugged => format!("NIC {card} of {host} has no link"),
         WolState::Unshown | WolState::Unsupported => {
-            format!("card {card} of {host} does not support magic packets")
+            format!("NIC {card} of {host} does not support magic packets")
         }
         WolState::Unknown => {
-            format!("card {card} of {host} has the MAC address of its policy")
+            format!("NIC {card} of {host} has the MAC address of its policy")
         }
     }
 }
@@ -772,7 +772,7 @@ fn short_commit(commit: &str) -> &str {
 /// The next run of each job that has one.
 fn backup_jobs(jobs: &[BackupJob]) -> String {
     let next = |job: &BackupJob| {
-        let storage = job.storage.as_deref().unwrap_or("a folder");
+        let storage = job.storage.as_deref().unwrap_or("a directory");
         job.next_run.map(|at| format!("{} to {storage} at {at}", job.id))
     };
     let coming: Vec<String> = jobs.iter().filter_map(next).collect();

@@ -504,7 +504,7 @@ fn a_guest_that_is_started_again_right_after_its_shutdown_was_started_manually()
 #[test]
 fn a_request_without_an_answer_claims_no_later_task_of_its_guest() {
     let request = Request::StartGuest { guest: GUEST, kind: GuestKind::Vm, host: host3() };
-    let answer = RequestResult::Ambiguous { sentence: "no answer within 10 s".into() };
+    let answer = RequestResult::Ambiguous { sentence: "no response within 10 s".into() };
     let events = [
         (
             20,

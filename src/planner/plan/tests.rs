@@ -115,7 +115,7 @@ fn observation(rng: &mut Rng) -> Observation {
     seen.config_version = Some(4);
     seen.seen_from = Some(host(0));
     if rng.u8(..10) == 0 {
-        seen.gaps.push(Gap { what: "resources".into(), why: "no answer".into() });
+        seen.gaps.push(Gap { what: "resources".into(), why: "no response".into() });
     }
     for (index, name) in HOSTS.iter().enumerate() {
         let member = if index == 0 { Some(true) } else { one_of(rng, &[Some(true), Some(false)]) };

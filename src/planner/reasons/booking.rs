@@ -57,7 +57,7 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
                 entries.push(Lease { tag, ..booked.clone() }.granted(host));
             } else if !facts.is_clock_in_doubt() {
                 // While the clock is in doubt, a booking may begin, but is never dropped as over.
-                entries.push(booked.unbooked(host, "its time is over".to_owned()));
+                entries.push(booked.unbooked(host, "it has expired".to_owned()));
             }
         }
     }

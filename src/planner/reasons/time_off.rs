@@ -27,7 +27,7 @@ pub struct DelayedWindow {
 
 impl DelayedWindow {
     pub fn sentence(&self, host: &HostName) -> String {
-        format!("{host} is not woken before that time is over, so it will be {self}")
+        format!("{host} is not woken before then, so it will be {self}")
     }
 }
 

@@ -85,7 +85,7 @@ impl Preview<'_> {
         let host = self.host;
         let Range { start, end } = self.times_with_vote().into_iter().next()?;
         Some(format!(
-            "{host} must stay on from {start:.0} until {end:.0} all the same, because the \
+            "{host} must stay on from {start:.0} until {end:.0} anyway, because the \
              cluster needs its vote for the quorum, unless another host takes that over"
         ))
     }

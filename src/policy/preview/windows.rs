@@ -105,7 +105,7 @@ pub(super) fn dated(before: &Policy, after: &Policy, now: Timestamp, changes: &m
     }
     for (policy, Opening { opens, closes }) in is.difference(&was) {
         let length = length(closes.map_or(HORIZON, |at| at.duration_since(*opens)).unsigned_abs());
-        changes.push(format!("policy {policy} opens once, at {opens}, for {length}"));
+        changes.push(format!("the schedule {policy} starts once, at {opens}, for {length}"));
     }
 }
 

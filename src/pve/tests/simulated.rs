@@ -237,7 +237,7 @@ fn a_failing_relay_is_reported_and_the_wake_continues() {
             let RequestResult::Sent { packets: 1, failures, .. } =
                 home.backend.perform(&wake).await
             else {
-                panic!("our own packet is sent all the same")
+                panic!("our own packet is sent anyway")
             };
             assert!(failures[0].contains(told), "{failures:?}");
         }

@@ -62,7 +62,7 @@ impl Transport for Spoiling {
                 self.clock.pass_until(began + limit).await;
                 let seconds = limit.as_secs();
                 return Err(TransportError::Lost(format!(
-                    "host2 gave no answer within {seconds} s"
+                    "host2 did not respond within {seconds} s"
                 )));
             }
         };

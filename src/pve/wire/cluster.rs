@@ -89,12 +89,12 @@ fn status(body: &[u8], lone_host: LoneHost) -> Result<ClusterStatus, String> {
         return Ok(ClusterStatus { name, quorate: true, config_version: None, nodes });
     }
     let cluster = cluster.ok_or(
-        "its answer shows no cluster: its cluster file system is not running, or it is standalone \
+        "its response shows no cluster: its cluster file system is not running, or it is standalone \
          and spot.yaml lacks `standalone: true`",
     )?;
     let quorate = cluster.quorate.ok_or("`quorate` is missing or garbled")?;
     if nodes.is_empty() {
-        return Err("its answer lists no hosts".into());
+        return Err("its response lists no hosts".into());
     }
     Ok(ClusterStatus { name: cluster.name, quorate, config_version: cluster.version, nodes })
 }

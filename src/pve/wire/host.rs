@@ -194,7 +194,7 @@ pub fn ceph_disks(body: &[u8], node: &str) -> Result<Vec<u64>, String> {
         }
     }
     let tree = data::<serde_json::Value>(body)?;
-    let root = tree.get("root").ok_or("the answer holds no tree of disks")?;
+    let root = tree.get("root").ok_or("the response holds no tree of disks")?;
     let mut found = Vec::new();
     let is_below_host = false;
     collect_osds(root, node, is_below_host, &mut found);

@@ -63,7 +63,7 @@ impl RemoteService {
         let warning = format!(
             "Warning: the API token goes to {url} unencrypted, so others in the network can read it"
         );
-        Some((warning, "put a proxy with TLS in front of the page, and use https://".to_owned()))
+        Some((warning, "put a proxy with TLS in front of the web UI, and use https://".to_owned()))
     }
 
     /// Sends one request, and returns its answer for reading.
@@ -96,9 +96,9 @@ impl RemoteService {
         let not_from_spot = || {
             refused(
                 format!(
-                    "{url} answers with {status}, but the answer does not come from spot's API"
+                    "{url} answers with {status}, but the response does not come from spot's API"
                 ),
-                "check SPOT_URL, a proxy in front of the page, and that the service is not an \
+                "check SPOT_URL, a proxy in front of the web UI, and that the service is not an \
                  older version",
             )
         };

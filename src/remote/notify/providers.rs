@@ -253,12 +253,12 @@ async fn post(
     match status {
         status if status.is_success() => Ok(()),
         StatusCode::FORBIDDEN | StatusCode::NOT_FOUND => {
-            Err(SendError::Doubtful(format!("it answers {status}")))
+            Err(SendError::Doubtful(format!("it responds with {status}")))
         }
         status if status.is_client_error() && !is_temporary => {
-            Err(SendError::Permanent(format!("it answers {status}")))
+            Err(SendError::Permanent(format!("it responds with {status}")))
         }
-        status => Err(SendError::Temporary(format!("it answers {status}"))),
+        status => Err(SendError::Temporary(format!("it responds with {status}"))),
     }
 }
 

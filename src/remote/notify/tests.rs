@@ -229,7 +229,7 @@ fn only_a_gap_in_the_poll_keeps_a_problem_from_ending() {
     for (what, notices) in [("machine nas", 2), ("resources", 1)] {
         let moment = Moment { civil: at(0), monotonic: Duration::ZERO };
         let mut seen = Observation::blank(moment);
-        seen.gaps.push(Gap { what: what.into(), why: "no answer".into() });
+        seen.gaps.push(Gap { what: what.into(), why: "no response".into() });
         let service = ServiceState::new("home", Mode::Act, Here::Outside);
         let Status { gaps, poll_has_gap, .. } =
             Status::of(None, &seen, &Ledger::default(), &Plan::default(), &service);

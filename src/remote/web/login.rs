@@ -54,13 +54,13 @@ async fn log_in(
         Err(refusal) => {
             let (status, why) = match refusal {
                 LoginRefusal::Wrong => {
-                    tracing::warn!("{from} gave a wrong password to the page");
+                    tracing::warn!("{from} gave a wrong password to the web UI");
                     (StatusCode::FORBIDDEN, "The password is wrong.".to_owned())
                 }
                 LoginRefusal::LockedOut(wait) => {
                     let seconds = wait.as_secs() + 1;
                     tracing::warn!(
-                        "{from} may not log in to the page for {seconds} s, after wrong passwords"
+                        "{from} may not log in to the web UI for {seconds} s, after wrong passwords"
                     );
                     let why = format!("Too many wrong passwords. Try again in {seconds} s.");
                     (StatusCode::TOO_MANY_REQUESTS, why)

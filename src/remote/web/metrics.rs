@@ -204,7 +204,7 @@ fn cluster(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         let count = operations.filter(|operation| operation.purpose.code() == code).count();
         ([("purpose", code.to_string())], count)
     });
-    writer.gauges("undertakings", "Moves under way, by purpose", purposes)?;
+    writer.gauges("undertakings", "Moves in progress, by purpose", purposes)?;
     let mut holds: BTreeMap<&str, u64> = BTreeMap::new();
     for hold in &status.holds {
         *holds.entry(hold.code.as_str()).or_default() += 1;
@@ -255,7 +255,7 @@ fn hosts(writer: &mut MetricsWriter<'_>, hosts: &[HostView]) -> fmt::Result {
     )?;
     type HostPredicate = fn(&HostView) -> bool;
     let flags: [(&str, &str, HostPredicate); 3] = [
-        ("host_proven", "Whether a host is proven to wake by packet", |host| host.proven),
+        ("host_proven", "Whether a host has passed a test of Wake-on-LAN", |host| host.proven),
         ("host_frozen", "Whether a host is frozen", |host| host.frozen),
         ("host_emptying", "Whether a host is drained", |host| host.draining),
     ];

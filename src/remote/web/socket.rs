@@ -43,7 +43,7 @@ pub async fn bind(listen: SocketAddr) -> Result<TcpListener, ServiceTrouble> {
 
 fn bind_trouble(listen: SocketAddr, fault: &std::io::Error) -> ServiceTrouble {
     ServiceTrouble {
-        sentence: format!("the page cannot listen at {listen}: {fault}"),
+        sentence: format!("the web UI cannot listen at {listen}: {fault}"),
         remedy: "give another address as `page: { listen: … }` in spot.yaml, or stop what listens \
                  there"
             .into(),
@@ -54,7 +54,7 @@ fn bind_trouble(listen: SocketAddr, fault: &std::io::Error) -> ServiceTrouble {
 pub async fn bind_when_available(listen: SocketAddr, faults: &TaskFaults) -> TcpListener {
     let listener =
         once_available(listen, |fault| faults.report(None, bind_trouble(listen, &fault))).await;
-    tracing::info!("the page is at {}", super::url_of(listener.local_addr().unwrap_or(listen)));
+    tracing::info!("the web UI is at {}", super::url_of(listener.local_addr().unwrap_or(listen)));
     listener
 }
 
@@ -141,7 +141,7 @@ impl ClientLimits {
         if known.count >= AT_ONCE {
             if !std::mem::replace(&mut known.is_logged, true) {
                 tracing::warn!(
-                    "{client} has {AT_ONCE} connections to the page, and further ones are refused; \
+                    "{client} has {AT_ONCE} connections to the web UI, and further ones are refused; \
                      if it is a proxy, add `proxies: {client}` under `page:` in spot.yaml"
                 );
             }

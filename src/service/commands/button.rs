@@ -22,7 +22,7 @@ impl CommandContext<'_> {
         let accepted = self.evaluate(command, requester)?;
         if !self.names_ended_by(&accepted.entries).is_subset(shown) {
             return Err(CommandReply::refused(
-                "nothing was done, because the instructions for this host have changed since \
+                "nothing was done, because the commands for this host have changed since \
                  the page was shown",
                 "go back, reload the page, and check what the button does now",
             ));

@@ -91,7 +91,7 @@ impl CommandContext<'_> {
             (Some(until), _) => text!(REPLIES, "down", host, until = format!("{until:.0}")),
             (None, Some((policy, opening))) => {
                 let opens = opening.opens;
-                format!("{host} is set to stay off until policy {policy} opens at {opens:.0}")
+                format!("{host} will stay off until the schedule {policy} starts at {opens:.0}")
                     .into()
             }
             (None, None) => text!(REPLIES, "down/open", host),

@@ -189,7 +189,7 @@ impl CommandContext<'_> {
             if !has_own_booking && !requester.confirmed {
                 return Err(CommandReply::refused(
                     format!("the booking by {by} for {host} from {since:.0} is not yours"),
-                    format!("to cancel it all the same: spot release {host} --yes"),
+                    format!("to cancel it anyway: spot release {host} --yes"),
                 ));
             }
             accepted.entries.push(booking.unbooked(holder, format!("{} ended it", requester.by)));

@@ -121,7 +121,7 @@ impl JournalError {
             }
             JournalError::Absent { place } => (
                 format!("there is no journal {place}"),
-                "start the service (spot run), or set `state:` in spot.yaml to its folder"
+                "start the service (spot run), or set `state:` in spot.yaml to its directory"
                     .to_owned(),
             ),
             JournalError::Closed { place } => (
@@ -130,13 +130,13 @@ impl JournalError {
             ),
             JournalError::Newer { place, what } => (
                 format!("{place} was written by a newer spot ({what})"),
-                "install the newer spot again, or restore the copy in the folder before-VERSION \
+                "install the newer spot again, or restore the copy in the directory before-VERSION \
                  beside it"
                     .to_owned(),
             ),
             JournalError::Foreign { place } => (
                 format!("{place} is not a journal of spot"),
-                format!("set `state:` in spot.yaml to another folder, or move {place} away"),
+                format!("set `state:` in spot.yaml to another directory, or move {place} away"),
             ),
             JournalError::Full { place, .. } => (
                 format!("the disk with {place} is full"),
@@ -144,7 +144,7 @@ impl JournalError {
             ),
             JournalError::ReadOnly { place, .. } => (
                 format!("{place} cannot be written"),
-                "make the state folder writable for spot's user; a running spot then continues by \
+                "make the state directory writable for spot's user; a running spot then continues by \
                  itself"
                     .to_owned(),
             ),

@@ -48,7 +48,7 @@ fn story(round: u64) -> Vec<Vec<Entry>> {
             progress(OperationEvent::Ended { stage: OperationStage::Done, because: "seen".into() }),
             Entry::LeaseEnded {
                 host,
-                why: "its time is over".into(),
+                why: "it has expired".into(),
                 by: None,
                 guest: None,
                 ended_by: None,
@@ -186,7 +186,7 @@ fn a_folder_without_write_access_is_reported() {
     fs::write(&file, "").unwrap();
     let fault = Journal::open(&file.join("journal.db"), "home", "host1").map(|_| ()).unwrap_err();
     assert!(matches!(fault, JournalError::ReadOnly { .. }), "{fault}");
-    assert!(fault.remedy().starts_with("make the state folder writable"));
+    assert!(fault.remedy().starts_with("make the state directory writable"));
 }
 
 #[test]

@@ -14,7 +14,7 @@ async fn a_service_that_starts_on_a_full_disk_does_not_blame_the_policy() {
     home.policy(POLICY, "abc").await;
     for command in [up("host3"), Command::Preview { of: Box::new(up("host3")) }] {
         let reply = reply_text(home.ask(command).await.0);
-        assert!(reply.contains("make the state folder writable"), "{reply}");
+        assert!(reply.contains("make the state directory writable"), "{reply}");
     }
 }
 

@@ -56,7 +56,7 @@ fn a_channel_that_refuses_is_a_problem_until_it_delivers() {
     };
     let mut service = home.service();
     write_policy(&home, "hosts: 3");
-    service.says("a notification via ntfy could not be sent: it answers 401");
+    service.says("a notification via ntfy could not be sent: it responds with 401");
     assert!(is_listed());
     drop(service);
     write_policy(&home, POLICY);

@@ -107,7 +107,7 @@ fn a_faulty_file_changes_nothing_and_commands_still_work() {
     home.configure(|config| format!("price: [\n{}", config.replace("mode: act", "mode: dry-run")));
     fs::write(home.path("policies/home.yaml"), POLICY.replace("2h", "3h")).expect("written");
     let (code, out, err) = home.spot(&["status"]);
-    assert!(code == 0 && out.contains("because the new one has a fault"), "{out}{err}");
+    assert!(code == 0 && out.contains("because the new one has an error"), "{out}{err}");
     service.signal("HUP");
     service.says("still runs on the old");
     assert_eq!(home.spot(&["up", "host3", "--no-wait"]).0, 0, "it is no dry run");

@@ -154,7 +154,7 @@ fn a_doubtful_report_keeps_the_host_on_and_names_the_fault() {
         ("cut in its status", Ok(cut("Total votes")), "`cat /etc/pve/corosync.conf`"),
         ("cut in the file", Ok(cut("quorum {")), "no `config_version`"),
         ("garbled", Ok(other("Total votes:      3", "Total vo\u{fffd}es: 3")), "`Total votes`"),
-        ("late", Err("pve2 gave no answer within 45 s"), "within 45 s"),
+        ("late", Err("pve2 did not respond within 45 s"), "within 45 s"),
         ("on another ring", Ok(other("Ring ID:          1.51", "Ring ID:          2.4")), "ring"),
         (
             "of a host whose name begins alike",
@@ -207,8 +207,8 @@ fn zero_votes_are_counted_as_zero() {
 fn one_doubtful_report_of_32_is_reported() {
     let mut reports = in_order(32);
     assert_eq!(verdict(&reports), None);
-    reports[17] = Err("pve18 gave no answer within 45 s");
-    is_held(&reports, 18, "gave no answer within 45 s");
+    reports[17] = Err("pve18 did not respond within 45 s");
+    is_held(&reports, 18, "did not respond within 45 s");
     reports[17] = Ok(report(32, 18).replace("Ring ID:          1.51", "Ring ID:          1.52"));
     is_held(&reports, 18, "do not see the same cluster");
 }

@@ -133,7 +133,7 @@ fn every_kind_of_request_is_logged_without_its_secrets() {
     let (sender, received) = channel();
     let home = home_with_servers(&sender);
     let mut service = Running::start(&mut home.service_command(START));
-    let page = service.says("the page is at ");
+    let page = service.says("the web UI is at ");
     let page = page.rsplit(' ').next().expect("an address").to_owned();
     service.says("host1 is ready");
     let mut log = String::new();

@@ -47,7 +47,8 @@ impl ConfigReader<'_> {
                 self.fault::<()>(&at, why);
             }
             if page_address.zip(listen_address(&door)).is_some_and(overlap) {
-                let why = format!("door `{name}` and the page listen at the same port: change one");
+                let why =
+                    format!("door `{name}` and the web UI listen at the same port: change one");
                 self.fault::<()>(&at, why);
             }
             if let (DoorTarget::Host(host), Some(_)) = (&door.door.behind, &door.door.own_address)
@@ -71,7 +72,7 @@ impl ConfigReader<'_> {
             doors.insert(name.to_owned(), door);
         }
         if !has_page && doors.values().any(|door| door.route_token().is_some()) {
-            let why = "a door with a `token` is reached through the page, but there is no \
+            let why = "a door with a `token` is reached through the web UI, but there is no \
                        `page`: add `page: { listen: \"127.0.0.1:8010\" }`";
             self.fault::<()>(at, why);
         }
@@ -331,7 +332,7 @@ mod tests {
     fn a_door_at_the_port_of_the_page_is_refused() {
         let door = "{ ssh: { guest: llm, listen: '0.0.0.0:8010', to: 'pc:22' } }";
         let faults = read(&format!("{door}\npage: {{ listen: '127.0.0.1:8010' }}")).unwrap_err();
-        assert!(faults.contains("`ssh` and the page listen at the same port"), "{faults}");
+        assert!(faults.contains("`ssh` and the web UI listen at the same port"), "{faults}");
         let config = read(&format!("{door}\npage: {{ listen: '127.0.0.1:8011' }}")).unwrap();
         assert_eq!(config.doors["ssh"].door.behind, DoorTarget::GuestNamed("llm".into()));
     }

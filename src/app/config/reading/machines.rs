@@ -66,14 +66,17 @@ impl ConfigReader<'_> {
     }
 
     fn add_ways(&mut self, root: &MappingEntries<'_>, config: &mut MachinesConfig) {
-        let ways = self.named_entries(root.get("ways"), "a way");
+        let ways = self.named_entries(root.get("ways"), "a wake method");
         for (name, at) in &ways {
             if *name == PACKET || config.machines.contains_key(&HostName::from(*name)) {
-                self.fault::<()>(at, format!("`{name}` is taken; give this way another name"));
+                self.fault::<()>(
+                    at,
+                    format!("`{name}` is taken; give this wake method another name"),
+                );
             } else if let Some(way) = self.way(name, at, config) {
                 if let Some(other) = way_with_same_outlet(&way, config) {
                     let why = format!(
-                        "ways `{other}` and `{name}` switch the same outlet; correct the address \
+                        "wake methods `{other}` and `{name}` switch the same outlet; correct the address \
                          or the `outlet` of one of them"
                     );
                     self.fault::<()>(at, why);
@@ -89,7 +92,7 @@ impl ConfigReader<'_> {
             if !named || matches!(config.ways.get(bmc), Some(PowerDevice::Urls(_))) {
                 self.fault::<()>(
                     at,
-                    format!("`bmc` of way `{name}` must name a way with `redfish` or `ipmi`"),
+                    format!("`bmc` of wake method `{name}` must name a wake method with `redfish` or `ipmi`"),
                 );
             }
         }
@@ -245,7 +248,9 @@ impl ConfigReader<'_> {
             ("ipmi" | "redfish", _) => {
                 return self.fault(
                     at,
-                    format!("way `{name}` needs `user` and `password: {{ credential: NAME }}`"),
+                    format!(
+                        "wake method `{name}` needs `user` and `password: {{ credential: NAME }}`"
+                    ),
                 );
             }
             ("tasmota", login) => self.plug(PlugFirmware::Tasmota, &entries, login)?,
@@ -258,8 +263,10 @@ impl ConfigReader<'_> {
         }
         if let Some(at) = entries.get("off_below") {
             if matches!(&switch.control, SwitchControl::Urls(urls) if urls.meter.is_none()) {
-                return self
-                    .fault(at, format!("`off_below` of way `{name}` needs a meter under `watts`"));
+                return self.fault(
+                    at,
+                    format!("`off_below` of wake method `{name}` needs a meter under `watts`"),
+                );
             }
             let form = "write a value in watts between its draw when off and when on, at most 30";
             switch.off_below_milliwatts = Some(self.value(at, form, milliwatts)?);
@@ -352,7 +359,7 @@ impl ConfigReader<'_> {
                 .fault(at, "only a switched socket has a `state`; add `off`, or remove `state`");
         }
         if let Some(at) = entries.get("on") {
-            switch.on = Some(self.action(&format!("way `{name}`"), at, login)?);
+            switch.on = Some(self.action(&format!("wake method `{name}`"), at, login)?);
         }
         if let Some(at) = entries.get("off") {
             switch.off = Some(self.request(at, login, &keys::REQUEST)?.0);

@@ -34,7 +34,7 @@ impl ConfigReader<'_> {
         });
         let proxies = entries.get("proxies").map_or(Some(Vec::new()), |at| self.proxies(at));
         let url = entries.get("url").map(|at| {
-            let help = "write where browsers reach the page, such as https://spot.example.org";
+            let help = "write where browsers reach the web UI, such as https://spot.example.org";
             let bare = |uri: &http::Uri| uri.path() == "/" && uri.query().is_none();
             let read = |text: &str| web_address(text).filter(bare).map(|_| text.to_owned());
             self.value(at, help, read).map(|url| url.trim_end_matches('/').to_owned())
@@ -68,7 +68,7 @@ impl ConfigReader<'_> {
             return self.fault(
                 &place,
                 format!(
-                    "the page's password is too short: anyone who guesses it can power hosts off; \
+                    "the web UI's password is too short: anyone who guesses it can power hosts off; \
                      give it {PASSWORD_CHARACTERS} characters or more"
                 ),
             );

@@ -187,7 +187,7 @@ impl Mirror<'_> {
         };
         let trouble = |why: std::io::Error| MirrorError {
             sentence: format!("{} cannot be made: {why}", self.folder.display()),
-            remedy: Some("look at the disk and at the rights of `state` in spot.yaml"),
+            remedy: Some("check the disk and the permissions of `state` in spot.yaml"),
             too_large: false,
         };
         fs::create_dir_all(&self.folder).map_err(trouble)?;

@@ -276,7 +276,7 @@ fn special_files_are_refused_with_a_message() {
     let told = told.join("\n");
     for part in [
         "policies/large.yaml: this file has 1048577 bytes and was not read",
-        "policies/folder.yaml: this is a folder",
+        "policies/folder.yaml: this is a directory",
         "policies/binary.yaml: line 1 is not UTF-8",
     ] {
         assert!(told.contains(part), "{part} in {told}");
@@ -301,11 +301,14 @@ fn a_missing_or_empty_folder_is_refused() {
     home.write("README.md", "# Mine");
     home.commit_with("nothing yet", &[]);
     let told = refused(&mut home.source());
-    assert!(told.contains("policies:1:1: the commit has no such folder; look at `path`"), "{told}");
+    assert!(
+        told.contains("policies:1:1: the commit has no such directory; look at `path`"),
+        "{told}"
+    );
     home.write("policies/README.md", "# Mine");
     home.commit_with("no policy yet", &[]);
     let told = refused(&mut home.source());
-    assert!(told.contains("there is no policy file in this folder"), "{told}");
+    assert!(told.contains("there is no policy file in this directory"), "{told}");
 }
 
 #[test]

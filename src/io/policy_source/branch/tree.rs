@@ -47,7 +47,7 @@ impl Mirror<'_> {
             None => {
                 revision.faults.push(Diagnostic::of_file(
                     shown,
-                    "the commit has no such folder",
+                    "the commit has no such directory",
                     "look at `path` in spot.yaml, or commit the policies there",
                 ));
                 return Ok(revision);
@@ -65,7 +65,7 @@ impl Mirror<'_> {
             revision.faults.push(Diagnostic::of_file(
                 shown,
                 format!("the policies have {all} bytes together and were not read: at most 16 MiB"),
-                "a policy has a few hundred lines; keep other files out of this folder",
+                "a policy has a few hundred lines; keep other files out of this directory",
             ));
             return Ok(revision);
         }
@@ -136,7 +136,7 @@ impl Mirror<'_> {
                 let read = self.run_local(&["cat-file", "blob", &id], bytes).await?;
                 Ok(text_of(&name, read).map_err(|fault| *fault))
             }
-            _ => not_a_file("this is a folder"),
+            _ => not_a_file("this is a directory"),
         }
     }
 }

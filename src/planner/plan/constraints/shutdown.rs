@@ -28,7 +28,7 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
         return runs_on(blocker.to_string()).remedy(remedy.unwrap_or_default()).temporary();
     }
     if let Some((failed, until)) = failed_stop(ctx, guest, AttemptKind::Stop) {
-        let why = failed.because.as_deref().unwrap_or("no answer");
+        let why = failed.because.as_deref().unwrap_or("no response");
         let at = format!("{until:.0}");
         return runs_on(ignored_shutdown(guest, why, &at)).until(until).temporary();
     }

@@ -100,7 +100,7 @@ impl FromRequestParts<Web> for ApiCaller {
             }
             return Err(refused((
                 "this API token is not listed in spot.yaml; nothing was changed".to_owned(),
-                "use one of `page.tokens`; neither the page's password nor PVE's token works here"
+                "use one of `page.tokens`; neither the web UI's password nor PVE's token works here"
                     .to_owned(),
             )));
         };

@@ -324,7 +324,7 @@ fn unreadable_data_counts_as_active() {
     let mut unread = Vec::new();
     for question in questions.iter().filter(|question| **question != Question::Guest(Vmid(201))) {
         let mut seen = quiet();
-        let gap = spot_model::Gap { what: "it".into(), why: "no answer".into() };
+        let gap = spot_model::Gap { what: "it".into(), why: "no response".into() };
         seen.answers.insert(question.clone(), StampedAnswer { asked: now(), answer: Err(gap) });
         let codes = inhibitor_codes(&serves, &seen, Pending);
         assert!(codes.as_ref().is_some_and(|codes| !codes.is_empty()), "{question:?}: {codes:?}");
