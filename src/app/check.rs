@@ -362,7 +362,7 @@ mod tests {
         assert_eq!(
             annotations(&[fault, warning]),
             "::error file=a%2Cb.yaml,line=7,col=13,title=policies[0].name%2C or so\
-             ::100 %25 wrong::\\u{a}really; mend it\n\
+             ::100 %25 wrong::\\u{a}really; fix it\n\
              ::warning file=\\u{1b}[2J.yaml,line=1,col=1,title=spot check::odd\n"
         );
     }

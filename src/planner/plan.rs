@@ -205,7 +205,7 @@ pub fn plan(
     act_as_far_as_safe(&mut ctx, &mut plan, &mut collected);
     note_revisit_times(&ctx);
     for until in collected.blocked.iter().filter_map(|block| block.until) {
-        ctx.replan_if_future(until);
+        ctx.set_timer(until);
     }
     report_in_every_turn(&ctx, before, &mut plan, &mut collected);
 
@@ -546,6 +546,6 @@ fn note_revisit_times(ctx: &PlanContext<'_>) {
         edges.extend(runs.map(|at| at - backup_resume::RESUMED_AHEAD));
     }
     for at in edges {
-        ctx.replan_if_future(at);
+        ctx.set_timer(at);
     }
 }

@@ -66,7 +66,7 @@ pub fn unexpected_warnings(story: &Story, record: &Recording) -> Vec<String> {
         let of = subject.map_or(String::new(), |subject| format!(", of: [{subject}]"));
         let line = format!("  - {{ warned: [{}]{of} }}", alert.key.topic.code());
         let message = format!(
-            "{}: this story injects no fault, but spot warned: {}\nIf that is a false alarm, mend \
+            "{}: this story injects no fault, but spot warned: {}\nIf that is a false alarm, fix \
              spot. If the warning is right, add this line under `expect:`\n{line}",
             story.times.shown(*at),
             alert.sentence,

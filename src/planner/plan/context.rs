@@ -284,18 +284,22 @@ impl<'a> PlanContext<'a> {
         if self.is_for_a_request() { fresh } else { Duration::MAX }
     }
 
-    /// Whether `at` is in the future; if so, the plan is made again then.
-    pub fn replan_if_future(&self, at: Timestamp) -> bool {
-        let is_future = self.now < at;
-        if is_future {
-            self.revisit.set(Some(self.revisit.get().map_or(at, |earliest| earliest.min(at))));
+    /// Has the plan made again at `at`, unless that time has passed.
+    ///
+    /// A rule that compares a time with the present sets a timer and asks it, so that the service
+    /// wakes up when the result changes. The earliest timer becomes `Plan::revisit_at`. A timer in
+    /// a condition that is not evaluated is not set, because its time does not matter then.
+    pub fn set_timer(&self, at: Timestamp) -> Timer {
+        if at <= self.now {
+            return Timer::Expired;
         }
-        is_future
+        self.revisit.set(Some(self.revisit.get().map_or(at, |earliest| earliest.min(at))));
+        Timer::Running
     }
 
     /// Blocks with `why` while `until` is in the future, and schedules a new plan for that time.
     pub fn not_before(&self, until: Timestamp, why: impl FnOnce() -> Blocked) -> PlanResult {
-        if self.replan_if_future(until) { why().until(until).temporary() } else { Ok(()) }
+        if self.set_timer(until).is_running() { why().until(until).temporary() } else { Ok(()) }
     }
 
     /// Removes and returns the questions that have been collected so far.
@@ -455,5 +459,22 @@ impl<'a> PlanContext<'a> {
     /// Whether a person has asked for a drain of `host`. The host may still have guests.
     pub fn drained_by_command(&self, host: &HostName) -> bool {
         self.ledger.host(host).drained().is_some()
+    }
+}
+
+/// The state of a timer that a rule has set with [`PlanContext::set_timer`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Timer {
+    Running,
+    Expired,
+}
+
+impl Timer {
+    pub fn is_running(self) -> bool {
+        self == Timer::Running
+    }
+
+    pub fn has_expired(self) -> bool {
+        self == Timer::Expired
     }
 }

@@ -95,7 +95,7 @@ pub fn ensure_macs_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 fn ensure_new_guest_read(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
     let tasks = ctx.seen.tasks.iter().filter(|task| task.guest == Some(vmid));
     let changed_at = tasks.filter_map(|task| task.ended_at).filter(|at| *at <= ctx.now).max();
-    if changed_at.is_some_and(|at| ctx.replan_if_future(at + REPORTED_WITHIN)) {
+    if changed_at.is_some_and(|at| ctx.set_timer(at + REPORTED_WITHIN).is_running()) {
         return false;
     }
     let is_read = ctx.seen.answers.get(&Question::Guest(vmid)).is_some_and(|read| {

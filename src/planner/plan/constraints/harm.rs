@@ -50,7 +50,7 @@ fn block_of_harmful_move(
     let Some(retry) = harm.retry_at() else {
         return Some(blocked!("guest_waits/harmed_twice", guest = guest.vmid, to, why, command));
     };
-    if !ctx.replan_if_future(retry) {
+    if ctx.set_timer(retry).has_expired() {
         return None;
     }
     let at = format!("{retry:.0}");

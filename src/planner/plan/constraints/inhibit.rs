@@ -211,7 +211,7 @@ fn no_zfs_scan(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
             };
             // A scan that ZFS resumes after a boot keeps the date of its first start.
             let since = record.booted.map_or(since, |booted| booted.max(since));
-            if ctx.replan_if_future(since + limit) {
+            if ctx.set_timer(since + limit).is_running() {
                 return blocked!("zfs_scan", host, kind, pool, limit = about(limit)).lasting();
             }
         }
@@ -250,7 +250,7 @@ fn read_since_last_host_left(ctx: &PlanContext<'_>, question: Question) -> PlanR
     if ctx.seen.answers.get(&question).is_some_and(|read| read.asked.civil >= noticed_at) {
         return Ok(());
     }
-    if !ctx.replan_if_future(noticed_at) {
+    if ctx.set_timer(noticed_at).has_expired() {
         ctx.ask(question);
     }
     Err(Blocker::AwaitingData)

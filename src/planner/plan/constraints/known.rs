@@ -33,7 +33,7 @@ pub fn are_names_known(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let is_awaited =
         may_still_be_reported && ctx.guests_on(host).any(|guest| guest.traits().name.is_none());
     if is_awaited {
-        ctx.replan_if_future(ctx.now + NAMES_CHECKED_EVERY);
+        ctx.set_timer(ctx.now + NAMES_CHECKED_EVERY);
     }
     !is_awaited
 }

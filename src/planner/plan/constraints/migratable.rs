@@ -307,7 +307,7 @@ pub fn may_arrive(
     if how == Migration::Live
         && let Some(failure) = ctx.ledger.host(target).failure(AttemptKind::Arrival)
         && !asked_since(ctx, vmid, failure.at)
-        && ctx.replan_if_future(failure.until(AttemptKind::Arrival))
+        && ctx.set_timer(failure.until(AttemptKind::Arrival)).is_running()
     {
         return Err(Blocker::temporary(format!(
             "a VM stopped after its last live migration to {target} (try `qm migrate {vmid} \

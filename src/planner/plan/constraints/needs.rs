@@ -200,11 +200,11 @@ fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> PlanRe
     let Some(missing) = missing_for_readiness(ctx, needed, started, &user.host)? else {
         return Ok(());
     };
-    if !ctx.replan_if_future(started + READY_TIMEOUT) {
+    if ctx.set_timer(started + READY_TIMEOUT).has_expired() {
         let blocked = blocked!("needed_not_ready", guest = user.vmid, needed = vmid, missing);
         return blocked.host(&user.host).temporary();
     }
-    ctx.replan_if_future(ctx.now + READINESS_CHECKED_EVERY);
+    ctx.set_timer(ctx.now + READINESS_CHECKED_EVERY);
     let why = format!("it needs guest {vmid}, which is not ready yet: {missing}");
     let blocked = guest_waits_block(user.vmid, &user.host, why).part(&Blocked::IN_TURN);
     blocked.until(started + READY_TIMEOUT).temporary()
@@ -288,7 +288,7 @@ pub fn missing_for_readiness(
     }
     let seconds = ctx.seen.guest_facts(needed.vmid).and_then(|config| config.startup_seconds);
     let over_at = started + Duration::from_secs(seconds.unwrap_or(0).into());
-    Ok(ctx.replan_if_future(over_at).then(|| "its startup delay is not over".to_owned()))
+    Ok(ctx.set_timer(over_at).is_running().then(|| "its startup delay is not over".to_owned()))
 }
 
 /// Why the `ready_when` of a guest is not fulfilled; `None` if it is.

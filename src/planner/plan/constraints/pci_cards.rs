@@ -92,5 +92,5 @@ fn task_holds_cards(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
     };
     task.kind == TaskKind::Start
         && task.succeeded() == Some(true)
-        && ctx.replan_if_future(ended + REPORTED_WITHIN)
+        && ctx.set_timer(ended + REPORTED_WITHIN).is_running()
 }

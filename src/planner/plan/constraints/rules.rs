@@ -117,7 +117,7 @@ pub fn failed_stop<'a>(
     let window_closes =
         if tried == AttemptKind::Stop { next_window_end(ctx, host, failed.at) } else { None };
     let until = window_closes.unwrap_or_else(|| failed.until(tried));
-    let still_waits = !sent_off_since(ctx, host, failed.at) && ctx.replan_if_future(until);
+    let still_waits = !sent_off_since(ctx, host, failed.at) && ctx.set_timer(until).is_running();
     still_waits.then_some((failed, until))
 }
 

@@ -160,7 +160,7 @@ fn starts_at_boot_are_unreported(ctx: &PlanContext<'_>, host: &HostName) -> bool
     tasks.filter(|task| task.host == *host && task.kind == TaskKind::StartAll).any(|task| {
         // PVE's reports come at longer intervals while a host is busy with its boot.
         task.running()
-            || task.ended_at.is_some_and(|at| ctx.replan_if_future(at + 2 * REPORTED_WITHIN))
+            || task.ended_at.is_some_and(|at| ctx.set_timer(at + 2 * REPORTED_WITHIN).is_running())
     })
 }
 

@@ -54,7 +54,7 @@ fn may_start_again(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
     ctx.ledger.since_boot(vmid).is_none_or(|last| match last.what {
         GuestState::Off => false,
         GuestState::Runs | GuestState::OffAfterRequest => true,
-        GuestState::Stopped { .. } => !ctx.replan_if_future(last.at + PAUSE_AFTER_PREEMPTION),
+        GuestState::Stopped { .. } => ctx.set_timer(last.at + PAUSE_AFTER_PREEMPTION).has_expired(),
     })
 }
 

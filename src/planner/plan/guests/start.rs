@@ -183,7 +183,7 @@ fn was_stopped_in_vain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 /// that host on or uses its door, and it stays on for more than half an hour. Such use moves no
 /// guest there.
 fn is_host_in_use_again(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    starts_for_use_at(ctx, guest).is_some_and(|at| !ctx.replan_if_future(at))
+    starts_for_use_at(ctx, guest).is_some_and(|at| ctx.set_timer(at).has_expired())
 }
 
 /// When a guest starts because its host is in use, if the host is.
@@ -414,7 +414,9 @@ fn has_just_started(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let start = ctx.seen.start_of(guest.vmid, guest.record.last_event_at());
     let by_task = start.map(|task| task.ended_at.unwrap_or(task.started));
     let by_journal = guest.record.runs().map(|run| run.at);
-    by_task.max(by_journal).is_some_and(|started| ctx.replan_if_future(started + REPORTED_WITHIN))
+    by_task
+        .max(by_journal)
+        .is_some_and(|started| ctx.set_timer(started + REPORTED_WITHIN).is_running())
 }
 
 /// `startup: up=`: the delay before the next guest starts.
@@ -459,7 +461,7 @@ fn startup_delay_may_run(ctx: &PlanContext<'_>, host: &HostName) -> bool {
             record.runs().filter(|last| last.host == *host && ctx.now < last.at + LONGEST_DELAY);
         let Some(last) = started else { continue };
         let delay = startup_delay(ctx, *vmid);
-        let waits = delay > Duration::ZERO && ctx.replan_if_future(last.at + delay);
+        let waits = delay > Duration::ZERO && ctx.set_timer(last.at + delay).is_running();
         if waits || !is_configuration_read(ctx, *vmid, host) {
             return true;
         }
@@ -548,7 +550,7 @@ pub fn startall_runs(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let runs = startall_state(ctx, host) == Startall::Unfinished;
     if runs {
         ctx.ask(Question::Readiness(host.clone()));
-        ctx.replan_if_future(ctx.now + STARTALL_CHECKED_EVERY);
+        ctx.set_timer(ctx.now + STARTALL_CHECKED_EVERY);
     }
     runs
 }

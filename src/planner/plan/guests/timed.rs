@@ -42,7 +42,7 @@ pub struct StopOutput {
 /// Plans the shutdown or hibernation of each guest that is due to stop while its host stays on.
 pub fn stop(ctx: &PlanContext<'_>) -> StopOutput {
     for at in timed::edges(ctx) {
-        ctx.replan_if_future(at);
+        ctx.set_timer(at);
     }
     let mut output = StageOutput::default();
     let mut stops: Vec<DueStop<'_>> = Vec::new();

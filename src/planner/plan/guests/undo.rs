@@ -38,7 +38,7 @@ pub fn target_after_failed_move(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Opti
     let is_untried_here = !harm.start_failed && guest.ha.is_none();
     if is_untried_here
         && !ctx.accepts_evacuees(old_host)
-        && ctx.replan_if_future(harm.at + STARTS_IN_PLACE_WITHIN)
+        && ctx.set_timer(harm.at + STARTS_IN_PLACE_WITHIN).is_running()
     {
         return None;
     }
@@ -75,5 +75,5 @@ pub fn guest_that_may_return(ctx: &PlanContext<'_>, host: &HostName) -> Option<(
 fn has_just_left_running(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bool {
     let Some(harm) = first_harm(guest.record) else { return false };
     let left_it_running = harm.from == *host && harm.how != Migration::Offline;
-    left_it_running && ctx.replan_if_future(harm.at + OLD_HOST_WAITS_FOR)
+    left_it_running && ctx.set_timer(harm.at + OLD_HOST_WAITS_FOR).is_running()
 }

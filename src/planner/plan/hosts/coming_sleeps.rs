@@ -138,7 +138,7 @@ fn judge_sleep(
     }
     let asked_at = previous.asked_at.unwrap_or(ctx.now);
     if blockers.contains(&Blocker::AwaitingData) && ctx.now < asked_at + ANSWER_TIMEOUT {
-        ctx.replan_if_future(ctx.now + ANSWERS_CHECKED_EVERY);
+        ctx.set_timer(ctx.now + ANSWERS_CHECKED_EVERY);
         return Some(ComingSleep { asked_at: Some(asked_at), ..previous });
     }
     Some(ComingSleep::new(SleepVerdict::Free, ctx.now + NOTICE_BEFORE_SLEEP))

@@ -348,7 +348,7 @@ fn members_answer(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
         let record = ctx.ledger.host(member);
         record.answering.is_none()
             && ctx.seen.hosts[member].has_url
-            && record.since.is_some_and(|joined| ctx.replan_if_future(joined + API_TIMEOUT))
+            && record.since.is_some_and(|joined| ctx.set_timer(joined + API_TIMEOUT).is_running())
     };
     if let Some(member) = ctx.seen.members().into_iter().find(is_api_awaited)
         && !ctx.seen.is_machine(host)
@@ -396,7 +396,7 @@ fn power_off_in_flight(ctx: &PlanContext<'_>, host: &HostName) -> Option<StageOu
     let since = in_flight.requested_at;
     let mut output =
         StageOutput::moving(Move::PowerOff(host.clone()), "it is shutting down".to_owned(), vec![]);
-    if !ctx.replan_if_future(since + SLOW_STOP) {
+    if ctx.set_timer(since + SLOW_STOP).has_expired() {
         output.add(StageOutput::blocked(blocked!("slow_stop", host, since)));
     }
     Some(output)
@@ -514,7 +514,7 @@ fn guest_to_restart_first(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid
     }
     let since = ctx.ledger.host(host).ready.max(ctx.ends.get(host).and_then(|end| end.at))?;
     let waits = !kept_off(ctx, host) && !ctx.ledger.power_off_progress(host).has_begun();
-    (waits && ctx.replan_if_future(since + GUEST_RETURN_TIMEOUT)).then_some(guest.vmid)
+    (waits && ctx.set_timer(since + GUEST_RETURN_TIMEOUT).is_running()).then_some(guest.vmid)
 }
 
 /// A power-off that the votes forbid is not begun. This counts configured votes, and the QDevice as

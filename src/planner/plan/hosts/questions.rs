@@ -131,7 +131,8 @@ fn read_reports_before_drains(ctx: &PlanContext<'_>) {
         let Some(from) = desired.until().and_then(|end| end.checked_sub(REPORTS_AHEAD).ok()) else {
             continue;
         };
-        if !ctx.open_to_guests(host) || ctx.runs_no_guest(host) || ctx.replan_if_future(from) {
+        if !ctx.open_to_guests(host) || ctx.runs_no_guest(host) || ctx.set_timer(from).is_running()
+        {
             continue;
         }
         let needs_all_reports = ctx.policy.quorum().evidence == EvidencePolicy::Runtime;
@@ -141,7 +142,7 @@ fn read_reports_before_drains(ctx: &PlanContext<'_>) {
             ctx.ask_every(Question::Evidence(member), REPORTS_AHEAD);
         }
         // A question is sent with the next observation, so one is scheduled right away.
-        ctx.replan_if_future(from + Duration::from_secs(1));
+        ctx.set_timer(from + Duration::from_secs(1));
     }
 }
 
@@ -194,7 +195,9 @@ fn probe_absent_hosts(ctx: &PlanContext<'_>) {
         }
         let record = ctx.ledger.host(host);
         let every = match ctx.ledger.waking(host) {
-            Some(wake) if !ctx.replan_if_future(wake.since + FIRST_PROBE_DELAY) => PROBE_INTERVAL,
+            Some(wake) if ctx.set_timer(wake.since + FIRST_PROBE_DELAY).has_expired() => {
+                PROBE_INTERVAL
+            }
             None if is_outside(ctx.seen, host) => PROBE_INTERVAL,
             None if record.presence() == Presence::Lost => STUCK_HOST_ASKED_EVERY,
             Some(_) | None => continue,
@@ -208,7 +211,7 @@ fn probe_absent_hosts(ctx: &PlanContext<'_>) {
 fn is_readiness_due(ctx: &PlanContext<'_>, host: &HostName, settings: Option<&Host>) -> bool {
     let record = ctx.ledger.host(host);
     if let (Some(answering), None) = (record.answering, record.ready) {
-        return !ctx.replan_if_future(answering + READY_TWICE_APART);
+        return ctx.set_timer(answering + READY_TWICE_APART).has_expired();
     }
     let is_overdue = settings.is_none_or(|settings| is_overdue(ctx, host, settings));
     if !is_overdue {

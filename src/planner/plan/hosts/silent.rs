@@ -44,7 +44,10 @@ fn is_standalone(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 pub(super) fn ask_whether_up(ctx: &PlanContext<'_>, host: &HostName) {
     if may_be_running(ctx, host)
         && !ctx.seen.is_machine(host)
-        && ctx.ledger.unseen_since().is_some_and(|since| !ctx.replan_if_future(since + ASKED_EVERY))
+        && ctx
+            .ledger
+            .unseen_since()
+            .is_some_and(|since| ctx.set_timer(since + ASKED_EVERY).has_expired())
     {
         ctx.ask_every(Question::Up(host.clone()), ASKED_EVERY);
     }
@@ -77,7 +80,7 @@ pub(super) fn may_be_under_repair(
 pub(super) fn may_wake(ctx: &PlanContext<'_>, host: &HostName, reasons: &[Reason]) -> PlanResult {
     let since = fell_silent(ctx, host);
     // For the first minute its API may only be restarting.
-    let is_short_gap = !ctx.seen.is_machine(host) && ctx.replan_if_future(since + LOST_AFTER);
+    let is_short_gap = !ctx.seen.is_machine(host) && ctx.set_timer(since + LOST_AFTER).is_running();
     if is_short_gap || answers_itself(ctx, host) {
         return Err(Blocker::AwaitingData);
     }

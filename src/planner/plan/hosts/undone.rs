@@ -21,7 +21,7 @@ pub(super) fn may_evict_again(ctx: &PlanContext<'_>, host: &HostName) -> PlanRes
         if eviction.times_undone >= UNDONE_AT_MOST
             && !sent_off_since(ctx, host, eviction.at)
             && outage::affecting(ctx, host, None).is_none()
-            && ctx.replan_if_future(until)
+            && ctx.set_timer(until).is_running()
         {
             return blocked!("sleep_undone", host, guest).until(until).lasting();
         }

@@ -46,5 +46,5 @@ pub(super) fn stuck_in_reboot(ctx: &PlanContext<'_>, host: &HostName) -> Option<
         return None;
     }
     let due = record.since? + ctx.policy.host(host)?.boot_within;
-    (!ctx.replan_if_future(due)).then(|| blocked!("reboot_stuck", host))
+    ctx.set_timer(due).has_expired().then(|| blocked!("reboot_stuck", host))
 }

@@ -194,7 +194,7 @@ fn await_outside_host(
 ) -> StageOutput {
     let purpose = Move::Wake(host.clone());
     let Some(wake) = ctx.ledger.operation(&purpose) else { return StageOutput::default() };
-    if ctx.replan_if_future(wake.since + settings.boot_within) {
+    if ctx.set_timer(wake.since + settings.boot_within).is_running() {
         return StageOutput::moving(purpose, first_reason(desired), vec![]);
     }
     StageOutput::ending(
@@ -296,7 +296,7 @@ fn next_by_packets(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> N
         return NextWakeAction::Exhausted;
     }
     let due = wake.last_wake_round.map_or(wake.since, |last| last + pause_after(wake.wake_rounds));
-    if ctx.replan_if_future(due) { NextWakeAction::Wait } else { send() }
+    if ctx.set_timer(due).is_running() { NextWakeAction::Wait } else { send() }
 }
 
 fn may_wake(
@@ -352,7 +352,7 @@ fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> PlanResu
         many => format!("{many} attempts"),
     };
     let next_try = failed.until(AttemptKind::Wake);
-    if !ctx.replan_if_future(next_try) {
+    if ctx.set_timer(next_try).has_expired() {
         return Ok(());
     }
     let announced = is_woken_at(ctx, host, next_try).then_some(next_try);

@@ -77,7 +77,7 @@ fn host_warnings(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         blocked.push(blocked!("maintenance", host));
     }
     if let Some(drain) = ctx.ledger.host(host).drained()
-        && !ctx.replan_if_future(drain.since + DRAIN_FORGOTTEN_AFTER)
+        && ctx.set_timer(drain.since + DRAIN_FORGOTTEN_AFTER).has_expired()
     {
         let length = about(ctx.now.duration_since(drain.since).unsigned_abs());
         blocked.push(blocked!("drained_long", host, length));
@@ -197,7 +197,7 @@ fn backup_wake(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
     let is_expected = ctx.policy.opening(host, window.opens, &[]).is_some()
         || bookings.any(|booking| booking.since <= window.opens);
     let at = wake_after(ctx, host, pause)?;
-    if is_expected || ctx.replan_if_future(at - BACKUP_WAKE_WARNED_AHEAD) {
+    if is_expected || ctx.set_timer(at - BACKUP_WAKE_WARNED_AHEAD).is_running() {
         return None;
     }
     Some(blocked!("backup_wake", host, at = format!("{at:.0}"), policy))
@@ -339,7 +339,7 @@ fn slow_requests(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let mut blocked = Vec::new();
     for (_, _, in_flight) in ctx.ledger.in_flight() {
         let request = &in_flight.request;
-        let is_late = !ctx.replan_if_future(in_flight.requested_at + SLOW_REQUEST);
+        let is_late = ctx.set_timer(in_flight.requested_at + SLOW_REQUEST).has_expired();
         if is_late && let Some(guest) = request.guest() {
             let why = format!("after an hour there is no result yet ({request})");
             let host = request.hosts().first().map(|host| (*host).clone());

@@ -116,7 +116,7 @@ pub fn next_action(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> N
 
     let way = &attempt.way;
     let kind = ctx.seen.ways.get(way).map(|device| device.kind);
-    let is_a_minute_ago = |at: Timestamp| !ctx.replan_if_future(at + OFF_PROVEN_AFTER);
+    let is_a_minute_ago = |at: Timestamp| ctx.set_timer(at + OFF_PROVEN_AFTER).has_expired();
     let had_time_to_start = attempt.accepted_at.is_some_and(is_a_minute_ago);
     let is_uncut_plug = kind == Some(PowerDeviceKind::Plug) && attempt.cut.is_none();
     if is_uncut_plug && had_time_to_start && showing_off.contains(&way) {
@@ -129,7 +129,7 @@ pub fn next_action(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> N
     let had_no_effect = had_time_to_start && !showing_off.is_empty() && !may_be_cut;
     let has_failed = is_unreachable || had_no_effect;
     let time_is_up =
-        !ctx.replan_if_future(attempt.cut.unwrap_or(attempt.since) + settings.boot_within);
+        ctx.set_timer(attempt.cut.unwrap_or(attempt.since) + settings.boot_within).has_expired();
     if time_is_up || (has_failed && untried.is_some()) {
         return try_next_way();
     }
@@ -141,7 +141,7 @@ pub fn next_action(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> N
     let still_off =
         ctx.seen.power(way, POWER_READING_VALID_FOR).is_some_and(|power| power.off_for.is_some());
     match pause(attempt, kind, still_off) {
-        Some(pause) if !ctx.replan_if_future(last_round + pause) => switch_on(way),
+        Some(pause) if ctx.set_timer(last_round + pause).has_expired() => switch_on(way),
         Some(_) | None => NextWakeAction::Wait,
     }
 }

@@ -109,7 +109,7 @@ impl Reservations {
 pub fn is_any_guest_arriving(ctx: &PlanContext<'_>) -> bool {
     let mut placed = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     ctx.ledger.requested().any(Request::migrates)
-        || placed.any(|placed| ctx.replan_if_future(placed.at + LOAD_REPORTED_WITHIN))
+        || placed.any(|placed| ctx.set_timer(placed.at + LOAD_REPORTED_WITHIN).is_running())
 }
 
 /// Whether `host` may have room for `guest` although it seems full, because another guest is
@@ -124,7 +124,7 @@ pub fn is_room_uncertain(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostNam
     let mut moves = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     coming.any(|(_, to)| to == host)
         || moves.any(|placed| {
-            placed.to == *host && ctx.replan_if_future(placed.at + LOAD_REPORTED_WITHIN)
+            placed.to == *host && ctx.set_timer(placed.at + LOAD_REPORTED_WITHIN).is_running()
         })
 }
 

@@ -109,7 +109,7 @@ pub fn defers_replacement(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let waits = waits_of(ctx, host, postponement(ctx, host, ctx.now));
     let keeps = waits.iter().any(|wait| {
         wait.is_in_use
-            && ctx.replan_if_future(wait.limit - NOTICE_BEFORE_SLEEP)
+            && ctx.set_timer(wait.limit - NOTICE_BEFORE_SLEEP).is_running()
             && ctx.guest(wait.guest).is_some_and(|guest| never_migrates_live(ctx, guest))
     });
     if keeps {
@@ -304,7 +304,7 @@ fn while_uncertain(
         ctx.is_leaving(host) && ctx.ledger.stopped_for_power_off(host).is_some();
     let is_too_late = has_stopped_guests || stops.any(|request| request.hosts() == [host]);
     let unwatched = burst_watch(ctx, guest, load_record(ctx, guest))
-        .filter(|(watch_ends, _)| ctx.replan_if_future(*watch_ends))
+        .filter(|(watch_ends, _)| ctx.set_timer(*watch_ends).is_running())
         .map(|(_, why)| why);
     let text = match unwatched {
         Some(Unwatched::ServiceStarted) => coded!(REASONS, "at_work/unwatched", guest = guest.vmid),

@@ -90,7 +90,7 @@ fn next_to_leave(
 fn has_guest_just_left(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let mut moves = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     moves.any(|placed| {
-        placed.from == *host && ctx.replan_if_future(placed.at + LOAD_REPORTED_WITHIN)
+        placed.from == *host && ctx.set_timer(placed.at + LOAD_REPORTED_WITHIN).is_running()
     })
 }
 
@@ -140,5 +140,5 @@ pub fn moved_recently(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
         .record
         .placed
         .as_ref()
-        .is_some_and(|placed| ctx.replan_if_future(placed.at + MIN_TIME_BETWEEN_MOVES))
+        .is_some_and(|placed| ctx.set_timer(placed.at + MIN_TIME_BETWEEN_MOVES).is_running())
 }

@@ -42,7 +42,7 @@ pub fn guests_in_use(ctx: &PlanContext<'_>) -> BTreeMap<Vmid, GuestUse> {
         let limits = ctx.use_limits.get(&guest.vmid).copied().into_iter();
         let limit = limits.chain(limit_after_lease(ctx, guest)).min();
         for at in [over_at, limit].into_iter().flatten() {
-            ctx.replan_if_future(at);
+            ctx.set_timer(at);
         }
         let thresholds = thresholds(ctx, guest);
         let cpu_percent = thresholds.and_then(|thresholds| thresholds.cpu_percent);

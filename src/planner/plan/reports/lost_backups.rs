@@ -137,7 +137,7 @@ impl<'a> Run<'a> {
             }
             HostResult::Lost(_) | HostResult::Excused | HostResult::Pending => ALL_BEGUN_WITHIN,
         };
-        !self.ctx.replan_if_future(self.due + after)
+        self.ctx.set_timer(self.due + after).has_expired()
     }
 
     /// The hosts that take part, if `spot` switches one of them or a storage of the job.
@@ -226,7 +226,7 @@ impl<'a> Run<'a> {
             && ctx.ledger.backups.watched > Some(due)
             && record.off.is_some_and(|off| !off.is_unwanted());
         let is_open = !has_begun && (job.repeats || is_unknown);
-        if is_open || ctx.replan_if_future(record.since? + ALL_BEGUN_WITHIN) {
+        if is_open || ctx.set_timer(record.since? + ALL_BEGUN_WITHIN).is_running() {
             return None;
         }
         // The owner's wish to have it off does not excuse a run that its crash has cut short.
@@ -268,7 +268,7 @@ impl<'a> Run<'a> {
         if job.repeats {
             begun_by = begun_by.max(ctx.ledger.host(host).ready? + CATCH_UP_TIMEOUT);
         }
-        if ctx.replan_if_future(begun_by) {
+        if ctx.set_timer(begun_by).is_running() {
             return None;
         }
         let question = Question::Tasks { host: host.clone(), guest: None, since: due - CLOCK_SKEW };
@@ -295,7 +295,7 @@ impl<'a> Run<'a> {
                 let position = together.iter().filter(|run| run.job.id < self.job.id).count();
                 return tasks.get(position).copied();
             }
-            if begun < together.len() && self.ctx.replan_if_future(all_begun) {
+            if begun < together.len() && self.ctx.set_timer(all_begun).is_running() {
                 return None;
             }
         }

@@ -107,7 +107,7 @@ fn missed_while_set_aside(
     job: &BackupJob,
     at: Timestamp,
 ) -> Option<Blocked> {
-    if ctx.replan_if_future(at - WARNED_AHEAD) || at + BEGINS_WITHIN <= ctx.now {
+    if ctx.set_timer(at - WARNED_AHEAD).is_running() || at + BEGINS_WITHIN <= ctx.now {
         return None;
     }
     let time = format!("{at:.0}");

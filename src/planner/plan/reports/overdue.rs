@@ -90,7 +90,7 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
         Some(ready) => since.max(ready).max(stopped) + GUEST_START_TIMEOUT,
         None => since.max(stopped) + HOST_READY_TIMEOUT,
     };
-    if ctx.replan_if_future(due) {
+    if ctx.set_timer(due).is_running() {
         return None;
     }
     let (why, remedy) = if ctx.ledger.host(&host).drained().is_some() {

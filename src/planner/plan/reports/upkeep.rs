@@ -46,7 +46,7 @@ pub fn windows(ctx: &PlanContext<'_>) -> Vec<UpkeepWindow> {
     let windows: Vec<UpkeepWindow> =
         ctx.policy.hosts().keys().flat_map(|host| next_windows(ctx, host)).collect();
     for window in &windows {
-        ctx.replan_if_future(window.opens);
+        ctx.set_timer(window.opens);
     }
     windows
 }

@@ -12,8 +12,9 @@ const RESET_SHOWN_FOR: Duration = Duration::from_hours(1);
 
 pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let resets = ctx.ledger.hosts.iter().filter_map(|(host, record)| {
-        let at =
-            record.reset_by_watchdog.filter(|at| ctx.replan_if_future(*at + RESET_SHOWN_FOR))?;
+        let at = record
+            .reset_by_watchdog
+            .filter(|at| ctx.set_timer(*at + RESET_SHOWN_FOR).is_running())?;
         Some(blocked!("watchdog_reset", host, at = format!("{at:.0}")))
     });
     resets.chain(no_spare_vote(ctx)).collect()

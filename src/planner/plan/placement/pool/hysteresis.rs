@@ -107,7 +107,7 @@ fn while_needed(
         PoolNeed::Room if !is_on => Some(EXCHANGE_AFTER),
         PoolNeed::Full | PoolNeed::Room | PoolNeed::Lost | PoolNeed::Past => None,
     };
-    if delay.is_some_and(|delay| ctx.replan_if_future(since + delay)) {
+    if delay.is_some_and(|delay| ctx.set_timer(since + delay).is_running()) {
         let exchange_at = (need == PoolNeed::Room).then(|| since + EXCHANGE_AFTER);
         return PoolVerdict { exchange_at, ..PoolVerdict::default() };
     }
@@ -134,11 +134,12 @@ fn while_spare(
     let room_since = period.until.unwrap_or(since);
     let may_linger = may_linger(ctx, host, replaced);
     let until = gathers_at(ctx, host, room_since);
-    let lingers = may_linger && ctx.replan_if_future(until);
+    let lingers = may_linger && ctx.set_timer(until).is_running();
     let period_is_open = period.until.is_none();
     // While the host lingers, the journal ends its period only once the room has lasted, so that a
     // short dip in the load does not count as a break.
-    let awaits_lasting_room = || lingers && ctx.replan_if_future(room_since + ROOM_COUNTS_AFTER);
+    let awaits_lasting_room =
+        || lingers && ctx.set_timer(room_since + ROOM_COUNTS_AFTER).is_running();
     let period_ends = period_is_open && !awaits_lasting_room();
     // If the host has been off since that period, it is now on for another reason.
     let stays_on = lingers && (period_is_open || is_on_for_pool(ctx, host));

@@ -106,7 +106,7 @@ fn stay_for(
     handover_time: Duration,
 ) -> ExpectedStay {
     let end = fixed_end(reason);
-    let outlasts_handover = end.is_none_or(|end| ctx.replan_if_future(end - handover_time));
+    let outlasts_handover = end.is_none_or(|end| ctx.set_timer(end - handover_time).is_running());
     let lasts_two_hours =
         end.is_none_or(|end| end >= ctx.now + SHORTEST_VOTE_TURN) && reason.lasts(ctx.now);
     if is_manual(reason) || was_rebooted_in(ctx, host, reason) {
@@ -127,7 +127,7 @@ fn stay_as_helper(ctx: &PlanContext<'_>, host: &HostName) -> Option<ExpectedStay
     if !is_helper(ctx, host) {
         return None;
     }
-    let has_helped_for_long = !ctx.replan_if_future(period.from + SHORTEST_VOTE_TURN);
+    let has_helped_for_long = ctx.set_timer(period.from + SHORTEST_VOTE_TURN).has_expired();
     Some(if has_helped_for_long {
         ExpectedStay::TwoHoursOrMore
     } else {
@@ -145,7 +145,7 @@ fn fixed_end(reason: &Reason) -> Option<Timestamp> {
 /// first have held for two hours.
 fn is_trusted(ctx: &PlanContext<'_>, reason: &Reason) -> bool {
     let is_open = reason.until.is_none() || may_end_early(&reason.code);
-    !is_open || !ctx.replan_if_future(reason.since + SHORTEST_VOTE_TURN)
+    !is_open || ctx.set_timer(reason.since + SHORTEST_VOTE_TURN).has_expired()
 }
 
 /// Whether a reason holds whichever host has the vote, and may earn its host a turn with it.
@@ -222,6 +222,6 @@ fn is_long_inhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         let is_no_inhibitor =
             matches!(key.code, Busy | GuestStays | RestInVain | VotesShort | ZfsScan);
         let inhibits = key.host.as_ref() == Some(host) && key.code.keeps_on() && !is_no_inhibitor;
-        inhibits && !ctx.replan_if_future(block.since + SHORTEST_VOTE_TURN)
+        inhibits && ctx.set_timer(block.since + SHORTEST_VOTE_TURN).has_expired()
     })
 }
