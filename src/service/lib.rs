@@ -49,7 +49,7 @@ mod turn;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 
 pub use bounds::bounds;
 pub use door_addresses::{ArpProxyOrders, ArpProxyReports};
@@ -65,13 +65,11 @@ pub use run_loop::{InboxReceivers, hangups, terminated};
 pub use signals::Signals;
 use spot_backend::Backend;
 use spot_backend::revision::Reachability;
-use spot_messages::phrase;
 use spot_model::{Door, GuestActivity, Here, Mac, Mode, Moment, Observation, Question};
 use spot_planner::detect::Interruptions;
 use spot_planner::plan::PreviousTurn;
 use spot_planner::reasons::foreign_backups::ForeignBackups;
 pub use spot_planner::reasons::knock::KnockTarget;
-use spot_planner::reasons::{activity, signal};
 use spot_planner::status::{
     Counters, EntryView, PlanView, PolicyView, Price, Published, ServiceState, ServiceTrouble,
     Status, escaped, stopped_guests, templates,
@@ -80,7 +78,7 @@ use spot_policy::Policy;
 pub use task_faults::TaskFaults;
 use tokio::sync::{broadcast, oneshot, watch};
 
-use crate::journal::{JournalError, JournalStore, StoredEntry};
+use crate::journal::{JournalStore, StoredEntry};
 
 /// Subscribers that fall this far behind miss entries (the history has them).
 const SUBSCRIBER_BACKLOG: usize = 1_024;
@@ -297,116 +295,6 @@ impl<S: Backend> Service<S> {
     /// Stops without cleaning up, as a crash would; returns the backend and the journal.
     pub fn into_parts(self) -> (S, JournalStore) {
         (self.backend.inner, self.store)
-    }
-
-    /// Runs one turn. It never fails: problems are part of the published status.
-    ///
-    /// If a command asks for a guest, an extra turn first reads that guest's state from its host.
-    /// Otherwise a shutdown of a few seconds ago would be journaled after the command, and so would
-    /// cancel it.
-    pub async fn turn(&mut self, mut inbox: Inbox) -> TurnReport {
-        let questions = self.questions_about_requested_guests(&inbox);
-        if questions.is_empty() {
-            return self.single_turn(inbox).await;
-        }
-        self.questions.extend(questions);
-        let commands = std::mem::take(&mut inbox.commands);
-        let first = self.single_turn(inbox).await;
-        let mut report = self.single_turn(Inbox { commands, ..Inbox::default() }).await;
-        report.entries.splice(..0, first.entries);
-        report.requests_sent += first.requests_sent;
-        report
-    }
-
-    async fn single_turn(&mut self, mut inbox: Inbox) -> TurnReport {
-        let began = self.backend.now();
-        self.restore_due_plugs().await;
-        let previews = self.take_previews(&mut inbox);
-        // This must see the jobs' checks before they are taken out of the inbox below.
-        let dead_jobs_ended = self.end_dead_jobs(&inbox);
-        let reboot_checks = self.take_reboot_checks(&mut inbox);
-        let return_checks = self.take_return_checks(&mut inbox);
-        self.refresh_rights(&inbox).await;
-        let inbox_journaled = self.process_inbox(inbox).and(dead_jobs_ended);
-
-        let questions: Vec<Question> = self.questions.iter().cloned().collect();
-        let mut seen = self.backend.observe(&questions).await;
-        let journaled = inbox_journaled.and_then(|()| self.check_clock(&mut seen));
-        self.complete_observation(&mut seen);
-        debug_log::poll(&seen);
-
-        let decided = match journaled {
-            // While stopping, the state is published but nothing new is requested.
-            Ok(()) if self.halting.load(Ordering::Relaxed) => Ok(self.display_only(&seen)),
-            Ok(()) => self.decide_and_act(&seen).await,
-            Err(fault) => Err(fault),
-        };
-        let mut result = match decided {
-            Ok(result) => {
-                self.trouble = self.missing_policy_trouble();
-                result
-            }
-            Err(fault) => {
-                self.door_addresses.silence();
-                self.report_journal_fault(&fault);
-                self.display_only(&seen)
-            }
-        };
-
-        self.schedule_plug_restores(&seen, &mut result);
-        self.door_addresses.give_orders();
-        self.answer_previews(previews, &seen);
-        self.answer_reboot_checks(reboot_checks, &seen);
-        self.answer_return_checks(return_checks, &seen, &result.plan);
-        self.tally.record_turn(self.backend.now().since(began));
-        self.publish(seen, result)
-    }
-
-    /// Adds what only the service knows to an observation of the backend.
-    fn complete_observation(&mut self, seen: &mut Observation) {
-        seen.is_dry_run = self.settings.mode == Mode::DryRun;
-        seen.own_boot = self.backend.booted();
-        let zone = self.policy().and_then(|policy| policy.zone());
-        spot_planner::detect::complete_standalone(seen, self.store.ledger(), zone);
-        self.interruptions.mark(seen, self.store.ledger());
-        seen.doors = self.observed_doors(seen);
-        self.pause_signals_of_stopped_guests(seen);
-        self.resume_signals(seen.at.civil);
-        seen.signals = self.signals.seen(self.policy(), seen.at.civil);
-        if let Some(policy) = self.policy() {
-            self.activity = activity::observe(policy, self.store.ledger(), seen, &self.activity);
-        }
-        seen.activity.clone_from(&self.activity);
-    }
-
-    fn report_journal_fault(&mut self, fault: &JournalError) {
-        let sentence = format!("{}; spot sends no commands to any host", fault.sentence());
-        // The same fault is logged once, and not in every turn.
-        if self.trouble.as_ref().is_none_or(|trouble| trouble.sentence != sentence) {
-            tracing::error!("{sentence}: {}", fault.remedy());
-        }
-        self.trouble = Some(ServiceTrouble { sentence, remedy: fault.remedy() });
-    }
-
-    fn pause_signals_of_stopped_guests(&self, seen: &Observation) {
-        let Some(policy) = self.policy() else { return };
-        if !seen.is_complete() {
-            return;
-        }
-        let mut paused = signal::of_stopped_guests(policy, seen);
-        paused.retain(|name| Some(name) != self.energy.price_signal.as_ref());
-        self.signals.pause(paused);
-    }
-
-    fn missing_policy_trouble(&self) -> Option<ServiceTrouble> {
-        if self.policy.is_some() {
-            return None;
-        }
-        let sentence = match &self.store.ledger().policy_refused {
-            Some(why) => format!("no policy is in force: {why}"),
-            None => "no policy is in force yet".to_owned(),
-        };
-        Some(ServiceTrouble { sentence, remedy: phrase!(CAUSES, "remedy/check") })
     }
 
     fn service_state(&self) -> ServiceState {
