@@ -9,6 +9,7 @@
 
 pub(crate) mod advice;
 mod overview;
+pub(crate) mod procedure;
 mod whatif;
 
 use std::collections::{BTreeMap, BTreeSet};

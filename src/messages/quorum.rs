@@ -111,8 +111,13 @@ pub const ROWS: &[Row] = &[
         "with shared storage, give every host one vote and use a QDevice",
     ),
     (
+        "ha-watchdog",
+        "with HA guests, the watchdog resets a host that has been without quorum for a minute",
+        "do not change the votes or add a QDevice only to save power",
+    ),
+    (
         "even-votes-only",
-        "with shared storage or high availability every host must keep exactly one vote",
+        "with guest disks on shared storage, every host must keep exactly one vote",
         "add a QDevice, or leave {needed} hosts on",
     ),
     (
@@ -163,7 +168,7 @@ pub const ROWS: &[Row] = &[
     (
         "last-man-standing",
         "last_man_standing has no effect where a host does not have exactly one vote",
-        "give every host one vote, or remove it",
+        "remove it from corosync.conf",
     ),
     // What `spot quorum` shows.
     (

@@ -116,6 +116,8 @@ pub struct ObservedStorage {
     /// `dir`, `zfspool`, `nfs`, …
     pub kind: Option<String>,
     pub shared: bool,
+    /// Whether it can hold the disks of guests, and not only backups, ISO images and the like.
+    pub holds_disks: bool,
     pub available: bool,
     pub free_bytes: Option<u64>,
 }
@@ -564,12 +566,15 @@ impl Observation {
         shutting_down(&self.tasks, host, up_since, now)
     }
 
-    /// Whether hosts share a storage that can hold disks, or the HA manager has guests.
-    pub fn shares_disks(&self) -> bool {
-        let holds_disks =
-            |storage: &ObservedStorage| storage.shared && storage.kind.as_deref() != Some("pbs");
-        self.storages.iter().any(holds_disks)
-            || self.guests.values().any(|guest| guest.ha.is_some())
+    /// The names of the shared storages that can hold the disks of guests.
+    pub fn shared_disk_storages(&self) -> BTreeSet<&str> {
+        let storages = self.storages.iter().filter(|storage| storage.shared && storage.holds_disks);
+        storages.map(|storage| storage.name.as_str()).collect()
+    }
+
+    /// Whether the HA manager is in charge of any guest.
+    pub fn has_ha_guests(&self) -> bool {
+        self.guests.values().filter_map(|guest| guest.ha.as_deref()).any(|state| state != "ignored")
     }
 
     /// Whether `host` is a machine beside the cluster.

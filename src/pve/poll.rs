@@ -245,6 +245,7 @@ impl PollResult {
             name: storage.storage,
             kind: storage.kind,
             shared: storage.shared,
+            holds_disks: storage.holds_disks,
             available: storage.available,
             free_bytes: storage.free_bytes,
         };

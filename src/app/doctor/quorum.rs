@@ -1,7 +1,7 @@
 //! The votes: the members' own view of them, what the policies require, the QDevice, and unequal
 //! votes with shared storage. For a standalone host: whether it really has none.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use spot_messages::{BlockCode, advice, list};
 use spot_model::quorum::conf_not_loaded;
@@ -198,8 +198,8 @@ fn votes(
     }
 }
 
-/// Warns of a host that has the majority of votes by itself, more strongly if there is shared
-/// storage.
+/// Warns of a host that has the majority of votes by itself, where that is not what `spot` advises:
+/// with guest disks on shared storage, or with HA.
 fn uneven_votes(
     doctor: &DoctorContext<'_>,
     evidence: &BTreeMap<&HostName, &Evidence>,
@@ -218,24 +218,26 @@ fn uneven_votes(
         return;
     }
     let Some((host, _)) = votes.iter().find(|(_, votes)| **votes > all / 2) else { return };
-    let shared = doctor.seen.storages.iter().filter(|store| store.shared);
-    let shared: BTreeSet<&str> = shared.map(|store| store.name.as_str()).collect();
-    if shared.is_empty() {
+    let shared = doctor.seen.shared_disk_storages();
+    let remedy = "give every host one vote; `spot quorum --advise` shows how";
+    if !shared.is_empty() {
         results.warning(
             format!(
-                "{host} alone has the majority of votes, so the cluster stops when {host} fails"
-            ),
-            "spot quorum --advise (a QDevice is the real solution)",
-        );
-    } else {
-        results.warning(
-            format!(
-                "{host} alone has most votes; cut off from the others, it still writes to shared \
-                 {}",
+                "{host} has quorum alone, so after a network failure it still writes to the guest \
+                 disks on {}",
                 list(shared)
             ),
-            "spot quorum --advise (a QDevice is the real solution); never add high availability \
-             to it",
+            remedy,
         );
+    } else if doctor.seen.has_ha_guests() {
+        results.warning(
+            format!("{host} has most votes, so HA resets the other hosts when {host} reboots"),
+            remedy,
+        );
+    } else {
+        results.good(format!(
+            "{host} has quorum alone, so the other hosts can sleep; while it is down, no guest can \
+             be started"
+        ));
     }
 }

@@ -13,17 +13,18 @@ use spot_messages::phrase;
 use spot_model::quorum::advise::{
     Advice, AdviceInput, Change, ConfEdit, Remedy, advise, change_steps,
 };
-use spot_model::quorum::conf::{Algorithm, Conf};
+use spot_model::quorum::conf::Conf;
 use spot_model::quorum::{diff, foresight};
 use spot_model::{Evidence, HostName};
 use spot_policy::Policy;
 use spot_policy::votes::off_together;
 
+use super::procedure::{self, Procedure, ProcedureStep, algorithm_name, changes_algorithm};
 use super::{QuorumArgs, whatif};
 use crate::check;
 use crate::config::Config;
 use crate::config_path::ConfigPath;
-use crate::terminal::output::{Console, Style, escaped, table};
+use crate::terminal::output::{Console, Style, escaped};
 use crate::terminal::{Exit, output};
 
 #[derive(Serialize, JsonSchema)]
@@ -41,6 +42,7 @@ pub(crate) struct AdviceReport {
     without_reserve: AdviceView,
     with_reserve: AdviceView,
     other: Option<AdviceView>,
+    /// The `procedure` of the first advice that has one, with one line for each step.
     apply: Vec<String>,
     warnings: Vec<AdviceWarningView>,
 }
@@ -69,6 +71,8 @@ struct AdviceView {
     cost: Option<String>,
     /// In this order; empty if nothing changes.
     steps: Vec<AdviceStepView>,
+    /// All that the owner does, from turning the hosts on to reverting the change.
+    procedure: Vec<ProcedureStep>,
 }
 
 /// One change of corosync.conf.
@@ -104,7 +108,7 @@ pub(super) fn from_file(
     let policy = check::find_policy(config, args.policies.as_deref())?;
     let text = text.unwrap_or_else(|| diff::sketch(&conf));
     let input = advice_input(&policy, conf);
-    print_advice(args, None, &input, &text)
+    print_advice(args, None, &input, &text, &policy)
 }
 
 /// Advice for the present cluster.
@@ -125,10 +129,11 @@ pub(super) async fn live(config: &Config, args: &QuorumArgs) -> anyhow::Result<E
         anyhow::bail!(phrase!(QUORUM, "unknown_option"));
     };
     let mut input = advice_input(&policy, conf);
-    input.shared_storage = seen.shares_disks();
+    input.shared_storage = !seen.shared_disk_storages().is_empty();
+    input.has_ha = seen.has_ha_guests();
     input.server_inside = server_inside(report, &view);
     input.server = report.conf.device.as_ref().and_then(|device| device.server.clone());
-    print_advice(args, seen.cluster.clone(), &input, &report.conf.text)
+    print_advice(args, seen.cluster.clone(), &input, &report.conf.text, &policy)
 }
 
 /// Where the QDevice's server runs, if that is inside the cluster.
@@ -163,6 +168,7 @@ fn advice_input(policy: &Policy, conf: Conf) -> AdviceInput {
         awake,
         spare: policy.quorum().spare,
         shared_storage: false,
+        has_ha: false,
         server_inside: None,
         server: None,
     }
@@ -172,14 +178,16 @@ fn print_advice(
     args: &QuorumArgs,
     cluster: Option<String>,
     input: &AdviceInput,
-    conf_text: &str,
+    text: &str,
+    policy: &Policy,
 ) -> anyhow::Result<Exit> {
     let advice = advise(input);
-    let document = document(cluster, input, &advice, conf_text);
+    let procedure = Procedure { conf: &input.conf, text, policy, address: None };
+    let document = document(cluster, input, &advice, &procedure);
     if args.look.json {
         output::json(&document)?
     } else {
-        output::raw(draw(&Console::stdout(crate::now()), &document).as_bytes())?;
+        output::raw(draw(&Console::stdout(crate::now()), &document, input.has_ha).as_bytes())?;
     }
     Ok(Exit::Success)
 }
@@ -188,15 +196,20 @@ fn document(
     cluster: Option<String>,
     input: &AdviceInput,
     advice: &Advice,
-    text: &str,
+    procedure: &Procedure<'_>,
 ) -> AdviceReport {
     let lists = |sets: &[BTreeSet<HostName>]| -> Vec<Vec<HostName>> {
         sets.iter().map(|set| set.iter().cloned().collect()).collect()
     };
-    let with_reserve = describe(&input.conf, &advice.with_spare, text);
-    let without_reserve = describe(&input.conf, &advice.without_spare, text);
-    let other = advice.other.as_ref().map(|change| describe_change(&input.conf, change, text));
-    let apply = instructions([&with_reserve, &without_reserve].into_iter().chain(&other));
+    let with_reserve = describe(procedure, &advice.with_spare);
+    let without_reserve = describe(procedure, &advice.without_spare);
+    let other = advice.other.as_ref().map(|change| describe_change(procedure, change));
+    let apply = [&with_reserve, &without_reserve]
+        .into_iter()
+        .chain(&other)
+        .find(|view| !view.procedure.is_empty())
+        .map(|view| view.procedure.iter().map(ProcedureStep::in_one_line).collect())
+        .unwrap_or_default();
     let warning_view = |warning: &spot_model::quorum::advise::Warning| AdviceWarningView {
         code: warning.code,
         sentence: warning.sentence.clone(),
@@ -225,54 +238,40 @@ fn hosts(conf: &Conf) -> Vec<AdvisedVotes> {
     conf.nodes.values().map(advised).collect()
 }
 
-fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> AdviceView {
+fn describe(procedure: &Procedure<'_>, remedy: &Remedy) -> AdviceView {
     let without_steps = |kind, sentence: &str| AdviceView {
         kind,
         sentence: sentence.to_owned(),
-        hosts: hosts(conf),
+        hosts: hosts(procedure.conf),
         device: None,
         cost: None,
         steps: Vec::new(),
+        procedure: Vec::new(),
     };
     match remedy {
         Remedy::Nothing => without_steps(AdviceKind::Nothing, "nothing needs to change"),
         Remedy::Impossible(why) => without_steps(AdviceKind::Impossible, why),
-        Remedy::Change(change) => describe_change(conf, change, text),
+        Remedy::Change(change) => describe_change(procedure, change),
     }
 }
 
-fn describe_change(from: &Conf, change: &Change, text: &str) -> AdviceView {
-    let (steps, sentence) = match steps(from, change, text) {
+fn describe_change(procedure: &Procedure<'_>, change: &Change) -> AdviceView {
+    let (steps, sentence) = match steps(procedure.conf, change, procedure.text) {
         Ok(steps) => (steps, change.sentence.clone()),
         Err(why) => (Vec::new(), format!("{} (no diff can be shown: {why})", change.sentence)),
-    };
-    let name = |algorithm| match algorithm {
-        Algorithm::Ffsplit => "ffsplit",
-        Algorithm::Lms => "lms",
     };
     AdviceView {
         kind: if change.device.is_some() { AdviceKind::Qdevice } else { AdviceKind::Votes },
         sentence,
         hosts: hosts(&change.conf),
-        device: change
-            .device
-            .map(|device| QdeviceView { algorithm: name(device.algorithm), votes: device.votes }),
-        cost: change.cost.clone().or_else(|| risk_of_votes(&change.conf)),
+        device: change.device.map(|device| QdeviceView {
+            algorithm: algorithm_name(device.algorithm),
+            votes: device.votes,
+        }),
+        cost: procedure::risk(change),
         steps,
+        procedure: procedure.steps(change),
     }
-}
-
-/// Names the hosts that have so many votes that the others are no majority.
-fn risk_of_votes(conf: &Conf) -> Option<String> {
-    let all: u32 = conf.nodes.values().map(|node| node.votes).sum();
-    let critical = conf.nodes.values().filter(|node| node.votes * 2 >= all);
-    let hosts = Vec::from_iter(critical.map(|node| node.name.as_str())).join(" or ");
-    (!hosts.is_empty() && conf.device.is_none()).then(|| {
-        format!(
-            "The risk: if {hosts} fails or reboots, the other hosts lose the quorum. No guest can \
-             be started or changed until it is back. Hosts with HA guests reset themselves."
-        )
-    })
 }
 
 fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>, String> {
@@ -281,12 +280,8 @@ fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>
     let mut steps = Vec::new();
     for change_step in change_steps(from, &change.conf) {
         let changed = diff::change(&text, &now, &change_step.conf)?;
-        let algorithm = |conf: &Conf| conf.device.map(|device| device.algorithm);
-        let other_algorithm =
-            now.device.is_some() && algorithm(&now) != algorithm(&change_step.conf);
         let (sentence, command) = match change_step.how {
-            // The QDevice's server does not allow different algorithms within one cluster.
-            ConfEdit::ByHand if other_algorithm => (
+            ConfEdit::ByHand if changes_algorithm(&now, &change_step.conf) => (
                 "Edit corosync.conf, stop corosync-qdevice on all hosts, and only then start it \
                  again"
                     .to_owned(),
@@ -319,49 +314,6 @@ fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>
     Ok(steps)
 }
 
-/// Instructions for every step: the procedure of PVE's manual for changes of corosync.conf, and
-/// known pitfalls.
-fn instructions<'t>(advised: impl Iterator<Item = &'t AdviceView>) -> Vec<String> {
-    let steps: Vec<&AdviceStepView> = advised.flat_map(|advice_view| &advice_view.steps).collect();
-    if steps.is_empty() {
-        return Vec::new();
-    }
-    let mut lines = vec![
-        "Switch every host on and keep them on until the last step: one that is off cannot rejoin."
-            .to_owned(),
-    ];
-    if steps.iter().any(|step| step.command.is_some()) {
-        lines.push(
-            "A QDevice needs corosync-qnetd outside the cluster, and corosync-qdevice on every \
-             host."
-                .to_owned(),
-        );
-    }
-    if steps.iter().any(|step| step.command.is_none()) {
-        lines.push(
-            "Edit corosync.conf on one host only, and in a copy: `cp /etc/pve/corosync.conf \
-             /etc/pve/corosync.conf.new`"
-                .to_owned(),
-        );
-        lines.push(
-            "`diff -u /etc/pve/corosync.conf /etc/pve/corosync.conf.new` must show the diff \
-             above, with a higher config_version"
-                .to_owned(),
-        );
-        lines.push(
-            "`cp /etc/pve/corosync.conf /root/corosync.conf.bak`, then `mv \
-             /etc/pve/corosync.conf.new /etc/pve/corosync.conf`"
-                .to_owned(),
-        );
-    }
-    lines.push(
-        "After each step: `pvecm status` on every host, then `spot quorum`; all are quorate and \
-         expect the same votes."
-            .to_owned(),
-    );
-    lines
-}
-
 fn list_sets(sets: &[Vec<HostName>]) -> String {
     let joined = |set: &Vec<HostName>| match set.as_slice() {
         [] => "none".to_owned(),
@@ -370,7 +322,7 @@ fn list_sets(sets: &[Vec<HostName>]) -> String {
     sets.iter().map(joined).collect::<Vec<_>>().join("; ")
 }
 
-fn draw(console: &Console, document: &AdviceReport) -> String {
+fn draw(console: &Console, document: &AdviceReport, has_ha: bool) -> String {
     let mut out = String::new();
     let spare = document.reserve;
     let mut say = |text: String| {
@@ -406,54 +358,43 @@ fn draw(console: &Console, document: &AdviceReport) -> String {
     if !document.warnings.is_empty() {
         out.push('\n');
     }
-    if document.reserve > 0 {
-        out += &section(console, "Without the spare", &document.without_reserve);
-        out += &section(console, "With the spare", &document.with_reserve);
+    let mut sections = if document.reserve > 0 {
+        vec![
+            ("Without the spare", &document.without_reserve),
+            ("With the spare", &document.with_reserve),
+        ]
     } else {
-        out += &section(console, "Advice", &document.with_reserve);
+        vec![("Advice", &document.with_reserve)]
+    };
+    sections.extend(document.other.as_ref().map(|other| ("Alternative", other)));
+    for (title, view) in &sections {
+        let is_discouraged = has_ha && !document.failing.is_empty() && !view.procedure.is_empty();
+        let title = match *title {
+            "Advice" if is_discouraged => "Possible, but not recommended with HA",
+            title => title,
+        };
+        out += &section(console, title, view);
     }
-    if let Some(other) = &document.other {
-        out += &section(console, "Alternative", other);
-    }
-    if !document.apply.is_empty() {
-        out += &format!("\n{}\n", console.style(Style::Bold, "How to apply it (spot never does)"));
-        for (number, step) in (1..).zip(&document.apply) {
-            out += &format!("{}\n", console.wrapped(&format!("{number}. "), "   ", &escaped(step)));
-        }
-    }
-    out
+    let changes = sections.iter().filter(|(_, view)| !view.procedure.is_empty()).count();
+    let end = match changes {
+        0 => return out,
+        1 => "spot never makes this change itself.",
+        _ => "Make only one of these changes, and never combine them. spot makes none itself.",
+    };
+    out + "\n" + &console.paragraph("", "", end)
 }
 
-fn section(console: &Console, title: &str, advice_view: &AdviceView) -> String {
+fn section(console: &Console, title: &str, view: &AdviceView) -> String {
     let mut out = format!("\n{}\n", console.style(Style::Bold, title));
-    out += &format!("{}\n", console.wrapped("", "", &escaped(&advice_view.sentence)));
-    if let Some(cost) = &advice_view.cost {
-        out += &format!("{}\n", console.wrapped("", "", &escaped(cost)));
+    let sentence = match view.kind {
+        AdviceKind::Votes | AdviceKind::Qdevice => format!("Use {}.", view.sentence),
+        AdviceKind::Nothing | AdviceKind::Impossible => view.sentence.clone(),
+    };
+    for sentence in std::iter::once(&sentence).chain(&view.cost) {
+        out += &console.paragraph("", "", &escaped(sentence));
     }
-    if matches!(advice_view.kind, AdviceKind::Votes | AdviceKind::Qdevice) {
-        let titles = ["HOST", "VOTES"].map(|title| console.style(Style::Bold, title)).to_vec();
-        let row = |host: &AdvisedVotes| vec![escaped(host.name.as_str()), host.votes.to_string()];
-        let rows: Vec<Vec<String>> =
-            [titles].into_iter().chain(advice_view.hosts.iter().map(row)).collect();
-        out += &table(console, &rows);
+    if view.procedure.is_empty() {
+        return out;
     }
-    for (number, step) in (1..).zip(&advice_view.steps) {
-        let mark = if advice_view.steps.len() > 1 { format!("{number}. ") } else { String::new() };
-        let indent = " ".repeat(mark.len());
-        out += &format!("\n{}\n", console.wrapped(&mark, &indent, &escaped(&step.sentence)));
-        if let Some(command) = &step.command {
-            out += &format!("{indent}{}\n", console.style(Style::Bold, &escaped(command)));
-        }
-        for line in step.diff.lines() {
-            let style = match line.chars().next() {
-                Some('+') => Some(Style::Green),
-                Some('-') => Some(Style::Red),
-                Some(_) | None => None,
-            };
-            let line = escaped(line);
-            out +=
-                &format!("{}\n", style.map_or(line.clone(), |style| console.style(style, &line)));
-        }
-    }
-    out
+    out + "\n" + &procedure::draw(console, &view.procedure)
 }

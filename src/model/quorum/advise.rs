@@ -35,12 +35,20 @@ pub struct AdviceInput {
     pub awake: BTreeSet<BTreeSet<HostName>>,
     /// Votes to keep above the bare majority.
     pub spare: u32,
-    /// Whether several hosts share a storage, or the HA manager has guests.
+    /// Whether a shared storage can hold the disks of guests.
     pub shared_storage: bool,
+    /// Whether the HA manager has guests.
+    pub has_ha: bool,
     /// The host or guest of this cluster on which the QDevice's server runs.
     pub server_inside: Option<String>,
     /// The address of its server, from corosync.conf.
     pub server: Option<String>,
+}
+
+impl AdviceInput {
+    fn needs_even_votes(&self) -> bool {
+        self.shared_storage || self.has_ha
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -186,7 +194,13 @@ pub fn advise(given: &AdviceInput) -> Advice {
             }
         }
     }
-    if input.shared_storage && input.conf.device.is_none() && !failing(input.spare).is_empty() {
+    if input.has_ha && !failing(input.spare).is_empty() {
+        let (code, sentence, remedy) = row!(QUORUM, "ha-watchdog");
+        warnings.push(Warning { code, sentence: format!("{sentence}; {remedy}") });
+    } else if input.shared_storage
+        && input.conf.device.is_none()
+        && !failing(input.spare).is_empty()
+    {
         let needed = u32::try_from(input.conf.nodes.len() / 2 + 1).unwrap_or(u32::MAX);
         let needed = needed.saturating_add(input.spare);
         let (code, sentence, remedy) = row!(QUORUM, "even-votes-only", needed);
@@ -263,7 +277,7 @@ fn more_robust(
         Remedy::Change(change) => fatal_failures(&change.conf, input),
         Remedy::Impossible(_) => return found,
     };
-    if conf.device.is_some() || input.shared_storage || fatal.is_empty() {
+    if conf.device.is_some() || input.needs_even_votes() || fatal.is_empty() {
         return found;
     }
     let sleeps = |id: &&NodeId| !awake.iter().all(|set| set.contains(&conf.nodes[*id].name));
@@ -271,8 +285,7 @@ fn more_robust(
     let singly = if conf.nodes.len() <= SMALL_CLUSTER { sleepers.as_slice() } else { &[] };
     let candidates = singly.iter().map(|id| vec![*id]).chain([sleepers.clone()]);
     let tried = candidates.filter_map(|voteless| {
-        let mut changed = conf.clone();
-        changed.quorum.expected_votes = None;
+        let mut changed = ready_for_uneven_votes(conf);
         for (id, node) in &mut changed.nodes {
             if voteless.contains(id) {
                 node.votes = 0;
@@ -290,10 +303,19 @@ fn more_robust(
     let shape = counts.join("/");
     let survived = if left == 0 { "any one host" } else { "one more host" };
     let sentence = format!(
-        "a change to 0 votes for {hosts}, so that the votes are {shape}. The quorum then survives \
+        "0 votes for {hosts}, so that the votes are {shape}. The quorum then survives \
          the loss of {survived}"
     );
     Remedy::Change(Box::new(Change { sentence, votes, device: None, cost: None, conf: changed }))
+}
+
+/// `conf` without the options that no longer apply once the votes of its hosts differ.
+fn ready_for_uneven_votes(conf: &Conf) -> Conf {
+    let mut changed = conf.clone();
+    changed.quorum.expected_votes = None;
+    changed.quorum.last_man_standing = None;
+    changed.quorum.last_man_standing_window = None;
+    changed
 }
 
 /// Hosts whose failure would end the quorum of the others, each with the set of hosts that were on.
@@ -347,10 +369,17 @@ fn with_device(conf: &Conf, algorithm: Algorithm) -> Change {
             "While the QDevice is down, {needed} of {hosts} hosts must be on, as without a \
              QDevice."
         ),
-        Algorithm::Lms => format!(
-            "While the QDevice is down, {needed} of {expected} votes are needed: all {hosts} \
-             hosts."
-        ),
+        Algorithm::Lms => {
+            let discouraged = if hosts.is_multiple_of(2) {
+                ""
+            } else {
+                "Proxmox discourages a QDevice for an odd number of hosts. "
+            };
+            format!(
+                "{discouraged}While the QDevice is down, all {hosts} hosts must be on. If it \
+                 reboots while only one host is on, the quorum is lost until all hosts are on."
+            )
+        }
     };
     let votes = votes(votes_of_device);
     Change {
@@ -431,15 +460,14 @@ fn search_votes(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Option
 /// Changes the votes of as few hosts as possible, with the smallest sum; without a QDevice.
 fn by_votes(input: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Option<Change> {
     let conf = &input.conf;
-    if conf.device.is_some() || input.shared_storage {
+    if conf.device.is_some() || input.needs_even_votes() {
         return None;
     }
     let found = search_votes(conf, awake, spare)?;
-    let mut changed = conf.clone();
+    let mut changed = ready_for_uneven_votes(conf);
     for (node, votes) in changed.nodes.values_mut().zip(&found) {
         node.votes = *votes;
     }
-    changed.quorum.expected_votes = None;
     let differing = differing(conf, &changed);
     let descriptions: Vec<String> =
         differing.iter().map(|(host, count)| format!("{} for {host}", votes(*count))).collect();
@@ -487,7 +515,7 @@ fn warnings(conf: &Conf, input: &AdviceInput) -> Vec<Warning> {
     let uneven = conf.nodes.values().any(|node| node.votes != 1);
     let hosts = conf.nodes.len();
     // A host without a vote never continues alone.
-    if conf.nodes.values().any(|node| node.votes > 1) && input.shared_storage {
+    if conf.nodes.values().any(|node| node.votes > 1) && input.needs_even_votes() {
         warn(row!(QUORUM, "uneven-votes-shared-storage"));
     }
     if let Some(device) = &conf.device {

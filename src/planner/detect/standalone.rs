@@ -76,7 +76,10 @@ fn recall_guest(guest: &ListedGuest, host: &HostName, status: RunState) -> Obser
 
 fn recall_storage(storage: &ListedStorage, host: &HostName) -> ObservedStorage {
     let ListedStorage { name, kind, shared } = storage.clone();
-    ObservedStorage { host: host.clone(), name, kind, shared, available: false, free_bytes: None }
+    // The journal does not have the content of a storage, which matters only in a cluster.
+    let holds_disks = true;
+    let host = host.clone();
+    ObservedStorage { host, name, kind, shared, holds_disks, available: false, free_bytes: None }
 }
 
 fn list_guest((vmid, guest): (&Vmid, &ObservedGuest)) -> ListedGuest {

@@ -62,6 +62,7 @@ pub struct StorageResource {
     pub storage: String,
     pub kind: Option<String>,
     pub shared: bool,
+    pub holds_disks: bool,
     pub available: bool,
     pub free_bytes: Option<u64>,
 }
@@ -150,6 +151,8 @@ struct ResourceEntry<'a> {
     shared: Option<bool>,
     #[serde(borrow, default, deserialize_with = "text")]
     plugintype: Option<Cow<'a, str>>,
+    #[serde(borrow, default, deserialize_with = "text")]
+    content: Option<Cow<'a, str>>,
 }
 
 /// The sets of tags parsed so far, by their text. Many guests have the same, and share one set.
@@ -185,6 +188,10 @@ impl Resources {
                 storage: entry.storage.ok_or_else(|| format!("{label} has no name"))?,
                 kind: entry.plugintype.map(Cow::into_owned),
                 shared: entry.shared == Some(true),
+                // A storage whose content is not listed may hold anything.
+                holds_disks: entry.content.is_none_or(|content| {
+                    content.split(',').any(|kind| matches!(kind.trim(), "images" | "rootdir"))
+                }),
                 available: entry.status.as_deref() == Some("available"),
                 free_bytes: free(entry.disk, entry.maxdisk),
             }),

@@ -95,6 +95,7 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
         name: "secret-storage".into(),
         kind: Some("nfs".into()),
         shared: true,
+        holds_disks: true,
         available: true,
         free_bytes: None,
     });

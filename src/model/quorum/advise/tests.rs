@@ -19,6 +19,7 @@ fn home(shape: &str, awake: &[&str], spare: u32) -> AdviceInput {
         awake: awake.iter().map(|digits| set(digits)).collect(),
         spare,
         shared_storage: false,
+        has_ha: false,
         server_inside: None,
         server: None,
     }
@@ -69,6 +70,23 @@ fn shared_storage_never_gets_uneven_votes() {
         three.warnings.iter().any(|warning| warning.sentence.contains("2 hosts on")),
         "{three:?}"
     );
+}
+
+#[test]
+fn with_ha_guests_the_watchdog_is_named_and_the_votes_stay_even() {
+    let advice = advise(&AdviceInput { has_ha: true, ..home("1/1/1", &["1"], 0) });
+    assert!(advice.warnings.iter().any(|warning| warning.code == "ha-watchdog"), "{advice:?}");
+    assert_eq!((shape(change(&advice.with_spare)).as_str(), advice.other), ("1/1/1", None));
+}
+
+#[test]
+fn uneven_votes_come_without_last_man_standing() {
+    let mut input = home("1/1/1", &["1"], 0);
+    input.conf.quorum.last_man_standing = Some(1);
+    let advice = advise(&input);
+    let chosen = change(&advice.with_spare);
+    assert_eq!((shape(chosen).as_str(), chosen.conf.quorum.last_man_standing), ("3/1/1", None));
+    assert_eq!(advice.warnings, []);
 }
 
 #[test]
