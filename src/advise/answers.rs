@@ -37,7 +37,43 @@ pub struct Answers {
     pub upkeep: Option<bool>,
     /// The spare votes that the owner has chosen. The caller applies them with `Home::set_spare`.
     pub spare: Option<u32>,
+    /// Where the server of the QDevice runs.
+    pub qnetd: Option<QnetdPlace>,
+    /// The change of the votes that the owner is going to make.
+    pub vote_change: Option<VoteChange>,
     pub tariff: Tariff,
+}
+
+impl Answers {
+    /// Where the server of the QDevice runs, or is going to run.
+    pub fn qnetd_place(&self) -> Option<QnetdPlace> {
+        let is_planned = self.vote_change == Some(VoteChange::Qdevice);
+        self.qnetd.clone().or(is_planned.then_some(QnetdPlace::Outside))
+    }
+}
+
+/// The two changes of corosync.conf that let more hosts sleep. They are never combined.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum VoteChange {
+    Votes,
+    Qdevice,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum QnetdPlace {
+    Outside,
+    Guest(Vmid),
+    Host(HostName),
+}
+
+impl fmt::Display for QnetdPlace {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            QnetdPlace::Outside => f.write_str("outside"),
+            QnetdPlace::Guest(vmid) => vmid.fmt(f),
+            QnetdPlace::Host(host) => host.fmt(f),
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
@@ -103,6 +139,9 @@ pub enum HostHours {
     History,
     /// The windows of the present policy.
     Unchanged,
+    /// No windows: it is off until it is requested.
+    OnDemand,
+    AlwaysOn,
     /// Between these times, beginning on each of these days.
     Off {
         days: Weekdays,
@@ -122,6 +161,8 @@ impl fmt::Display for HostHours {
         match self {
             HostHours::History => f.write_str("history"),
             HostHours::Unchanged => f.write_str("unchanged"),
+            HostHours::OnDemand => f.write_str("always"),
+            HostHours::AlwaysOn => f.write_str("never"),
             HostHours::Off { days, from, until } => {
                 write!(f, "{}{}-{}", days.prefix(), from.strftime("%H:%M"), until.strftime("%H:%M"))
             }
@@ -132,9 +173,13 @@ impl fmt::Display for HostHours {
 impl FromStr for HostHours {
     type Err = String;
 
-    /// `01:00-07:00`, `Mon-Fri from 1 to 7`, `11 pm - 6:30 am`, `history` or `unchanged`
+    /// When a host is off: `01:00-07:00`, `Mon-Fri from 1 to 7`, `11 pm - 6:30 am`, `always`,
+    /// `never`, `history` or `unchanged`.
     fn from_str(text: &str) -> Result<HostHours, String> {
-        let times = match text.trim() {
+        let lowercase = text.to_lowercase();
+        let times = match lowercase.trim() {
+            "always" | "on demand" | "on-demand" => return Ok(HostHours::OnDemand),
+            "never" | "always on" => return Ok(HostHours::AlwaysOn),
             "history" => return Ok(HostHours::History),
             "unchanged" => return Ok(HostHours::Unchanged),
             times => times,
@@ -201,6 +246,9 @@ mod tests {
     fn hours_are_understood_as_people_type_them() {
         for text in ["23:00-06:00", "23-6", "from 23:00 to 6:00", "11 pm – 6 am"] {
             assert_eq!(text.parse::<HostHours>().unwrap().to_string(), "23:00-06:00", "{text}");
+        }
+        for (text, hours) in [("always", "always"), ("On demand", "always"), ("never", "never")] {
+            assert_eq!(text.parse::<HostHours>().unwrap().to_string(), hours, "{text}");
         }
         for invalid in ["", "night", "7:00", "7-7", "25-3", "1-2-3", "Mon-Fry 1-7"] {
             assert!(invalid.parse::<HostHours>().is_err(), "{invalid}");

@@ -64,6 +64,9 @@ pub struct StuckGuest {
     pub is_confirmed: bool,
     /// Whether the guest could leave or stop, but stays because its host stays on anyway.
     pub is_left_alone: bool,
+    /// Whether the guest keeps its host on only because the quorum does so anyway. A later
+    /// proposal decides it again.
+    pub is_kept_for_vote: bool,
     /// Whether this guest needs another one on its host for which `stop` is chosen. If this guest
     /// moved away, it would keep the other one running, and so the host would stay on.
     pub needs_guest_that_stops: bool,
@@ -111,6 +114,7 @@ fn under_present_policy(home: &Home, vmid: Vmid, care: Option<StopRisk>) -> Stuc
         chosen: present,
         is_confirmed: false,
         is_left_alone: false,
+        is_kept_for_vote: home.is_kept_for_vote(vmid),
         needs_guest_that_stops: false,
     }
 }
@@ -121,7 +125,7 @@ fn is_undecided(home: &Home, vmid: Vmid, present: ChoiceKind, care: Option<StopR
     let rule = home.rule(vmid);
     match present {
         _ if home.leaves_alone(&home.findings.seen.guests[&vmid].host) => false,
-        ChoiceKind::Keep => !rule.is_some_and(forbids_moving),
+        ChoiceKind::Keep => !rule.is_some_and(forbids_moving) || home.is_kept_for_vote(vmid),
         ChoiceKind::Stop if home.is_usually_stopped(vmid) => false,
         // Before the first advice, a rule for all guests is the guess of `spot init`.
         ChoiceKind::Stop => {

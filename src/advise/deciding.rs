@@ -2,7 +2,8 @@
 //!
 //! The planner is asked about every choice, with the rule that it would write. So a choice is
 //! offered only if the service would carry it out. The proposal saves what it can, but stops only
-//! guests whose hours of use are known, and those that are usually stopped anyway.
+//! guests whose hours of use are known, those that are usually stopped anyway, and those of a host
+//! that the owner wants only on demand.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -86,6 +87,11 @@ impl Deciding<'_> {
         if !self.answers.takes_proposal {
             return Ok(());
         }
+        for guest in running.iter_mut().chain(&mut *stopped) {
+            // What the owner says now takes priority over an earlier choice to keep the host on.
+            let is_new = self.is_on_demand(&guest.host) && !self.home.is_by_request(&guest.host);
+            guest.is_open |= is_new && guest.present == ChoiceKind::Keep;
+        }
         for guest in
             stopped.iter_mut().filter(|guest| guest.is_open && !answered.contains(&guest.vmid))
         {
@@ -106,7 +112,8 @@ impl Deciding<'_> {
         let mut freed = 0;
         for host in hosts {
             let mut guests = Vec::from_iter(running.iter_mut().filter(|guest| guest.host == *host));
-            let may_move_for_good = freed < self.votes.off_together;
+            let may_move_for_good =
+                freed < self.votes.off_together || self.answers.vote_change.is_some();
             if self.free_host(&mut guests, &answered, &mut room, may_move_for_good) {
                 freed += 1;
             }
@@ -136,6 +143,7 @@ impl Deciding<'_> {
             let Some(choice) = named.or_else(|| self.choice_for_all(guest)) else { continue };
             answered.insert(guest.vmid);
             guest.chosen = choice;
+            guest.is_kept_for_vote = false;
             guest.is_confirmed =
                 matches!(choice, ChoiceKind::Keep | ChoiceKind::Move) && guest.is_open;
         }
@@ -148,7 +156,8 @@ impl Deciding<'_> {
         }
         let has_hours = self.needs_of(&guest.host).is_some_and(HostNeeds::has_hours);
         // A guest that its owner starts needs no window to run in.
-        let runs_again = has_hours || self.home.is_usually_stopped(guest.vmid);
+        let runs_again =
+            has_hours || self.is_on_demand(&guest.host) || self.home.is_usually_stopped(guest.vmid);
         self.answers.choices_for_all.iter().copied().find(|kind| {
             guest.possible.contains(kind)
                 && !choices::must_be_named(self.home, guest, *kind, runs_again)
@@ -157,6 +166,10 @@ impl Deciding<'_> {
 
     fn needs_of(&self, host: &HostName) -> Option<&HostNeeds> {
         self.needs.iter().find(|needs| needs.name == *host)
+    }
+
+    fn is_on_demand(&self, host: &HostName) -> bool {
+        self.needs_of(host).is_some_and(HostNeeds::is_on_demand)
     }
 
     /// Decides the open guests of one host, and returns whether it can sleep then. If it cannot,
@@ -175,6 +188,9 @@ impl Deciding<'_> {
         {
             open.insert(guest.vmid);
             guest.chosen = self.proposed(guest, may_move_for_good);
+            let with_other_votes = self.proposed(guest, true);
+            guest.is_kept_for_vote =
+                guest.chosen == ChoiceKind::Keep && with_other_votes != ChoiceKind::Keep;
             if guest.chosen == ChoiceKind::MoveOnce && !room_after.reserve(self.home, guest.vmid) {
                 let may_move_for_good = false;
                 guest.chosen = self.proposed(guest, may_move_for_good);
@@ -210,6 +226,8 @@ impl Deciding<'_> {
             {
                 &[]
             }
+            Some(StopRisk::Essential(_)) => &[MoveOnce],
+            _ if self.is_on_demand(&guest.host) => &[Stop, MoveOnce],
             Some(_) => &[MoveOnce],
             None if wakes_on_use || (has_hours && !is_irregular) => &[Stop, MoveOnce],
             None if has_hours => &[MoveOnce, Stop],

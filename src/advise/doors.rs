@@ -54,7 +54,7 @@ pub fn has_door_or_knock(home: &Home, vmid: Vmid) -> bool {
 }
 
 /// The address in a guest's configuration, if it has exactly one.
-fn known_address(home: &Home, vmid: Vmid) -> Option<Ipv4Addr> {
+pub fn known_address(home: &Home, vmid: Vmid) -> Option<Ipv4Addr> {
     let addresses = &home.findings.seen.guest_facts(vmid)?.addresses;
     if addresses.len() == 1 { addresses.keys().next().copied() } else { None }
 }

@@ -190,17 +190,23 @@ impl Draft {
 
     /// Takes `host` out of the policies that have only windows, and returns them as they were.
     pub fn remove_windows(&mut self, host: &HostName) -> Vec<DraftEntry> {
+        self.remove_from_policies(host, |entry| {
+            entry.keys.keys().all(|key| ONLY_WINDOWS.contains(&name(key).as_str()))
+        })
+    }
+
+    /// Takes `host` out of the policies that `is_affected` selects, and returns them as they were.
+    /// A policy that is left without a host is removed.
+    pub fn remove_from_policies(
+        &mut self,
+        host: &HostName,
+        is_affected: impl Fn(&DraftEntry) -> bool,
+    ) -> Vec<DraftEntry> {
         let mut changed = Vec::new();
         self.policies.retain_mut(|entry| {
             let mut hosts = entry.keys.get("hosts").map(items).unwrap_or_default();
-            let only_windows =
-                entry.keys.keys().all(|key| ONLY_WINDOWS.contains(&name(key).as_str()));
-            if !only_windows {
-                return true;
-            }
-            let Some(at) = hosts.iter().position(|listed| name(listed) == host.as_str()) else {
-                return true;
-            };
+            let at = hosts.iter().position(|listed| name(listed) == host.as_str());
+            let Some(at) = at.filter(|_| is_affected(entry)) else { return true };
             hosts.remove(at);
             changed.push(entry.clone());
             entry.keys.insert("hosts".into(), hosts.clone().into());
@@ -209,8 +215,16 @@ impl Draft {
         changed
     }
 
+    /// A sentence for each comment of the owner that is not in `text`.
+    pub fn notes_on_comments_missing_in(&self, text: &str) -> Vec<String> {
+        let note = |comment| {
+            format!("Your comment is removed together with the lines that are replaced: {comment}")
+        };
+        self.comments_missing_in(text).into_iter().map(note).collect()
+    }
+
     /// The owner's comments that are not in `text`.
-    pub fn comments_missing_in(&self, text: &str) -> Vec<&String> {
+    fn comments_missing_in(&self, text: &str) -> Vec<&String> {
         let hosts = self.hosts.iter().map(|(_, entry)| entry);
         let entries = hosts.chain(&self.guests).chain(&self.policies);
         let lines = self.comments.values().flat_map(Comments::lines);

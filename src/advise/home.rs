@@ -32,6 +32,7 @@ pub const STOP_TAG: &str = "spot-stop";
 pub const MOVE_TAG: &str = "spot-move";
 
 /// What the advice needs to know besides the cluster and the policy.
+#[derive(Clone)]
 pub struct Setting {
     pub here: Here,
     pub doors: BTreeMap<String, Door>,
@@ -41,6 +42,7 @@ pub struct Setting {
     pub zone: TimeZone,
 }
 
+#[derive(Clone)]
 pub struct Home {
     pub findings: Findings,
     /// The present policy, or one that only names the hosts.
@@ -63,6 +65,8 @@ pub struct Home {
     pub(super) policy_files: usize,
     /// Whether the draft, as one file, means what the owner's files do.
     is_draft_faithful: bool,
+    /// What the owner's answers have removed from the present policy, one sentence each.
+    pub(super) removed: Vec<String>,
 }
 
 impl Home {
@@ -103,12 +107,13 @@ impl Home {
             only_new_hosts: false,
             policy_files: files.len(),
             is_draft_faithful,
+            removed: Vec::new(),
         };
         home.update_forecasts();
         Ok(home)
     }
 
-    fn update_forecasts(&mut self) {
+    pub(super) fn update_forecasts(&mut self) {
         let seen = self.awake();
         let without_rules = Policy { guests: Vec::new(), ..self.policy.clone() };
         self.immobile = forecasts(&self.policy, &seen);
@@ -426,14 +431,18 @@ pub(super) fn set_facts(seen: &mut Observation, guest: Vmid, facts: GuestFacts) 
     seen.answers.insert(Question::Guest(guest), answer);
 }
 
-/// The hosts as `spot init` would propose them.
-fn first_hosts(findings: &Findings, here: &Here) -> Vec<(String, DraftEntry)> {
-    let seen = &findings.seen;
-    let spot_host = match here {
+pub(super) fn host_of_spot<'a>(seen: &'a Observation, here: &'a Here) -> Option<&'a HostName> {
+    match here {
         Here::Host(host) => Some(host),
         Here::Guest(vmid) => seen.guests.get(vmid).map(|observed| &observed.host),
         Here::Outside | Here::Unknown => None,
-    };
+    }
+}
+
+/// The hosts as `spot init` would propose them.
+fn first_hosts(findings: &Findings, here: &Here) -> Vec<(String, DraftEntry)> {
+    let seen = &findings.seen;
+    let spot_host = host_of_spot(seen, here);
     let spot_host =
         spot_host.and_then(|host| seen.hosts.get(host)).map(|observed| observed.node.as_str());
     let is_standalone = seen.standalone.is_some() && spot_host.is_none();
@@ -466,7 +475,7 @@ fn serves_entry(served: &ServedStorage) -> Value {
 }
 
 /// The value of a host's `mac`, if its addresses could be read.
-fn macs_of(findings: &Findings, host: &HostName) -> Option<Value> {
+pub(super) fn macs_of(findings: &Findings, host: &HostName) -> Option<Value> {
     match findings.macs.get(host)?.as_slice() {
         [] => None,
         [only] => Some(only.to_string().into()),

@@ -31,6 +31,15 @@ struct LikeWindows {
     last_day: Option<usize>,
 }
 
+/// The ordinary week of a host that may sleep.
+pub(super) struct WeekHours {
+    windows: Vec<LikeWindows>,
+    /// Whether a window is open now. Without `windows`, that one never closes.
+    is_open: bool,
+    /// When it is off, if its vote regularly keeps it on outside its windows.
+    sleeps_of_voter: Option<Vec<LikeWindows>>,
+}
+
 /// `off from 01:00 to 07:00`, or `off except Mon-Fri 08:30 to 17:30`, in the week after `now`.
 pub fn described(
     policy: &Policy,
@@ -39,40 +48,101 @@ pub fn described(
     now: Timestamp,
     zone: &TimeZone,
 ) -> String {
-    let hours = Outlook::new(policy, &[], voters, now, DAYS_AHEAD).by_policy(host);
-    let spans = hours.spans();
-    // A voter's second week is described, because the first depends on which host has the vote
-    // today.
-    let settled = now + WEEK;
-    if is_on_for_vote(policy, voters, host, now) {
+    WeekHours::of(policy, voters, host, now, zone).described()
+}
+
+impl WeekHours {
+    pub fn of(
+        policy: &Policy,
+        voters: &VoteOutlook,
+        host: &HostName,
+        now: Timestamp,
+        zone: &TimeZone,
+    ) -> WeekHours {
+        // A voter's second week is described, because the first depends on which host has the vote
+        // today.
+        let settled = now + WEEK;
+        let hours = Outlook::new(policy, &[], voters, now, DAYS_AHEAD).by_policy(host);
+        let mut periods = hours.periods.iter();
+        let is_voter = periods.any(|period| period.kind == OnKind::Vote && settled < period.until);
+        let spans = hours.spans();
         let sleeps = spans.windows(2).map(|pair| (pair[0].1, pair[1].0));
-        let sleeps = like_windows(sleeps, settled, zone);
-        let otherwise =
-            if sleeps.is_empty() { "" } else { "and otherwise on for its schedule or " };
-        return format!("{}, {otherwise}because the quorum needs its vote", sleeps_text(&sleeps));
-    }
-    let hours = Outlook::new(policy, &[], &VoteOutlook::default(), now, DAYS_AHEAD).by_policy(host);
-    let is_open = hours.next_sleep(now).0 > now;
-    match like_windows(hours.spans().into_iter(), now, zone).as_slice() {
-        [] if is_open => "never off".to_owned(),
-        [] => "off unless something wakes it".to_owned(),
-        [daily] if daily.days.len() == DAYS.len() => {
-            format!("off from {} to {}", clock(daily.closes), clock(daily.opens))
+        let own =
+            Outlook::new(policy, &[], &VoteOutlook::default(), now, DAYS_AHEAD).by_policy(host);
+        WeekHours {
+            windows: like_windows(own.spans().into_iter(), now, zone),
+            is_open: own.next_sleep(now).0 > now,
+            sleeps_of_voter: is_voter.then(|| like_windows(sleeps, settled, zone)),
         }
-        many if many.len() > LISTED_AT_MOST => "off outside its many windows".to_owned(),
-        some => format!("off except {}", list(some.iter().map(window_text))),
+    }
+
+    /// Whether its vote regularly keeps it on outside its windows.
+    pub fn is_on_for_vote(&self) -> bool {
+        self.sleeps_of_voter.is_some()
+    }
+
+    pub fn has_windows(&self) -> bool {
+        self.is_open || !self.windows.is_empty()
+    }
+
+    /// The hours as a part of a sentence.
+    pub fn described(&self) -> String {
+        if let Some(sleeps) = &self.sleeps_of_voter {
+            let otherwise =
+                if sleeps.is_empty() { "" } else { "and otherwise on for its schedule or " };
+            return format!(
+                "{}, {otherwise}because the quorum needs its vote",
+                sleeps_text(sleeps)
+            );
+        }
+        match self.windows.as_slice() {
+            [] if self.is_open => "never off".to_owned(),
+            [] => "off unless something wakes it".to_owned(),
+            [daily] if daily.days.len() == DAYS.len() => {
+                format!("off from {} to {}", clock(daily.closes), clock(daily.opens))
+            }
+            many if many.len() > LISTED_AT_MOST => "off outside its many windows".to_owned(),
+            some => format!("off except {}", list(some.iter().map(window_text))),
+        }
+    }
+
+    /// The hours as the line of `host` on the screen.
+    pub fn sentence(&self, host: &HostName) -> String {
+        let windows = listed(&self.windows, "in its many windows");
+        let needed = if self.windows.is_empty() {
+            "Needed only on request".to_owned()
+        } else {
+            format!("Needed {windows}")
+        };
+        match (self.sleeps_of_voter.as_deref(), self.windows.as_slice()) {
+            (_, []) if self.is_open => "Always on for its schedule.".to_owned(),
+            (Some([]), _) => format!("{needed}, but always on for the quorum."),
+            (Some(sleeps), _) => {
+                let sleeps = listed(sleeps, "during the long windows of other hosts");
+                format!("{needed}, but off only {sleeps} because of the quorum.")
+            }
+            (None, []) => format!("Off until you request it (`spot up {host}`)."),
+            (None, [daily]) if daily.days.len() == DAYS.len() => {
+                format!("On daily from {} to {}.", clock(daily.opens), clock(daily.closes))
+            }
+            (None, _) => format!("On {windows}."),
+        }
     }
 }
 
-/// Whether its vote regularly keeps `host` on outside its windows.
-pub(super) fn is_on_for_vote(
-    policy: &Policy,
-    voters: &VoteOutlook,
-    host: &HostName,
-    now: Timestamp,
-) -> bool {
-    let hours = Outlook::new(policy, &[], voters, now, DAYS_AHEAD).by_policy(host);
-    hours.periods.iter().any(|period| period.kind == OnKind::Vote && now + WEEK < period.until)
+/// `Mon-Fri 08:30-17:30 and Sat 19:00 to Mon 00:00`, or `if_many`.
+fn listed(periods: &[LikeWindows], if_many: &str) -> String {
+    if periods.len() > LISTED_AT_MOST {
+        return if_many.to_owned();
+    }
+    list(periods.iter().map(|like| {
+        let days =
+            if like.days.len() == DAYS.len() { "daily".into() } else { day_names(&like.days) };
+        match like.last_day {
+            Some(_) => window_text(like),
+            None => format!("{days} {}-{}", clock(like.opens), clock(like.closes)),
+        }
+    }))
 }
 
 /// The times in which a voter is off.

@@ -1,11 +1,13 @@
 //! `spot advise`: a policy from the cluster's own history, and what it would save.
 //!
 //! `reading` asks the cluster and changes nothing. Everything after it is calculated from that and
-//! from the owner's `answers`: `usage` finds when each guest was in use, `week` and `needs` make
-//! windows of that, `votes` says which hosts may sleep, and `deciding` what happens to each guest.
-//! `proposal` writes the policy, `whole` puts these steps together, `summary` tells the result, and
-//! `trial` lets the real service play it for a week on a simulated copy of the cluster.
+//! from the owner's `answers`, some of which change the home itself (`answered`). `usage` finds when
+//! each guest was in use, `week` and `needs` make windows of that, `votes` says which hosts may
+//! sleep, and `deciding` what happens to each guest. `proposal` writes the policy, `whole` puts
+//! these steps together, `summary` tells the result, and `trial` lets the real service run it for a
+//! week on a simulated copy of the cluster.
 
+mod answered;
 pub mod answers;
 pub mod choices;
 mod deciding;

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::Serialize;
-use spot_messages::{list, phrase};
+use spot_messages::{exactly, list, phrase};
 use spot_model::{HostName, Vmid};
 use spot_planner::plan::Forecast;
 use spot_policy::{GuestRule, InUse};
@@ -58,6 +58,11 @@ impl HostNeeds {
     pub fn has_hours(&self) -> bool {
         !self.windows.is_empty() || (self.hours == HostHours::Unchanged && self.hours_a_week > 0.0)
     }
+
+    /// Whether the owner wants it off until it is requested.
+    pub fn is_on_demand(&self) -> bool {
+        self.hours == HostHours::OnDemand
+    }
 }
 
 #[derive(Clone, Debug, Serialize, JsonSchema)]
@@ -79,17 +84,52 @@ pub(super) fn fixed_hours_policy_name(host: &HostName) -> String {
 /// Whether the hours of a host stay unless the owner gives it others.
 pub fn has_fixed_hours(home: &Home, host: &HostName) -> bool {
     home.settled_hosts.contains(host)
+        || home.is_by_request(host)
         || home.policy.rules().iter().any(|rule| rule.name == fixed_hours_policy_name(host))
+}
+
+fn min_on(home: &Home, host: &HostName) -> Duration {
+    home.policy.host(host).map(|settings| settings.min_on).unwrap_or_default()
+}
+
+/// The hours that the owner has given a host. If they leave no time that is worth a boot, the host
+/// is on demand.
+pub(super) fn answered_hours(home: &Home, answers: &Answers, host: &HostName) -> Option<HostHours> {
+    let hours = *answers.hours.get(host)?;
+    let HostHours::Off { days, from, until } = hours else { return Some(hours) };
+    let (windows, _) = days.windows_around(from, until, min_on(home, host));
+    Some(if windows.is_empty() { HostHours::OnDemand } else { hours })
+}
+
+/// A note if the typed hours leave times that get no window, because they are too short.
+pub(super) fn short_windows_note(
+    home: &Home,
+    answers: &Answers,
+    host: &HostName,
+) -> Option<String> {
+    let hours = answers.hours.get(host)?;
+    let HostHours::Off { days, from, until } = *hours else { return None };
+    let count = |shortest| days.windows_around(from, until, shortest).0.len();
+    let min_on = min_on(home, host);
+    (count(min_on) < count(Duration::ZERO)).then(|| {
+        format!(
+            "{host} also stays off in the gaps of {hours} that are shorter than its `min_on` of {}.",
+            exactly(min_on)
+        )
+    })
 }
 
 /// Where the hours of a host come from. Those that the owner gave an earlier advice stay.
 fn hours_of(home: &Home, answers: &Answers, host: &HostName, enough_history: bool) -> HostHours {
-    let mut policies = home.policy.rules().iter().filter(|rule| rule.hosts.contains(host));
-    match answers.hours.get(host) {
-        Some(hours) => *hours,
+    let has_windows = home.has_windows(host);
+    match answered_hours(home, answers, host) {
+        None | Some(HostHours::Unchanged) if home.is_by_request(host) && !has_windows => {
+            HostHours::OnDemand
+        }
+        Some(hours) => hours,
         None if has_fixed_hours(home, host) => HostHours::Unchanged,
         None if enough_history || !answers.takes_proposal => HostHours::History,
-        None if policies.any(|rule| !rule.run.is_empty()) => HostHours::Unchanged,
+        None if has_windows => HostHours::Unchanged,
         None => HostHours::AT_NIGHT,
     }
 }
@@ -217,8 +257,8 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
     let harms_nobody = exposed.is_empty() || gains_windows;
     let renewed = match hours {
         HostHours::History => enough_history && harms_nobody,
-        HostHours::Off { .. } => true,
-        HostHours::Unchanged => false,
+        HostHours::Off { .. } | HostHours::OnDemand => true,
+        HostHours::Unchanged | HostHours::AlwaysOn => false,
     };
     if follows_history && !renewed {
         notes.push(format!(
@@ -257,9 +297,13 @@ fn windows_for(
                 .map(|window| WindowText { from: window.from(), length: window.length() });
             (texts.collect(), windows.iter().flat_map(WeeklyWindow::half_hours).collect())
         }
-        HostHours::History => (Vec::new(), HalfHours::new()),
+        HostHours::History | HostHours::OnDemand | HostHours::AlwaysOn => {
+            (Vec::new(), HalfHours::new())
+        }
         HostHours::Unchanged => (Vec::new(), present_windows(home, host)),
-        HostHours::Off { days, from, until } => days.windows_around(from, until),
+        HostHours::Off { days, from, until } => {
+            days.windows_around(from, until, min_on(home, host))
+        }
     }
 }
 
@@ -389,7 +433,7 @@ fn replication_notes(home: &Home, host: &HostName, has_windows: bool) -> Vec<Str
             let risk = phrase!(ADVISE, "old_replica", guest, host);
             let remedy = phrase!(ADVISE, "old_replica/remedy", host);
             notes.push(format!("{risk}. To avoid that, {remedy}."));
-        } else if rare_runs(home, job).is_none() {
+        } else if !has_windows || rare_runs(home, job).is_none() {
             let SurveyedJob { id, schedule, .. } = job;
             notes.push(format!(
                 "The replication job {id} (`{schedule}`) fails while {host} sleeps. It catches up \

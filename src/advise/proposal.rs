@@ -15,7 +15,7 @@ use super::dependencies::DeclaredNeeds;
 use super::draft::{Draft, DraftEntry, single};
 use super::home::Home;
 use super::hours::clock;
-use super::needs::{HostNeeds, WindowText, fixed_hours_policy_name};
+use super::needs::{HostNeeds, WindowText, fixed_hours_policy_name, short_windows_note};
 use super::rules;
 use super::savings::Tariff;
 use super::weekdays::Weekdays;
@@ -35,7 +35,8 @@ pub(super) fn of(
     dependencies: &DeclaredNeeds,
 ) -> Result<Proposal, String> {
     let mut draft = home.draft.clone();
-    let mut notes = Vec::new();
+    let mut notes = home.removed.clone();
+    notes.extend(needs.iter().filter_map(|host| short_windows_note(home, answers, &host.name)));
     for (host, settings) in home.policy.hosts() {
         let Some(entry) = draft.host(host) else { continue };
         if !home.settled_hosts.contains(host) && remove_proven(&mut entry.keys) {
@@ -44,8 +45,10 @@ pub(super) fn of(
             ));
         }
         write_watts(entry, home, &answers.tariff, host);
+        let hours = needs.iter().find(|needs| needs.name == *host).map(|needs| needs.hours);
         entry.comment = match settings.tier {
             Tier::Low => phrase!(ADVISE, "host/always_on", host),
+            _ if hours == Some(HostHours::OnDemand) => phrase!(ADVISE, "host/by_request", host),
             _ if !settings.can_wake() => phrase!(ADVISE, "host/no_mac", host),
             Tier::Medium | Tier::High => String::new(),
         };
@@ -69,10 +72,7 @@ pub(super) fn of(
     }
     let date = home.now().to_zoned(home.zone.clone()).date();
     let text = format!("# {}\n\n{}", phrase!(ADVISE, "policy/title", date), draft.text());
-    let lost = home.draft.comments_missing_in(&text).into_iter();
-    notes.extend(lost.map(|comment| {
-        format!("Your comment is removed together with the lines that are replaced: {comment}")
-    }));
+    notes.extend(home.draft.notes_on_comments_missing_in(&text));
     Ok(Proposal { text, draft, notes })
 }
 
@@ -194,6 +194,7 @@ fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
             let comment = phrase!(ADVISE, "policy/own_hours", host, from, until);
             (fixed_hours_policy_name(host), comment, vec![window(&until, ("to", &from))])
         }
+        HostHours::OnDemand | HostHours::AlwaysOn => return None,
         HostHours::History | HostHours::Unchanged => {
             let comment = phrase!(ADVISE, "policy/windows", host, hours = needs.hours_a_week);
             (format!("{host}-in-use"), comment, run.collect())

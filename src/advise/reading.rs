@@ -24,13 +24,14 @@ const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(12);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(50);
 
 /// What the cluster has answered.
+#[derive(Clone)]
 pub struct Findings {
     pub seen: Observation,
     pub(super) cluster: SurveyedCluster,
     /// The time zone of the hosts.
     pub zone: Option<TimeZone>,
     /// From the report of a member; a standalone host has none.
-    evidence: Option<Evidence>,
+    pub(super) evidence: Option<Evidence>,
     pub(super) histories: BTreeMap<Vmid, Vec<LoadSample>>,
     pub(super) replications: Vec<SurveyedJob>,
     pub(super) versions: BTreeMap<HostName, String>,
@@ -111,7 +112,7 @@ pub async fn read(
         versions.extend(survey.version(to).await.map(|version| (host.clone(), version)));
         let node = cluster.nodes.iter().find(|node| node.node == observed.node);
         let known = policy.and_then(|policy| policy.host(host));
-        let lacks_mac = known.is_none_or(|known| known.tier != Tier::Low && !known.can_wake());
+        let lacks_mac = known.is_none_or(|known| !known.can_wake());
         if lacks_mac && let Some(node) = node {
             let found =
                 wake_addresses_with_report(survey, to, node, reports.remove(host), &announce);

@@ -20,8 +20,19 @@ struct ChangedRule {
     keys: Mapping,
     /// The choice that the rule's comment describes; `None` for a guest on a host that stays on.
     choice: Option<ChoiceKind>,
+    is_kept_for_vote: bool,
     /// The tag by which the owner has decided this guest. Removing it must end the new rule too.
     tag: Option<String>,
+}
+
+impl ChangedRule {
+    fn comment(&self, home: &Home, guests: &[Vmid]) -> String {
+        if !self.is_kept_for_vote {
+            return comment(home, guests, self.choice);
+        }
+        let names = list(guests.iter().map(|vmid| home.label(*vmid)));
+        phrase!(ADVISE, "rule/keep_for_vote", names)
+    }
 }
 
 /// All rules of the proposal, and a sentence for each value of the owner that is not carried over.
@@ -39,7 +50,11 @@ pub(super) fn proposed(
         let present = home.rule_keys(vmid);
         let mut keys = guest.map_or_else(|| present.clone(), |guest| keys_for(home, guest, mover));
         add_dependencies(&mut keys, vmid, dependencies);
-        if keys == present {
+        let was_kept_for_vote = home.is_kept_for_vote(vmid);
+        let is_kept_for_vote = guest.map_or(was_kept_for_vote, |guest| guest.is_kept_for_vote);
+        // A rule that the owner has confirmed loses the comment that leaves it open.
+        let is_now_confirmed = was_kept_for_vote && !is_kept_for_vote;
+        if keys == present && !is_now_confirmed {
             continue;
         }
         notes.extend(lost_values(home, vmid, &present, &keys));
@@ -52,7 +67,8 @@ pub(super) fn proposed(
         } else {
             None
         };
-        let changed = ChangedRule { vmid, keys, choice: guest.map(|guest| guest.chosen), tag };
+        let choice = guest.map(|guest| guest.chosen);
+        let changed = ChangedRule { vmid, keys, choice, is_kept_for_vote, tag };
         match home.rule(vmid).map(|rule| (home.policy.rule_number(rule), &rule.matches)) {
             Some((number, matches))
                 if is_edited_in_place(matches, keeps_choice) && matches.tag == changed.tag =>
@@ -67,6 +83,7 @@ pub(super) fn proposed(
         }
         let same_rule = added.iter_mut().find(|(_, other)| {
             (&other.keys, other.choice, &other.tag) == (&changed.keys, changed.choice, &changed.tag)
+                && other.is_kept_for_vote == changed.is_kept_for_vote
         });
         match same_rule {
             Some((guests, _)) => guests.push(vmid),
@@ -75,12 +92,13 @@ pub(super) fn proposed(
     }
     // A rule without `match` has lost its last guest to `remove_guest_from_rule`.
     rules.retain(|rule| rule.keys.contains_key("match"));
-    let added = added.into_iter().map(|(guests, ChangedRule { keys, choice, tag, .. })| {
-        let mut entry = matching(&guests, keys);
-        if let Some(tag) = tag {
+    let added = added.into_iter().map(|(guests, changed)| {
+        let comment = changed.comment(home, &guests);
+        let mut entry = matching(&guests, changed.keys);
+        if let Some(tag) = changed.tag {
             entry.keys["match"]["tag"] = tag.into();
         }
-        entry.comment = comment(home, &guests, choice);
+        entry.comment = comment;
         entry
     });
     (added.chain(rules).collect(), notes)
@@ -111,11 +129,11 @@ fn is_edited_in_place(matches: &Match, keeps_choice: bool) -> bool {
 }
 
 fn rewrite(home: &Home, rule: &mut DraftEntry, changed: ChangedRule) {
+    if !rule.comment.is_empty() || changed.is_kept_for_vote {
+        rule.comment = changed.comment(home, &[changed.vmid]);
+    }
     rule.keys.retain(|key, _| key == "match");
     rule.keys.extend(changed.keys);
-    if !rule.comment.is_empty() {
-        rule.comment = comment(home, &[changed.vmid], changed.choice);
-    }
 }
 
 /// Takes a guest out of a rule for several. A rule that is left without guests loses its `match`.

@@ -52,7 +52,7 @@ impl Tariff {
 
     /// Whether the watts of a host are a guess: of this advice, or of an earlier one whose value
     /// the owner has left as it was.
-    pub(super) fn assumes_watts(&self, home: &Home, host: &HostName) -> bool {
+    pub fn assumes_watts(&self, home: &Home, host: &HostName) -> bool {
         let entry = home.draft.hosts.iter().find(|(name, _)| name == host.as_str());
         let is_marked = entry.is_some_and(|(_, entry)| entry.assumed_keys.contains("watts"));
         let is_guess = |watts| is_marked && [MEDIUM_WATTS, HIGH_WATTS].contains(&watts);

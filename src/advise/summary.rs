@@ -16,10 +16,11 @@ use super::answers::{ChoiceKind, HostHours, Mover};
 use super::choices::{self, StopRisk, StuckGuest};
 use super::doors::{self, ProposedDoor};
 use super::home::{Home, forecasts};
+use super::hours::WeekHours;
 use super::proposal::after_choices;
 use super::usage::RunPattern;
 use super::whole::WholeAdvice;
-use super::{dependencies, hours, votes};
+use super::{dependencies, votes};
 
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct AdviceSummary {
@@ -29,6 +30,9 @@ pub struct AdviceSummary {
     pub doors: Vec<ProposedDoor>,
     /// What keeps a host on when it should be off, each with the change that would help.
     pub obstacles: Vec<String>,
+    /// Those of the `obstacles` that only name the options which change the lines of guests.
+    #[serde(skip)]
+    pub options_for_guests: Vec<String>,
     /// Several hosts are on for their votes in turn, and their hours are those of a later week.
     #[serde(skip)]
     pub voters_rotate: bool,
@@ -41,6 +45,11 @@ pub struct HostSummary {
     pub can_sleep: bool,
     /// `off from 01:00 to 07:00`
     pub hours: String,
+    /// The same as a line of the screen: `On Mon-Fri 07:30-17:00.`
+    pub sentence: String,
+    /// Whether the quorum keeps it on when it would otherwise be off.
+    #[serde(skip)]
+    pub is_on_for_vote: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
@@ -63,6 +72,9 @@ pub struct GuestSummary {
     pub host: HostName,
     pub fate: GuestFate,
     pub sentence: String,
+    /// It was often used at times when it will be off, and nothing starts it then.
+    #[serde(skip)]
+    pub lacks_door: bool,
 }
 
 #[derive(Debug, Serialize, JsonSchema)]
@@ -73,11 +85,6 @@ pub struct StorageSummary {
     pub guest: Option<Vmid>,
 }
 
-struct SleeperHours {
-    text: String,
-    is_on_for_vote: bool,
-}
-
 /// Words the lines of the summary.
 struct Summariser<'a> {
     home: &'a Home,
@@ -85,7 +92,7 @@ struct Summariser<'a> {
     mover: Mover,
     forecasts: BTreeMap<Vmid, Forecast>,
     needs: Dependencies,
-    hours: BTreeMap<&'a HostName, SleeperHours>,
+    hours: BTreeMap<&'a HostName, WeekHours>,
 }
 
 impl AdviceSummary {
@@ -116,13 +123,15 @@ impl AdviceSummary {
             server: storage.server.clone(),
             guest: advice.dependencies.server_of(&storage.name),
         });
-        let voters = summariser.hours.values().filter(|hours| hours.is_on_for_vote).count();
+        let voters = summariser.hours.values().filter(|hours| hours.is_on_for_vote()).count();
+        let (obstacles, options_for_guests) = summariser.obstacles(&guests);
         AdviceSummary {
             voters_rotate: voters + advice.votes.off_together > advice.votes.may_sleep.len(),
             hosts: hosts.map(|(host, _)| summariser.host(host, &guests)).collect(),
             storages: storages.collect(),
             doors: advice.doors.clone(),
-            obstacles: summariser.obstacles(&guests),
+            obstacles,
+            options_for_guests,
             guests,
         }
     }
@@ -133,7 +142,7 @@ fn hours_of_sleepers<'a>(
     home: &Home,
     advice: &'a WholeAdvice,
     kept_on: &[&HostName],
-) -> BTreeMap<&'a HostName, SleeperHours> {
+) -> BTreeMap<&'a HostName, WeekHours> {
     let policy = without_holidays(home, advice);
     let no_voters = VoteOutlook::default();
     let voters = home.findings.evidence().map(|evidence| {
@@ -146,9 +155,7 @@ fn hours_of_sleepers<'a>(
             Some(voters) if !kept_on.contains(&host) => voters,
             Some(_) | None => &no_voters,
         };
-        let text = hours::described(&policy, voters, host, home.now(), &home.zone);
-        let is_on_for_vote = hours::is_on_for_vote(&policy, voters, host, home.now());
-        all.insert(host, SleeperHours { text, is_on_for_vote });
+        all.insert(host, WeekHours::of(&policy, voters, host, home.now(), &home.zone));
     }
     all
 }
@@ -170,22 +177,30 @@ impl Summariser<'_> {
         let kept_on = Vec::from_iter(holders.clone().map(|guest| &guest.host));
         let holders = list(holders.filter(|guest| guest.host == *host).map(|guest| &guest.label));
         let can_sleep = self.hours.contains_key(host) && holders.is_empty();
-        let hours = match self.hours.get(host).map(|hours| &hours.text) {
-            None if self.home.sleepers().contains(&host) => {
-                "always on, because the quorum needs its vote".to_owned()
+        let (hours, sentence, is_on_for_vote) = match self.hours.get(host) {
+            None if self.home.sleepers().contains(&host) => (
+                "always on, because the quorum needs its vote".to_owned(),
+                "Always on for the quorum.".to_owned(),
+                true,
+            ),
+            None => ("always on".to_owned(), "Always on.".to_owned(), false),
+            Some(_) if !can_sleep => {
+                (format!("kept on by {holders}"), format!("Stays on for {holders}."), false)
             }
-            None => "always on".to_owned(),
-            Some(_) if !can_sleep => format!("kept on by {holders}"),
             // Without the report of a host, it is unknown whether hosts may take turns.
-            Some(hours)
+            Some(week)
                 if self.home.findings.evidence().is_none()
                     && votes::is_on_for_vote(self.home, host, &kept_on) =>
             {
-                format!("{hours}, as long as the quorum does not need it")
+                (
+                    format!("{}, as long as the quorum does not need it", week.described()),
+                    format!("{} It is also on while the quorum needs it.", week.sentence(host)),
+                    true,
+                )
             }
-            Some(hours) => hours.clone(),
+            Some(week) => (week.described(), week.sentence(host), week.is_on_for_vote()),
         };
-        HostSummary { name: host.clone(), can_sleep, hours }
+        HostSummary { name: host.clone(), can_sleep, hours, sentence, is_on_for_vote }
     }
 
     fn rule(&self, vmid: Vmid) -> Option<&GuestRule> {
@@ -200,17 +215,23 @@ impl Summariser<'_> {
                 (GuestFate::OnDemand, self.on_demand_sentence(vmid, host))
             }
             Some(guest) => self.fate(guest),
-            None => (GuestFate::RunsOn, format!("It keeps running on {host}.")),
+            None => (GuestFate::RunsOn, format!("Keeps running on {host}.")),
         };
         let mut sentences = vec![sentence];
         if matches!(fate, GuestFate::Migrates | GuestFate::MovedOnce) {
             sentences.extend(self.home.devices_left_behind(vmid));
         }
-        if matches!(fate, GuestFate::Off | GuestFate::Migrates) {
-            sentences.extend(self.in_use_sentence(vmid));
+        let starts_on_use = self.door_sentence(vmid);
+        let is_irregular = self.advice.needs.iter().any(|host| host.irregular.contains(&vmid));
+        let mut lacks_door = false;
+        if fate == GuestFate::Off && !self.hours[host].has_windows() {
+            sentences.push(format!("`spot up {host}` starts it again."));
+        } else if fate == GuestFate::Off && is_irregular && starts_on_use.is_none() {
+            sentences.push("It was also used at other hours.".to_owned());
+            lacks_door = true;
         }
-        if fate == GuestFate::Off {
-            sentences.extend(self.door_sentence(vmid));
+        if matches!(fate, GuestFate::Off | GuestFate::OnDemand) {
+            sentences.extend(starts_on_use);
         }
         let users = list(self.needs.users_of(vmid).map(|user| self.home.label(user)));
         if !users.is_empty() {
@@ -218,19 +239,21 @@ impl Summariser<'_> {
         }
         let label = self.home.label(vmid);
         let sentence = sentences.join(" ");
-        GuestSummary { vmid, label, host: host.clone(), fate, sentence }
+        GuestSummary { vmid, label, host: host.clone(), fate, sentence, lacks_door }
     }
 
     /// The line of a guest that is usually stopped.
     fn on_demand_sentence(&self, vmid: Vmid, host: &HostName) -> String {
         let then = match self.forecasts.get(&vmid) {
-            _ if self.advice.guest(vmid).is_none() => return "It runs when you start it.".into(),
-            Some(forecast) if forecast.stops => format!("it is shut down when {host} sleeps"),
-            Some(_) => format!("it keeps {host} on"),
-            None => format!("it moves to another host when {host} sleeps"),
+            _ if self.advice.guest(vmid).is_none() => return "Runs when you start it.".into(),
+            Some(forecast) if forecast.stops => format!("shuts down with {host}"),
+            Some(_) => format!("keeps {host} on"),
+            None => format!("moves to another host when {host} sleeps"),
         };
         format!(
-            "It runs when you start it, and {host} stays on while you use it. If you leave it running, {then}."
+            "Runs when you start it (`spot up --guest {}`), and {host} stays on while you use it. \
+             If you leave it running, it {then}.",
+            self.home.short_name(vmid)
         )
     }
 
@@ -240,38 +263,36 @@ impl Summariser<'_> {
         let host = &guest.host;
         let is_container = self.home.findings.seen.guests[&guest.vmid].kind == GuestKind::Ct;
         let target = choices::target(self.home).unwrap_or(host);
+        let when = match self.rule(guest.vmid).and_then(|rule| rule.in_use.as_ref()) {
+            Some(InUse::Wait(_)) => ", once it is idle",
+            Some(InUse::Ignore) => ", even if it is in use",
+            None => "",
+        };
         let (fate, sentence) = match self.forecasts.get(&guest.vmid) {
-            _ if guest.is_moved_by_spot(self.mover) => (
-                GuestFate::MovedOnce,
-                format!("spot moves it to {target} for good, and undoes that if it fails."),
-            ),
+            _ if guest.is_moved_by_spot(self.mover) => {
+                (GuestFate::MovedOnce, format!("Moves to {target} permanently."))
+            }
             _ if guest.chosen == ChoiceKind::MoveOnce => {
-                (GuestFate::MovedOnce, format!("You move it to {target} for good."))
+                (GuestFate::MovedOnce, format!("You move it to {target} permanently."))
             }
             _ if guest.is_left_alone => {
                 return (
                     GuestFate::RunsOn,
-                    format!("It is left as it is, because {host} stays on anyway."),
+                    format!("Keeps running, because {host} stays on anyway."),
                 );
-            }
-            Some(forecast) if forecast.stops && self.hours[host].is_on_for_vote => {
-                (GuestFate::Off, format!("It is shut down whenever {host} sleeps."))
             }
             Some(forecast) if forecast.stops => {
-                (GuestFate::Off, format!("It is shut down with {host}: {}.", self.hours[host].text))
+                (GuestFate::Off, format!("Shuts down with {host}{when}."))
             }
-            Some(_) => (GuestFate::KeepsHostOn, format!("It keeps running, and keeps {host} on.")),
-            None if is_container => {
-                return (
-                    GuestFate::Migrates,
-                    format!("It is restarted on another host while {host} is off."),
-                );
-            }
+            Some(_) if guest.is_kept_for_vote => (
+                GuestFate::KeepsHostOn,
+                format!("Stays on {host}, which the quorum keeps on anyway."),
+            ),
+            Some(_) => (GuestFate::KeepsHostOn, format!("Keeps {host} on.")),
             None => {
-                return (
-                    GuestFate::Migrates,
-                    format!("It migrates live to another host while {host} is off."),
-                );
+                let moves = if is_container { "Restarts on" } else { "Migrates live to" };
+                let sentence = format!("{moves} another host before {host} sleeps{when}.");
+                return (GuestFate::Migrates, sentence);
             }
         };
         let care = guest.care.map(|care| match care {
@@ -283,42 +304,34 @@ impl Summariser<'_> {
         (fate, Vec::from_iter([sentence].into_iter().chain(care)).join(" "))
     }
 
-    fn in_use_sentence(&self, vmid: Vmid) -> Option<String> {
-        Some(match self.rule(vmid)?.in_use.as_ref()? {
-            InUse::Wait(_) => "spot waits while it is in use.".to_owned(),
-            InUse::Ignore => "spot does not wait for it to become idle.".to_owned(),
-        })
-    }
-
+    /// What starts a guest when somebody wants to use it, if anything does.
     fn door_sentence(&self, vmid: Vmid) -> Option<String> {
-        let is_irregular = self.advice.needs.iter().any(|host| host.irregular.contains(&vmid));
         match self.advice.doors.iter().find(|door| door.guest == vmid) {
             Some(ProposedDoor { address, ports, .. }) => Some(format!(
-                "A door starts it when somebody connects to {address} at port {}.",
+                "It starts when somebody connects to {address} at port {}.",
                 list(ports)
             )),
-            None if doors::has_door_or_knock(self.home, vmid) => Some(
-                "It starts on demand, by a request at its door or by a magic packet.".to_owned(),
-            ),
-            None => is_irregular.then(|| {
-                format!(
-                    "It was also used at other hours; `--door {vmid}=ADDRESS:PORTS` starts it \
-                     when somebody connects."
-                )
+            None => doors::has_door_or_knock(self.home, vmid).then(|| {
+                "It starts when somebody connects to it or sends it a magic packet.".to_owned()
             }),
         }
     }
 
-    fn obstacles(&self, guests: &[GuestSummary]) -> Vec<String> {
+    /// All obstacles, and those of them that only name options for guests.
+    fn obstacles(&self, guests: &[GuestSummary]) -> (Vec<String>, Vec<String>) {
         let mut found = Vec::from_iter(self.overruled_hours());
+        let mut options = Vec::new();
         for host in &self.advice.votes.may_sleep {
             let holders = guests
                 .iter()
                 .filter(|guest| guest.host == *host && guest.fate == GuestFate::KeepsHostOn);
             let holders = Vec::from_iter(holders.filter_map(|guest| self.advice.guest(guest.vmid)));
-            if !holders.is_empty() {
-                found.push(self.remedy_for_blockers(host, &holders));
+            if holders.is_empty() {
+                continue;
             }
+            let remedy = self.remedy_for_blockers(host, &holders);
+            options.extend(remedy.clone().ok());
+            found.push(remedy.unwrap_or_else(|no_remedy| no_remedy));
         }
         for server in guests.iter().filter(|guest| guest.fate == GuestFate::Off) {
             let users = Vec::from_iter(self.needs.users_of(server.vmid));
@@ -342,40 +355,38 @@ impl Summariser<'_> {
                  the storage away from those hosts, so that its server can stop."
             )
         }));
-        found
+        (found, options)
     }
 
-    /// The fixed hours that the votes do not allow, and what would allow them.
+    /// The typed hours that the votes do not allow, if other hours would work. Changes of the votes
+    /// are in [`VoteAdvice`](super::votes::VoteAdvice).
     fn overruled_hours(&self) -> Option<String> {
         let votes = &self.advice.votes;
-        let overruled = self.advice.needs.iter().filter(|host| {
-            matches!(host.hours, HostHours::Off { .. })
-                && self.hours.get(&host.name).is_none_or(|hours| hours.is_on_for_vote)
-        });
+        let typed = self.advice.needs.iter();
+        let typed =
+            Vec::from_iter(typed.filter(|host| matches!(host.hours, HostHours::Off { .. })));
+        let overruled = typed
+            .iter()
+            .filter(|host| self.hours.get(&host.name).is_some_and(WeekHours::is_on_for_vote));
         let overruled =
             list(overruled.map(|host| format!("{} on during {}", host.name, host.hours)));
-        // If no host may sleep at all, the screen has the whole advice on the votes.
-        if overruled.is_empty() || votes.may_sleep.is_empty() {
-            return None;
-        }
-        let mut sentences = vec![format!("The quorum keeps {overruled}.")];
-        if votes.off_together < votes.may_sleep.len() {
-            sentences.push(format!(
-                "Only {} of {} may be off at a time. Without HA they can take turns, if you let them be off at different times.",
-                votes.off_together,
+        // Hosts do not take turns while HA has guests.
+        let may_take_turns = typed.len() > 1 && !self.home.findings.seen.has_ha_guests();
+        (may_take_turns && !overruled.is_empty()).then(|| {
+            format!(
+                "The quorum keeps {overruled}. {} can take turns if you let them be off at \
+                 different times.",
                 list(&votes.may_sleep)
-            ));
-        }
-        sentences.extend(
-            votes.change.iter().map(|change| format!("These hours would work with {change}.")),
-        );
-        sentences
-            .push("`spot quorum --advise` shows how to change the votes, and the risks.".into());
-        Some(sentences.join(" "))
+            )
+        })
     }
 
-    /// What would let a host sleep that these guests keep on.
-    fn remedy_for_blockers(&self, host: &HostName, holders: &[&StuckGuest]) -> String {
+    /// The options that would let a host sleep that these guests keep on, or why there are none.
+    fn remedy_for_blockers(
+        &self,
+        host: &HostName,
+        holders: &[&StuckGuest],
+    ) -> Result<String, String> {
         const MILDEST_FIRST: [ChoiceKind; 4] =
             [ChoiceKind::MoveOnce, ChoiceKind::Stop, ChoiceKind::Move, ChoiceKind::Restart];
         let mut changes: BTreeMap<ChoiceKind, Vec<String>> = BTreeMap::new();
@@ -383,20 +394,20 @@ impl Summariser<'_> {
             match MILDEST_FIRST.into_iter().find(|kind| guest.frees_host_by(*kind)) {
                 Some(kind) => changes.entry(kind).or_default().push(guest.vmid.to_string()),
                 None => {
-                    return format!(
+                    return Err(format!(
                         "{host} stays on for {}, which can neither stop nor move. Run that guest \
                          on another machine.",
                         self.home.label(guest.vmid)
-                    );
+                    ));
                 }
             }
         }
         let options =
             changes.iter().map(|(kind, guests)| format!("--choose {}={kind}", guests.join(",")));
         let guests = list(holders.iter().map(|guest| self.home.label(guest.vmid)));
-        format!(
+        Ok(format!(
             "{host} stays on for {guests}. It could sleep with `{}`.",
             Vec::from_iter(options).join(" ")
-        )
+        ))
     }
 }

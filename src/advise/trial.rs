@@ -10,12 +10,12 @@ use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Value, json};
-use spot_messages::{BlockCode, ReasonCode};
+use spot_messages::{BlockCode, ReasonCode, list};
 use spot_model::{Door, DoorTarget, Here, HostName, Mac, Mode, Observation, Tier, Vmid};
 use spot_planner::ledger::{BootCause, Entry};
 use spot_planner::status::HostView;
 use spot_policy::votes::Votes;
-use spot_policy::{InUse, Policy, Qnetd};
+use spot_policy::{GuestRule, GuestTraits, InUse, Match, Policy, Qnetd};
 use spot_service::PolicyUpdate;
 use spot_sim::{MissedUse, Tally, World};
 use spot_story::copy::{self, Original};
@@ -116,7 +116,8 @@ impl Trial {
         let from = home.history_end() - WEEK;
         let mut assumed = Vec::new();
         let Votes { hosts: votes, device: device_votes } = votes::counted(home);
-        let policy = playable_policy(policy, device_votes > 0, &mut assumed);
+        let mut policy = playable_policy(policy, device_votes > 0, &mut assumed);
+        add_requests(&mut policy, home, advice, &mut assumed);
         let seen = after_choices(home, stuck);
         let backups = home.findings.backups();
         let original = Original {
@@ -312,6 +313,22 @@ fn playable_policy(policy: &Policy, has_qdevice: bool, assumed: &mut Vec<String>
     policy
 }
 
+/// Lets the users of a host that is on demand request their guests, which they do with a magic
+/// packet here. Otherwise the hours in which they used that host would count as saved.
+fn add_requests(policy: &mut Policy, home: &Home, advice: &WholeAdvice, assumed: &mut Vec<String>) {
+    let requested = advice.requested_guests(home);
+    for vmid in &requested {
+        let traits = GuestTraits::of(*vmid, &home.findings.seen.guests[vmid], || None);
+        let Some(rule) = policy.guest_rule(&traits).cloned() else { continue };
+        let matches = Match { vmids: Some([*vmid].into()), ..Match::default() };
+        policy.guests.insert(0, GuestRule { matches, knock: true, ..rule });
+    }
+    if !requested.is_empty() {
+        let guests = list(requested.iter().map(|vmid| home.label(*vmid)));
+        assumed.push(format!("You request {guests} for every use in the history."));
+    }
+}
+
 /// The uses of a guest in the week after `from`.
 fn uses(home: &Home, vmid: Vmid, from: Timestamp) -> impl Iterator<Item = (Timestamp, Timestamp)> {
     let all = home.uses.get(&vmid).into_iter().flat_map(|usage| usage.periods());
@@ -324,9 +341,8 @@ fn add_habits(guest: &mut Value, home: &Home, policy: &Policy, from: Timestamp) 
     let Ok(vmid) = serde_json::from_value::<Vmid>(guest["vmid"].clone()) else { return };
     let Some(usage) = home.uses.get(&vmid) else { return };
     let Some(observed) = home.findings.seen.guests.get(&vmid) else { return };
-    let knocks = policy
-        .guest_rule(&spot_policy::GuestTraits::of(vmid, observed, || None))
-        .is_some_and(|rule| rule.knock);
+    let knocks =
+        policy.guest_rule(&GuestTraits::of(vmid, observed, || None)).is_some_and(|rule| rule.knock);
     let habit = |(begins, ends): (Timestamp, Timestamp)| {
         let local = begins.to_zoned(home.zone.clone());
         json!({

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 
 use schemars::JsonSchema;
 use serde::Serialize;
-use spot_messages::list;
+use spot_messages::{list, phrase};
 use spot_model::HostName;
-use spot_model::quorum::advise::{AdviceInput, Remedy, advise};
+use spot_model::quorum::advise::{Advice, AdviceInput, Change, Remedy, advise};
+use spot_model::quorum::conf::Conf;
 use spot_model::quorum::disorder::written_device_votes;
 use spot_model::quorum::foresight;
 use spot_planner::ledger::HostRecord;
@@ -25,6 +26,16 @@ pub struct VoteAdvice {
     pub sentences: Vec<String>,
     /// The change with which all hosts but those that are always on may be off together.
     pub change: Option<String>,
+}
+
+/// The changes of corosync.conf with which all hosts that may sleep can be off together.
+pub struct VoteRemedies {
+    /// The present corosync.conf, and its text.
+    pub conf: Conf,
+    pub text: String,
+    /// In the order of `spot quorum --advise`. There are none with HA guests, because a lost quorum
+    /// then resets hosts.
+    pub changes: Vec<Change>,
 }
 
 /// The votes of each host, and those of the QDevice.
@@ -110,8 +121,7 @@ fn allowed_by_votes(home: &Home, sleepers: &[HostName]) -> (Vec<HostName>, usize
 /// `None` if HA has no guests, if the policy keeps that many, or if a reboot costs the quorum even
 /// with all hosts on.
 pub fn spare_for_ha(home: &Home) -> Option<u32> {
-    let mut states = home.findings.seen.guests.values().filter_map(|guest| guest.ha.as_deref());
-    let has_ha = states.any(|state| state != "ignored");
+    let has_ha = home.findings.seen.has_ha_guests();
     let votes = counted(home);
     let largest = votes.hosts.values().copied().max()?;
     let above_quorum = votes.all().saturating_sub(votes.all() / 2 + 1);
@@ -154,6 +164,85 @@ pub fn of(home: &Home) -> VoteAdvice {
     advice
 }
 
+/// What `spot quorum --advise` says if only the hosts that never sleep are on, and the
+/// corosync.conf that it is about. `None` if that file is not known.
+fn quorum_advice(home: &Home) -> Option<(Advice, Conf)> {
+    let conf = foresight::conf(&home.findings.evidence()?.conf)?;
+    let seen = &home.findings.seen;
+    let sleepers = sleepers(home);
+    let staying = counted(home).hosts.into_keys().filter(|host| !sleepers.contains(host));
+    // corosync.conf contains PVE's names.
+    let awake = staying.map(|host| HostName::new(&seen.hosts[&host].node)).collect();
+    let advice = advise(&AdviceInput {
+        conf: conf.clone(),
+        awake: BTreeSet::from([awake]),
+        spare: home.policy.quorum().spare,
+        shared_storage: !seen.shared_disk_storages().is_empty(),
+        has_ha: seen.has_ha_guests(),
+        server_inside: None,
+        server: None,
+    });
+    Some((advice, conf))
+}
+
+/// Whether the votes keep some hosts from being off together.
+fn limit_sleep(home: &Home) -> bool {
+    let sleepers = sleepers(home);
+    allowed_by_votes(home, &sleepers).1 < sleepers.len()
+}
+
+/// `None` if the votes need no change, or corosync.conf is not known.
+pub fn remedies(home: &Home) -> Option<VoteRemedies> {
+    if !limit_sleep(home) {
+        return None;
+    }
+    let (advice, conf) = quorum_advice(home)?;
+    let changes = match advice.with_spare {
+        Remedy::Change(first) if !home.findings.seen.has_ha_guests() => {
+            std::iter::once(*first).chain(advice.other).collect()
+        }
+        Remedy::Change(_) | Remedy::Nothing | Remedy::Impossible(_) => Vec::new(),
+    };
+    Some(VoteRemedies { conf, text: home.findings.evidence()?.conf.text.clone(), changes })
+}
+
+/// `With one vote per host, host2 and host3 cannot be off together.`
+pub fn limit_sentence(home: &Home) -> String {
+    let votes = counted(home);
+    let is_default = votes.device == 0 && votes.hosts.values().all(|votes| *votes == 1);
+    let present = if is_default { "one vote per host" } else { "the present votes" };
+    let spare = match home.policy.quorum().spare {
+        0 => String::new(),
+        spare => format!(" and {spare} to spare"),
+    };
+    let sleepers = sleepers(home);
+    let hosts = list(&sleepers);
+    let limit = match (allowed_by_votes(home, &sleepers).1, sleepers.len()) {
+        (0, _) => format!("{hosts} cannot be off"),
+        (1, 2) => format!("{hosts} cannot be off together"),
+        (count, _) => format!("only {count} of {hosts} can be off at a time"),
+    };
+    format!("With {present}{spare}, {limit}.")
+}
+
+/// The home as it would be if no host had to stay on for its vote, which shows what the present
+/// votes cost. `None` if that is so already, or if no host is always on.
+pub fn unlimited(home: &Home) -> Option<Home> {
+    if !limit_sleep(home) {
+        return None;
+    }
+    let always_on = &home.findings.seen.hosts[*home.always_on().first()?].node;
+    let mut changed = home.clone();
+    let count = changed.findings.cluster.nodes.len() as u64;
+    for node in &mut changed.findings.cluster.nodes {
+        node.votes = Some(if node.node == *always_on { count } else { 1 });
+    }
+    // The report shows the present votes and the QDevice.
+    changed.findings.evidence = None;
+    changed.set_spare(0).ok()?;
+    Some(changed)
+}
+
 /// Adds the changes of the votes that would let more hosts sleep, and the risk of uneven votes.
 fn add_changes_and_risks(
     advice: &mut VoteAdvice,
@@ -161,45 +250,37 @@ fn add_changes_and_risks(
     sleepers: &[HostName],
     votes: &Votes,
 ) {
-    let Some(evidence) = home.findings.evidence() else { return };
-    let Some(conf) = foresight::conf(&evidence.conf) else { return };
+    let Some((remedies, _)) = quorum_advice(home) else { return };
     let seen = &home.findings.seen;
-    // corosync.conf contains PVE's names.
-    let staying = votes.hosts.keys().filter(|host| !sleepers.contains(host));
-    let awake = staying.map(|host| HostName::new(&seen.hosts[host].node)).collect();
-    let shared_storage = seen.shares_disks();
-    let remedies = advise(&AdviceInput {
-        conf,
-        awake: BTreeSet::from([awake]),
-        spare: home.policy.quorum().spare,
-        shared_storage,
-        server_inside: None,
-        server: None,
-    });
     if let Remedy::Change(found) = remedies.with_spare
         && advice.off_together < sleepers.len()
     {
-        let uneven = || {
-            "When the host with the most votes fails, the whole cluster stops. Never use uneven \
-             votes with shared storage or HA."
-                .to_owned()
-        };
-        let first = format!("{} could sleep at any time with {}.", list(sleepers), found.sentence);
-        advice.sentences.push(format!("{first} {}", found.cost.unwrap_or_else(uneven)));
-        if let Some(other) = remedies.other {
-            let second = format!("Another way to let more hosts sleep is {}.", other.sentence);
-            advice.sentences.push(format!("{second} {}", other.cost.unwrap_or_else(uneven)));
+        if seen.has_ha_guests() {
+            advice.sentences.push(phrase!(ADVISE, "votes/ha"));
+        } else {
+            let uneven = || {
+                "When the host with the most votes fails, no guest can be started. Never use \
+                 uneven votes with HA, or with guest disks on shared storage."
+                    .to_owned()
+            };
+            let first =
+                format!("{} could sleep at any time with {}.", list(sleepers), found.sentence);
+            advice.sentences.push(format!("{first} {}", found.cost.unwrap_or_else(uneven)));
+            if let Some(other) = remedies.other {
+                let second = format!("Another way to let more hosts sleep is {}.", other.sentence);
+                advice.sentences.push(format!("{second} {}", other.cost.unwrap_or_else(uneven)));
+            }
+            let count = votes.hosts.len() - advice.off_together;
+            advice.sentences.push(format!(
+                "With the present votes, {count} of the hosts must be on. `spot quorum --advise` \
+                 shows how to change the votes."
+            ));
         }
-        let count = votes.hosts.len() - advice.off_together;
-        advice.sentences.push(format!(
-            "With the present votes, {count} of the hosts must be on. `spot quorum --advise` shows \
-             how to change the votes."
-        ));
         advice.change = Some(found.sentence);
     }
     let are_uneven = votes.hosts.values().any(|votes| *votes > 1);
-    if shared_storage
-        && are_uneven
+    if are_uneven
+        && (seen.has_ha_guests() || !seen.shared_disk_storages().is_empty())
         && let Some(risk) = remedies.warnings.first()
     {
         advice

@@ -1,6 +1,7 @@
 //! The days on which a host goes off, and the windows that remain between those hours.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use jiff::civil::Time;
 use schemars::JsonSchema;
@@ -53,8 +54,14 @@ impl Weekdays {
         (0..7).filter(|day| self.0[*day]).collect()
     }
 
-    /// The windows of a host that is off between these times, and their half hours.
-    pub(super) fn windows_around(self, from: Time, until: Time) -> (Vec<WindowText>, HalfHours) {
+    /// The windows of a host that is off between these times, and their half hours. Those that
+    /// would be shorter than `shortest` are left out.
+    pub(super) fn windows_around(
+        self,
+        from: Time,
+        until: Time,
+        shortest: Duration,
+    ) -> (Vec<WindowText>, HalfHours) {
         let days = self.numbers();
         let next_days = days.iter().skip(1).copied().chain([days[0] + 7]);
         let mut by_length = BTreeMap::<usize, [bool; 7]>::new();
@@ -63,6 +70,9 @@ impl Weekdays {
             let wake_day = day + usize::from(until < from);
             let opens = minute_of_week(wake_day, until);
             let closes = minute_of_week(next_day, from);
+            if Duration::from_mins((closes - opens) as u64) < shortest {
+                continue;
+            }
             by_length.entry(closes - opens).or_default()[wake_day % 7] = true;
             open.extend((0..(closes - opens).div_ceil(30)).map(|step| (opens / 30 + step) % WEEK));
         }

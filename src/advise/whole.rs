@@ -5,7 +5,7 @@ use spot_planner::reasons::dependencies::Dependencies;
 use spot_planner::reasons::pve_settings::{restrict_storage, startup_changes};
 use spot_policy::Policy;
 
-use super::answers::Answers;
+use super::answers::{Answers, ChoiceKind};
 use super::choices::{self, StuckGuest};
 use super::deciding::{self, Deciding};
 use super::dependencies::DeclaredNeeds;
@@ -53,7 +53,8 @@ impl WholeAdvice {
         }
     }
 
-    /// An error names an answer that cannot be carried out.
+    /// `home` is the result of [`Home::with_answers`]. An error names an answer that cannot be
+    /// carried out.
     pub fn proposing(home: &Home, answers: &Answers) -> Result<WholeAdvice, String> {
         let votes = votes::of(home);
         let mut dependencies = DeclaredNeeds::of(home, answers);
@@ -84,6 +85,17 @@ impl WholeAdvice {
     /// A guest for which the owner can make a choice.
     pub fn guest(&self, vmid: Vmid) -> Option<&StuckGuest> {
         self.guests.iter().chain(&self.stopped_guests).find(|guest| guest.vmid == vmid)
+    }
+
+    /// The guests that are used at times, and run only on request because their host does.
+    pub fn requested_guests(&self, home: &Home) -> Vec<Vmid> {
+        let is_requested = |guest: &&StuckGuest| {
+            guest.chosen == ChoiceKind::Stop
+                && home.uses[&guest.vmid].is_used_at_times()
+                && self.needs.iter().any(|host| host.name == guest.host && host.is_on_demand())
+        };
+        let guests = self.guests.iter().chain(&self.stopped_guests);
+        guests.filter(is_requested).map(|guest| guest.vmid).collect()
     }
 
     /// Whether a guest keeps its host on although nobody has decided that.

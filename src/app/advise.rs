@@ -7,6 +7,8 @@ mod agreement;
 mod asking;
 mod drawing;
 mod options;
+mod present;
+mod quorum_line;
 pub(crate) mod report;
 mod review;
 mod saving;
@@ -21,15 +23,16 @@ use anyhow::anyhow;
 use asking::{Interview, ScreenReply};
 use clap::Args;
 pub use options::AdviseAnswers;
+pub use present::PresentPolicy;
 use report::{NextStep, PolicyPart, Report};
 use review::Review;
-use saving::ConfigAdditions;
+use saving::{ConfigAdditions, named_file, usual_file};
 use screen::{AdviceScreen, LineNumbers};
-use spot_advise::answers::Answers;
+use spot_advise::answers::{Answers, HostHours};
 use spot_advise::reading::{self, ReadingStep};
 use spot_advise::{Home, Setting, WholeAdvice, time_zone};
 use spot_backend::RealClock;
-use spot_io::policy_source::{PolicyOrigin, PolicyRevision, read_folder};
+use spot_io::policy_source::{PolicyOrigin, read_folder};
 use spot_model::Mode;
 use spot_planner::status::Price;
 use spot_pve::{Survey, TlsTransport};
@@ -39,14 +42,14 @@ use crate::config::Config;
 use crate::terminal::output::{self, Console};
 use crate::terminal::questions::{Progress, Prompter};
 use crate::terminal::{Exit, OutputArgs};
-use crate::{check, connect, files};
+use crate::{check, connect};
 
 #[derive(Debug, Default, Args)]
 pub struct AdviseArgs {
-    /// Evaluate this policy file or folder instead of proposing one
+    /// Evaluate this policy file or directory instead of proposing one
     #[arg(long, value_name = "PATH")]
     #[arg(conflicts_with_all = ["choose", "off", "move_by", "serves", "needed_by", "door", "write"])]
-    #[arg(conflicts_with = "spare")]
+    #[arg(conflicts_with_all = ["spare", "qnetd"])]
     pub policy: Option<PathBuf>,
     #[command(flatten)]
     pub answers: AdviseAnswers,
@@ -88,9 +91,18 @@ pub enum AdviceScope {
 
 /// An advice as the owner has left it.
 struct Consultation {
+    /// The home as the answers have changed it.
+    home: Home,
     answers: Answers,
     review: Review,
     verdict: Verdict,
+}
+
+impl Consultation {
+    async fn of(home: Home, answers: Answers, advice: WholeAdvice) -> anyhow::Result<Consultation> {
+        let review = Review::of(&home, &answers, advice).await?;
+        Ok(Consultation { home, answers, review, verdict: Verdict::NotAsked })
+    }
 }
 
 /// What the owner has said to the proposal.
@@ -157,13 +169,15 @@ pub async fn agree(
     }
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());
     show(drawing::gaps(&console, &home.findings.gaps))?;
-    let Consultation { mut answers, review, verdict } =
+    let Consultation { home, mut answers, review, verdict } =
         consult(&console, &home, &args, &occasion).await?;
     if verdict == Verdict::NotAsked {
-        let screen = AdviceScreen::of(&console, &home, &review, &answers.tariff);
-        show(screen.draw(&console, LineNumbers::Hidden))?;
+        show(
+            AdviceScreen::of(&console, &home, &review, &answers, LineNumbers::Hidden)
+                .draw(&console),
+        )?;
     }
-    if answers.takes_proposal && !review.lets_a_host_sleep() {
+    if answers.takes_proposal && !is_worth_saving(&review, &answers) {
         return Ok(Agreement::NoHostCanSleep);
     }
     if !verdict.is_accepted_or(yes) {
@@ -180,16 +194,15 @@ pub async fn agree(
     Ok(Agreement::Accepted(AcceptedAdvice::of(
         &home,
         &review,
-        answers.mover,
+        &answers,
         file,
         saved.changed_config,
     )))
 }
 
-/// The home with the policy that is in force.
-pub async fn present_home(config: &Config) -> anyhow::Result<Home> {
-    // Nothing is saved, so the place of `spot.yaml` does not matter.
-    Ok(read_home(config, Path::new(""), &AdviseArgs::default(), false).await?.0)
+/// Whether a proposal lets a host sleep, or the owner has asked that one no longer does.
+fn is_worth_saving(review: &Review, answers: &Answers) -> bool {
+    review.lets_a_host_sleep() || answers.hours.values().any(|hours| *hours == HostHours::AlwaysOn)
 }
 
 /// Reads the cluster, and the policy that is to be replaced or judged.
@@ -270,49 +283,6 @@ pub fn progress_of_reading() -> impl Fn(ReadingStep<'_>) {
     }
 }
 
-/// `file`, unless it would stand beside the present policy and define every host twice.
-fn named_file(file: &Path, revision: &PolicyRevision) -> anyhow::Result<PathBuf> {
-    let folder = |path: &Path| std::path::absolute(path).ok()?.parent()?.canonicalize().ok();
-    let is_beside = |other: &Path| {
-        let is_in_same_folder = folder(other).is_some() && folder(other) == folder(file);
-        is_in_same_folder && other.file_name() != file.file_name()
-    };
-    if let Some(other) = revision.files.iter().find(|other| is_beside(Path::new(&other.name))) {
-        let why = format!(
-            "{} would be in the same directory as {}, and both would define the same hosts",
-            file.display(),
-            other.name
-        );
-        let remedy = "give --write no file name, or one in another directory".to_owned();
-        anyhow::bail!("{why}; {remedy}");
-    }
-    Ok(file.to_owned())
-}
-
-/// The one file of the present policy, or a first one.
-fn usual_file(origin: &PolicyOrigin, revision: &PolicyRevision) -> anyhow::Result<PathBuf> {
-    let (why, remedy) = match (origin, revision.files.as_slice()) {
-        (PolicyOrigin::Branch(_), _) => (
-            "the policies come from git, so --write needs a file name".to_owned(),
-            "give one in your clone, such as `--write home.yaml`, and commit it".to_owned(),
-        ),
-        (PolicyOrigin::Folder(_), [only]) => return Ok(only.name.clone().into()),
-        (PolicyOrigin::Folder(path), []) => {
-            let is_file = path.extension().is_some_and(|end| end == "yaml" || end == "yml");
-            return Ok(if is_file { path.clone() } else { path.join(files::FIRST_POLICY) });
-        }
-        (PolicyOrigin::Folder(_), many) => (
-            format!(
-                "the policy has {} files, and the proposal is one that replaces them all",
-                many.len()
-            ),
-            "give --write a file name outside that directory, and move it there yourself"
-                .to_owned(),
-        ),
-    };
-    Err(anyhow!("{why}; {remedy}"))
-}
-
 fn show(text: String) -> anyhow::Result<()> {
     Ok(output::raw(text.as_bytes())?)
 }
@@ -326,12 +296,14 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());
     let show = |text: String| if args.look.json { Ok(()) } else { show(text) };
     show(drawing::gaps(&console, &home.findings.gaps))?;
-    let Consultation { answers, review, verdict } =
+    let Consultation { home, answers, review, verdict } =
         consult(&console, &home, args, &occasion).await?;
     if verdict == Verdict::NotAsked {
         show(drawing::details(&console, &home, &review))?;
-        let screen = AdviceScreen::of(&console, &home, &review, &answers.tariff);
-        show(screen.draw(&console, LineNumbers::Hidden))?;
+        show(
+            AdviceScreen::of(&console, &home, &review, &answers, LineNumbers::Hidden)
+                .draw(&console),
+        )?;
     }
     let mut policy = None;
     let mut next_steps = Vec::new();
@@ -356,6 +328,8 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
         }
         if verdict != Verdict::Declined {
             next_steps.extend(report::next_steps(&home, &review, answers.mover, occasion.mode));
+            let sentence = quorum_line::left_to_do(&answers);
+            next_steps.extend(sentence.map(|sentence| NextStep { sentence, commands: Vec::new() }));
         }
     }
     show(drawing::next_steps(&console, &next_steps))?;
@@ -415,18 +389,21 @@ async fn consult(
     if asks {
         Interview { ask: &mut ask, home, answers: &mut answers }.before_the_proposal()?;
     }
-    let advice = match args.policy {
-        None => WholeAdvice::proposing(home, &answers).map_err(anyhow::Error::msg)?,
-        Some(_) => WholeAdvice::judging(home),
+    let mut current = match args.policy {
+        None => {
+            let (home, advice) = propose(home, &answers).map_err(anyhow::Error::msg)?;
+            Consultation::of(home, answers, advice).await?
+        }
+        Some(_) => Consultation::of(home.clone(), answers, WholeAdvice::judging(home)).await?,
     };
-    let mut review = Review::of(home, &answers, advice).await?;
     if !asks {
-        return Ok(Consultation { answers, review, verdict: Verdict::NotAsked });
+        return Ok(current);
     }
     loop {
-        let screen = AdviceScreen::of(console, home, &review, &answers.tariff);
-        show(screen.draw(console, LineNumbers::Shown))?;
-        let may_save = review.lets_a_host_sleep() && home.may_save().is_ok();
+        let Consultation { home: answered, answers, review, .. } = &current;
+        let screen = AdviceScreen::of(console, answered, review, answers, LineNumbers::Shown);
+        show(screen.draw(console))?;
+        let may_save = is_worth_saving(review, answers) && home.may_save().is_ok();
         let question = match &occasion.file {
             Some(file) if may_save => format!(
                 "Enter saves this as {}. Or type the number of a line to change it, d for details, \
@@ -438,28 +415,31 @@ async fn consult(
                 .to_owned(),
         };
         let mut changed = answers.clone();
-        let mut interview = Interview { ask: &mut ask, home, answers: &mut changed };
+        let mut interview = Interview { ask: &mut ask, home: answered, answers: &mut changed };
         match interview.reply(&format!("\n{question}"), &screen.lines())? {
-            ScreenReply::Accept => {
-                let verdict = if may_save { Verdict::Accepted } else { Verdict::Declined };
-                return Ok(Consultation { answers, review, verdict });
+            ScreenReply::Accept if may_save => {
+                return Ok(Consultation { verdict: Verdict::Accepted, ..current });
             }
-            ScreenReply::Quit => {
-                return Ok(Consultation { answers, review, verdict: Verdict::Declined });
+            ScreenReply::Accept | ScreenReply::Quit => {
+                return Ok(Consultation { verdict: Verdict::Declined, ..current });
             }
-            ScreenReply::Details => show(drawing::details(console, home, &review))?,
+            ScreenReply::Details => show(drawing::details(console, answered, review))?,
             ScreenReply::Change(line) => {
-                interview.change(&line, &review)?;
-                match WholeAdvice::proposing(home, &changed) {
-                    Ok(advice) => {
-                        review = Review::of(home, &changed, advice).await?;
-                        answers = changed;
-                    }
+                interview.change(console, &line, review)?;
+                match propose(home, &changed) {
+                    Ok((home, advice)) => current = Consultation::of(home, changed, advice).await?,
                     Err(why) => output::remark(&format!("That cannot be changed: {why}")),
                 }
             }
         }
     }
+}
+
+/// The home as the answers change it, and the proposal for it.
+fn propose(home: &Home, answers: &Answers) -> Result<(Home, WholeAdvice), String> {
+    let home = home.with_answers(answers)?;
+    let advice = WholeAdvice::proposing(&home, answers)?;
+    Ok((home, advice))
 }
 
 fn save(

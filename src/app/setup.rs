@@ -1,8 +1,8 @@
-//! `spot setup`: from the installed package to an armed service, in five steps.
+//! `spot setup`: from the installed package to an active service, in five steps.
 //!
 //! It keeps no state of its own. How far it has come is read from what exists: `spot.yaml`, the
-//! policy, the rights of the token, the test wakes in the journal, and the mode. So every run goes
-//! on where the last one ended, also after `spot init` or changes by hand.
+//! policy, the permissions of the token, the test wakes in the journal, and the mode. So every run
+//! goes on where the last one ended, also after `spot init` or changes by hand.
 
 mod arming;
 mod connecting;
@@ -32,7 +32,7 @@ use spot_model::{HostName, Mode, Tier};
 use spot_pve::Secret;
 pub use system::{LocalSystem, ShownCommand};
 
-use crate::advise::{AcceptedAdvice, AdviceScope, AdviseAnswers, Agreement, agree};
+use crate::advise::{AcceptedAdvice, AdviceScope, AdviseAnswers, Agreement, PresentPolicy, agree};
 use crate::config::Config;
 use crate::config_path::ConfigPath;
 use crate::files::is_starter_policy;
@@ -40,7 +40,7 @@ use crate::init::AccessArgs;
 use crate::terminal::output::{self, Console, Style};
 use crate::terminal::questions::{self, Prompter};
 use crate::terminal::{Exit, hints};
-use crate::{check, connect, doctor};
+use crate::{check, connect};
 
 #[derive(Debug, Default, Args)]
 pub struct SetupArgs {
@@ -78,7 +78,7 @@ pub struct SetupArgs {
     /// Also test hosts that are on for a lease or a guest started by hand; that ends those leases
     #[arg(long)]
     pub test_in_use: bool,
-    /// Let spot act by itself: `mode: act`
+    /// Activate spot, so that it switches hosts by itself: `mode: act`
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub arm: Option<bool>,
     /// Where the web UI listens [default: this machine's address, port 8010]
@@ -96,15 +96,15 @@ pub struct SetupArgs {
     /// The systemd unit that runs the service [default: spot, for /etc/spot/spot.yaml]
     #[arg(long, value_name = "NAME")]
     pub unit: Option<String>,
-    /// PVE's folder on this host
+    /// PVE's directory on this host
     #[arg(long, hide = true, value_name = "DIR")]
     pub pve_folder: Option<PathBuf>,
-    /// The folder of systemd's units and their drop-ins
+    /// The directory of systemd's units and their drop-ins
     #[arg(long, hide = true, value_name = "DIR")]
     pub units_folder: Option<PathBuf>,
 }
 
-/// The setup ends here without a fault: the owner has said no, or must do something first.
+/// The setup ends here without an error: the owner has said no, or must do something first.
 #[derive(Debug, thiserror::Error)]
 #[error("the setup is not finished")]
 struct Unfinished;
@@ -202,16 +202,19 @@ impl<S: LocalSystem> Setup<'_, S> {
             self.advise(scope).await?;
             self.finish().await?;
         } else {
-            self.find_sleepers().await?;
+            let present = self.find_sleepers().await?;
             // Until its lines are deleted, a retired host would only fail the later checks.
             if !self.retired.is_empty() && !self.args.has_step_options() {
                 self.match_rights().await?;
                 return Ok(Exit::Success);
             }
-            if self.ask.is_interactive() && !self.args.has_step_options() {
-                self.revisit().await?;
-            } else {
+            let may_ask = self.ask.is_interactive() && !self.args.has_step_options();
+            if may_ask && present.may_add_qnetd() {
+                self.advise(AdviceScope::OpenChoices).await?;
                 self.finish().await?;
+            } else {
+                present.saving().await?.iter().try_for_each(|line| say(line))?;
+                if may_ask { self.revisit().await? } else { self.finish().await? }
             }
         }
         self.print_summary().await?;
@@ -238,8 +241,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         self.match_rights().await?;
         if self.sleepers.is_empty() {
             say(&self.missing_macs().unwrap_or_else(|| {
-                "No host can sleep with this policy, so no wake is tested and spot is not armed. \
-                 `spot advise` says why."
+                "No host can sleep with this policy, so the setup ends here. `spot advise` says why."
                     .to_owned()
             }))?;
             return Err(Unfinished.into());
@@ -272,16 +274,16 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
         match agree(&self.config()?, self.file, &self.args.advice, scope, accepts).await? {
             Agreement::Accepted(advice) => {
-                self.set_sleepers(|host| {
-                    advice.sleepers.iter().any(|(sleeper, _)| sleeper == host)
-                })?;
+                self.set_sleepers(|host| advice.sleepers.contains(host))?;
                 if advice.changed_config {
                     self.control_service(service::ServiceAction::Reload).await?;
                 }
                 self.advice = Some(advice);
                 Ok(())
             }
-            Agreement::Declined if self.keeps_starter_policy()? => self.find_sleepers().await,
+            Agreement::Declined if self.keeps_starter_policy()? => {
+                self.find_sleepers().await.map(drop)
+            }
             Agreement::Declined => Err(Unfinished.into()),
             Agreement::NoHostCanSleep => {
                 say(
@@ -316,9 +318,11 @@ impl<S: LocalSystem> Setup<'_, S> {
     }
 
     /// Finds out which hosts can sleep under the policy in force, by the same rules as the advice.
-    async fn find_sleepers(&mut self) -> anyhow::Result<()> {
-        let kept_on = doctor::hosts_kept_on(&self.config()?).await?;
-        self.set_sleepers(|host| !kept_on.contains(host))
+    async fn find_sleepers(&mut self) -> anyhow::Result<PresentPolicy> {
+        let present = PresentPolicy::read(&self.config()?).await?;
+        let kept_on = present.hosts_kept_on();
+        self.set_sleepers(|host| !kept_on.contains(host))?;
+        Ok(present)
     }
 
     /// Sorts the hosts whose tier lets them sleep into `sleepers`, `without_mac` and `kept_on`.
@@ -378,14 +382,25 @@ impl<S: LocalSystem> Setup<'_, S> {
 impl SetupArgs {
     /// Whether an option of `spot advise`, such as `--choose`, is given.
     fn has_advice_options(&self) -> bool {
-        let AdviseAnswers { choose, off, move_by, serves, needed_by, door, watts, price, spare } =
-            &self.advice;
+        let AdviseAnswers {
+            choose,
+            off,
+            move_by,
+            serves,
+            needed_by,
+            door,
+            watts,
+            price,
+            spare,
+            qnetd,
+        } = &self.advice;
         let counts =
             [choose.len(), off.len(), serves.len(), needed_by.len(), door.len(), watts.len()];
         counts.iter().any(|count| *count > 0)
             || move_by.is_some()
             || price.is_some()
             || spare.is_some()
+            || qnetd.is_some()
     }
 
     /// Whether an option answers a step from the advice onwards, such as `--accept` or `--arm`.
@@ -405,7 +420,7 @@ fn has_policy(config: &Config) -> bool {
         || !config.policies.in_force(&config.state).names().is_empty()
 }
 
-/// Whether the policy is the guess of `spot init`, which the owner has not armed.
+/// Whether the policy is the guess of `spot init`, which the owner has not activated.
 fn has_unarmed_starter_policy(config: &Config) -> bool {
     let files = config.policies.in_force(&config.state).files;
     let is_starter = matches!(files.as_slice(), [only] if is_starter_policy(&only.text));

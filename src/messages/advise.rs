@@ -9,12 +9,17 @@ pub const ROWS: &[Row] = &[
         "HA manages guests here, and the cluster has no vote to spare while hosts sleep. If one more host reboots or fails then, HA resets every host that runs its guests.",
         "",
     ),
+    (
+        "votes/ha",
+        "While HA has guests, its watchdog resets a host that is without quorum for a minute. That crashes the guests of the host. With more votes for one host, a reboot of that host would reset the others. With a QDevice, a reboot of the QDevice could do so while hosts sleep. So neither is recommended as a way to save power.",
+        "",
+    ),
     // What keeps each on.
     ("guest", "{guest} on {host} {why}.", ""),
     ("option/one_guest", "`{text}` does not name exactly one guest; write its number", ""),
     (
         "hours/odd",
-        "`{text}` names no hours; write them like 01:00-07:00 or Mon-Fri 18:00-08:00, or `history` or `unchanged`",
+        "`{text}` names no hours; write them like 01:00-07:00 or Mon-Fri 18:00-08:00, or `history`, `unchanged`, `always` (off) or `never`",
         "",
     ),
     // The policy.
@@ -38,6 +43,18 @@ pub const ROWS: &[Row] = &[
     (
         "host/on_demand",
         "{host} has no window. It is on while its vote or a guest needs it, and after `spot up {host}`.",
+        "",
+    ),
+    // A later advice finds the owner's choice by this comment, so its words must not change.
+    (
+        "host/by_request",
+        "{host} is off until it is requested. `spot advise` keeps it so while this comment is here.",
+        "",
+    ),
+    // The same holds for this one.
+    (
+        "rule/keep_for_vote",
+        "Left where it is for as long as the quorum keeps its host on anyway: {names}.",
         "",
     ),
     ("rule/stop", "Shut down when {host} sleeps, and started again with it: {names}.", ""),

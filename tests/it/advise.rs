@@ -1,5 +1,7 @@
 //! `spot advise` from outside, on a simulated cluster with PVE's defaults and a read-only token.
 
+mod quorum;
+
 use std::fs;
 use std::io::Write;
 
@@ -230,7 +232,8 @@ fn the_demo_advises_a_home_with_default_votes_on_both_versions_of_pve() {
         String::from_utf8(output.stdout).expect("text")
     };
     let new = said(&[]);
-    for part in ["only 1 at a time", "transcoder (302) was used", "for_backups", "That saves"] {
+    for part in ["only 1 at a time", "transcoder (302) was used", "for_backups", "This saves about"]
+    {
         assert!(new.contains(part), "{part}: {new}");
     }
     let old = said(&["--world", old.to_str().expect("text")]);
@@ -246,8 +249,9 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
     let screen = out.split("\nThe policy is written").next().expect("a screen");
     assert!(screen.lines().count() <= 24, "{screen}");
     let lines = [
-        "spot moves it to host1 for good",
-        "It is shut down with host2: off except Mon-Fri 08:30 to 17:00. spot waits while",
+        "Moves to host1 permanently.",
+        "On Mon-Fri 08:30-17:00.",
+        "Shuts down with host2, once it is idle.",
     ];
     assert!(lines.iter().all(|line| screen.contains(line)), "{screen}");
     let first = home.read("policies/home.yaml");
@@ -257,10 +261,10 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
 
     let edited = first.replace("\nhosts:\n", "\nhosts:\n  # In the cellar.\n");
     home.write("policies/home.yaml", &edited);
-    let (code, out, err) = typed(&home, &["9", "1", "1-7", "55", ""]);
+    let (code, out, err) = typed(&home, &["9", "1", "hours", "1-7", "4", "", "55", ""]);
     assert!(code == 0 && err.contains("type a number from 1 to 4"), "{out}{err}");
     assert!(lines.iter().all(|line| out.contains(line)), "{out}");
-    assert!(out.contains("shut down with host2: off from 01:00 to 07:00"), "{out}");
+    assert!(out.contains("On daily from 07:00 to 01:00."), "{out}");
     let second = home.read("policies/home.yaml");
     let rules = |text: &str| {
         text.split(['\n'])
@@ -281,15 +285,13 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
 #[ignore = "slow; tests/run advise runs it"]
 fn without_a_week_of_history_it_asks_for_the_hours_and_stops_only_what_is_chosen() {
     let home = Home::without_policy(&format!("history_days: 2{WORLD}"), SPEED);
-    let (code, out, err) = typed(&home, &["23:30-06:00", "3", "1", ""]);
+    let (code, out, err) = typed(&home, &["23:30-06:00", "3", "1", "n", ""]);
     assert!(code == 0 && err.contains("In which hours may host2 be off?"), "{out}{err}");
     let (before, after) = out.rsplit_once("WHAT WILL HAPPEN").expect("two screens");
-    assert!(
-        before.contains("No host can sleep") && before.contains("`--choose 102=shutdown`"),
-        "{out}"
-    );
-    assert_eq!(after.matches("shut down with host2: off from 23:30 to 06:00").count(), 1, "{out}");
-    assert_eq!(after.matches("spot moves it to host1").count(), 2, "{out}");
+    assert!(before.contains("no host can sleep") && before.contains("Keeps host2 on."), "{out}");
+    assert_eq!(after.matches("Shuts down with host2").count(), 1, "{out}");
+    assert!(after.contains("On daily from 06:00 to 23:30."), "{out}");
+    assert_eq!(after.matches("Moves to host1").count(), 2, "{out}");
 }
 
 #[test]
@@ -571,4 +573,16 @@ fn a_stopped_guest_that_starts_at_boot_is_decided_like_one_that_runs() {
     let home = Home::without_policy(&without_gpu().replace("tokens:", wiki), SPEED);
     let advice = advise(&home, &["--yes", "--choose", "wiki=stop"]);
     assert!(fate(&advice, 104).0 == "off" && hours_off(&advice) > 100.0, "{advice:#}");
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
+fn the_address_and_the_ports_of_a_door_are_asked_for() {
+    let home = Home::without_policy(&without_gpu(), SPEED);
+    let lines = ["3", "shutdown", "y", "desktop", "192.168.1.60", "rdp", "3389,3389/udp", ""];
+    let (code, out, err) = typed(&home, &lines);
+    assert_eq!(code, 0, "{out}{err}");
+    assert!(err.contains("is not an IPv4 address") && err.contains("names no ports"), "{err}");
+    let door = "desktop: { guest: 103, address: 192.168.1.60, ports: [3389, 3389/udp] }";
+    assert!(home.read("spot.yaml").contains(door) && !out.contains("--door"), "{out}");
 }

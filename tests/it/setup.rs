@@ -1,12 +1,13 @@
 //! `spot setup`: as a person at a terminal in the demo, and as a script on a PVE host whose
 //! `pveum`, `systemctl` and `/etc/pve` are stand-ins in a temporary folder.
 
+mod three_tiers;
 mod token;
 
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener};
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 use base64::Engine as _;
 use tempfile::TempDir;
@@ -29,7 +30,7 @@ fn demo(folder: &TempDir) -> Talking {
 
 #[test]
 #[ignore = "slow; tests/run setup runs it"]
-fn a_person_gets_from_nothing_to_an_armed_service_in_the_demo() {
+fn a_person_gets_from_nothing_to_an_active_service_in_the_demo() {
     let folder = tempfile::tempdir().expect("a folder");
     let mut talk = demo(&folder);
     let mut reply = |after: &[&str], answer: &str| {
@@ -42,23 +43,27 @@ fn a_person_gets_from_nothing_to_an_armed_service_in_the_demo() {
     reply(&["runs as a dry run"], "");
     reply(&["Step 2 of 5", "Enter saves this as"], "99");
     reply(&["type a number from 1 to", "Enter saves this as"], "1");
+    reply(&["When should host2 be on?", "arrow keys"], "hours");
     reply(&["When is host2 off?"], "at night");
-    reply(&["names no hours", "When is host2 off?"], "");
-    reply(&["How many watts"], "");
+    reply(&["names no hours", "When is host2 off?"], "history");
     reply(&["WHAT WILL HAPPEN", "Enter saves this as"], "4");
     reply(&["games (301) on host3", "arrow keys"], "junk");
     reply(&["Answer with a number from 1 to 2"], "keep");
-    reply(&["kept on by games", "Enter saves this as"], "4");
+    reply(&["Stays on for games", "Enter saves this as"], "4");
     reply(&["games (301) on host3", "arrow keys"], "shutdown");
-    reply(&["WHAT WILL HAPPEN", "host3 at 00:14", "Enter saves this as"], "");
+    reply(&["start when somebody connects"], "");
+    reply(&["WHAT WILL HAPPEN", "host3 at night", "Enter saves this as"], "");
     reply(&["pveum acl modify /nodes/host3 --roles SpotNode", "Run these commands? [y/n]"], "y");
     reply(&["is disabled on NIC eno1 of host3", "check again"], "");
     reply(&["is enabled on NIC eno1 of host3", "games", "Test now?"], "y");
     reply(&["host2 woke by packet", "host3 woke by packet", "(Enter for none)"], "no");
     reply(&["The address must begin", "(Enter for none)"], "");
     reply(&["mode: act", "hosts by itself? [y/n]"], "y");
-    reply(&["spot is armed.", "Password: ", "pveum user delete", "End the demo"], ARROW_DOWN);
-    reply(&["Test wakes (passed: host2 and host3)", "Mode (armed)"], &ARROW_DOWN.repeat(3));
+    reply(
+        &["spot is active.", "Password: ", "pveum user delete", "git.md", "End the demo"],
+        ARROW_DOWN,
+    );
+    reply(&["Test wakes (passed: host2 and host3)", "Mode (active)"], &ARROW_DOWN.repeat(3));
     reply(&["Where the web UI listens"], "203.0.113.7:8010");
     reply(&["cannot listen at 203.0.113.7:8010", "Where the web UI listens"], "");
     reply(&["Make these changes? [y/n]"], "n");
@@ -190,8 +195,13 @@ impl Host {
 
     /// The exit code, the output, and the commands that were run.
     fn setup(&self, answers: &[&str]) -> (i32, String, String) {
+        self.setup_with_input(answers, Stdio::null())
+    }
+
+    fn setup_with_input(&self, answers: &[&str], input: Stdio) -> (i32, String, String) {
         self.home.write("ran", "");
         let mut command = self.home.command(&["setup", "--pve-folder=pve", "--unit=spot"]);
+        command.stdin(input);
         command.env("PATH", format!("{}:/usr/bin:/bin", self.home.path("bin").display()));
         command.arg("--units-folder=units");
         let (code, said) = run(command.args(&self.options).args(answers));
@@ -370,7 +380,7 @@ fn the_policy_of_init_is_not_armed_without_the_advice() {
     let (code, said, _) = host.setup(&["--accept=yes", "--test-wake=no", "--arm=no"]);
     assert!(code == 0 && said.contains("WHAT WILL HAPPEN"), "{code}: {said}");
     let (code, said, _) = host.setup(&answers);
-    assert!(code == 0 && said.contains("spot is armed") && !said.contains("Step 2"), "{said}");
+    assert!(code == 0 && said.contains("spot is active") && !said.contains("Step 2"), "{said}");
 }
 
 #[test]
@@ -455,7 +465,7 @@ fn a_first_policy_has_the_time_zone_of_the_hosts_on_a_machine_in_utc() {
 
     fs::remove_file(host.home.path(POLICY_FILE)).expect("removed");
     let (_, said, _) = host.setup(&["--yes", "--off=01:00-07:00", "--test-wake=no", "--arm=no"]);
-    assert!(said.contains("is America/Los_Angeles, as on your hosts"), "{said}");
+    assert!(said.contains("America/Los_Angeles, as on your hosts"), "{said}");
     let policy = host.text(POLICY_FILE);
     assert!(policy.contains(ZONE) && policy.contains("07:00"), "{policy}");
     assert!(!host.home.run(&["doctor"]).1.contains(ZONE));
@@ -510,7 +520,7 @@ policies:
 fn weekdays_the_price_and_the_mac_for_pve_are_saved_and_pass_the_check() {
     let host = Host::of(&WORLD.replace("wol: disarmed", "wakeonlan: ''"));
     let (code, said, ran) = host.setup(&["--yes", "--test-wake=no", "--off=Mon-Fri 18:00-08:00"]);
-    let hours = "off except Tue-Fri 08:00 to 18:00 and Sat 08:00 to Mon 18:00";
+    let hours = "On Tue-Fri 08:00-18:00 and Sat 08:00 to Mon 18:00.";
     assert!(code == 0 && said.contains(hours), "{code}: {said}");
     assert!(said.contains("saves power only once it has passed its test wake"), "{said}");
     assert!(host.text("etc/spot.yaml").contains("\nprice: 0.30 EUR"));
@@ -542,7 +552,7 @@ fn without_a_mac_nothing_is_promised_and_the_next_run_fills_it_in() {
         code == 1 && said.contains("could not read the MAC address of host2"),
         "{code}: {said}"
     );
-    assert!(!said.contains("kWh (") && !said.contains("spot is armed"), "{said}");
+    assert!(!said.contains("kWh (") && !said.contains("spot is active"), "{said}");
 
     let awake = Host::new();
     awake.setup(&["--connect=yes", "--accept=no"]);

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
-use spot_advise::answers::{Answers, ChoiceKind, HostHours, Mover};
+use spot_advise::answers::{Answers, ChoiceKind, HostHours, Mover, VoteChange};
 use spot_advise::summary::AdviceSummary;
 use spot_advise::{Home, Setting, WholeAdvice, reading};
 use spot_model::{Here, HostName, Vmid};
@@ -40,11 +40,27 @@ struct AcceptedHome {
     world: Value,
     here: Here,
     screen: AdviceSummary,
+    /// The policy as it is saved, and as it is after the test wakes.
+    text: String,
     policy: Value,
 }
 
 impl AcceptedHome {
     fn of(world: &str, answer: impl Fn(&Home, &mut Answers)) -> AcceptedHome {
+        AcceptedHome::with_files(world, &[], answer)
+    }
+
+    /// A later advice, which starts from the policy of this one.
+    fn again(&self, world: &str, answer: impl Fn(&Home, &mut Answers)) -> AcceptedHome {
+        let files = [PolicyFile { name: "home.yaml".into(), text: self.text.clone() }];
+        AcceptedHome::with_files(world, &files, answer)
+    }
+
+    fn with_files(
+        world: &str,
+        files: &[PolicyFile],
+        answer: impl Fn(&Home, &mut Answers),
+    ) -> AcceptedHome {
         let mut world: Value = serde_yaml::from_str(world).unwrap();
         world["start"] = json!("2026-01-14T20:00:00Z");
         world["timezone"] = json!("America/Los_Angeles");
@@ -61,13 +77,15 @@ impl AcceptedHome {
         let zone = findings.zone.clone().unwrap();
         let ledger = Default::default();
         let setting = Setting { here: here.clone(), doors: BTreeMap::new(), ledger, zone };
-        let home = Home::new(findings, &[], setting).and_then(Home::with_rules_for_tags).unwrap();
+        let home = Home::new(findings, files, setting).and_then(Home::with_rules_for_tags).unwrap();
         let mut answers =
             Answers { takes_proposal: true, mover: Mover::Spot, ..Answers::default() };
         answer(&home, &mut answers);
+        let home = home.with_answers(&answers).unwrap();
         let advice = WholeAdvice::proposing(&home, &answers).unwrap();
         let screen = AdviceSummary::of(&home, &advice, answers.mover);
-        let mut policy: Value = serde_yaml::from_str(&advice.proposal.unwrap().text).unwrap();
+        let text = advice.proposal.unwrap().text;
+        let mut policy: Value = serde_yaml::from_str(&text).unwrap();
         for host in screen.hosts.iter().filter(|host| host.can_sleep) {
             policy["hosts"][host.name.as_str()]["wake"] = json!({ "proven": true });
         }
@@ -77,7 +95,7 @@ impl AcceptedHome {
             .unwrap()
             .iter_mut()
             .for_each(|guest| guest["habits"] = json!([]));
-        AcceptedHome { world, here, screen, policy }
+        AcceptedHome { world, here, screen, text, policy }
     }
 
     /// What contradicts the screen from the minute `since` on, and all warnings.
@@ -198,7 +216,7 @@ fn each_built_in_home_does_what_the_screen_says_of_typed_hours() {
 fn a_gaming_vm_that_was_stopped_during_the_setup_does_not_keep_its_host_on_for_good() {
     let games = "  - { vmid: 300, kind: vm, name: games, host: host3, state: stopped, hostpci: ['0000:01:00.0'] }";
     let home = AcceptedHome::of(&format!("{REFERENCE}{games}"), |_, _| ());
-    assert!(home.line(300).contains("it is shut down when host3 sleeps"), "{}", home.line(300));
+    assert!(home.line(300).contains("it shuts down with host3"), "{}", home.line(300));
     let start = json!([{ "at": "Wed 19:00", "up": 300, "for": "2h" }]);
     let mut surprises = home.surprises(start, BEGINS + 10 * 60);
     // The end of a request is announced.
@@ -212,7 +230,7 @@ fn a_gaming_vm_that_was_stopped_during_the_setup_does_not_keep_its_host_on_for_g
 fn a_stopped_vm_that_can_migrate_gets_the_rule_that_its_line_describes() {
     let lab = "  - { vmid: 300, kind: vm, name: lab, host: host3, state: stopped, disks: [{ storage: nas }] }";
     for (choice, line, rule) in [
-        (None, "it is shut down when", json!({ "otherwise": "shutdown", "in_use": "wait" })),
+        (None, "it shuts down with", json!({ "otherwise": "shutdown", "in_use": "wait" })),
         (Some(ChoiceKind::Move), "it moves to another host", json!({ "prefer": ["host3"] })),
     ] {
         let home = AcceptedHome::of(&format!("{REFERENCE}{lab}"), |_, answers| {
@@ -232,7 +250,7 @@ fn a_guest_that_keeps_its_host_on_as_accepted_causes_no_warning() {
         "  - { vmid: 200, kind: vm, name: truenas, host: host2, hostpci: ['0000:01:00.0'] }
   - { vmid: 201, kind: ct, name: wiki, host: host2, disks: [{ storage: nas }] }";
     let home = AcceptedHome::of(&format!("{REFERENCE}{guests}"), |_, _| ());
-    assert!(home.line(200).contains("keeps host2 on"), "{}", home.line(200));
+    assert!(home.line(200).contains("Keeps host2 on"), "{}", home.line(200));
     assert_none(home.surprises(json!([]), SETTLED));
 }
 
@@ -240,9 +258,8 @@ fn a_guest_that_keeps_its_host_on_as_accepted_causes_no_warning() {
 #[ignore = "slow; tests/run proposals runs it"]
 fn hours_that_the_votes_overrule_come_with_a_remedy_that_works() {
     let home = AcceptedHome::of(STOCK, off_at_night);
-    assert!(!home.line(103).contains("never off"), "{}", home.line(103));
     let said = home.screen.obstacles.concat();
-    for part in ["keeps host2 on during 01:00-07:00", "at different times", "quorum --advise"] {
+    for part in ["keeps host2 on during 01:00-07:00", "at different times"] {
         assert!(said.contains(part), "{part}: {said}");
     }
     let in_turns = AcceptedHome::of(STOCK, |home, answers| {
@@ -252,4 +269,89 @@ fn hours_that_the_votes_overrule_come_with_a_remedy_that_works() {
     assert_eq!(in_turns.screen.obstacles, [""; 0]);
     assert_eq!(in_turns.screen.hosts[1].hours, "off from 01:00 to 07:00");
     assert_none(in_turns.surprises(json!([]), SETTLED));
+}
+
+/// Default votes. The guests of host2 and host3 are used at regular hours, except for the DNS
+/// server.
+const HABITS: &str = "
+hosts:
+  - { name: host1, version: '9.2.11', always_on: true, memory_gib: 32 }
+  - { name: host2, version: '9.2.11', mac: 'a8:a1:59:00:00:02' }
+  - { name: host3, version: '9.2.11', mac: 'a8:a1:59:00:00:03' }
+storages: [{ name: local-lvm, kind: lvmthin }]
+backups: [{ id: nightly, schedule: '03:00', storage: local-lvm, all: 1 }]
+guests:
+  - { vmid: 201, kind: ct, name: dns, host: host2, disks: [{ storage: local-lvm, gib: 2 }] }
+  - { vmid: 202, kind: vm, name: desktop, host: host2, hostpci: ['0000:01:00.0'], habits: [{ days: Mon-Fri, from: '09:00', for: 8h }] }
+  - { vmid: 301, kind: vm, name: games, host: host3, hostpci: ['0000:01:00.0'], habits: [{ from: '19:00', for: 3h }] }
+";
+
+fn off(host: &'static str, hours: &'static str) -> impl Fn(&Home, &mut Answers) {
+    move |_, answers| _ = answers.hours.insert(host.into(), hours.parse().unwrap())
+}
+
+#[test]
+fn a_host_on_demand_gets_no_window_and_a_later_advice_keeps_that() {
+    let quiet =
+        "  - { vmid: 302, kind: ct, name: lab, host: host3, disks: [{ storage: local-lvm }] }
+  - { vmid: 303, kind: ct, name: pihole, host: host3, disks: [{ storage: local-lvm }] }";
+    let world = format!("{HABITS}{quiet}");
+    let by_history = AcceptedHome::of(&world, |_, _| ());
+    assert!(by_history.text.contains("host3-in-use"), "{}", by_history.text);
+    for hours in ["always", "00:00-23:59"] {
+        let home = AcceptedHome::of(&world, off("host3", hours));
+        assert_eq!(home.screen.hosts[2].sentence, "Off until you request it (`spot up host3`).");
+        for vmid in [301, 302] {
+            assert!(home.line(vmid).contains("`spot up host3` starts it"), "{}", home.line(vmid));
+        }
+        assert_eq!(home.line(303), "Moves to host1 permanently. It looks like a DNS server.");
+        assert_eq!(home.again(&world, |_, _| ()).text, home.text);
+        let back = home.again(&world, off("host3", "history"));
+        assert!(back.text.contains("host3-in-use"), "{}", back.text);
+    }
+    let changed = by_history.again(&world, off("host3", "always"));
+    assert!(!changed.text.contains("host3-in-use"), "{}", changed.text);
+}
+
+#[test]
+fn an_essential_guest_is_not_shut_down_for_a_host_on_demand() {
+    let nas = "  - { vmid: 302, kind: vm, name: truenas, host: host3, hostpci: ['0000:02:00.0'] }";
+    let home = AcceptedHome::of(&format!("{HABITS}{nas}"), off("host3", "always"));
+    assert_eq!(home.line(302), "Keeps host3 on. It looks like a NAS.");
+}
+
+#[test]
+fn typed_hours_leave_no_window_shorter_than_min_on() {
+    let home = AcceptedHome::of(HABITS, off("host3", "Mon-Fri 00:00-23:50"));
+    let policies = home.policy["policies"].as_array().unwrap();
+    let hours = policies.iter().find(|policy| policy["name"] == "host3-hours").unwrap();
+    assert_eq!(hours["run"], json!([{ "from": "Fri 23:50", "for": "48h10m" }]));
+}
+
+#[test]
+fn a_host_that_is_always_on_supplies_the_vote_and_can_sleep_again_later() {
+    let first = AcceptedHome::of(HABITS, |_, _| ());
+    let home = first.again(HABITS, off("host2", "never"));
+    assert_eq!(home.policy["hosts"]["host2"]["tier"], "low");
+    assert_eq!(home.screen.hosts[2].sentence, "On daily from 18:30 to 22:00.");
+    assert_eq!(home.again(HABITS, |_, _| ()).text, home.text);
+    let back = home.again(HABITS, off("host2", "history"));
+    assert!(back.text.contains("host2-in-use"), "{}", back.text);
+}
+
+#[test]
+fn a_guest_that_stays_only_because_of_the_votes_moves_once_they_change() {
+    let home = AcceptedHome::of(HABITS, off("host3", "always"));
+    assert!(home.line(201).starts_with("Stays on host2, which the quorum"), "{}", home.line(201));
+    assert_eq!(home.again(HABITS, |_, _| ()).text, home.text);
+    let more_votes = HABITS.replace("always_on: true", "always_on: true, votes: 3");
+    let planned = |_: &Home, answers: &mut Answers| answers.vote_change = Some(VoteChange::Votes);
+    for changed in [home.again(&more_votes, |_, _| ()), home.again(HABITS, planned)] {
+        assert!(changed.line(201).starts_with("Moves to host1"), "{}", changed.line(201));
+        assert!(changed.line(202).starts_with("Shuts down with host2"), "{}", changed.line(202));
+    }
+    // The owner's own choice is final.
+    let kept =
+        home.again(HABITS, |_, answers| _ = answers.choices.insert(Vmid(201), ChoiceKind::Keep));
+    assert!(kept.again(&more_votes, |_, _| ()).line(201).starts_with("Keeps host2 on"));
 }

@@ -3,12 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use spot_advise::Home;
-use spot_advise::answers::Mover;
+use spot_advise::answers::Answers;
 use spot_advise::summary::GuestFate;
 use spot_model::HostName;
 
+use super::quorum_line;
 use super::report::root_commands;
 use super::review::Review;
+use super::screen::QNETD_HINT;
 
 /// The end of [`agree`](super::agree).
 #[derive(Debug)]
@@ -23,11 +25,11 @@ pub enum Agreement {
 
 #[derive(Debug)]
 pub struct AcceptedAdvice {
-    /// The hosts that are to sleep, each with its hours: `off from 01:00 to 07:00`.
-    pub sleepers: Vec<(HostName, String)>,
+    /// The hosts that are to sleep.
+    pub sleepers: Vec<HostName>,
     pub guests_off: Vec<GuestOff>,
     /// The guests that go to the always-on host for good. The policy has a rule for each that
-    /// `spot` is to move, so the service does that in the first drain or as soon as it is armed.
+    /// `spot` is to move, so the service does that in the first drain or as soon as it is active.
     pub moves_once: Vec<MoveOnce>,
     /// What the owner must still run as root, each with its host.
     pub commands: Vec<(HostName, String)>,
@@ -37,6 +39,8 @@ pub struct AcceptedAdvice {
     pub changed_config: bool,
     /// `520 kWh (156 EUR)`
     pub saving_a_year: String,
+    /// What the owner must still do about the quorum, one sentence each.
+    pub left_for_quorum: Vec<String>,
 }
 
 /// A guest that is off while its host is.
@@ -61,12 +65,16 @@ impl AcceptedAdvice {
     pub(super) fn of(
         home: &Home,
         review: &Review,
-        mover: Mover,
+        answers: &Answers,
         file: &Path,
         changed_config: bool,
     ) -> AcceptedAdvice {
         let sleepers = review.summary.hosts.iter().filter(|host| host.can_sleep);
-        let sleepers = Vec::from_iter(sleepers.map(|host| (host.name.clone(), host.hours.clone())));
+        let sleepers = Vec::from_iter(sleepers.map(|host| host.name.clone()));
+        let mover = answers.mover;
+        let qnetd = home.lacks_qnetd().then(|| {
+            format!("spot stops no guest until it knows where the QDevice runs. {QNETD_HINT}")
+        });
         let mut guests_off = Vec::new();
         let mut moves_once = Vec::new();
         for guest in &review.summary.guests {
@@ -94,6 +102,7 @@ impl AcceptedAdvice {
             file: file.to_owned(),
             changed_config,
             saving_a_year: review.savings.a_year.to_string(),
+            left_for_quorum: quorum_line::left_to_do(answers).into_iter().chain(qnetd).collect(),
         }
     }
 }

@@ -1,18 +1,21 @@
 //! The questions of `spot advise` at a terminal: the few that come before the proposal, and those
 //! that change one of its lines.
 
-use spot_advise::answers::{Answers, ChoiceKind, HostHours, Mover};
+use std::net::Ipv4Addr;
+
+use spot_advise::answers::{Answers, ChoiceKind, DoorAnswer, HostHours, Mover, QnetdPlace};
 use spot_advise::choices::{StopRisk, StuckGuest};
 use spot_advise::dependencies::{self, DeclaredNeeds};
-use spot_advise::roles::EssentialRole;
+use spot_advise::roles::{EssentialRole, usual_port};
 use spot_advise::{Home, doors, needs, prices, votes};
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
 
-use super::options::{self, NONE, or_none};
+use super::options::{self, or_none};
+use super::quorum_line;
 use super::review::Review;
 use super::screen::ScreenLine;
-use crate::terminal::output;
+use crate::terminal::output::{self, Console};
 use crate::terminal::questions::{Prompt, Prompter};
 
 /// What the owner says to the screen.
@@ -31,9 +34,13 @@ pub struct Interview<'a> {
 }
 
 impl Interview<'_> {
-    /// Asks for what the cluster cannot tell: hours without a history, and the server of a storage.
+    /// Asks for what the cluster cannot tell: where its QDevice runs, hours without a history, and
+    /// the server of a storage.
     pub fn before_the_proposal(&mut self) -> anyhow::Result<()> {
         let home = self.home;
+        if home.lacks_qnetd() && self.answers.qnetd.is_none() {
+            self.change_qnetd()?;
+        }
         let may_sleep = votes::of(self.home).may_sleep;
         let mut hosts = Vec::new();
         for host in needs::of(home, self.answers, &Default::default()) {
@@ -48,7 +55,8 @@ impl Interview<'_> {
         }
         if !hosts.is_empty() {
             let text = format!(
-                "PVE has less than a week of history. In which hours may {} be off?",
+                "PVE has less than a week of history. In which hours may {} be off? Type `always` \
+                 for only on demand",
                 list(&hosts)
             );
             let hours = self.text(&text, &HostHours::AT_NIGHT.to_string(), str::parse)?;
@@ -87,27 +95,26 @@ impl Interview<'_> {
         Ok(reply?.unwrap_or(ScreenReply::Accept))
     }
 
-    pub fn change(&mut self, line: &ScreenLine, review: &Review) -> anyhow::Result<()> {
+    pub fn change(
+        &mut self,
+        console: &Console,
+        line: &ScreenLine,
+        review: &Review,
+    ) -> anyhow::Result<()> {
         match line {
             ScreenLine::Host(host) => self.change_host(host, review),
             ScreenLine::Guest(vmid) => self.change_guest(*vmid, review),
             ScreenLine::Storage(name) => self.change_server(name),
+            ScreenLine::Quorum => {
+                quorum_line::choose(self.ask, console, self.home, review, self.answers)
+            }
+            ScreenLine::Qnetd => self.change_qnetd(),
+            ScreenLine::Electricity => self.change_electricity(),
             ScreenLine::Upkeep => {
                 self.answers.upkeep = self.ask.accept(
                     "",
                     "Wake hosts at night when a ZFS scrub or the renewal of a certificate is due?",
                 )?;
-                Ok(())
-            }
-            ScreenLine::Price => {
-                let current = self.answers.tariff.price_text();
-                let price = self.ask.optional(
-                    &format!("What does a kWh cost, such as 0.32 EUR? Enter assumes {current}"),
-                    options::price,
-                )?;
-                if let Some(price) = price {
-                    self.answers.tariff.set_price(price);
-                }
                 Ok(())
             }
         }
@@ -124,24 +131,68 @@ impl Interview<'_> {
     }
 
     fn change_host(&mut self, host: &HostName, review: &Review) -> anyhow::Result<()> {
-        let current =
-            review.advice.needs.iter().find(|needs| needs.name == *host).map(|needs| needs.hours);
-        let current = current.unwrap_or(HostHours::History).to_string();
-        let hours = self.text(
-            &format!(
-                "When is {host} off? Type hours such as 01:00-07:00 or Mon-Fri 18:00-08:00, \
-                 `history`, or `unchanged`"
-            ),
-            &current,
-            str::parse,
-        )?;
-        self.answers.hours.insert(host.clone(), hours);
-        let assumed = self.answers.tariff.saved_watts(&self.home.policy, host);
-        let watts = self.ask.optional(
-            &format!("How many watts does {host} draw when it is idle? Enter assumes {assumed}"),
-            options::watts,
-        )?;
-        self.answers.tariff.watts.extend(watts.map(|watts| (host.clone(), watts)));
+        let needs = review.advice.needs.iter().find(|needs| needs.name == *host);
+        let current = needs.map_or(HostHours::AlwaysOn, |needs| needs.hours);
+        let typed = match current {
+            HostHours::Off { .. } => current,
+            _ => HostHours::AT_NIGHT,
+        };
+        let mut choices = Vec::new();
+        if needs.is_none_or(|needs| needs.enough_history) {
+            choices.push((HostHours::History, "History: in the hours in which it was used".into()));
+        }
+        choices.push((typed, "Hours that you type".to_owned()));
+        choices.push((HostHours::OnDemand, format!("On demand: only after `spot up {host}`")));
+        choices.push((HostHours::AlwaysOn, "Always on".to_owned()));
+        if current == HostHours::Unchanged || self.home.has_windows(host) {
+            choices.push((HostHours::Unchanged, "Unchanged: as in your present policy".to_owned()));
+        }
+        let (hours, items): (Vec<_>, Vec<_>) = choices.into_iter().unzip();
+        let proposal = hours.iter().position(|hours| *hours == current).unwrap_or_default();
+        let mut chosen =
+            hours[self.ask.menu(&format!("When should {host} be on?"), &items, proposal)?];
+        if chosen == typed {
+            let text = format!(
+                "When is {host} off? Type hours such as 01:00-07:00 or Mon-Fri 18:00-08:00"
+            );
+            chosen = self.text(&text, &typed.to_string(), str::parse)?;
+        }
+        if chosen == HostHours::AlwaysOn {
+            // Nothing is left to choose for its guests.
+            let guests = &self.home.findings.seen.guests;
+            self.answers.choices.retain(|vmid, _| guests[vmid].host != *host);
+        }
+        self.answers.hours.insert(host.clone(), chosen);
+        Ok(())
+    }
+
+    fn change_electricity(&mut self) -> anyhow::Result<()> {
+        let tariff = &mut self.answers.tariff;
+        let current = tariff.price_text();
+        let text = format!("What does a kWh cost, such as 0.32 EUR? Enter keeps {current}");
+        if let Some(price) = self.ask.optional(&text, options::price)? {
+            tariff.set_price(price);
+        }
+        for host in self.home.sleepers() {
+            let current = tariff.saved_watts(&self.home.policy, host);
+            let text = format!("How many watts does {host} draw when idle? Enter keeps {current}");
+            let watts = self.ask.optional(&text, options::watts)?;
+            tariff.watts.extend(watts.map(|watts| (host.clone(), watts)));
+        }
+        Ok(())
+    }
+
+    fn change_qnetd(&mut self) -> anyhow::Result<()> {
+        let home = self.home;
+        let address = home.qnetd_address();
+        let known = self.answers.qnetd.clone().or_else(|| home.at_address(address?));
+        let at = address.map(|address| format!(" at {address}")).unwrap_or_default();
+        let text = format!(
+            "Where does the QDevice{at} run? Type `outside` for a separate machine, or the name of \
+             its guest or host"
+        );
+        let proposal = known.unwrap_or(QnetdPlace::Outside).to_string();
+        self.answers.qnetd = Some(self.text(&text, &proposal, |text| options::qnetd(home, text))?);
         Ok(())
     }
 
@@ -183,6 +234,9 @@ impl Interview<'_> {
         let choice =
             group.choices[self.ask.menu("What should happen to it?", &items, current)?].kind;
         self.answers.choices.insert(vmid, choice);
+        if choice != ChoiceKind::Stop {
+            self.answers.doors.remove(&vmid);
+        }
         match choice {
             ChoiceKind::MoveOnce if guest.present != ChoiceKind::MoveOnce => self.choose_mover(),
             ChoiceKind::Stop => self.details_of_a_stop(guest, review),
@@ -200,7 +254,7 @@ impl Interview<'_> {
         Ok(())
     }
 
-    /// Asks who uses a NAS, and for the door of a guest with irregular hours.
+    /// Asks who uses a NAS, and whether the guest gets a door.
     fn details_of_a_stop(&mut self, guest: &StuckGuest, review: &Review) -> anyhow::Result<()> {
         let home = self.home;
         let vmid = guest.vmid;
@@ -217,19 +271,50 @@ impl Interview<'_> {
             let users = self.text(&text, &or_none(users), |text| options::guests(home, text))?;
             self.answers.users.insert(vmid, users);
         }
-        if review.advice.needs.iter().any(|host| host.irregular.contains(&vmid))
-            && !doors::has_door_or_knock(home, vmid)
-        {
-            let current = doors::possible(home, self.answers, vmid);
-            let current = current
-                .map_or(NONE.into(), |door| format!("{}:{}", door.address, door.ports.join(",")));
-            let text = format!(
-                "A door starts {} when somebody connects to it. Type its ADDRESS:PORTS, or `none`",
-                home.label(vmid)
-            );
-            let door = self.text(&text, &current, options::door)?;
-            self.answers.doors.insert(vmid, door);
+        if doors::has_door_or_knock(home, vmid) {
+            return Ok(());
         }
+        let text = format!("Should {} start when somebody connects to it?", home.label(vmid));
+        let is_proposed = review.advice.doors.iter().any(|door| door.guest == vmid)
+            || review.summary.guests.iter().any(|guest| guest.vmid == vmid && guest.lacks_door);
+        let wanted = if is_proposed {
+            self.ask.accept("", &text)?
+        } else {
+            self.ask.decide("", &text, None)?
+        };
+        let door = if wanted == Some(true) { Some(self.ask_for_door(vmid)?) } else { None };
+        self.answers.doors.insert(vmid, door);
         Ok(())
+    }
+
+    fn ask_for_door(&mut self, vmid: Vmid) -> anyhow::Result<DoorAnswer> {
+        let home = self.home;
+        let current = doors::possible(home, self.answers, vmid);
+        let address = current.as_ref().map(|door| door.address);
+        let address = address.or_else(|| doors::known_address(home, vmid)).map(|at| at.to_string());
+        let ports = current.map(|door| door.ports.join(","));
+        let ports = ports.as_deref().or_else(|| usual_port(&home.findings.seen.guests[&vmid]));
+        let read_address = |text: &str| {
+            let address: Ipv4Addr = text.parse().map_err(|_| {
+                format!("`{text}` is not an IPv4 address; write it like 192.168.1.60")
+            })?;
+            match home.at_address(text) {
+                Some(QnetdPlace::Host(host)) => Err(format!("{text} is the address of {host}")),
+                Some(QnetdPlace::Guest(other)) if other != vmid => {
+                    Err(format!("{text} is the address of {}", home.label(other)))
+                }
+                Some(_) | None => Ok(address),
+            }
+        };
+        let read_ports = |text: &str| {
+            let door = text.parse::<DoorAnswer>().ok().filter(|door| door.address.is_none());
+            door.ok_or_else(|| format!("`{text}` names no ports; write them like 8096,27015/udp"))
+        };
+        let question = |text, proposal| Prompt { flag: "", text, given: None, proposal };
+        let address =
+            self.ask.text(question("Its IP address", address.as_deref()), read_address)?;
+        let text = "The ports to which clients connect, such as 8096 or 22,27015/udp";
+        let door = self.ask.text(question(text, ports), read_ports)?;
+        Ok(DoorAnswer { address, ..door.expect("a terminal gives an answer") })
     }
 }

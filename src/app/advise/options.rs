@@ -6,7 +6,7 @@ use std::str::FromStr;
 use anyhow::anyhow;
 use clap::Args;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
-use spot_advise::answers::{Answers, ChoiceKind, DoorAnswer, HostHours, Mover};
+use spot_advise::answers::{Answers, ChoiceKind, DoorAnswer, HostHours, Mover, QnetdPlace};
 use spot_advise::savings::Tariff;
 use spot_advise::{Home, dependencies};
 use spot_messages::{list, phrase};
@@ -18,7 +18,7 @@ use crate::config::LONGEST_CURRENCY;
 use crate::terminal::{hints, parse};
 
 /// The answer that there is no such guest, or no door.
-pub const NONE: &str = "none";
+const NONE: &str = "none";
 
 #[derive(Clone, Debug, Default, Args)]
 pub struct AdviseAnswers {
@@ -27,8 +27,8 @@ pub struct AdviseAnswers {
     /// harmless. If several --choose match a guest, the first one counts
     #[arg(long, value_name = "[GUESTS=]CHOICE")]
     pub choose: Vec<Preference>,
-    /// When hosts are off: 01:00-07:00, "Mon-Fri 18:00-08:00", history (derived from past usage) or
-    /// unchanged. Without HOST, the hours apply to all hosts that may sleep
+    /// When hosts are off: 01:00-07:00, "Mon-Fri 18:00-08:00", always (on only on demand), never,
+    /// history (derived from past usage) or unchanged. Without HOST, the hours apply to all hosts that may sleep
     #[arg(long, value_name = "[HOST=]HOURS", value_parser = host_hours)]
     pub off: Vec<(Option<HostName>, HostHours)>,
     /// Whether spot or you migrate the guests that move to another host for good (move-once). By
@@ -55,6 +55,10 @@ pub struct AdviseAnswers {
     /// the quorum, and HA then resets hosts [default: 1 if HA manages guests]
     #[arg(long, value_name = "VOTES")]
     pub spare: Option<u32>,
+    /// Where the QDevice's server runs: outside (on a separate machine), or in this guest or on
+    /// this host
+    #[arg(long, value_name = "outside|GUEST|HOST")]
+    pub qnetd: Option<String>,
 }
 
 /// One `--choose`.
@@ -115,6 +119,8 @@ impl AdviseAnswers {
             answers.hours.insert(sleeper(home, "--off", host)?, *hours);
         }
         self.resolve_dependencies(home, &mut answers)?;
+        let place = self.qnetd.as_deref().map(|text| qnetd(home, text));
+        answers.qnetd = place.transpose().map_err(error_of_option("--qnetd"))?;
         let watts =
             self.watts.iter().map(|(host, watts)| Ok((sleeper(home, "--watts", host)?, *watts)));
         let watts = watts.collect::<anyhow::Result<_>>()?;
@@ -182,6 +188,7 @@ pub fn as_options(answers: &Answers) -> String {
         answers.doors.iter().map(|(vmid, door)| format!("--door {vmid}={}", or_none(door))),
     );
     options.extend(answers.spare.map(|votes| format!("--spare {votes}")));
+    options.extend(answers.qnetd_place().map(|place| format!("--qnetd {place}")));
     let tariff = &answers.tariff;
     options.extend(tariff.watts.iter().map(|(host, watts)| format!("--watts {host}={watts}")));
     if tariff.price.is_some() {
@@ -201,7 +208,7 @@ fn error_of_option(option: &str) -> impl Fn(String) -> anyhow::Error {
 }
 
 fn sleeper(home: &Home, option: &str, host: &HostName) -> anyhow::Result<HostName> {
-    let known = home.sleepers();
+    let known = home.adjustable_hosts();
     anyhow::ensure!(
         known.contains(&host),
         "{option} names {host}, but the hosts that may sleep are {}",
@@ -238,7 +245,23 @@ fn guest(home: &Home, text: &str) -> Result<Vmid, String> {
     guest_or_none(home, text)?.ok_or_else(|| phrase!(ADVISE, "option/one_guest", text))
 }
 
-pub fn door(text: &str) -> Result<Option<DoorAnswer>, String> {
+pub fn qnetd(home: &Home, text: &str) -> Result<QnetdPlace, String> {
+    if text.eq_ignore_ascii_case("outside") {
+        return Ok(QnetdPlace::Outside);
+    }
+    if let Some(host) = home.policy.hosts().keys().find(|host| host.as_str() == text) {
+        return Ok(QnetdPlace::Host(host.clone()));
+    }
+    match home.guests_called(text)[..] {
+        [vmid] => Ok(QnetdPlace::Guest(vmid)),
+        _ => Err(format!(
+            "`{text}` is neither a host nor exactly one guest; write `outside` for a separate \
+             machine, or the number of the guest"
+        )),
+    }
+}
+
+fn door(text: &str) -> Result<Option<DoorAnswer>, String> {
     (text != NONE).then(|| text.parse()).transpose()
 }
 

@@ -16,6 +16,7 @@ use spot_messages::list;
 use spot_model::{HostName, Mode};
 
 use super::review::{Review, SavingsPart};
+use super::screen::QNETD_HINT;
 
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Report {
@@ -80,7 +81,7 @@ pub(super) fn root_commands(home: &Home, review: &Review, mover: Mover) -> Vec<(
 }
 
 /// What the owner does until the first host sleeps, in order, after the steps that save the advice.
-/// If no host would sleep, there is nothing to arm.
+/// If no host would sleep, there is nothing to activate.
 pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode) -> Vec<NextStep> {
     let mut steps = Vec::new();
     if !review.lets_a_host_sleep() {
@@ -104,18 +105,13 @@ pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode)
     if !unwakeable.is_empty() {
         step(format!("Add the `mac:` of {} to the policy.", list(unwakeable)), Vec::new());
     }
-    if home.has_qdevice() && !policy.locates_qnetd() {
-        step(
-            "Say in the policy where the QDevice's server runs: `quorum: { qnetd: outside }`, or \
-             the VMID of its guest."
-                .to_owned(),
-            Vec::new(),
-        );
+    if home.lacks_qnetd() {
+        step(format!("Tell spot where the QDevice runs. {QNETD_HINT}"), Vec::new());
     }
     if home.findings.seen.permissions().is_none_or(|permissions| permissions.read_only()) {
         let nodes = Vec::from_iter(hosts().map(|(_, settings)| settings.node.as_str()));
         step(
-            "Give the API token the permissions to switch hosts and guests. This prints the commands \
+            "Give the API token the permissions to control hosts and guests. This prints the commands \
              to run on any host:"
                 .to_owned(),
             vec![format!("spot rights {}", nodes.join(" "))],
@@ -125,7 +121,7 @@ pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode)
     let moves = Vec::from_iter(moved.map(|guest| format!("spot up --guest {}", guest.vmid)));
     if !moves.is_empty() {
         step(
-            "spot moves these guests as soon as it is armed. To move them now, run:".to_owned(),
+            "spot moves these guests as soon as it is active. To move them now, run:".to_owned(),
             moves,
         );
     }

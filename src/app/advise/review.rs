@@ -11,7 +11,7 @@ use spot_advise::prices::{self, GuestGroup};
 use spot_advise::savings::{Tariff, YearlySaving};
 use spot_advise::summary::AdviceSummary;
 use spot_advise::trial::{PlayedHost, PlayedWeek, Trial};
-use spot_advise::{Home, WholeAdvice};
+use spot_advise::{Home, WholeAdvice, votes};
 use spot_model::HostName;
 use spot_policy::Policy;
 
@@ -34,27 +34,55 @@ pub struct SavingsPart {
     pub week: PlayedWeek,
     pub a_year: YearlySaving,
     pub a_year_by_host: BTreeMap<HostName, YearlySaving>,
+    /// What a year would save in addition, if no host had to stay on for its vote; `null` if the
+    /// votes keep no host on.
+    pub cost_of_quorum: Option<YearlySaving>,
 }
 
 impl SavingsPart {
     fn of(week: PlayedWeek, policy: &Policy, tariff: &Tariff) -> SavingsPart {
-        let watt_hours =
-            |host: &PlayedHost| host.hours_off * tariff.saved_watts(policy, &host.name);
-        let by_host =
-            week.hosts.iter().map(|host| (host.name.clone(), tariff.yearly(watt_hours(host))));
-        let a_year = tariff.yearly(week.hosts.iter().map(watt_hours).sum::<f64>().abs());
-        SavingsPart { a_year, a_year_by_host: by_host.collect(), week }
+        let of_host = |host: &PlayedHost| tariff.yearly(watt_hours(host, policy, tariff));
+        SavingsPart {
+            a_year: tariff.yearly(total_watt_hours(&week, policy, tariff)),
+            a_year_by_host: week
+                .hosts
+                .iter()
+                .map(|host| (host.name.clone(), of_host(host)))
+                .collect(),
+            cost_of_quorum: None,
+            week,
+        }
     }
+}
+
+fn watt_hours(host: &PlayedHost, policy: &Policy, tariff: &Tariff) -> f64 {
+    host.hours_off * tariff.saved_watts(policy, &host.name)
+}
+
+fn total_watt_hours(week: &PlayedWeek, policy: &Policy, tariff: &Tariff) -> f64 {
+    // The sum of nothing is -0.
+    week.hosts.iter().map(|host| watt_hours(host, policy, tariff)).sum::<f64>().abs()
+}
+
+fn counts_as_sleep(hours_a_week: f64) -> bool {
+    hours_a_week * 3600.0 >= SLEEPS_AT_LEAST.as_secs_f64()
+}
+
+/// The last seven days under an advice, and what is assumed for them.
+async fn replay(
+    home: &Home,
+    advice: &WholeAdvice,
+    title: &str,
+) -> anyhow::Result<(PlayedWeek, Vec<String>)> {
+    let (trial, assumed) = Trial::of(home, advice).map_err(anyhow::Error::msg)?;
+    let progress = Progress::of_steps(title, 7);
+    Ok((trial.play(move |_day| progress.advance()).await, assumed))
 }
 
 impl Review {
     pub async fn of(home: &Home, answers: &Answers, advice: WholeAdvice) -> anyhow::Result<Review> {
-        let (trial, mut assumed) = Trial::of(home, &advice).map_err(anyhow::Error::msg)?;
-        let progress = Progress::of_steps(
-            "Replaying the last seven days on a simulated copy of the cluster.",
-            7,
-        );
-        let mut week = trial.play(move |_day| progress.advance()).await;
+        let title = "Replaying the last seven days on a simulated copy of the cluster.";
+        let (mut week, mut assumed) = replay(home, &advice, title).await?;
         week.name_real_obstacles(home, &advice);
         let tariff = &answers.tariff;
         let hosts = Vec::from_iter(&advice.votes.may_sleep);
@@ -63,10 +91,14 @@ impl Review {
             .guests
             .iter()
             .filter(|guest| guest.why.is_some() || guest.chosen != guest.present);
+        let cost_of_quorum = cost_of_quorum(home, answers, &advice, &week).await?;
         Ok(Review {
             summary: AdviceSummary::of(home, &advice, answers.mover),
             groups: prices::groups(home, &advice.needs, tariff, &Vec::from_iter(listed.cloned())),
-            savings: SavingsPart::of(week, &advice.policy, tariff),
+            savings: SavingsPart {
+                cost_of_quorum,
+                ..SavingsPart::of(week, &advice.policy, tariff)
+            },
             assumed,
             advice,
         })
@@ -74,7 +106,28 @@ impl Review {
 
     /// Whether a host was off in the trial.
     pub fn lets_a_host_sleep(&self) -> bool {
-        let mut hosts = self.savings.week.hosts.iter();
-        hosts.any(|host| host.hours_off * 3600.0 >= SLEEPS_AT_LEAST.as_secs_f64())
+        self.savings.week.hosts.iter().any(|host| counts_as_sleep(host.hours_off))
     }
+}
+
+/// Replays the same week with the same answers, but with votes that keep no host on, and returns
+/// how much more that saves than `week`.
+async fn cost_of_quorum(
+    home: &Home,
+    answers: &Answers,
+    advice: &WholeAdvice,
+    week: &PlayedWeek,
+) -> anyhow::Result<Option<YearlySaving>> {
+    let Some(home) = votes::unlimited(home) else { return Ok(None) };
+    let unlimited = match advice.proposal {
+        Some(_) => WholeAdvice::proposing(&home, answers).map_err(anyhow::Error::msg)?,
+        None => WholeAdvice::judging(&home),
+    };
+    let (other, _) = replay(&home, &unlimited, "Replaying them again with other votes.").await?;
+    let hours_off = |week: &PlayedWeek| week.hosts.iter().map(|host| host.hours_off).sum::<f64>();
+    let tariff = &answers.tariff;
+    let saved = |week| total_watt_hours(week, &advice.policy, tariff);
+    let gain = saved(&other) - saved(week);
+    let is_gain = gain > 0.0 && counts_as_sleep(hours_off(&other) - hours_off(week));
+    Ok(is_gain.then(|| tariff.yearly(gain)))
 }

@@ -2,10 +2,55 @@
 
 use std::path::{Path, PathBuf};
 
+use anyhow::anyhow;
 use spot_advise::doors::ProposedDoor;
+use spot_io::policy_source::{PolicyOrigin, PolicyRevision};
 
 use crate::config::edit;
 use crate::files;
+
+/// `file`, unless it would stand beside the present policy and define every host twice.
+pub fn named_file(file: &Path, revision: &PolicyRevision) -> anyhow::Result<PathBuf> {
+    let folder = |path: &Path| std::path::absolute(path).ok()?.parent()?.canonicalize().ok();
+    let is_beside = |other: &Path| {
+        let is_in_same_folder = folder(other).is_some() && folder(other) == folder(file);
+        is_in_same_folder && other.file_name() != file.file_name()
+    };
+    if let Some(other) = revision.files.iter().find(|other| is_beside(Path::new(&other.name))) {
+        let why = format!(
+            "{} would be in the same directory as {}, and both would define the same hosts",
+            file.display(),
+            other.name
+        );
+        let remedy = "give --write no file name, or one in another directory".to_owned();
+        anyhow::bail!("{why}; {remedy}");
+    }
+    Ok(file.to_owned())
+}
+
+/// The one file of the present policy, or a first one.
+pub fn usual_file(origin: &PolicyOrigin, revision: &PolicyRevision) -> anyhow::Result<PathBuf> {
+    let (why, remedy) = match (origin, revision.files.as_slice()) {
+        (PolicyOrigin::Branch(_), _) => (
+            "the policies come from git, so --write needs a file name".to_owned(),
+            "give one in your clone, such as `--write home.yaml`, and commit it".to_owned(),
+        ),
+        (PolicyOrigin::Folder(_), [only]) => return Ok(only.name.clone().into()),
+        (PolicyOrigin::Folder(path), []) => {
+            let is_file = path.extension().is_some_and(|end| end == "yaml" || end == "yml");
+            return Ok(if is_file { path.clone() } else { path.join(files::FIRST_POLICY) });
+        }
+        (PolicyOrigin::Folder(_), many) => (
+            format!(
+                "the policy has {} files, and the proposal is one that replaces them all",
+                many.len()
+            ),
+            "give --write a file name outside that directory, and move it there yourself"
+                .to_owned(),
+        ),
+    };
+    Err(anyhow!("{why}; {remedy}"))
+}
 
 /// Writes the policy, and returns where the file that it replaces is kept.
 pub fn write_policy(file: &Path, text: &str) -> anyhow::Result<Option<PathBuf>> {

@@ -1,14 +1,24 @@
 //! The advice on one screen: a line for each host and guest, and the saving.
 
+use std::collections::BTreeSet;
+
+use spot_advise::answers::{Answers, HostHours};
 use spot_advise::savings::Tariff;
+use spot_advise::summary::GuestSummary;
 use spot_advise::trial::PlayedHost;
 use spot_advise::{Home, time_zone, votes};
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
 
 use super::drawing::{items, text, title};
+use super::quorum_line;
 use super::review::Review;
+use crate::terminal::hints::adapt_commands;
 use crate::terminal::output::{Console, escaped, table};
+
+/// How the owner says where the QDevice's server runs, without being asked.
+pub(super) const QNETD_HINT: &str = "Add `quorum: { qnetd: outside }` to the policy, or the VMID of \
+    the guest that runs it. The option `--qnetd` does the same.";
 
 /// A line that the owner can change.
 #[derive(Clone, Debug)]
@@ -16,7 +26,9 @@ pub enum ScreenLine {
     Host(HostName),
     Guest(Vmid),
     Storage(String),
-    Price,
+    Quorum,
+    Qnetd,
+    Electricity,
     Upkeep,
 }
 
@@ -28,7 +40,8 @@ struct Row {
     sentence: String,
 }
 
-/// Whether the lines that can be changed get numbers, by which the owner chooses one.
+/// Whether the lines that can be changed get numbers, by which the owner chooses one. Without
+/// them, the screen names the options that do the same.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum LineNumbers {
     Shown,
@@ -37,34 +50,35 @@ pub enum LineNumbers {
 
 pub struct AdviceScreen {
     rows: Vec<Row>,
+    line_numbers: LineNumbers,
     /// The sentence about the saving, below the rows.
     saving: String,
     remarks: Vec<String>,
 }
 
 impl AdviceScreen {
-    pub fn of(console: &Console, home: &Home, review: &Review, tariff: &Tariff) -> AdviceScreen {
-        let mut rows = host_and_guest_rows(review, tariff);
-        rows.extend(storage_rows(home, review));
-        rows.extend(backup_row(review));
-        let price = match tariff.price {
-            Some(_) => format!("A kWh costs {}.", tariff.price_text()),
-            None => format!("A kWh is assumed to cost {}.", tariff.price_text()),
+    pub fn of(
+        console: &Console,
+        home: &Home,
+        review: &Review,
+        answers: &Answers,
+        line_numbers: LineNumbers,
+    ) -> AdviceScreen {
+        let mut screen = AdviceScreen {
+            rows: Vec::new(),
+            line_numbers,
+            saving: saving_sentence(home, review, "This"),
+            remarks: remarks(console, home, review, line_numbers),
         };
-        rows.push(Row {
-            line: Some(ScreenLine::Price),
-            subject: "price".to_owned(),
-            sentence: price,
-        });
-        if review.lets_a_host_sleep() && spot_advise::upkeep::matters(home) {
-            rows.push(upkeep_row(review));
-        }
-        rows.push(Row { line: None, subject: "time zone".into(), sentence: describe_zone(home) });
-        AdviceScreen {
-            rows,
-            saving: saving_sentence(review),
-            remarks: remarks(console, home, review),
-        }
+        screen.add_hosts_and_guests(home, review, answers);
+        screen.add_storages(home, review);
+        screen.add_quorum(home, review, answers);
+        screen.add_qnetd(home, answers);
+        let electricity = electricity(home, &answers.tariff);
+        screen.add(Some(ScreenLine::Electricity), "Electricity", electricity);
+        screen.add_extra_wakes(home, review);
+        screen.add(None, "Time zone", describe_zone(home));
+        screen
     }
 
     /// The lines that can be changed, in the order of their numbers.
@@ -72,14 +86,14 @@ impl AdviceScreen {
         self.rows.iter().filter_map(|row| row.line.clone()).collect()
     }
 
-    pub fn draw(&self, console: &Console, line_numbers: LineNumbers) -> String {
-        let with_numbers = line_numbers == LineNumbers::Shown;
+    pub fn draw(&self, console: &Console) -> String {
+        let with_numbers = self.line_numbers == LineNumbers::Shown;
         let mut numbers = 1..;
         let rows = self.rows.iter().map(|Row { line, subject, sentence }| {
             let number = if with_numbers && line.is_some() { numbers.next() } else { None };
             let number = number.map(|number: usize| number.to_string()).unwrap_or_default();
             let lead = if with_numbers { format!("{number:>3} ") } else { " ".into() };
-            vec![format!("{lead} {}", escaped(subject)), escaped(sentence)]
+            vec![format!("{lead} {}", escaped(subject)), escaped(&adapt_commands(sentence))]
         });
         title(console, "What will happen")
             + &table(console, &Vec::from_iter(rows))
@@ -87,96 +101,135 @@ impl AdviceScreen {
             + &text(console, "  ", &self.saving)
             + &items(console, &self.remarks)
     }
-}
 
-/// Each host, followed by its guests.
-fn host_and_guest_rows(review: &Review, tariff: &Tariff) -> Vec<Row> {
-    let advice = &review.advice;
-    let summary = &review.summary;
-    let mut rows = Vec::new();
-    for host in &summary.hosts {
-        let may_sleep = advice.votes.may_sleep.contains(&host.name);
-        let played = review.savings.week.hosts.iter().find(|played| played.name == host.name);
-        let sentence = match played {
-            Some(played) if host.can_sleep => {
-                let watts = tariff.saved_watts(&advice.policy, &host.name);
-                format!(
-                    "It is {}. Last week it would have been off for {} h, at {watts} W.",
-                    host.hours,
-                    played.hours_off.round()
-                )
+    fn add(&mut self, line: Option<ScreenLine>, subject: &str, sentence: String) {
+        self.rows.push(Row { line, subject: subject.to_owned(), sentence });
+    }
+
+    /// The number of the next line that can be changed, if numbers are shown.
+    fn next_number(&self) -> Option<usize> {
+        (self.line_numbers == LineNumbers::Shown).then(|| self.lines().len() + 1)
+    }
+
+    /// Each host, followed by those of its guests for which there is a choice.
+    fn add_hosts_and_guests(&mut self, home: &Home, review: &Review, answers: &Answers) {
+        for host in &review.summary.hosts {
+            let name = &host.name;
+            let is_adjustable = home.adjustable_hosts().contains(&name)
+                || answers.hours.get(name) == Some(&HostHours::AlwaysOn);
+            let line = is_adjustable.then(|| ScreenLine::Host(name.clone()));
+            self.add(line, name.as_str(), host.sentence.clone());
+            let guests = review.summary.guests.iter().filter(|guest| guest.host == *name);
+            for guest in guests.filter(|guest| review.advice.guest(guest.vmid).is_some()) {
+                self.add_guest(guest);
             }
-            _ => format!("It is {}.", host.hours),
-        };
-        rows.push(Row {
-            line: may_sleep.then(|| ScreenLine::Host(host.name.clone())),
-            subject: host.name.to_string(),
-            sentence,
-        });
-        for guest in summary.guests.iter().filter(|guest| guest.host == host.name) {
-            let line = advice.guest(guest.vmid).map(|stuck| ScreenLine::Guest(stuck.vmid));
-            rows.push(Row {
-                line,
-                subject: format!("  {}", guest.label),
-                sentence: guest.sentence.clone(),
-            });
         }
     }
-    rows
-}
 
-fn storage_rows(home: &Home, review: &Review) -> Vec<Row> {
-    let mut rows = Vec::new();
-    for storage in &review.summary.storages {
-        let sentence = match storage.guest {
-            Some(vmid) => {
-                format!("This storage is served by {}.", home.label(vmid))
-            }
-            None => format!(
-                "This storage is served by {}, which is not a guest of this cluster.",
-                storage.server
-            ),
+    fn add_guest(&mut self, guest: &GuestSummary) {
+        let GuestSummary { vmid, label, sentence, .. } = guest;
+        let door = match self.next_number() {
+            _ if !guest.lacks_door => String::new(),
+            Some(number) => format!(" Type {number} to have it start when somebody connects."),
+            None => format!(" `--door {vmid}=ADDRESS:PORTS` starts it when somebody connects."),
         };
-        rows.push(Row {
-            line: Some(ScreenLine::Storage(storage.name.clone())),
-            subject: storage.name.clone(),
-            sentence,
-        });
+        self.add(
+            Some(ScreenLine::Guest(*vmid)),
+            &format!("  {label}"),
+            format!("{sentence}{door}"),
+        );
     }
-    rows
+
+    fn add_storages(&mut self, home: &Home, review: &Review) {
+        for storage in &review.summary.storages {
+            let sentence = match storage.guest {
+                Some(vmid) => format!("Storage served by {}.", home.label(vmid)),
+                None => format!("Storage served by {}, outside this cluster.", storage.server),
+            };
+            self.add(Some(ScreenLine::Storage(storage.name.clone())), &storage.name, sentence);
+        }
+    }
+
+    /// Adds the line about the votes, to which the lines of the hosts that they keep on then refer.
+    fn add_quorum(&mut self, home: &Home, review: &Review, answers: &Answers) {
+        let number = self.next_number();
+        let Some(sentence) = quorum_line::sentence(home, review, answers, number) else { return };
+        let voters = review.summary.hosts.iter().filter(|host| host.is_on_for_vote);
+        let voters = Vec::from_iter(voters.map(|host| &host.name));
+        for row in &mut self.rows {
+            if let (Some(ScreenLine::Host(host)), Some(number)) = (&row.line, number)
+                && voters.contains(&host)
+            {
+                row.sentence = format!("{} (see {number}).", row.sentence.trim_end_matches('.'));
+            }
+        }
+        self.add(Some(ScreenLine::Quorum), "Quorum", sentence);
+    }
+
+    /// Shows where the QDevice runs, if that has been asked.
+    fn add_qnetd(&mut self, home: &Home, answers: &Answers) {
+        if let Some(place) = &answers.qnetd {
+            let sentence = format!("Its server runs {}.", home.describe_place(place));
+            self.add(Some(ScreenLine::Qnetd), "QDevice", sentence);
+        }
+    }
+
+    /// What wakes hosts outside their hours.
+    fn add_extra_wakes(&mut self, home: &Home, review: &Review) {
+        let policy = &review.advice.policy;
+        let mut sentences = Vec::new();
+        let for_backups =
+            list(sleepers(review).filter(|host| policy.backups(host).next().is_some()));
+        if !for_backups.is_empty() {
+            sentences.push(format!("Backup jobs wake {for_backups}."));
+        }
+        let has_upkeep = review.lets_a_host_sleep() && spot_advise::upkeep::matters(home);
+        if has_upkeep {
+            let woken = policy.hosts().iter().filter(|(_, settings)| settings.upkeep);
+            sentences.push(match list(woken.map(|(host, _)| host)) {
+                hosts if hosts.is_empty() => {
+                    "ZFS scrubs and certificate renewals wake no host; spot only warns.".to_owned()
+                }
+                hosts => {
+                    format!("The monthly ZFS scrub and certificate renewals wake {hosts} at night.")
+                }
+            });
+        }
+        if !sentences.is_empty() {
+            self.add(has_upkeep.then_some(ScreenLine::Upkeep), "Extra wakes", sentences.join(" "));
+        }
+    }
 }
 
 fn sleepers(review: &Review) -> impl Iterator<Item = &HostName> {
     review.summary.hosts.iter().filter(|host| host.can_sleep).map(|host| &host.name)
 }
 
-fn backup_row(review: &Review) -> Option<Row> {
-    let policy = &review.advice.policy;
-    let woken = list(sleepers(review).filter(|host| policy.backups(host).next().is_some()));
-    if woken.is_empty() {
-        return None;
+/// `0.30 EUR per kWh, 40 W for host2 and 80 W for host3, all assumed.`
+fn electricity(home: &Home, tariff: &Tariff) -> String {
+    let price = (format!("{} per kWh", tariff.price_text()), tariff.price.is_none());
+    let watts = home.sleepers().into_iter().map(|host| {
+        let watts = tariff.saved_watts(&home.policy, host);
+        (format!("{watts} W for {host}"), tariff.assumes_watts(home, host))
+    });
+    let figures = Vec::from_iter([price].into_iter().chain(watts));
+    if figures.len() > 1 && figures.iter().all(|(_, is_assumed)| *is_assumed) {
+        let all = if figures.len() == 2 { "both" } else { "all" };
+        return format!("{}, {all} assumed.", list(figures.iter().map(|(figure, _)| figure)));
     }
-    let sentence = format!("spot also wakes {woken} for the backup jobs of PVE.");
-    Some(Row { line: None, subject: "backups".into(), sentence })
+    let marked =
+        figures.into_iter().map(
+            |(figure, is_assumed)| {
+                if is_assumed { format!("{figure} (assumed)") } else { figure }
+            },
+        );
+    format!("{}.", list(marked))
 }
 
-fn upkeep_row(review: &Review) -> Row {
-    let woken = review.advice.policy.hosts().iter().filter(|(_, settings)| settings.upkeep);
-    let hosts = list(woken.map(|(host, _)| host));
-    let sentence = if hosts.is_empty() {
-        "no host is woken for a ZFS scrub or a certificate; spot only warns".to_owned()
-    } else {
-        format!(
-            "spot wakes {hosts} at 00:14 for the monthly ZFS scrub, and at 00:50 to renew \
-             certificates."
-        )
-    };
-    Row { line: Some(ScreenLine::Upkeep), subject: "upkeep".to_owned(), sentence }
-}
-
-fn saving_sentence(review: &Review) -> String {
+/// What a policy saves; `subject` is what the sentence calls it.
+pub(super) fn saving_sentence(home: &Home, review: &Review, subject: &str) -> String {
     if !review.lets_a_host_sleep() {
-        return "No host can sleep, so this saves nothing.".to_owned();
+        return format!("{subject} saves nothing, because no host can sleep.");
     }
     let policy = &review.advice.policy;
     let without_mac = list(
@@ -189,54 +242,60 @@ fn saving_sentence(review: &Review) -> String {
              stays on until it has one."
         );
     }
-    format!("That saves {} a year, compared with hosts that are always on.", review.savings.a_year)
+    let saving = format!("{subject} saves about {} a year", review.savings.a_year);
+    if home.lacks_qnetd() {
+        return format!("{saving}, but only once spot knows where the QDevice runs. {QNETD_HINT}");
+    }
+    format!("{saving}, compared with hosts that are always on.")
 }
 
 /// The time zone of all hours on the screen, compared with that of the hosts.
 fn describe_zone(home: &Home) -> String {
     let zone = time_zone::name(&home.zone);
     match home.findings.zone.as_ref().map(time_zone::name) {
-        Some(of_hosts) if of_hosts == zone => format!("It is {zone}, as on your hosts."),
+        Some(of_hosts) if of_hosts == zone => format!("{zone}, as on your hosts."),
         Some(of_hosts) => {
-            format!(
-                "It is {zone}, as `timezone` in your policy says; your hosts are in {of_hosts}."
-            )
+            format!("{zone}, as `timezone` in your policy says. Your hosts are in {of_hosts}.")
         }
-        None => format!("It is {zone}; the time zone of your hosts could not be read."),
+        None => format!("{zone}. The time zone of your hosts could not be read."),
     }
 }
 
 /// What the owner should know before they accept.
-fn remarks(console: &Console, home: &Home, review: &Review) -> Vec<String> {
+fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers) -> Vec<String> {
     let advice = &review.advice;
     let mut remarks = review.summary.obstacles.clone();
+    if numbers == LineNumbers::Shown {
+        remarks.retain(|remark| !review.summary.options_for_guests.contains(remark));
+    }
     if review.lets_a_host_sleep() && !home.was_advised {
         remarks.push(
-            "After its first start, spot leaves running hosts on for four hours, and for up to 24 \
-             while one of their guests is in use. It may send you a warning when that time begins \
-             and before it ends."
+            "At first, running hosts stay on for four hours, or for up to 24 while a guest is in \
+             use. spot may send you a warning when that time begins and before it ends."
                 .to_owned(),
         );
     }
     if review.summary.voters_rotate {
         remarks.push(
-            "Hosts take turns at staying on for the quorum. The hours above apply once the first \
-             of their windows has opened; before that, a different host may be the one that stays \
-             on."
-            .to_owned(),
+            "Hosts take turns at staying on for the quorum. Until the first of their windows \
+             starts, a different host may be the one that stays on."
+                .to_owned(),
         );
     }
-    if advice.votes.may_sleep.is_empty() {
+    if advice.votes.may_sleep.is_empty() && review.savings.cost_of_quorum.is_none() {
         remarks.extend(advice.votes.sentences.iter().cloned());
     }
     remarks.extend(spare_vote_remark(home));
     remarks.extend(trial_remarks(console, home, review));
     if !advice.doors.is_empty() {
-        remarks.push(
-            "For a door the service needs the capability CAP_NET_RAW. With that it could read all \
-             traffic of its machine. `--door GUEST=none` declines a door."
-                .to_owned(),
-        );
+        let decline = match numbers {
+            LineNumbers::Shown => "To decline that, change the line of the guest.",
+            LineNumbers::Hidden => "`--door GUEST=none` declines that.",
+        };
+        remarks.push(format!(
+            "To start a guest when somebody connects, spot needs the capability CAP_NET_RAW, with \
+             which it could read all traffic of its machine. {decline}"
+        ));
     }
     if let Some(proposal) = &advice.proposal {
         remarks.extend(proposal.notes.iter().cloned());
@@ -266,6 +325,7 @@ fn spare_vote_remark(home: &Home) -> Option<String> {
 fn trial_remarks(console: &Console, home: &Home, review: &Review) -> Vec<String> {
     let week = &review.savings.week;
     let mut remarks = Vec::new();
+    let is_always_needed = !review.lets_a_host_sleep() && review.savings.cost_of_quorum.is_none();
     let can_sleep = |host: &&PlayedHost| {
         review.summary.hosts.iter().any(|summary| summary.name == host.name && summary.can_sleep)
     };
@@ -276,15 +336,17 @@ fn trial_remarks(console: &Console, home: &Home, review: &Review) -> Vec<String>
                 "{host} stayed on longest for this reason: {}.",
                 console.localised(block)
             )),
-            None if *hours_off == 0.0 && !review.lets_a_host_sleep() => remarks.push(format!(
+            None if *hours_off == 0.0 && is_always_needed => remarks.push(format!(
                 "{host} is needed at all hours. `--off {host}=01:00-07:00` gives it hours in which \
                  it may be off."
             )),
             None => {}
         }
     }
-    let missed =
-        std::collections::BTreeSet::from_iter(week.missed.iter().map(|missed| missed.guest));
+    let mut missed = BTreeSet::from_iter(week.missed.iter().map(|missed| missed.guest));
+    // Whoever requests a guest knows that its host has to boot first.
+    let requested = review.advice.requested_guests(home);
+    missed.retain(|guest| !requested.contains(guest));
     if !missed.is_empty() {
         remarks.push(format!(
             "In the last week, {} would have been off at times of use.",

@@ -157,7 +157,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             self.show_change(&change)?;
             return self.apply(&change).await;
         }
-        heading(5, "arm spot")?;
+        heading(5, "activate spot")?;
         change.mode = Some(Mode::Act);
         if change.ntfy.is_none() && config.notices.is_empty() && self.ask.is_interactive() {
             change.ntfy = self.ask_for_topic()?;
@@ -169,14 +169,14 @@ impl<S: LocalSystem> Setup<'_, S> {
             Vec::from_iter(untested.filter(|name| sleepers.iter().any(|(host, _)| host == *name)));
         if !untested.is_empty() {
             say(&format!(
-                "These hosts have not passed a test wake, so they stay on even when spot is armed: \
+                "These hosts have not passed a test wake, so they stay on even when spot is active: \
                  {}.",
                 list(untested)
             ))?;
         }
         output::raw(self.power_cut_warnings.as_bytes())?;
         self.show_change(&change)?;
-        if self.consent("--arm", args.arm, "Arm spot, so that it switches hosts by itself?")? {
+        if self.consent("--arm", args.arm, "Activate spot, so that it switches hosts by itself?")? {
             self.apply(&change).await?;
         }
         Ok(())

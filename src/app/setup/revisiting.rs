@@ -78,7 +78,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         choices.push((Choice::Nothing, "None: end the setup".to_owned()));
         choices.push((
             Choice::Advice,
-            format!("Hours and guests (may sleep: {})", or_none(list(sleepers))),
+            format!("Hours, guests and quorum (may sleep: {})", or_none(list(sleepers))),
         ));
         choices
             .push((Choice::TestWakes, format!("Test wakes (passed: {})", or_none(list(passed)))));
@@ -90,7 +90,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         let channels = or_none(list(config.notices.iter().map(|channel| channel.provider.name())));
         choices.push((Choice::Notifications, format!("Notifications ({channels})")));
         choices.push(match config.mode {
-            Mode::Act => (Choice::Mode, "Mode (armed)".to_owned()),
+            Mode::Act => (Choice::Mode, "Mode (active)".to_owned()),
             Mode::DryRun => (Choice::Mode, "Mode (dry run)".to_owned()),
         });
         Ok(choices)

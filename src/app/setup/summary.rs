@@ -1,6 +1,7 @@
 //! The last lines of the setup: the web UI, what happens next, and how to undo everything.
 
 use jiff::Timestamp;
+use spot_io::policy_source::PolicyOrigin;
 use spot_messages::{ReasonCode, list};
 use spot_model::Mode;
 use spot_planner::ledger::OnKind;
@@ -18,6 +19,8 @@ use crate::terminal::output::{self, Console, Style};
 
 /// Every weekly window opens within these days.
 const AGENDA_DAYS: u32 = 8;
+/// The manual's page on policies in git, where the package installs it.
+const GIT_PAGE: &str = "/usr/share/doc/spot/docs/git.md";
 
 impl<S: LocalSystem> Setup<'_, S> {
     pub(super) async fn print_summary(&self) -> anyhow::Result<()> {
@@ -25,7 +28,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         let status = self.status().await?;
         let console = Console::stdout(status.at).with_guest_names(status.guest_names());
         let title = match config.mode {
-            Mode::Act => "spot is armed.".to_owned(),
+            Mode::Act => "spot is active.".to_owned(),
             Mode::DryRun => "spot runs as a dry run, and switches nothing by itself.".to_owned(),
         };
         output::line(&format!("\n{}", console.style(Style::Bold, &title)))?;
@@ -55,10 +58,15 @@ impl<S: LocalSystem> Setup<'_, S> {
         if let Some(advice) = &self.advice {
             advice_lines(advice).iter().try_for_each(|line| say(line))?;
             say(&saving(advice, config.mode, &status))?;
+            advice.left_for_quorum.iter().try_for_each(|line| say(line))?;
         }
         self.missing_macs().iter().try_for_each(|line| say(line))?;
         say("`spot status` shows the hosts, and `spot setup` lets you change your choices.")?;
-        self.print_undo(&config)
+        self.print_undo(&config)?;
+        if matches!(config.policies, PolicyOrigin::Folder(_)) {
+            say(&format!("To keep your policy in git and change it with a push, see {GIT_PAGE}."))?;
+        }
+        Ok(())
     }
 
     fn print_page(&self, config: &Config) -> anyhow::Result<()> {
@@ -108,19 +116,18 @@ impl<S: LocalSystem> Setup<'_, S> {
 /// What follows from an advice, and what it leaves for the owner to do.
 fn advice_lines(advice: &AcceptedAdvice) -> Vec<String> {
     let mut lines = Vec::new();
-    for (host, hours) in &advice.sleepers {
+    for host in &advice.sleepers {
         let guests = advice.guests_off.iter().filter(|guest| guest.host == *host);
         let guests = list(guests.map(|guest| &guest.label));
         if !guests.is_empty() {
-            lines.push(format!(
-                "spot stops {guests} whenever {host} sleeps. In an ordinary week, that host is \
-                 {hours}."
-            ));
+            lines.push(format!("spot shuts {guests} down whenever {host} sleeps."));
         }
     }
     for once in advice.moves_once.iter().filter(|once| once.by_spot) {
-        lines
-            .push(format!("spot moves {} from {} to {} for good.", once.label, once.from, once.to));
+        lines.push(format!(
+            "spot moves {} from {} to {} permanently.",
+            once.label, once.from, once.to
+        ));
     }
     for (host, command) in &advice.commands {
         lines.push(format!("You must still run this as root on {host}:\n    {command}"));
@@ -133,14 +140,14 @@ fn saving(advice: &AcceptedAdvice, mode: Mode, status: &Status) -> String {
     let are_tested = advice
         .sleepers
         .iter()
-        .all(|(host, _)| status.hosts.iter().any(|view| view.name == *host && view.proven));
+        .all(|host| status.hosts.iter().any(|view| view.name == *host && view.proven));
     let file = advice.file.display();
     let saving = &advice.saving_a_year;
     match mode {
         Mode::Act if are_tested => format!("The policy {file} saves about {saving} a year."),
         Mode::Act | Mode::DryRun => format!(
             "The policy is {file}. A host saves power only once it has passed its test wake and \
-             spot is armed."
+             spot is active."
         ),
     }
 }

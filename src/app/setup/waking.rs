@@ -72,14 +72,14 @@ impl<S: LocalSystem> Setup<'_, S> {
         Ok(())
     }
 
-    /// Shows the cards and any fault of the installation. Returns the hosts that will probably not
+    /// Shows the cards and any problem of the installation. Returns the hosts that will probably not
     /// wake.
     async fn check_cards(&mut self) -> anyhow::Result<Vec<HostName>> {
         say("The checks of `spot doctor` only read; one runs `timedatectl show`.")?;
-        // Until the service has taken up a new policy, that would be reported as a fault.
+        // Until the service has taken up a new policy, that would be reported as a problem.
         self.status().await?;
         loop {
-            // In a dry run, missing rights to act would be no fault.
+            // In a dry run, missing permissions to act would be no problem.
             let config = Config { mode: Mode::Act, ..self.config()? };
             let found = doctor::before_first_sleep(&config).await?;
             output::raw(found.text.as_bytes())?;

@@ -1,0 +1,164 @@
+//! The answers that change the home itself, so that everything else is calculated from the result:
+//! the tier of a host, and where the QDevice's server runs. Also finds the answers that an earlier
+//! advice has left in the policy.
+
+use serde_yaml::Value;
+use spot_messages::{list, phrase};
+use spot_model::{HostName, Tier, Vmid};
+
+use super::answers::{Answers, HostHours, QnetdPlace};
+use super::draft::{DraftEntry, items, single};
+use super::home::{Home, host_of_spot, macs_of};
+use super::needs::answered_hours;
+
+/// The keys of a host that have no effect while it is always on.
+const KEYS_OF_SLEEPERS: [&str; 3] = ["knock", "idle", "upkeep"];
+
+impl Home {
+    /// The home from which the advice for these answers is made.
+    pub fn with_answers(&self, answers: &Answers) -> Result<Home, String> {
+        let mut home = self.clone();
+        for (host, settings) in self.policy.hosts() {
+            let tier = match answered_hours(self, answers, host) {
+                None | Some(HostHours::Unchanged) => continue,
+                Some(HostHours::AlwaysOn) => Tier::Low,
+                // The quorum keeps a host of this tier on only if no other one will do.
+                Some(HostHours::OnDemand) => Tier::High,
+                Some(_) if settings.tier == Tier::Low => Tier::Medium,
+                Some(HostHours::History | HostHours::Off { .. }) => continue,
+            };
+            if tier != settings.tier {
+                home.set_tier(host, tier, answers);
+            }
+        }
+        if let Some(place) = answers.qnetd_place() {
+            home.set_qnetd(place);
+        }
+        let text = home.draft.text();
+        if text == self.draft.text() {
+            return Ok(home);
+        }
+        home.removed.extend(self.draft.notes_on_comments_missing_in(&text));
+        home.policy = home.draft.policy()?;
+        let needs_always_on = home.findings.seen.standalone.is_none();
+        if needs_always_on && home.always_on().is_empty() && !self.always_on().is_empty() {
+            let hosts = list(self.always_on());
+            return Err(format!("one host must always be on; keep that for one of {hosts}"));
+        }
+        home.update_forecasts();
+        Ok(home)
+    }
+
+    fn set_tier(&mut self, host: &HostName, tier: Tier, answers: &Answers) {
+        let assumes_watts = answers.tariff.assumes_watts(self, host);
+        let was_always_on = self.always_on().contains(&host);
+        let can_wake = self.policy.host(host).is_some_and(|settings| settings.can_wake());
+        let macs = if can_wake { None } else { macs_of(&self.findings, host) };
+        let Some(DraftEntry { keys, assumed_keys, .. }) = self.draft.host(host) else { return };
+        keys.insert("tier".into(), tier.to_string().into());
+        // The assumed watts follow from the tier.
+        if assumes_watts && assumed_keys.remove("watts") {
+            keys.shift_remove("watts");
+        }
+        if was_always_on {
+            keys.extend(macs.map(|macs| ("mac".into(), macs)));
+            self.settled_hosts.remove(host);
+        } else if tier == Tier::Low {
+            keys.retain(|key, _| !KEYS_OF_SLEEPERS.iter().any(|name| key == name));
+            let policies = self.draft.remove_from_policies(host, |_| true);
+            let names = list(policies.iter().map(|policy| format!("`{}`", policy.name())));
+            if !names.is_empty() {
+                self.removed.push(format!("{host} is always on, so it is removed from {names}."));
+            }
+        }
+    }
+
+    fn set_qnetd(&mut self, place: QnetdPlace) {
+        let settings = &mut self.draft.settings;
+        let value: Value = match place {
+            QnetdPlace::Outside => "outside".into(),
+            QnetdPlace::Guest(vmid) => vmid.0.into(),
+            QnetdPlace::Host(host) => {
+                if let Some(quorum) = settings.get_mut("quorum").and_then(Value::as_mapping_mut) {
+                    quorum.shift_remove("qnetd");
+                }
+                let Some(entry) = self.draft.host(&host) else { return };
+                let mut serves = entry.keys.get("serves").map(items).unwrap_or_default();
+                if !serves.contains(&single("qnetd", true)) {
+                    serves.push(single("qnetd", true));
+                }
+                entry.keys.insert("serves".into(), serves.into());
+                return;
+            }
+        };
+        settings.entry("quorum".into()).or_insert(Value::Null)["qnetd"] = value;
+    }
+
+    /// Whether the cluster has a QDevice, and the policy does not say where its server runs.
+    pub fn lacks_qnetd(&self) -> bool {
+        self.has_qdevice() && !self.policy.locates_qnetd()
+    }
+
+    /// The host or guest that is known to have this IP address.
+    pub fn at_address(&self, address: &str) -> Option<QnetdPlace> {
+        let seen = &self.findings.seen;
+        let mut nodes = self.findings.cluster.nodes.iter();
+        let node = nodes.find(|node| node.address.as_deref() == Some(address));
+        let host = node.and_then(|node| seen.hosts.iter().find(|(_, host)| host.node == node.node));
+        if let Some((host, _)) = host {
+            return Some(QnetdPlace::Host(host.clone()));
+        }
+        let address = address.parse().ok()?;
+        let has_address = |vmid: &Vmid| {
+            seen.guest_facts(*vmid).is_some_and(|facts| facts.addresses.contains_key(&address))
+        };
+        self.uses.keys().copied().find(has_address).map(QnetdPlace::Guest)
+    }
+
+    /// `outside the cluster`, `on host1` or `in qnetd (105)`
+    pub fn describe_place(&self, place: &QnetdPlace) -> String {
+        match place {
+            QnetdPlace::Outside => "outside the cluster".to_owned(),
+            QnetdPlace::Host(host) => format!("on {host}"),
+            QnetdPlace::Guest(vmid) => format!("in {}", self.label(*vmid)),
+        }
+    }
+
+    /// The address of the QDevice's server in corosync.conf.
+    pub fn qnetd_address(&self) -> Option<&str> {
+        self.findings.evidence()?.conf.device.as_ref()?.server.as_deref()
+    }
+
+    /// The hosts whose hours the owner can choose: those that may sleep, and those that are always
+    /// on, unless `spot` runs there or no other host is.
+    pub fn adjustable_hosts(&self) -> Vec<&HostName> {
+        let seen = &self.findings.seen;
+        let mut hosts = self.sleepers();
+        let mut always_on = self.always_on();
+        if always_on.len() > 1 || seen.standalone.is_some() {
+            always_on.retain(|host| Some(*host) != host_of_spot(seen, &self.setting.here));
+            hosts.extend(always_on);
+        }
+        hosts.sort();
+        hosts
+    }
+
+    /// Whether the present policy gives `host` a window.
+    pub fn has_windows(&self, host: &HostName) -> bool {
+        self.policy.rules().iter().any(|rule| rule.hosts.contains(host) && !rule.run.is_empty())
+    }
+
+    /// Whether the owner has told an earlier advice that `host` is off until it is requested.
+    pub(super) fn is_by_request(&self, host: &HostName) -> bool {
+        let comment = phrase!(ADVISE, "host/by_request", host);
+        let mut hosts = self.draft.hosts.iter();
+        hosts.any(|(name, entry)| name == host.as_str() && entry.comment == comment)
+    }
+
+    /// Whether an earlier advice has left a guest in place only because of the votes.
+    pub(super) fn is_kept_for_vote(&self, vmid: Vmid) -> bool {
+        let start = phrase!(ADVISE, "rule/keep_for_vote", names = "");
+        let entry = self.rule(vmid).map(|rule| &self.draft.guests[self.policy.rule_number(rule)]);
+        entry.is_some_and(|entry| entry.comment.starts_with(start.trim_end_matches('.')))
+    }
+}

@@ -1,0 +1,62 @@
+//! The policy that is in force, evaluated by the same rules as a proposal.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use spot_advise::answers::{Answers, Mover};
+use spot_advise::savings::Tariff;
+use spot_advise::summary::AdviceSummary;
+use spot_advise::{Home, WholeAdvice};
+use spot_messages::list;
+use spot_model::HostName;
+
+use super::review::Review;
+use super::{AdviseArgs, Occasion, quorum_line, read_home, screen};
+use crate::config::Config;
+
+pub struct PresentPolicy {
+    /// `None` while a standalone host is off, because nobody answers then.
+    read: Option<(Home, Occasion)>,
+}
+
+impl PresentPolicy {
+    pub async fn read(config: &Config) -> anyhow::Result<PresentPolicy> {
+        // Nothing is saved, so the place of `spot.yaml` does not matter.
+        match read_home(config, Path::new(""), &AdviseArgs::default(), false).await {
+            Ok(read) => Ok(PresentPolicy { read: Some(read) }),
+            Err(_) if config.standalone => Ok(PresentPolicy { read: None }),
+            Err(why) => Err(why),
+        }
+    }
+
+    /// The hosts that cannot sleep, whatever their tier. A host that is off is not among them,
+    /// although its guests cannot be read then.
+    pub fn hosts_kept_on(&self) -> BTreeSet<HostName> {
+        let Some((home, _)) = &self.read else { return BTreeSet::new() };
+        let hosts = AdviceSummary::of(home, &WholeAdvice::judging(home), Mover::Spot).hosts;
+        let kept_on = hosts.into_iter().filter(|host| !host.can_sleep).map(|host| host.name);
+        kept_on.filter(|host| home.findings.seen.is_member(host)).collect()
+    }
+
+    /// Whether the policy does not say where the QDevice runs, and the advice could add that.
+    pub fn may_add_qnetd(&self) -> bool {
+        let mut read = self.read.iter();
+        read.any(|(home, occasion)| home.lacks_qnetd() && occasion.file.is_some())
+    }
+
+    /// What it saves with the present votes, and what those cost.
+    pub async fn saving(&self) -> anyhow::Result<Vec<String>> {
+        let Some((home, occasion)) = &self.read else { return Ok(Vec::new()) };
+        let tariff = Tariff { price: occasion.price.clone(), ..Tariff::default() };
+        let answers = Answers { tariff, ..Answers::default() };
+        let review = Review::of(home, &answers, WholeAdvice::judging(home)).await?;
+        let saving = screen::saving_sentence(home, &review, "Your policy");
+        let quorum = quorum_line::sentence(home, &review, &answers, None);
+        let off = home.sleepers().into_iter().filter(|host| !home.findings.seen.is_member(host));
+        let off = list(off);
+        let doubt = (!off.is_empty()).then(|| {
+            format!("The estimate may be too low, because the guests of {off} cannot be read now.")
+        });
+        Ok(std::iter::once(saving).chain(doubt).chain(quorum).collect())
+    }
+}

@@ -1,0 +1,185 @@
+//! The line of the screen that says what the votes cost, and the options behind it.
+
+use std::net::IpAddr;
+
+use spot_advise::Home;
+use spot_advise::answers::{Answers, QnetdPlace, VoteChange};
+use spot_advise::votes::{self, VoteRemedies};
+use spot_messages::{list, phrase};
+use spot_model::quorum::advise::Change;
+
+use super::drawing::{text, title};
+use super::review::Review;
+use crate::quorum::procedure::{self, Procedure};
+use crate::terminal::output::{self, Console, Style};
+use crate::terminal::questions::Prompter;
+
+const LEAVE_IT: &str = "Leave it";
+
+/// The line, if the votes keep a host on that could sleep. `number` is what the owner types to
+/// choose it.
+pub fn sentence(
+    home: &Home,
+    review: &Review,
+    answers: &Answers,
+    number: Option<usize>,
+) -> Option<String> {
+    let cost = review.savings.cost_of_quorum.as_ref()?;
+    let another = if review.lets_a_host_sleep() { "another" } else { "about" };
+    let has_remedy = votes::remedies(home).is_some_and(|remedies| !remedies.changes.is_empty());
+    let more = match (answers.vote_change, number) {
+        (Some(change), _) => {
+            format!("Once you have {}, you save {another} {cost} a year.", done(change))
+        }
+        (None, Some(number)) if has_remedy => {
+            format!("Type {number} to see how to save {another} {cost} a year.")
+        }
+        (None, None) if has_remedy => {
+            format!("`spot quorum --advise` shows how to save {another} {cost} a year.")
+        }
+        (None, Some(number)) => format!("That costs {cost} a year. Type {number} for details."),
+        (None, None) if home.findings.seen.has_ha_guests() => {
+            format!("That costs {cost} a year. {}", phrase!(ADVISE, "votes/ha"))
+        }
+        (None, None) => format!("That costs {cost} a year."),
+    };
+    Some(format!("{} {more}", votes::limit_sentence(home)))
+}
+
+fn done(change: VoteChange) -> &'static str {
+    match change {
+        VoteChange::Votes => "changed the votes",
+        VoteChange::Qdevice => "set up the QDevice",
+    }
+}
+
+/// A reminder of the change that the owner has chosen.
+pub fn left_to_do(answers: &Answers) -> Option<String> {
+    let what = match answers.vote_change? {
+        VoteChange::Votes => "change the votes",
+        VoteChange::Qdevice => "set up the QDevice",
+    };
+    Some(format!("You must still {what}. `spot quorum --advise` shows the steps again."))
+}
+
+fn kind(change: &Change) -> VoteChange {
+    if change.conf.device.is_some() { VoteChange::Qdevice } else { VoteChange::Votes }
+}
+
+/// The title of an option.
+fn name(change: &Change, remedies: &VoteRemedies) -> String {
+    if kind(change) == VoteChange::Qdevice {
+        return "A QDevice on a separate machine".to_owned();
+    }
+    let nodes = change.conf.nodes.iter();
+    let raised = nodes.filter(|(id, node)| remedies.conf.votes_of(**id) < Some(node.votes));
+    match list(raised.map(|(_, node)| &node.name)) {
+        hosts if hosts.is_empty() => "Other votes".to_owned(),
+        hosts => format!("More votes for {hosts}"),
+    }
+}
+
+fn explanation(change: &Change) -> String {
+    let what = match kind(change) {
+        VoteChange::Votes => format!("It needs no hardware, only {}.", change.sentence),
+        VoteChange::Qdevice => "A machine outside the cluster that is always on, such as a \
+                                Raspberry Pi, casts the missing votes. The saving does not include \
+                                the power that it uses."
+            .to_owned(),
+    };
+    Vec::from_iter([what].into_iter().chain(procedure::risk(change))).join(" ")
+}
+
+/// Explains the options, asks for one, and prints its steps.
+pub fn choose(
+    ask: &mut Prompter,
+    console: &Console,
+    home: &Home,
+    review: &Review,
+    answers: &mut Answers,
+) -> anyhow::Result<()> {
+    let show = |text: String| output::raw(text.as_bytes());
+    let state = review.advice.votes.sentences.first().map_or("", String::as_str);
+    show(title(console, "Quorum") + &text(console, "  ", state))?;
+    let Some(remedies) = votes::remedies(home).filter(|remedies| !remedies.changes.is_empty())
+    else {
+        let why = if home.findings.seen.has_ha_guests() {
+            phrase!(ADVISE, "votes/ha")
+        } else {
+            "spot finds no change of the votes that would help. `spot quorum --advise` says why."
+                .to_owned()
+        };
+        show(format!("\n{}", text(console, "  ", &why)))?;
+        return pause(ask);
+    };
+    show(options(console, home, &remedies))?;
+    let names = remedies.changes.iter().map(|change| name(change, &remedies));
+    let items = Vec::from_iter([LEAVE_IT.to_owned()].into_iter().chain(names));
+    let current =
+        remedies.changes.iter().position(|change| Some(kind(change)) == answers.vote_change);
+    let chosen = ask.menu("Which do you want?", &items, current.map_or(0, |index| index + 1))?;
+    let change = chosen.checked_sub(1).map(|index| &remedies.changes[index]);
+    answers.vote_change = change.map(kind);
+    let Some(change) = change else { return Ok(()) };
+    let address = match kind(change) {
+        VoteChange::Qdevice => ask_for_address(ask, home)?,
+        VoteChange::Votes => None,
+    };
+    // The policy that is going to be saved says where the QDevice runs.
+    let policy = home.with_answers(answers).map_err(anyhow::Error::msg)?.policy;
+    let VoteRemedies { conf, text: file, .. } = &remedies;
+    let procedure = Procedure { conf, text: file, policy: &policy, address: address.as_deref() };
+    let intro = "spot never changes corosync.conf itself. Finish here first, and then follow \
+                 these steps:";
+    show(
+        title(console, "Steps")
+            + &text(console, "  ", intro)
+            + "\n"
+            + &procedure::draw(console, &procedure.steps(change)),
+    )?;
+    pause(ask)
+}
+
+fn options(console: &Console, home: &Home, remedies: &VoteRemedies) -> String {
+    let option = |name: &str, explanation: &str| {
+        format!("\n  {}\n{}", console.style(Style::Bold, name), text(console, "    ", explanation))
+    };
+    let mut out = option(LEAVE_IT, "The votes stay as they are, and you take no new risk.");
+    out.extend(
+        remedies.changes.iter().map(|change| option(&name(change, remedies), &explanation(change))),
+    );
+    let shared = list(home.findings.seen.shared_disk_storages());
+    let note = if remedies.changes.len() > 1 {
+        "Never combine the two changes.".to_owned()
+    } else if !shared.is_empty() {
+        format!(
+            "More votes for one host are not offered, because guest disks can be on the shared \
+             storage {shared}."
+        )
+    } else {
+        return out + "\n";
+    };
+    out + "\n" + &text(console, "  ", &note) + "\n"
+}
+
+fn ask_for_address(ask: &mut Prompter, home: &Home) -> anyhow::Result<Option<String>> {
+    let read = |text: &str| {
+        let address: IpAddr = text
+            .parse()
+            .map_err(|_| format!("`{text}` is not an IP address; write it like 192.168.1.5"))?;
+        let inside = match home.at_address(&address.to_string()) {
+            Some(QnetdPlace::Host(host)) => host.to_string(),
+            Some(QnetdPlace::Guest(vmid)) => home.label(vmid),
+            Some(QnetdPlace::Outside) | None => return Ok(address.to_string()),
+        };
+        Err(format!("{address} is {inside}, but the QDevice must run outside the cluster"))
+    };
+    ask.optional(
+        "Where will the QDevice run? Type the IP address of that machine, or Enter to decide later",
+        read,
+    )
+}
+
+fn pause(ask: &mut Prompter) -> anyhow::Result<()> {
+    ask.optional("\nPress Enter to return to the proposal", |_| Ok(())).map(drop)
+}

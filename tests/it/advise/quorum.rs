@@ -1,0 +1,85 @@
+//! The Quorum line of the advice, on a cluster with one vote for each host.
+
+use super::{SPEED, typed};
+use crate::fixture::Home;
+
+const WORLD: &str = "
+start: 2026-06-08T04:00:00Z
+hosts:
+  - { name: host1, version: '9.2.11', mac: 'a8:a1:59:00:00:01', always_on: true }
+  - { name: host2, version: '9.2.11', mac: 'a8:a1:59:00:00:02' }
+  - { name: host3, version: '9.2.11', mac: 'a8:a1:59:00:00:03', pools: [{ name: tank }] }
+storages:
+  - { name: local-lvm, kind: lvmthin }
+  - { name: backups, kind: dir, shared: true, content: 'backup,iso' }
+backups: [{ id: nightly, schedule: '03:00', storage: backups, vmid: '301' }]
+guests:
+  - { vmid: 100, kind: vm, name: router, host: host1, disks: [{ storage: local-lvm }] }
+  - { vmid: 201, kind: vm, name: desktop, host: host2, disks: [{ storage: local-lvm }], habits: [{ days: Mon-Fri, from: '08:00', for: 9h }] }
+  - { vmid: 301, kind: vm, name: games, host: host3, hostpci: ['0000:01:00.0'], habits: [{ days: Sat, from: '19:00', for: 3h }] }
+tokens:
+  - id: 'spot@pve!spot'
+    secret: '11111111-2222-3333-4444-555555555555'
+    rights: { by: { /: [Sys.Audit, Datastore.Audit, Pool.Audit], /vms: [VM.Audit] } }
+";
+
+/// Step 2 of `spot setup` is this screen too. `SNAPSHOTS=overwrite` writes the file again.
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
+fn the_screen_leads_from_a_host_on_demand_to_the_steps_for_more_votes() {
+    let home = Home::without_policy(WORLD, SPEED).with_env("COLUMNS", "100");
+    let (code, out, err) = typed(&home, &["3", "on demand", "5", "more", "", "q"]);
+    assert_eq!(code, 0, "{out}{err}");
+    snapbox::assert_data_eq!(out, snapbox::file!["../../screens/setup-step-2.txt"].raw());
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
+fn guest_disks_on_shared_storage_leave_only_the_qdevice() {
+    let home = Home::without_policy(&WORLD.replace("'backup,iso'", "'backup,rootdir'"), SPEED);
+    let (code, out, err) = typed(&home, &["5", "2", "raspberry", "192.168.1.5", "", ""]);
+    assert!(code == 0 && err.contains("is not an IP address"), "{out}{err}");
+    for part in ["not offered", "Proxmox discourages", "pvecm qdevice setup 192.168.1.5 --force"] {
+        assert!(out.contains(part), "{part}: {out}");
+    }
+    assert!(!out.contains("More votes for host1") && !out.contains("quorum_votes"), "{out}");
+    assert!(home.read("policies/home.yaml").contains("quorum: { qnetd: outside }"));
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
+fn with_ha_guests_neither_change_is_recommended() {
+    let home = Home::without_policy(&WORLD.replace("name: router,", "ha: started,"), SPEED);
+    // The first answer declines the spare vote.
+    let (code, out, err) = typed(&home, &["n", "5", "", "q"]);
+    assert!(code == 0 && out.contains("Type 5 for details"), "{out}{err}");
+    assert!(out.contains("watchdog") && out.contains("neither is recommended"), "{out}");
+    assert!(!out.contains("how to save") && !out.contains("pvecm"), "{out}");
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
+fn a_qdevice_that_the_policy_does_not_locate_is_asked_for_but_stops_no_script() {
+    let home = Home::without_policy(&format!("qdevice: {{ algorithm: lms }}{WORLD}"), SPEED);
+    let (code, said) = home.run(&["advise", "--yes"]);
+    assert!(code == 0 && said.contains("only once spot knows where the QDevice runs"), "{said}");
+    let (code, said) = home.run(&["advise", "--qnetd", "pi"]);
+    assert!(code == 2 && said.contains("--qnetd: `pi` is neither a host nor"), "{said}");
+    let (code, out, err) = typed(&home, &["router", ""]);
+    assert!(code == 0 && out.contains("Its server runs in router (100)."), "{out}{err}");
+    assert!(home.read("policies/home.yaml").contains("quorum: { qnetd: 100 }"));
+}
+
+#[test]
+fn doctor_warns_of_uneven_votes_only_if_a_shared_storage_can_hold_guest_disks() {
+    let world = WORLD.replace("always_on: true", "always_on: true, votes: 3");
+    for (content, state) in [("'backup,iso'", "good"), ("'images'", "warning")] {
+        let home =
+            Home::of(&world.replace("'backup,iso'", content), "hosts: { host1: { tier: low } }");
+        let (_, out, err) = home.spot(&["doctor", "--json"]);
+        let report: serde_json::Value = serde_json::from_str(&out).expect(&err);
+        let mut checks = report["checks"].as_array().expect("a list").iter();
+        let check = checks.find(|check| check["code"] == "uneven_votes").expect("it is checked");
+        assert_eq!(check["state"], state, "{check}");
+    }
+}

@@ -1,0 +1,159 @@
+//! From a cluster as PVE installs it to three tiers: host1 is always on, host2 has its hours, and
+//! host3 is off until it is requested.
+
+use std::fs;
+use std::io::Write;
+
+use serde_json::{Value, json};
+use spot_model::Here;
+use spot_policy::text::PolicyFile;
+use spot_story::{BundledHome, Story, block_on_local, judge, record};
+
+use super::{Host, POLICY_FILE};
+
+/// The token has its permissions already, because the stand-in for `pveum` grants none.
+const STOCK: &str = "
+cluster: homelab
+hosts:
+  - { name: host1, mac: 'a8:a1:59:00:00:01', version: 9.2.11, always_on: true }
+  - { name: host2, mac: 'a8:a1:59:00:00:02', version: 9.2.11 }
+  - { name: host3, mac: 'a8:a1:59:00:00:03', version: 9.2.11, pools: [{ name: tank, scan_takes: 1h }] }
+storages:
+  - { name: local, content: 'iso,vztmpl,backup' }
+  - { name: local-lvm, kind: lvmthin }
+backups: [{ id: nightly, schedule: '03:00', storage: local, vmid: '301', lasts: 20m }]
+guests:
+  - { vmid: 100, kind: vm, name: router, host: host1, disks: [{ storage: local-lvm }] }
+  - { vmid: 201, kind: vm, name: desktop, host: host2, disks: [{ storage: local-lvm }], habits: [{ days: Mon-Fri, from: '09:00', for: 8h }] }
+  - { vmid: 301, kind: vm, name: games, host: host3, hostpci: ['0000:01:00.0'], disks: [{ storage: local-lvm }] }
+tokens:
+  - id: 'spot@pve!spot'
+    secret: '11111111-2222-3333-4444-555555555555'
+    rights:
+      by:
+        /: [Sys.Audit, Datastore.Audit, Pool.Audit]
+        /vms: [VM.Audit, VM.Migrate, VM.PowerMgmt]
+        /nodes/host2: [Sys.Audit, Sys.PowerMgmt]
+        /nodes/host3: [Sys.Audit, Sys.PowerMgmt]
+";
+/// The answers to everything but step 2.
+const OTHER_STEPS: [&str; 5] =
+    ["--connect=yes", "--grant=yes", "--pve-macs=no", "--test-wake=no", "--arm=no"];
+const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
+
+#[test]
+#[ignore = "slow; tests/run setup runs it"]
+fn with_more_votes_for_host1() {
+    let steps =
+        ["spot up --all", "set `quorum_votes` of host1 to 3", "Total votes: 5", "To revert"];
+    let changed = STOCK.replace("always_on: true", "always_on: true, votes: 3");
+    set_up_and_live_a_week(&["more"], &steps, &changed);
+}
+
+#[test]
+#[ignore = "slow; tests/run setup runs it"]
+fn with_a_qdevice() {
+    let steps = ["spot up --all", "qdevice setup 192.168.1.5 --force", "`votes: 2`", "To revert"];
+    let changed = format!("{STOCK}qdevice: {{ algorithm: lms, votes: 2, server: 192.168.1.5 }}\n");
+    set_up_and_live_a_week(&["a qdevice", "192.168.1.5"], &steps, &changed);
+}
+
+/// `remedy` is what the owner types on the Quorum line, and `changed` the cluster after the `steps`.
+fn set_up_and_live_a_week(remedy: &[&str], steps: &[&str], changed: &str) {
+    let before = Host::of(STOCK);
+    let terminal = nix::pty::openpty(None, None).expect("a terminal");
+    let mut keyboard = fs::File::from(terminal.master);
+    // Ctrl-D ends a question too many.
+    write!(keyboard, "5\n{}\n\n\n\x04", remedy.join("\n")).expect("typed");
+    let answers = [&OTHER_STEPS[..], &["--off=host3=always"]].concat();
+    let (code, said, _) = before.setup_with_input(&answers, terminal.slave.into());
+    assert_eq!(code, 0, "{said}");
+    let mut rest = said.as_str();
+    for step in steps {
+        rest = rest.split_once(step).unwrap_or_else(|| panic!("{step} is not next: {said}")).1;
+    }
+    let promised = kwh_after("This saves about ", &said) + kwh_after("save another ", &said);
+    let policy = before.text(POLICY_FILE);
+    drop(before);
+
+    let after = Host::of(changed);
+    after.home.write(POLICY_FILE, &policy);
+    let (code, said, _) = after.setup(&OTHER_STEPS);
+    assert!(code == 0 && !said.contains("save another"), "{said}");
+    let saving = kwh_after("Your policy saves about ", &said);
+    assert!((saving - promised).abs() < 0.02 * promised, "{promised} kWh were promised: {said}");
+    drop(after);
+
+    assert_eq!(mismatches_of_a_week(changed, &policy), [""; 0], "{policy}");
+}
+
+fn kwh_after(words: &str, said: &str) -> f64 {
+    let rest = said.split_once(words).unwrap_or_else(|| panic!("no `{words}` in: {said}")).1;
+    rest.split_once(" kWh").and_then(|(kwh, _)| kwh.parse().ok()).expect(rest)
+}
+
+/// Runs the service from Sunday noon, when all hosts are on, to the end of the next Sunday.
+fn mismatches_of_a_week(world: &str, policy: &str) -> Vec<String> {
+    let mut world: Value = serde_yaml::from_str(world).expect("YAML");
+    let mut policy: Value = serde_yaml::from_str(policy).expect("YAML");
+    world["start"] = json!("2026-01-04T12:00:00Z");
+    world.as_object_mut().expect("a mapping").remove("tokens");
+    for host in ["host2", "host3"] {
+        policy["hosts"][host]["wake"] = json!({ "proven": true });
+    }
+    let story = json!({
+        "home": "three tiers", "policy": policy, "begins": "Sun 12:00", "ends": "Sun 23:59 +1w",
+        "events": [{ "at": "Wed 19:00", "up": "host3", "for": "2h" }],
+        "expect": expectations(),
+    });
+    let home = |_: &str| {
+        Ok(BundledHome {
+            world: world.clone(),
+            policy: Default::default(),
+            here: Here::Host("host1".into()),
+            doors: Default::default(),
+            at: "2026-01-04T12:00:00Z".parse().expect("a time"),
+            initial_entries: Box::new(|_, _| Vec::new()),
+        })
+    };
+    let read =
+        Story::read(&PolicyFile { name: "week.yaml".into(), text: story.to_string() }, &home);
+    let story = read.story.unwrap_or_else(|| panic!("{:?}", read.faults));
+    let recording = block_on_local(record(&story));
+    judge(&story, &recording).into_iter().flat_map(|verdict| verdict.mismatches).collect()
+}
+
+fn expectations() -> Vec<Value> {
+    let mut all = Vec::new();
+    for day in DAYS {
+        let mut expect = |from: &str, until: &str, key: &str, value: Value| {
+            let at = |time: &str| match day {
+                "Sun" if time >= "12:00" => format!("Sun {time} +1w"),
+                _ => format!("{day} {time}"),
+            };
+            all.push(json!({ "from": at(from), "until": at(until), key: value }));
+        };
+        if day.starts_with('S') {
+            expect("00:00", "23:59", "off", json!(["host2"]));
+        } else {
+            expect("00:00", "08:15", "off", json!(["host2"]));
+            expect("08:35", "17:00", "running", json!({ "201": "host2" }));
+            expect("17:45", "23:59", "off", json!(["host2"]));
+        }
+        if day == "Sun" {
+            // The monthly scrub.
+            expect("00:30", "01:15", "on", json!(["host3"]));
+        } else {
+            expect("00:00", "02:40", "off", json!(["host3"]));
+        }
+        expect("03:00", "03:45", "backed_up", json!([301]));
+        if day == "Wed" {
+            expect("03:45", "18:59", "off", json!(["host3"]));
+            expect("19:05", "21:00", "running", json!({ "301": "host3" }));
+            expect("21:15", "23:59", "off", json!(["host3"]));
+        } else {
+            expect("03:45", "23:59", "off", json!(["host3"]));
+        }
+    }
+    all
+}
