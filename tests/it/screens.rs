@@ -115,7 +115,7 @@ events: [{ at: Mon 16:35, cut: host2 }]",
     );
     scene.at("Mon 17:01", "host2 is unplugged, and its evening begins");
     scene.spot("status");
-    scene.at("Mon 17:30", "it has not come up");
+    scene.at("Mon 17:25", "it has not come up");
     scene.notifications();
     scene.spot("status");
     scene.spot("why host2");
@@ -127,10 +127,15 @@ events: [{ at: Mon 16:35, cut: host2 }]",
 fn doctor_before_the_first_start() {
     let [world, policy] = three_tiers();
     let world = format!("{world}\ntokens: [{{ id: 'root@pam!full', secret: '{SECRET}' }}]\n");
+    // The simulated clock is always behind the real one, by a time that is left out below.
+    let world = world.replace("start: 2026-", "start: 2020-");
     let policy = policy.replacen("proven: true", "proven: false", 1);
     let home = Home::of(&world, &policy).with_env("COLUMNS", "100");
     let (code, out, _) = home.spot(&["doctor"]);
     let out =
         out.replace(" --config spot.yaml", "").replace(&home.cluster.wake_address(), "ADDRESS");
+    let (before, rest) = out.split_once("the clock of host1 is ").expect(&out);
+    let after = rest.trim_start_matches(|sign: char| sign.is_ascii_digit());
+    let out = format!("{before}the clock of host1 is N{after}");
     assert_snapshot("doctor", &screen("doctor", &out, code));
 }

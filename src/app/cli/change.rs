@@ -4,11 +4,11 @@
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::HostName;
-use spot_planner::status::Status;
+use spot_planner::status::{NextSwitch, Status};
 use spot_remote::control::Query;
 use spot_service::{Command, CommandReply};
 
-use super::{Cli, DownArgs, LeaseArgs, UndoArgs, UpArgs, Wait, without_service};
+use super::{Cli, DownArgs, LeaseArgs, UndoArgs, UpArgs, Wait, show, without_service};
 use crate::client;
 use crate::client::command::{Consent, confirm_and_submit, follow, submit};
 use crate::client::target::Target;
@@ -130,6 +130,11 @@ pub(super) async fn execute(
     }
     let submit =
         async |command: Command, confirmed: bool| submit(service, command, confirmed).await;
+    let may_go_off = match &command {
+        Command::Down { hosts, .. } => hosts.clone(),
+        Command::Undo { host } | Command::Release { host } => vec![host.clone()],
+        _ => Vec::new(),
+    };
     let submitted = confirm_and_submit(command, Consent::from_yes_flag(cli.yes), submit).await?;
     let is_followed = wait == Wait::UntilDone
         && !submitted.other_leases_remain
@@ -144,8 +149,33 @@ pub(super) async fn execute(
         );
         return Ok(Exit::Failure);
     }
-    match submitted.reply {
-        CommandReply::Accepted { follow, .. } if is_followed => self::follow(service, follow).await,
-        _ => Ok(Exit::Success),
+    let exit = match submitted.reply {
+        CommandReply::Accepted { follow, .. } if is_followed => {
+            self::follow(service, follow).await?
+        }
+        _ => Exit::Success,
+    };
+    print_power_offs(service, &may_go_off).await?;
+    Ok(exit)
+}
+
+/// Says when those of the `hosts` that stay on for now will turn off.
+async fn print_power_offs(service: Target<'_>, hosts: &[HostName]) -> anyhow::Result<()> {
+    if hosts.is_empty() {
+        return Ok(());
     }
+    // The command has its result already, so a failed query must not change the exit code.
+    let Ok(Some(status)) = client::query_service::<Status>(service, Query::Status).await else {
+        return Ok(());
+    };
+    let console = output::Console::stdout(status.at);
+    for host in status.hosts.iter().filter(|host| hosts.contains(&host.name)) {
+        let name = output::escaped(host.name.as_str());
+        if matches!(host.next_switch, Some(NextSwitch::Off { .. }))
+            && let Some(sentence) = show::next_switch_sentence(&console, host, &status.mode, &name)
+        {
+            output::line(&sentence)?;
+        }
+    }
+    Ok(())
 }

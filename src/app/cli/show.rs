@@ -9,7 +9,7 @@ mod status;
 #[cfg(test)]
 mod tests;
 
-pub use host::{host_briefly, why};
+pub use host::{host_briefly, next_switch_sentence, why};
 pub use plan::{plan, plan_without_service};
 pub use sections::{
     blocks, bookings, forecasts, hosts_kept_on, in_progress, problems_to_accept, voters,

@@ -100,7 +100,7 @@ impl EnergyView {
             }
             rows.push([
                 view.month.clone(),
-                view.host.as_ref().map_or_else(|| "together".to_owned(), HostName::to_string),
+                view.host.as_ref().map_or_else(|| "total".to_owned(), HostName::to_string),
                 usage.and_then(describe_draw).unwrap_or_default(),
                 used,
                 self.amount(view.saved_kwh, view.saved_money),

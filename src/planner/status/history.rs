@@ -40,7 +40,9 @@ impl EntryView {
     /// One line: the sentence, preceded by its subject if the sentence does not name it.
     pub fn describe(&self) -> String {
         let EntryView { who, sentence, .. } = self;
-        let named = *who == Who::Spot || Text::from(sentence.as_str()).names(who.as_str());
+        // A request calls its guest `vm 201` or `ct 201`.
+        let subject = who.as_str().strip_prefix("guest ").unwrap_or(who.as_str());
+        let named = *who == Who::Spot || Text::from(sentence.as_str()).names(subject);
         if named { sentence.clone() } else { format!("{who}: {sentence}") }
     }
 

@@ -60,25 +60,41 @@ fn headline(console: &Console, why: &WhyView) -> String {
         Some(desired) => format!(", but {desired}"),
         None => String::new(),
     };
-    let (it, will) = match why.mode {
-        ModeCode::DryRun => ("Without the dry run, it", "would"),
-        _ => ("It", "will"),
-    };
-    let next = match &host.next_switch {
-        Some(NextSwitch::Off { at, certain }) => {
-            let earliest = if *certain { "" } else { " at the earliest" };
-            format!("{it} {will} turn off at {}{earliest}.", console.when(*at))
-        }
-        Some(NextSwitch::On { at, certain, because }) => {
-            let will = if *certain { will } else { "may" };
-            let because = console.localised(&escaped(because));
-            format!("{it} {will} be on again at {} ({because}).", console.when(*at))
-        }
+    let next = next_switch_sentence(console, host, &why.mode, "It").unwrap_or_default();
+    let stays = match host.next_switch {
         Some(NextSwitch::StaysOn) => format!("No power-off is planned in the next {DAYS} days."),
         Some(NextSwitch::StaysOff) => format!("No wake is planned in the next {DAYS} days."),
-        None => String::new(),
+        _ => String::new(),
     };
-    format!("{name} {present}{but}. {next}")
+    format!("{name} {present}{but}. {next}{stays}")
+}
+
+/// `It will turn off at 00:30.`, with `subject` for the host; `None` if no time is known.
+pub fn next_switch_sentence(
+    console: &Console,
+    host: &HostView,
+    mode: &ModeCode,
+    subject: &str,
+) -> Option<String> {
+    let (will, condition) = match mode {
+        ModeCode::DryRun => ("would", " if this were not a dry run"),
+        _ => ("will", ""),
+    };
+    match host.next_switch.as_ref()? {
+        NextSwitch::Off { at, certain } => {
+            let earliest = if *certain { "" } else { " at the earliest" };
+            Some(format!(
+                "{subject} {will} turn off at {}{earliest}{condition}.",
+                console.when(*at)
+            ))
+        }
+        NextSwitch::On { at, certain, because } => {
+            let will = if *certain { will } else { "may" };
+            let (at, because) = (console.when(*at), console.localised(&escaped(because)));
+            Some(format!("{subject} {will} be on again at {at} ({because}){condition}."))
+        }
+        NextSwitch::StaysOn | NextSwitch::StaysOff => None,
+    }
 }
 
 /// The reasons of a host, the one for its present state first.
