@@ -227,8 +227,11 @@ pub fn refused_policy_sentence(why: &str) -> String {
 }
 
 /// Says that the policies cannot be fetched. The command line shows the same sentence.
-pub fn unreached_policy_sentence(why: &str) -> String {
-    format!("{why}; the policy in force stays")
+pub fn unreached_policy_sentence(why: &str, status: &Status) -> String {
+    match status.policy.commit {
+        Some(_) => format!("{why}; the policy in force stays"),
+        None => why.to_owned(),
+    }
 }
 
 /// What this status shows to be wrong now, as far as its cause is known.
@@ -247,7 +250,7 @@ pub fn states(status: &Status) -> Vec<Alert> {
         found.extend(Alert::defined(AlertTopic::PolicyRefused.cluster_key(), sentence, remedy));
     }
     if let Some(why) = &status.policy.unreached {
-        let sentence = unreached_policy_sentence(why);
+        let sentence = unreached_policy_sentence(why, status);
         let remedy = "spot doctor tries to fetch the policies and shows the error";
         found.extend(Alert::defined(AlertTopic::PolicyUnreached.cluster_key(), sentence, remedy));
     }

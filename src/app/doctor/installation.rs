@@ -71,7 +71,8 @@ fn policies(config: &Config, findings: &mut DoctorFindings) -> Option<Policy> {
             let remedy = match &config.policies {
                 PolicyOrigin::Folder(_) => format!("spot check {place}"),
                 PolicyOrigin::Branch(_) => {
-                    "systemctl start spot, which fetches the policies".to_owned()
+                    "the service fetches them; see the checks of the repository and the service"
+                        .to_owned()
                 }
             };
             results.fault(format!("{error:#}"), remedy);

@@ -323,7 +323,8 @@ impl BranchPoller {
                 self.too_large = trouble.too_large;
                 let message = format!("{} cannot be followed: {}", self.branch, trouble.describe());
                 if self.reach.trouble.as_ref() != Some(&message) {
-                    tracing::warn!("{message}; the policy in force stays");
+                    let stays = in_force.map_or("", |_| "; the policy in force stays");
+                    tracing::warn!("{message}{stays}");
                 }
                 self.reach.failures = self.reach.failures.saturating_add(1);
                 // Fetching works but reading keeps failing, so the mirror is damaged. Git does not

@@ -112,6 +112,7 @@ fn an_incident_is_reported_once_and_so_is_its_end() {
 fn a_new_policy_error_or_a_source_unreachable_for_hours_is_reported() {
     let policy = |at, refused: Option<&str>, unreached: Option<&str>| {
         let mut status = well(at);
+        status.policy.commit = Some("1a2b3c4".into());
         status.policy.refused = refused.map(str::to_owned);
         status.policy.unreached = unreached.map(str::to_owned);
         status
@@ -129,6 +130,11 @@ fn a_new_policy_error_or_a_source_unreachable_for_hours_is_reported() {
             "22800 home: the token is refused; the policy in force stays".into(),
         ]
     );
+
+    let mut without_policy = policy(0, None, Some("the token is refused"));
+    without_policy.policy.commit = None;
+    let alerts = spot_service::alerts::states(&without_policy);
+    assert!(alerts.iter().any(|alert| alert.sentence == "the token is refused"));
 }
 
 #[test]

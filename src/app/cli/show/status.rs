@@ -140,7 +140,7 @@ fn warnings(console: &Console, status: &Status) -> String {
     if let Some(unreached) = &status.policy.unreached
         && !status.has_problem(BlockCode::PolicyUnreached)
     {
-        let text = unreached_policy_sentence(&escaped(unreached));
+        let text = unreached_policy_sentence(&escaped(unreached), status);
         out += &console.paragraph("! ", "  ", &text);
     }
     let mut unlisted = Vec::new();

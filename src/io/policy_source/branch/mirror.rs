@@ -52,6 +52,11 @@ impl MirrorError {
     }
 }
 
+const NO_REPOSITORY: &str = "does not appear to be a git repository";
+/// git gives that error also for a local repository that exists, but that it cannot read.
+const HIDDEN_REPOSITORY: &str = "check `git` in spot.yaml; the user spot must be able to read the \
+    repository, and the service cannot see /root, /home and /tmp";
+
 /// Remedies for git's most common errors.
 const REMEDIES: &[(&str, &str)] = &[
     (
@@ -75,11 +80,7 @@ const REMEDIES: &[(&str, &str)] = &[
     ("couldn't find remote ref", "look at `branch` in spot.yaml, or push it"),
     ("not allowed", "an `insteadOf` of git's configuration leads to another transport"),
     ("cannot run ssh", "install the ssh client: apt install openssh-client"),
-    (
-        "does not appear to be a git repository",
-        "check `git` in spot.yaml; a local repository must be readable by the user spot, and \
-         the service cannot see /root, /home and /tmp",
-    ),
+    (NO_REPOSITORY, "check `git` in spot.yaml"),
 ];
 
 impl From<GitError> for MirrorError {
@@ -98,7 +99,7 @@ impl From<GitError> for MirrorError {
             ),
             GitError::Exited { complaint, .. } => {
                 let known = REMEDIES.iter().find(|(part, _)| complaint.contains(part));
-                (complaint, known.map(|(_, remedy)| *remedy))
+                (complaint.trim_end_matches('.').to_owned(), known.map(|(_, remedy)| *remedy))
             }
         };
         MirrorError { sentence, remedy, too_large }
@@ -172,8 +173,17 @@ impl Mirror<'_> {
                 remedy: Some("look at `branch` in spot.yaml, or push it"),
                 too_large: false,
             }),
-            Err(other) => Err(other.into()),
+            Err(other) => Err(self.remote_error(other)),
         }
+    }
+
+    /// The error of a command that reads the branch's repository.
+    fn remote_error(&self, failed: GitError) -> MirrorError {
+        let mut error = MirrorError::from(failed);
+        if self.branch.transport == GitTransport::File && error.sentence.contains(NO_REPOSITORY) {
+            error.remedy = Some(HIDDEN_REPOSITORY);
+        }
+        error
     }
 
     /// Creates the mirror if necessary, with the remote's object format.
@@ -231,7 +241,7 @@ impl Mirror<'_> {
             Err(failed) => failed,
         };
         let timed_out = matches!(failed, GitError::TimedOut(_));
-        let trouble = MirrorError::from(failed);
+        let trouble = self.remote_error(failed);
         if trouble.too_large {
             self.delete();
         }

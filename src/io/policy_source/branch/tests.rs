@@ -182,6 +182,7 @@ fn after_a_bad_commit_the_last_good_one_stays_in_force() {
     assert_eq!(now(source.poll()), None);
     let trouble = source.reach().unwrap().trouble.clone().unwrap();
     assert!(trouble.contains("cannot be followed"), "{trouble}");
+    assert!(trouble.contains("the service cannot see /root"), "{trouble}");
     fs::rename(home.folder.path().join("away"), home.work()).unwrap();
     home.commit("mended", GOOD);
     let (commit, _) = taken(&mut source);
