@@ -117,7 +117,7 @@ impl Host {
 section! {
     /// How a host is woken, if a plain magic packet is not enough.
     pub struct WakeHints {
-        /// The ways to switch it on, tried one after the other: `packet` (Wake-on-LAN), or the name
+        /// The wake methods, tried one after the other: `packet` (Wake-on-LAN), or the name
         /// of a BMC, smart plug, URL or program under `ways:` in `spot.yaml`.
         "by" by: Vec<String> = WAYS, Vec::new();
         /// The broadcast address of its network, such as 192.168.1.255.

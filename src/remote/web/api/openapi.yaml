@@ -30,7 +30,7 @@ paths:
   /api/v1/status:
     get:
       tags: [reading]
-      summary: Hosts, guests and what is under way, like `spot status`.
+      summary: Hosts, guests and what is in progress, like `spot status`.
       responses:
         "200":
           description: The status after the last poll.
@@ -258,7 +258,7 @@ paths:
   /ok:
     get:
       tags: [monitors]
-      summary: Whether everything is as it should be. A host that is off on purpose is not a fault.
+      summary: Whether everything is as it should be. A host that is off on purpose is not a problem.
       security: &monitor [{}, { password: [] }, { token: [] }]
       responses:
         "200": { description: Nothing is wrong., content: &text { text/plain: {} } }
