@@ -27,7 +27,7 @@ pub use present::PresentPolicy;
 use report::{NextStep, PolicyPart, Report};
 use review::Review;
 use saving::{ConfigAdditions, named_file, usual_file};
-use screen::{AdviceScreen, LineNumbers};
+use screen::{AdviceScreen, LineNumbers, ScreenLine};
 use spot_advise::answers::{Answers, HostHours};
 use spot_advise::reading::{self, ReadingStep};
 use spot_advise::{Home, Setting, WholeAdvice, time_zone};
@@ -427,6 +427,14 @@ async fn consult(
             ScreenReply::Change(line) => {
                 interview.change(console, &line, review)?;
                 match propose(home, &changed) {
+                    // Until the owner has made the change, the same rules give the same week.
+                    Ok((home, advice))
+                        if matches!(line, ScreenLine::Quorum)
+                            && advice.policy.guests == review.advice.policy.guests =>
+                    {
+                        let review = Review { advice, ..current.review };
+                        current = Consultation { home, answers: changed, review, ..current };
+                    }
                     Ok((home, advice)) => current = Consultation::of(home, changed, advice).await?,
                     Err(why) => output::remark(&format!("That cannot be changed: {why}")),
                 }

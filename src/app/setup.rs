@@ -213,7 +213,10 @@ impl<S: LocalSystem> Setup<'_, S> {
                 self.advise(AdviceScope::OpenChoices).await?;
                 self.finish().await?;
             } else {
-                present.saving().await?.iter().try_for_each(|line| say(line))?;
+                // A run for one step, such as `--arm no`, need not wait for the replay.
+                if !self.args.has_step_options() {
+                    present.saving().await?.iter().try_for_each(|line| say(line))?;
+                }
                 if may_ask { self.revisit().await? } else { self.finish().await? }
             }
         }

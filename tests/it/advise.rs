@@ -36,11 +36,16 @@ const SPEED: u32 = 20;
 
 /// Runs `spot advise` at a terminal, at which these lines are typed.
 fn typed(home: &Home, lines: &[&str]) -> (i32, String, String) {
+    typed_with(home, &[], lines)
+}
+
+fn typed_with(home: &Home, options: &[&str], lines: &[&str]) -> (i32, String, String) {
     let terminal = nix::pty::openpty(None, None).expect("a terminal");
     let mut keyboard = fs::File::from(terminal.master);
     // Ctrl-D ends a question too many.
     write!(keyboard, "{}\n\x04", lines.join("\n")).expect("typed");
-    exit_and_output(&home.command(&["advise"]).stdin(terminal.slave).output().expect("it runs"))
+    let mut command = home.command(&["advise"]);
+    exit_and_output(&command.args(options).stdin(terminal.slave).output().expect("it runs"))
 }
 
 fn advise(home: &Home, args: &[&str]) -> Value {

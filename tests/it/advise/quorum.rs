@@ -1,6 +1,6 @@
 //! The Quorum line of the advice, on a cluster with one vote for each host.
 
-use super::{SPEED, typed};
+use super::{SPEED, typed, typed_with};
 use crate::fixture::Home;
 
 const WORLD: &str = "
@@ -15,7 +15,7 @@ storages:
 backups: [{ id: nightly, schedule: '03:00', storage: backups, vmid: '301' }]
 guests:
   - { vmid: 100, kind: vm, name: router, host: host1, disks: [{ storage: local-lvm }] }
-  - { vmid: 201, kind: vm, name: desktop, host: host2, disks: [{ storage: local-lvm }], habits: [{ days: Mon-Fri, from: '08:00', for: 9h }] }
+  - { vmid: 201, kind: vm, name: desktop, host: host2, disks: [{ storage: local-lvm }], habits: [{ days: Mon-Fri, from: '09:00', for: 8h }] }
   - { vmid: 301, kind: vm, name: games, host: host3, hostpci: ['0000:01:00.0'], habits: [{ days: Sat, from: '19:00', for: 3h }] }
 tokens:
   - id: 'spot@pve!spot'
@@ -28,9 +28,11 @@ tokens:
 #[ignore = "slow; tests/run advise runs it"]
 fn the_screen_leads_from_a_host_on_demand_to_the_steps_for_more_votes() {
     let home = Home::without_policy(WORLD, SPEED).with_env("COLUMNS", "100");
-    let (code, out, err) = typed(&home, &["3", "on demand", "5", "more", "", "q"]);
+    let (code, out, err) = typed_with(&home, &["--off=host3=always"], &["5", "more", "", "q"]);
     assert_eq!(code, 0, "{out}{err}");
-    snapbox::assert_data_eq!(out, snapbox::file!["../../screens/setup-step-2.txt"].raw());
+    let (first, again) = out.rsplit_once("\nWHAT WILL HAPPEN").expect("two screens");
+    snapbox::assert_data_eq!(first.to_owned(), snapbox::file!["../../screens/setup-step-2.txt"]);
+    assert!(again.contains("Once you have changed the votes"), "{again}");
 }
 
 #[test]

@@ -61,12 +61,8 @@ fn with_a_qdevice() {
 /// `remedy` is what the owner types on the Quorum line, and `changed` the cluster after the `steps`.
 fn set_up_and_live_a_week(remedy: &[&str], steps: &[&str], changed: &str) {
     let before = Host::of(STOCK);
-    let terminal = nix::pty::openpty(None, None).expect("a terminal");
-    let mut keyboard = fs::File::from(terminal.master);
-    // Ctrl-D ends a question too many.
-    write!(keyboard, "5\n{}\n\n\n\x04", remedy.join("\n")).expect("typed");
     let answers = [&OTHER_STEPS[..], &["--off=host3=always"]].concat();
-    let (code, said, _) = before.setup_with_input(&answers, terminal.slave.into());
+    let (code, said, _) = typed(&before, &answers, &[&["5"][..], remedy, &["", ""]].concat());
     assert_eq!(code, 0, "{said}");
     let mut rest = said.as_str();
     for step in steps {
@@ -77,14 +73,25 @@ fn set_up_and_live_a_week(remedy: &[&str], steps: &[&str], changed: &str) {
     drop(before);
 
     let after = Host::of(changed);
+    after.setup(&["--connect=yes", "--accept=no"]);
     after.home.write(POLICY_FILE, &policy);
-    let (code, said, _) = after.setup(&OTHER_STEPS);
+    // The second line of the menu ends the setup.
+    let (code, said, _) = typed(&after, &[], &["2"]);
     assert!(code == 0 && !said.contains("save another"), "{said}");
     let saving = kwh_after("Your policy saves about ", &said);
     assert!((saving - promised).abs() < 0.02 * promised, "{promised} kWh were promised: {said}");
     drop(after);
 
     assert_eq!(mismatches_of_a_week(changed, &policy), [""; 0], "{policy}");
+}
+
+/// Runs the setup at a terminal, at which these lines are typed.
+fn typed(host: &Host, options: &[&str], lines: &[&str]) -> (i32, String, String) {
+    let terminal = nix::pty::openpty(None, None).expect("a terminal");
+    let mut keyboard = fs::File::from(terminal.master);
+    // Ctrl-D ends a question too many.
+    write!(keyboard, "{}\n\x04", lines.join("\n")).expect("typed");
+    host.setup_with_input(options, terminal.slave.into())
 }
 
 fn kwh_after(words: &str, said: &str) -> f64 {
