@@ -38,7 +38,7 @@ impl Home {
         if text == self.draft.text() {
             return Ok(home);
         }
-        home.removed.extend(self.draft.notes_on_comments_missing_in(&text));
+        home.notes.extend(self.draft.notes_on_comments_missing_in(&text));
         home.policy = home.draft.policy()?;
         let needs_always_on = home.findings.seen.standalone.is_none();
         if needs_always_on && home.always_on().is_empty() && !self.always_on().is_empty() {
@@ -60,6 +60,12 @@ impl Home {
         if assumes_watts && assumed_keys.remove("watts") {
             keys.shift_remove("watts");
         }
+        if assumes_watts && tier == Tier::High {
+            self.notes.push(format!(
+                "{host} gets `tier: high`, for which spot assumes more watts. The saving depends \
+                 on that figure, so correct it if you know it."
+            ));
+        }
         if was_always_on {
             keys.extend(macs.map(|macs| ("mac".into(), macs)));
             self.settled_hosts.remove(host);
@@ -68,7 +74,7 @@ impl Home {
             let policies = self.draft.remove_from_policies(host, |_| true);
             let names = list(policies.iter().map(|policy| format!("`{}`", policy.name())));
             if !names.is_empty() {
-                self.removed.push(format!("{host} is always on, so it is removed from {names}."));
+                self.notes.push(format!("{host} is always on, so it is removed from {names}."));
             }
         }
     }

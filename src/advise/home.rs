@@ -65,8 +65,8 @@ pub struct Home {
     pub(super) policy_files: usize,
     /// Whether the draft, as one file, means what the owner's files do.
     is_draft_faithful: bool,
-    /// What the owner's answers have removed from the present policy, one sentence each.
-    pub(super) removed: Vec<String>,
+    /// What the owner's answers have changed besides what they name, one sentence each.
+    pub(super) notes: Vec<String>,
 }
 
 impl Home {
@@ -107,7 +107,7 @@ impl Home {
             only_new_hosts: false,
             policy_files: files.len(),
             is_draft_faithful,
-            removed: Vec::new(),
+            notes: Vec::new(),
         };
         home.update_forecasts();
         Ok(home)

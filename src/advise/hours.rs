@@ -106,17 +106,27 @@ impl WeekHours {
         }
     }
 
+    /// `Needed Mon-Fri 08:30-17:30`
+    fn needed(&self) -> String {
+        match self.windows.as_slice() {
+            [] if self.is_open => "Needed at all hours".to_owned(),
+            [] => "Needed only on request".to_owned(),
+            windows => format!("Needed {}", listed(windows, "in its many windows")),
+        }
+    }
+
+    /// The line of a host that the quorum never lets sleep.
+    pub fn sentence_of_constant_voter(&self) -> String {
+        format!("{}, but always on for the quorum.", self.needed())
+    }
+
     /// The hours as the line of `host` on the screen.
     pub fn sentence(&self, host: &HostName) -> String {
         let windows = listed(&self.windows, "in its many windows");
-        let needed = if self.windows.is_empty() {
-            "Needed only on request".to_owned()
-        } else {
-            format!("Needed {windows}")
-        };
+        let needed = self.needed();
         match (self.sleeps_of_voter.as_deref(), self.windows.as_slice()) {
             (_, []) if self.is_open => "Always on for its schedule.".to_owned(),
-            (Some([]), _) => format!("{needed}, but always on for the quorum."),
+            (Some([]), _) => self.sentence_of_constant_voter(),
             (Some(sleeps), _) => {
                 let sleeps = listed(sleeps, "during the long windows of other hosts");
                 format!("{needed}, but off only {sleeps} because of the quorum.")

@@ -35,7 +35,7 @@ pub(super) fn of(
     dependencies: &DeclaredNeeds,
 ) -> Result<Proposal, String> {
     let mut draft = home.draft.clone();
-    let mut notes = home.removed.clone();
+    let mut notes = home.notes.clone();
     notes.extend(needs.iter().filter_map(|host| short_windows_note(home, answers, &host.name)));
     for (host, settings) in home.policy.hosts() {
         let Some(entry) = draft.host(host) else { continue };

@@ -175,7 +175,11 @@ impl Summariser<'_> {
     fn host(&self, host: &HostName, guests: &[GuestSummary]) -> HostSummary {
         let holders = guests.iter().filter(|guest| guest.fate == GuestFate::KeepsHostOn);
         let kept_on = Vec::from_iter(holders.clone().map(|guest| &guest.host));
-        let holders = list(holders.filter(|guest| guest.host == *host).map(|guest| &guest.label));
+        let holders = holders.filter(|guest| guest.host == *host);
+        let is_only_for_vote = holders
+            .clone()
+            .all(|guest| self.advice.guest(guest.vmid).is_some_and(|guest| guest.is_kept_for_vote));
+        let holders = list(holders.map(|guest| &guest.label));
         let can_sleep = self.hours.contains_key(host) && holders.is_empty();
         let (hours, sentence, is_on_for_vote) = match self.hours.get(host) {
             None if self.home.sleepers().contains(&host) => (
@@ -184,6 +188,9 @@ impl Summariser<'_> {
                 true,
             ),
             None => ("always on".to_owned(), "Always on.".to_owned(), false),
+            Some(week) if !can_sleep && is_only_for_vote => {
+                (format!("kept on by {holders}"), week.sentence_of_constant_voter(), true)
+            }
             Some(_) if !can_sleep => {
                 (format!("kept on by {holders}"), format!("Stays on for {holders}."), false)
             }
@@ -286,7 +293,10 @@ impl Summariser<'_> {
             }
             Some(_) if guest.is_kept_for_vote => (
                 GuestFate::KeepsHostOn,
-                format!("Stays on {host}, which the quorum keeps on anyway."),
+                format!(
+                    "Stays on {host}, which the quorum keeps on anyway. If you change the votes, \
+                     spot proposes to move it to {target}."
+                ),
             ),
             Some(_) => (GuestFate::KeepsHostOn, format!("Keeps {host} on.")),
             None => {

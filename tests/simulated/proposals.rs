@@ -343,6 +343,7 @@ fn a_host_that_is_always_on_supplies_the_vote_and_can_sleep_again_later() {
 fn a_guest_that_stays_only_because_of_the_votes_moves_once_they_change() {
     let home = AcceptedHome::of(HABITS, off("host3", "always"));
     assert!(home.line(201).starts_with("Stays on host2, which the quorum"), "{}", home.line(201));
+    assert!(home.screen.hosts[1].sentence.ends_with("17:00, but always on for the quorum."));
     assert_eq!(home.again(HABITS, |_, _| ()).text, home.text);
     let more_votes = HABITS.replace("always_on: true", "always_on: true, votes: 3");
     let planned = |_: &Home, answers: &mut Answers| answers.vote_change = Some(VoteChange::Votes);

@@ -83,7 +83,7 @@ impl Procedure<'_> {
             ));
         }
         steps.push(self.finish());
-        steps.push(self.revert(&change.conf));
+        steps.extend(self.revert(&change.conf));
         steps
     }
 
@@ -174,43 +174,51 @@ impl Procedure<'_> {
         )
     }
 
-    fn finish(&self) -> ProcedureStep {
+    /// The command that ends the requests of `spot up --all`, if the policy lets any host sleep.
+    fn release(&self) -> Option<String> {
         let is_member =
             |node: &str| self.conf.nodes.values().any(|known| known.name.as_str() == node);
         let hosts = self.policy.hosts().iter();
         let sleepers = hosts.filter(|(_, host)| host.tier != Tier::Low && is_member(&host.node));
         let sleepers = Vec::from_iter(sleepers.map(|(name, _)| HostName::as_str(name))).join(" ");
-        if sleepers.is_empty() {
-            return ProcedureStep::new("See what the change saves.", ["spot setup"]);
-        }
-        ProcedureStep::new(
-            "See the new saving, and then let the hosts sleep again.",
-            ["spot setup", &format!("spot release {sleepers}")],
-        )
+        (!sleepers.is_empty()).then(|| format!("spot release {sleepers}"))
     }
 
-    fn revert(&self, changed: &Conf) -> ProcedureStep {
-        let node = self.first_node();
+    fn finish(&self) -> ProcedureStep {
+        let sentence = "See the new saving, and then let the hosts sleep again.";
+        let mut step = ProcedureStep::new(sentence, ["spot setup"]);
+        step.commands.extend(self.release());
+        step
+    }
+
+    fn revert(&self, changed: &Conf) -> [ProcedureStep; 2] {
         let without_device = |conf: &Conf| Conf { device: None, ..conf.clone() };
-        let edit = format!(
-            "edit a new copy of corosync.conf in the same way: {}. Do not copy the backup back, \
-             because corosync ignores a file with a lower `config_version`.",
-            edits(&without_device(changed), &without_device(self.conf))
-        );
-        if changed.device == self.conf.device {
-            let sentence = format!("To revert the change, turn all hosts on first. Then {edit}");
-            return ProcedureStep::new(sentence, ["spot up --all"]);
+        let mut sentences = Vec::new();
+        let mut commands = Vec::new();
+        if changed.device != self.conf.device {
+            sentences.push(format!("As root on {}, remove the QDevice.", self.first_node()));
+            commands.push("pvecm qdevice remove".to_owned());
         }
-        let mut sentence = format!(
-            "To revert the change, turn all hosts on first, and remove the QDevice as root on {node}."
-        );
         if without_device(changed) != without_device(self.conf) {
-            sentence += &format!(" Then {edit}");
+            sentences.push(format!(
+                "Edit a new copy of corosync.conf as above: {}. Do not copy the backup back, \
+                 because corosync ignores a file with a lower `config_version`.",
+                edits(&without_device(changed), &without_device(self.conf))
+            ));
         }
-        if self.conf.device.is_some() {
-            sentence += " Finally, set up the old QDevice again.";
+        if changed.device != self.conf.device && self.conf.device.is_some() {
+            sentences.push("Set up the old QDevice again.".to_owned());
         }
-        ProcedureStep::new(sentence, ["spot up --all", "pvecm qdevice remove"])
+        sentences.push("Then check the quorum, and let the hosts sleep again.".to_owned());
+        commands.push("pvecm status".to_owned());
+        commands.extend(self.release());
+        [
+            ProcedureStep::new(
+                "You are done. To revert the change later, first turn all hosts on again.",
+                ["spot up --all"],
+            ),
+            ProcedureStep { sentence: sentences.join(" "), commands, diff: None },
+        ]
     }
 }
 
@@ -235,7 +243,7 @@ fn edits(from: &Conf, to: &Conf) -> String {
     if let (Some(before), Some(after)) = (from.device, to.device) {
         match after.votes {
             Some(votes) if before.votes.is_none() => edits.push(format!(
-                "add the line `votes: {votes}` to the section `device`, below `model: net`"
+                "add the line `votes: {votes}` below `model: net` in the section `device`"
             )),
             Some(votes) if before.votes != after.votes => {
                 edits.push(format!("set `votes` in the section `device` to {votes}"));
