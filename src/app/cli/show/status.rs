@@ -39,7 +39,6 @@ pub fn status_observed_at(
     let (problems, notes): (Vec<&Problem>, Vec<&Problem>) =
         status.problems.iter().partition(|problem| problem.fault || problem.needs_attention());
     let dry_run = if status.mode == ModeCode::DryRun { DRY_RUN } else { "" };
-    let gaps = status.gaps.iter().map(|gap| console.paragraph("  ", "  ", &escaped(gap)));
     let mut footer = if is_verbose { String::new() } else { savings::summary(console, status) };
     footer += &policy(console, status, detail);
     footer += &last_poll(console, observed, if is_verbose { 0 } else { notes.len() });
@@ -54,7 +53,7 @@ pub fn status_observed_at(
         blocks(console, &other_blocks(status)),
         commands(console, status.commands.as_deref().unwrap_or_default(), detail),
         bookings(console, &status.bookings),
-        section(console, "NOT VISIBLE", &gaps.collect::<String>()),
+        gaps(console, status, detail),
         if_verbose(section(console, "NOTES", &problem_lines(console, &notes))),
         if_verbose(voters(console, &VoterView::all(&status.hosts))),
         if_verbose(savings::time_off(console, status)),
@@ -115,6 +114,18 @@ fn last_poll(console: &Console, observed: Timestamp, hidden_notes: usize) -> Str
         many => format!(" `spot status --verbose` shows {many} notes."),
     };
     styled_paragraph(console, Style::Dim, &adapt_commands(&format!("Last poll: {at}.{notes}")))
+}
+
+/// What could not be read. If that is the whole cluster, a block already names the cause, and the
+/// single requests that failed with it are details.
+fn gaps(console: &Console, status: &Status, detail: Detail) -> String {
+    let is_explained = status.quorate.is_none()
+        && status.holds.iter().any(|block| block.code == BlockCode::Unseen);
+    if is_explained && detail == Detail::Brief {
+        return String::new();
+    }
+    let lines = status.gaps.iter().map(|gap| console.paragraph("  ", "  ", &escaped(gap)));
+    section(console, "NOT VISIBLE", &lines.collect::<String>())
 }
 
 /// The blocks that are neither a problem, nor a limit, nor the reason in the row of their host.

@@ -64,6 +64,19 @@ fn a_problem_stands_above_the_hosts_and_is_not_repeated_as_a_block() {
 }
 
 #[test]
+fn the_cause_of_an_unseen_cluster_is_shown_once() {
+    let now = "2026-11-23T18:00:00Z".parse().unwrap();
+    let mut all = Status::blank(now);
+    all.gaps = vec!["no status: token refused".into(), "no tasks: token refused".into()];
+    all.holds = serde_json::from_value(serde_json::json!([{ "code": "unseen",
+        "sentence": "no status: token refused; nothing is moved", "remedy": "" }]))
+    .unwrap();
+    let shown = |detail| status(&Console::stdout(now), &all, detail);
+    assert_eq!(shown(Detail::Brief).matches("token refused").count(), 1);
+    assert!(shown(Detail::Verbose).contains("no tasks"));
+}
+
+#[test]
 fn the_end_of_a_delay_is_shown_once() {
     let console =
         Console::stdout("2026-11-23T10:06:00Z".parse().unwrap()).in_zone(jiff::tz::TimeZone::UTC);
