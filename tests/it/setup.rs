@@ -534,6 +534,7 @@ fn weekdays_the_price_and_the_mac_for_pve_are_saved_and_pass_the_check() {
     assert_eq!(host.home.run(&["up", "host2", "--no-wait"]).0, 0);
     let (_, said, _) = host.setup(&UNTESTED);
     assert!(said.contains("--test-in-use") && !said.contains("wakes host2."), "{said}");
+    assert!(!said.contains(&now().strftime("%Y-%m-%dT").to_string()), "local times: {said}");
     let (_, said, _) = host.setup(&["--yes", "--test-in-use", "--test-wake=no"]);
     assert!(said.contains("wakes host2.") && !said.contains("cannot be tested"), "{said}");
     assert!(said.contains("pveum user token remove spot@pve spot"), "{said}");

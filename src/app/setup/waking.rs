@@ -122,7 +122,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         if !is_in_service || !has_leases {
             return Ok(true);
         }
-        say(&format!("{sentence}."))?;
+        say_with_local_times(&format!("{sentence}."))?;
         let given = if self.args.test_in_use {
             Some(true)
         } else if self.ask.is_interactive() {
@@ -188,7 +188,7 @@ async fn preview(config: &Config, host: &HostName) -> anyhow::Result<Option<Test
         if let CommandReply::Refused { sentence, remedy } =
             submit(config, Command::Preview { of: Box::new(test) }, Confirmed::No).await?
         {
-            say(&format!("{host} cannot be tested now: {sentence}; {remedy}."))?;
+            say_with_local_times(&format!("{host} cannot be tested now: {sentence}; {remedy}."))?;
         }
         return Ok(None);
     };
@@ -198,6 +198,11 @@ async fn preview(config: &Config, host: &HostName) -> anyhow::Result<Option<Test
         return Ok(None);
     }
     Ok(Some(shown))
+}
+
+/// Prints a sentence of the service, whose times are in RFC 3339.
+fn say_with_local_times(text: &str) -> anyhow::Result<()> {
+    say(&output::Console::stdout(crate::now()).localised(text))
 }
 
 fn interrupted(test: &TestWakePreview) -> impl Iterator<Item = Vmid> {
