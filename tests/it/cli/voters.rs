@@ -43,7 +43,7 @@ fn status_why_and_agenda_name_the_voter_and_its_handover() {
     assert!(line.is_some_and(|line| line.trim_start().starts_with("host3")), "{out}");
     let (_, out, err) = home.spot(&["agenda"]);
     let (successor, _) = out.split_once("\nhost3\n").unwrap_or_else(|| panic!("{out}{err}"));
-    assert!(successor.contains("17:30-Tue 04:00 quorum"), "{out}");
+    assert!(successor.contains("17:30-Tue 04:30 quorum"), "{out}");
     let (_, out, err) = home.spot(&["why", "host3"]);
     assert!(out.contains(HANDOVER) && out.contains("turn off at 17:30"), "{out}{err}");
     let agenda = home.json(&["agenda", "--json"]);

@@ -81,7 +81,9 @@ struct Turn {
 impl Scene {
     /// Starts a story, which needs no `expect`. Its `home` may also be `three-tiers`.
     pub fn start(story: &str) -> Scene {
-        let directory = tempfile::tempdir().expect("a directory");
+        // In memory, the commits of the journal do not wait for a disk.
+        let directory =
+            tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir()).expect("a directory");
         fs::write(directory.path().join("spot.yaml"), CONFIG).expect("written");
         let file = PolicyFile { name: "scene.yaml".into(), text: format!("{story}\nexpect: []\n") };
         let begins = read(&file).times.begins;
