@@ -33,18 +33,21 @@ jobs:
           rustup update stable
       - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" PACKAGE_BUILD=no tests/run package
 
-  # Every story with nearly every poll of the real service, which is too slow for each push.
-  close-pace:
+  # The suites that are too slow to run in full on each push.
+  long:
+    strategy:
+      matrix:
+        part: [stories --close, interrupted, storm, exhaustive, household, laws]
     runs-on: ubuntu-24.04
     permissions: { contents: read }
     container: docker.io/library/rust:1.95-bookworm
     steps:
       - uses: actions/checkout@v7
-      - run: tests/run stories --close
+      - run: tests/run ${{ matrix.part }}
 
   # It pushes images, so it waits for all checks too.
   build:
-    needs: [test, package, close-pace]
+    needs: [test, package, long]
     strategy:
       matrix:
         include:

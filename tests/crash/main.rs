@@ -134,6 +134,9 @@ fn play_undisturbed(story: &Story, pace: Pace) -> Result<Played, Failed> {
 fn ends_as_expected(file: &File, pace: Pace) -> Result<(), Failed> {
     let story = file.read()?;
     let undisturbed = play_undisturbed(&story, pace)?;
+    if !is_chosen_for_a_stop(&file.name) {
+        return Ok(());
+    }
     let worth = worth_stopping_at(&undisturbed);
     let step = worth.len().div_ceil(STOPS_OF_A_STORY).max(1);
     // `Unmeant` is left out: without its journal entry, a host may stay on for half an hour after a
@@ -155,6 +158,13 @@ fn ends_as_expected(file: &File, pace: Pace) -> Result<(), Failed> {
         }
     }
     Ok(())
+}
+
+/// With `SPOT_CRASH_EVERY=N`, one story in N is stopped. The name decides, so that new stories do
+/// not change the choice.
+fn is_chosen_for_a_stop(name: &str) -> bool {
+    let every = setting("SPOT_CRASH_EVERY").unwrap_or(1).max(1);
+    name.bytes().map(u64::from).sum::<u64>() % every == 1 % every
 }
 
 /// Stops a storm at some of its requests, evenly distributed, each at one of the three points.
