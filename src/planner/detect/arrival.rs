@@ -294,15 +294,16 @@ fn host_up(host: &HostName, booted: Timestamp, how: BootCause, until: Option<Tim
 }
 
 /// The entries that end the leases from before a manual shutdown of `host`, as far as `ends`
-/// selects them.
+/// selects them. A holder who has asked again since keeps its leases.
 fn end_earlier_leases(
     facts: &Facts<'_>,
     host: &HostName,
     ends: impl Fn(&Lease) -> bool,
 ) -> Vec<Entry> {
-    let leases = facts.ledger.host(host).leases.iter();
-    let over =
-        leases.filter(|lease| lease::ended_by_manual_shutdown(facts, host, lease) && ends(lease));
+    let leases = Vec::from_iter(&facts.ledger.host(host).leases);
+    let is_over =
+        |lease: &Lease| lease::ended_by_manual_shutdown(facts, host, lease) && ends(lease);
+    let over = lease::ended(&leases, &is_over);
     let why = || phrase!(REASONS, "over/shut", host);
     over.map(|lease| lease.ended(host, why(), Some(BY_HAND.to_owned()))).collect()
 }
