@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 use spot_backend::Backend;
 use spot_messages::BlockCode;
 use spot_messages::problems::{Flag, Proof};
-use spot_model::{Observation, Vmid};
+use spot_model::{Here, Observation, Vmid};
 use spot_planner::ledger::backup_results::JobResult;
 use spot_planner::ledger::{Ledger, QUICK_RESTART};
 use spot_planner::plan::Plan;
@@ -456,6 +456,7 @@ impl ProblemList {
     fn refresh_facts(
         &mut self,
         policy: Option<&Policy>,
+        here: &Here,
         seen: &Observation,
         ledger: &Ledger,
         now: Timestamp,
@@ -464,7 +465,7 @@ impl ProblemList {
         self.backup_results.clone_from(&ledger.backups.results);
         self.skipped_backups = skipped_backups::intended(ledger, &self.skipped_backups, now);
         self.planned_reboots = policy
-            .map(|policy| PlannedReboots::find(policy, seen, ledger, now))
+            .map(|policy| PlannedReboots::find(policy, here, seen, ledger, now))
             .unwrap_or_default();
         self.unread_guests = self
             .tracked
@@ -517,7 +518,7 @@ impl<S: Backend> Service<S> {
             let outcomes = Outcomes { status, policy, plan, seen, ledger };
             findings.extend(outcomes.symptoms(&mut self.problems.counts));
         }
-        self.problems.refresh_facts(policy, seen, ledger, status.at);
+        self.problems.refresh_facts(policy, &self.settings.here, seen, ledger, status.at);
         self.problems.update(status, findings, stopped, policy);
         self.problems.save_if_changed(&mut self.store);
     }

@@ -1,11 +1,12 @@
 //! A drained host that was shut down in order is probably rebooting. The problems that its absence
-//! causes are raised only if it is not back within its `boot_within`.
+//! causes are raised only if it is not back within its `boot_within`. The same goes for the host
+//! that `spot` runs on, where the service starts before the host has rejoined the cluster.
 
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use spot_messages::BlockCode;
-use spot_model::{HostName, Observation};
+use spot_model::{Here, HostName, Observation};
 use spot_planner::ledger::{CountQDevice, Ledger};
 use spot_planner::status::Problem;
 use spot_policy::Policy;
@@ -21,6 +22,7 @@ pub(super) struct PlannedReboots {
 impl PlannedReboots {
     pub(super) fn find(
         policy: &Policy,
+        here: &Here,
         seen: &Observation,
         ledger: &Ledger,
         now: Timestamp,
@@ -28,10 +30,12 @@ impl PlannedReboots {
         let mut back_by = BTreeMap::new();
         for (host, settings) in policy.hosts() {
             let record = ledger.host(host);
-            if let Some(off) = record.off.filter(|off| off.is_manual())
-                && record.drained().is_some()
-            {
-                back_by.insert(host.clone(), off.gone.unwrap_or(off.at) + settings.boot_within);
+            let Some(off) = record.off.filter(|off| off.is_manual()) else { continue };
+            let is_own_host = matches!(here, Here::Host(own) if own == host);
+            let restarted = ledger.started.filter(|started| is_own_host && off.at <= *started);
+            let left = record.drained().map(|_| off.gone.unwrap_or(off.at));
+            if let Some(since) = restarted.or(left) {
+                back_by.insert(host.clone(), since + settings.boot_within);
             }
         }
         back_by.retain(|_, by| now < *by);
