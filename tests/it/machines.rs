@@ -634,7 +634,7 @@ script: [{ after: 0s, task: { host: backup, kind: verify, for: 1h } }]
     assert!(other.contains("not under its `pins`") && other.contains(&pin), "{other}");
     assert!(read("").await.is_err(), "no CA has signed it");
     let plain = format!("signals: {{ a: {{ url: 'http://127.0.0.1:1', pins: ['{pin}'] }} }}");
-    assert!(config(&plain).err().expect("refused").concat().contains("https://"));
+    assert!(config(&plain).expect_err("refused").concat().contains("https://"));
 }
 
 #[test]

@@ -183,6 +183,7 @@ async fn answered_naming(fixture: &mut Fixture, others: &[&str]) -> (Command, St
         Command::Preview { .. } => CommandReply::Preview {
             sentences: vec!["so it would".into()],
             others: others.iter().map(|other| (*other).into()).collect(),
+            caution: None,
             effects: Vec::new(),
             ends: Default::default(),
             plan: Box::default(),

@@ -167,6 +167,7 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
         Entry::OtherInstanceSeen {
             upid: "UPID:secret-node:ada@example.org:".into(),
             what: "hunter2".into(),
+            before_start: false,
         },
     ];
     let mut ledger = Ledger::default();

@@ -99,12 +99,13 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
     let host = guest.host.clone();
     let host_sleeps = tier_allows_sleep(ctx.policy, &host);
     let (why, departure, need) = ctx.with_freshness(Freshness::CachedOnly, || {
-        let why = match intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps))? {
-            // Another rule would not let it move either, as with a device of its own.
-            NotMoved::NoOtherHost => lacking_on_other_hosts(ctx, guest)
-                .map_or(NotMoved::NoOtherHost, |lack| NotMoved::Obstacle(lack.sentence)),
-            why => why,
-        };
+        let mut why = intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps))?;
+        // Another rule would not let it move either, as with a device of its own.
+        if matches!(why, NotMoved::NoOtherHost)
+            && let Some(lack) = lacking_on_other_hosts(ctx, guest)
+        {
+            why = NotMoved::Obstacle(lack.sentence);
+        }
         Some((why, departure_without_target(ctx, guest), lasting_need(ctx, guest, &only_always_on)))
     })?;
     let fate =

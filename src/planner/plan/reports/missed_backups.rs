@@ -387,8 +387,8 @@ fn disks_asleep(
 ) -> Option<Blocked> {
     // A machine is on while any host has its file system mounted.
     let mut storages = served(ctx, host).filter(|storage| {
-        !(ctx.seen.is_machine(host) && is_mounted(storage))
-            && !sleeps_through(ctx, voters, &storage.host, job)
+        let keeps_machine_on = ctx.seen.is_machine(host) && is_mounted(storage);
+        !keeps_machine_on && !sleeps_through(ctx, voters, &storage.host, job)
     });
     let (served, stopped) = storages.find_map(|storage| {
         let is_on_it = |guest: &Guest<'_>| {
