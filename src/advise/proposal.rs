@@ -175,7 +175,9 @@ fn add_windows(
     if let Some(old) = replaced.iter().find(|old| old.name() == entry.name()) {
         entry.inherit_comments(old);
     }
-    draft.policies.push(entry.clone());
+    // Windows stand before the policies for backups, so that a later advice keeps the order.
+    let backups = draft.policies.iter().position(|policy| policy.keys.contains_key("for_backups"));
+    draft.policies.insert(backups.unwrap_or(draft.policies.len()), entry.clone());
 }
 
 fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
