@@ -675,7 +675,7 @@ async fn a_way_switches_on_by_a_program() {
     assert_eq!(switch_on(&link, &setup, "bad").await, Err(RequestResult::Refused { sentence }));
     assert_eq!(fs::read_to_string(format!("{amt}.log")).expect("it ran"), "0\n3\n");
     let faults = config("ways: { amt: { on: { run: [amt] } } }").expect_err("a relative path");
-    assert!(faults[0].contains("way `amt`"), "{faults:?}");
+    assert!(faults[0].contains("wake method `amt`"), "{faults:?}");
 }
 
 #[tokio::test]

@@ -32,7 +32,7 @@ fn the_screen_leads_from_a_host_on_demand_to_the_steps_for_more_votes() {
     assert_eq!(code, 0, "{out}{err}");
     let (first, again) = out.rsplit_once("\nWHAT WILL HAPPEN").expect("two screens");
     snapbox::assert_data_eq!(first.to_owned(), snapbox::file!["../../screens/setup-step-2.txt"]);
-    assert!(again.contains("Once you have changed the votes"), "{again}");
+    assert!(again.contains("changed the votes, you save"), "{again}");
 }
 
 #[test]

@@ -45,7 +45,7 @@ const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 #[ignore = "slow; tests/run setup runs it"]
 fn with_more_votes_for_host1() {
     let steps =
-        ["spot up --all", "set `quorum_votes` of host1 to 3", "Total votes: 5", "To revert"];
+        [" up --all", "set `quorum_votes` of host1 to 3", "Total votes: 5", "To revert"];
     let changed = STOCK.replace("always_on: true", "always_on: true, votes: 3");
     set_up_and_live_a_week(&["more"], &steps, &changed);
 }
@@ -53,7 +53,7 @@ fn with_more_votes_for_host1() {
 #[test]
 #[ignore = "slow; tests/run setup runs it"]
 fn with_a_qdevice() {
-    let steps = ["spot up --all", "qdevice setup 192.168.1.5 --force", "`votes: 2`", "To revert"];
+    let steps = [" up --all", "qdevice setup 192.168.1.5 --force", "`votes: 2`", "To revert"];
     let changed = format!("{STOCK}qdevice: {{ algorithm: lms, votes: 2, server: 192.168.1.5 }}\n");
     set_up_and_live_a_week(&["a qdevice", "192.168.1.5"], &steps, &changed);
 }
