@@ -102,7 +102,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "another_spot/earlier",
-        "spot's API token was used just before this service started ({what}), and the journal has no record of that; nothing is moved or powered off for 30 min",
+        "spot's API token was used just before this service started ({what}). The journal has no record of that, so nothing is moved or powered off for 30 min",
         "this is normal with a restored or new journal; if another spot uses the token, stop that one",
     ),
     (
@@ -379,7 +379,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "stays_on_daily/guest",
-        "{host} has not slept for three days, because guest {guest} keeps being started and is then left idle",
+        "{host} has not slept for three days: guest {guest} keeps being started, and is then idle",
         "let whatever starts that guest also shut it down, or give the guest `run` hours in its rule",
     ),
     (
@@ -409,7 +409,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backup_lost/deleted",
-        "backup job {job} failed on {host} ({time}), and lists {guests}, which spot does not find in the cluster",
+        "backup job {job} failed on {host} ({time}). It lists {guests}, which spot does not find in the cluster",
         "remove deleted guests from the job under Datacenter → Backup",
     ),
     (
@@ -751,47 +751,47 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backup_hibernated/manually",
-        "backup job {job} ({time}) cannot back up guest {guest}, which was hibernated manually on {host}",
+        "backup job {job} ({time}) cannot back up guest {guest}. It was hibernated manually on {host}",
         "resume that guest in PVE before the job, or shut it down instead of hibernating it",
     ),
     (
         "backup_hibernated/stop_mode",
-        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}; spot does not resume it, because job {stopper} has mode stop and would close its open work",
-        "under Datacenter → Backup, give {stopper} the mode Snapshot, or schedule it for a time when that guest runs",
+        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}. It is not resumed, because job {stopper} has mode stop and would close its open work",
+        "under Datacenter → Backup, give {stopper} the mode Snapshot; or schedule it for a time when that guest runs",
     ),
     (
         "backup_hibernated/catch_up",
-        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}; PVE repeats the job right after the next boot, before spot can resume the guest",
+        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}. PVE repeats the job right after the next boot, before spot can resume the guest",
         "let a policy with `for_backups` wake {host} for this job",
     ),
     (
         "backup_hibernated/hours",
-        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host} and outside its own `run` hours",
+        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}. It is outside its own `run` hours",
         "give that guest a window for the job, or run the job at another time",
     ),
     (
         "backup_hibernated",
-        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}; spot does not resume it, because {why}",
+        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}. It is not resumed, because {why}",
         "resume that guest in PVE before the job, or repeat the backup once it runs again",
     ),
     (
         "backup_hibernated/failed",
-        "backup job {job} did not back up guest {guest} ({time}), because it was hibernated on {host}",
+        "backup job {job} did not back up guest {guest} ({time}), which was hibernated on {host}",
         "repeat the backup in PVE once that guest runs again",
     ),
     (
         "backup_wake",
-        "{host} was shut down manually, and spot will wake it at {at} for a backup (policy {policy})",
+        "{host} was shut down manually, but spot wakes it at {at} for a backup (policy {policy})",
         "to keep it off, for example while you work on it: [spot drain {host}]",
     ),
     (
         "backup_missed/disks",
-        "{host} serves {served} and is off when backup job {job} runs ({time}), so PVE cannot read the disks of guest {stopped}",
+        "{host} serves {served} and is off when backup job {job} runs ({time}). PVE then cannot read the disks of guest {stopped}",
         "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
     ),
     (
         "backup_missed/node",
-        "backup job {job} runs only on {host}, so it skips {guests} after a migration to another host ({time})",
+        "backup job {job} runs only on {host}. It skips {guests} after a migration to another host ({time})",
         "under Datacenter → Backup, set the node of {job} to All",
     ),
     (
@@ -1002,7 +1002,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "obstacle/ha_timeout",
-        "may take {seconds} s to shut down, but the HA manager waits only 60 s, so its migration would fail",
+        "may take {seconds} s to shut down, but the HA manager waits only 60 s. Its migration would fail",
         "`ha-manager set ct:{guest} --state ignored` lets spot move it with its own timeout",
     ),
     (

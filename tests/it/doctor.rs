@@ -421,7 +421,7 @@ policies:
     let (_, out, _) = Home::at_speed(world, policy, 1).spot(&["doctor"]);
     let out = Vec::from_iter(out.split_whitespace()).join(" ");
     for expected in [
-        "cannot back up guest 100, which was hibernated manually on host1",
+        "cannot back up guest 100. It was hibernated manually on host1",
         "job cold has mode stop",
         "backup job first lists guest 999",
         "backup job first does not wake host2",

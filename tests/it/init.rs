@@ -333,11 +333,12 @@ fn a_person_answers_at_a_terminal() {
         ("Where does it receive magic packets", &home.cluster.wake_address()),
         ("what that would save? [y/N]", "y"),
         ("Enter saves this as", "1"),
-        ("When is host2 off?", ""),
-        ("How many watts does host2 draw", "many"),
-        ("is not a power in watts … How many watts does host2 draw", "35"),
+        ("When should host2 be on? … arrow keys", ""),
         ("Enter saves this as", "3"),
         ("What does a kWh cost", "0.25 CHF"),
+        ("How many watts does host2 draw", "many"),
+        ("is not a power in watts … How many watts does host2 draw", "35"),
+        ("How many watts does host3 draw", ""),
         ("Enter saves this as here/policies/home.yaml", ""),
     ] {
         question.split(" … ").for_each(|part| talk.says(part));

@@ -1,4 +1,5 @@
 # host2 sleeps through the job, and PVE repeats it after the boot, before the VM has resumed.
+# This story needs the close pace.
 home: reference
 guests:
   - { vmid: 130, kind: vm, name: office, host: host2, disks: [{ storage: nas }] }

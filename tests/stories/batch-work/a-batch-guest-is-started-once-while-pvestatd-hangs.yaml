@@ -1,5 +1,6 @@
 # The pvestatd of host2 hangs, so the cluster goes on showing a guest as stopped that spot has started. The host's own
 # list is newer, and the guest is not started a second time.
+# This story needs the close pace.
 home: reference
 hosts:
   - { name: host2, state: on }

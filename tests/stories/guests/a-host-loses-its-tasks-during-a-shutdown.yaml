@@ -1,5 +1,6 @@
 # Two VMs are being shut down when their host loses its list of tasks. PVE had accepted both requests, so the tasks may
 # still be at work. The slow VM is asked only once. The other one ignores its shutdown, and the owner is told of it.
+# This story needs the close pace.
 home: reference
 guests:
   - { vmid: 130, kind: vm, name: slow, host: host2, shutdown_seconds: 150, disks: [{ storage: nas }] }
