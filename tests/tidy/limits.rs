@@ -27,7 +27,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("connections of TCP doors", "remote/web/forward", "SHARED_PLACES"),
     ("frames at a door", "service/doors", "CALLERS_A_TURN"),
     ("clients that keep", "service/door_callers", "RECONNECTING_AT_MOST"),
-    ("ARP answers", "service/door_addresses", "ANSWERS_AT_MOST"),
+    ("ARP replies", "service/door_addresses", "ANSWERS_AT_MOST"),
     ("entries in `ports`", "model/door/reading", "PORT_RANGES_AT_MOST"),
     ("requests that wait", "remote/web/doors", "WAITS_AT_MOST"),
     ("the body of an API request", "remote/web/api/body", "BODY_WITHIN"),

@@ -9,8 +9,7 @@ use spot_model::HostName;
 
 use super::quorum_line;
 use super::report::root_commands;
-use super::review::Review;
-use super::screen::QNETD_HINT;
+use super::review::{QNETD_HINT, Review};
 
 /// The end of [`agree`](super::agree).
 #[derive(Debug)]

@@ -15,8 +15,7 @@ use spot_advise::votes::VoteAdvice;
 use spot_messages::list;
 use spot_model::{HostName, Mode};
 
-use super::review::{Review, SavingsPart};
-use super::screen::QNETD_HINT;
+use super::review::{QNETD_HINT, Review, SavingsPart};
 
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Report {

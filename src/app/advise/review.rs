@@ -17,6 +17,10 @@ use spot_policy::Policy;
 
 use crate::terminal::questions::Progress;
 
+/// How the owner says where the QDevice's server runs, without being asked.
+pub(super) const QNETD_HINT: &str = "Add `quorum: { qnetd: outside }` to the policy, or the VMID of \
+    the guest that runs it. The option `--qnetd` does the same.";
+
 /// A host that is off for less than this in a week does not count as sleeping.
 const SLEEPS_AT_LEAST: Duration = Duration::from_hours(1);
 

@@ -12,13 +12,9 @@ use spot_model::{HostName, Vmid};
 
 use super::drawing::{items, text, title};
 use super::quorum_line;
-use super::review::Review;
+use super::review::{QNETD_HINT, Review};
 use crate::terminal::hints::adapt_commands;
 use crate::terminal::output::{Console, escaped, table};
-
-/// How the owner says where the QDevice's server runs, without being asked.
-pub(super) const QNETD_HINT: &str = "Add `quorum: { qnetd: outside }` to the policy, or the VMID of \
-    the guest that runs it. The option `--qnetd` does the same.";
 
 /// A line that the owner can change.
 #[derive(Clone, Debug)]

@@ -1,5 +1,6 @@
 # A window closes 31 minutes before the next one opens, so a sleep is just worth it. A minute later one guest is off and
 # the other is still shutting down. The host sleeps all the same: the first guest was not stopped for nothing.
+# This story needs the close pace.
 home: single
 guests:
   - { vmid: 101, shutdown_seconds: 100 }
