@@ -1,4 +1,5 @@
 # host3 has nothing but a socket, which is on already. Once its meter has shown the host off for a minute it is switched off and on. When the kernel hangs, the host is silent and draws power: the socket stays on.
+# This story needs the close pace.
 home: reference
 hosts: [{ name: host2, state: off }, { name: host3, state: off, plug: true }]
 settings: { ways: { plug3: { plug: host3 } } }
