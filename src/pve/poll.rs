@@ -190,9 +190,12 @@ impl PollResult {
     /// replies never arrive in time; the first one already tells the owner what is wrong.
     pub fn late(began: Moment, limit: Duration, refused: &[String]) -> PollResult {
         let mut poll = PollResult::blank(began);
-        let why = match refused {
-            [] => format!("no response within {} s", limit.as_secs()),
-            refused => refused.join("; "),
+        let (of_status, of_others) = match refused {
+            [] => {
+                let why = format!("no response within {} s", limit.as_secs());
+                (why.clone(), why)
+            }
+            refused => (refused.join("; "), "PVE refuses the API token".to_owned()),
         };
         poll.gap(ObservationPart::Status, of_status);
         poll.gap(ObservationPart::Resources, of_others.clone());
