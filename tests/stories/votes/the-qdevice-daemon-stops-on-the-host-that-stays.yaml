@@ -1,4 +1,5 @@
 # Only host2 still has the vote of the QDevice, so it stays on.
+# This story needs the close pace.
 home: pair
 policy:
   timezone: Europe/Berlin

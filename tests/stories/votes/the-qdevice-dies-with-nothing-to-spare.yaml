@@ -2,6 +2,7 @@
 # The QDevice dies at ten. Members and quorum are as before, and no host has to be woken.
 # But the next loss would cost the quorum, so the owner is notified within five minutes.
 # At noon the QDevice is back, and there is no further notice.
+# This story needs the close pace.
 home: pair
 hosts:
   - { name: host3, votes: 1 }
