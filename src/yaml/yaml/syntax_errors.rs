@@ -416,13 +416,13 @@ mod tests {
 
     #[test]
     fn a_tab_is_reported_at_its_line() {
+        assert!(tree("timezone:\tUTC\nhosts:\n").broken.is_empty(), "YAML allows this tab");
         for (text, line) in [
             ("hosts:\n\thost1: { tier: low }\n", 2),
             ("hosts:\n  host1: { tier: low }\n\thost2: { tier: low }\n", 3),
             ("policies:\n  - name: a\n\thosts: [x]\n", 3),
             ("hosts:\n  host1:\n    tier: low\n\t  mac: x\n  host2:\n    tier: low\n", 4),
             ("hosts:\n  host1:\n    tier:\t low\n    \tmac: x\n", 4),
-            ("timezone:\tUTC\nhosts:\n", 1),
             ("hosts:\n  host1: {\n\ttier: low }\n", 3),
         ] {
             let broken = tree(text).broken;
