@@ -31,7 +31,7 @@ impl Home {
                 home.set_tier(host, tier, answers);
             }
         }
-        if let Some(place) = answers.qnetd_place() {
+        if let Some(place) = answers.qnetd_place(self) {
             home.set_qnetd(place);
         }
         let text = home.draft.text();

@@ -45,9 +45,11 @@ pub struct Answers {
 }
 
 impl Answers {
-    /// Where the server of the QDevice runs, or is going to run.
-    pub fn qnetd_place(&self) -> Option<QnetdPlace> {
-        let is_planned = self.vote_change == Some(VoteChange::Qdevice);
+    /// Where the server of the QDevice runs, or is going to run. While the cluster has a QDevice, a
+    /// planned one does not count, because the guest that runs the present one must stay protected.
+    pub fn qnetd_place(&self, home: &crate::Home) -> Option<QnetdPlace> {
+        let is_planned =
+            self.vote_change == Some(VoteChange::Qdevice) && home.qnetd_address().is_none();
         self.qnetd.clone().or(is_planned.then_some(QnetdPlace::Outside))
     }
 }

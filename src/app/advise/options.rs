@@ -188,7 +188,7 @@ pub fn as_options(answers: &Answers) -> String {
         answers.doors.iter().map(|(vmid, door)| format!("--door {vmid}={}", or_none(door))),
     );
     options.extend(answers.spare.map(|votes| format!("--spare {votes}")));
-    options.extend(answers.qnetd_place().map(|place| format!("--qnetd {place}")));
+    options.extend(answers.qnetd.as_ref().map(|place| format!("--qnetd {place}")));
     let tariff = &answers.tariff;
     options.extend(tariff.watts.iter().map(|(host, watts)| format!("--watts {host}={watts}")));
     if tariff.price.is_some() {

@@ -208,7 +208,8 @@ fn document(
         .into_iter()
         .chain(&other)
         .find(|view| !view.procedure.is_empty())
-        .map(|view| view.procedure.iter().map(ProcedureStep::in_one_line).collect())
+        .map(|view| view.procedure.iter().filter(|step| !step.reverts))
+        .map(|steps| steps.map(ProcedureStep::in_one_line).collect())
         .unwrap_or_default();
     let warning_view = |warning: &spot_model::quorum::advise::Warning| AdviceWarningView {
         code: warning.code,

@@ -24,6 +24,9 @@ pub struct ProcedureStep {
     commands: Vec<String>,
     /// The changes of corosync.conf that the owner makes in this step, if they can be shown.
     diff: Option<String>,
+    /// The step is only for an owner who wants to revert the change.
+    #[serde(skip)]
+    pub reverts: bool,
 }
 
 /// The cluster for which the steps are written.
@@ -39,7 +42,7 @@ pub struct Procedure<'a> {
 impl ProcedureStep {
     fn new<const N: usize>(sentence: impl Into<String>, commands: [&str; N]) -> ProcedureStep {
         let commands = commands.map(str::to_owned).into();
-        ProcedureStep { sentence: sentence.into(), commands, diff: None }
+        ProcedureStep { sentence: sentence.into(), commands, diff: None, reverts: false }
     }
 
     /// The sentence and the commands on one line.
@@ -83,7 +86,8 @@ impl Procedure<'_> {
             ));
         }
         steps.push(self.finish());
-        steps.extend(self.revert(&change.conf));
+        let revert = self.revert(&change.conf).into_iter();
+        steps.extend(revert.map(|step| ProcedureStep { reverts: true, ..step }));
         steps
     }
 
@@ -217,7 +221,7 @@ impl Procedure<'_> {
                 "You are done. To revert the change later, first turn all hosts on again.",
                 ["spot up --all"],
             ),
-            ProcedureStep { sentence: sentences.join(" "), commands, diff: None },
+            ProcedureStep { sentence: sentences.join(" "), commands, diff: None, reverts: false },
         ]
     }
 }

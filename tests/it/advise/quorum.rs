@@ -73,6 +73,19 @@ fn a_qdevice_that_the_policy_does_not_locate_is_asked_for_but_stops_no_script() 
 }
 
 #[test]
+fn the_steps_to_apply_do_not_revert_the_change() {
+    let policy = "hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
+  host3: { tier: high, mac: 'a8:a1:59:00:00:03' }";
+    let (_, out, err) = Home::of(WORLD, policy).spot(&["quorum", "--advise", "--json"]);
+    let advice: serde_json::Value = serde_json::from_str(&out).expect(&err);
+    let apply = advice["apply"].to_string();
+    assert!(apply.contains("quorum_votes") && !apply.contains("To revert"), "{apply}");
+    assert!(out.contains("To revert"), "the procedure has those steps: {out}");
+}
+
+#[test]
 fn doctor_warns_of_uneven_votes_only_if_a_shared_storage_can_hold_guest_disks() {
     let world = WORLD.replace("always_on: true", "always_on: true, votes: 3");
     for (content, state) in [("'backup,iso'", "good"), ("'images'", "warning")] {
