@@ -77,7 +77,10 @@ impl ChangeDetector<'_> {
             return None;
         };
         let record = self.ledger.guest(*guest);
-        let stopped = record.earlier_run.filter(|_| !record.is_restarted_at(self.at))?.ended;
+        if record.is_restarted_at(self.at) {
+            return None;
+        }
+        let stopped = record.earlier_run?.ended;
         let started = self.seen.guests.get(guest)?.up_since(self.at).unwrap_or(self.at);
         let has_script = self.ledger.backups.jobs.iter().any(|job| {
             job.enabled && job.has_script && job.node.as_ref().is_none_or(|node| node == host)

@@ -172,7 +172,7 @@ fn windows_count_from(ledger: &Ledger) -> Option<Timestamp> {
     let was_found_at_start = ledger
         .started
         .is_some_and(|started| (started..started + POLICY_READ_WITHIN).contains(&taken));
-    Some(ledger.noted_before.filter(|_| was_found_at_start).unwrap_or(taken))
+    Some(if was_found_at_start { ledger.noted_before.unwrap_or(taken) } else { taken })
 }
 
 fn wake_for(facts: &Facts<'_>, host: &HostName, opens: Timestamp) -> Option<Timestamp> {

@@ -94,7 +94,10 @@ fn is_planned_on(facts: &Facts<'_>, host: &HostName, at: Timestamp) -> bool {
 
 impl<'a> GuestRequest<'a> {
     fn new(facts: &'a Facts<'a>, holder: &'a HostName, lease: &'a Lease) -> Option<Self> {
-        let guest = facts.guest(lease.guest.filter(|_| lease.origin.is_requested())?)?;
+        if !lease.origin.is_requested() {
+            return None;
+        }
+        let guest = facts.guest(lease.guest?)?;
         Some(GuestRequest { facts, holder, lease, guest })
     }
 

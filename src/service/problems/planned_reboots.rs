@@ -40,7 +40,7 @@ impl PlannedReboots {
         }
         back_by.retain(|_, by| now < *by);
         let can_wait = !back_by.is_empty() && quorum_can_wait(&back_by, seen, ledger);
-        let quorum_back_by = back_by.values().max().copied().filter(|_| can_wait);
+        let quorum_back_by = if can_wait { back_by.values().max().copied() } else { None };
         PlannedReboots { back_by, quorum_back_by }
     }
 

@@ -10,9 +10,11 @@ use super::{Answer, RequestContext};
 /// them (`pve-access-control`, `API2/User.pm`).
 pub(super) fn list(context: &RequestContext) -> Answer {
     context.check_parameters(&["enabled", "full"], &[])?;
-    let may_audit = context.has_privilege("/access/groups", "Sys.Audit");
+    if !context.has_privilege("/access/groups", "Sys.Audit") {
+        return Ok(json!([]).into());
+    }
     let mut users: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
-    for token in context.world.tokens.values().filter(|_| may_audit) {
+    for token in context.world.tokens.values() {
         let Some((user, name)) = token.id.split_once('!') else { continue };
         let expire = context.world.expiry_of(token).map_or(0, |expiry| expiry.as_second());
         users.entry(user).or_default().push(json!({ "tokenid": name, "expire": expire }));

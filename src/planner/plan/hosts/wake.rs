@@ -267,7 +267,7 @@ fn end_as_failed(
 
 /// The API token, if `host` cannot be seen because PVE refuses it. A machine is seen without PVE.
 fn hidden_by_token<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<&'a str> {
-    ctx.seen.refused_token.as_deref().filter(|_| !ctx.seen.is_machine(host))
+    if ctx.seen.is_machine(host) { None } else { ctx.seen.refused_token.as_deref() }
 }
 
 fn report_send_error(host: &HostName, wake: &Operation) -> Option<Blocked> {

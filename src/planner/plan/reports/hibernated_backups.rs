@@ -110,7 +110,9 @@ impl Backup<'_> {
         if record.drained().is_some() || record.is_frozen() {
             return false;
         }
-        if let Some(rule) = guest.rule.filter(|_| guest.has_schedule()) {
+        if let Some(rule) = guest.rule
+            && guest.has_schedule()
+        {
             return self.is_hibernated_by_spot && rule.window_at(at).0.is_some();
         }
         let returns_with_host = self.is_hibernated_by_spot && !guest.record.is_off_after_request();
