@@ -36,11 +36,19 @@ impl Published {
 
     /// Sets `next_switch` and `next_reason` of these hosts.
     pub fn add_forecast(&self, hosts: &mut [HostView]) {
-        let Some(outlook) = Outlook::of(self, DAYS) else { return };
+        if let Some(outlook) = Outlook::of(self, DAYS) {
+            outlook.add_next_switches(hosts, self.status.at);
+        }
+    }
+}
+
+impl Outlook<'_> {
+    /// [`Published::add_forecast`] for a caller that needs the outlook for other things too.
+    pub fn add_next_switches(&self, hosts: &mut [HostView], now: Timestamp) {
         for host in hosts.iter_mut().filter(|host| host.switchable()) {
-            let hours = outlook.hours(host);
-            host.next_switch = next_switch(&host.state, &hours, self.status.at, outlook.end());
-            host.next_reason = next_reason(host, &hours, self.status.at);
+            let hours = self.hours(host);
+            host.next_switch = next_switch(&host.state, &hours, now, self.end());
+            host.next_reason = next_reason(host, &hours, now);
         }
     }
 }

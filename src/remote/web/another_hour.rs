@@ -15,7 +15,9 @@ use maud::{Markup, html};
 use serde::Deserialize;
 use spot_messages::{Text, advice};
 use spot_planner::ledger::Wants;
-use spot_planner::status::{HostView, ModeCode, ServiceTrouble, StateCode, Status, escaped};
+use spot_planner::status::{
+    HostView, ModeCode, NextSwitch, ServiceTrouble, StateCode, Status, escaped,
+};
 use spot_service::{Command, CommandReply, LinkKey};
 
 use super::auth::is_same_origin;
@@ -103,8 +105,15 @@ fn goes_off_soon(status: &Status, host: &HostView) -> Option<Timestamp> {
     if !is_managed || host.state != StateCode::On {
         return None;
     }
+    let soon = status.at + OFFERED_BEFORE_SLEEP;
+    // Another reason, such as the quorum, may follow the present ones.
+    let stays_on = match host.next_switch {
+        Some(NextSwitch::Off { at, .. }) => soon < at,
+        Some(NextSwitch::StaysOn) => true,
+        _ => false,
+    };
     let end = host.reasons_end()?;
-    (end <= status.at + OFFERED_BEFORE_SLEEP).then_some(end)
+    (end <= soon && !stays_on).then_some(end)
 }
 
 /// The button of a card, for a user who is logged in.
@@ -176,5 +185,33 @@ async fn press_button(
     match accepted(&ctx, actions::submit(&web, command, &session.by).await) {
         Ok(_) => Redirect::to(&format!("{}?{PRESSED}", host_path(&host.name))).into_response(),
         Err(refused) => *refused,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_hour_is_offered_for_a_host_that_stays_on_after_its_reasons_end() {
+        let at = |minutes| Timestamp::UNIX_EPOCH + Duration::from_mins(minutes);
+        let mut status = Status::blank(at(0));
+        status.mode = ModeCode::Act;
+        let mut host: HostView = serde_json::from_value(serde_json::json!({
+            "name": "host2", "node": "host2", "tier": "medium", "state": "awake",
+            "desired": "awake", "since": null, "holds": [], "lease": null, "guests": [],
+            "reasons": [{ "code": "window", "sentence": "schedule day", "until": at(20) }],
+            "frozen": false, "emptying": false, "proving": false, "proven": true,
+            "answering": null, "ready": null, "wake": null, "ahead": null
+        }))
+        .expect("a host");
+        for (next_switch, expected) in [
+            (NextSwitch::Off { at: at(20), certain: true }, Some(at(20))),
+            (NextSwitch::Off { at: at(300), certain: true }, None),
+            (NextSwitch::StaysOn, None),
+        ] {
+            host.next_switch = Some(next_switch);
+            assert_eq!(goes_off_soon(&status, &host), expected, "{:?}", host.next_switch);
+        }
     }
 }

@@ -4,23 +4,24 @@ use jiff::Timestamp;
 use maud::{Markup, html};
 use spot_messages::{BlockCode, ReasonCode};
 use spot_planner::ledger::Wants;
+use spot_planner::status::week::DAYS;
 use spot_planner::status::{
-    BlockView, HostView, ModeCode, NextSwitch, ReasonView, StateCode, WindowView, escaped,
+    BlockView, HostView, ModeCode, NextSwitch, ReasonView, StateCode, escaped,
 };
 
 use super::page::{PageContext, host_path};
 use super::{another_hour, buttons, host_controls};
 
 /// The card of the overview; the host's page has the rest.
-pub(super) fn card(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
+pub(super) fn card(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let body = html! {
         @if let Some(fault) = ctx.fault(host) { p.fault { (ctx.sentence(&fault)) } }
-        p.why { (why(ctx, host, windows)) }
+        p.why { (why(ctx, host)) }
     };
     framed(ctx, host, &body)
 }
 
-/// The name, the state and the main button of a host, with `body` below them.
+/// The name, the state and the main buttons of a host, with `body` below them.
 pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> Markup {
     let name = escaped(host.name.as_str());
     let status = ctx.status();
@@ -40,7 +41,7 @@ pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> M
                 }
             }
             div.lines { (body) (another_hour::button(ctx, host)) }
-            div.switches { (host_controls::main_button(ctx, host)) (host_controls::keep_on(ctx, host)) }
+            div.switches { (host_controls::main_buttons(ctx, host)) }
         }
     }
 }
@@ -51,8 +52,8 @@ pub(super) fn is_hint(hold: &BlockView) -> bool {
 }
 
 /// The main reason of a host that is on. For one that is off: what keeps it from waking, or its
-/// pause, or its next window.
-fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
+/// pause, or its next wake.
+fn why(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     // The card shows the host's fault above this line, so it is not repeated here.
     let fault = ctx.fault(host);
     if let Some(main) = host.kept_on_by()
@@ -66,14 +67,8 @@ fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup
     if let Some(down) = buttons::turning_off(ctx.status(), host) {
         return ctx.sentence(&down.sentence);
     }
-    let first = host.reasons.first();
-    let wakes_at = host.ahead.as_ref().map(|ahead| ahead.wakes_at);
-    match (next_window(ctx, host, windows), first) {
+    match (forecast(ctx, host), host.reasons.first()) {
         (Some(next), _) if is_off_by_schedule(host) => next,
-        // The pause ends with the next wake, so its own end would only repeat that time.
-        (Some(next), Some(pause)) if wakes_at.is_some() && pause.until == wakes_at => {
-            html! { (ctx.sentence(&pause.sentence)) " " span.dim { (next) } }
-        }
         (_, Some(first)) => reason_with_forecast(ctx, host, first),
         (next, None) => next.unwrap_or_default(),
     }
@@ -114,26 +109,26 @@ pub(super) fn reason(ctx: &PageContext<'_>, reason: &ReasonView) -> Markup {
 
 fn reason_sentence(ctx: &PageContext<'_>, reason: &ReasonView) -> Markup {
     html! {
-        // The sentence of a window is only the name of its policy.
+        // The sentence of a window is only the name of its schedule.
         @if reason.code == ReasonCode::Window {
-            "Scheduled by " (ctx.words(&reason.sentence)) "."
+            "Needed for the " (ctx.words(&reason.sentence)) "."
         } @else { (ctx.sentence(&reason.sentence)) }
     }
 }
 
-/// A reason, and when the host really turns off. Without a forecast it has its own end instead.
+/// A reason, and when the host really turns off or on. Without a forecast it has its own end.
 fn reason_with_forecast(ctx: &PageContext<'_>, host: &HostView, main: &ReasonView) -> Markup {
-    match power_off_forecast(ctx, host) {
-        Some(power_off) => html! { (reason_sentence(ctx, main)) " " span.dim { (power_off) } },
+    match forecast(ctx, host) {
+        Some(next) => html! { (reason_sentence(ctx, main)) " " span.dim { (next) } },
         None => reason(ctx, main),
     }
 }
 
-/// When a host that is on will turn off, as far as the forecast knows.
-pub(super) fn power_off_forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup> {
-    let (turns, stays) = match ctx.status().mode {
-        ModeCode::Act => ("Turns", "Stays"),
-        _ => ("Would turn", "Would stay"),
+/// When the host will next turn off or on, as far as the forecast knows.
+pub(super) fn forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup> {
+    let (turns, stays, next) = match ctx.status().mode {
+        ModeCode::Act => ("Turns", "Stays", "Next"),
+        _ => ("Would turn", "Would stay", "Would next be"),
     };
     Some(match host.next_switch.as_ref()? {
         NextSwitch::Off { at, certain: true } => html! { (turns) " off at " (ctx.when(*at)) "." },
@@ -142,37 +137,15 @@ pub(super) fn power_off_forecast(ctx: &PageContext<'_>, host: &HostView) -> Opti
         }
         NextSwitch::StaysOn => html! {
             (stays) " on all week"
-            @if let Some(next) = &host.next_reason { ": " (ctx.words(&next.sentence)) }
+            @if let Some(later) = &host.next_reason { " (" (ctx.words(&later.sentence)) ")" }
             "."
         },
-        NextSwitch::On { .. } | NextSwitch::StaysOff => return None,
-    })
-}
-
-/// The next window, if the host is not already meant to be on. A wake is promised only if one is
-/// planned, because quiet hours, a signal or a dry run may keep the host off.
-fn next_window(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Option<Markup> {
-    let now = ctx.status().at;
-    if host.desired == Some(Wants::On) {
-        return None;
-    }
-    let next = windows
-        .iter()
-        .find(|window| window.host == host.name && window.opens > now && !window.paused)?;
-    let (wakes, name_prefix) = if ctx.published.upkeep.contains(next) {
-        (Some(next.opens), "")
-    } else {
-        let ahead = host.ahead.as_ref().filter(|ahead| ahead.serves_at == next.opens);
-        let name_prefix = if host.booked == Some(next.opens) { "the " } else { "policy " };
-        (ahead.map(|ahead| ahead.wakes_at.max(now)), name_prefix)
-    };
-    Some(html! {
-        @if ctx.status().mode == ModeCode::Act && let Some(wakes) = wakes {
-            "Turns on at " (ctx.when(wakes))
-            @if wakes < next.opens { " to be ready by " (ctx.when(next.opens)) }
-        } @else {
-            "Next window at " (ctx.when(next.opens))
-        }
-        " for " (name_prefix) (ctx.localise(&next.named())) "."
+        // A host that is lost, or has yet to turn off, is promised no wake.
+        _ if !matches!(host.state, StateCode::Off | StateCode::ShuttingDown) => return None,
+        NextSwitch::On { at, certain, because } => html! {
+            @if *certain { (next) } @else { "May be" }
+            " on at " (ctx.when(*at)) " (" (ctx.words(because)) ")."
+        },
+        NextSwitch::StaysOff => html! { "No wake is planned in the next " (DAYS) " days." },
     })
 }

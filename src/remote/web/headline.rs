@@ -2,13 +2,12 @@
 //! one sentence. Below it stand the next change and the other open problems.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use jiff::Timestamp;
 use maud::{Markup, html};
 use spot_messages::{BlockCode, list, phrase};
 use spot_planner::status::week::Outlook;
-use spot_planner::status::{HostView, ModeCode, Problem, Published, StateCode, Status, escaped};
+use spot_planner::status::{HostView, ModeCode, Problem, StateCode, Status, escaped};
 
 use super::buttons::turning_off;
 use super::page::PageContext;
@@ -16,8 +15,6 @@ use super::{guests, problem_titles, problems};
 
 /// More hosts than this are counted instead of named. It also limits the faults below the title.
 const NAMED_AT_MOST: usize = 3;
-/// The next change is looked for within so many days.
-const DAYS_AHEAD: u32 = 7;
 
 /// States that take precedence over all others.
 const PRESSING: [StateCode; 3] = [StateCode::Lost, StateCode::Starting, StateCode::ShuttingDown];
@@ -47,7 +44,7 @@ fn lead<'s>(status: &'s Status, unlisted: &mut Vec<String>) -> Lead<'s> {
     }
 }
 
-pub(super) fn headline(ctx: &PageContext<'_>) -> Markup {
+pub(super) fn headline(ctx: &PageContext<'_>, next: Option<NextChange>) -> Markup {
     let status = ctx.status();
     let mut unlisted = ctx.unlisted_faults();
     let lead = lead(status, &mut unlisted);
@@ -80,7 +77,7 @@ pub(super) fn headline(ctx: &PageContext<'_>) -> Markup {
                     1 => "1 action is blocked. ",
                     many => { (many) " actions are blocked. " }
                 }
-                @if let Some(change) = next_change(&ctx.published) {
+                @if let Some(change) = next {
                     "Next: " (change.description) " at " (ctx.when(change.at)) "."
                 }
             }
@@ -139,30 +136,27 @@ fn names_or_count(hosts: &[&HostView]) -> String {
     if names.len() <= NAMED_AT_MOST { list(names) } else { format!("{} hosts", names.len()) }
 }
 
-/// The next time at which hosts are ready or go off.
+/// The next time at which hosts are on or off.
 pub(super) struct NextChange {
     pub at: Timestamp,
-    /// `host2 and host3 ready`
+    /// `host2 and host3 on`
     pub description: String,
 }
 
 /// The next change that depends only on the time. It is read from the same hours as `/week` shows.
-pub(super) fn next_change(published: &Published) -> Option<NextChange> {
-    let status = &published.status;
-    let outlook = Outlook::of(published, DAYS_AHEAD)?;
-    let horizon = status.at + Duration::from_hours(24) * DAYS_AHEAD;
+pub(super) fn next_change(status: &Status, outlook: &Outlook<'_>) -> Option<NextChange> {
     // The hosts that change at each time, by whether they are on afterwards.
     let mut ahead: BTreeMap<(Timestamp, bool), Vec<&HostView>> = BTreeMap::new();
     for host in
         status.hosts.iter().filter(|host| host.switchable() && host.state != StateCode::Lost)
     {
         let change = outlook.hours(host).next_change(status.at);
-        if let Some(change) = change.filter(|(at, is_on)| *is_on || *at < horizon) {
+        if let Some(change) = change.filter(|(at, is_on)| *is_on || *at < outlook.end()) {
             ahead.entry(change).or_default().push(host);
         }
     }
     let ((at, on), hosts) = ahead.pop_first()?;
     let would = if status.mode == ModeCode::Act { "" } else { " would be" };
-    let state = if on { "ready" } else { "off" };
+    let state = if on { "on" } else { "off" };
     Some(NextChange { at, description: format!("{}{would} {state}", names_or_count(&hosts)) })
 }

@@ -9,7 +9,8 @@ use spot_model::{HostName, Tier};
 use spot_planner::ledger::Wants;
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{
-    BlockView, ClusterHistory, HostView, QuietView, Usage, WhyView, WindowView, escaped,
+    BlockView, ClusterHistory, HostView, NextSwitch, QuietView, StateCode, Usage, WhyView,
+    WindowView, escaped,
 };
 use spot_service::HistorySearch;
 
@@ -41,7 +42,7 @@ pub(super) async fn page(
         return refusal(
             StatusCode::NOT_FOUND,
             &format!("No host is named {name}."),
-            "No policy names it, and the cluster does not list it.",
+            "It is neither in the policy nor in the cluster.",
         );
     };
     ctx.published.add_forecast(std::slice::from_mut(&mut why.host));
@@ -97,7 +98,7 @@ fn cluster_blocks_and_facts(ctx: &PageContext<'_>, why: &WhyView) -> Markup {
     }
 }
 
-/// What is wrong, what is under way, the reasons, the blocks, the load, and last the hints.
+/// What is wrong, the forecast, the reasons, what is in progress, and then the rest.
 fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Markup {
     let (faults, others): (Vec<&BlockView>, Vec<&BlockView>) =
         host.holds.iter().partition(|hold| ctx.is_fault(hold));
@@ -115,13 +116,13 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
             p.fault { (ctx.sentence(&fault)) }
         }
         (listed(&faults))
+        @if let Some(next) = card::forecast(ctx, host) { p { strong { (next) } } }
         div.why {
             @for reason in &host.reasons {
                 p { (card::reason(ctx, reason)) }
                 @if is_worth_showing(ctx, host, &reason.remedy) { div.small { (ctx.remedy(&reason.remedy)) } }
             }
         }
-        @if let Some(power_off) = card::power_off_forecast(ctx, host) { p { strong { (power_off) } } }
         (shell_advice(ctx, host))
         (host_controls::commands(ctx, host))
         @if !open.is_empty() {
@@ -211,7 +212,11 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
         Some(Tier::Low) => "Low: always on",
         Some(Tier::Medium) => "Medium",
         Some(Tier::High) => "High",
-        None => "None: no policy names it",
+        None => "None: it is not in the policy",
+    };
+    let is_on_card = |window: &WindowView| {
+        matches!(host.next_switch, Some(NextSwitch::On { at, .. }) if at == window.opens)
+            && host.state == StateCode::Off
     };
     html! { dl {
         @if let Some(node) = &host.node { (row("PVE node", html! { (escaped(node)) })) }
@@ -223,7 +228,7 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
                 }
             }))
         }
-        @if let Some(at) = host.answering { (row("API answers since", ctx.when(at))) }
+        @if let Some(at) = host.answering { (row("API reachable since", ctx.when(at))) }
         @if let Some(at) = host.ready { (row("Ready since", ctx.when(at))) }
         // The reasons above name the leases that count now.
         @for lease in host.leases.iter().filter(|lease| host.desired != Some(lease.wants)) {
@@ -237,7 +242,7 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
                 },
             ))
         }
-        @if let Some(next) = next {
+        @if let Some(next) = next && !is_on_card(next) {
             (row("Next window", html! {
                 (ctx.localise(&next.named())) ", " (ctx.when(next.opens))
                 @if let Some(closes) = next.closes { " to " (ctx.when(closes)) }

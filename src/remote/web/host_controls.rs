@@ -8,37 +8,30 @@ use super::bookings;
 use super::buttons::{HostAction, address};
 use super::page::PageContext;
 
-/// The main button of a host, or why it has none. Without a login it leads to the login first.
-pub(super) fn main_button(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+/// The buttons on the card of a host, or why it has none. Without a login they lead to the login.
+pub(super) fn main_buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    let actions = main_actions(ctx, host);
     html! {
-        @if ctx.offers_actions() && let Some(action) = HostAction::primary(ctx.status(), host) {
+        @for (action, class) in actions.iter().zip(["switch", "keep"]) {
             @let (title, meaning) = action.label_and_description(host);
-            a.button.switch href=(address(action, host)) data-want=(action.url_name()) title=(meaning) {
-                (title) span.unseen { " " (escaped(host.name.as_str())) }
-            }
-        } @else if host.tier.is_none() {
-            // An always-on host needs no such label: the reason on its card says so already.
-            span.fixed { "Not managed" }
-        }
-    }
-}
-
-/// The second button of a host that is on and could otherwise turn off.
-pub(super) fn keep_on(ctx: &PageContext<'_>, host: &HostView) -> Markup {
-    html! {
-        @if offers_keep_on(ctx, host) {
-            @let (title, meaning) = HostAction::Up.label_and_description(host);
-            a.button.keep href=(address(HostAction::Up, host)) title=(meaning) {
+            a class={ "button " (class) } href=(address(*action, host)) title=(meaning) {
                 (title) span.unseen { " " (escaped(host.name.as_str())) }
             }
         }
+        // An always-on host needs no such label: the reason on its card says so already.
+        @if actions.is_empty() && host.tier.is_none() { span.fixed { "Not managed" } }
     }
 }
 
-fn offers_keep_on(ctx: &PageContext<'_>, host: &HostView) -> bool {
-    ctx.offers_actions()
-        && host.state == StateCode::On
-        && HostAction::primary(ctx.status(), host) == Some(HostAction::Down)
+/// The primary action, and then "Keep on" for a host that is on and can be turned off.
+fn main_actions(ctx: &PageContext<'_>, host: &HostView) -> Vec<HostAction> {
+    match HostAction::primary(ctx.status(), host) {
+        _ if !ctx.offers_actions() => Vec::new(),
+        Some(HostAction::Down) if host.state == StateCode::On => {
+            vec![HostAction::Down, HostAction::Up]
+        }
+        primary => Vec::from_iter(primary),
+    }
 }
 
 /// The commands for a host that are under way, late, refused or cancelled.
@@ -78,17 +71,14 @@ pub(super) fn commands(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     }
 }
 
-/// The actions on a host beside its main button, with descriptions.
+/// The actions on a host beside its main buttons, with descriptions.
 pub(super) fn more_actions(ctx: &PageContext<'_>, host: &HostView) -> Markup {
-    let main = HostAction::primary(ctx.status(), host);
+    let main = main_actions(ctx, host);
     let mut offered: Vec<HostAction> = Vec::new();
     if ctx.offers_actions() {
         offered.extend(
-            HostAction::all().filter(|action| action.applies_to(host) && Some(*action) != main),
+            HostAction::all().filter(|action| action.applies_to(host) && !main.contains(action)),
         );
-    }
-    if offers_keep_on(ctx, host) {
-        offered.retain(|action| *action != HostAction::Up);
     }
     let offers_bookings = ctx.offers_actions() && host.switchable();
     html! {

@@ -13,6 +13,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use serde_json::{Map, Value, json};
 use spot_messages::{list, phrase};
+use spot_planner::status::week::{DAYS, Outlook};
 use spot_planner::status::{HostView, ModeCode, Problem, StateCode, Status, VERSION, about};
 use spot_service::problems::{MonitorAnswer, host_fault, listed_fault, monitor_answer};
 use tokio::time::Instant;
@@ -56,7 +57,7 @@ impl HealthTracker {
         if let Some(age) = age
             && age > STALE_AFTER
         {
-            return Some(format!("spot has not looked at the cluster for {}", about(age)));
+            return Some(format!("spot has not polled the cluster for {}", about(age)));
         }
         status.quorate.is_none().then(|| phrase!(PAGE, "quorum/unseen"))
     }
@@ -137,7 +138,8 @@ async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Res
     let faults = web.0.health.all_faults(status);
     let sentence = faults.first().cloned().unwrap_or_else(|| headline::state_sentence(status));
     let count = |state| status.hosts.iter().filter(|host| host.state == state).count();
-    let next = headline::next_change(&ctx.published);
+    let outlook = Outlook::of(&ctx.published, DAYS);
+    let next = outlook.and_then(|outlook| headline::next_change(status, &outlook));
     let next_text = next
         .as_ref()
         .map(|NextChange { at, description }| ctx.localise(&format!("{description} at {at:.0}")));

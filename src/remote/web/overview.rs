@@ -9,13 +9,12 @@ use axum::response::Response;
 use maud::{Markup, html};
 use spot_messages::problems::Flag;
 use spot_messages::{BlockCode, list};
-use spot_planner::status::week::DAYS;
+use spot_planner::status::week::{DAYS, Outlook};
 use spot_planner::status::{
-    Agenda, HereCode, PeriodSavings, Savings, ServiceTrouble, StateCode, Status, VotesView,
-    WindowView, about, escaped,
+    HereCode, PeriodSavings, Savings, ServiceTrouble, StateCode, Status, VotesView, about, escaped,
 };
 
-use super::headline::headline;
+use super::headline::{headline, next_change};
 use super::page::{CARDS, PageContext, percent};
 use super::{Web, card, guests, login, now};
 
@@ -35,18 +34,21 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
         Ok(past) => (past, None),
         Err(trouble) => (Default::default(), Some(trouble)),
     };
-    let windows = windows(&ctx);
     let mut hosts = ctx.status().hosts.clone();
-    ctx.published.add_forecast(&mut hosts);
+    let outlook = Outlook::of(&ctx.published, DAYS);
+    if let Some(outlook) = &outlook {
+        outlook.add_next_switches(&mut hosts, ctx.status().at);
+    }
+    let next = outlook.and_then(|outlook| next_change(ctx.status(), &outlook));
     let body = html! {
-        (headline(&ctx))
+        (headline(&ctx, next))
         (alarms(&ctx, trouble.as_ref()))
         (warnings(&ctx))
         section id="hosts" data-live aria-labelledby="hosts-title" {
             h2.unseen id="hosts-title" { "Hosts" }
-            @if hosts.is_empty() { p.card.empty { "No hosts yet: spot has not seen the cluster, and no policy names a host." } } @else {
+            @if hosts.is_empty() { p.card.empty { "No hosts yet: spot has not seen the cluster, and the policy names no host." } } @else {
                 div.hosts.many[hosts.len() > CARDS] {
-                    @for shown in &hosts { (card::card(&ctx, shown, &windows)) }
+                    @for shown in &hosts { (card::card(&ctx, shown)) }
                 }
             }
         }
@@ -58,18 +60,6 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
         (footer(&ctx))
     };
     ctx.draw("Overview", "/", &body)
-}
-
-/// All windows of a week back and ahead, by the current policy.
-pub(super) fn windows(ctx: &PageContext<'_>) -> Vec<WindowView> {
-    let Some(policy) = &ctx.published.policy else { return Vec::new() };
-    let at = ctx.status().at;
-    let from = at.checked_sub(Duration::from_hours(24) * DAYS).unwrap_or(at);
-    Agenda::of(policy, &ctx.published.backups, None, from, 2 * DAYS)
-        .with_booked(&ctx.status().booked)
-        .with_booked(&ctx.published.upkeep)
-        .with_hours(&ctx.published)
-        .windows
 }
 
 /// Faults that stop everything, shown above the hosts. `unread` is why the journal could not be
@@ -100,14 +90,14 @@ fn warnings(ctx: &PageContext<'_>) -> Markup {
         div.notes id="notes" data-live {
             @if let Some(refused) = &status.policy.refused && !status.has_problem(BlockCode::PolicyRefused) {
                 p.note.bad {
-                    strong { "The newest policy is invalid; the one before stays in force." " " }
+                    strong { "The newest policy is invalid; spot keeps using the previous one." " " }
                     (ctx.sentence(refused))
                 }
             }
             @if let Some(unreached) = &status.policy.unreached && !status.has_problem(BlockCode::PolicyUnreached) {
                 p.note.warn {
-                    strong { "The policy repository does not answer; the last policy stays in \
-                              force." " " }
+                    strong { "The policy repository cannot be reached; spot keeps using the last \
+                              policy." " " }
                     (ctx.sentence(unreached))
                 }
             }
@@ -229,7 +219,7 @@ fn quorum(ctx: &PageContext<'_>) -> Markup {
         return html! {
             div.tile {
                 span.figure.word.bad-text[bad] { (word) }
-                span.label { "The votes are not known." }
+                span.label { "The votes are unknown." }
                 (quorum_details(ctx))
             }
         };
@@ -298,10 +288,10 @@ fn footer(ctx: &PageContext<'_>) -> Markup {
                     span { "Policy " code { (escaped(&commit.chars().take(12).collect::<String>())) }
                         @if let Some(subject) = &status.policy.subject { " " (escaped(subject)) }
                         @if let Some(author) = &status.policy.author { " by " (escaped(author)) }
-                        @if let Some(taken) = status.policy.taken { ", in force since " (ctx.when(taken)) }
-                        @else if let Some(age) = age { ", in force for " (age) } }
+                        @if let Some(taken) = status.policy.taken { ", active since " (ctx.when(taken)) }
+                        @else if let Some(age) = age { ", active for " (age) } }
                 },
-                None => span { "No policy is in force" }
+                None => span { "No policy is loaded" }
             }
             span { "Updated " time datetime=(status.at.to_string()) { (ctx.local.stamp(status.at)) }
                 " " (ctx.local.at(status.at).strftime("%Z").to_string()) }

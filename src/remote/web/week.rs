@@ -17,10 +17,10 @@ use spot_planner::status::{BookingView, ClusterHistory, HostView, escaped};
 use super::chart::{Chart, code};
 use super::page::{PageContext, encoded, host_path};
 use super::prose::with_capital;
-use super::{Web, bookings, energy, login, overview, windows};
+use super::{Web, bookings, energy, login, windows};
 
 const GAPS_NOTE: &str =
-    "The dotted time is not known. Without a bar, the host was off or spot was not running.";
+    "Dotted hours are unknown. Where there is no bar, the host was off or spot was not running.";
 
 pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response {
     if !web.may_read(&headers) {
@@ -48,7 +48,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
             (legend(&coming_chart, &week))
         }
         (bookings::list(&ctx, None))
-        (windows::coming(&ctx, &overview::windows(&ctx), past.backup))
+        (windows::coming(&ctx, past.backup))
         section.card id="past" data-live aria-labelledby="past-title" {
             h2 id="past-title" { "The past week" }
             @if let Some(trouble) = &unread {
@@ -182,7 +182,7 @@ fn legend(chart: &Chart<'_>, week: &Week) -> Markup {
     html! {
         ul.legend {
             li { span.key.off {} "Off" }
-            @if chart.begins_unknown() { li { span.key.unknown {} "Not known" } }
+            @if chart.begins_unknown() { li { span.key.unknown {} "Unknown" } }
             @if has_booked { li { span.key.booked {} "Booked off" } }
             @if has_open { li { span.key.open data-on="schedule" {} "Pale: may be on, end unknown" } }
             li { span.key.now {} "Now" }

@@ -8,7 +8,8 @@ use jiff::civil::Date;
 use maud::{Markup, html};
 use spot_messages::list;
 use spot_planner::ledger::Wants;
-use spot_planner::status::{WindowView, escaped};
+use spot_planner::status::week::DAYS;
+use spot_planner::status::{Agenda, WindowView, escaped};
 
 use super::bookings;
 use super::buttons::start_anyway;
@@ -19,15 +20,12 @@ const VISIBLE: usize = 14;
 /// The most windows, including the folded ones.
 const LISTED: usize = 200;
 
-/// The card "Next windows": those of `windows` that are neither over nor bookings, by day, and then
+/// The card "Next windows": the windows that have not ended and are no bookings, by day, and then
 /// the doors. `backup` is how long past backups took; a window for a backup has no end of its own,
 /// so its Skip button needs that estimate.
-pub(super) fn coming(
-    ctx: &PageContext<'_>,
-    windows: &[WindowView],
-    backup: Option<Duration>,
-) -> Markup {
+pub(super) fn coming(ctx: &PageContext<'_>, backup: Option<Duration>) -> Markup {
     let status = ctx.status();
+    let windows = all(ctx);
     let is_booking = |window: &WindowView| {
         status
             .booked
@@ -45,7 +43,7 @@ pub(super) fn coming(
     html! {
         section.card id="coming" data-live aria-labelledby="coming-title" {
             h2 id="coming-title" { "Next windows" }
-            @if coming.is_empty() { p.empty { "No policy has a window in the next 7 days." } } @else {
+            @if coming.is_empty() { p.empty { "Nothing is scheduled in the next 7 days." } } @else {
                 (by_day(ctx, first, backup))
                 @if !later.is_empty() {
                     details.more id="later-windows" {
@@ -67,6 +65,18 @@ pub(super) fn coming(
             }
         }
     }
+}
+
+/// All windows of a week back and ahead, by the current policy.
+fn all(ctx: &PageContext<'_>) -> Vec<WindowView> {
+    let Some(policy) = &ctx.published.policy else { return Vec::new() };
+    let at = ctx.status().at;
+    let from = at.checked_sub(Duration::from_hours(24) * DAYS).unwrap_or(at);
+    Agenda::of(policy, &ctx.published.backups, None, from, 2 * DAYS)
+        .with_booked(&ctx.status().booked)
+        .with_booked(&ctx.published.upkeep)
+        .with_hours(&ctx.published)
+        .windows
 }
 
 /// A window that is open belongs to today.

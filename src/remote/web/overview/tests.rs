@@ -116,7 +116,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
             "host2",
             "waking",
             &json!({
-            "reasons": reason("window", "policy office-hours", Some("2026-11-23T17:00:00Z")),
+            "reasons": reason("window", "schedule office-hours", Some("2026-11-23T17:00:00Z")),
             "wake": { "since": "2026-11-23T09:59:00Z", "volleys": 2, "last_volley": null,
                 "until": "2026-11-23T10:09:00Z", "usual_seconds": 90 } }),
         ),
@@ -173,9 +173,9 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
             "4 of 5 votes, 3 needed · 1 to spare",
             "host1 on since 09:00",
             "It is always on (tier low).",
-            "Scheduled by policy office-hours. Until 18:00",
+            "Needed for the schedule office-hours. Until 18:00",
             "Starting for 60 s; usually ready after 90 s.",
-            "✓ 2 wake-up packets sent ○ API answers ○ Ready",
+            "✓ 2 wake-up packets sent ○ API responds ○ Ready",
             "3 of 7 guests moved or stopped",
             "guest 201: 2.1 of 8.5 GB, 118 MB/s",
             "host3 may sleep, but it came up only just now. Until 11:10",
@@ -228,7 +228,7 @@ fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
     let failed = "host3 did not come up after 3 tries";
     let holds =
         [hold("unproven", Some("host3"), "a hint"), hold("wake_failing", Some("host3"), failed)];
-    let reasons = json!([{ "code": "window", "sentence": "policy evenings", "until": null }]);
+    let reasons = json!([{ "code": "window", "sentence": "schedule evenings", "until": null }]);
     let mut published = blank();
     published.status.hosts = vec![
         host("host1", "awake", &json!({ "tier": "low" })),
@@ -249,7 +249,7 @@ fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
     assert_eq!(cards.iter().map(red).collect::<Vec<_>>(), [false, false, true], "{page}");
     says(
         &read(cards[2]),
-        &[&format!("host3 off since 09:00 {failed}. Scheduled by policy evenings")],
+        &[&format!("host3 off since 09:00 {failed}. Needed for the schedule evenings")],
     );
 }
 
@@ -367,13 +367,13 @@ fn page_of_host3(published: Published, past: ClusterHistory) -> String {
 #[test]
 fn the_end_of_a_reason_is_not_called_the_end_of_the_time_on() {
     let reasons = json!({ "reasons": [
-        { "code": "window", "sentence": "policy day", "until": "2026-11-23T12:00:00Z" },
+        { "code": "window", "sentence": "schedule day", "until": "2026-11-23T12:00:00Z" },
         { "code": "lease_awake", "sentence": "it was requested", "until": "2026-11-23T17:00:00Z" },
     ] });
     let mut published = blank();
     published.status.hosts = vec![host("host3", "awake", &reasons)];
     let text = read(&page_of_host3(published, ClusterHistory::default()));
-    says(&text, &["policy day. Until 13:00", "It was requested. Until 18:00"]);
+    says(&text, &["schedule day. Until 13:00", "It was requested. Until 18:00"]);
 }
 
 #[test]
@@ -407,8 +407,8 @@ fn the_page_of_a_host_tells_its_coming_and_past_hours_in_words() {
         &read(&String::from_iter(lists)),
         &[
             "Today 09:00 – 11:00: it was requested by anna.",
-            "Tue 18:00 – 22:00: policy evenings.",
-            "Asked for 2.0 h",
+            "Tue 18:00 – 22:00: schedule evenings.",
+            "Requested 2.0 h",
         ],
     );
     says(&read(&page), &["Quiet hours Today 22:00 – Tue 07:00"]);
@@ -432,14 +432,9 @@ policies: [{ name: day, hosts: [host2], run: [{ from: '08:00', to: '18:00' }] }]
     let mut at_night = published.clone();
     at_night.status.at = at("2026-11-23T02:00:00Z");
     at_night.status.hosts = vec![host("host2", "resting", &json!({ "desired": "rest" }))];
-    says(&page(&at_night), &["Next: host2 ready at 08:00"]);
-    // Its card promises a wake only if one is planned.
-    says(&page(&at_night), &["Next window at"]);
-    let ahead = json!({ "host": "host2", "policy": "day", "wakes_at": "2026-11-23T06:55:00Z",
-        "serves_at": "2026-11-23T07:00:00Z", "boot_seconds": 300, "guests": 0, "move_seconds": 0,
-        "late_seconds": 0, "sentence": "" });
-    at_night.status.hosts[0].ahead = serde_json::from_value(ahead).expect("a wake");
-    says(&page(&at_night), &["Turns on at 07:55"]);
+    says(&page(&at_night), &["Next: host2 on at 08:00", "Next on at 08:00 (schedule day)."]);
+    at_night.status.hosts[0].state = StateCode::Lost;
+    assert!(!page(&at_night).contains("on at 08:00"), "{}", page(&at_night));
 
     let night =
         json!([{ "host": "host2", "guests": [201], "sentence": "it stays on", "remedy": "" }]);
