@@ -147,7 +147,7 @@ pub enum FeedEvent {
 #[derive(Debug, thiserror::Error)]
 pub enum ControlError {
     /// There is no socket, or no process listens on it: the service is not running.
-    #[error("no service answers at {path}")]
+    #[error("no service is listening at {path}")]
     NotRunning {
         path: String,
         #[source]
@@ -162,11 +162,11 @@ pub enum ControlError {
     },
     #[error("the service closed the connection")]
     Closed,
-    #[error("the service did not answer in time")]
+    #[error("the service did not respond in time")]
     TimedOut,
     #[error("talking to the service")]
     Broken(#[source] std::io::Error),
-    #[error("the service answered something this version does not understand: {0}")]
+    #[error("the service sent a response that this version does not understand: {0}")]
     Unexpected(String),
     /// The service refused the request and gave a reason.
     #[error("{}", .0.sentence)]

@@ -283,7 +283,7 @@ async fn deliver(
 async fn send_in_time(provider: &Provider, notice: &Notice) -> Result<(), SendError> {
     match tokio::time::timeout(SEND_TIMEOUT, provider.send(notice)).await {
         Ok(sent) => sent,
-        Err(_elapsed) => Err(SendError::Temporary("it does not answer".into())),
+        Err(_elapsed) => Err(SendError::Temporary("it does not respond".into())),
     }
 }
 

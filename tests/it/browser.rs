@@ -538,7 +538,7 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
         browser.goto(&home.url("/week")).await;
         browser.until("document.getElementById('coming').innerText.includes('home.yaml')").await;
         browser.click("#coming a.button").await;
-        says("skips the window of policy evenings").await;
+        says("skips the schedule evenings").await;
         browser.click("button.primary").await;
         skipped(1).await;
         let bars = "document.querySelector('#ahead svg[aria-label^=host3]').ariaLabel";
@@ -547,9 +547,9 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
         browser.click("#ahead a[href^='/ask/book-off/host3']").await;
         says("This books host3 to be off").await;
         enter("from", "2026-11-20T00:00").await;
-        says("The beginning is in the past").await;
+        says("The start is in the past").await;
         enter("from", "2026-11-26T00:00").await;
-        says("The end is not after the beginning").await;
+        says("The end is not after the start").await;
         enter("until", "2026-11-28T00:00").await;
         says("skips 2 windows").await;
         browser.click("button.primary").await;
@@ -570,7 +570,7 @@ fn turning_off_takes_a_date_and_warns_of_a_needed_vote() {
         browser.log_in(&home).await;
         browser.until("document.body.innerText.includes('2 of 3 votes')").await;
         browser.goto(&home.url("/ask/down/host2?hours=4")).await;
-        browser.loads("You can still confirm").await;
+        browser.loads("Turn off when possible").await;
         browser.until("document.getElementById('stays-on').innerText.includes('vote')").await;
         browser.script("document.getElementById('until').value = '2026-12-07'").await;
         // The first press only shows what happens until then.

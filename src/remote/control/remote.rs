@@ -96,7 +96,7 @@ impl RemoteService {
         let not_from_spot = || {
             refused(
                 format!(
-                    "{url} answers with {status}, but the response does not come from spot's API"
+                    "{url} responds with {status}, but the response does not come from spot's API"
                 ),
                 "check SPOT_URL, a proxy in front of the web UI, and that the service is not an \
                  older version",

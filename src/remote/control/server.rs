@@ -71,13 +71,13 @@ pub fn bind(path: &Path) -> Result<UnixListener, ServiceTrouble> {
     if let Ok(existing) = std::fs::symlink_metadata(path) {
         if !existing.file_type().is_socket() {
             return Err(trouble((
-                format!("{} is in the way: it is not a socket", path.display()),
+                format!("{} exists and is not a socket", path.display()),
                 "give another path as `socket:` in spot.yaml, or move that file away".to_owned(),
             )));
         }
         if std::os::unix::net::UnixStream::connect(path).is_ok() {
             return Err(trouble((
-                format!("another service answers at {}", path.display()),
+                format!("another service is listening at {}", path.display()),
                 "stop it first: systemctl stop spot".to_owned(),
             )));
         }

@@ -302,7 +302,7 @@ async fn a_full_queue_and_a_stopped_service_are_reported() {
 async fn a_stale_socket_is_replaced_and_one_in_use_is_not() {
     let fixture = fixture();
     let living = bind(&fixture.path).unwrap_err();
-    assert!(living.sentence.starts_with("another service answers at"), "{living:?}");
+    assert!(living.sentence.starts_with("another service is listening at"), "{living:?}");
 
     let folder = tempfile::tempdir().unwrap();
     let left = folder.path().join("left.sock");
@@ -311,7 +311,7 @@ async fn a_stale_socket_is_replaced_and_one_in_use_is_not() {
 
     let file = folder.path().join("notes.txt");
     std::fs::write(&file, "buy milk").unwrap();
-    assert!(bind(&file).unwrap_err().sentence.ends_with("is in the way: it is not a socket"));
+    assert!(bind(&file).unwrap_err().sentence.ends_with("exists and is not a socket"));
     assert!(bind(&folder.path().join("none/spot.sock")).is_err());
 }
 

@@ -76,7 +76,7 @@ impl LinkMaker {
         let why = match tokio::time::timeout(LINK_REPLY_TIMEOUT, answered).await {
             Ok(Some(CommandReply::Accepted { .. })) => return Some(key.link(&page_url)),
             Ok(Some(CommandReply::Refused { sentence, .. })) => sentence,
-            Ok(_) | Err(_) => "the service did not answer".to_owned(),
+            Ok(_) | Err(_) => "the service did not respond".to_owned(),
         };
         let warning =
             format!("a notification about {} is sent without its link: {why}", offer.host);

@@ -331,6 +331,6 @@ pub async fn send_test(
     };
     match tokio::time::timeout(super::SEND_TIMEOUT, provider.send(&notice)).await {
         Ok(sent) => sent.map_err(|why| why.to_string()),
-        Err(_elapsed) => Err("it does not answer".into()),
+        Err(_elapsed) => Err("it does not respond".into()),
     }
 }

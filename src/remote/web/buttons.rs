@@ -66,7 +66,7 @@ impl HostAction {
             HostAction::Up => advice!(PAGE, "up"),
             HostAction::Down => (
                 "Turn off".to_owned(),
-                "Its guests move, hibernate or stop by their rules, then it is powered off."
+                "Its guests are migrated, hibernated or shut down, and then it is powered off."
                     .to_owned(),
             ),
             HostAction::Drain => (

@@ -45,7 +45,7 @@ impl Chart<'_> {
                 @if self.begins_unknown() {
                     @let end = percent(self.position(self.known_since));
                     g.unknown {
-                        rect width=(end) height="100%" { title { "Not known" } }
+                        rect width=(end) height="100%" { title { "Unknown" } }
                         line x1="0" x2=(end) y1="50%" y2="50%" {}
                     }
                 }

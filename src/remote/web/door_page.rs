@@ -72,7 +72,7 @@ impl<'a> DoorPage<'a> {
                         // The address of this page may contain the door's token.
                         p { a href=(address) class="button primary" rel="noreferrer" { "Start anyway" } }
                     }
-                    @if reloads_after.is_some() { p.small { "This page reloads by itself." } }
+                    @if reloads_after.is_some() { p.small { "This page reloads automatically." } }
                     @if is_ready { p.small { "You can close this page." } }
                 } }
             }
@@ -82,12 +82,12 @@ impl<'a> DoorPage<'a> {
     fn wording(&self) -> Wording {
         let name = &self.name;
         let Some(door) = &self.outcome.view else {
-            let detail = "it has not looked at the cluster yet".into();
+            let detail = "it has not polled the cluster yet".into();
             return Wording { title: "waiting for spot".into(), detail };
         };
         let waiting = |detail: String| Wording { title: format!("waiting for {name}"), detail };
         if let Some(why) = &self.outcome.probe_failure {
-            return waiting(format!("it runs, but its service does not answer yet: {why}"));
+            return waiting(format!("it runs, but its service is not responding yet: {why}"));
         }
         match door.state {
             DoorState::Open => {

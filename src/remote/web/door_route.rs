@@ -64,7 +64,7 @@ pub(super) async fn handle(
     if is_ignored || may_be_ignored {
         let outcome = doors.current_state(&name).await;
         if is_ignored && outcome.view.as_ref().is_none_or(|door| door.state != DoorState::Open) {
-            let sentence = format!("{name} is off, and its door ignores this request\n");
+            let sentence = format!("{name} is off, and this request does not wake it\n");
             let uncached = [(header::CACHE_CONTROL, "no-store")];
             return (StatusCode::SERVICE_UNAVAILABLE, uncached, sentence).into_response();
         }

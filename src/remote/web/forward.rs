@@ -159,7 +159,7 @@ async fn pass(
         service = connect_when_open(doors, door, to) => service?,
         () = buffer_until_gone(&mut client, &mut early, HALF_CLOSED_PATIENCE, crowded) => {
             return if early.is_empty() { Ok(()) } else { Err("the client had closed its side, and \
-                the service behind the door did not answer in time".to_owned()) };
+                the service behind the door did not respond in time".to_owned()) };
         }
     };
     set_socket_options(&service);

@@ -100,7 +100,7 @@ pub(super) async fn page(
             }
             label.check {
                 input type="checkbox" name="steps" checked[!wanted.steps.is_empty()];
-                "With every step"
+                "Show all steps"
             }
             button.primary type="submit" { "Search" }
         }
@@ -145,7 +145,7 @@ fn search_reach(ctx: &PageContext<'_>, found: &Result<SearchResults, ServiceTrou
     let to = found.as_ref().ok().filter(|found| found.entries.len() < ENTRIES_PER_PAGE);
     html! {
         @if let Some(to) = to.and_then(|found| found.looked_to) {
-            p.note { "Searched back to " (ctx.when(to)) ". “Older” searches on from there." }
+            p.note { "Searched back to " (ctx.when(to)) ". “Older” continues from there." }
         }
     }
 }

@@ -150,7 +150,7 @@ pub(super) fn login_required(why: Option<&str>) -> Response {
 
 /// Without a password the page is read-only.
 pub(super) fn read_only() -> Response {
-    let sentence = "This page is read-only: it has no password.";
+    let sentence = "The web UI is read-only, because it has no password.";
     let remedy = "To turn hosts on and off here, set `page: { password: { file: page-password } }` \
                   in spot.yaml and reload spot.";
     page::refusal(StatusCode::FORBIDDEN, sentence, remedy)

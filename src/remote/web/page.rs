@@ -81,7 +81,7 @@ impl<'a> PageContext<'a> {
         html! {
             @if !self.offers_actions() {
                 p.visitor {
-                    "This page is read-only. To turn hosts on and off here, set "
+                    "The web UI is read-only. To turn hosts on and off here, set "
                     code { "page: { password: … }" } " in spot.yaml and reload spot."
                 }
             } @else if self.session.is_none() {

@@ -29,7 +29,7 @@ fn title_of(code: &BlockCode) -> Title {
     match code {
         NoQuorum => Whole("The cluster has lost its quorum"),
         Rescue | RescueImpossible | RescueReported => Whole("The cluster is short of votes"),
-        DeviceSilent => Whole("The QDevice does not vote"),
+        DeviceSilent => Whole("The QDevice is not voting"),
         HaNoSpareVote => Whole("HA has no spare vote"),
         VotesInDisorder => Whole("The votes are inconsistent"),
         WatchdogReset => OfHost("was reset by its watchdog"),
@@ -62,9 +62,9 @@ fn title_of(code: &BlockCode) -> Title {
         AlwaysSends => OfGuest("never stops sending data"),
         NeededNotReady | RunsWithout => Whole("A guest lacks something it needs"),
         NeedsCircle | NeedsUnknown | NeedsMismatch => Whole("A guest's needs are unclear"),
-        DoorUnused | DoorInVain => Whole("A door wakes its guest in vain"),
+        DoorUnused | DoorInVain => Whole("Connections wake a guest that nobody uses"),
         DoorAddressWrong | DoorAddressTaken | DoorNotPermitted | DoorUnusable
-        | DoorWithoutTarget => Whole("A door does not work"),
+        | DoorWithoutTarget => Whole("Wake on connection does not work"),
 
         PolicyRefused => Whole("The policy has an error"),
         PolicyUnreached => Whole("The policy cannot be fetched"),

@@ -23,7 +23,7 @@ pub(super) fn list<'p>(
                 (rows(ctx, first))
             }
             (folded(ctx, "more-problems", "More problems", more))
-            (folded(ctx, "remarks", "Remarks and accepted problems", &minor))
+            (folded(ctx, "remarks", "Notes and accepted problems", &minor))
         }
     }
 }

@@ -178,7 +178,7 @@ fn return_date_field(ctx: &PageContext<'_>, given: &ActionForm) -> Markup {
 /// The choice of durations. They are links, so that choosing one loads the preview for it.
 fn duration_links(action: &Action, given: &ActionForm) -> Markup {
     let is_down = matches!(action, Action::Host(HostAction::Down, _));
-    let usual = if is_down { "Until its next window" } else { "As its policy says" };
+    let usual = if is_down { "Until its next window" } else { "Default" };
     let all = std::iter::once(("", usual)).chain(HOURS);
     let from = match given.from.as_str() {
         "" => String::new(),
@@ -227,7 +227,6 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
         @if !stays_on.is_empty() {
             div.note.warn id="stays-on" {
                 @for reason in stays_on { p { strong { (ctx.sentence(reason)) } } }
-                p { "You can still confirm. It will then turn off as soon as it is no longer needed." }
             }
         }
         @for sentence in others { p.note.warn { (ctx.text(sentence)) } }
@@ -239,7 +238,8 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
             h2 { "Blocked for now" }
             ul.plain { @for hold in holds { (ctx.blocked(hold)) } }
         }
-        @if is_for_now && !plan.moves.is_empty() { (next_steps(ctx, &plan.moves)) }
+        // The effects on the guests already say what the next steps would.
+        @if is_for_now && effects.is_empty() && !plan.moves.is_empty() { (next_steps(ctx, &plan.moves)) }
     }
 }
 
@@ -273,11 +273,11 @@ fn guests(ctx: &PageContext<'_>, effect: &CommandPreview) -> Markup {
 fn next_steps(ctx: &PageContext<'_>, moves: &[MoveView]) -> Markup {
     html! {
         details.more {
-            summary { "The next steps" }
-            ul.plain { @for planned in moves { li.move {
-                p { (ctx.purpose(&planned.purpose)) ": " (ctx.words(&planned.because)) "." }
-                @for request in &planned.requests { p.small { (ctx.sentence(request)) } }
-            } } }
+            summary { "What spot will do first" }
+            ul.plain { @for planned in moves {
+                @if planned.requests.is_empty() { li.move { (ctx.purpose(&planned.purpose)) "." } }
+                @for request in &planned.requests { li.move { (ctx.sentence(request)) } }
+            } }
         }
     }
 }

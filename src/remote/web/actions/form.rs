@@ -244,13 +244,13 @@ impl ActionForm {
         };
         let now = ctx.status().at;
         let (sentence, remedy) = if is_invalid(&self.from, from) || is_invalid(&self.until, until) {
-            ("A date is missing or incomplete", "Enter all of it.")
+            ("A date is missing or incomplete", "Enter the full date.")
         } else if from.is_some_and(|from| from <= now - Duration::from_mins(1)) {
-            ("The beginning is in the past", "Choose a later one.")
+            ("The start is in the past", "Choose a later one.")
         } else if until.is_some_and(|until| until <= now) {
             ("The end is in the past", "Choose a later one.")
         } else if until.is_some() && until <= from {
-            ("The end is not after the beginning", "Choose a later end.")
+            ("The end is not after the start", "Choose a later end.")
         } else {
             return None;
         };
