@@ -383,6 +383,8 @@ pub struct GuestFacts {
     pub storages: BTreeSet<String>,
     /// The storages that it needs to start: all but those of unused volumes and optional mounts.
     pub needed: BTreeSet<String>,
+    /// The storages without which its backup fails.
+    pub needed_for_backup: BTreeSet<String>,
     /// Whether it has snapshots.
     pub snapshots: bool,
     /// The active CPU type, by PVE's name: `host`, `x86-64-v2-AES`, `custom-lab`; `None` is PVE's

@@ -28,6 +28,11 @@ pub fn facts(
     };
     let mut needed: BTreeSet<String> = needed_storages(config).map(str::to_owned).collect();
     needed.extend(hook_volume(config).map(|(storage, _)| storage.to_owned()));
+    let needed_for_backup = match kind {
+        // vzdump starts a stopped VM, paused.
+        GuestKind::Vm => needed.clone(),
+        GuestKind::Ct => backed_up_storages(config).map(str::to_owned).collect(),
+    };
     let unneeded = storages(config)
         .map(|(_, storage)| storage)
         .chain(optional_mounts(config).filter_map(storage_of));
@@ -46,6 +51,7 @@ pub fn facts(
         replication_targets: BTreeSet::new(),
         storages: unneeded.map(str::to_owned).chain(needed.clone()).collect(),
         needed,
+        needed_for_backup,
         onboot: flag("onboot"),
         startup_order: startup_number("order"),
         startup_seconds: startup_number("up"),
@@ -350,6 +356,16 @@ fn needed_storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = &s
     volumes.map(|(_, storage)| storage).chain(paths.chain(raw).filter_map(storage_of))
 }
 
+/// The storages that vzdump mounts for a container, which it does not start: those of its root disk
+/// and of volumes with `backup=1`. It skips bind mounts (`pve-container`, `VZDump/LXC.pm`).
+fn backed_up_storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = &str> {
+    let is_included =
+        |option: &str| matches!(option.strip_prefix("backup="), Some("1" | "yes" | "on" | "true"));
+    let volumes = storages(config)
+        .filter(move |(key, _)| *key == "rootfs" || config[*key].split(',').any(is_included));
+    volumes.map(|(_, storage)| storage)
+}
+
 /// The storage that PVE mounts above `path`.
 fn storage_of(path: &str) -> Option<&str> {
     path.strip_prefix("/mnt/pve/")?.split('/').next().filter(|name| !name.is_empty())
@@ -571,6 +587,18 @@ mod tests {
         assert_eq!(facts.local, []);
         let shared_script = of_container(&[("hookscript", "nas:snippets/mount.sh")]);
         assert_eq!((shared_script.hook_script, shared_script.needed.len()), (None, 1));
+    }
+
+    #[test]
+    fn the_backup_of_a_container_needs_only_the_volumes_that_it_includes() {
+        let facts = of_container(&[
+            ("rootfs", "local-zfs:subvol-201-disk-0,size=8G"),
+            ("mp0", "san:vm-201-disk-1,mp=/data,backup=1,size=8G"),
+            ("mp1", "nas:201/vm-201-disk-2.raw,mp=/cache,size=8G"),
+            ("mp2", "/mnt/pve/films,mp=/films,backup=1"),
+            ("hookscript", "local:snippets/mount.sh"),
+        ]);
+        assert_eq!(Vec::from_iter(&facts.needed_for_backup), ["local-zfs", "san"]);
     }
 
     #[test]

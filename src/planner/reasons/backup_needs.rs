@@ -34,7 +34,7 @@ fn backs_up_disk_on(facts: &Facts<'_>, job: &BackupJob, server: Guest<'_>, stora
         guest.vmid != server.vmid && job.covers(&guest.host, guest.vmid, guest.pool.as_deref())
     };
     facts.guests().filter(is_covered).any(|guest| match facts.seen.guest_facts(guest.vmid) {
-        Some(config) => config.needed.contains(storage),
+        Some(config) => config.needed_for_backup.contains(storage),
         None => guest.host == server.host && guest.record.should_run(),
     })
 }

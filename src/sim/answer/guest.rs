@@ -228,8 +228,13 @@ fn hardware_keys(guest: &Guest) -> Vec<(String, Value)> {
             let hwaddr = default_mac(guest.vmid);
             add("net0", json!(format!("name=eth0,bridge=vmbr0,hwaddr={hwaddr},type=veth")));
             for (index, disk) in guest.disks.iter().enumerate() {
-                let key = if index == 0 { "rootfs".into() } else { format!("mp{}", index - 1) };
-                add(&key, json!(volume(&disk.storage, index, disk.gib)));
+                let line = volume(&disk.storage, index, disk.gib);
+                if index == 0 {
+                    add("rootfs", json!(line));
+                } else {
+                    // The web UI includes a new mount point in backups.
+                    add(&format!("mp{}", index - 1), json!(format!("{line},backup=1")));
+                }
             }
         }
     }

@@ -402,7 +402,10 @@ fn disks_asleep(
             return None;
         }
         let stopped = users.into_iter().find(|guest| {
-            job.covers(&guest.host, guest.vmid, guest.pool.as_deref()) && !guest.record.should_run()
+            let config = guest.facts(ctx.seen);
+            job.covers(&guest.host, guest.vmid, guest.pool.as_deref())
+                && !guest.record.should_run()
+                && config.is_some_and(|config| config.needed_for_backup.contains(&storage.name))
         })?;
         Some((&storage.name, stopped.vmid))
     })?;
