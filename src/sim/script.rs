@@ -360,7 +360,7 @@ pub enum Event {
     /// PVE's Bulk Start, by root@pam like the other bulk actions.
     BulkStart(BulkSelection),
     BulkShutdown(BulkSelection),
-    /// Hibernates VMs.
+    /// Hibernates VMs. That of the datacenter pauses them.
     BulkSuspend(BulkSelection),
     BulkMigrate {
         host: HostName,
@@ -428,7 +428,7 @@ pub enum Event {
 pub struct BulkSelection {
     /// The host that runs the task.
     pub host: HostName,
-    /// By default all guests. The start, shutdown and suspend of a host then skip HA guests.
+    /// By default all guests. All actions but a migration then skip HA guests.
     #[serde(default)]
     pub guests: BTreeSet<Vmid>,
     /// The action of PVE 9 for the whole datacenter, which takes guests of any host.

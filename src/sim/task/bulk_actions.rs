@@ -44,6 +44,7 @@ impl BulkAction {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct BulkProgress {
     action: BulkAction,
+    datacenter: bool,
     current: Option<Vmid>,
     /// The next guest is the last one.
     left: Vec<Vmid>,
@@ -56,18 +57,21 @@ impl World {
         if !self.hosts[host].phase.api_answers() || !self.quorate(host) {
             return;
         }
-        let takes_ha_guests = *datacenter || matches!(action, BulkAction::Migrate(_));
+        let is_migration = matches!(action, BulkAction::Migrate(_));
         let is_selected = |guest: &&Guest| {
             let is_named = if guests.is_empty() {
-                takes_ha_guests || !guest.is_ha_managed()
+                is_migration || !guest.is_ha_managed()
             } else {
                 guests.contains(&guest.vmid)
             };
             is_named && !guest.template && (*datacenter || guest.host == *host)
         };
         let mut selected = Vec::from_iter(self.guests.values().filter(is_selected));
-        selected.sort_by_key(|guest| guest.place_in_order());
-        if matches!(action, BulkAction::Start | BulkAction::Migrate(_)) {
+        // A migration goes by VMID alone.
+        if !is_migration {
+            selected.sort_by_key(|guest| guest.place_in_order());
+        }
+        if is_migration || action == BulkAction::Start {
             selected.reverse();
         }
         let left = selected.iter().map(|guest| guest.vmid).collect();
@@ -81,7 +85,9 @@ impl World {
         let kind = action.task_kind(*datacenter);
         self.log_event("owner", format!("runs the bulk action {kind} on {host}"));
         let task = self.begin_task(host, kind, None, &Caller::root(), TaskAction::Nothing);
-        self.continue_bulk(task, BulkProgress { action, current: None, left, exit_status });
+        let progress =
+            BulkProgress { action, datacenter: *datacenter, current: None, left, exit_status };
+        self.continue_bulk(task, progress);
     }
 
     pub(super) fn continue_bulk(&mut self, task: TaskId, mut progress: BulkProgress) {
@@ -93,13 +99,13 @@ impl World {
             };
             progress.current = Some(vmid);
             self.flapping.new_reason();
-            self.apply_bulk_action(&progress.action, vmid);
+            self.apply_bulk_action(&progress.action, progress.datacenter, vmid);
         }
         self.queue_task_step(task, WORKER_POLLED_EVERY, Step::Bulk(progress));
     }
 
     /// Begins the task for one guest, unless the action does not apply to it.
-    fn apply_bulk_action(&mut self, action: &BulkAction, vmid: Vmid) {
+    fn apply_bulk_action(&mut self, action: &BulkAction, datacenter: bool, vmid: Vmid) {
         let Some(guest) = self.guests.get(&vmid).cloned() else { return };
         if !self.hosts[&guest.host].phase.api_answers() {
             return;
@@ -108,6 +114,9 @@ impl World {
         let is_vm = guest.kind == GuestKind::Vm;
         let root = Caller::root();
         match action {
+            BulkAction::Start if datacenter && guest.run == GuestRunState::Paused => {
+                self.begin_task(&guest.host, "qmresume", Some(vmid), &root, TaskAction::Resume);
+            }
             BulkAction::Start if runs => {}
             BulkAction::Shutdown | BulkAction::Suspend if !runs => {}
             BulkAction::Start if guest.is_ha_managed() => {
@@ -123,6 +132,10 @@ impl World {
                 let timeout = Duration::from_secs(u64::from(seconds));
                 let shutdown = TaskAction::ShutDown { force: true, timeout };
                 self.begin_task(&guest.host, kind, Some(vmid), &root, shutdown);
+            }
+            // The web UI does not ask for `to-disk`, so the datacenter's Bulk Suspend only pauses.
+            BulkAction::Suspend if datacenter && is_vm => {
+                self.begin_task(&guest.host, "qmpause", Some(vmid), &root, TaskAction::Pause);
             }
             // PVE hibernates no container, no guest of the HA manager, and no device's state.
             BulkAction::Suspend if !is_vm || guest.is_ha_managed() || !guest.hostpci.is_empty() => {
