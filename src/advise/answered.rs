@@ -7,9 +7,10 @@ use spot_messages::{list, phrase};
 use spot_model::{HostName, Tier, Vmid};
 
 use super::answers::{Answers, HostHours, QnetdPlace};
-use super::draft::{DraftEntry, items, single};
+use super::draft::{DraftEntry, flow, items, single};
 use super::home::{Home, host_of_spot, macs_of};
 use super::needs::answered_hours;
+use super::savings::ON_DEMAND_WATTS;
 
 /// The keys of a host that have no effect while it is always on.
 const KEYS_OF_SLEEPERS: [&str; 3] = ["knock", "idle", "upkeep"];
@@ -19,7 +20,11 @@ impl Home {
     pub fn with_answers(&self, answers: &Answers) -> Result<Home, String> {
         let mut home = self.clone();
         for (host, settings) in self.policy.hosts() {
-            let tier = match answered_hours(self, answers, host) {
+            let hours = answered_hours(self, answers, host);
+            if hours == Some(HostHours::OnDemand) {
+                home.untouched_hosts.remove(host);
+            }
+            let tier = match hours {
                 None | Some(HostHours::Unchanged) => continue,
                 Some(HostHours::AlwaysOn) => Tier::Low,
                 // The quorum keeps a host of this tier on only if no other one will do.
@@ -60,17 +65,21 @@ impl Home {
         if assumes_watts && assumed_keys.remove("watts") {
             keys.shift_remove("watts");
         }
-        if assumes_watts && tier == Tier::High {
-            self.notes.push(format!(
-                "{host} gets `tier: high`, for which spot assumes more watts. The saving depends \
-                 on that figure, so correct it if you know it."
-            ));
+        if assumes_watts && tier == Tier::High && !keys.contains_key("watts") {
+            keys.insert("watts".into(), ON_DEMAND_WATTS.into());
+            assumed_keys.insert("watts".to_owned());
         }
         if was_always_on {
             keys.extend(macs.map(|macs| ("mac".into(), macs)));
             self.settled_hosts.remove(host);
         } else if tier == Tier::Low {
-            keys.retain(|key, _| !KEYS_OF_SLEEPERS.iter().any(|name| key == name));
+            let removed = KEYS_OF_SLEEPERS.into_iter().filter_map(|key| {
+                keys.shift_remove(key).map(|value| format!("`{key}: {}`", flow(&value)))
+            });
+            let removed = list(Vec::from_iter(removed));
+            if !removed.is_empty() {
+                self.notes.push(format!("{host} is always on, so it no longer has {removed}."));
+            }
             let policies = self.draft.remove_from_policies(host, |_| true);
             let names = list(policies.iter().map(|policy| format!("`{}`", policy.name())));
             if !names.is_empty() {

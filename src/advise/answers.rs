@@ -48,8 +48,7 @@ impl Answers {
     /// Where the server of the QDevice runs, or is going to run. While the cluster has a QDevice, a
     /// planned one does not count, because the guest that runs the present one must stay protected.
     pub fn qnetd_place(&self, home: &crate::Home) -> Option<QnetdPlace> {
-        let is_planned =
-            self.vote_change == Some(VoteChange::Qdevice) && home.qnetd_address().is_none();
+        let is_planned = self.vote_change == Some(VoteChange::Qdevice) && !home.has_qdevice();
         self.qnetd.clone().or(is_planned.then_some(QnetdPlace::Outside))
     }
 }

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use spot_model::{HostName, Vmid};
 use spot_planner::plan::Forecast;
 
-use super::answers::{Answers, ChoiceKind, Mover};
+use super::answers::{Answers, ChoiceKind, HostHours, Mover};
 use super::choices::{self, StopRisk, StuckGuest};
 use super::dependencies::DeclaredNeeds;
 use super::home::{Home, forecasts};
@@ -89,7 +89,9 @@ impl Deciding<'_> {
         }
         for guest in running.iter_mut().chain(&mut *stopped) {
             // What the owner says now takes priority over an earlier choice to keep the host on.
-            let is_new = self.is_on_demand(&guest.host) && !self.home.is_by_request(&guest.host);
+            // Typed hours say nothing about guests, even if they leave no window.
+            let is_new = self.answers.hours.get(&guest.host) == Some(&HostHours::OnDemand)
+                && !self.home.is_by_request(&guest.host);
             guest.is_open |= is_new && guest.present == ChoiceKind::Keep;
         }
         for guest in
@@ -112,8 +114,8 @@ impl Deciding<'_> {
         let mut freed = 0;
         for host in hosts {
             let mut guests = Vec::from_iter(running.iter_mut().filter(|guest| guest.host == *host));
-            let may_move_for_good =
-                freed < self.votes.off_together || self.answers.vote_change.is_some();
+            // A change of the votes that is only planned does not count: it may never be made.
+            let may_move_for_good = freed < self.votes.off_together;
             if self.free_host(&mut guests, &answered, &mut room, may_move_for_good) {
                 freed += 1;
             }

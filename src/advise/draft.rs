@@ -16,8 +16,10 @@ use spot_policy::text::{self, PolicyFile};
 use spot_yaml::yaml;
 pub(super) use values::{flow, items, name};
 
-/// The keys of a policy that has nothing but windows.
-const ONLY_WINDOWS: [&str; 5] = ["name", "hosts", "run", "timezone", "except"];
+/// The keys of a policy that describe its windows.
+const WINDOW_KEYS: [&str; 3] = ["run", "timezone", "except"];
+/// The keys that make those windows depend on a signal.
+const SIGNAL_KEYS: [&str; 2] = ["when", "cheapest"];
 /// A longer entry is written with one key a line.
 const WIDTH: usize = 100;
 /// The indentation of an entry, and that of its keys.
@@ -46,6 +48,14 @@ pub(super) struct Draft {
     pub policies: Vec<DraftEntry>,
     /// The owner's comments outside the entries.
     comments: BTreeMap<CommentedPart, Comments>,
+}
+
+/// Which of the windows of a host are meant.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Windows {
+    /// Those that depend on no signal.
+    Fixed,
+    All,
 }
 
 impl DraftEntry {
@@ -188,11 +198,27 @@ impl Draft {
         self.hosts.iter_mut().find(|(name, _)| name == host.as_str()).map(|(_, entry)| entry)
     }
 
-    /// Takes `host` out of the policies that have only windows, and returns them as they were.
-    pub fn remove_windows(&mut self, host: &HostName) -> Vec<DraftEntry> {
-        self.remove_from_policies(host, |entry| {
-            entry.keys.keys().all(|key| ONLY_WINDOWS.contains(&name(key).as_str()))
-        })
+    /// Takes these windows away from `host`, and returns their policies as they were. What else
+    /// such a policy says of the host, such as `rest_when`, becomes a policy of its own.
+    pub fn remove_windows(&mut self, host: &HostName, windows: Windows) -> Vec<DraftEntry> {
+        let replaced = self.remove_from_policies(host, |entry| {
+            let has_signal = SIGNAL_KEYS.iter().any(|key| entry.keys.contains_key(*key));
+            entry.keys.contains_key("run") && (windows == Windows::All || !has_signal)
+        });
+        for old in &replaced {
+            let mut others = old.keys.clone();
+            for key in ["name", "hosts"].into_iter().chain(WINDOW_KEYS).chain(SIGNAL_KEYS) {
+                others.shift_remove(key);
+            }
+            if !others.is_empty() {
+                let name = self.free_name(&old.name());
+                let keys = [("name", name.into()), ("hosts", vec![host.as_str()].into())];
+                let mut rest = DraftEntry::new(String::new(), keys);
+                rest.keys.extend(others);
+                self.policies.push(rest);
+            }
+        }
+        replaced
     }
 
     /// Takes `host` out of the policies that `is_affected` selects, and returns them as they were.
@@ -407,7 +433,7 @@ policies:
 "#;
         assert_eq!(draft(text).text(), text);
         let mut without = draft(text);
-        without.remove_windows(&"b".into());
+        without.remove_windows(&"b".into(), Windows::Fixed);
         let lost = ["# Ask first. b is always on.", "# or is it", "# patch day"];
         assert_eq!(draft(text).comments_missing_in(&without.text()), lost);
     }
@@ -429,7 +455,7 @@ policies:
   - { name: sun, hosts: [b], run: [{ from: '12:00', for: 1h }], when: 'solar > 5' }
 ";
         let mut draft = draft(text);
-        let removed = draft.remove_windows(&"b".into());
+        let removed = draft.remove_windows(&"b".into(), Windows::Fixed);
         assert_eq!(Vec::from_iter(removed.iter().map(DraftEntry::name)), ["both", "own"]);
         let text = draft.text();
         assert!(text.contains("name: both, hosts: [c]") && text.contains("name: sun"), "{text}");
@@ -437,5 +463,22 @@ policies:
             (draft.free_name("own"), draft.free_name("sun")),
             ("own".into(), "sun-2".into())
         );
+    }
+
+    #[test]
+    fn a_host_keeps_what_its_policies_say_besides_their_windows() {
+        let text = "timezone: UTC
+hosts: { a: { tier: low }, b: { tier: high }, c: { tier: high } }
+policies:
+  - { name: day, hosts: [b, c], run: [{ from: '08:00', for: 1h }], rest_when: 'mains = battery' }
+  - { name: sun, hosts: [b], run: [{ from: '12:00', for: 1h }], when: 'solar > 5' }
+  - { name: builds, hosts: [b], when: 'builds > 0' }
+";
+        let mut draft = draft(text);
+        draft.remove_windows(&"b".into(), Windows::All);
+        let policy = draft.policy().unwrap();
+        let of_b = policy.rules().iter().filter(|rule| rule.hosts.contains(&"b".into()));
+        let of_b = of_b.map(|rule| (rule.name.as_str(), rule.run.len(), rule.rest_when.is_some()));
+        assert_eq!(Vec::from_iter(of_b), [("builds", 0, false), ("day-2", 0, true)]);
     }
 }

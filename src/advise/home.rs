@@ -23,7 +23,7 @@ use super::draft::{Draft, DraftEntry, single};
 use super::hosts::{ServedStorage, proposed_tier};
 use super::jobs;
 use super::reading::Findings;
-use super::usage::{GuestUse, RunPattern};
+use super::usage::{GuestUse, PresentState, RunPattern};
 
 /// A week, less six hours for the newest step of the history, which PVE has not finished yet.
 pub(super) const ENOUGH_HISTORY: Duration = Duration::from_hours(7 * 24 - 6);
@@ -59,8 +59,8 @@ pub struct Home {
     pub was_advised: bool,
     /// The hosts whose hours and `proven` stay as the present policy has them.
     pub(super) settled_hosts: BTreeSet<HostName>,
-    /// Whether nothing is proposed for the guests and backups of `settled_hosts` either.
-    only_new_hosts: bool,
+    /// Those of them for whose guests and backups nothing is proposed either.
+    pub(super) untouched_hosts: BTreeSet<HostName>,
     /// The number of files that the present policy has.
     pub(super) policy_files: usize,
     /// Whether the draft, as one file, means what the owner's files do.
@@ -91,7 +91,7 @@ impl Home {
         draft.settings.entry("timezone".into()).or_insert(zone.into());
         let policy = present.map_or_else(|| draft.policy(), Ok)?;
         let zone = policy.zone().cloned().unwrap_or_else(|| setting.zone.clone());
-        let uses = guest_uses(&findings, &policy, &zone);
+        let uses = guest_uses(&findings, &policy, &setting.ledger, &zone);
         let was_advised = has_rule_for_tag(&policy, STOP_TAG);
         let mut home = Home {
             findings,
@@ -104,7 +104,7 @@ impl Home {
             obstacles: BTreeMap::new(),
             was_advised,
             settled_hosts: BTreeSet::new(),
-            only_new_hosts: false,
+            untouched_hosts: BTreeSet::new(),
             policy_files: files.len(),
             is_draft_faithful,
             notes: Vec::new(),
@@ -128,11 +128,11 @@ impl Home {
     /// Proposes nothing for the hosts that the present policy has, or for their guests.
     pub fn advise_only_new_hosts(&mut self) {
         self.keep_hours();
-        self.only_new_hosts = true;
+        self.untouched_hosts = self.settled_hosts.clone();
     }
 
     pub(super) fn leaves_alone(&self, host: &HostName) -> bool {
-        self.only_new_hosts && self.settled_hosts.contains(host)
+        self.untouched_hosts.contains(host)
     }
 
     /// Adds the hosts of `spot.yaml` that the policy lacks, and the MAC addresses that it lacks.
@@ -384,20 +384,33 @@ impl Home {
 }
 
 /// The use of every guest that is no template.
-fn guest_uses(findings: &Findings, policy: &Policy, zone: &TimeZone) -> BTreeMap<Vmid, GuestUse> {
+fn guest_uses(
+    findings: &Findings,
+    policy: &Policy,
+    ledger: &Ledger,
+    zone: &TimeZone,
+) -> BTreeMap<Vmid, GuestUse> {
     let mut uses = BTreeMap::new();
     for (vmid, observed) in findings.seen.guests.iter().filter(|(_, observed)| !observed.template) {
         let history = findings.histories.get(vmid).map_or(&[][..], Vec::as_slice);
         // "Start at boot" starts a stopped guest with the first wake of its host.
         let starts_at_boot = findings.seen.guest_facts(*vmid).is_some_and(|facts| facts.onboot)
             && policy.host(&observed.host).is_some_and(|host| host.tier != Tier::Low);
-        let runs_now = findings.seen.is_member(&observed.host) && observed.status.may_run();
-        let runs = starts_at_boot || runs_now;
+        let is_host_on = findings.seen.is_member(&observed.host);
+        let will_be_started =
+            ledger.guests.get(vmid).is_some_and(|guest| guest.stopped().is_some());
+        let state = if starts_at_boot || (is_host_on && observed.status.may_run()) {
+            PresentState::Running
+        } else if is_host_on && !will_be_started {
+            PresentState::Stopped
+        } else {
+            PresentState::OffWithHost
+        };
         let known = history.first().zip(history.last()).map(|(first, last)| first.from..last.until);
         let jobs = known.map(|known| jobs::times_of_load(findings, *vmid, &known, zone));
         let rule = policy.guest_rule(&GuestTraits::of(*vmid, observed, || None));
         let thresholds = rule.and_then(stated_thresholds);
-        uses.insert(*vmid, GuestUse::of(history, runs, thresholds, &jobs.unwrap_or_default()));
+        uses.insert(*vmid, GuestUse::of(history, state, thresholds, &jobs.unwrap_or_default()));
     }
     uses
 }

@@ -12,7 +12,7 @@ use spot_policy::{BusyWhen, Policy, Serves};
 use super::answers::{Answers, HostHours};
 use super::choices::{self, StuckGuest};
 use super::dependencies::DeclaredNeeds;
-use super::draft::{Draft, DraftEntry, single};
+use super::draft::{Draft, DraftEntry, Windows, single};
 use super::home::Home;
 use super::hours::clock;
 use super::needs::{HostNeeds, WindowText, fixed_hours_policy_name, short_windows_note};
@@ -61,7 +61,10 @@ pub(super) fn of(
     // The backups are judged after the old windows are removed and before the new ones are added,
     // so that no backup depends on a window that only happens to cover it.
     let renewed = needs.iter().filter(|host| host.renewed);
-    let renewed = Vec::from_iter(renewed.map(|host| (host, draft.remove_windows(&host.name))));
+    let renewed = Vec::from_iter(renewed.map(|host| {
+        let windows = if host.is_on_demand() { Windows::All } else { Windows::Fixed };
+        (host, draft.remove_windows(&host.name, windows))
+    }));
     let backups = backups(home, &draft.policy()?, &after_choices(home, stuck));
     for (needs, replaced) in renewed {
         add_windows(&mut draft, needs, &replaced, &mut notes);

@@ -14,6 +14,9 @@ const WEEKS_A_YEAR: f64 = 365.25 / 7.0;
 /// What an idle host is assumed to draw: a small PC, and a workstation or server.
 const MEDIUM_WATTS: f64 = 40.0;
 const HIGH_WATTS: f64 = 80.0;
+/// Choosing on demand gives a host `tier: high`, but does not make it a server. It is assumed to
+/// draw just so much more than a medium host that the quorum prefers to keep that one on.
+pub(super) const ON_DEMAND_WATTS: u8 = 45;
 const ASSUMED_MILLIONTHS: u64 = 300_000;
 
 /// What the owner has said beyond the policy.
@@ -55,7 +58,8 @@ impl Tariff {
     pub fn assumes_watts(&self, home: &Home, host: &HostName) -> bool {
         let entry = home.draft.hosts.iter().find(|(name, _)| name == host.as_str());
         let is_marked = entry.is_some_and(|(_, entry)| entry.assumed_keys.contains("watts"));
-        let is_guess = |watts| is_marked && [MEDIUM_WATTS, HIGH_WATTS].contains(&watts);
+        let guesses = [MEDIUM_WATTS, f64::from(ON_DEMAND_WATTS), HIGH_WATTS];
+        let is_guess = |watts| is_marked && guesses.contains(&watts);
         !self.watts.contains_key(host) && self.known_watts(&home.policy, host).is_none_or(is_guess)
     }
 

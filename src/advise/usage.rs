@@ -50,6 +50,16 @@ pub(super) enum RunPattern {
     WithItsHost,
 }
 
+/// The state of a guest now, which the history shows only a step later.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum PresentState {
+    Running,
+    /// Its host is on, and nothing will start it.
+    Stopped,
+    /// Its host is off, or `spot` has stopped it and will start it again.
+    OffWithHost,
+}
+
 /// What the history says about one guest.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GuestUse {
@@ -70,7 +80,7 @@ impl GuestUse {
     /// backed up or replicated.
     pub fn of(
         samples: &[LoadSample],
-        runs_now: bool,
+        state: PresentState,
         stated: Option<Thresholds>,
         jobs: &[Range<Timestamp>],
     ) -> GuestUse {
@@ -94,9 +104,13 @@ impl GuestUse {
             half_hours.extend(starts.take_while(|at| *at < sample.until).map(|at| (at, used)));
         }
         let last = samples.iter().rfind(|sample| sample.state != SampleState::Unknown);
-        let is_stopped = !runs_now && last.is_none_or(|last| last.state == SampleState::Stopped);
+        let is_stopped = match state {
+            PresentState::Running => false,
+            PresentState::Stopped => true,
+            PresentState::OffWithHost => last.is_none_or(|last| last.state == SampleState::Stopped),
+        };
         let runs = match last_was_short {
-            None if !runs_now => RunPattern::Never,
+            None if state != PresentState::Running => RunPattern::Never,
             Some(false) if is_stopped => RunPattern::OnDemand,
             Some(true) => RunPattern::OnDemand,
             None | Some(false) => RunPattern::WithItsHost,
@@ -337,6 +351,7 @@ fn share_of_jobs(sample: &LoadSample, jobs: &[Range<Timestamp>]) -> f64 {
 
 #[cfg(test)]
 mod tests {
+    use super::PresentState::{OffWithHost, Running, Stopped};
     use super::*;
 
     /// One half hour for each character: no data, stopped, idle, a spike of a minute, ten busy
@@ -361,8 +376,8 @@ mod tests {
         text.chars().zip(0..).map(sample).collect()
     }
 
-    fn judged(text: &str, runs_now: bool) -> (String, RunPattern) {
-        let found = GuestUse::of(&history(text), runs_now, None, &[]);
+    fn judged(text: &str, state: PresentState) -> (String, RunPattern) {
+        let found = GuestUse::of(&history(text), state, None, &[]);
         (
             found.half_hours.iter().map(|(_, used)| if *used { '#' } else { '-' }).collect(),
             found.runs,
@@ -371,20 +386,20 @@ mod tests {
 
     #[test]
     fn load_is_use_unless_it_lasts_only_a_minute() {
-        assert_eq!(judged("  ..!.t.#.n.", true), ("----#-#-#-".into(), RunPattern::WithItsHost));
+        assert_eq!(judged("  ..!.t.#.n.", Running), ("----#-#-#-".into(), RunPattern::WithItsHost));
     }
 
     #[test]
     fn music_is_use_of_a_guest_that_is_otherwise_quiet() {
-        assert_eq!(judged("...mm...", true).0, "---##---");
-        let limits = GuestUse::of(&history("...mm..."), true, None, &[]).limits;
+        assert_eq!(judged("...mm...", Running).0, "---##---");
+        let limits = GuestUse::of(&history("...mm..."), Running, None, &[]).limits;
         assert_eq!(limits, UseLimits { percent: 5, kilobytes_per_second: 20 });
     }
 
     #[test]
     fn the_thresholds_of_a_rule_count_in_the_history_too() {
         let only_traffic = Thresholds { cpu_percent: None, bytes_per_second: Some(1_000_000) };
-        let found = GuestUse::of(&history("..#.m.n."), true, Some(only_traffic), &[]);
+        let found = GuestUse::of(&history("..#.m.n."), Running, Some(only_traffic), &[]);
         assert_eq!(found.periods().count(), 1);
     }
 
@@ -392,18 +407,25 @@ mod tests {
     fn the_load_of_a_backup_prolongs_a_use_and_is_none_itself() {
         let at = |step: u32| Timestamp::UNIX_EPOCH + HALF_HOUR * step;
         let found =
-            GuestUse::of(&history("..nn...##n..n."), true, None, &[at(2)..at(4), at(9)..at(10)]);
+            GuestUse::of(&history("..nn...##n..n."), Running, None, &[at(2)..at(4), at(9)..at(10)]);
         assert_eq!(Vec::from_iter(found.periods()), [(at(7), at(10)), (at(12), at(13))]);
     }
 
     #[test]
     fn a_guest_that_a_person_started_is_in_use_but_not_one_that_came_with_its_host() {
-        assert_eq!(judged("__...__", false), ("--###--".into(), RunPattern::OnDemand));
-        assert_eq!(judged(".  .#.  ", false), ("----#---".into(), RunPattern::WithItsHost));
+        assert_eq!(judged("__...__", OffWithHost), ("--###--".into(), RunPattern::OnDemand));
+        assert_eq!(judged(".  .#.  ", OffWithHost), ("----#---".into(), RunPattern::WithItsHost));
         let for_good = format!("_{}", ".".repeat(60));
-        assert_eq!(judged(&for_good, true), ("-".repeat(61), RunPattern::WithItsHost));
-        assert_eq!(judged("...._....", true), ("-".repeat(9), RunPattern::WithItsHost));
-        assert_eq!(judged("___", false).1, RunPattern::Never);
-        assert_eq!(judged("", true).1, RunPattern::WithItsHost);
+        assert_eq!(judged(&for_good, Running), ("-".repeat(61), RunPattern::WithItsHost));
+        assert_eq!(judged("...._....", Running), ("-".repeat(9), RunPattern::WithItsHost));
+        assert_eq!(judged("___", OffWithHost).1, RunPattern::Never);
+        assert_eq!(judged("", Running).1, RunPattern::WithItsHost);
+    }
+
+    #[test]
+    fn a_stop_counts_before_the_history_shows_it() {
+        assert_eq!(judged("........", Stopped).1, RunPattern::OnDemand);
+        assert_eq!(judged("......._", Stopped).1, RunPattern::OnDemand);
+        assert_eq!(judged("........", OffWithHost).1, RunPattern::WithItsHost);
     }
 }

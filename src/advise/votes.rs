@@ -166,6 +166,9 @@ pub fn of(home: &Home) -> VoteAdvice {
 
 /// What `spot quorum --advise` says if only the hosts that never sleep are on, and the
 /// corosync.conf that it is about. `None` if that file is not known.
+///
+/// That command asks which hosts the windows of a finished policy leave on. Here the windows and
+/// MAC addresses are still being chosen, so the change must do for any of them.
 fn quorum_advice(home: &Home) -> Option<(Advice, Conf)> {
     let conf = foresight::conf(&home.findings.evidence()?.conf)?;
     let seen = &home.findings.seen;

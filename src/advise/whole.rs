@@ -5,7 +5,7 @@ use spot_planner::reasons::dependencies::Dependencies;
 use spot_planner::reasons::pve_settings::{restrict_storage, startup_changes};
 use spot_policy::Policy;
 
-use super::answers::{Answers, ChoiceKind};
+use super::answers::{Answers, ChoiceKind, Mover};
 use super::choices::{self, StuckGuest};
 use super::deciding::{self, Deciding};
 use super::dependencies::DeclaredNeeds;
@@ -80,6 +80,22 @@ impl WholeAdvice {
             proposal: Some(proposal),
             policy,
         })
+    }
+
+    /// The proposal that keeps all hours of the present policy, and decides only the guests that
+    /// are still open.
+    pub fn deciding_open_guests(home: &Home) -> Result<WholeAdvice, String> {
+        let mut home = home.clone();
+        home.keep_hours();
+        let answers = Answers { takes_proposal: true, mover: Mover::Spot, ..Answers::default() };
+        WholeAdvice::proposing(&home, &answers)
+    }
+
+    /// Whether an earlier advice has left guests open because the votes keep their host on.
+    pub fn waits_for_votes(&self, home: &Home) -> bool {
+        let has_constant_voter = self.votes.may_sleep.len() < home.sleepers().len();
+        (home.was_advised && has_constant_voter)
+            || self.guests.iter().any(|guest| guest.is_kept_for_vote)
     }
 
     /// A guest for which the owner can make a choice.

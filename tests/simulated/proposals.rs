@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use spot_advise::answers::{Answers, ChoiceKind, HostHours, Mover, VoteChange};
+use spot_advise::proposal::Proposal;
 use spot_advise::summary::AdviceSummary;
 use spot_advise::{Home, Setting, WholeAdvice, reading};
 use spot_model::{Here, HostName, Vmid};
@@ -43,6 +44,7 @@ struct AcceptedHome {
     /// The policy as it is saved, and as it is after the test wakes.
     text: String,
     policy: Value,
+    notes: Vec<String>,
 }
 
 impl AcceptedHome {
@@ -52,7 +54,11 @@ impl AcceptedHome {
 
     /// A later advice, which starts from the policy of this one.
     fn again(&self, world: &str, answer: impl Fn(&Home, &mut Answers)) -> AcceptedHome {
-        let files = [PolicyFile { name: "home.yaml".into(), text: self.text.clone() }];
+        AcceptedHome::with_policy(world, &self.text, answer)
+    }
+
+    fn with_policy(world: &str, text: &str, answer: impl Fn(&Home, &mut Answers)) -> AcceptedHome {
+        let files = [PolicyFile { name: "home.yaml".into(), text: text.into() }];
         AcceptedHome::with_files(world, &files, answer)
     }
 
@@ -84,7 +90,7 @@ impl AcceptedHome {
         let home = home.with_answers(&answers).unwrap();
         let advice = WholeAdvice::proposing(&home, &answers).unwrap();
         let screen = AdviceSummary::of(&home, &advice, answers.mover);
-        let text = advice.proposal.unwrap().text;
+        let Proposal { text, notes, .. } = advice.proposal.unwrap();
         let mut policy: Value = serde_yaml::from_str(&text).unwrap();
         for host in screen.hosts.iter().filter(|host| host.can_sleep) {
             policy["hosts"][host.name.as_str()]["wake"] = json!({ "proven": true });
@@ -95,7 +101,7 @@ impl AcceptedHome {
             .unwrap()
             .iter_mut()
             .for_each(|guest| guest["habits"] = json!([]));
-        AcceptedHome { world, here, screen, text, policy }
+        AcceptedHome { world, here, screen, text, policy, notes }
     }
 
     /// What contradicts the screen from the minute `since` on, and all warnings.
@@ -305,12 +311,67 @@ fn a_host_on_demand_gets_no_window_and_a_later_advice_keeps_that() {
             assert!(home.line(vmid).contains("`spot up host3` starts it"), "{}", home.line(vmid));
         }
         assert_eq!(home.line(303), "Moves to host1 permanently. It looks like a DNS server.");
+        let watts = ["host2", "host3"].map(|host| home.policy["hosts"][host]["watts"].as_u64());
+        assert_eq!(watts, [Some(40), Some(45)], "it is no server, but costs more than host2");
         assert_eq!(home.again(&world, |_, _| ()).text, home.text);
         let back = home.again(&world, off("host3", "history"));
         assert!(back.text.contains("host3-in-use"), "{}", back.text);
     }
     let changed = by_history.again(&world, off("host3", "always"));
     assert!(!changed.text.contains("host3-in-use"), "{}", changed.text);
+}
+
+/// A policy for [`HABITS`] that its owner has written.
+const OWN_POLICY: &str = "timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', knock: true }
+  host3: { tier: high, mac: 'a8:a1:59:00:00:03' }
+guests: [{ match: { name: games }, otherwise: keep-awake }]
+policies:
+  - { name: day, hosts: [host2, host3], run: [{ from: '08:00', for: 9h }], rest_when: 'mains = battery' }
+  - { name: sun, hosts: [host3], run: [{ from: '18:00', for: 1h }], when: 'solar > 5' }
+";
+
+#[test]
+fn on_demand_removes_every_window_of_an_own_policy_and_adds_upkeep() {
+    let world = HABITS.replace("00:03' }", "00:03', pools: [{ name: tank }] }");
+    let home = AcceptedHome::with_policy(&world, OWN_POLICY, |home, answers| {
+        answers.takes_proposal = false;
+        off("host3", "always")(home, answers);
+    });
+    let policies = home.policy["policies"].as_array().unwrap().iter();
+    let of_host3 =
+        Vec::from_iter(policies.filter(|rule| rule["hosts"].to_string().contains("host3")));
+    assert!(of_host3.iter().all(|rule| rule["run"].is_null()), "{}", home.text);
+    assert!(of_host3.iter().any(|rule| rule["rest_when"] == "mains = battery"), "{}", home.text);
+    let upkeep = ["host2", "host3"].map(|host| home.policy["hosts"][host]["upkeep"].as_bool());
+    assert_eq!(upkeep, [None, Some(true)], "{}", home.text);
+    let later = home.again(&world, |_, _| ());
+    assert!(later.text.contains("host3 is off until it is requested"), "{}", later.text);
+}
+
+#[test]
+fn typed_hours_leave_a_keep_rule_alone_and_always_on_names_what_it_removes() {
+    let home = AcceptedHome::with_policy(HABITS, OWN_POLICY, |home, answers| {
+        off("host2", "never")(home, answers);
+        off("host3", "00:00-23:59")(home, answers);
+    });
+    assert_eq!(home.line(301), "Keeps host3 on.");
+    assert!(home.notes.concat().contains("no longer has `knock: true`"), "{:?}", home.notes);
+    let on_demand = AcceptedHome::with_policy(HABITS, OWN_POLICY, off("host3", "always"));
+    assert!(on_demand.line(301).starts_with("Shuts down"), "{}", on_demand.line(301));
+}
+
+#[test]
+fn a_planned_qdevice_does_not_replace_the_place_of_one_that_runs() {
+    let planned = |_: &Home, answers: &mut Answers| answers.vote_change = Some(VoteChange::Qdevice);
+    let policy = format!("{OWN_POLICY}quorum: {{ qnetd: 201 }}");
+    let with_device = format!("{HABITS}qdevice: {{ algorithm: lms }}");
+    for (world, place) in [(HABITS, json!("outside")), (with_device.as_str(), json!(201))] {
+        let home = AcceptedHome::with_policy(world, &policy, planned);
+        assert_eq!(home.policy["quorum"]["qnetd"], place, "{}", home.text);
+    }
 }
 
 #[test]
@@ -347,10 +408,10 @@ fn a_guest_that_stays_only_because_of_the_votes_moves_once_they_change() {
     assert_eq!(home.again(HABITS, |_, _| ()).text, home.text);
     let more_votes = HABITS.replace("always_on: true", "always_on: true, votes: 3");
     let planned = |_: &Home, answers: &mut Answers| answers.vote_change = Some(VoteChange::Votes);
-    for changed in [home.again(&more_votes, |_, _| ()), home.again(HABITS, planned)] {
-        assert!(changed.line(201).starts_with("Moves to host1"), "{}", changed.line(201));
-        assert!(changed.line(202).starts_with("Shuts down with host2"), "{}", changed.line(202));
-    }
+    assert_eq!(home.again(HABITS, planned).text, home.text, "the change may never be made");
+    let changed = home.again(&more_votes, |_, _| ());
+    assert!(changed.line(201).starts_with("Moves to host1"), "{}", changed.line(201));
+    assert!(changed.line(202).starts_with("Shuts down with host2"), "{}", changed.line(202));
     // The owner's own choice is final.
     let kept =
         home.again(HABITS, |_, answers| _ = answers.choices.insert(Vmid(201), ChoiceKind::Keep));
