@@ -18,7 +18,7 @@ mod spare;
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 
-pub use agreement::{AcceptedAdvice, Agreement};
+pub use agreement::{AcceptedAdvice, Agreement, MoveOnce};
 use anyhow::anyhow;
 use asking::{Interview, ScreenReply};
 use clap::Args;
@@ -200,9 +200,13 @@ pub async fn agree(
     )))
 }
 
-/// Whether a proposal lets a host sleep, or the owner has asked that one no longer does.
+/// Whether a proposal lets a host sleep, prepares the quorum for that, or keeps a host on as the
+/// owner has asked.
 fn is_worth_saving(review: &Review, answers: &Answers) -> bool {
-    review.lets_a_host_sleep() || answers.hours.values().any(|hours| *hours == HostHours::AlwaysOn)
+    review.lets_a_host_sleep()
+        || answers.vote_change.is_some()
+        || answers.qnetd.is_some()
+        || answers.hours.values().any(|hours| *hours == HostHours::AlwaysOn)
 }
 
 /// Reads the cluster, and the policy that is to be replaced or judged.
@@ -386,8 +390,11 @@ async fn consult(
     let mut ask = Prompter::new(occasion.yes || args.look.json);
     let asks = ask.is_interactive() && args.policy.is_none();
     let mut answers = args.answers.resolve(home, asks || occasion.yes, occasion.price.as_ref())?;
+    let can_save = occasion.file.is_some() && home.may_save().is_ok();
+    let unchangeable_policy = (!can_save).then_some(&home.policy);
     if asks {
-        Interview { ask: &mut ask, home, answers: &mut answers }.before_the_proposal()?;
+        Interview { ask: &mut ask, home, answers: &mut answers, unchangeable_policy }
+            .before_the_proposal()?;
     }
     let mut current = match args.policy {
         None => {
@@ -415,7 +422,8 @@ async fn consult(
                 .to_owned(),
         };
         let mut changed = answers.clone();
-        let mut interview = Interview { ask: &mut ask, home: answered, answers: &mut changed };
+        let mut interview =
+            Interview { ask: &mut ask, home: answered, answers: &mut changed, unchangeable_policy };
         match interview.reply(&format!("\n{question}"), &screen.lines())? {
             ScreenReply::Accept if may_save => {
                 return Ok(Consultation { verdict: Verdict::Accepted, ..current });
@@ -427,11 +435,8 @@ async fn consult(
             ScreenReply::Change(line) => {
                 interview.change(console, &line, review)?;
                 match propose(home, &changed) {
-                    // Until the owner has made the change, the same rules give the same week.
-                    Ok((home, advice))
-                        if matches!(line, ScreenLine::Quorum)
-                            && advice.policy.guests == review.advice.policy.guests =>
-                    {
+                    // Until the owner has made the change, the week stays the same.
+                    Ok((home, advice)) if matches!(line, ScreenLine::Quorum) => {
                         let review = Review { advice, ..current.review };
                         current = Consultation { home, answers: changed, review, ..current };
                     }

@@ -208,16 +208,20 @@ impl<S: LocalSystem> Setup<'_, S> {
                 self.match_rights().await?;
                 return Ok(Exit::Success);
             }
-            let may_ask = self.ask.is_interactive() && !self.args.has_step_options();
-            if may_ask && present.may_add_qnetd() {
-                self.advise(AdviceScope::OpenChoices).await?;
+            // A run for one step, such as `--arm no`, need not wait for the replay.
+            if self.args.has_step_options() {
                 self.finish().await?;
             } else {
-                // A run for one step, such as `--arm no`, need not wait for the replay.
-                if !self.args.has_step_options() {
-                    present.saving().await?.iter().try_for_each(|line| say(line))?;
+                saving_or_excuse(present.saving().await).iter().try_for_each(|line| say(line))?;
+                let improvement = present.improvement();
+                if self.ask.is_interactive() {
+                    self.revisit(improvement).await?;
+                } else {
+                    if improvement.is_some() {
+                        say("Run `spot setup` at a terminal, without --yes, to change that.")?;
+                    }
+                    self.finish().await?;
                 }
-                if may_ask { self.revisit().await? } else { self.finish().await? }
             }
         }
         self.print_summary().await?;
@@ -243,16 +247,23 @@ impl<S: LocalSystem> Setup<'_, S> {
     async fn finish(&mut self) -> anyhow::Result<()> {
         self.match_rights().await?;
         if self.sleepers.is_empty() {
-            say(&self.missing_macs().unwrap_or_else(|| {
-                "No host can sleep with this policy, so the setup ends here. `spot advise` says why."
-                    .to_owned()
-            }))?;
+            say(&self.missing_macs().unwrap_or_else(|| self.why_no_host_sleeps()))?;
             return Err(Unfinished.into());
         }
         self.give_pve_the_macs().await?;
         self.permit_doors().await?;
         self.check_and_test(waking::Tested::Skip).await?;
         self.arm().await
+    }
+
+    fn why_no_host_sleeps(&self) -> String {
+        let left = self.advice.as_ref().map(|advice| advice.left_for_quorum.join(" "));
+        match left.filter(|left| !left.is_empty()) {
+            Some(left) => format!("No host can sleep yet, so the setup ends here. {left}"),
+            None => "No host can sleep with this policy, so the setup ends here. `spot advise` \
+                     says why."
+                .to_owned(),
+        }
     }
 
     fn missing_macs(&self) -> Option<String> {
@@ -416,6 +427,11 @@ impl SetupArgs {
     fn changes_page(&self) -> bool {
         self.page.is_some() || self.page_url.is_some() || self.new_password
     }
+}
+
+/// The saving only informs, so the setup goes on if its replay has failed.
+fn saving_or_excuse(saving: anyhow::Result<Vec<String>>) -> Vec<String> {
+    saving.unwrap_or_else(|why| vec![format!("The saving could not be estimated: {why:#}")])
 }
 
 fn has_policy(config: &Config) -> bool {

@@ -43,7 +43,7 @@ fn a_person_gets_from_nothing_to_an_active_service_in_the_demo() {
     reply(&["runs as a dry run"], "");
     reply(&["Step 2 of 5", "Enter saves this as"], "99");
     reply(&["type a number from 1 to", "Enter saves this as"], "1");
-    reply(&["When should host2 be on?", "arrow keys"], "hours");
+    reply(&["When should host2 be off?", "arrow keys"], "hours");
     reply(&["When is host2 off?"], "at night");
     reply(&["names no hours", "When is host2 off?"], "history");
     reply(&["WHAT WILL HAPPEN", "Enter saves this as"], "4");
@@ -73,7 +73,7 @@ fn a_person_gets_from_nothing_to_an_active_service_in_the_demo() {
     assert!(!said.contains(SECRET) && !said.contains("/nodes/host1"), "{said}");
     assert!(!said.contains("minute is over →"), "a minute's wait needs no remedy: {said}");
     let woken = said.split_once("waking host3").expect("it is woken").1;
-    assert!(!woken.contains("guests leave"), "{woken}");
+    assert!(!woken.contains("moving the guests"), "{woken}");
     assert_eq!(fs::read_dir(folder.path()).expect("it stays").count(), 0, "nothing is left");
 }
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use spot_advise::Home;
 use spot_advise::answers::Answers;
 use spot_advise::summary::GuestFate;
-use spot_model::HostName;
+use spot_model::{HostName, Vmid};
 
 use super::quorum_line;
 use super::report::root_commands;
@@ -52,6 +52,7 @@ pub struct GuestOff {
 
 #[derive(Clone, Debug)]
 pub struct MoveOnce {
+    pub vmid: Vmid,
     pub label: String,
     pub from: HostName,
     pub to: HostName,
@@ -88,7 +89,13 @@ impl AcceptedAdvice {
                         .guests
                         .iter()
                         .any(|stuck| stuck.vmid == vmid && stuck.is_moved_by_spot(mover));
-                    moves_once.push(MoveOnce { label, from: host, to: (*target).clone(), by_spot });
+                    moves_once.push(MoveOnce {
+                        vmid,
+                        label,
+                        from: host,
+                        to: (*target).clone(),
+                        by_spot,
+                    });
                 }
                 _ => {}
             }

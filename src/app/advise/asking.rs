@@ -10,6 +10,7 @@ use spot_advise::roles::{EssentialRole, usual_port};
 use spot_advise::{Home, doors, needs, prices, votes};
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
+use spot_policy::Policy;
 
 use super::options::{self, or_none};
 use super::quorum_line;
@@ -31,6 +32,8 @@ pub struct Interview<'a> {
     pub ask: &'a mut Prompter,
     pub home: &'a Home,
     pub answers: &'a mut Answers,
+    /// The present policy, if the proposal cannot replace it.
+    pub unchangeable_policy: Option<&'a Policy>,
 }
 
 impl Interview<'_> {
@@ -106,7 +109,8 @@ impl Interview<'_> {
             ScreenLine::Guest(vmid) => self.change_guest(*vmid, review),
             ScreenLine::Storage(name) => self.change_server(name),
             ScreenLine::Quorum => {
-                quorum_line::choose(self.ask, console, self.home, review, self.answers)
+                let policy = self.unchangeable_policy;
+                quorum_line::choose(self.ask, console, self.home, review, self.answers, policy)
             }
             ScreenLine::Qnetd => self.change_qnetd(),
             ScreenLine::Electricity => self.change_electricity(),
@@ -139,18 +143,18 @@ impl Interview<'_> {
         };
         let mut choices = Vec::new();
         if needs.is_none_or(|needs| needs.enough_history) {
-            choices.push((HostHours::History, "History: in the hours in which it was used".into()));
+            choices.push((HostHours::History, "History: outside its usual hours of use".into()));
         }
         choices.push((typed, "Hours that you type".to_owned()));
-        choices.push((HostHours::OnDemand, format!("On demand: only after `spot up {host}`")));
-        choices.push((HostHours::AlwaysOn, "Always on".to_owned()));
+        choices.push((HostHours::OnDemand, format!("Always: it is on demand (`spot up {host}`)")));
+        choices.push((HostHours::AlwaysOn, "Never: it is always on".to_owned()));
         if current == HostHours::Unchanged || self.home.has_windows(host) {
             choices.push((HostHours::Unchanged, "Unchanged: as in your present policy".to_owned()));
         }
         let (hours, items): (Vec<_>, Vec<_>) = choices.into_iter().unzip();
         let proposal = hours.iter().position(|hours| *hours == current).unwrap_or_default();
         let mut chosen =
-            hours[self.ask.menu(&format!("When should {host} be on?"), &items, proposal)?];
+            hours[self.ask.menu(&format!("When should {host} be off?"), &items, proposal)?];
         if chosen == typed {
             let text = format!(
                 "When is {host} off? Type hours such as 01:00-07:00 or Mon-Fri 18:00-08:00"

@@ -38,13 +38,30 @@ impl PresentPolicy {
         kept_on.filter(|host| home.findings.seen.is_member(host)).collect()
     }
 
-    /// Whether the policy does not say where the QDevice runs, and the advice could add that.
-    pub fn may_add_qnetd(&self) -> bool {
-        let mut read = self.read.iter();
-        read.any(|(home, occasion)| home.lacks_qnetd() && occasion.file.is_some())
+    /// What a new advice would improve, as a line of a menu.
+    pub fn improvement(&self) -> Option<String> {
+        let (home, occasion) = self.read.as_ref()?;
+        occasion.file.as_ref()?;
+        if home.lacks_qnetd() {
+            return Some("Quorum: say where the QDevice runs".to_owned());
+        }
+        let (hosts, _) = self.proposal_that_frees_hosts()?;
+        Some(format!("Guests: see the proposal that lets {hosts} sleep"))
     }
 
-    /// What it saves with the present votes, and what those cost.
+    /// The hosts that only undecided guests keep on, as after a change of the votes, and the
+    /// proposal for those guests.
+    fn proposal_that_frees_hosts(&self) -> Option<(String, WholeAdvice)> {
+        let (home, _) = self.read.as_ref()?;
+        let kept_on = self.hosts_kept_on();
+        let advice = WholeAdvice::deciding_open_guests(home).ok()?;
+        let hosts = AdviceSummary::of(home, &advice, Mover::Spot).hosts;
+        let freed = hosts.iter().filter(|host| host.can_sleep && kept_on.contains(&host.name));
+        let freed = list(freed.map(|host| &host.name));
+        (!freed.is_empty()).then_some((freed, advice))
+    }
+
+    /// What it saves with the present votes, what those cost, and what a new advice would save.
     pub async fn saving(&self) -> anyhow::Result<Vec<String>> {
         let Some((home, occasion)) = &self.read else { return Ok(Vec::new()) };
         let tariff = Tariff { price: occasion.price.clone(), ..Tariff::default() };
@@ -57,6 +74,15 @@ impl PresentPolicy {
         let doubt = (!off.is_empty()).then(|| {
             format!("The estimate may be too low, because the guests of {off} cannot be read now.")
         });
-        Ok(std::iter::once(saving).chain(doubt).chain(quorum).collect())
+        let mut lines = Vec::from_iter(std::iter::once(saving).chain(doubt).chain(quorum));
+        if let Some((hosts, advice)) = self.proposal_that_frees_hosts() {
+            let answers = Answers { takes_proposal: true, mover: Mover::Spot, ..answers };
+            let saving = Review::of(home, &answers, advice).await?.savings.a_year;
+            lines.push(format!(
+                "The votes let {hosts} sleep, but some guests have no rule for that yet. With the \
+                 rules that spot proposes, you save about {saving} a year in total."
+            ));
+        }
+        Ok(lines)
     }
 }

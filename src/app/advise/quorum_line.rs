@@ -7,6 +7,7 @@ use spot_advise::answers::{Answers, QnetdPlace, VoteChange};
 use spot_advise::votes::{self, VoteRemedies};
 use spot_messages::{list, phrase};
 use spot_model::quorum::advise::Change;
+use spot_policy::Policy;
 
 use super::drawing::{text, title};
 use super::review::Review;
@@ -90,13 +91,15 @@ fn explanation(change: &Change) -> String {
     Vec::from_iter([what].into_iter().chain(procedure::risk(change))).join(" ")
 }
 
-/// Explains the options, asks for one, and prints its steps.
+/// Explains the options, asks for one, and prints its steps. They include the change of an
+/// `unchangeable_policy`, which the owner has to make by hand.
 pub fn choose(
     ask: &mut Prompter,
     console: &Console,
     home: &Home,
     review: &Review,
     answers: &mut Answers,
+    unchangeable_policy: Option<&Policy>,
 ) -> anyhow::Result<()> {
     let show = |text: String| output::raw(text.as_bytes());
     let state = review.advice.votes.sentences.first().map_or("", String::as_str);
@@ -126,9 +129,10 @@ pub fn choose(
         VoteChange::Votes => None,
     };
     // The policy that is going to be saved says where the QDevice runs.
-    let policy = home.with_answers(answers).map_err(anyhow::Error::msg)?.policy;
+    let proposed = home.with_answers(answers).map_err(anyhow::Error::msg)?.policy;
+    let policy = unchangeable_policy.unwrap_or(&proposed);
     let VoteRemedies { conf, text: file, .. } = &remedies;
-    let procedure = Procedure { conf, text: file, policy: &policy, address: address.as_deref() };
+    let procedure = Procedure { conf, text: file, policy, address: address.as_deref() };
     let intro = "spot never changes corosync.conf itself. Finish here first, and then follow \
                  these steps:";
     show(

@@ -15,6 +15,7 @@ use spot_advise::{Home, WholeAdvice, votes};
 use spot_model::HostName;
 use spot_policy::Policy;
 
+use crate::terminal::output;
 use crate::terminal::questions::Progress;
 
 /// How the owner says where the QDevice's server runs, without being asked.
@@ -95,14 +96,16 @@ impl Review {
             .guests
             .iter()
             .filter(|guest| guest.why.is_some() || guest.chosen != guest.present);
-        let cost_of_quorum = cost_of_quorum(home, answers, &advice, &week).await?;
+        // The advice is complete without this figure.
+        let cost_of_quorum = cost_of_quorum(home, answers, &advice, &week).await;
+        let cost_of_quorum = cost_of_quorum.unwrap_or_else(|why| {
+            output::remark(&format!("The cost of the quorum could not be estimated: {why:#}"));
+            None
+        });
         Ok(Review {
             summary: AdviceSummary::of(home, &advice, answers.mover),
             groups: prices::groups(home, &advice.needs, tariff, &Vec::from_iter(listed.cloned())),
-            savings: SavingsPart {
-                cost_of_quorum,
-                ..SavingsPart::of(week, &advice.policy, tariff)
-            },
+            savings: SavingsPart { cost_of_quorum, ..SavingsPart::of(week, &home.policy, tariff) },
             assumed,
             advice,
         })
@@ -122,15 +125,19 @@ async fn cost_of_quorum(
     advice: &WholeAdvice,
     week: &PlayedWeek,
 ) -> anyhow::Result<Option<YearlySaving>> {
+    let waits_for_votes = advice.waits_for_votes(home);
     let Some(home) = votes::unlimited(home) else { return Ok(None) };
     let unlimited = match advice.proposal {
         Some(_) => WholeAdvice::proposing(&home, answers).map_err(anyhow::Error::msg)?,
+        None if waits_for_votes => {
+            WholeAdvice::deciding_open_guests(&home).map_err(anyhow::Error::msg)?
+        }
         None => WholeAdvice::judging(&home),
     };
     let (other, _) = replay(&home, &unlimited, "Replaying them again with other votes.").await?;
     let hours_off = |week: &PlayedWeek| week.hosts.iter().map(|host| host.hours_off).sum::<f64>();
     let tariff = &answers.tariff;
-    let saved = |week| total_watt_hours(week, &advice.policy, tariff);
+    let saved = |week| total_watt_hours(week, &home.policy, tariff);
     let gain = saved(&other) - saved(week);
     let is_gain = gain > 0.0 && counts_as_sleep(hours_off(&other) - hours_off(week));
     Ok(is_gain.then(|| tariff.yearly(gain)))

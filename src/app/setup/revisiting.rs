@@ -23,10 +23,12 @@ enum Choice {
 }
 
 impl<S: LocalSystem> Setup<'_, S> {
-    pub(super) async fn revisit(&mut self) -> anyhow::Result<()> {
+    /// `improvement` is what a new advice would improve, which is then proposed.
+    pub(super) async fn revisit(&mut self, improvement: Option<String>) -> anyhow::Result<()> {
         let config = self.config()?;
+        let first = improvement.map(|line| (Choice::Advice, line));
         let (choices, lines): (Vec<Choice>, Vec<String>) =
-            self.choices(&config).await?.into_iter().unzip();
+            first.into_iter().chain(self.choices(&config).await?).unzip();
         let question = "These are your earlier choices. Which one do you want to change?";
         let chosen = self.ask.menu(question, &lines, 0)?;
         let change = match choices[chosen] {

@@ -2,23 +2,18 @@
 
 use jiff::Timestamp;
 use spot_io::policy_source::PolicyOrigin;
-use spot_messages::{ReasonCode, list};
+use spot_messages::list;
 use spot_model::Mode;
-use spot_planner::ledger::OnKind;
-use spot_planner::status::{Agenda, HostView, StateCode, Status};
-use spot_remote::control::Query;
+use spot_planner::status::{HostView, NextSwitch, StateCode, Status};
 
 use super::arming::PASSWORD_CREDENTIAL;
 use super::{LocalSystem, Setup, say, token};
-use crate::advise::AcceptedAdvice;
-use crate::client::query_service;
+use crate::advise::{AcceptedAdvice, MoveOnce};
 use crate::config::Config;
 use crate::doctor;
 use crate::terminal::hints;
 use crate::terminal::output::{self, Console, Style};
 
-/// Every weekly window opens within these days.
-const AGENDA_DAYS: u32 = 8;
 /// The manual's page on policies in git, where the package installs it.
 const GIT_PAGE: &str = "/usr/share/doc/spot/docs/git.md";
 
@@ -35,16 +30,15 @@ impl<S: LocalSystem> Setup<'_, S> {
         self.print_page(&config)?;
         output::raw(doctor::missing_firewall_rules(&config).await?.as_bytes())?;
         if config.mode == Mode::Act {
-            let agenda = Query::Agenda { days: AGENDA_DAYS, from: None };
-            let agenda: Option<Agenda> = query_service(&config, agenda).await?;
             say("What happens next:")?;
             let sleepers = status.hosts.iter().filter(|host| host.may_sleep());
             let sleepers = sleepers.filter(|host| {
                 self.sleepers.iter().any(|(name, _)| *name == host.name) || host.node.is_none()
             });
             let limits = status.holds.iter().filter(|block| block.code.is_limit());
-            let lines = sleepers.map(|host| outlook(host, &status, agenda.as_ref()));
-            for line in lines.chain(limits.map(|block| block.sentence.to_string()).take(1)) {
+            let lines = sleepers.map(|host| outlook(host, &status));
+            let limits = limits.map(|block| as_sentence(&block.sentence.to_string()));
+            for line in lines.chain(limits.take(1)) {
                 say(&format!("  {}", console.localised(&line)))?;
             }
         }
@@ -56,7 +50,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             ))?;
         }
         if let Some(advice) = &self.advice {
-            advice_lines(advice).iter().try_for_each(|line| say(line))?;
+            advice_lines(advice, &status).iter().try_for_each(|line| say(line))?;
             say(&saving(advice, config.mode, &status))?;
             advice.left_for_quorum.iter().try_for_each(|line| say(line))?;
         }
@@ -113,21 +107,29 @@ impl<S: LocalSystem> Setup<'_, S> {
     }
 }
 
+/// A clause that begins with an ordinary word, as a sentence of its own.
+fn as_sentence(clause: &str) -> String {
+    let mut letters = clause.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).chain(['.']).collect()
+}
+
 /// What follows from an advice, and what it leaves for the owner to do.
-fn advice_lines(advice: &AcceptedAdvice) -> Vec<String> {
+fn advice_lines(advice: &AcceptedAdvice, status: &Status) -> Vec<String> {
     let mut lines = Vec::new();
     for host in &advice.sleepers {
         let guests = advice.guests_off.iter().filter(|guest| guest.host == *host);
         let guests = list(guests.map(|guest| &guest.label));
         if !guests.is_empty() {
-            lines.push(format!("spot shuts {guests} down whenever {host} sleeps."));
+            lines.push(format!("spot will shut {guests} down whenever {host} sleeps."));
         }
     }
     for once in advice.moves_once.iter().filter(|once| once.by_spot) {
-        lines.push(format!(
-            "spot moves {} from {} to {} permanently.",
-            once.label, once.from, once.to
-        ));
+        let MoveOnce { vmid, label, from, to, .. } = once;
+        // A test wake has moved it already.
+        let has_moved =
+            status.hosts.iter().any(|host| host.name == *to && host.guests.contains(vmid));
+        let moves = if has_moved { "has moved" } else { "will move" };
+        lines.push(format!("spot {moves} {label} from {from} to {to} permanently."));
     }
     for (host, command) in &advice.commands {
         lines.push(format!("You must still run this as root on {host}:\n    {command}"));
@@ -152,44 +154,32 @@ fn saving(advice: &AcceptedAdvice, mode: Mode, status: &Status) -> String {
     }
 }
 
-/// When a host goes off next and returns, or why it stays on.
-fn outlook(view: &HostView, status: &Status, agenda: Option<&Agenda>) -> String {
+/// When a host is switched next, from the same forecast as `spot status`, or why it stays on.
+fn outlook(view: &HostView, status: &Status) -> String {
     let host = &view.name;
     let is_off = view.state == StateCode::Off;
-    let earliest = view.reasons_end().unwrap_or(status.at);
-    let (off_at, on_at) = agenda
-        .and_then(|agenda| Some(agenda.hours_of(host)?.next_sleep(earliest.max(agenda.at))))
-        .unwrap_or((earliest, None));
-    let sleeps_within_agenda = agenda.is_some_and(|agenda| off_at < agenda.end());
-    let open_ended = view.reasons.iter().filter(|reason| !reason.keeps_off()).find(|reason| {
-        // If the host is on for its vote, the agenda shows when that ends.
-        let has_end = reason.until.is_some() || reason.code == ReasonCode::Votes;
-        !has_end || !sleeps_within_agenda
-    });
-    let block = view.holds.iter().find(|block| block.code.keeps_on());
     if !view.proven && !is_off {
         return format!("{host} stays on until it has passed a test wake.");
     } else if let Some(carrier) = status.night.iter().find(|carrier| carrier.host == *host) {
-        return carrier.sentence.clone();
-    } else if let Some(reason) = open_ended {
-        return format!("{host} stays on for now: {}.", reason.sentence);
-    } else if let Some(block) = block {
-        return block.sentence.to_string();
+        return format!("{}.", carrier.sentence);
     }
-    let instant = |at: Timestamp| format!("{at:.0}");
-    let hours = agenda.and_then(|agenda| agenda.hours_of(host));
-    let periods = hours.map_or(&[][..], |hours| &hours.periods);
-    let off = if is_off {
-        format!("{host} is off")
-    } else if off_at <= agenda.map_or(status.at, |agenda| agenda.at) {
-        format!("{host} may go off in the next minutes")
-    } else if periods.iter().any(|period| period.kind == OnKind::Vote && period.from < off_at) {
-        format!("{host} is needed for the quorum at first. It may go off at {}", instant(off_at))
-    } else {
-        format!("{host} may go off at {}", instant(off_at))
-    };
-    match on_at {
-        Some(at) => format!("{off}, and is back at {}.", instant(at)),
-        None => format!("{off}; `spot up {host}` wakes it."),
+    let instant = |at: &Timestamp| format!("{at:.0}");
+    let off = if is_off { "is off" } else { "will turn off in the next minutes" };
+    match (&view.next_switch, &view.main_reason) {
+        (Some(NextSwitch::Off { at, certain }), _) => {
+            let earliest = if *certain { "" } else { " at the earliest" };
+            format!("{host} will turn off at {}{earliest}.", instant(at))
+        }
+        (Some(NextSwitch::On { at, certain, .. }), _) => {
+            let will = if *certain { "will" } else { "may" };
+            format!("{host} {off}, and {will} be on again at {}.", instant(at))
+        }
+        (Some(NextSwitch::StaysOn) | None, Some(reason)) => {
+            format!("{host} stays on for now ({}).", reason.sentence)
+        }
+        (Some(NextSwitch::StaysOn), None) => format!("{host} stays on for now."),
+        (Some(NextSwitch::StaysOff), _) | (None, None) => {
+            format!("{host} {off}. `spot up {host}` wakes it.")
+        }
     }
 }

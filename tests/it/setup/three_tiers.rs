@@ -57,6 +57,34 @@ fn with_a_qdevice() {
     set_up_and_live_a_week(&["a qdevice", "192.168.1.5"], &steps, &changed);
 }
 
+#[test]
+#[ignore = "slow; tests/run setup runs it"]
+fn two_hosts_get_their_policy_before_the_qdevice_and_their_saving_after_it() {
+    let lines = STOCK.lines().filter(|line| !line.contains("host3") && !line.contains("backups:"));
+    let pair: String = lines.map(|line| format!("{line}\n")).collect();
+    let before = Host::of(&pair);
+    let (code, said, _) = typed(&before, &OTHER_STEPS, &["2", "a qdevice", "192.168.1.5", "", ""]);
+    assert!(code == 1 && said.contains("You must still set up the QDevice"), "{code}: {said}");
+    let promised = kwh_after("you save about ", &said);
+    let policy = before.text(POLICY_FILE);
+    let qnetd = "quorum: { qnetd: outside }";
+    assert!(policy.contains(qnetd) && policy.contains("host2-in-use"), "{policy}");
+    drop(before);
+
+    let after = Host::of(&format!("{pair}qdevice: {{ algorithm: ffsplit, server: 192.168.1.5 }}"));
+    after.setup(&["--connect=yes", "--accept=no"]);
+    after.home.write(POLICY_FILE, &policy);
+    // The third line of the menu ends the setup.
+    let (code, said, _) = typed(&after, &[], &["3"]);
+    assert!(code == 0 && said.contains("1. Guests: see the proposal that lets host2"), "{said}");
+    let saving = kwh_after("you save about ", &said);
+    assert!((saving - promised).abs() < 0.02 * promised, "{promised} kWh were promised: {said}");
+
+    after.home.write(POLICY_FILE, &policy.replace(qnetd, ""));
+    let (code, said, _) = typed(&after, &[], &["3"]);
+    assert!(code == 0 && said.contains("1. Quorum: say where the QDevice runs"), "{said}");
+}
+
 /// `remedy` is what the owner types on the Quorum line, and `changed` the cluster after the `steps`.
 fn set_up_and_live_a_week(remedy: &[&str], steps: &[&str], changed: &str) {
     let before = Host::of(STOCK);
