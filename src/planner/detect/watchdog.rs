@@ -12,7 +12,6 @@ use spot_model::HostName;
 
 use crate::ledger::{CountQDevice, LeaveCause, OffRecord};
 use crate::reasons::Facts;
-use crate::reasons::votes::has_ha_guests;
 
 /// The watchdog fires after a minute without quorum, but a leave is noticed up to 30 seconds late.
 const WATCHDOG_DELAY: Duration = Duration::from_secs(30);
@@ -23,7 +22,7 @@ const MAX_RESET_TIME: Duration = Duration::from_mins(10);
 pub(super) fn has_reset(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> bool {
     let Some(off) = facts.ledger.host(host).off else { return false };
     let has_crashed = off.by == LeaveCause::Vanished && !off.in_order && off.at <= booted;
-    if !has_crashed || facts.seen.is_machine(host) || !has_ha_guests(facts) {
+    if !has_crashed || facts.seen.is_machine(host) || !facts.seen.has_ha_guests() {
         return false;
     }
     let down_at_latest = off.gone.map_or(booted, |gone| gone.min(booted));

@@ -166,12 +166,6 @@ fn others_may_be_booting(facts: &Facts<'_>) -> bool {
     })
 }
 
-/// Whether the HA manager looks after any guest. Its watchdog then resets hosts that have been
-/// without quorum for a minute.
-pub fn has_ha_guests(facts: &Facts<'_>) -> bool {
-    facts.guests().any(|guest| guest.ha.as_deref().is_some_and(|state| state != "ignored"))
-}
-
 /// The hosts with votes that remain when as many sleep as the policy allows, and none has failed.
 pub(crate) fn voters_when_others_sleep(facts: &Facts<'_>) -> BTreeSet<HostName> {
     let mut sleepers = by_cost(facts);

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::ledger::CountQDevice;
 use crate::plan::context::PlanContext;
-use crate::reasons::votes::{has_ha_guests, voters_when_others_sleep, votes_of};
+use crate::reasons::votes::{voters_when_others_sleep, votes_of};
 use crate::reasons::{Blocked, blocked};
 
 /// A reset is reported for this long, and then stays on the list of problems for a week.
@@ -24,7 +24,7 @@ pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
 /// It follows from the policy and not from the time of day, so it is sent once, and in advance.
 fn no_spare_vote(ctx: &PlanContext<'_>) -> Option<Blocked> {
     let device_votes = ctx.ledger.device?.votes;
-    if !has_ha_guests(ctx) {
+    if !ctx.seen.has_ha_guests() {
         return None;
     }
     let on = voters_when_others_sleep(ctx);

@@ -14,7 +14,7 @@ use crate::plan::placement::pool::hysteresis::may_start;
 use crate::plan::placement::pool::stay::{SHORTEST_VOTE_TURN, Stay};
 use crate::reasons::cost::{costs, saves_enough};
 use crate::reasons::schedule::{kept_off, openings};
-use crate::reasons::votes::{has_ha_guests, sent_off, votes_of};
+use crate::reasons::votes::{sent_off, votes_of};
 
 /// A handover is given the slowest boot, but no less than this …
 const SHORTEST_BOOT: Duration = Duration::from_mins(5);
@@ -195,7 +195,7 @@ pub fn turns_are_safe(ctx: &PlanContext<'_>) -> bool {
         ctx.ask_every(Question::Evidence(host.clone()), OPTIONS_READ_EVERY);
     }
     ctx.ledger.plain_majority == Some(true)
-        && !has_ha_guests(ctx)
+        && !ctx.seen.has_ha_guests()
         && ctx.policy.quorum().rescue == Rescue::Wake
 }
 
