@@ -123,6 +123,8 @@ struct ActivePolicy {
 struct SourceContacts {
     count: u64,
     last: Option<Timestamp>,
+    /// Whether it has sent a policy or a refusal.
+    has_sent_update: bool,
 }
 
 /// The service: a backend, the journal, a policy, and the state that one turn passes to the next.
@@ -320,7 +322,7 @@ impl<S: Backend> Service<S> {
         PolicyView {
             commit: Some(in_force.commit.clone()),
             age: Some(now.since(in_force.since).as_secs()),
-            refused: ledger.policy_refused.clone(),
+            refused: self.refusal().cloned(),
             reached,
             unreached,
             ..PolicyView::remembered(ledger)

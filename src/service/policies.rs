@@ -23,8 +23,18 @@ impl<S: Backend> Service<S> {
         while let Some(update) = self.policy_updates.front().cloned() {
             self.journal_policy_update(update, now)?;
             self.policy_updates.pop_front();
+            self.source_contacts.has_sent_update = true;
         }
         Ok(())
+    }
+
+    /// Why the newest policy of the present source was refused. Until that source has sent an
+    /// update, the refusal in the journal may be that of a source which `spot.yaml` named earlier.
+    pub(super) fn refusal(&self) -> Option<&String> {
+        if !self.source_contacts.has_sent_update {
+            return None;
+        }
+        self.store.ledger().policy_refused.as_ref()
     }
 
     fn journal_policy_update(

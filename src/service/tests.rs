@@ -276,7 +276,7 @@ async fn a_preview_shows_the_plan_and_changes_nothing() {
     let mut home = Fixture::started(Mode::DryRun).await;
     let (asked, report) = home.ask(Command::Preview { of: Box::new(up("host3")) }).await;
     let shown = reply_text(asked);
-    assert!(shown.starts_with("shown: host3 stays on"), "{shown}");
+    assert!(shown.starts_with("shown: host3 will be on"), "{shown}");
     assert!(shown.ends_with("→ wake host3"), "{shown}");
     assert_eq!(report.requests_sent, 0);
     assert!(home.holders().is_empty());
@@ -293,7 +293,7 @@ async fn up_is_journaled_answered_and_carried_out_in_one_turn() {
     let mut home = Fixture::started(Mode::Act).await;
     let (asked, report) = home.ask(up("host3")).await;
     assert!(
-        reply_text(asked).starts_with("taken: host3 stays on for 4 h (until 2026-11-23T10:00:00Z)")
+        reply_text(asked).starts_with("taken: host3 will be on for 4 h (a lease until 2026-11-23T10:00")
     );
     assert_eq!(report.requests_sent, 1);
     let asked = home.service.backend.asked.borrow().clone();
@@ -310,7 +310,7 @@ async fn a_command_names_its_time_and_is_watched_every_second_while_somebody_may
     let mut home = Fixture::started(Mode::Act).await;
     let (_, report) = home.ask(up("host3")).await;
     let command = &report.status().commands.as_ref().unwrap()[0];
-    assert_eq!(command.sentence, "waking host3; spot tries until 2026-11-23T06:06:00Z");
+    assert_eq!(command.sentence, "waking host3; spot waits for it until 2026-11-23T06:06:00Z");
     home.service.backend.members.borrow_mut().insert("host3", true);
     for (seconds, watched) in [(60, true), (2, true), (1_000, false)] {
         home.service.backend.pass(seconds);
@@ -812,6 +812,29 @@ async fn a_refused_policy_is_reported_once_even_after_a_restart() {
     assert_eq!(report.status().policy.refused, None);
     let report = service.turn(Inbox { policy: Some(refused()), ..Inbox::default() }).await;
     assert_eq!(report.entries[0].kind, "policy_refused", "and the same error again is, too");
+}
+
+#[tokio::test]
+async fn the_refusal_of_a_former_source_is_not_shown() {
+    let mut home = Fixture::started(Mode::Act).await;
+    let refused = PolicyUpdate::Refused { sentence: "commit 1a2b3c4: no such tier".into() };
+    home.service.turn(Inbox { policy: Some(refused), ..Inbox::default() }).await;
+    let reload = crate::reload::Reload {
+        changes: vec!["policies".into()],
+        settings: settings(Mode::Act),
+        doors: Default::default(),
+        price_signal: None,
+        new_source: true,
+        new_ways: false,
+        backend: Box::new(|_: &mut FakeCluster| {}),
+    };
+    home.service.reload(reload).await;
+    assert_eq!(home.service.turn(Inbox::default()).await.status().policy.refused, None);
+    // After a restart, no policy is remembered for the new source.
+    let (backend, store) = home.service.into_parts();
+    let mut service = Service::new(backend, store.reopened().unwrap(), settings(Mode::Act));
+    let report = service.turn(Inbox::default()).await;
+    assert_eq!(report.status().trouble.clone().unwrap().sentence, "no policy is in force yet");
 }
 
 #[tokio::test]

@@ -150,7 +150,7 @@ impl<S: Backend> Service<S> {
         if self.policy.is_some() {
             return None;
         }
-        let sentence = match &self.store.ledger().policy_refused {
+        let sentence = match self.refusal() {
             Some(why) => format!("no policy is in force: {why}"),
             None => "no policy is in force yet".to_owned(),
         };
