@@ -16,6 +16,8 @@ const COMMON_WORDS: &str = "spot pve http https org com net credentials";
 /// A word longer than this counts as quoted even if it is only a part of a word in the file,
 /// because a sentence may shorten a value.
 const LONGEST_CHANCE_MATCH: usize = 7;
+/// A longer run of letters in a credential's name is more likely a generated secret than a word.
+const LONGEST_WORD_OF_NAME: usize = 12;
 
 pub(super) struct Redactor<'a> {
     /// The file without its comments.
@@ -25,7 +27,7 @@ pub(super) struct Redactor<'a> {
 }
 
 impl<'a> Redactor<'a> {
-    pub(super) fn of(path: &'a Path, text: &str) -> Redactor<'a> {
+    pub(super) fn of(path: &'a Path, text: &'a str) -> Redactor<'a> {
         let keys = FILE.all().into_iter().flat_map(|section| section.keys);
         let known = keys.flat_map(|key| {
             let values: &[&str] = match key.form {
@@ -34,7 +36,8 @@ impl<'a> Redactor<'a> {
             };
             values.iter().copied().chain([key.name])
         });
-        let harmless = known.chain([COMMON_WORDS]).chain(path.to_str()).flat_map(words).collect();
+        let known = known.chain([COMMON_WORDS]).chain(path.to_str());
+        let harmless = known.chain(credential_names(text)).flat_map(words).collect();
         let settings = text.lines().map(without_comment).collect::<Vec<_>>().join("\n");
         Redactor { settings, harmless }
     }
@@ -81,6 +84,19 @@ impl<'a> Redactor<'a> {
                 || words(&self.settings).any(|written| written == word)
         })
     }
+}
+
+/// The values of `credential` that consist of lowercase words, such as `deploy-key`. Any other may
+/// be the secret itself, written in place of its name.
+fn credential_names(text: &str) -> impl Iterator<Item = &str> {
+    let settings = text.lines().map(without_comment);
+    let values = settings.flat_map(|line| line.split("credential: ").skip(1));
+    let names = values.filter_map(|value| value.split([',', '}']).next());
+    names.map(|name| name.trim_matches([' ', '"', '\''])).filter(|name| {
+        name.split(['-', '_', '.']).all(|word| {
+            word.len() <= LONGEST_WORD_OF_NAME && word.bytes().all(|b| b.is_ascii_lowercase())
+        })
+    })
 }
 
 /// Whether this is a small number outside quotes, such as a limit (`16`, `30s`) or the highest
@@ -164,6 +180,20 @@ page:
             }
         }
         assert!(with_faults > 300, "{with_faults}");
+    }
+
+    #[test]
+    fn a_missing_credential_is_named_unless_its_name_may_be_a_secret() {
+        let faults_with = |name: &str| {
+            let key = format!("key: {{ credential: {name} }}");
+            faults(&format!("{VALID}policies: {{ git: 'git@127.0.0.1:home.git', {key} }}\n"))
+        };
+        let named = faults_with("deploy-key");
+        assert!(named.contains("there is no credential `deploy-key`"), "{named}");
+        for secret in ["hunter2", "Zq-wXk", "zqwxkzqwxkzqwxk"] {
+            let faults = faults_with(secret);
+            assert!(faults.contains("no credential `…`") && !faults.contains(secret), "{faults}");
+        }
     }
 
     #[test]
