@@ -212,14 +212,14 @@ fn print_hours(
     played: Range<Timestamp>,
 ) -> anyhow::Result<()> {
     let week = hours::week(store.journal(), published)?;
-    let untested = hours::kept_on_untested(&week, &published.status);
-    output::line(&hours::bars(console, &week, &untested, tally, &played))?;
+    let untested = hours::kept_on_untested(&week);
+    output::line(&hours::bars(console, &week, tally, &played))?;
     let length = played.end.duration_since(played.start).unsigned_abs();
     let saved = hours::saved(&published.status.savings, length);
     for line in console.wrapped("", "", &saved).lines() {
         output::line(&console.style(Style::Bold, line))?;
     }
-    let votes = hours::cost_of_votes(&week, &untested, published, origin, length);
+    let votes = hours::cost_of_votes(&week, published, origin, length);
     for sentence in hours::untested_wakes(&untested).into_iter().chain(votes) {
         output::line(&console.wrapped("", "", &sentence))?;
     }

@@ -9,7 +9,7 @@ use spot_messages::{BlockCode, list};
 use spot_model::HostName;
 use spot_planner::ledger::OnKind;
 use spot_planner::status::week::{self, CauseTotal, HostWeek, Week};
-use spot_planner::status::{ClusterHistory, EntryKind, Published, Savings, Status};
+use spot_planner::status::{ClusterHistory, EntryKind, Published, Savings};
 use spot_service::journal::{HistoryFilter, Journal};
 use spot_sim::Tally;
 
@@ -34,26 +34,15 @@ pub fn week(journal: &Journal, published: &Published) -> anyhow::Result<Week> {
     Ok(Week::of(published, &past.on_times, None))
 }
 
-/// The hosts that could not sleep because waking them has not been tested. The planner gives such a
-/// host the vote, as it stays on anyway, so other votes would not have saved its hours.
-pub fn kept_on_untested(week: &Week, status: &Status) -> Vec<HostName> {
-    let is_untested =
-        |name: &HostName| status.hosts.iter().any(|host| host.name == *name && !host.proven);
-    let is_idle = |cause: &CauseTotal| {
-        cause.kind == OnKind::Vote || cause.code == BlockCode::Unproven.as_str()
-    };
-    let idle = week.hosts.iter().filter(|hours| hours.causes.iter().any(is_idle));
-    idle.map(|hours| hours.host.clone()).filter(is_untested).collect()
+/// The hosts that could not sleep because waking them has not been tested.
+pub fn kept_on_untested(week: &Week) -> Vec<HostName> {
+    let is_untested = |cause: &CauseTotal| cause.code == BlockCode::Unproven.as_str();
+    let untested = week.hosts.iter().filter(|hours| hours.causes.iter().any(is_untested));
+    untested.map(|hours| hours.host.clone()).collect()
 }
 
 /// The bars of the last day that was `played`. The hours beside them are those of the whole demo.
-pub fn bars(
-    console: &Console,
-    week: &Week,
-    untested: &[HostName],
-    tally: &Tally,
-    played: &Range<Timestamp>,
-) -> String {
+pub fn bars(console: &Console, week: &Week, tally: &Tally, played: &Range<Timestamp>) -> String {
     let Range { start, end } = *played;
     let from = start.max(end - CELL * CELLS);
     let cells = (0..CELLS).map(|nth| from + CELL * nth).take_while(|cell| *cell + CELL / 2 < end);
@@ -68,8 +57,7 @@ pub fn bars(
     let mut out = format!("\n{}\n", console.style(Style::Bold, title));
     out += &format!("  {:width$}  {}\n", "", console.style(Style::Dim, axis.trim_end()));
     for hours in &week.hosts {
-        let is_untested = untested.contains(&hours.host);
-        let signs = cells.iter().map(|cell| sign(hours, *cell + CELL / 2, is_untested));
+        let signs = cells.iter().map(|cell| sign(hours, *cell + CELL / 2));
         let bar = String::from_iter(signs);
         let on = Duration::from_secs(tally.awake_seconds(&hours.host)).as_secs_f64() / 3600.0;
         out += &format!("  {:width$}  {bar}  {on:4.1} h\n", name(hours));
@@ -77,13 +65,13 @@ pub fn bars(
     out + &format!("  {:width$}  {}\n", "", console.style(Style::Dim, LEGEND))
 }
 
-fn sign(hours: &HostWeek, at: Timestamp, is_untested: bool) -> char {
+fn sign(hours: &HostWeek, at: Timestamp) -> char {
     let period = hours.past.iter().find(|period| (period.from..period.until).contains(&at));
     match period.map(|period| period.kind) {
         None => '·',
         Some(OnKind::AlwaysOn | OnKind::Schedule) => '█',
         Some(OnKind::Person) => '▓',
-        Some(OnKind::Vote) if !is_untested => '▒',
+        Some(OnKind::Vote) => '▒',
         Some(_) => '░',
     }
 }
@@ -124,7 +112,6 @@ pub fn untested_wakes(untested: &[HostName]) -> Option<String> {
 /// How long hosts were on only for the quorum within `length`, and what that has cost.
 pub fn cost_of_votes(
     week: &Week,
-    untested: &[HostName],
     published: &Published,
     origin: &Origin,
     length: Duration,
@@ -132,7 +119,7 @@ pub fn cost_of_votes(
     let mut voters = Vec::new();
     let mut hours = 0.0;
     let mut kwh = Some(0.0);
-    for host in week.hosts.iter().filter(|host| !untested.contains(&host.host)) {
+    for host in &week.hosts {
         // A cause has no remedy if guests would keep the host on anyway.
         let is_avoidable =
             |cause: &&CauseTotal| cause.kind == OnKind::Vote && !cause.remedy.is_empty();

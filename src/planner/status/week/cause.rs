@@ -1,11 +1,11 @@
 //! Attributes the time in which a host is on to one cause, for the report of the week.
 
-use spot_messages::{ReasonCode, Text, remedy_for_reason, text};
+use spot_messages::{BlockCode, ReasonCode, Text, remedy_for_reason, text};
 use spot_model::{HostName, Mode};
 
 use crate::ledger::{OnCause, OnKind};
 use crate::plan::{MainReason, Plan};
-use crate::reasons::{DesiredState, Reason, ReasonSource, ReasonText};
+use crate::reasons::{Blocked, DesiredState, Reason, ReasonSource, ReasonText, blocked};
 
 /// The cause for which `host` is on now.
 pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
@@ -17,24 +17,13 @@ pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
             let remedy = if is_needed { Text::default() } else { remedy_for_reason(code, host) };
             cause(OnKind::LeftAlone, code.as_str(), sentence.clone(), remedy)
         }
-        // A QDevice would save nothing while its guests keep the host on too.
-        MainReason::Needed(reason)
-            if reason.kind() == OnKind::Vote
-                && plan.vote_outlook.kept_on_by_guests(host).is_some() =>
-        {
-            OnCause { remedy: Text::default(), ..vote() }
-        }
+        MainReason::Needed(reason) if reason.kind() == OnKind::Vote => cause_of_voter(plan, host),
         MainReason::Needed(reason) => cause_for_reason(host, reason),
         MainReason::DryRun => {
             let remedy = text!(WEEK, "change/dry_run");
             cause(OnKind::LeftAlone, "dry_run", "spot is in a dry run".to_owned(), remedy)
         }
-        MainReason::Blocked(block) => {
-            let sentence = block.sentence.clone();
-            let blocked =
-                cause(OnKind::Blocked, block.code.as_str(), sentence, block.remedy.clone());
-            OnCause { guest: block.guest, ..blocked }
-        }
+        MainReason::Blocked(block) => cause_for_block(block),
         MainReason::GoingOff => cause(
             OnKind::Switching,
             "switching",
@@ -42,6 +31,29 @@ pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
             Text::default(),
         ),
     }
+}
+
+/// A host that cannot go off is given the vote, so that another one can sleep. Other votes would
+/// not save its hours.
+fn cause_of_voter(plan: &Plan, host: &HostName) -> OnCause {
+    match plan.vote_outlook.hosts.get(host).and_then(|outlook| outlook.obstacle.as_ref()) {
+        // It is not expected to wake. The findings say why if it has been tested before.
+        Some((OnKind::Blocked, _)) => {
+            let mut findings = plan.findings.iter();
+            let setback = findings.find(|block| {
+                block.code == BlockCode::Unproven && block.host.as_ref() == Some(host)
+            });
+            cause_for_block(&setback.cloned().unwrap_or_else(|| blocked!("unproven", host)))
+        }
+        Some(_) => OnCause { remedy: Text::default(), ..vote() },
+        None => vote(),
+    }
+}
+
+fn cause_for_block(block: &Blocked) -> OnCause {
+    let sentence = block.sentence.clone();
+    let blocked = cause(OnKind::Blocked, block.code.as_str(), sentence, block.remedy.clone());
+    OnCause { guest: block.guest, ..blocked }
 }
 
 /// The cause for a `reason`. A sentence that changes from minute to minute is replaced by a fixed
@@ -101,7 +113,7 @@ pub(super) fn vote() -> OnCause {
         OnKind::Vote,
         code.as_str(),
         "the cluster needs its vote".to_owned(),
-        Text::from("a QDevice lets more hosts sleep; `spot quorum --advise` shows the choices"),
+        Text::from("`spot quorum --advise` shows whether more hosts could sleep, and how"),
     )
 }
 
