@@ -3,7 +3,7 @@
 //!
 //! Wake-up packets are reported once for each wake, because repeated ones contain no news.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,8 +11,10 @@ use jiff::Timestamp;
 use jiff::civil::Date;
 use serde::Serialize;
 use spot_messages::list;
-use spot_model::request::Move;
+use spot_model::operation::OperationEvent;
+use spot_model::request::{Migration, Move, Request};
 use spot_model::{HostName, Vmid};
+use spot_planner::ledger::Entry;
 use spot_planner::status::{EntryKind, EntryView, Who, guest_names};
 use spot_policy::Policy;
 use spot_sim::{LoggedEvent, SharedWorld};
@@ -100,6 +102,8 @@ pub struct EventPrinter {
     date: Option<Date>,
     /// Hosts whose packets have been reported since the last reason to wake them.
     reported_packets: BTreeSet<(Who, String)>,
+    /// The kind of each migration that has been requested and is not reported yet.
+    migrations: BTreeMap<Vmid, Migration>,
     moves: Option<Moves>,
 }
 
@@ -108,6 +112,8 @@ struct Moves {
     last_at: Timestamp,
     /// The source and the target.
     route: [HostName; 2],
+    /// `None` if `spot` did not request the migration.
+    how: Option<Migration>,
     guests: Vec<Vmid>,
 }
 
@@ -288,7 +294,14 @@ impl Narrator {
 
 impl EventPrinter {
     pub fn new(console: Console, format: Format) -> EventPrinter {
-        EventPrinter { console, format, date: None, reported_packets: BTreeSet::new(), moves: None }
+        EventPrinter {
+            console,
+            format,
+            date: None,
+            reported_packets: BTreeSet::new(),
+            migrations: BTreeMap::new(),
+            moves: None,
+        }
     }
 
     fn is_brief(&self) -> bool {
@@ -327,6 +340,12 @@ impl EventPrinter {
     ) -> anyhow::Result<()> {
         if self.format == Format::Json {
             return output::json_line(&DemoEvent::new(at, who, what, entry));
+        }
+        if let Some(Entry::Progress { event: OperationEvent::Intended { request, .. }, .. }) =
+            entry.and_then(|entry| entry.source.as_deref())
+            && let Request::Migrate { guest, how, .. } = request
+        {
+            self.migrations.insert(*guest, *how);
         }
         if !self.is_shown(who, entry) || entry.is_some_and(|entry| self.repeats_packets(entry)) {
             return Ok(());
@@ -369,25 +388,33 @@ impl EventPrinter {
         guest: Vmid,
         route: &[HostName; 2],
     ) -> anyhow::Result<()> {
+        let how = self.migrations.remove(&guest);
         if let Some(moves) = &mut self.moves
             && moves.route == *route
+            && moves.how == how
         {
             moves.last_at = at;
             moves.guests.push(guest);
             return Ok(());
         }
         self.print_moves()?;
-        self.moves = Some(Moves { last_at: at, route: route.clone(), guests: vec![guest] });
+        self.moves = Some(Moves { last_at: at, route: route.clone(), how, guests: vec![guest] });
         Ok(())
     }
 
     fn print_moves(&mut self) -> anyhow::Result<()> {
-        let Some(Moves { last_at, route: [from, to], guests }) = self.moves.take() else {
+        let Some(Moves { last_at, route: [from, to], how, guests }) = self.moves.take() else {
             return Ok(());
         };
         let noun = if guests.len() == 1 { "guest" } else { "guests" };
         let names = list(guests.into_iter().map(|guest| self.console.guest(guest)));
-        self.print(last_at, ' ', &format!("{noun} {names} moved {from} → {to}"), None)
+        let how = match how {
+            Some(Migration::Live) => " by live migration",
+            Some(Migration::Restart) => " with a restart",
+            Some(Migration::Offline) => " while stopped",
+            None => "",
+        };
+        self.print(last_at, ' ', &format!("{noun} {names} moved {from} → {to}{how}"), None)
     }
 
     fn print(
