@@ -6,6 +6,8 @@
 #   host2   medium power, on in the evenings: Jellyfin, Minecraft               1 vote
 #   host3   high power, on after `spot up host3`: a desktop with a GPU          1 vote
 #
+# host2 and host3 also wake for the nightly backup (see `backups` below).
+#
 # With three votes, host1 has quorum alone, so host2 and host3 can be off together. With PVE's
 # default of one vote each, only one of them could be off at a time. Do not use uneven votes with
 # HA, or with guest disks on a shared storage (docs/quorum.md).
@@ -27,7 +29,7 @@ hosts:
     watts: { off: 2, idle: 35, busy: 90 }
 
   host3:
-    tier: high                      # it has no schedule, so it is off until you request it
+    tier: high                      # off until you request it, or a backup wakes it
     mac: "a8:a1:59:00:00:03"
     wake: { proven: true }
     watts: { off: 2, idle: 85, busy: 350 }
