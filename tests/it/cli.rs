@@ -932,7 +932,7 @@ fn the_demo_tells_its_day_in_about_forty_lines() {
         "the power-off of host3 waits: a backup runs on host3",
         "guest desktop runs only on host3, so it is shut down while host3 is off",
         "host2 is off: nothing needs it",
-        "▒ vote",
+        "▒ quorum",
         "guest minecraft moved host2 → host3 by live migration",
         "refused: host2 stays on",
         "(2 live)",

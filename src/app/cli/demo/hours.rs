@@ -22,7 +22,7 @@ const DAY: Duration = Duration::from_hours(24);
 const CELL: Duration = Duration::from_mins(30);
 const CELLS: u32 = 48;
 const CELLS_PER_LABEL: usize = 12;
-const LEGEND: &str = "█ schedule  ▓ asked for  ▒ vote  ░ other reasons  · off";
+const LEGEND: &str = "█ schedule  ▓ requested  ▒ quorum  ░ other reasons  · off";
 
 /// The hours of all hosts in the last days, by the journal.
 pub fn week(journal: &Journal, published: &Published) -> anyhow::Result<Week> {
