@@ -234,9 +234,7 @@ impl PolicySource {
             SourcePoller::Branch(poller) => {
                 let took = Stopwatch::start();
                 let found = poller.fetch(in_force).await;
-                // Git's own error is left out, because it may quote the URL.
-                let outcome = if poller.reach().trouble.is_some() { "failed" } else { "OK" };
-                tracing::debug!("request to the git repository: {outcome} after {took}");
+                branch::log_request(poller.reach().trouble.is_none(), &took);
                 found
             }
         }?;

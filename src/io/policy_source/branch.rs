@@ -21,6 +21,7 @@ use std::{fmt, fs};
 
 use mirror::{Mirror, MirrorError};
 use ring::digest::{SHA256, digest};
+use spot_backend::Stopwatch;
 use spot_policy::text::PolicyFile;
 
 use super::{Commit, PolicyRevision, Reachability, SourceUpdate, evaluate};
@@ -179,8 +180,10 @@ impl Branch {
     /// For `spot doctor`: checks that the remote has the branch, without fetching it.
     pub async fn check_remote(&self) -> Result<(), MirrorError> {
         let mirror = Mirror { branch: self, folder: PathBuf::new() };
-        mirror.remote_id_length().await?;
-        Ok(())
+        let took = Stopwatch::start();
+        let found = mirror.remote_id_length().await;
+        log_request(found.is_ok(), &took);
+        found.map(drop)
     }
 
     fn environment(&self) -> Vec<(&'static str, OsString)> {
@@ -199,6 +202,12 @@ impl Branch {
             ("GIT_SSH_VARIANT", "ssh".into()),
         ]
     }
+}
+
+/// Git's own error is left out, because it may quote the URL.
+pub(super) fn log_request(succeeded: bool, took: &Stopwatch) {
+    let outcome = if succeeded { "OK" } else { "failed" };
+    tracing::debug!("request to the git repository: {outcome} after {took}");
 }
 
 /// The transport of a URL, unless git would misread the URL or it contains a secret.
