@@ -16,6 +16,7 @@ use crate::terminal::output::{Console, Style, escaped};
 /// Stands for the address of the QDevice in a command, as long as that is not known.
 const UNKNOWN_ADDRESS: &str = "ADDRESS-OF-THE-QDEVICE";
 const FILE: &str = "/etc/pve/corosync.conf";
+const REVERT_HEADING: &str = "To revert the change later";
 
 /// One thing that the owner does.
 #[derive(Serialize, JsonSchema)]
@@ -25,7 +26,6 @@ pub struct ProcedureStep {
     /// The changes of corosync.conf that the owner makes in this step, if they can be shown.
     diff: Option<String>,
     /// The step is only for an owner who wants to revert the change.
-    #[serde(skip)]
     pub reverts: bool,
 }
 
@@ -60,23 +60,7 @@ impl Procedure<'_> {
              the change cannot rejoin the cluster.",
             ["spot up --all"],
         )];
-        let mut now = self.conf.clone();
-        for (index, step) in change_steps(self.conf, &change.conf).into_iter().enumerate() {
-            match step.how {
-                ConfEdit::Remove => steps.push(ProcedureStep::new(
-                    format!("As root on {}, remove the old QDevice.", self.first_node()),
-                    ["pvecm qdevice remove"],
-                )),
-                ConfEdit::SetUp { forced } => steps.extend(self.set_up_qdevice(forced)),
-                ConfEdit::ByHand => {
-                    // PVE's commands lay the file out anew, so a later diff would not match it.
-                    let changed = diff::change(self.text, &now, &step.conf).ok();
-                    let diff = changed.filter(|_| index == 0).map(|changed| changed.diff);
-                    steps.extend(self.edit(&now, &step.conf, diff));
-                }
-            }
-            now = step.conf;
-        }
+        steps.extend(self.changes(self.conf, &change.conf, Some(self.text)));
         steps.push(self.check(&change.conf));
         if change.conf.device.is_some() && !self.policy.locates_qnetd() {
             steps.push(ProcedureStep::new(
@@ -91,6 +75,26 @@ impl Procedure<'_> {
         steps
     }
 
+    /// The steps from one corosync.conf to another. `text` is the file before them, if it is known.
+    fn changes(&self, from: &Conf, to: &Conf, mut text: Option<&str>) -> Vec<ProcedureStep> {
+        let mut steps = Vec::new();
+        let mut now = from.clone();
+        for step in change_steps(from, to) {
+            // PVE's commands lay the file out anew, so a diff matches only in the first step.
+            let text = text.take();
+            match step.how {
+                ConfEdit::Remove => steps.push(self.remove_qdevice()),
+                ConfEdit::SetUp { forced } => steps.extend(self.set_up_qdevice(forced)),
+                ConfEdit::ByHand => {
+                    let changed = text.and_then(|text| diff::change(text, &now, &step.conf).ok());
+                    steps.extend(self.edit(&now, &step.conf, changed.map(|changed| changed.diff)));
+                }
+            }
+            now = step.conf;
+        }
+        steps
+    }
+
     /// The node on which the commands are run: one that is always on.
     fn first_node(&self) -> String {
         let mut nodes = self.conf.nodes.values().map(|node| node.name.as_str());
@@ -102,6 +106,11 @@ impl Procedure<'_> {
 
     fn all_nodes(&self) -> String {
         list(self.conf.nodes.values().map(|node| &node.name))
+    }
+
+    fn remove_qdevice(&self) -> ProcedureStep {
+        let sentence = format!("As root on {}, remove the QDevice.", self.first_node());
+        ProcedureStep::new(sentence, ["pvecm qdevice remove"])
     }
 
     fn set_up_qdevice(&self, is_odd: bool) -> [ProcedureStep; 3] {
@@ -136,7 +145,11 @@ impl Procedure<'_> {
         let mut steps = vec![
             ProcedureStep::new(
                 format!("As root on {node}, back up corosync.conf and make a copy to edit."),
-                [&format!("cp {FILE} /root/corosync.conf.bak"), &format!("cp {FILE} {FILE}.new")],
+                [
+                    // The backup of an earlier edit is kept under a numbered name.
+                    &format!("cp --backup=numbered {FILE} /root/corosync.conf.bak"),
+                    &format!("cp {FILE} {FILE}.new"),
+                ],
             ),
             ProcedureStep {
                 diff,
@@ -168,12 +181,13 @@ impl Procedure<'_> {
 
     fn check(&self, conf: &Conf) -> ProcedureStep {
         let of_hosts: u32 = conf.nodes.values().map(|node| node.votes).sum();
-        let total = of_hosts + conf.device.and_then(|device| device.votes).unwrap_or(0);
+        // Without `votes`, it depends on the algorithm whether a QDevice votes at all.
+        let total = match conf.device.map_or(Some(0), |device| device.votes) {
+            Some(of_device) => format!(" and `Total votes: {}`", of_hosts + of_device),
+            None => String::new(),
+        };
         ProcedureStep::new(
-            format!(
-                "Check that each of {} shows `Quorate: Yes` and `Total votes: {total}`.",
-                self.all_nodes()
-            ),
+            format!("Check that each of {} shows `Quorate: Yes`{total}.", self.all_nodes()),
             ["pvecm status"],
         )
     }
@@ -195,34 +209,26 @@ impl Procedure<'_> {
         step
     }
 
-    fn revert(&self, changed: &Conf) -> [ProcedureStep; 2] {
-        let without_device = |conf: &Conf| Conf { device: None, ..conf.clone() };
-        let mut sentences = Vec::new();
-        let mut commands = Vec::new();
-        if changed.device != self.conf.device {
-            sentences.push(format!("As root on {}, remove the QDevice.", self.first_node()));
-            commands.push("pvecm qdevice remove".to_owned());
+    fn revert(&self, changed: &Conf) -> Vec<ProcedureStep> {
+        let mut sentence = "Turn all hosts on again.".to_owned();
+        if change_steps(self.conf, changed).iter().any(|step| step.how == ConfEdit::ByHand) {
+            sentence += " Do not copy the backup back, because corosync ignores a file with a \
+                         lower `config_version`.";
         }
-        if without_device(changed) != without_device(self.conf) {
-            sentences.push(format!(
-                "Edit a new copy of corosync.conf as above: {}. Do not copy the backup back, \
-                 because corosync ignores a file with a lower `config_version`.",
-                edits(&without_device(changed), &without_device(self.conf))
-            ));
+        let mut steps = vec![ProcedureStep::new(sentence, ["spot up --all"])];
+        let mut now = changed.clone();
+        if self.conf.device.is_none() && now.device.take().is_some() {
+            steps.push(self.remove_qdevice());
         }
-        if changed.device != self.conf.device && self.conf.device.is_some() {
-            sentences.push("Set up the old QDevice again.".to_owned());
+        if now != *self.conf {
+            // A former QDevice need not have run at the address of the new one.
+            steps.extend(Procedure { address: None, ..*self }.changes(&now, self.conf, None));
         }
-        sentences.push("Then check the quorum, and let the hosts sleep again.".to_owned());
-        commands.push("pvecm status".to_owned());
-        commands.extend(self.release());
-        [
-            ProcedureStep::new(
-                "You are done. To revert the change later, first turn all hosts on again.",
-                ["spot up --all"],
-            ),
-            ProcedureStep { sentence: sentences.join(" "), commands, diff: None, reverts: false },
-        ]
+        steps.push(self.check(self.conf));
+        if let Some(release) = self.release() {
+            steps.push(ProcedureStep::new("Let the hosts sleep again.", [release.as_str()]));
+        }
+        steps
     }
 }
 
@@ -286,8 +292,15 @@ pub fn risk(change: &Change) -> Option<String> {
     change.cost.clone().or(of_votes)
 }
 
-/// Numbered steps. Each command stands on a line of its own, so that it can be pasted.
+/// Numbered steps, with those that revert the change under a heading of their own.
 pub fn draw(console: &Console, steps: &[ProcedureStep]) -> String {
+    let (applying, reverting) = steps.split_at(steps.partition_point(|step| !step.reverts));
+    let heading = console.style(Style::Bold, REVERT_HEADING);
+    format!("{}\n  {heading}\n{}", numbered(console, applying), numbered(console, reverting))
+}
+
+/// Each command stands on a line of its own, so that it can be pasted.
+fn numbered(console: &Console, steps: &[ProcedureStep]) -> String {
     const INDENT: &str = "       ";
     let mut out = String::new();
     for (step, number) in steps.iter().zip(1..) {
