@@ -430,8 +430,7 @@ pub fn two_node_remark(evidence: &Evidence) -> Option<(&'static str, String, Str
     let sentence = "spot does not rely on two_node, and keeps a majority of the votes on. With \
         two_node, both hosts carry on alone after a network failure (split brain), and by default \
         a host that boots while the other is off gets no quorum";
-    let remedy =
-        "to let a host sleep, replace two_node with a QDevice; `spot quorum --advise` shows how";
+    let remedy = "`spot quorum --advise` shows whether a QDevice can replace two_node";
     evidence.flags.contains("2Node").then(|| ("two_node", sentence.into(), remedy.into()))
 }
 

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use spot_messages::{BlockCode, advice, list};
+use spot_model::quorum::advise::risk_of_uneven_votes;
 use spot_model::quorum::conf_not_loaded;
 use spot_model::quorum::disorder::{OpenQuestion, recognise, written_device_votes};
 use spot_model::{Answer, Evidence, Here, HostName, Question};
@@ -198,8 +199,8 @@ fn votes(
     }
 }
 
-/// Warns of a host that has the majority of votes by itself, where that is not what `spot` advises:
-/// with guest disks on shared storage, or with HA.
+/// Warns of uneven votes where `spot quorum --advise` takes them back: with guest disks on shared
+/// storage, or with HA.
 fn uneven_votes(
     doctor: &DoctorContext<'_>,
     evidence: &BTreeMap<&HostName, &Evidence>,
@@ -213,28 +214,18 @@ fn uneven_votes(
         return;
     };
     let votes = &file.hosts;
-    let all = votes.values().sum::<u32>() + qdevice_votes(evidence);
-    if votes.len() <= 1 {
-        return;
-    }
-    let Some((host, _)) = votes.iter().find(|(_, votes)| **votes > all / 2) else { return };
     let shared = doctor.seen.shared_disk_storages();
-    let remedy = "give every host one vote; `spot quorum --advise` shows how";
-    if !shared.is_empty() {
-        results.warning(
-            format!(
-                "{host} has quorum alone, so after a network failure it still writes to the guest \
-                 disks on {}",
-                list(shared)
-            ),
-            remedy,
-        );
-    } else if doctor.seen.has_ha_guests() {
-        results.warning(
-            format!("{host} has most votes, so HA resets the other hosts when {host} reboots"),
-            remedy,
-        );
-    } else {
+    let risk = risk_of_uneven_votes(votes, !shared.is_empty(), doctor.seen.has_ha_guests());
+    if let Some((_, mut sentence, remedy)) = risk {
+        if !shared.is_empty() {
+            sentence += &format!(" (shared storage: {})", list(shared));
+        }
+        return results.warning(sentence, format!("{remedy}; `spot quorum --advise` shows how"));
+    }
+    let all = votes.values().sum::<u32>() + qdevice_votes(evidence);
+    if votes.len() > 1
+        && let Some((host, _)) = votes.iter().find(|(_, votes)| **votes > all / 2)
+    {
         results.good(format!(
             "{host} has quorum alone, so the other hosts can sleep; while it is down, no guest can \
              be started"

@@ -11,7 +11,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::phrase;
 use spot_model::quorum::advise::{
-    Advice, AdviceInput, Change, ConfEdit, Remedy, advise, change_steps,
+    Advice, AdviceInput, Change, ConfEdit, Remedy, Warning, advise, change_steps,
 };
 use spot_model::quorum::conf::Conf;
 use spot_model::quorum::{diff, foresight};
@@ -42,8 +42,12 @@ pub(crate) struct AdviceReport {
     without_reserve: AdviceView,
     with_reserve: AdviceView,
     other: Option<AdviceView>,
-    /// The `procedure` of the first advice that has one, with one line for each step.
+    /// The change that makes the present votes safe for shared storage or HA, if they are not.
+    repair: Option<AdviceView>,
+    /// The `procedure` of the first of `with_reserve`, `without_reserve` and `other` that has one,
+    /// with one line for each step.
     apply: Vec<String>,
+    /// With `ha-watchdog` among them, no change but `repair` is recommended.
     warnings: Vec<AdviceWarningView>,
 }
 
@@ -73,6 +77,12 @@ struct AdviceView {
     steps: Vec<AdviceStepView>,
     /// All that the owner does, from turning the hosts on to reverting the change.
     procedure: Vec<ProcedureStep>,
+}
+
+impl AdviceView {
+    fn has_steps(&self) -> bool {
+        !self.procedure.is_empty()
+    }
 }
 
 /// One change of corosync.conf.
@@ -187,7 +197,7 @@ fn print_advice(
     if args.look.json {
         output::json(&document)?
     } else {
-        output::raw(draw(&Console::stdout(crate::now()), &document, input.has_ha).as_bytes())?;
+        output::raw(draw(&Console::stdout(crate::now()), &document, &advice).as_bytes())?;
     }
     Ok(Exit::Success)
 }
@@ -207,11 +217,11 @@ fn document(
     let apply = [&with_reserve, &without_reserve]
         .into_iter()
         .chain(&other)
-        .find(|view| !view.procedure.is_empty())
+        .find(|view| view.has_steps())
         .map(|view| view.procedure.iter().filter(|step| !step.reverts))
         .map(|steps| steps.map(ProcedureStep::in_one_line).collect())
         .unwrap_or_default();
-    let warning_view = |warning: &spot_model::quorum::advise::Warning| AdviceWarningView {
+    let warning_view = |warning: &Warning| AdviceWarningView {
         code: warning.code,
         sentence: warning.sentence.clone(),
     };
@@ -226,6 +236,7 @@ fn document(
         without_reserve,
         with_reserve,
         other,
+        repair: advice.repair.as_ref().map(|change| describe_repair(procedure, change)),
         apply,
         warnings: advice.warnings.iter().map(warning_view).collect(),
     }
@@ -254,6 +265,13 @@ fn describe(procedure: &Procedure<'_>, remedy: &Remedy) -> AdviceView {
         Remedy::Impossible(why) => without_steps(AdviceKind::Impossible, why),
         Remedy::Change(change) => describe_change(procedure, change),
     }
+}
+
+/// A repair has no steps to revert it, because they would bring the risk back.
+fn describe_repair(procedure: &Procedure<'_>, repair: &Change) -> AdviceView {
+    let mut view = describe_change(procedure, repair);
+    view.procedure.retain(|step| !step.reverts);
+    view
 }
 
 fn describe_change(procedure: &Procedure<'_>, change: &Change) -> AdviceView {
@@ -323,7 +341,58 @@ fn list_sets(sets: &[Vec<HostName>]) -> String {
     sets.iter().map(joined).collect::<Vec<_>>().join("; ")
 }
 
-fn draw(console: &Console, document: &AdviceReport, has_ha: bool) -> String {
+fn draw(console: &Console, document: &AdviceReport, advice: &Advice) -> String {
+    let mut out = draw_sets(console, document);
+    let warnings = if advice.discourages_remedies { &advice.risks } else { &advice.warnings };
+    for warning in warnings {
+        let mark = format!("{}  ", console.style(Style::Red, "!"));
+        out += &format!("\n{}", console.wrapped(&mark, "   ", &escaped(&warning.sentence)));
+    }
+    if !warnings.is_empty() {
+        out.push('\n');
+    }
+    let mut sections = Vec::from_iter(document.repair.iter().map(|repair| ("Advice", repair)));
+    if advice.discourages_remedies {
+        out += &format!("\n{}", console.paragraph("", "", &phrase!(ADVISE, "votes/ha")));
+        if sections.is_empty() {
+            let leave_it =
+                "Leave the votes as they are. spot keeps enough hosts on for the quorum.";
+            out += &(heading(console, "Advice") + &console.paragraph("", "", leave_it));
+        }
+    } else if sections.is_empty() {
+        sections = remedies(document);
+    } else {
+        // Beside a repair, "nothing needs to change" would be wrong.
+        let changes = remedies(document).into_iter().filter(|(_, view)| view.has_steps());
+        sections.extend(changes.map(|(_, view)| ("Alternative", view)));
+    }
+    for (title, view) in &sections {
+        out += &section(console, title, view);
+    }
+    let end = match sections.iter().filter(|(_, view)| view.has_steps()).count() {
+        0 => return out,
+        1 => "spot never makes this change itself.",
+        _ => "Make only one of these changes, and never combine them. spot makes none itself.",
+    };
+    out + "\n" + &console.paragraph("", "", end)
+}
+
+/// The remedies in their order, each with its title.
+fn remedies(document: &AdviceReport) -> Vec<(&'static str, &AdviceView)> {
+    let mut remedies = if document.reserve > 0 {
+        vec![
+            ("Without the spare", &document.without_reserve),
+            ("With the spare", &document.with_reserve),
+        ]
+    } else {
+        vec![("Advice", &document.with_reserve)]
+    };
+    remedies.extend(document.other.as_ref().map(|other| ("Alternative", other)));
+    remedies
+}
+
+/// The sets of hosts that stay on, and which of them lack votes.
+fn draw_sets(console: &Console, document: &AdviceReport) -> String {
     let mut out = String::new();
     let spare = document.reserve;
     let mut say = |text: String| {
@@ -349,44 +418,15 @@ fn draw(console: &Console, document: &AdviceReport, has_ha: bool) -> String {
             )),
         }
     }
-    for warning in &document.warnings {
-        let mark = console.style(Style::Red, "!");
-        out += &format!(
-            "\n{}",
-            console.wrapped(&format!("{mark}  "), "   ", &escaped(&warning.sentence))
-        );
-    }
-    if !document.warnings.is_empty() {
-        out.push('\n');
-    }
-    let mut sections = if document.reserve > 0 {
-        vec![
-            ("Without the spare", &document.without_reserve),
-            ("With the spare", &document.with_reserve),
-        ]
-    } else {
-        vec![("Advice", &document.with_reserve)]
-    };
-    sections.extend(document.other.as_ref().map(|other| ("Alternative", other)));
-    for (title, view) in &sections {
-        let is_discouraged = has_ha && !document.failing.is_empty() && !view.procedure.is_empty();
-        let title = match *title {
-            "Advice" if is_discouraged => "Possible, but not recommended with HA",
-            title => title,
-        };
-        out += &section(console, title, view);
-    }
-    let changes = sections.iter().filter(|(_, view)| !view.procedure.is_empty()).count();
-    let end = match changes {
-        0 => return out,
-        1 => "spot never makes this change itself.",
-        _ => "Make only one of these changes, and never combine them. spot makes none itself.",
-    };
-    out + "\n" + &console.paragraph("", "", end)
+    out
+}
+
+fn heading(console: &Console, title: &str) -> String {
+    format!("\n{}\n", console.style(Style::Bold, title))
 }
 
 fn section(console: &Console, title: &str, view: &AdviceView) -> String {
-    let mut out = format!("\n{}\n", console.style(Style::Bold, title));
+    let mut out = heading(console, title);
     let sentence = match view.kind {
         AdviceKind::Votes | AdviceKind::Qdevice => format!("Use {}.", view.sentence),
         AdviceKind::Nothing | AdviceKind::Impossible => view.sentence.clone(),
@@ -394,7 +434,7 @@ fn section(console: &Console, title: &str, view: &AdviceView) -> String {
     for sentence in std::iter::once(&sentence).chain(&view.cost) {
         out += &console.paragraph("", "", &escaped(sentence));
     }
-    if view.procedure.is_empty() {
+    if !view.has_steps() {
         return out;
     }
     out + "\n" + &procedure::draw(console, &view.procedure)

@@ -115,7 +115,7 @@ impl Procedure<'_> {
 
     fn set_up_qdevice(&self, is_odd: bool) -> [ProcedureStep; 3] {
         let node = self.first_node();
-        let machine = self.address.unwrap_or("the separate machine");
+        let machine = self.address.unwrap_or("a separate machine that is always on");
         let address = self.address.unwrap_or(UNKNOWN_ADDRESS);
         let force = if is_odd { " --force" } else { "" };
         let why_forced =
@@ -295,6 +295,9 @@ pub fn risk(change: &Change) -> Option<String> {
 /// Numbered steps, with those that revert the change under a heading of their own.
 pub fn draw(console: &Console, steps: &[ProcedureStep]) -> String {
     let (applying, reverting) = steps.split_at(steps.partition_point(|step| !step.reverts));
+    if reverting.is_empty() {
+        return numbered(console, applying);
+    }
     let heading = console.style(Style::Bold, REVERT_HEADING);
     format!("{}\n  {heading}\n{}", numbered(console, applying), numbered(console, reverting))
 }

@@ -9,7 +9,7 @@
 //! with the model first.
 //!
 //! Uneven votes are never recommended with shared storage or HA, where one host that has quorum
-//! alone can harm the guests of the others.
+//! alone can harm the guests of the others. Such a cluster is shown the way back to even votes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -132,6 +132,15 @@ pub struct Warning {
     pub sentence: String,
 }
 
+impl Warning {
+    fn new((code, sentence, remedy): FilledRow) -> Warning {
+        Warning { code, sentence: format!("{sentence}; {remedy}") }
+    }
+}
+
+/// The code, the sentence and the remedy of a message.
+pub type FilledRow = (&'static str, String, String);
+
 #[derive(Clone, Debug)]
 pub struct Advice {
     /// The smallest sets of hosts left on.
@@ -143,6 +152,15 @@ pub struct Advice {
     pub with_spare: Remedy,
     /// An alternative, if there is one worth mentioning.
     pub other: Option<Change>,
+    /// The change that makes the present file safe for shared storage or HA, whichever hosts must
+    /// then stay on.
+    pub repair: Option<Change>,
+    /// With HA guests, a lost quorum resets hosts. The remedies are then only what would keep the
+    /// quorum, and none is recommended as a way to save power.
+    pub discourages_remedies: bool,
+    /// The risks of the present file.
+    pub risks: Vec<Warning>,
+    /// Those risks first, then the risks of `with_spare`, and why some remedies are ruled out.
     pub warnings: Vec<Warning>,
 }
 
@@ -170,14 +188,9 @@ pub fn advise(given: &AdviceInput) -> Advice {
         awake.iter().filter(|set| !keeps_quorum(&input.conf, set, spare)).cloned().collect()
     };
     let remedy = |spare| match more_robust(input, &awake, spare, remedy(input, &awake, spare)) {
-        Remedy::Nothing if stray_two_node(&given.conf) => Remedy::Change(Box::new(Change {
-            votes: BTreeMap::new(),
-            device: None,
-            sentence: "no `two_node`, which is for two hosts; the votes stay as they are"
-                .to_owned(),
-            cost: None,
-            conf: input.conf.clone(),
-        })),
+        Remedy::Nothing if stray_two_node(&given.conf) => {
+            Remedy::Change(removal_of_two_node(input.conf.clone()).into())
+        }
         found => found,
     };
     let without_spare = remedy(0);
@@ -186,7 +199,9 @@ pub fn advise(given: &AdviceInput) -> Advice {
         spare => remedy(spare),
     };
     let other = other_way(input, &awake, &with_spare);
-    let mut warnings = warnings(&given.conf, input);
+    let repair = repair(given);
+    let risks = warnings(&given.conf, input);
+    let mut warnings = risks.clone();
     if let Remedy::Change(change) = &with_spare {
         for warning in self::warnings(&change.conf, input) {
             if !warnings.contains(&warning) {
@@ -194,17 +209,19 @@ pub fn advise(given: &AdviceInput) -> Advice {
             }
         }
     }
-    if input.has_ha && !failing(input.spare).is_empty() {
-        let (code, sentence, remedy) = row!(QUORUM, "ha-watchdog");
-        warnings.push(Warning { code, sentence: format!("{sentence}; {remedy}") });
-    } else if input.shared_storage
-        && input.conf.device.is_none()
-        && !failing(input.spare).is_empty()
-    {
+    if input.needs_even_votes() && input.conf.device.is_none() && !failing(input.spare).is_empty() {
         let needed = u32::try_from(input.conf.nodes.len() / 2 + 1).unwrap_or(u32::MAX);
         let needed = needed.saturating_add(input.spare);
-        let (code, sentence, remedy) = row!(QUORUM, "even-votes-only", needed);
-        warnings.push(Warning { code, sentence: format!("{sentence}; {remedy}") });
+        warnings.push(Warning::new(if input.has_ha {
+            row!(QUORUM, "even-votes-only/ha", needed)
+        } else {
+            row!(QUORUM, "even-votes-only", needed)
+        }));
+    }
+    let has_advice = with_spare != Remedy::Nothing || other.is_some() || repair.is_some();
+    let discourages_remedies = input.has_ha && has_advice;
+    if discourages_remedies {
+        warnings.push(Warning::new(row!(QUORUM, "ha-watchdog")));
     }
     Advice {
         failing: failing(0),
@@ -213,8 +230,64 @@ pub fn advise(given: &AdviceInput) -> Advice {
         without_spare,
         with_spare,
         other,
+        repair,
+        discourages_remedies,
+        risks,
         warnings,
     }
+}
+
+/// Why it is unsafe that one of these hosts outweighs the others, if it is. `spot doctor` reports
+/// the same.
+pub fn risk_of_uneven_votes(
+    votes: &BTreeMap<HostName, u32>,
+    shared_storage: bool,
+    has_ha: bool,
+) -> Option<FilledRow> {
+    let (host, most) = votes.iter().max_by_key(|(_, votes)| **votes)?;
+    // A host without a vote never continues alone, so 1/1/1/0 is safe.
+    let outweighs_others = *most > 1 || votes.values().sum::<u32>() == 1;
+    if votes.len() == 1 || !outweighs_others {
+        None
+    } else if shared_storage {
+        Some(row!(QUORUM, "uneven-votes-shared-storage"))
+    } else if has_ha {
+        Some(row!(QUORUM, "uneven-votes-shared-storage/ha", host))
+    } else {
+        None
+    }
+}
+
+fn risk_of_votes_in(conf: &Conf, input: &AdviceInput) -> Option<FilledRow> {
+    let votes = conf.nodes.values().map(|node| (node.name.clone(), node.votes)).collect();
+    risk_of_uneven_votes(&votes, input.shared_storage, input.has_ha)
+}
+
+/// One vote for every host, if uneven votes are a risk. With HA no remedy is shown, so the removal
+/// of a stray `two_node`, which is otherwise part of each remedy, is a repair too.
+fn repair(given: &AdviceInput) -> Option<Change> {
+    let mut conf = without_two_node(given).conf;
+    if risk_of_votes_in(&conf, given).is_none() {
+        return (given.has_ha && stray_two_node(&given.conf)).then(|| removal_of_two_node(conf));
+    }
+    let sentence = "one vote for every host".to_owned();
+    if let Some(device) = conf.device {
+        return Some(Change { sentence, ..with_device(&conf, device.algorithm) });
+    }
+    conf.quorum.expected_votes = None;
+    for node in conf.nodes.values_mut() {
+        node.votes = 1;
+    }
+    let hosts = conf.nodes.len();
+    let cost = format!("The quorum then needs {} of the {hosts} hosts.", hosts / 2 + 1);
+    let votes = differing(&given.conf, &conf);
+    Some(Change { votes, device: None, sentence, cost: Some(cost), conf })
+}
+
+/// The change to `conf`, which differs from the present file only in having no `two_node`.
+fn removal_of_two_node(conf: Conf) -> Change {
+    let sentence = "no `two_node`, which is for two hosts; the votes stay as they are".to_owned();
+    Change { votes: BTreeMap::new(), device: None, sentence, cost: None, conf }
 }
 
 /// Whether these hosts stay quorate, with `spare`, when all the others go off.
@@ -509,14 +582,11 @@ fn other_way(input: &AdviceInput, awake: &[BTreeSet<HostName>], chosen: &Remedy)
 /// Risks of this file.
 fn warnings(conf: &Conf, input: &AdviceInput) -> Vec<Warning> {
     let mut found = Vec::new();
-    let mut warn = |(code, sentence, remedy)| {
-        found.push(Warning { code, sentence: format!("{sentence}; {remedy}") });
-    };
+    let mut warn = |row: FilledRow| found.push(Warning::new(row));
     let uneven = conf.nodes.values().any(|node| node.votes != 1);
     let hosts = conf.nodes.len();
-    // A host without a vote never continues alone.
-    if conf.nodes.values().any(|node| node.votes > 1) && input.needs_even_votes() {
-        warn(row!(QUORUM, "uneven-votes-shared-storage"));
+    if let Some(risk) = risk_of_votes_in(conf, input) {
+        warn(risk);
     }
     if let Some(device) = &conf.device {
         match device.algorithm {

@@ -72,17 +72,43 @@ fn a_qdevice_that_the_policy_does_not_locate_is_asked_for_but_stops_no_script() 
     assert!(home.read("policies/home.yaml").contains("quorum: { qnetd: 100 }"));
 }
 
-#[test]
-fn the_steps_to_apply_do_not_revert_the_change() {
-    let policy = "hosts:
+const THREE_TIERS: &str = "hosts:
   host1: { tier: low }
   host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
   host3: { tier: high, mac: 'a8:a1:59:00:00:03' }";
-    let (_, out, err) = Home::of(WORLD, policy).spot(&["quorum", "--advise", "--json"]);
+
+#[test]
+fn the_steps_that_revert_a_change_are_complete_and_apart_from_those_that_apply_it() {
+    let home = Home::of(WORLD, THREE_TIERS);
+    let (_, out, err) = home.spot(&["quorum", "--advise", "--json"]);
     let advice: serde_json::Value = serde_json::from_str(&out).expect(&err);
     let apply = advice["apply"].to_string();
-    assert!(apply.contains("quorum_votes") && !apply.contains("To revert"), "{apply}");
-    assert!(out.contains("To revert"), "the procedure has those steps: {out}");
+    assert!(apply.contains("of host1 to 3") && !apply.contains("of host1 to 1"), "{apply}");
+
+    let (_, said) = home.run(&["quorum", "--advise"]);
+    let reverts = Vec::from_iter(said.split("\n  To revert the change later\n  1. ").skip(1));
+    let [of_votes, of_qdevice] = reverts[..] else { panic!("one for each remedy: {said}") };
+    let (of_votes, _) = of_votes.split_once("Alternative").expect(&said);
+    for part in [" up --all", "of host1 to 1", "mv /etc/pve/corosync.conf.new", "Total votes: 3"] {
+        assert!(of_votes.contains(part), "{part}: {said}");
+    }
+    assert!(of_qdevice.contains("pvecm qdevice remove") && !of_qdevice.contains("nano"), "{said}");
+    let mut backups = said.lines().filter(|line| line.ends_with("corosync.conf.bak"));
+    assert!(backups.clone().count() > 1 && backups.all(|line| line.contains("--backup=numbered")));
+}
+
+#[test]
+fn with_ha_guests_the_only_change_that_is_advised_is_back_to_even_votes() {
+    let world = WORLD.replace("name: router,", "ha: started,");
+    for (votes, advice) in [(1, "Leave the votes as they are"), (3, "Use one vote for every host")]
+    {
+        let world = world.replace("always_on: true", &format!("always_on: true, votes: {votes}"));
+        let (_, said) = Home::of(&world, THREE_TIERS).run(&["quorum", "--advise"]);
+        assert!(said.contains("watchdog") && said.contains(advice), "{said}");
+        for unsafe_advice in ["Use a QDevice", "qdevice setup", "of host1 to 3"] {
+            assert!(!said.contains(unsafe_advice), "{unsafe_advice}: {said}");
+        }
+    }
 }
 
 #[test]
@@ -96,5 +122,7 @@ fn doctor_warns_of_uneven_votes_only_if_a_shared_storage_can_hold_guest_disks() 
         let mut checks = report["checks"].as_array().expect("a list").iter();
         let check = checks.find(|check| check["code"] == "uneven_votes").expect("it is checked");
         assert_eq!(check["state"], state, "{check}");
+        let (_, advice) = home.run(&["quorum", "--advise"]);
+        assert_eq!(advice.contains("Use one vote for every host"), state == "warning", "{advice}");
     }
 }

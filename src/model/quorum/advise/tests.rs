@@ -37,6 +37,10 @@ fn shape(change: &Change) -> String {
     votes.collect::<Vec<_>>().join("/")
 }
 
+fn codes(advice: &Advice) -> Vec<&'static str> {
+    advice.warnings.iter().map(|warning| warning.code).collect()
+}
+
 #[test]
 fn the_reference_home_needs_votes_three_one_one() {
     let advice = advise(&home("1/1/1", &["1", "12", "123"], 0));
@@ -75,8 +79,26 @@ fn shared_storage_never_gets_uneven_votes() {
 #[test]
 fn with_ha_guests_the_watchdog_is_named_and_the_votes_stay_even() {
     let advice = advise(&AdviceInput { has_ha: true, ..home("1/1/1", &["1"], 0) });
-    assert!(advice.warnings.iter().any(|warning| warning.code == "ha-watchdog"), "{advice:?}");
+    assert_eq!(codes(&advice), ["odd-lms", "even-votes-only", "ha-watchdog"]);
+    assert!(advice.discourages_remedies && advice.risks.is_empty() && advice.repair.is_none());
     assert_eq!((shape(change(&advice.with_spare)).as_str(), advice.other), ("1/1/1", None));
+    let all_on = advise(&AdviceInput { has_ha: true, ..home("1/1/1", &["123"], 0) });
+    assert!(all_on.warnings.is_empty() && !all_on.discourages_remedies, "{all_on:?}");
+}
+
+#[test]
+fn uneven_votes_are_taken_back_with_ha_or_shared_storage() {
+    let uneven = home("3/1/1", &["1"], 0);
+    assert_eq!(advise(&uneven).repair, None);
+    let with_ha = advise(&AdviceInput { has_ha: true, ..uneven.clone() });
+    assert_eq!(codes(&with_ha), ["uneven-votes-shared-storage", "ha-watchdog"]);
+    assert!(with_ha.risks[0].sentence.contains("a reboot of host1"), "{with_ha:?}");
+    for advice in [with_ha, advise(&AdviceInput { shared_storage: true, ..uneven })] {
+        let repair = advice.repair.expect("the votes are a risk");
+        assert_eq!((shape(&repair).as_str(), repair.conf.device), ("1/1/1", None));
+    }
+    let voteless = AdviceInput { has_ha: true, ..home("1/1/1/0", &["123"], 0) };
+    assert_eq!(advise(&voteless).repair, None);
 }
 
 #[test]
@@ -197,9 +219,7 @@ fn every_recommendation_keeps_quorum_for_each_planned_set() {
 
 #[test]
 fn every_pitfall_is_reported() {
-    let codes = |home: &AdviceInput| -> Vec<&str> {
-        advise(home).warnings.iter().map(|w| w.code).collect()
-    };
+    let codes = |home: &AdviceInput| codes(&advise(home));
     let mut trap = home("3/1/1", &["1"], 0);
     assert!(codes(&trap).is_empty());
     trap.shared_storage = true;
