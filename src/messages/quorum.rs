@@ -107,8 +107,13 @@ pub const ROWS: &[Row] = &[
     // Risks of a corosync.conf.
     (
         "uneven-votes-shared-storage",
-        "if the network fails, one host stays quorate, and others may still write to the same disks",
-        "with shared storage, give every host one vote and use a QDevice",
+        "with uneven votes, two hosts may write to the same guest disks after a network failure",
+        "give every host one vote",
+    ),
+    (
+        "uneven-votes-shared-storage/ha",
+        "with HA guests and uneven votes, a reboot of {host} can reset the other hosts",
+        "give every host one vote",
     ),
     (
         "ha-watchdog",
@@ -119,6 +124,11 @@ pub const ROWS: &[Row] = &[
         "even-votes-only",
         "with guest disks on shared storage, every host must keep exactly one vote",
         "add a QDevice, or leave {needed} hosts on",
+    ),
+    (
+        "even-votes-only/ha",
+        "with HA guests, every host must keep exactly one vote",
+        "leave {needed} hosts on",
     ),
     (
         "odd-lms",
