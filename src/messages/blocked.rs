@@ -174,7 +174,7 @@ pub const ROWS: &[Row] = &[
     (
         "never_together",
         "{sentence}",
-        "spot keeps enough hosts on by itself, and a QDevice would let more of them sleep; `spot quorum` shows which hosts may be off together",
+        "spot keeps enough hosts on by itself; `spot quorum --advise` shows whether more can sleep",
     ),
     (
         "frozen_unknown",
@@ -253,17 +253,17 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backups_unseen",
-        "{host} stays on for policy {policy}, because PVE's backup jobs cannot be read ({why})",
+        "{host} stays on for schedule {policy}, because the backup jobs cannot be read ({why})",
         "spot asks again; `spot doctor` checks the connection and the API token",
     ),
     (
         "backups_unseen/off",
-        "policy {policy} may not wake {host} in time, because the backup jobs cannot be read: {why}",
+        "schedule {policy} may not wake {host} in time: the backup jobs cannot be read ({why})",
         "spot asks again; `spot doctor` checks the connection and the API token",
     ),
     (
         "backups_unseen/untimed",
-        "{host} stays on for policy {policy}, because PVE shows no next run for backup job {id}",
+        "{host} stays on for schedule {policy}, because PVE shows no next run for job {id}",
         "open {id} under Datacenter → Backup, check its schedule, and save it",
     ),
     (
@@ -298,12 +298,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "wake_failing",
-        "{host} did not come up after {times}; spot tries again whenever it is needed",
-        "check its power, its `mac:`, and Wake-on-LAN in its firmware; reset it if it hangs; then [spot up {host}]",
+        "{host} did not come up after {times}; spot keeps trying while the host is needed",
+        "check its power, its `mac:`, and Wake-on-LAN in its firmware; reset it if it hangs; to try again now: [spot up {host}]",
     ),
     (
         "wake_failing/unseen",
-        "{host} still does not answer after {times} to wake it. spot tries again whenever it is needed",
+        "{host} still does not answer after {times} to wake it. spot keeps trying while the host is needed",
         "check its power and its network; `spot doctor` shows why it does not answer",
     ),
     (
@@ -549,17 +549,17 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "hours_lost",
-        "{host} misses the cheapest hours of policy {policy} while {condition}",
+        "{host} misses the cheapest hours of schedule {policy} while {condition}",
         "the missed hours are not repeated; use a lease to let {host} do its work later",
     ),
     (
         "hours_lost/down",
-        "{host} has missed the cheapest hours of policy {policy}, because spot was not running",
+        "{host} has missed the cheapest hours of schedule {policy}, because spot was not running",
         "the missed hours are not repeated; use a lease to let {host} do its work later",
     ),
     (
         "hours_lost/quiet",
-        "the quiet hours of {host} leave no time for the cheapest hours of policy {policy}",
+        "the quiet hours of {host} leave no time for the cheapest hours of schedule {policy}",
         "shorten the quiet hours of {host}, or lengthen the window of {policy}",
     ),
     (
@@ -575,7 +575,7 @@ pub const ROWS: &[Row] = &[
     ("outage_held", "{host} stays on although {condition}: {why}", ""),
     (
         "no_prices",
-        "signal {signal} has no prices for policy {policy}, so its hosts are on from {from}",
+        "signal {signal} has no prices for schedule {policy}, so its hosts are on from {from}",
         "spot doctor reads the signal and shows its list",
     ),
     (
@@ -670,9 +670,14 @@ pub const ROWS: &[Row] = &[
         "wait until the lock is released; if no task of guest {guest} runs any more: {unlock}",
     ),
     (
+        "guest_locked/backup",
+        "guest {guest} on {host} is being backed up",
+        "wait until the backup has finished",
+    ),
+    (
         "guest_off",
         "guest {guest} was shut down or has crashed; spot does not start it again",
-        "start guest {guest} yourself, or spot up --guest {guest}",
+        "start it in PVE, or run spot up --guest {guest}",
     ),
     (
         "guest_left_paused",
@@ -702,7 +707,7 @@ pub const ROWS: &[Row] = &[
     (
         "backup_held_off/booked",
         "backup job {job} ({time}) needs {host}, which is booked to be off at that time",
-        "if you need this backup, cancel the booking; `spot status` shows how",
+        "if you need this backup, cancel that booking",
     ),
     (
         "backup_held_off/rested",
@@ -736,17 +741,17 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backup_failed",
-        "backup job {job} failed or left guests out, because {host} was off ({time})",
+        "backup job {job} did not back up all its guests, because {host} was off ({time})",
         "[spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
     ),
     (
         "backup_failed/drained",
-        "backup job {job} failed or left guests out, because {host} was off ({time})",
+        "backup job {job} did not back up all its guests, because {host} was off ({time})",
         "when your work on {host} is done: [spot undrain {host}]; [spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
     ),
     (
         "backup_failed/frozen",
-        "backup job {job} failed or left guests out, because {host} was off ({time})",
+        "backup job {job} did not back up all its guests, because {host} was off ({time})",
         "[spot unfreeze {host}] first; [spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
     ),
     (
@@ -781,7 +786,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backup_wake",
-        "{host} was shut down manually, but spot wakes it at {at} for a backup (policy {policy})",
+        "{host} was shut down manually, but spot wakes it at {at} for a backup (schedule {policy})",
         "to keep it off, for example while you work on it: [spot drain {host}]",
     ),
     (

@@ -269,8 +269,8 @@ impl ClusterComparison {
             faults.extend(never.iter().map(|group| {
                 let at = group.hosts.first().and_then(|host| marks.hosts.get(host)).unwrap_or(mark);
                 let why = group.sentence();
-                let help = "spot keeps enough hosts on by itself; a QDevice would let more of \
-                            them sleep"
+                let help = "spot keeps enough hosts on by itself; `spot quorum --advise` shows \
+                            whether more can sleep"
                     .to_owned();
                 at.warning(why, help)
             }));

@@ -3,7 +3,7 @@
 
 use jiff::Timestamp;
 use spot_messages::about;
-use spot_model::{GuestFacts, GuestKind, HostName, Tier, Vmid};
+use spot_model::{GuestFacts, GuestKind, HostName, TaskKind, Tier, Vmid};
 use spot_policy::{OrElse, Otherwise};
 
 use crate::ledger::{AttemptKind, Failure};
@@ -56,9 +56,20 @@ pub fn guest_waits_block(guest: Vmid, host: &HostName, why: impl std::fmt::Displ
     blocked!("guest_waits", guest, why).host(host)
 }
 
-/// Blocks for now if the guest has this `lock`.
-pub fn unlocked(guest: Guest<'_>, lock: Option<&str>) -> PlanResult {
-    lock.map_or(Ok(()), |lock| locked(guest, lock).temporary())
+/// Blocks for now if the guest has this `lock`. Nobody is advised to remove the lock of a backup that
+/// is running.
+pub fn unlocked(ctx: &PlanContext<'_>, guest: Guest<'_>, lock: Option<&str>) -> PlanResult {
+    let Some(lock) = lock else { return Ok(()) };
+    if guest.locked_by_backup() && is_backup_running(ctx, &guest.host) {
+        return blocked!("guest_locked/backup", host = guest.host, guest = guest.vmid).temporary();
+    }
+    locked(guest, lock).temporary()
+}
+
+pub fn is_backup_running(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let mut tasks = ctx.seen.tasks.iter().filter(|task| task.host == *host && task.running());
+    // The task list of a host that is off no longer changes.
+    ctx.seen.is_member(host) && tasks.any(|task| task.kind == TaskKind::Backup)
 }
 
 pub fn locked(guest: Guest<'_>, lock: &str) -> Blocked {

@@ -20,7 +20,7 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     if guest.ha.is_some() {
         return runs_on(phrase!(CAUSES, "ha")).temporary();
     }
-    unlocked(guest, guest.lock.as_deref())?;
+    unlocked(ctx, guest, guest.lock.as_deref())?;
     if let Err(blocker) = device_allows_stop(ctx, vmid, None) {
         // The usual remedy is a manual shutdown, which might end the quorum. So the remedy of the
         // cause is given instead.

@@ -26,7 +26,7 @@ pub fn resume(ctx: &PlanContext<'_>, guest: Guest<'_>) -> StageOutput {
         return StageOutput::default();
     }
     let may_resume = backoff(ctx, vmid, host)
-        .and_then(|()| unlocked(guest, guest.busy_lock()))
+        .and_then(|()| unlocked(ctx, guest, guest.busy_lock()))
         .and_then(|()| needs::are_ready(ctx, guest));
     if let Err(blocker) = may_resume {
         return StageOutput::objections([&blocker]);

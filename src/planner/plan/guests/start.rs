@@ -503,7 +503,7 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
         .temporary();
     }
     // A hibernated guest is locked too, and its start resumes it.
-    unlocked(guest, guest.busy_lock())
+    unlocked(ctx, guest, guest.busy_lock())
 }
 
 /// Reserves the memory of a guest on `host`, and space for the disks that migrate with it, if there

@@ -357,7 +357,7 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
 /// Whether neither a failure, a lock nor its state keeps a guest where it is.
 fn may_leave_now(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     backoff(ctx, guest.vmid, &guest.host)?;
-    unlocked(guest, guest.lock.as_deref())?;
+    unlocked(ctx, guest, guest.lock.as_deref())?;
     match &guest.status {
         RunState::Running => Ok(()),
         RunState::Other(_) if !is_halted(guest) => Ok(()),

@@ -13,6 +13,7 @@ use spot_policy::{BusyWhen, Inhibitor, Serves};
 use super::answers::{FINDING_RENEWED_AFTER, Subject, judge_answer};
 use super::tasks::running_tasks;
 use crate::plan::constraints::rights::shows_pool;
+use crate::plan::constraints::rules::is_backup_running;
 use crate::plan::context::PlanContext;
 use crate::reasons::{Blocker, PlanResult, blocked};
 
@@ -22,9 +23,7 @@ pub(super) const BACKUP_AWAITED_WITHIN: Duration = Duration::from_secs(1800);
 const BACKUP_AWAITED_IN_DRAIN_WITHIN: Duration = Duration::from_secs(300);
 
 pub(super) fn no_backup(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let is_running =
-        running_tasks(ctx).any(|task| task.kind == TaskKind::Backup && task.host == *host);
-    if is_running { blocked!("backup_running", host).lasting() } else { Ok(()) }
+    if is_backup_running(ctx, host) { blocked!("backup_running", host).lasting() } else { Ok(()) }
 }
 
 /// Whether a guest may move to a preferred host without missing a backup. PVE lists the guests of a
