@@ -21,7 +21,7 @@ mod namesakes;
 mod outcome;
 mod proofs;
 mod standalone;
-mod usual_hours;
+pub(crate) mod usual_hours;
 mod votes;
 mod watchdog;
 

@@ -17,7 +17,7 @@ use crate::reasons::{Facts, lease, outage};
 /// Whether a guest that `spot` stops now for the power-off of `host` stays off when the host is
 /// back. It does if it ran only for a request that has ended. After a drain, an outage or a test
 /// wake, every guest that ran is started again.
-pub(super) fn stays_off_after_sleep(facts: &Facts<'_>, guest: Vmid, host: &HostName) -> bool {
+pub(crate) fn stays_off_after_sleep(facts: &Facts<'_>, guest: Vmid, host: &HostName) -> bool {
     facts.ledger.guest(guest).is_only_requested()
         && lease::for_guest(facts, guest).next().is_none()
         && facts.ledger.host(host).drained().is_none()

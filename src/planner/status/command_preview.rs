@@ -4,15 +4,15 @@
 //! get one [`CommandPreview`] per host in `Asked::Shown`. They show [`CommandPreview::sentences`],
 //! and ask for confirmation if [`CommandPreview::interrupts`].
 
-use std::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 use spot_messages::{codes, list, phrase};
 use spot_model::{HostName, Moment, Observation, Vmid};
 use spot_policy::Policy;
 
+use crate::detect::usual_hours::stays_off_after_sleep;
 use crate::ledger::{Ledger, Wants};
 use crate::plan::{GuestOutcome, Plan, PreviousTurn, outcomes};
+use crate::reasons::Facts;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CommandPreview {
@@ -48,6 +48,9 @@ pub struct GuestPreview {
     /// Devices and folders of its host that it loses if the host it moves to lacks them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub optional_mounts: Vec<String>,
+    /// The host with which it starts again after it is stopped, if that is certain.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub returns_with: Option<HostName>,
 }
 
 codes! {
@@ -74,7 +77,16 @@ impl GuestPreview {
         };
         let unexpected = not_moved.filter(|why| !why.follows_from_policy());
         let why = unexpected.map(|why| format!("guest {guest} is not migrated, because it {why}"));
-        GuestPreview { guest, name, outcome, to, why, in_use, optional_mounts: Vec::new() }
+        GuestPreview {
+            guest,
+            name,
+            outcome,
+            to,
+            why,
+            in_use,
+            optional_mounts: Vec::new(),
+            returns_with: None,
+        }
     }
 
     fn with_optional_mounts(mut self, seen: &Observation) -> GuestPreview {
@@ -116,6 +128,11 @@ impl GuestPreview {
         if self.in_use && self.interrupted() {
             words += ", although it is in use";
         }
+        if let Some(host) = &self.returns_with {
+            let verb =
+                if self.outcome == OutcomeCode::Hibernates { "resume" } else { "start again" };
+            words += &format!(", and will {verb} with {host}");
+        }
         match self.why.clone().or_else(|| self.possible_loss()) {
             Some(note) => format!("{words} ({note})"),
             None => words,
@@ -149,9 +166,14 @@ impl CommandPreview {
         let stays_on = desired.is_some_and(|desired| desired.wants(record) == Some(Wants::On));
         let mut guests = Vec::new();
         if is_on {
+            let facts = Facts::new(policy, seen, ledger, now.civil);
             for (guest, outcome) in outcomes(policy, seen, ledger, now, before, host) {
                 let in_use = plan.in_use.contains_key(&guest);
-                let preview = GuestPreview::of(guest, name(guest), outcome, in_use);
+                let mut preview = GuestPreview::of(guest, name(guest), outcome, in_use);
+                let is_stopped = preview.interrupted() && preview.to.is_none();
+                if is_stopped && returns_with_host(&facts, guest, host) {
+                    preview.returns_with = Some(host.clone());
+                }
                 guests.push(preview.with_optional_mounts(seen));
             }
         }
@@ -164,7 +186,7 @@ impl CommandPreview {
             for reason in desired.into_iter().flat_map(|desired| &desired.reasons) {
                 // The reply itself names the leases that remain.
                 if !reason.commanded() {
-                    reasons.push(format!("{host} stays on for now: {}", reason.sentence));
+                    reasons.push(format!("{host} cannot turn off now: {}", reason.sentence));
                 }
             }
             let blocks = plan.blocked.iter().filter(|block| block.host.as_ref() == Some(host));
@@ -196,45 +218,21 @@ impl CommandPreview {
         self.of_guests().into_iter().chain(self.needed.iter().cloned()).collect()
     }
 
-    /// `guests on host2: spot hibernates desktop, moves web to host1`
+    /// `guests on host2: desktop will be hibernated; web will be migrated to host1`
     pub fn of_guests(&self) -> Option<String> {
-        let mut by_outcome: BTreeMap<_, Vec<String>> = BTreeMap::new();
-        for guest in &self.guests {
-            let mut name = guest.name.clone().unwrap_or_else(|| format!("guest {}", guest.guest));
-            if guest.in_use && guest.interrupted() {
-                name.push_str(" (in use)");
-            }
-            by_outcome.entry((&guest.outcome, guest.to.as_ref())).or_default().push(name);
-        }
-        if by_outcome.is_empty() {
-            return None;
-        }
-        let actions: Vec<String> = by_outcome
-            .into_iter()
-            .map(|((outcome, to), names)| describe_outcome(outcome, to, &names))
-            .collect();
-        let mut clauses = vec![actions.join(", ")];
-        clauses.extend(
-            self.guests.iter().filter_map(|guest| guest.why.clone().or(guest.possible_loss())),
-        );
-        Some(format!("guests on {}: spot {}", self.host, clauses.join("; ")))
+        let clauses = Vec::from_iter(self.guests.iter().map(|guest| {
+            let name = guest.name.clone().unwrap_or_else(|| format!("guest {}", guest.guest));
+            format!("{name} {}", guest.what_will_happen())
+        }));
+        (!clauses.is_empty()).then(|| format!("guests on {}: {}", self.host, clauses.join("; ")))
     }
 }
 
-/// What `spot` does with the guests of these `names`: `moves web and db to host1`.
-fn describe_outcome(outcome: &OutcomeCode, to: Option<&HostName>, names: &[String]) -> String {
-    let guests = list(names);
-    let to = to.map(HostName::as_str).unwrap_or_default();
-    match outcome {
-        OutcomeCode::Moves => format!("moves {guests} to {to}"),
-        OutcomeCode::Restarts => format!("restarts {guests} on {to}"),
-        OutcomeCode::Hibernates => format!("hibernates {guests}"),
-        OutcomeCode::ShutsDown => format!("shuts down {guests}"),
-        OutcomeCode::Stays => format!("leaves {guests} in place"),
-        OutcomeCode::Unknown | OutcomeCode::Other(_) => {
-            format!("does not know yet where {guests} can go")
-        }
-    }
+/// Whether a guest that is stopped for the power-off of `host` is certain to start again with it.
+fn returns_with_host(facts: &Facts<'_>, guest: Vmid, host: &HostName) -> bool {
+    facts.ledger.host(host).drained().is_none()
+        && !stays_off_after_sleep(facts, guest, host)
+        && facts.guest(guest).is_some_and(|guest| !guest.has_schedule() && !guest.preemptible())
 }
 
 #[cfg(test)]
@@ -258,7 +256,7 @@ mod tests {
         let sentence = preview.of_guests().unwrap();
         assert!(
             sentence
-                .ends_with("; guest 201 will lack /dev/dri if that path does not exist on host1")
+                .ends_with("(guest 201 will lack /dev/dri if that path does not exist on host1)")
         );
     }
 
@@ -282,8 +280,8 @@ mod tests {
         };
         assert_eq!(
             preview.of_guests().unwrap(),
-            "guests on host2: spot moves office to host1, shuts down jellyfin (in use) and wiki; \
-             guest 100 is not migrated, because it has a disk"
+            "guests on host2: office will be migrated to host1; jellyfin will be shut down, although \
+             it is in use; wiki will be shut down (guest 100 is not migrated, because it has a disk)"
         );
     }
 }
