@@ -81,7 +81,7 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
         ("wake_card", "warning", "no physical NIC of host2 has", "a8:a1:59:00:00:02 (eno1)"),
         ("upkeep", "warning", "no ZFS scrub of tank on host2", "`upkeep: true`"),
         ("upkeep", "warning", "the certificate of host2 expired", "pvenode acme cert renew"),
-        ("wake_proven", "warning", "has not passed a test wake", "ethtool -s IFACE wol g"),
+        ("wake_proven", "warning", "has not passed a test wake", "enable Wake-on-LAN for its NIC"),
         ("busy_while", "fault", "`sessions` gives no clear response, so host2", "exits with 0"),
         ("ha", "warning", "runs vm:100", "shutdown_policy=migrate"),
         ("serves", "fault", "host2 serves storage nas", "serves: [{ storage: nas"),

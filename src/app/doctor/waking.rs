@@ -250,7 +250,7 @@ fn check_card(
                     "the report of {name} has no physical NIC with its MAC address, so none was \
                      checked"
                 ),
-                format!("`ethtool IFACE` on {name} should show `Wake-on: g`"),
+                format!("on {name}, `ethtool` should show `Wake-on: g` for that NIC"),
             );
         }
         return;
@@ -383,7 +383,7 @@ fn check_test_wake(
     }
     let card = reported_card(doctor, name, host);
     let card = card.as_ref().filter(|card| card.wol != WolState::Missing);
-    let interface = card.map_or("IFACE", |card| card.name.as_str());
+    let interface = card.map(|card| card.name.as_str());
     let is_card_known = card.is_some_and(|card| card.wol != WolState::Unknown);
     let mut results =
         findings.start("wake_proven", format!("the entries about {name} in spot's history"));
@@ -420,11 +420,17 @@ fn check_test_wake(
     }
 }
 
-fn how_to_enable_and_test(name: &HostName, interface: &str, test: &str) -> String {
+fn how_to_enable_and_test(name: &HostName, interface: Option<&str>, test: &str) -> String {
+    let Some(interface) = interface else {
+        return format!(
+            "enable Wake-on-LAN for its NIC and in its firmware, then test it:\n    {test}\n\
+            Once {name} is on and reports that NIC, `spot doctor` shows the commands to enable it."
+        );
+    };
     format!(
         "enable Wake-on-LAN on its NIC, now and after every boot, then test it:\n    \
         ssh root@{name} ethtool -s {interface} wol g\n    {test}\n\
-        In /etc/network/interfaces it belongs under `iface {interface}` as `post-up \
+        In /etc/network/interfaces, add under `iface {interface}` the line `post-up \
         /usr/sbin/ethtool -s $IFACE wol g`. A NIC outside any bridge also needs the line \
         `auto {interface}`. The firmware must allow waking by network, too."
     )
