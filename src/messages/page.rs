@@ -6,11 +6,7 @@ use super::Row;
 
 pub const ROWS: &[Row] = &[
     // Buttons.
-    (
-        "up",
-        "Turn on",
-        "The host starts and stays on for the time you choose. Guests that prefer it move there.",
-    ),
+    ("up", "Turn on", "The host starts and stays on for the time you choose."),
     ("release/drain", "Undrain", "Guests may run there again."),
     (
         "start",

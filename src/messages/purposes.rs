@@ -36,7 +36,7 @@ pub fn purpose(code: &str) -> String {
 
 pub const ROWS: &[Row] = &[
     ("wake", "wake {what}", ""),
-    ("empty", "move guests off {what}", ""),
+    ("empty", "stop or move the guests of {what}", ""),
     ("rest", "power off {what}", ""),
     ("place", "run {what}", ""),
     ("stop", "shut down {what}", ""),

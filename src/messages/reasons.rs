@@ -3,12 +3,8 @@
 use super::Row;
 
 pub const ROWS: &[Row] = &[
-    (
-        "always_on",
-        "it is always on (tier low)",
-        "give {host} another tier in its policy if it may be off",
-    ),
-    ("window", "policy {policy}", "[spot down {host}]"),
+    ("always_on", "always on", "give {host} another tier in its policy if it may be off"),
+    ("window", "schedule {policy}", "[spot down {host}]"),
     ("ahead", "the schedule {policy} starts soon", "[spot down {host}]"),
     ("ahead/lease", "a booking by {by} begins soon", ""),
     (
@@ -99,7 +95,7 @@ pub const ROWS: &[Row] = &[
     (
         "votes",
         "the cluster needs its votes for the quorum",
-        "keep another host that has votes on with `spot up HOST`; spot quorum --advise names other options",
+        "wake another host for the quorum with `spot up HOST`; `spot quorum --advise` shows other ways",
     ),
     (
         "vote_passed",
@@ -124,9 +120,8 @@ pub const ROWS: &[Row] = &[
         "`ha-manager crm-command node-maintenance disable {host}`",
     ),
     ("emptying", "{by} drained it", "[spot undrain {host}]"),
-    ("lease_rest", "{by} switched it off", "[spot undo {host}]"),
+    ("lease_rest", "{by} asked to turn it off", "[spot undo {host}]"),
     ("booked_off", "{by} booked it to be off", "[spot undo {host} --from now]"),
-    ("lease_rest/on", "its schedule was paused by {by}", ""),
     ("shut_by_hand", "it was shut down manually", "[spot up {host}]"),
     (
         "shut_by_hand/at_first",

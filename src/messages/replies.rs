@@ -4,22 +4,22 @@ use super::Row;
 
 pub const ROWS: &[Row] = &[
     // Done.
-    ("up", "{host} stays on for {length} (until {until}){guests}", ""),
+    ("up", "{host} will be on for {length} (a lease until {until}){guests}", ""),
     (
         "hour/longer",
         "{host} stays on until {until}, because a lease or window lasts until then",
         "",
     ),
     ("up/drained", ", drained [until spot undrain {host}]", ""),
-    ("down", "{host} will stay off until {until}", ""),
+    ("down", "{host} will {first}stay off until {until}", ""),
     (
         "down/voter",
-        "{voter} can turn off once another host provides the vote for the quorum: [spot up {host}]",
+        "{host} can provide the vote that the quorum needs from {voter}: [spot up {host}]",
         "",
     ),
-    ("down/drained", "{host} is drained, so it will stay off [until spot undrain {host}]", ""),
+    ("down/drained", "{host} is drained, and will {first}stay off [until spot undrain {host}]", ""),
     ("down/then", "after that, {off}", ""),
-    ("down/open", "{host} will stay off until you wake it: [spot up {host}]", ""),
+    ("down/open", "{host} will {first}stay off until you wake it: [spot up {host}]", ""),
     ("others/end", "this ends {leases}", ""),
     ("others/stand", "{host} stays on for {leases}", ""),
     ("replaces", "this replaces {earlier}", ""),

@@ -339,7 +339,7 @@ mod tests {
         let until = "[spot down {host}] spot down nas";
         let said = text!(REPLIES, "up", host = "nas", length = "1 h", until, guests);
         let undrain = SuggestedCommand { verb: Verb::Undrain, host: "nas".into(), until: true };
-        let first = format!("nas stays on for 1 h (until {until}), drained ");
+        let first = format!("nas will be on for 1 h (a lease until {until}), drained ");
         let pieces = [(&*first, None), ("until spot undrain nas", Some(&undrain)), ("", None)];
         assert_eq!(said.pieces(), pieces);
         assert_eq!(serde_json::json!(said), first + "until spot undrain nas");
@@ -348,7 +348,7 @@ mod tests {
     #[test]
     fn a_time_and_an_offer_stay_known_when_their_words_change() {
         let until: jiff::Timestamp = "2026-11-23T18:00:00.5Z".parse().unwrap();
-        let off = text!(REPLIES, "down", host = "nas", until);
+        let off = text!(REPLIES, "down", host = "nas", first = "", until);
         let sentence = text!(REPLIES, "booking/stays", booking = off, host = "nas", from = "now");
         assert!(sentence.contains("until 2026-11-23T18:00:00Z stays;"), "{sentence}");
         // The words lack the fraction, so this span does not come from reading them.

@@ -26,7 +26,7 @@ policy:
 
 #[test]
 fn a_quiet_day() {
-    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 16:00\nends: Tue 12:00");
+    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 02:30\nends: Tue 12:00");
     scene.at("Mon 19:00", "host2 is on for the evening");
     scene.spot("status");
     scene.spot("why host2");
@@ -97,7 +97,7 @@ events: [{ at: Mon 22:50, backup: { host: host2, guests: [201], for: 2h } }]",
 
 #[test]
 fn a_booking() {
-    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 09:00\nends: Mon 12:00");
+    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 02:30\nends: Mon 12:00");
     scene.at("Mon 09:10", "anna books host3 for this evening, and host2 to be off tomorrow");
     scene.spot("up host3 --from 18:00 --until 22:00");
     scene.spot("down host2 --from tomorrow --for 24h");

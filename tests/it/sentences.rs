@@ -96,7 +96,7 @@ impl Said {
 #[test]
 fn the_reply_to_a_booking_names_what_it_affects_and_nothing_else() {
     let effects = [
-        "skips the window",
+        "skips the schedule",
         "a lease still keeps",
         "door films is closed",
         "needed by guest 131",

@@ -190,7 +190,7 @@ fn footer(console: &Console, agenda: &Agenda) -> String {
 fn legend(console: &Console, chart: &str) -> String {
     let mut out = String::new();
     if chart.contains(OTHER_REASON) {
-        out += &format!("\n{OTHER_REASON} on outside its windows\n");
+        out += &format!("\n{OTHER_REASON} on for a reason other than a schedule\n");
     }
     if chart.contains(MAYBE_ON) {
         out +=
@@ -311,7 +311,6 @@ fn periods_outside_windows(
 /// What keeps a host on in `period`, in a few words.
 fn cause_name(period: &WeekPeriod) -> String {
     match period.kind {
-        OnKind::Vote => "quorum".to_owned(),
         // This kind has leases, the power button, and a host that was found running.
         OnKind::Person => period.sentence.clone(),
         kind => kind_name(kind),

@@ -61,8 +61,9 @@ pub async fn plan(service: Target<'_>, format: OutputArgs) -> anyhow::Result<Exi
         output::json(&plan)?;
     } else if service_runs {
         let status: Option<Status> = query_service(service, Query::Status).await?;
-        let hosts = status.map(|status| status.hosts).unwrap_or_default();
-        output::raw(show::plan(&console, &plan, &hosts).as_bytes())?;
+        let (hosts, guests) =
+            status.map(|status| (status.hosts, status.guests)).unwrap_or_default();
+        output::raw(show::plan(&console, &plan, &hosts, &guests).as_bytes())?;
     } else {
         output::raw(show::plan_without_service(&console, &plan).as_bytes())?;
     }
@@ -89,7 +90,7 @@ pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
     if args.output.json {
         output::json(&why)?
     } else {
-        let console = Console::stdout(why.at).with_guest_names(status.guest_names());
+        let console = Console::stdout(why.at).with_guest_names(fetch_guest_names(service).await);
         output::raw(show::why(&console, &why).as_bytes())?;
     }
     Ok(Exit::Success)
@@ -136,12 +137,21 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
             let then = console.clone().at(entry.at);
             vec![console.stamp(entry.at), then.localised(&escaped(&entry.describe()))]
         };
-        let shown = history.entries.iter().rev().filter(|entry| !entry.is_receipt);
-        let mut rows = Vec::from_iter(shown.take(args.last as usize).map(line));
+        let mut shown = Vec::from_iter(history.entries.iter().filter(|entry| !entry.is_receipt));
+        shown.dedup_by(|entry, previous| repeats_purpose(entry, previous));
+        let mut rows = Vec::from_iter(shown.into_iter().rev().take(args.last as usize).map(line));
         rows.reverse();
         output::raw(output::table(&console, &rows).as_bytes())?;
     }
     Ok(Exit::Success)
+}
+
+/// Whether `entry` is a request that says nothing beyond the purpose with which `previous` began its
+/// operation.
+fn repeats_purpose(entry: &EntryView, previous: &EntryView) -> bool {
+    entry.operation.is_some()
+        && entry.operation == previous.operation
+        && previous.sentence.split_once(": ").is_some_and(|(purpose, _)| purpose == entry.sentence)
 }
 
 async fn week(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<Exit> {
@@ -160,7 +170,8 @@ async fn week(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<Exit> {
 
 /// The names of guests, from the service or its journal; without them, numbers are shown.
 async fn fetch_guest_names(service: Target<'_>) -> GuestNames {
-    if let Ok(Some(status)) = query_service::<Status>(service, Query::Status).await {
+    if let Ok(Some(mut status)) = query_service::<Status>(service, Query::Status).await {
+        add_stopped_guests(service, &mut status).await;
         return status.guest_names();
     }
     let Some(config) = service.config() else { return GuestNames::new() };

@@ -18,8 +18,8 @@ pub use status::{Detail, how_stopped, status, status_observed_at};
 
 use crate::terminal::output::{Console, Style};
 
-const DRY_RUN: &str = "This is a dry run: spot only carries out your commands. To let it switch \
-                       hosts by itself, set `mode: act` in spot.yaml.";
+const DRY_RUN: &str = "This is a dry run: spot switches nothing by itself, but still carries out \
+                       your commands. To end the dry run, set `mode: act` in spot.yaml.";
 
 /// `body` below its heading; nothing if `body` is empty.
 fn section(console: &Console, title: &str, body: &str) -> String {

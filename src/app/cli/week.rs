@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use spot_messages::phrase;
 use spot_planner::ledger::OnKind;
-use spot_planner::status::week::{DAYS, HostWeek, Week, days, kind_name};
+use spot_planner::status::week::{CauseTotal, DAYS, HostWeek, Week, days, kind_name};
 
 use crate::terminal::output::{Console, Style, escaped, table};
 
@@ -20,7 +20,7 @@ pub fn show(console: &Console, week: &Week) -> String {
         if !host.planned.iter().any(|period| period.kind == OnKind::AlwaysOn) {
             out += &calendar(console, week, host);
         }
-        let rows = host.causes.iter().map(|total| {
+        let rows = causes(host).into_iter().map(|total| {
             let sentence = console.localised(&escaped(&total.sentence));
             let energy = total.energy().unwrap_or_default();
             vec![format!("  {}", letter(total.kind)), total.hours(), energy, sentence]
@@ -58,6 +58,19 @@ pub fn show(console: &Console, week: &Week) -> String {
     out
 }
 
+/// The causes of a host's hours. The minutes around its wakes and power-offs count as one.
+fn causes(host: &HostWeek) -> Vec<CauseTotal> {
+    let (switching, mut causes): (Vec<CauseTotal>, Vec<CauseTotal>) =
+        host.causes.iter().cloned().partition(|total| total.kind == OnKind::Switching);
+    causes.extend(switching.first().map(|first| CauseTotal {
+        sentence: "before a schedule starts, or before a power-off".to_owned(),
+        seconds: switching.iter().map(|total| total.seconds).sum(),
+        watt_hours: switching.iter().map(|total| total.watt_hours).sum(),
+        ..first.clone()
+    }));
+    causes
+}
+
 fn calendar(console: &Console, week: &Week, host: &HostWeek) -> String {
     let mut out = format!("{:10}{:12}{:12}{:12}18\n", "", "00", "06", "12");
     for (day, end) in days(week, console.local(week.at).time_zone()) {
@@ -90,10 +103,10 @@ fn letter(kind: OnKind) -> char {
     match kind {
         OnKind::AlwaysOn => 'O',
         OnKind::Schedule => 'S',
-        OnKind::Person => 'A',
+        OnKind::Person => 'R',
         OnKind::InUse => 'U',
         OnKind::Guests => 'G',
-        OnKind::Vote => 'V',
+        OnKind::Vote => 'Q',
         OnKind::Blocked => 'B',
         OnKind::LeftAlone => 'L',
         OnKind::Switching => '~',

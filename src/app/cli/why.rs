@@ -148,7 +148,7 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
     out + &show::in_progress(console, &report.operations, &[])
         + &show::problems_to_accept(console, &report.problems)
         + &show::blocks(console, &blocks)
-        + &show::forecasts(console, &report.forecasts)
+        + &show::forecasts(console, &report.forecasts, &status.guests)
 }
 
 /// Why the guest is off, and how to start it. Empty if it runs.

@@ -524,6 +524,8 @@ pub struct ProgressPrinter {
     /// Whether to print how to undo a command that the service carries on with.
     pub offers_undo: bool,
     names: GuestNames,
+    /// Lines that wait for the next status, which may have the name of their guest.
+    held_lines: Vec<String>,
 }
 
 impl ProgressPrinter {
@@ -535,12 +537,19 @@ impl ProgressPrinter {
             status_line_shown: false,
             offers_undo: true,
             names: GuestNames::new(),
+            held_lines: Vec::new(),
         }
     }
 
     /// Prints an entry of the journal that concerns the command.
     pub fn entry(&mut self, entry: &EntryView) -> anyhow::Result<()> {
         let line = self.progress.entry(entry);
+        // PVE names the guests of a host only once that is on.
+        let lacks_name = entry.guest.is_some_and(|guest| !self.names.contains_key(&guest));
+        if lacks_name || !self.held_lines.is_empty() {
+            self.held_lines.extend(line);
+            return Ok(());
+        }
         self.print(entry.at, line.as_slice())
     }
 
@@ -558,7 +567,8 @@ impl ProgressPrinter {
     /// Processes the next status; returns the exit code once no command is in progress any more.
     pub fn update(&mut self, status: &Status) -> anyhow::Result<Option<Exit>> {
         self.names = status.guest_names();
-        let lines = self.progress.update(status);
+        let mut lines = std::mem::take(&mut self.held_lines);
+        lines.extend(self.progress.update(status));
         self.print(status.at, &lines)?;
         let console = self.console(status.at);
         self.clear();
@@ -617,7 +627,7 @@ impl ProgressPrinter {
         } else {
             format!(" To cancel it, run spot undo {}", hosts.join(" "))
         };
-        output::remark(&format!("The service continues with your command; see spot status.{undo}"));
+        output::remark(&format!("The service continues to work on it; see spot status.{undo}"));
     }
 
     /// Removes the overwritten line.

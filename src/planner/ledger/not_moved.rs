@@ -35,7 +35,7 @@ impl fmt::Display for NotMoved {
         f.write_str(&match self {
             NotMoved::Pinned => "is pinned".to_owned(),
             NotMoved::BatchWork => "is preemptible (it runs only on spare capacity)".to_owned(),
-            NotMoved::NoOtherHost => "may run on no other host under its rule".to_owned(),
+            NotMoved::NoOtherHost => "is allowed on no other host by the policy".to_owned(),
             NotMoved::OtherHostsOff => {
                 "may move only to hosts that are off or take no guests now".to_owned()
             }

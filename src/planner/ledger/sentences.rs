@@ -291,7 +291,7 @@ impl fmt::Display for Entry {
             },
             Entry::WakeEstimated { host, policy, boot_seconds, guests, move_seconds, .. } => {
                 let takes = takes(*boot_seconds, *guests, *move_seconds);
-                format!("{host} wakes in time for policy {policy} ({takes})")
+                format!("{host} wakes in time for the schedule {policy} ({takes})")
             }
             Entry::WakeServed { host, expected_seconds, took_seconds, .. } => {
                 format!(
@@ -467,11 +467,11 @@ impl fmt::Display for Entry {
             }
             Entry::HoursChosen { hours: Hours { policy, from, until, price, .. } } => match price {
                 Some(price) => format!(
-                    "policy {policy} takes the cheapest hours: {from:.0} to {until:.0}, at \
+                    "schedule {policy} takes the cheapest hours: {from:.0} to {until:.0}, at \
                      {price}"
                 ),
                 None => format!(
-                    "policy {policy} has no prices, and keeps its hosts on from {from:.0} to \
+                    "schedule {policy} has no prices, and keeps its hosts on from {from:.0} to \
                      {until:.0}"
                 ),
             },
@@ -722,10 +722,16 @@ fn guest_stopped(
             "guest {guest} {stopped} on {host}; it stays off, because it only ran for a request"
         );
     }
-    if let Some(why) = not_moved {
-        return format!(
-            "guest {guest} {stopped} on {host}, because it {why}; it will be started again"
-        );
+    match not_moved {
+        Some(NotMoved::NoOtherHost) => {
+            return format!("guest {guest} {stopped} on {host}; it will start again with {host}");
+        }
+        Some(why) => {
+            return format!(
+                "guest {guest} {stopped} on {host}, because it {why}; it will be started again"
+            );
+        }
+        None => {}
     }
     match how {
         StopCause::Hibernated | StopCause::ShutDown => {

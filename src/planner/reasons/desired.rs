@@ -233,8 +233,6 @@ impl DesiredState {
         let (code, mut sentence) = match &pause.by {
             PausedBy::Idleness => coded!(REASONS, "idle"),
             PausedBy::Booking(by) => coded!(REASONS, "booked_off", by),
-            // The host stays on in spite of `spot down`, because it has another reason.
-            PausedBy::Command(by) if self.wanted() => coded!(REASONS, "lease_rest/on", by),
             PausedBy::Command(by) => coded!(REASONS, "lease_rest", by),
             PausedBy::Shutdown => self.describe_shutdown(pause),
         };

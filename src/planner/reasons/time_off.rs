@@ -33,7 +33,7 @@ impl DelayedWindow {
 
 impl std::fmt::Display for DelayedWindow {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "late for the window of policy {} at {:.0}", self.policy, self.opens)
+        write!(f, "late for the schedule {} at {:.0}", self.policy, self.opens)
     }
 }
 

@@ -181,9 +181,9 @@ impl Preview<'_> {
         }
         let sentences = by_policy.iter().map(|(policy, lost)| match lost[..] {
             [(from, until)] => {
-                format!("this skips the window of policy {policy} from {from:.0} until {until:.0}")
+                format!("this skips the schedule {policy} from {from:.0} until {until:.0}")
             }
-            _ => format!("this skips {} windows of policy {policy}", lost.len()),
+            _ => format!("this skips the schedule {policy} {} times", lost.len()),
         });
         sentences.collect()
     }

@@ -174,7 +174,7 @@ pub struct ForecastView {
     pub host: HostName,
     /// `has a PCI device (hostpci0)`
     pub why: String,
-    /// `it will be shut down, not migrated`
+    /// `it will be shut down when host3 turns off`
     pub then: String,
     /// Both in one sentence.
     pub sentence: String,

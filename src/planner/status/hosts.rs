@@ -272,7 +272,7 @@ impl WakeAheadView {
             (None, Some(_)) => {
                 format!("has been waking since {wakes} to be ready by {ready} ({takes})")
             }
-            (None, None) => format!("wakes at {wakes} to be ready by {ready} ({takes})"),
+            (None, None) => format!("on at {ready}; its wake starts earlier ({takes})"),
         };
         WakeAheadView {
             host: host.clone(),

@@ -245,12 +245,12 @@ pub fn kind_name(kind: OnKind) -> String {
     match kind {
         OnKind::AlwaysOn => "always on".to_owned(),
         OnKind::Schedule => "schedule".to_owned(),
-        OnKind::Person => "asked for".to_owned(),
+        OnKind::Person => "requested or manual".to_owned(),
         OnKind::InUse => "in use".to_owned(),
         OnKind::Guests => "for guests".to_owned(),
-        OnKind::Vote => "vote".to_owned(),
-        OnKind::Blocked => "blocked".to_owned(),
-        OnKind::LeftAlone => "left alone".to_owned(),
+        OnKind::Vote => "quorum".to_owned(),
+        OnKind::Blocked => "power-off blocked".to_owned(),
+        OnKind::LeftAlone => "not switched by spot".to_owned(),
         OnKind::Switching => "switching".to_owned(),
     }
 }

@@ -199,7 +199,7 @@ impl<'s> Announcement<'s> {
                 to_keep_on(format!("{name} is no longer needed and will be powered off at {until}"))
             }
             Prospect::ReasonEnds => to_keep_on(format!(
-                "{name} will be powered off at {until}. Until then it is on for this reason: {}",
+                "{name} will be powered off at {until}. It is on because {}",
                 self.reason.sentence
             )),
             Prospect::MayCarryGuests => to_keep_on(format!(

@@ -82,21 +82,33 @@ impl CommandContext<'_> {
     }
 
     fn end_of_down(&self, host: &HostName, until: Option<Timestamp>) -> EndOfDown {
+        let first = self.before_time_off(host);
         // No window wakes a drained host.
         if self.ledger.host(host).drained().is_some() {
-            return EndOfDown { sentence: text!(REPLIES, "down/drained", host), next_window: None };
+            let sentence = text!(REPLIES, "down/drained", host, first);
+            return EndOfDown { sentence, next_window: None };
         }
         let next = self.facts().and_then(|facts| window_after(&facts, host, self.now.civil));
         let sentence = match (until, next) {
-            (Some(until), _) => text!(REPLIES, "down", host, until = format!("{until:.0}")),
+            (Some(until), _) => text!(REPLIES, "down", host, first, until = format!("{until:.0}")),
             (None, Some((policy, opening))) => {
-                let opens = opening.opens;
-                format!("{host} will stay off until the schedule {policy} starts at {opens:.0}")
-                    .into()
+                let until = format!("the schedule {policy} starts at {:.0}", opening.opens);
+                text!(REPLIES, "down", host, first, until)
             }
-            (None, None) => text!(REPLIES, "down/open", host),
+            (None, None) => text!(REPLIES, "down/open", host, first),
         };
         EndOfDown { sentence, next_window: next.map(|(_, opening)| opening.opens) }
+    }
+
+    /// The words for what has to happen before `host` can stay off; none if it is off already.
+    fn before_time_off(&self, host: &HostName) -> &'static str {
+        if !self.seen.is_member(host) {
+            ""
+        } else if self.facts().is_some_and(|facts| stand_in(&facts, host).is_some()) {
+            "turn off once another host is on, and "
+        } else {
+            "turn off as soon as it can, and "
+        }
     }
 
     /// Begins the pause of a `spot down`, and records the `ended` leases for an undo. The pause

@@ -228,6 +228,8 @@ impl CommandContext<'_> {
             Text::default()
         } else if lease.alone {
             Text::from(", without its guests")
+        } else if !self.is_preferred_by_guest_elsewhere(name) {
+            Text::default()
         } else if until <= now + SHORT_STAY {
             Text::from(", with the guests that are on it; no guest moves there")
         } else {
@@ -235,6 +237,16 @@ impl CommandContext<'_> {
         };
         let length = exactly(until.duration_since(now).unsigned_abs());
         text!(REPLIES, "up", host = name, length, until = format!("{until:.0}"), guests)
+    }
+
+    /// Whether a guest on another host prefers this one to that.
+    fn is_preferred_by_guest_elsewhere(&self, name: &HostName) -> bool {
+        let Some(facts) = self.facts() else { return false };
+        let mut guests = facts.guests();
+        guests.any(|guest| {
+            let mut better = guest.preferred_hosts().iter().take_while(|host| **host != guest.host);
+            better.any(|host| host == name)
+        })
     }
 
     /// When the last lease of a host ends that `by` has asked for.

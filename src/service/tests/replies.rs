@@ -47,7 +47,7 @@ async fn a_host_that_was_found_on_has_no_lease_of_a_power_button() {
     let reply = reply_text(home.ask(down("host3")).await.0);
     assert!(reply.starts_with("taken"), "{reply}");
     let reply = reply_text(home.ask(Command::Undo { host: "host3".into() }).await.0);
-    assert!(reply.contains("when spot found it on") && !reply.contains("button"), "{reply}");
+    assert!(reply.contains("when spot found it running") && !reply.contains("button"), "{reply}");
 }
 
 #[tokio::test]
@@ -131,7 +131,7 @@ async fn one_undo_takes_back_a_down_that_was_repeated_with_yes() {
 async fn up_wakes_the_other_hosts_if_one_is_always_on() {
     let mut home = Fixture::started(Mode::Act).await;
     let (reply, turn) = home.ask(up_all(&["host1", "host3"], None, None)).await;
-    assert!(reply_text(reply).starts_with("taken: host1 is always on; host3 stays on"));
+    assert!(reply_text(reply).starts_with("taken: host1 is always on; host3 will be on"));
     assert_eq!(turn.requests_sent, 1);
 }
 

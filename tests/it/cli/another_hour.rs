@@ -53,7 +53,8 @@ pub fn request(page: SocketAddr, method: &str, path: &str) -> String {
 
 #[test]
 fn the_link_of_a_notification_keeps_its_host_on_once_and_is_shown_nowhere_else() {
-    let home = Home::of(&WORLD.replacen(", state: off", "", 1), POLICY);
+    let world = WORLD.replacen(", state: off", "", 1);
+    let home = Home::of(&world, POLICY).with_env("RUST_LOG", "trace");
     let (ntfy, messages) = ntfy();
     let page = free_address();
     home.configure(|config| {
@@ -77,7 +78,7 @@ fn the_link_of_a_notification_keeps_its_host_on_once_and_is_shown_nowhere_else()
     assert!(request(page, "POST", &format!("{path}0")).starts_with("HTTP/1.1 410"));
     assert_eq!(holder(), Value::Null);
     let used = request(page, "POST", path);
-    assert!(used.starts_with("HTTP/1.1 200") && used.contains("host2 stays on"), "{used}");
+    assert!(used.starts_with("HTTP/1.1 200") && used.contains("host2 will be on"), "{used}");
     assert_eq!(holder(), "the notification link");
     assert!(request(page, "POST", path).starts_with("HTTP/1.1 410"));
 

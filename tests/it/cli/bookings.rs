@@ -9,7 +9,7 @@ fn a_booking_is_shown_and_cancelled_by_the_command_in_its_reply() {
     let _service = home.service();
     let book = |from| home.spot(&["down", "host2", "--from", from, "--for", "2h"]);
     let (code, reply, err) = book("tomorrow 19:30");
-    assert!(code == 0 && reply.contains("window of policy office-hours"), "{reply}{err}");
+    assert!(code == 0 && reply.contains("the schedule office-hours"), "{reply}{err}");
     assert_eq!(book("tomorrow 6:00").0, 0);
     for (arguments, why) in [
         (&["--from", "2020-01-01", "--for", "2h"][..], "give a later time"),

@@ -9,7 +9,7 @@ fn no_wake_is_announced_for_a_window_that_is_paused() {
     let _service = home.service();
     let announced = || {
         let (status, plan) = (home.spot(&["status", "host2"]).1, home.spot(&["plan"]).1);
-        [status.contains("on at 20:00"), plan.contains("to be ready by 20:00")]
+        [status.contains("on at 20:00"), plan.contains("on at 20:00")]
     };
     assert_eq!(announced(), [true; 2]);
     let (code, out, err) = home.spot(&["down", "host2", "--for", "20h"]);
@@ -26,8 +26,8 @@ fn each_instruction_shows_its_end() {
         assert_eq!(code, 0, "{out}{err}");
     }
     let out = Vec::from_iter(home.spot(&["status"]).1.split_whitespace()).join(" ");
-    assert!(out.contains("until you run spot --config spot.yaml unfreeze host2"), "{out}");
-    assert!(out.contains("switched it off, until "), "{out}");
+    assert!(out.contains("CAN DO host2 spot --config spot.yaml unfreeze host2"), "{out}");
+    assert!(out.contains("asked to turn it off, until "), "{out}");
 }
 
 #[test]

@@ -36,7 +36,7 @@ pub fn why(console: &Console, why: &WhyView) -> String {
     let carrier = why.night.as_ref().filter(|_| !is_explained);
     screen(&[
         console.paragraph("", "", &headline(console, why)),
-        section(console, "REASONS", &reasons(console, host, &problems)),
+        section(console, "REASONS", &reasons(console, why, &problems)),
         facts(console, why, &problems),
         in_progress(console, &why.operations, std::slice::from_ref(host)),
         problems_to_accept(console, &why.problems),
@@ -98,9 +98,16 @@ pub fn next_switch_sentence(
 }
 
 /// The reasons of a host, the one for its present state first.
-fn reasons(console: &Console, host: &HostView, problems: &[&Problem]) -> String {
+fn reasons(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
+    let host = &why.host;
     let mut lines = Vec::new();
-    let own = host.reasons.iter().map(|shown| reason(console, host, shown));
+    let opens = why.next_window.as_ref().map(|window| window.opens);
+    let own = host.reasons.iter().map(|shown| match (shown.until, opens) {
+        (Some(end), Some(opens)) if is_instruction(shown) && is_boot_before(end, opens) => {
+            reason(console, host, &ReasonView { until: Some(opens), ..shown.clone() })
+        }
+        _ => reason(console, host, shown),
+    });
     match obstacle(console, host, problems) {
         // A reason to be off does not explain why a host is on, so it is introduced.
         Some(obstacle) => {
@@ -186,9 +193,10 @@ fn remedies(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
     match host.next_reason.as_ref().map(|next| next.kind) {
         Some(OnKind::Vote) => {
             let vote = remedy_for_reason(&ReasonCode::Votes, &host.name);
-            if !remedies.contains(&vote) {
-                remedies.push(vote);
-            }
+            // No other remedy helps before another host has the vote.
+            remedies.retain(|remedy| !remedy.is_empty() && *remedy != vote);
+            let later = remedies.iter().map(|remedy| Text::from(format!("after that: {remedy}")));
+            remedies = std::iter::once(vote).chain(later).collect();
         }
         Some(_) if will_stay_on_untested(host) => {
             remedies.push(format!("spot test-wake {}", host.name).into());
@@ -252,20 +260,28 @@ pub(super) fn why_briefly(
     problems: &[&Problem],
 ) -> String {
     let first = host.reasons.first();
-    let mut main = first.map(|shown| reason(console, host, shown));
+    // While a host is still on, the end of its time off would be taken for the time it turns off.
+    let brief = |shown: &ReasonView| {
+        if shown.code == ReasonCode::LeaseRest && host.state == StateCode::On {
+            console.localised(&escaped(&shown.sentence))
+        } else {
+            reason(console, host, shown)
+        }
+    };
+    let mut main = first.map(brief);
     if let Some(obstacle) = obstacle(console, host, problems) {
         main =
             Some(main.map_or(obstacle.clone(), |to_go_off| format!("{to_go_off}, but {obstacle}")));
     }
     if let Some((main, next)) = main.as_mut().zip(host.next_reason.as_ref()) {
         *main += &match next.kind {
-            OnKind::Vote => ", then the quorum".to_owned(),
-            _ => format!(", then {}", console.localised(&escaped(&next.sentence))),
+            OnKind::Vote => "; then on for the quorum".to_owned(),
+            _ => format!("; after that, {}", console.localised(&escaped(&next.sentence))),
         };
     }
     let mut parts = Vec::from_iter(main);
     let instructions = host.reasons.iter().skip(1).filter(|other| is_instruction(other));
-    parts.extend(instructions.map(|shown| reason(console, host, shown)));
+    parts.extend(instructions.map(brief));
     if host.testing_wake && first.is_none_or(|reason| reason.code != ReasonCode::Proving) {
         parts.push("its test wake is in progress".to_owned());
     }
@@ -313,23 +329,35 @@ fn is_instruction(reason: &ReasonView) -> bool {
     matches!(reason.code, BookedOff | Emptying | Frozen | LeaseRest | ShutByHand)
 }
 
+/// The instructions for a host that last until a person ends them.
+pub(super) fn open_instructions(host: &HostView) -> impl Iterator<Item = &ReasonView> {
+    host.reasons.iter().filter(|reason| is_instruction(reason) && reason.until.is_none())
+}
+
+/// Whether a pause has this `end` only so that its host can boot before it must be `on`.
+fn is_boot_before(end: Timestamp, on: Timestamp) -> bool {
+    (on - BOOT_AFTER_PAUSE..=on).contains(&end)
+}
+
 /// A reason with its end, unless the sentence or the host's next switch has that time.
 fn reason(console: &Console, host: &HostView, reason: &ReasonView) -> String {
+    use ReasonCode::{ByHand, CameBack, FoundOn, GuestByHand, Knock};
     let sentence = Text::from(reason.sentence.as_str());
     let is_next_switch = |end: Timestamp| match host.next_switch {
         Some(NextSwitch::Off { at, certain: true }) => at == end,
-        Some(NextSwitch::On { at, certain: true, .. }) => {
-            (at - BOOT_AFTER_PAUSE..=at).contains(&end)
-        }
+        Some(NextSwitch::On { at, certain: true, .. }) => is_boot_before(end, at),
         _ => false,
     };
     let time = match (reason.since, reason.until) {
         (Some(at), _) if reason.code == ReasonCode::Ahead => format!(", at {}", console.when(at)),
         (_, Some(at)) if is_next_switch(at) || sentence.names_time(at) => String::new(),
-        (_, Some(at)) => format!(", until {}", console.when(at)),
-        (_, None) if is_instruction(reason) => {
-            format!(", until you run {}", console.text(&reason.remedy))
+        // These sentences are about a past event, which has no end itself.
+        (_, Some(at))
+            if matches!(reason.code, ByHand | CameBack | FoundOn | GuestByHand | Knock) =>
+        {
+            format!(", which keeps it on until {}", console.when(at))
         }
+        (_, Some(at)) => format!(", until {}", console.when(at)),
         (_, None) => String::new(),
     };
     format!("{}{time}", console.localised(&escaped(&reason.sentence)))

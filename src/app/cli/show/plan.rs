@@ -1,21 +1,28 @@
 //! The screen of `spot plan`.
 
 use spot_messages::BlockCode;
-use spot_planner::status::{HostView, ModeCode, MoveView, NextSwitch, PlanView};
+use spot_planner::status::{GuestView, HostView, ModeCode, MoveView, NextSwitch, PlanView};
 
 use super::host::next_switch;
-use super::sections::{blocks, forecasts, hosts_kept_on, is_single_request, purpose};
+use super::sections::{
+    BLOCKED, blocks, forecasts, hosts_kept_on, is_single_request, purpose, title_of,
+};
 use super::{DRY_RUN, screen, section, styled_paragraph};
 use crate::terminal::output::{Console, Style, escaped, table};
 
-/// The next planned steps. `hosts` are those of the status, with their next switches.
-pub fn plan(console: &Console, plan: &PlanView, hosts: &[HostView]) -> String {
+/// The next planned steps. `hosts` and `guests` are those of the status.
+pub fn plan(
+    console: &Console,
+    plan: &PlanView,
+    hosts: &[HostView],
+    guests: &[GuestView],
+) -> String {
     let dry_run = if plan.mode == ModeCode::DryRun { DRY_RUN } else { "" };
     let is_blind = plan.holds.iter().any(|block| block.code == BlockCode::Unseen);
-    let is_blocked = plan.holds.iter().any(|block| !block.code.is_limit() && !block.code.is_need());
+    let is_blocked = plan.holds.iter().any(|block| title_of(block) == BLOCKED);
     let now = match plan.moves.as_slice() {
         [] if is_blind => "Nothing is planned, because spot cannot see the whole cluster.\n".into(),
-        [] if is_blocked => "spot cannot do anything now.\n".into(),
+        [] if is_blocked => "spot is waiting, and has nothing else to do now.\n".into(),
         [] => "Nothing to do now.\n".into(),
         moves => moves.iter().map(|planned| describe_move(console, planned)).collect(),
     };
@@ -24,7 +31,7 @@ pub fn plan(console: &Console, plan: &PlanView, hosts: &[HostView]) -> String {
         now,
         blocks(console, &plan.holds),
         later(console, plan, hosts),
-        forecasts(console, &plan.forecasts),
+        forecasts(console, &plan.forecasts, guests),
         hosts_kept_on(console, &plan.night),
     ])
 }

@@ -1,12 +1,12 @@
 //! The sections that several screens share. A section without content is an empty string.
 
-use spot_messages::Text;
+use spot_messages::{BlockCode, Text};
 use spot_planner::status::{
-    BlockView, BookingView, CarrierView, ForecastView, HostView, OperationView, Problem, Purpose,
-    PurposeCode, VoterView,
+    BlockView, BookingView, CarrierView, ForecastView, GuestView, HostView, OperationView,
+    OtherwiseCode, Problem, Purpose, PurposeCode, VoterView,
 };
 
-use super::{heading, section};
+use super::section;
 use crate::terminal::hints::adapt_commands;
 use crate::terminal::output::{Console, Style, escaped, table};
 
@@ -72,15 +72,29 @@ pub fn problems_to_accept(console: &Console, problems: &[Problem]) -> String {
     section(console, "PROBLEMS", &out)
 }
 
-/// The blocks, in up to three sections by their kind.
+/// The heading of the blocks that keep `spot` from doing something.
+pub(super) const BLOCKED: &str = "BLOCKED";
+const BACKUPS_AT_RISK: &str = "BACKUPS AT RISK";
+const STILL_NEEDED: &str = "STILL NEEDED";
+const LIMITS: &str = "LIMITS";
+
+/// The blocks, in a section for each kind.
 pub fn blocks(console: &Console, all: &[BlockView]) -> String {
-    let (limits, others): (Vec<BlockView>, Vec<BlockView>) =
-        all.iter().cloned().partition(|block| block.code.is_limit());
-    let (needs, others): (Vec<BlockView>, Vec<BlockView>) =
-        others.into_iter().partition(|block| block.code.is_need());
-    let mut out = section(console, "BLOCKED", &block_lines(console, &others));
-    out += &section(console, "STILL NEEDED", &block_lines(console, &needs));
-    out + &section(console, "LIMITS", &block_lines(console, &limits))
+    let of_kind = |title: &str| {
+        let blocks = Vec::from_iter(all.iter().filter(|block| title_of(block) == title).cloned());
+        section(console, title, &block_lines(console, &blocks))
+    };
+    [BLOCKED, BACKUPS_AT_RISK, STILL_NEEDED, LIMITS].map(of_kind).concat()
+}
+
+pub(super) fn title_of(block: &BlockView) -> &'static str {
+    use BlockCode::{BackupHeldOff, BackupHibernated, BackupMissed};
+    match &block.code {
+        code if code.is_limit() => LIMITS,
+        code if code.is_need() => STILL_NEEDED,
+        BackupHeldOff | BackupHibernated | BackupMissed => BACKUPS_AT_RISK,
+        _ => BLOCKED,
+    }
 }
 
 /// Each block with its cause, and below it the remedy.
@@ -109,19 +123,21 @@ pub(super) fn remedy_line(console: &Console, remedy: &Text) -> String {
     console.paragraph("    → ", "      ", &console.text(remedy))
 }
 
-/// Guests that will not migrate when a window opens or closes.
-pub fn forecasts(console: &Console, forecasts: &[ForecastView]) -> String {
-    if forecasts.is_empty() {
-        return String::new();
-    }
+/// What happens to the guests that will not migrate when a window opens or closes. The cause is left
+/// out for those of `guests` that are meant to stop with their host.
+pub fn forecasts(console: &Console, forecasts: &[ForecastView], guests: &[GuestView]) -> String {
     let row = |forecast: &ForecastView| {
-        vec![
-            format!("  {}", escaped(forecast.host.as_str())),
-            console.localised(&escaped(&forecast.sentence)),
-        ]
+        let guest = guests.iter().find(|guest| guest.vmid == forecast.guest);
+        let is_intended = guest.and_then(|guest| guest.rule.as_ref()).is_some_and(|rule| {
+            rule.prefer.is_empty()
+                && matches!(rule.otherwise, OtherwiseCode::ShutDown | OtherwiseCode::Hibernate)
+        });
+        let ForecastView { then, why, .. } = forecast;
+        let words = if is_intended { then.clone() } else { format!("{then}. It {why}") };
+        vec![format!("  {}", console.guest(forecast.guest)), console.localised(&escaped(&words))]
     };
     let rows: Vec<Vec<String>> = forecasts.iter().map(row).collect();
-    heading(console, "CANNOT MIGRATE") + &table(console, &rows)
+    section(console, "GUESTS THAT DO NOT MIGRATE", &table(console, &rows))
 }
 
 /// Hosts that are on for their votes, and when they pass them on.

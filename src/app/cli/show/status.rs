@@ -9,7 +9,7 @@ use spot_planner::status::{
 };
 use spot_service::alerts::{refused_policy_sentence, unreached_policy_sentence};
 
-use super::host::{desired_suffix, is_before_boot, state, why_briefly};
+use super::host::{desired_suffix, is_before_boot, open_instructions, state, why_briefly};
 use super::sections::{blocks, bookings, in_progress, remedy_line, voters};
 use super::{DRY_RUN, savings, screen, section, styled_paragraph};
 use crate::terminal::hints::adapt_commands;
@@ -48,6 +48,7 @@ pub fn status_observed_at(
         section(console, "PROBLEMS", &problem_lines(console, &problems)),
         console.paragraph("", "  ", &quorum(console, status, detail)),
         hosts(console, status, &problems),
+        remedies(console, status, &problems),
         guests(console, status),
         in_progress(console, &status.operations, &status.hosts),
         blocks(console, &other_blocks(status)),
@@ -89,7 +90,7 @@ fn quorum(console: &Console, status: &Status, detail: Detail) -> String {
     format!("{cluster} {state}: {present} of {expected} votes, {needed} needed{source}.")
 }
 
-/// `Policy: 1a2b3c4, "Longer evenings" by Ada, in force since Mon 06:00.`
+/// `Policy: version 1a2b3c4, "Longer evenings" by Ada, in force since Mon 06:00.`
 fn policy(console: &Console, status: &Status, detail: Detail) -> String {
     let policy = &status.policy;
     let Some(commit) = &policy.commit else {
@@ -103,7 +104,7 @@ fn policy(console: &Console, status: &Status, detail: Detail) -> String {
     let committed = policy.committed.filter(|_| detail == Detail::Verbose);
     parts.extend(committed.map(|at| format!("committed {}", console.when(at))));
     parts.extend(policy.taken.map(|at| format!("in force since {}", console.when(at))));
-    console.paragraph("", "  ", &escaped(&format!("Policy: {}.", parts.join(", "))))
+    console.paragraph("", "  ", &escaped(&format!("Policy: version {}.", parts.join(", "))))
 }
 
 fn last_poll(console: &Console, observed: Timestamp, hidden_notes: usize) -> String {
@@ -195,37 +196,54 @@ fn hosts(console: &Console, status: &Status, problems: &[&Problem]) -> String {
     let titles = ["HOST", "TIER", "STATE", "SINCE", "WHY"];
     let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
     for host in &status.hosts {
-        let mut why = why_briefly(console, host, &status.mode, problems);
-        if let Some(block) = host.main_block()
-            && block.place(Some(host), problems) == BlockPlace::Host
-            && !block.remedy.is_empty()
-        {
-            why += &format!(" → {}", console.text(&block.remedy));
-        }
         rows.push(vec![
             escaped(host.name.as_str()),
             host.tier.map_or("-".into(), |tier| tier.to_string()),
             state(console, host) + desired_suffix(host),
             host.state_since(&status.operations).map_or("-".into(), |since| console.when(since)),
-            why,
+            why_briefly(console, host, &status.mode, problems),
         ]);
     }
     table(console, &rows)
 }
 
+/// What would end the blocks and the open-ended commands that the table of hosts names.
+fn remedies(console: &Console, status: &Status, problems: &[&Problem]) -> String {
+    let mut rows = Vec::new();
+    for host in &status.hosts {
+        let block =
+            host.main_block().filter(|block| block.place(Some(host), problems) == BlockPlace::Host);
+        let of_commands = open_instructions(host).map(|reason| &reason.remedy);
+        let remedies = block.map(|block| &block.remedy).into_iter().chain(of_commands);
+        for remedy in remedies.filter(|remedy| !remedy.is_empty()) {
+            rows.push(vec![format!("  {}", escaped(host.name.as_str())), console.text(remedy)]);
+        }
+    }
+    rows.dedup();
+    section(console, "WHAT YOU CAN DO", &table(console, &rows))
+}
+
 /// The guests of each host.
 fn guests(console: &Console, status: &Status) -> String {
     let mut rows = Vec::new();
+    let mut lacks_names = false;
     for host in &status.hosts {
         let mut on_host =
             Vec::from_iter(status.guests.iter().filter(|view| view.host == host.name));
         on_host.sort_by_key(|view| view.vmid);
+        lacks_names |= is_before_boot(host) && on_host.iter().any(|view| view.name.is_none());
         let list = Vec::from_iter(on_host.into_iter().map(|view| guest(console, view, host)));
         if !list.is_empty() {
             rows.push(vec![format!("  {}", escaped(host.name.as_str())), list.join(", ")]);
         }
     }
-    section(console, "GUESTS", &table(console, &rows))
+    let mut lines = table(console, &rows);
+    if lacks_names {
+        let note =
+            "PVE gives no names for a host that is off. spot learns them when the host is on.";
+        lines += &console.paragraph("  ", "  ", note);
+    }
+    section(console, "GUESTS", &lines)
 }
 
 /// `desktop (201)`, with its state if it is not simply running, and with who needs it.
@@ -253,7 +271,7 @@ pub(super) fn guest(console: &Console, guest: &GuestView, host: &HostView) -> St
             notes.insert(0, number);
             escaped(name)
         }
-        None => number,
+        None => format!("{} {number}", guest.kind.to_string().to_uppercase()),
     };
     if notes.is_empty() { label } else { format!("{label} ({})", notes.join(", ")) }
 }

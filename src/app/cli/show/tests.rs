@@ -109,8 +109,8 @@ fn a_guest_is_shown_with_its_name_and_how_it_stopped() {
     let stopped = |how| shown(203, "desktop", "stopped", Some(how));
     for (view, host, text) in [
         (shown(201, "gpu", "running", None), &on, "gpu (201)"),
-        (shown(202, "", "paused", None), &on, "202 (paused)"),
-        (shown(202, "", "unknown", None), &off, "202 (stopped)"),
+        (shown(202, "", "paused", None), &on, "VM 202 (paused)"),
+        (shown(202, "", "unknown", None), &off, "VM 202 (stopped)"),
         (stopped(StopCause::Hibernated), &off, "desktop (203, hibernated by spot)"),
         (stopped(StopCause::ShutDown), &off, "desktop (203, shut down by spot)"),
         (shown(204, "\u{1b}[2J", "running", None), &on, "\\u{1b}[2J (204)"),
@@ -157,7 +157,7 @@ fn the_width_counts_columns_and_no_colour_codes() {
     );
     assert_eq!(console.style(Style::Yellow, "one\ntwo").lines().count(), 1);
     let dry_run = PlanView { mode: ModeCode::DryRun, ..PlanView::default() };
-    let drawn = plan(&console, &dry_run, &[]);
+    let drawn = plan(&console, &dry_run, &[], &[]);
     assert!(drawn.starts_with("This is a dry run: ") && !drawn.contains("\\u{"), "{drawn}");
 }
 

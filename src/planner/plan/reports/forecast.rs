@@ -40,7 +40,7 @@ pub struct Forecast {
 }
 
 impl Forecast {
-    /// `vm 201 has a PCI device (hostpci0): it will be shut down, not migrated`.
+    /// `vm 201 has a PCI device (hostpci0): it will be shut down when host3 turns off`.
     pub fn sentence(&self) -> String {
         format!("{} {} {}: {}", self.kind, self.guest, self.why, self.consequence)
     }
@@ -80,8 +80,8 @@ impl Fate {
     fn sentence(self, host: &HostName) -> String {
         match self {
             Fate::StaysInPlace => format!("it stays on {host}"),
-            Fate::Hibernated => "it will be hibernated, not migrated".to_owned(),
-            Fate::ShutDown => "it will be shut down, not migrated".to_owned(),
+            Fate::Hibernated => format!("it will be hibernated when {host} turns off"),
+            Fate::ShutDown => format!("it will be shut down when {host} turns off"),
             Fate::Unknown => "what happens to it is not known yet".to_owned(),
             Fate::KeptRunningByHa => {
                 format!("it keeps {host} on while it runs, because the HA manager would restart it")
@@ -345,11 +345,11 @@ guests:
 it moves
 vm 201 has a local disk without replication (local-zfs:vm-201-disk-0): it keeps host3 on while it \
 runs
-vm 201 has a PCI device (hostpci0): it will be shut down, not migrated
-vm 201 may run on no other host under its rule: it will be shut down, not migrated
-vm 201 may run on no other host under its rule: it keeps host3 on while it runs, because \
+vm 201 has a PCI device (hostpci0): it will be shut down when host3 turns off
+vm 201 is allowed on no other host by the policy: it will be shut down when host3 turns off
+vm 201 is allowed on no other host by the policy: it keeps host3 on while it runs, because \
 the HA manager would restart it
-vm 201 may run on no other host under its rule: it will be hibernated, not migrated
+vm 201 is allowed on no other host by the policy: it will be hibernated when host3 turns off
 vm 201 has a PCI device (hostpci0): it keeps host3 on while it runs
 vm 201 is pinned: it keeps host2 on while it runs
 ct 201 is a container, which moves only by a restart, and no rule allows that: it keeps host2 \

@@ -41,7 +41,7 @@ impl TurnSnapshot<'_> {
         let until = desired.until();
         let why = match until {
             Some(_) => reason.sentence.clone(),
-            None => format!("{host} stays on: {}", reason.sentence),
+            None => format!("{host} stays on ({})", reason.sentence),
         };
         let remedy = remedy_for_reason(&reason.code, host);
         let mut view = self.waiting_or_refused(command, &why, remedy, until, true);

@@ -14,8 +14,6 @@ use super::TurnSnapshot;
 
 /// Times are shown to the minute.
 const SHOWN_PRECISION: Duration = Duration::from_mins(1);
-/// The hosts' reports take this long, and so does PVE's report of a guest's start.
-const REPORTS_TAKE: Duration = Duration::from_secs(11);
 /// Most guests shut down within this time, and most hosts within twice as long.
 const STOP_TAKES: Duration = Duration::from_secs(30);
 /// How fast a slow disk writes the memory of a guest that hibernates.
@@ -48,7 +46,7 @@ impl TurnSnapshot<'_> {
             }
             HostState::On if !self.runs_guests(host) => phrase!(COMMANDS, "step/confirms", host),
             HostState::On | HostState::ShuttingDown(PowerOffStage::Draining) => {
-                format!("guests leave {host}")
+                format!("stopping or moving the guests of {host}")
             }
             HostState::ShuttingDown(PowerOffStage::Checking) => {
                 format!("spot checks whether anything still needs {host} before any guest leaves")
@@ -67,15 +65,20 @@ impl TurnSnapshot<'_> {
             HostState::Unknown if self.ledger.waking(host).is_some() => return self.waking(host),
             HostState::Unknown => return phrase!(COMMANDS, "step/unseen", host),
         };
-        self.with_end(host, &step, announced_end)
+        self.with_end(command, step, announced_end)
     }
 
     /// A step with the time at which it is expected to end. The time that was announced before is
     /// kept while the new estimate is within a minute of it, so that the command line does not
-    /// print the same step again.
-    fn with_end(&self, host: &HostName, step: &str, announced_end: &mut Timestamp) -> String {
-        let ends = self.requests(host).filter_map(|in_flight| self.end_of(in_flight));
-        let end = minute(ends.max().unwrap_or(self.now + REPORTS_TAKE));
+    /// print the same step again. A step that takes only seconds has no time.
+    fn with_end(
+        &self,
+        command: &CommandView,
+        step: String,
+        announced_end: &mut Timestamp,
+    ) -> String {
+        let ends = self.requests(&command.host).filter_map(|in_flight| self.end_of(in_flight));
+        let Some(end) = ends.max().map(minute) else { return step };
         if *announced_end < minute(self.now)
             || announced_end.duration_since(end).unsigned_abs() > SHOWN_PRECISION
         {
@@ -83,6 +86,8 @@ impl TurnSnapshot<'_> {
         }
         if *announced_end < minute(self.now) {
             format!("{step}; that takes longer than usual")
+        } else if *announced_end <= command.since {
+            step
         } else {
             format!("{step}, until about {announced_end}")
         }
@@ -134,7 +139,7 @@ impl TurnSnapshot<'_> {
         let usual = wake.usual_seconds.map(|usual| wake.since + Duration::from_secs(usual));
         match (usual.filter(|usual| self.now < *usual + SHOWN_PRECISION), wake.until) {
             (Some(at), _) => format!("{step}, until about {at:.0}"),
-            (None, Some(at)) => format!("{step}; spot tries until {at:.0}"),
+            (None, Some(at)) => format!("{step}; spot waits for it until {at:.0}"),
             (None, None) => step,
         }
     }

@@ -324,14 +324,14 @@ fn a_wait_that_ends_during_a_turn_is_no_refusal() {
 }
 
 #[test]
-fn each_step_of_a_down_names_its_end_and_keeps_to_it() {
+fn each_long_step_of_a_down_names_its_end_and_keeps_to_it() {
     let mut home = Home::paused();
     let said = |home: &mut Home, seconds, stage, ends: i64| {
         let sentence = home.annas_command(seconds, HostState::ShuttingDown(stage)).sentence;
         assert!(sentence.ends_with(&format!("until about {}", at(ends))), "{sentence}");
     };
-    said(&mut home, 0, PowerOffStage::Checking, 0);
-    said(&mut home, 4, PowerOffStage::Checking, 0);
+    let brief = home.annas_command(0, HostState::ShuttingDown(PowerOffStage::Checking)).sentence;
+    assert!(!brief.contains("until"), "{brief}");
     let intended = |request_id, request, seconds| Entry::Progress {
         id: 1,
         event: OperationEvent::Intended {

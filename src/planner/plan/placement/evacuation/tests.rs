@@ -256,7 +256,7 @@ fn a_shutdown_carries_its_cause() {
     for (guest, keys, cause) in [
         (large, "prefer: [host2, host1]", "host1 has too little free memory"),
         (vm_with_device("hostpci0"), "prefer: [host2, host1]", "has a PCI device"),
-        (vm(), "prefer: [host2]", "may run on no other host under its rule"),
+        (vm(), "prefer: [host2]", "is allowed on no other host by the policy"),
         (vm(), "pinned: true", "is pinned"),
     ] {
         let found = cause_of_shutdown(&guest, keys);
