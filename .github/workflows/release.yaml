@@ -36,11 +36,14 @@ jobs:
   # The suites that are too slow to run in full on each push.
   long:
     strategy:
+      fail-fast: false
       matrix:
-        part: [stories --close, interrupted, storm, exhaustive, household, laws]
+        part: [stories --close, crash, storm, exhaustive, household, laws]
     runs-on: ubuntu-24.04
     permissions: { contents: read }
-    container: docker.io/library/rust:1.95-bookworm
+    container:
+      image: docker.io/library/rust:1.95-bookworm
+      options: --init --shm-size 1g
     steps:
       - uses: actions/checkout@v7
       - run: tests/run ${{ matrix.part }}

@@ -347,6 +347,20 @@ fn the_released_compose_file_uses_the_released_image() {
     assert_eq!(service["network_mode"], "host");
 }
 
+#[test]
+fn the_release_workflow_names_only_parts_that_exist() {
+    let workflow = fs::read_to_string(deploy("../.github/workflows/release.yaml")).expect("there");
+    let workflow: serde_yaml::Value = serde_yaml::from_str(&workflow).expect("it is YAML");
+    let (code, known) = run(Command::new("bash").arg(deploy("../tests/run")).arg("--list"));
+    assert_eq!(code, 0, "{known}");
+    for part in
+        workflow["jobs"]["long"]["strategy"]["matrix"]["part"].as_sequence().expect("a list")
+    {
+        let name = part.as_str().and_then(|part| part.split(' ').next()).expect("a name");
+        assert!(known.lines().any(|line| line == name), "tests/run has no part {name}");
+    }
+}
+
 /// A repository with `deploy/pre-commit` as its hook and a good policy in it.
 struct Repository(TempDir);
 
