@@ -124,7 +124,7 @@ async fn check_ssh_login(
             );
         }
     };
-    match machines::try_login(link, &as_user, login).await {
+    match machines::try_login(link, host.as_str(), &as_user, login).await {
         Ok(()) => results.record(FindingState::Good, row!(MACHINES, "machine_login", host, user)),
         Err(why) => {
             let command = format!("{sudo}{} -N", login.join(" "));

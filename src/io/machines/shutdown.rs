@@ -47,7 +47,7 @@ pub(super) async fn shut_down(
             web::request(link, url.call(name.as_str(), REQUEST_LIMIT)).await
         }
         (Some(PowerAction::Run(words)), _) => {
-            by_program(link, words, vec![("SPOT_HOST", name.to_string())]).await
+            by_program(link, name.as_str(), words, vec![("SPOT_HOST", name.to_string())]).await
         }
         (None, MachineProbe::Pbs(api)) => {
             pbs::shut_down(link, name.as_str(), api, REQUEST_LIMIT).await
@@ -64,13 +64,14 @@ pub(super) async fn shut_down(
 
 pub(super) async fn by_program(
     link: &impl MachineLink,
+    name: &str,
     words: &[String],
     environment: Vec<(&'static str, String)>,
 ) -> Result<(), RequestResult> {
     let ran = link.run(Program { words: words.to_vec(), environment, limit: REQUEST_LIMIT });
     let (program, arguments) =
         words.split_first().map_or(("", words), |(first, rest)| (first, rest));
-    let ran = logged("program", program, ran, exit_code).await.map_err(web::unanswered)?;
+    let ran = logged("device", name, ran, exit_code).await.map_err(web::unanswered)?;
     let sentence = failure(program, arguments, &ran);
     let never_began = SSH_NEVER_BEGAN.iter().any(|words| ran.complaint.contains(words));
     match ran.code {
@@ -120,6 +121,7 @@ fn value_is_next_word(letters: &str) -> bool {
 /// `as_user` is a program and its arguments that change to another user, or empty.
 pub async fn try_login(
     link: &impl MachineLink,
+    name: &str,
     as_user: &[String],
     login: &[String],
 ) -> Result<(), String> {
@@ -133,6 +135,9 @@ pub async fn try_login(
     // The service has no agent, whatever the user who runs this has.
     let environment = vec![("SSH_AUTH_SOCK", String::new())];
     let ran = link.run(Program { words: words.collect(), environment, limit: REQUEST_LIMIT });
-    let ran = logged("program", ssh, ran, exit_code).await.map_err(|fault| fault.to_string())?;
-    if ran.output.contains(LOGGED_IN) { Ok(()) } else { Err(failure(ssh, arguments, &ran)) }
+    let logged_in = async {
+        let ran = ran.await.map_err(|fault| fault.to_string())?;
+        if ran.output.contains(LOGGED_IN) { Ok(()) } else { Err(failure(ssh, arguments, &ran)) }
+    };
+    logged("device", name, logged_in, |()| "logged in".to_owned()).await
 }

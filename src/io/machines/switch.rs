@@ -82,7 +82,9 @@ impl SwitchControl {
         let (key, url) = match self {
             SwitchControl::Plug(plug) => return plug.switch(link, name, target).await,
             SwitchControl::Urls(urls) if target == SwitchTo::On => match &urls.on {
-                Some(PowerAction::Run(words)) => return by_program(link, words, Vec::new()).await,
+                Some(PowerAction::Run(words)) => {
+                    return by_program(link, name, words, Vec::new()).await;
+                }
                 Some(PowerAction::Url(url)) => ("on", Some(url)),
                 None => ("on", None),
             },
