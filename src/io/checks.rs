@@ -194,7 +194,7 @@ async fn get(url: &str, within: Duration) -> Result<bool, String> {
         if why.is_timeout() {
             format!("it did not end within {} s", within.as_secs())
         } else {
-            format!("its URL did not respond: {}", why.without_url())
+            format!("its URL did not respond: {}", http::cause(why))
         }
     };
     let client = http::client(Proxy::FromEnvironment).timeout(within).build().map_err(describe)?;
@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_of_a_url_check_do_not_contain_the_url() {
+    fn errors_of_a_url_check_name_the_cause_but_not_the_url() {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let unused = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let url = format!("http://user:hunter2@{unused}/busy?key=hunter2");
@@ -270,6 +270,7 @@ mod tests {
         };
         let why = runtime.block_on(busy(&check, &"host3".into())).unwrap_err();
         assert!(!why.contains("hunter2") && !why.contains("busy"), "{why}");
+        assert!(why.contains("Connection refused"), "{why}");
     }
 
     #[test]
