@@ -97,7 +97,43 @@ guests:
     prefer: [host3, host1]
 ";
 
-/// A home with every kind of secret.
+/// Commits the policy in the new folder `repository`.
+fn create_repository(home: &Home, policy: &str) {
+    home.write_with_mode("repository/policies/home.yaml", policy, 0o644);
+    for arguments in [
+        &["init", "--quiet", "--initial-branch=main"][..],
+        &["add", "policies"],
+        &["-c", "user.name=Ada", "-c", "user.email=ada@example.org", "commit", "-qm", "first"],
+    ] {
+        let mut git = Command::new("git");
+        git.current_dir(home.path("repository")).args(arguments);
+        assert!(git.status().expect("git runs").success(), "{arguments:?}");
+    }
+}
+
+/// Sends a request with `more` headers to the page, and returns the whole answer.
+fn ask_page(at: &str, method: &str, path: &str, more: &[&str], body: &str) -> String {
+    let mut page = TcpStream::connect(at).expect("the page listens");
+    page.set_read_timeout(Some(LIMIT)).expect("set");
+    let length = body.len();
+    let asked = format!(
+        "{method} {path} HTTP/1.1\r\nhost: {at}\r\norigin: http://{at}\r\nconnection: close\r\n\
+         content-type: application/x-www-form-urlencoded\r\ncontent-length: {length}\r\n{}\r\n",
+        more.iter().map(|line| format!("{line}\r\n")).collect::<String>()
+    );
+    page.write_all((asked + body).as_bytes()).expect("sent");
+    let mut said = String::new();
+    page.read_to_string(&mut said).expect("answered");
+    said
+}
+
+/// The `NAME=VALUE` that a login has set.
+fn session_cookie(answer: &str) -> &str {
+    let cookie = answer.lines().find_map(|line| line.strip_prefix("set-cookie: "));
+    cookie.and_then(|line| line.split(';').next()).expect("logged in")
+}
+
+/// A home with the secrets of [`PLANTED`].
 fn home_with_secrets() -> Home {
     let mut home = Home::before_setup(WORLD, SPEED, "spot.yaml")
         .with_env("RUST_BACKTRACE", "full")
@@ -111,16 +147,7 @@ fn home_with_secrets() -> Home {
     home.write_with_mode("credentials/door-llm", DOOR, 0o600);
     home.write_with_mode("notice-token", NOTICE, 0o600);
     home.write_with_mode("mail-password", MAIL, 0o600);
-    home.write_with_mode("repository/policies/home.yaml", POLICY, 0o644);
-    for arguments in [
-        &["init", "--quiet", "--initial-branch=main"][..],
-        &["add", "policies"],
-        &["-c", "user.name=Ada", "-c", "user.email=ada@example.org", "commit", "-qm", "first"],
-    ] {
-        let mut git = Command::new("git");
-        git.current_dir(home.path("repository")).args(arguments);
-        assert!(git.status().expect("git runs").success(), "{arguments:?}");
-    }
+    create_repository(&home, POLICY);
     let unused = free_address();
     let git = format!(
         "policies: {{ git: {}, hook: {{ file: hook-secret }} }}",
@@ -165,17 +192,7 @@ impl Transcript<'_> {
 
     /// Sends a request to the page and stores the whole answer.
     fn page(&mut self, at: &str, method: &str, path: &str, more: &[&str], body: &str) -> String {
-        let mut page = TcpStream::connect(at).expect("the page listens");
-        page.set_read_timeout(Some(LIMIT)).expect("set");
-        let length = body.len();
-        let asked = format!(
-            "{method} {path} HTTP/1.1\r\nhost: {at}\r\norigin: http://{at}\r\nconnection: close\r\n\
-             content-type: application/x-www-form-urlencoded\r\ncontent-length: {length}\r\n{}\r\n",
-            more.iter().map(|line| format!("{line}\r\n")).collect::<String>()
-        );
-        page.write_all((asked + body).as_bytes()).expect("sent");
-        let mut said = String::new();
-        page.read_to_string(&mut said).expect("answered");
+        let said = ask_page(at, method, path, more, body);
         self.written.push((format!("the web UI's {method} {path}"), said.clone().into_bytes()));
         said
     }
@@ -286,9 +303,7 @@ fn no_output_of_the_program_contains_a_secret() {
     transcript.page(&page, "POST", "/login", &[], "name=ada&password=wrong");
     let body = format!("name=ada&password={}", PASSWORD.replace(' ', "+"));
     let entered = transcript.page(&page, "POST", "/login", &[], &body);
-    let cookie = entered.lines().find_map(|line| line.strip_prefix("set-cookie: "));
-    let cookie = cookie.and_then(|line| line.split(';').next()).expect("logged in");
-    let cookie = format!("cookie: {cookie}");
+    let cookie = format!("cookie: {}", session_cookie(&entered));
     for path in [
         "/",
         "/host/host3",
