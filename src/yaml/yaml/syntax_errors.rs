@@ -10,6 +10,8 @@ use super::{SyntaxError, brief};
 /// Explains the error at `at`, where the parser stopped with its message `info`. `bracket` is the
 /// position of the innermost open bracket. The first explanation that fits is taken.
 pub(super) fn explain(text: &str, at: usize, info: &str, bracket: Option<usize>) -> SyntaxError {
+    // After a colon, YAML takes a tab for a space. No position changes.
+    let text = &text.replace(":\t", ": ");
     conflict(text)
         .or_else(|| fence(text))
         .or_else(|| unquoted_value(text, at))
@@ -301,21 +303,15 @@ fn tab(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     if let Some(tab) = here.filter(|tab| indents(*tab)) {
         return Some(indented(tab));
     }
-    if info.contains("tab") {
-        let mut ahead = text[at..].match_indices('\t').map(|(tab, _)| at + tab);
-        if let Some(tab) = ahead.clone().find(|tab| indents(*tab)) {
-            return Some(indented(tab));
-        }
-        return ahead.next_back().map(|tab| {
-            found(tab, "this is a tab, which YAML does not allow", "write spaces instead")
-        });
+    if !info.split(' ').any(|word| word.starts_with("tab")) {
+        return None;
     }
-    // YAML allows this tab, but the parser does not.
-    let before = text[..at].strip_suffix(['\t', ' ']).map(str::len);
-    let behind_colon = before.filter(|tab| text[..*tab].ends_with(':') && here == Some(*tab));
-    behind_colon.map(|tab| {
-        found(tab, "a tab after a colon is not accepted in a policy", "write a blank instead")
-    })
+    let mut ahead = text[at..].match_indices('\t').map(|(tab, _)| at + tab);
+    if let Some(tab) = ahead.clone().find(|tab| indents(*tab)) {
+        return Some(indented(tab));
+    }
+    let tab = ahead.next()?;
+    Some(found(tab, "this is a tab, which YAML does not allow", "write spaces instead"))
 }
 
 /// The text after the first `: ` or `- ` of a line.
@@ -400,6 +396,14 @@ mod tests {
         ] {
             assert_eq!(describe(text), said, "{text}");
         }
+    }
+
+    #[test]
+    fn a_tab_after_a_colon_is_not_blamed_for_another_mistake() {
+        for text in ["a: 'b\n", "a: b: c\n", "a:\n  b: c\n d: e\n"] {
+            assert_eq!(describe(&text.replace(": ", ":\t")), describe(text), "{text:?}");
+        }
+        assert!(describe("a: \0\nb: 'c\td'\n").ends_with("found unprintable character"));
     }
 
     #[test]
