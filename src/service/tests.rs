@@ -293,7 +293,8 @@ async fn up_is_journaled_answered_and_carried_out_in_one_turn() {
     let mut home = Fixture::started(Mode::Act).await;
     let (asked, report) = home.ask(up("host3")).await;
     assert!(
-        reply_text(asked).starts_with("taken: host3 will be on for 4 h (a lease until 2026-11-23T10:00")
+        reply_text(asked)
+            .starts_with("taken: host3 will be on for 4 h (a lease until 2026-11-23T10:00")
     );
     assert_eq!(report.requests_sent, 1);
     let asked = home.service.backend.asked.borrow().clone();

@@ -195,7 +195,7 @@ fn alarms(config: &Config, findings: &mut DoctorFindings) {
         findings.start("alarms", "looking for `notices` and `dead_man` in spot.yaml").warning(
             "spot cannot tell you when something fails, because it has no notification channel \
              and no monitor",
-            "add `notices` to spot.yaml, and `dead_man` for the case that spot itself stops",
+            "add `notices` to spot.yaml, and a monitor's URL as `dead_man` in case spot itself stops",
         );
     }
 }

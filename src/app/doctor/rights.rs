@@ -287,7 +287,7 @@ fn report_excess(
         }
         results.warning(
             format!("the API token may power off {}, which spot never does", list(names)),
-            format!("make the token read-only on those hosts:{lines}"),
+            format!("make the token read-only there:{lines}"),
         );
     }
     if unused.is_empty() && always_on.is_empty() {

@@ -158,10 +158,10 @@ pub(super) fn describe_lease(host: &HostName, lease: &Lease, reader: &str) -> Te
             format!("{} lease of {host}{guest}{until}{because}", whose(by, reader)).into()
         }
         (LeaseOrigin::Button | LeaseOrigin::Start, _) => {
-            format!("the lease{until} that began when it was switched on outside spot").into()
+            format!("the lease{until} that {host} got when it was switched on manually").into()
         }
         (LeaseOrigin::Found | LeaseOrigin::CameBack, _) => {
-            format!("the lease{until} that began when spot found it on").into()
+            format!("the lease{until} that {host} got when spot found it running").into()
         }
     }
 }
@@ -190,7 +190,7 @@ pub(super) fn describe_pause(host: &HostName, pause: &Pause, reader: &str) -> Te
     let until = until_phrase(pause.until);
     match &pause.by {
         PausedBy::Command(by) | PausedBy::Booking(by) => {
-            format!("{} pause of {host}{until}", whose(by, reader)).into()
+            format!("{} request to keep {host} off{until}", whose(by, reader)).into()
         }
         PausedBy::Shutdown => format!("the manual shutdown of {host}").into(),
         PausedBy::Idleness => format!("the pause that began when {host} was idle").into(),

@@ -64,8 +64,11 @@ async fn the_pauses_of_two_users_stand_side_by_side() {
     assert_eq!(before.len(), 2);
     home.later(60).await;
     let reply = reply_text(home.ask(down_for(1)).await.0);
-    assert!(reply.contains("this replaces your pause of host3 until"), "{reply}");
-    assert!(reply.contains("bert's pause of host3 until 2026-12-07T06:00:00Z still"), "{reply}");
+    assert!(reply.contains("this replaces your request to keep host3 off until"), "{reply}");
+    assert!(
+        reply.contains("bert's request to keep host3 off until 2026-12-07T06:00:00Z still"),
+        "{reply}"
+    );
     home.ask_as(undo(), true).await;
     assert_eq!(home.host3().pauses, before);
     home.later(6 * HOUR).await;
@@ -79,7 +82,7 @@ async fn undo_of_a_down_brings_back_no_lease_against_a_later_down() {
     home.later(60).await;
     home.ask_by("carl", down_for(1), false).await;
     let reply = reply_text(home.ask(undo()).await.0);
-    assert!(reply.contains("does not come back, because carl's pause"), "{reply}");
+    assert!(reply.contains("does not come back, because carl's request"), "{reply}");
     assert!(home.holders().is_empty());
     assert_eq!(home.host3().pauses.len(), 1);
 }
