@@ -289,9 +289,9 @@ fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
         browser.click(&format!("{host3} a.switch")).await;
         browser.fill_in_login().await;
         browser.until("location.pathname === '/ask/up/host3'").await;
-        browser.loads("host3 stays on for 2 h").await;
+        browser.loads("host3 will be on for 2 h").await;
         browser.click("a[href='?hours=4']").await;
-        browser.until("document.body.innerText.includes('stays on for 4 h')").await;
+        browser.until("document.body.innerText.includes('will be on for 4 h')").await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host3'").await;
 
@@ -415,7 +415,7 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
         assert!(before.to_string().contains("(films). Until"), "{before}");
         press("a.switch", "/ask/down/host2").await;
         // A pinned guest blocks the sleep, so the host is not said to be turning off.
-        says(".why", "anna switched it off").await;
+        says(".why", "anna asked to turn it off").await;
         says(".state", "on").await;
         says("a.switch", "Undo").await;
         press("a.switch", "/ask/undo/host2").await;
@@ -776,7 +776,7 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
         demo.current_dir(folder.path());
         demo.env("TMPDIR", folder.path()).args(["demo", "--page", "127.0.0.1:0"]);
         let mut demo = Running::start(&mut demo);
-        let line = demo.says("The page is at ");
+        let line = demo.says(" is at http:");
         let url = line.split_whitespace().find(|word| word.starts_with("http://")).expect("where");
         browser.goto(url).await;
         browser.script("window.sameAsBefore = true").await;
@@ -801,7 +801,7 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
         week.current_dir(folder.path());
         week.env("SPOT_URL", url).env("SPOT_API_TOKEN", password).args(["history", "--week"]);
         let week = week.output().expect("it runs");
-        assert!(String::from_utf8_lossy(&week.stdout).contains("it is always on"), "{week:?}");
+        assert!(String::from_utf8_lossy(&week.stdout).contains("always on"), "{week:?}");
         browser.goto(&format!("{url}login")).await;
         let field = browser.client.find(Locator::Id("password")).await.expect("a password");
         field.send_keys(password).await.expect("typed");
@@ -836,7 +836,7 @@ fn the_past_week_of_the_three_tiers_is_drawn() {
         demo.current_dir(spot_testkit::root().join("policies")).env("TMPDIR", folder.path());
         demo.args(["demo", "--policies", "three-tiers", "--world", "worlds/three-tiers.yaml"]);
         let mut demo = Running::start(demo.args(["--page", "127.0.0.1:0"]));
-        let line = demo.says("The page is at ");
+        let line = demo.says(" is at http:");
         let url = line.split_whitespace().find(|word| word.starts_with("http://")).expect("where");
         demo.says(PAST_WEEK_IS_COMPLETE);
         browser.dressed(1100, "light").await;

@@ -408,7 +408,7 @@ fn the_page_of_a_host_tells_its_coming_and_past_hours_in_words() {
         &[
             "Today 09:00 – 11:00: it was requested by anna.",
             "Tue 18:00 – 22:00: schedule evenings.",
-            "Requested 2.0 h",
+            "Requested or manual 2.0 h",
         ],
     );
     says(&read(&page), &["Quiet hours Today 22:00 – Tue 07:00"]);
