@@ -317,6 +317,7 @@ impl PollResult {
             }
             guest.status = live.status.clone();
             guest.memory_bytes = guest.memory_bytes.or(live.memory_bytes);
+            guest.template |= live.template;
         }
         seen.storages = self.storages.clone();
         seen.tasks = self.tasks(cache);

@@ -2,7 +2,7 @@
 # At night he converts it to a template, and host2 is woken next morning.
 # A template cannot start.
 # spot neither tries to start it nor reports it as waiting.
-# This is a race. With skipped polls the start is requested before PVE shows the template.
+# The cluster shows it as a template only with host2's first report, but host2's own list does at once.
 home: reference
 guests:
   - { vmid: 130, kind: vm, name: golden, host: host2, tags: [office], disks: [{ storage: nas }] }
