@@ -6,7 +6,9 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::{list, phrase};
 use spot_model::HostName;
-use spot_model::quorum::advise::{Advice, AdviceInput, Change, Remedy, advise};
+use spot_model::quorum::advise::{
+    Advice, AdviceInput, Change, Remedy, advise, risk_of_uneven_votes,
+};
 use spot_model::quorum::conf::Conf;
 use spot_model::quorum::disorder::written_device_votes;
 use spot_model::quorum::foresight;
@@ -201,7 +203,7 @@ pub fn remedies(home: &Home) -> Option<VoteRemedies> {
     }
     let (advice, conf) = quorum_advice(home)?;
     let changes = match advice.with_spare {
-        Remedy::Change(first) if !home.findings.seen.has_ha_guests() => {
+        Remedy::Change(first) if !advice.discourages_remedies => {
             std::iter::once(*first).chain(advice.other).collect()
         }
         Remedy::Change(_) | Remedy::Nothing | Remedy::Impossible(_) => Vec::new(),
@@ -258,7 +260,7 @@ fn add_changes_and_risks(
     if let Remedy::Change(found) = remedies.with_spare
         && advice.off_together < sleepers.len()
     {
-        if seen.has_ha_guests() {
+        if remedies.discourages_remedies {
             advice.sentences.push(phrase!(ADVISE, "votes/ha"));
         } else {
             let uneven = || {
@@ -281,10 +283,9 @@ fn add_changes_and_risks(
         }
         advice.change = Some(found.sentence);
     }
-    let are_uneven = votes.hosts.values().any(|votes| *votes > 1);
-    if are_uneven
-        && (seen.has_ha_guests() || !seen.shared_disk_storages().is_empty())
-        && let Some(risk) = remedies.warnings.first()
+    let has_shared_storage = !seen.shared_disk_storages().is_empty();
+    if risk_of_uneven_votes(&votes.hosts, has_shared_storage, seen.has_ha_guests()).is_some()
+        && let Some(risk) = remedies.risks.first()
     {
         advice
             .sentences
