@@ -7,12 +7,13 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::coded;
-use spot_model::HostName;
+use spot_model::{GuestFacts, HostName};
 
 use crate::ledger::StopCause;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::capacity::{Reservations, has_room};
 use crate::plan::placement::evacuation::may_stop;
+use crate::reasons::obstacle::migration_method;
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Guest, GuestScope, Reason, ReasonSource, outage, requests};
 
@@ -95,20 +96,36 @@ fn belongs_elsewhere(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     !guest.pinned() && guest.preferred_hosts().iter().any(is_on)
 }
 
-/// Since when a better host has been ready for a guest that `spot` had moved to where it lies.
+/// Since when another host has been ready for a guest that `spot` had moved to where it lies. That
+/// is a better host, or after an unscheduled stay any that the guest prefers: a request must not
+/// cost a guest its usual hours.
 fn preferred_since(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp> {
-    if guest.record.placed.as_ref()?.to != guest.host {
-        return None;
-    }
-    let better = guest.preferred_hosts().iter().take_while(|other| **other != guest.host);
-    let mut better = better.filter(|other| ctx.brings_guest(other, guest.vmid));
-    let target = better.find(|other| has_room(ctx, &Reservations::in_flight(ctx), guest, other))?;
+    let placed = guest.record.placed.as_ref().filter(|placed| placed.to == guest.host)?;
+    let may_go_to_any =
+        was_stay_unscheduled(ctx, guest, placed.at) && can_leave_running(ctx, guest);
+    let hosts = guest.preferred_hosts().iter();
+    let hosts = hosts.take_while(|other| may_go_to_any || **other != guest.host);
+    let mut ready = hosts.filter(|other| ctx.brings_guest(other, guest.vmid));
+    let target = ready.find(|other| has_room(ctx, &Reservations::in_flight(ctx), guest, other))?;
     let reasons = ctx.reasons(target).iter().filter(|reason| reason.brings(guest.vmid));
     reasons
         .map(|reason| reason.since)
         .filter(|since| *since <= ctx.now)
         .max()
         .max(ctx.ledger.host(target).ready)
+}
+
+/// Whether no window of its host was open between the arrival of a guest and its stop.
+fn was_stay_unscheduled(ctx: &PlanContext<'_>, guest: Guest<'_>, arrived: Timestamp) -> bool {
+    let next = ctx.policy.next_opening(&guest.host, arrived, &[]);
+    ctx.policy.scheduled(&guest.host, arrived, &[]).next().is_none()
+        && next.is_none_or(|(_, opening)| Some(opening.opens) > guest.record.last_event_at())
+}
+
+/// A fetched guest starts where it lies, so it must be able to migrate while it runs.
+fn can_leave_running(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let unknown = GuestFacts::default();
+    migration_method(ctx.seen, guest, true, guest.facts(ctx.seen).unwrap_or(&unknown)).is_ok()
 }
 
 /// When the outage ended that stopped a guest, which would have run on otherwise.
