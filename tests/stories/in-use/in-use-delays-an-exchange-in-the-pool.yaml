@@ -1,5 +1,4 @@
 # After its window, host3 stays on for a large VM. The cheaper host2 is woken to replace it only when the film is over.
-# This story needs the close pace.
 home: reference
 hosts: [{ name: host3, state: on }]
 guests:

@@ -1,6 +1,5 @@
 # host2 has slept since noon. At eight the VM of host3 finds no room on host1, so host2 is woken, carries it through the
 # night, and sleeps again when it has returned.
-# This story needs the close pace.
 home: reference
 hosts: [{ name: host3, state: on }]
 guests:

@@ -1,5 +1,4 @@
 # A VM died in the morning as it arrived on host2, and is started again where it came from. In the evening host2 is woken all the same, to carry a large VM for less than host3 does.
-# This story needs the close pace.
 home: reference
 hosts: [{ name: host2, state: off }, { name: host3, state: on }]
 guests:

@@ -1,5 +1,4 @@
 # host3 cannot go off in an outage, because its VM has no room elsewhere. When the mains are back, host2 replaces it.
-# This story needs the close pace.
 home: reference
 hosts: [{ name: host1, memory_gib: 16 }, { name: host2, state: on, memory_gib: 32 }, { name: host3, state: on, memory_gib: 64 }]
 guests:

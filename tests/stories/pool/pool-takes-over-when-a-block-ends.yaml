@@ -1,5 +1,4 @@
 # A pinned VM holds host3 until eight. After that only a VM is left there that fits on host2, so host2 replaces host3.
-# This story needs the close pace.
 home: reference
 hosts: [{ name: host1, memory_gib: 16 }, { name: host2, state: on, memory_gib: 32 }, { name: host3, state: on, memory_gib: 64 }]
 guests:

@@ -219,6 +219,12 @@ fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
         pool.choice = PoolChoice { without_reason, ..choice };
         pool.chosen_at = Some(ctx.now);
     }
+    // The next choice must come before those answers expire, or it would call the exchange off.
+    if let Some(chosen_at) = pool.chosen_at
+        && pool.choice.needs_recent_answers
+    {
+        ctx.set_timer(chosen_at + CHOICE_INTERVAL);
+    }
     if !can_reuse_outlook(ctx, &pool, activity) {
         pool.night = ctx.with_freshness(Freshness::CachedOnly, || night::carriers(ctx));
         pool.foreseen_at = Some(ctx.now);

@@ -44,6 +44,8 @@ pub struct PoolChoice {
     pub carriers: BTreeMap<HostName, CarriedGuests>,
     /// The carriers that go off as soon as the cheaper hosts that replace them are ready.
     pub replaced: Vec<HostName>,
+    /// Whether an exchange depends on answers about inhibitors, which are valid only briefly.
+    pub needs_recent_answers: bool,
     /// Whether the configurations of all guests in question were known.
     pub certain: bool,
 }
@@ -55,8 +57,10 @@ pub fn choose_carriers(ctx: &PlanContext<'_>, stays_on: impl Fn(&HostName) -> bo
     let on = problem.cheapest_without_wakes();
     let mut carriers = problem.carriers(&on);
     let mut replaced = Vec::new();
-    if let Some(cheaper) = problem.exchange(&on)
-        && problem.exchange_lasts(&on, &cheaper)
+    let exchange = problem.exchange(&on).filter(|cheaper| problem.exchange_lasts(&on, cheaper));
+    let needs_recent_answers = exchange.is_some();
+    if let Some(cheaper) = exchange
+        && problem.can_exchange_now(&on, &cheaper)
     {
         let next = problem.carriers(&cheaper);
         replaced.extend(carriers.keys().filter(|host| !next.contains_key(*host)).cloned());
@@ -64,7 +68,8 @@ pub fn choose_carriers(ctx: &PlanContext<'_>, stays_on: impl Fn(&HostName) -> bo
         carriers.extend(next);
     }
     let PoolProblem { kept_on_anyway, certain, .. } = problem;
-    PoolChoice { without_reason: BTreeSet::new(), kept_on_anyway, carriers, replaced, certain }
+    let without_reason = BTreeSet::new();
+    PoolChoice { without_reason, kept_on_anyway, carriers, replaced, needs_recent_answers, certain }
 }
 
 /// For each of the options of a [`PoolProblem`], whether it is chosen.
@@ -227,25 +232,21 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         saves_enough(cost(&self.costs, &best), cost(&self.costs, on)).then_some(best)
     }
 
-    /// Whether the hosts that an exchange replaces can go off, and for long enough.
+    /// Whether the hosts that an exchange replaces would stay off for long enough, and those that it
+    /// wakes may be woken for that.
     fn exchange_lasts(&self, before: &[bool], after: &[bool]) -> bool {
-        if !self.certain {
-            return false;
-        }
-        let mut replaced = Vec::new();
-        for (option, host) in self.options.iter().copied().enumerate() {
-            let is_replaced = before[option] && !after[option];
-            let is_woken = !before[option] && after[option] && !self.ctx.seen.is_member(host);
-            if is_replaced {
-                if !could_sleep_for_long(self.ctx, host) {
-                    return false;
-                }
-                replaced.push(host);
-            } else if is_woken && was_started_lately(self.ctx, host) {
-                return false;
-            }
-        }
-        !replaced.into_iter().any(|host| defers_replacement(self.ctx, host))
+        let ctx = self.ctx;
+        let mut woken = self.hosts_only_in(after, before).into_iter();
+        self.certain
+            && self.hosts_only_in(before, after).iter().all(|host| could_sleep_for_long(ctx, host))
+            && !woken.any(|host| !ctx.seen.is_member(host) && was_started_lately(ctx, host))
+    }
+
+    /// Whether the hosts that an exchange replaces could go off now.
+    fn can_exchange_now(&self, before: &[bool], after: &[bool]) -> bool {
+        let replaced = self.hosts_only_in(before, after);
+        replaced.iter().all(|host| is_uninhibited(self.ctx, host))
+            && !replaced.iter().any(|host| defers_replacement(self.ctx, host))
     }
 
     /// The hosts of a set that the pool keeps on, with what each of them carries.
@@ -293,12 +294,17 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let chosen = self.options.iter().zip(set).filter(|(_, is_chosen)| **is_chosen);
         chosen.map(|(host, _)| *host).collect()
     }
+
+    fn hosts_only_in(&self, set: &[bool], other: &[bool]) -> Vec<&'a HostName> {
+        let options = (0..self.options.len()).filter(|option| set[*option] && !other[*option]);
+        options.map(|option| self.options[option]).collect()
+    }
 }
 
-/// Whether a host that is replaced would go off, and stay off long enough for a saving.
+/// Whether a host that is replaced would stay off long enough for a saving.
 fn could_sleep_for_long(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let opens_soon = openings(ctx, host).any(|opens| opens < ctx.now + SAVING_LASTS);
-    !ctx.wanted(host) && !opens_soon && is_uninhibited(ctx, host)
+    !ctx.wanted(host) && !opens_soon
 }
 
 /// Whether the pool has started a host too recently to wake it for an exchange.
