@@ -24,10 +24,9 @@ body:
       label: Debug log
       description: >-
         If you can repeat the problem, set `SPOT_OPTIONS="--log-level debug"` in /etc/default/spot, run
-        `systemctl restart spot`, repeat it, and paste the output of `journalctl -u spot --since -30min`.
-        For a single command, add `--log-level debug`. The log contains no secrets, but it does contain the
-        names and addresses of your hosts and guests.
-      render: text
+        `systemctl restart spot`, and repeat it. Then run `journalctl -u spot --since -30min >spot.log`, and
+        drag that file into this box. For a single command, add `--log-level debug`. The log contains no
+        secrets, but it does contain the names and addresses of your hosts and guests.
   - type: input
     id: versions
     attributes:
