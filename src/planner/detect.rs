@@ -406,7 +406,7 @@ fn why_fulfilled(purpose: &Move, ledger: &Ledger, seen: &Observation) -> Option<
                 .then(|| format!("no guest runs on {host}"))
         }
         Move::Stop(guest, _) => {
-            ledger.guest(*guest).runs().is_none().then(|| format!("guest {guest} is shut down"))
+            ledger.guest(*guest).runs().is_none().then(|| format!("guest {guest} has stopped"))
         }
         Move::Place(guest, host) => {
             let observed = seen.guests.get(guest)?;
