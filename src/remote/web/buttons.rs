@@ -71,7 +71,7 @@ impl HostAction {
             ),
             HostAction::Drain => (
                 "Drain".to_owned(),
-                "Its guests are moved away or stopped, and no others move to it. It stays on \
+                "Its guests are migrated or stopped, and no others move to it. It stays on \
                  until you undrain it."
                     .to_owned(),
             ),
@@ -123,7 +123,7 @@ impl HostAction {
                 format!("end the lease and the pause of {name}")
             }
             HostAction::Release => format!("end the lease of {name}"),
-            HostAction::TestWake => format!("test the wake of {name}"),
+            HostAction::TestWake => format!("test waking {name}"),
             HostAction::Freeze => format!("freeze {name}"),
             HostAction::Unfreeze => format!("unfreeze {name}"),
             HostAction::Undo => format!("undo turning off {name}"),

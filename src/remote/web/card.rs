@@ -3,22 +3,29 @@
 use jiff::Timestamp;
 use maud::{Markup, html};
 use spot_messages::{BlockCode, ReasonCode};
-use spot_planner::ledger::Wants;
-use spot_planner::status::week::DAYS;
+use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::{
     BlockView, HostView, ModeCode, NextSwitch, ReasonView, StateCode, escaped,
 };
 
 use super::page::{PageContext, host_path};
-use super::{another_hour, buttons, host_controls};
+use super::{another_hour, buttons, host_controls, problem_titles};
 
 /// The card of the overview; the host's page has the rest.
 pub(super) fn card(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let body = html! {
-        @if let Some(fault) = ctx.fault(host) { p.fault { (ctx.sentence(&fault)) } }
+        @if let Some(fault) = short_fault(ctx, host) { p.fault { (ctx.sentence(&fault)) } }
         p.why { (why(ctx, host)) }
     };
     framed(ctx, host, &body)
+}
+
+/// A fault that is listed above the cards needs only its title here.
+fn short_fault(ctx: &PageContext<'_>, host: &HostView) -> Option<String> {
+    let fault = ctx.fault(host)?;
+    let mut problems = ctx.status().problems.iter();
+    let listed = problems.find(|problem| problem.fault && problem.sentence == fault);
+    Some(listed.map_or(fault, |problem| problem_titles::title(ctx, problem)))
 }
 
 /// The name, the state and the main buttons of a host, with `body` below them.
@@ -99,11 +106,13 @@ fn is_off_by_schedule(host: &HostView) -> bool {
     host.reasons.first().is_none_or(|reason| reason.until.is_none())
 }
 
-/// A reason with its own end, after which another reason may keep the host on.
-pub(super) fn reason(ctx: &PageContext<'_>, reason: &ReasonView) -> Markup {
+/// A reason with its own end, unless the forecast already has the host turn off then.
+pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView) -> Markup {
+    let turns_off_at =
+        |end| matches!(host.next_switch, Some(NextSwitch::Off { at, .. }) if at == end);
     html! {
         (reason_sentence(ctx, reason))
-        @if let Some(until) = reason.until { (ctx.time_note("until", until)) }
+        @if let Some(until) = reason.until && !turns_off_at(until) { (ctx.time_note("until", until)) }
     }
 }
 
@@ -120,7 +129,7 @@ fn reason_sentence(ctx: &PageContext<'_>, reason: &ReasonView) -> Markup {
 fn reason_with_forecast(ctx: &PageContext<'_>, host: &HostView, main: &ReasonView) -> Markup {
     match forecast(ctx, host) {
         Some(next) => html! { (reason_sentence(ctx, main)) " " span.dim { (next) } },
-        None => reason(ctx, main),
+        None => reason(ctx, host, main),
     }
 }
 
@@ -137,7 +146,11 @@ pub(super) fn forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup>
         }
         NextSwitch::StaysOn => html! {
             (stays) " on all week"
-            @if let Some(later) = &host.next_reason { " (" (ctx.words(&later.sentence)) ")" }
+            @match host.next_reason.as_ref().map(|later| later.kind) {
+                Some(OnKind::Vote) => " for the quorum",
+                Some(OnKind::Guests) => " for guests",
+                _ => {}
+            }
             "."
         },
         // A host that is lost, or has yet to turn off, is promised no wake.
@@ -146,6 +159,6 @@ pub(super) fn forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup>
             @if *certain { (next) } @else { "May be" }
             " on at " (ctx.when(*at)) " (" (ctx.words(because)) ")."
         },
-        NextSwitch::StaysOff => html! { "No wake is planned in the next " (DAYS) " days." },
+        NextSwitch::StaysOff => html! { "No wake is planned." },
     })
 }

@@ -93,8 +93,11 @@ fn rows(ctx: &PageContext<'_>, guests: &[&GuestView]) -> Markup {
             details id={ "guest-" (guest.vmid) } {
                 summary {
                     span.name {
-                        strong { (escaped(guest.name.as_deref().unwrap_or("Name not known yet"))) } " "
-                        span.kind { (guest.kind) " " (guest.vmid) }
+                        @if let Some(name) = &guest.name {
+                            strong { (escaped(name)) } " " span.kind { (guest.kind) " " (guest.vmid) }
+                        } @else {
+                            strong { (guest.kind) " " (guest.vmid) }
+                        }
                     }
                     " " span.dim { (state(ctx, guest)) }
                 }
@@ -164,7 +167,7 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     let status = ctx.status();
     let host = status.hosts.iter().find(|host| host.name == guest.host);
     html! { dl {
-        @if guest.name.is_none() { dt { "Name" } dd { "PVE reports it only while the host is on." } }
+        @if guest.name.is_none() { dt { "Name" } dd { "Not known yet. PVE reports it only while the host is on." } }
         dt { "Host" } dd { a href=(host_path(&guest.host)) { (escaped(guest.host.as_str())) } }
         @if guest.started_on_request && request_of_user(ctx, guest).is_some() {
             dt { "Your request" }
@@ -220,9 +223,9 @@ fn when_host_sleeps(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     let may_move =
         rule.is_some_and(|rule| !rule.pinned && rule.prefer.iter().any(|host| *host != guest.host));
     html! {
-        @if may_move { "It moves to a preferred host that is on; if there is none, it " } @else { "It " }
+        @if may_move { "It migrates to a preferred host that is on. If there is none, it " } @else { "It " }
         @match rule.map_or(&OtherwiseCode::Migrate, |rule| &rule.otherwise) {
-            OtherwiseCode::Migrate => "moves to any other host.",
+            OtherwiseCode::Migrate => "migrates to any other host.",
             OtherwiseCode::Hibernate => "hibernates.",
             OtherwiseCode::ShutDown => "shuts down.",
             _ => "keeps its host on.",

@@ -123,7 +123,7 @@ pub(super) fn state_sentence(status: &Status) -> String {
         (2, 0) if all == 2 => "Both hosts are on".to_owned(),
         (many, 0) if many == all && many > 1 => format!("All {all} hosts are on"),
         (1.., 1..) if can_name_all => {
-            format!("{}, {}", are(&on, StateCode::On.word()), are(&off, StateCode::Off.word()))
+            format!("{}; {}", are(&on, StateCode::On.word()), are(&off, StateCode::Off.word()))
         }
         (1, _) => format!("1 of {all} hosts is on"),
         (many, _) => format!("{many} of {all} hosts are on"),

@@ -118,9 +118,10 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         (listed(&faults))
         @if let Some(next) = card::forecast(ctx, host) { p { strong { (next) } } }
         div.why {
-            @for reason in &host.reasons {
-                p { (card::reason(ctx, reason)) }
-                @if is_worth_showing(ctx, host, &reason.remedy) { div.small { (ctx.remedy(&reason.remedy)) } }
+            @for reason in &host.reasons { p { (card::reason(ctx, host, reason)) } }
+            @if let Some(later) = &host.next_reason { p { span.dim { "Afterwards: " } (ctx.sentence(&later.sentence)) } }
+            @for remedy in host.remedies().iter().filter(|remedy| is_worth_showing(ctx, host, remedy)) {
+                div.small { (ctx.remedy(remedy)) }
             }
         }
         (shell_advice(ctx, host))
@@ -198,7 +199,7 @@ fn guests(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let stopped = |vmid| known(vmid).is_some_and(|guest| guest.stop_record.is_some());
     let here: Vec<_> = host.guests.iter().copied().filter(|vmid| !stopped(*vmid)).collect();
     html! {
-        @if !here.is_empty() {
+        @if !here.is_empty() && host.state != StateCode::Off {
             ul.chips aria-label={ "Guests on " (escaped(host.name.as_str())) } {
                 @for vmid in here { li { span.vmid { (vmid.to_string()) } " " (escaped(name(vmid))) } }
             }
@@ -214,8 +215,8 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
         Some(Tier::High) => "High",
         None => "None: it is not in the policy",
     };
-    let is_on_card = |window: &WindowView| {
-        matches!(host.next_switch, Some(NextSwitch::On { at, .. }) if at == window.opens)
+    let is_on_card = |time| {
+        matches!(host.next_switch, Some(NextSwitch::On { at, .. }) if at == time)
             && host.state == StateCode::Off
     };
     html! { dl {
@@ -228,8 +229,8 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
                 }
             }))
         }
-        @if let Some(at) = host.answering { (row("API reachable since", ctx.when(at))) }
         @if let Some(at) = host.ready { (row("Ready since", ctx.when(at))) }
+        @else if let Some(at) = host.answering { (row("API reachable since", ctx.when(at))) }
         // The reasons above name the leases that count now.
         @for lease in host.leases.iter().filter(|lease| host.desired != Some(lease.wants)) {
             (row(
@@ -242,13 +243,18 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
                 },
             ))
         }
-        @if let Some(next) = next && !is_on_card(next) {
+        @if let Some(next) = next && !is_on_card(next.opens) {
             (row("Next window", html! {
-                (ctx.localise(&next.named())) ", " (ctx.when(next.opens))
-                @if let Some(closes) = next.closes { " to " (ctx.when(closes)) }
+                @match next.closes {
+                    Some(closes) => (with_capital(&ctx.period(next.opens, closes))),
+                    None => { "From " (ctx.when(next.opens)) }
+                }
+                " (" (ctx.localise(&next.named())) ")"
             }))
         }
-        @if let Some(ahead) = &host.ahead { (row("Next wake", ctx.sentence(&ahead.sentence))) }
+        @if let Some(ahead) = &host.ahead && !is_on_card(ahead.serves_at) {
+            (row("Next wake", ctx.sentence(&ahead.sentence)))
+        }
         @if let Some(quiet) = next_quiet_hours(ctx, host) {
             (row("Quiet hours", html! {
                 @match quiet.until {

@@ -181,12 +181,12 @@ fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
             @if let Some(off) = off {
                 span.figure.word { @if total.is_empty() { (about(off)) " off" } @else { (total) " saved" } }
                 span.label {
-                    @if total.is_empty() { "Counted " } @else { (about(off)) " off " }
+                    @if total.is_empty() { "Total of all hosts " } @else { (about(off)) " off in total " }
                     @if let Some(since) = savings.since {
                         "since " (ctx.local.at(since).strftime("%-d %b").to_string())
                     }
                 }
-                @if !week.is_empty() && savings.week != savings.total { span.label { "Last 7 days: " (week) } }
+                @if !week.is_empty() && week != total { span.label { "Last 7 days: " (week) } }
             } @else {
                 span.figure.word { "Nothing saved yet" }
                 span.label { "Savings are shown once hosts have been off for an hour." }

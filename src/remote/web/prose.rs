@@ -17,7 +17,11 @@ pub(super) fn capitalised(text: &str, is_name: impl Fn(&str) -> bool) -> String 
     let is_ordinary = first.chars().all(|letter| letter.is_ascii_lowercase() || letter == '-')
         && !PROGRAMS.split(' ').any(|program| program == first)
         && !is_name(first);
-    if is_ordinary { with_capital(text) } else { text.to_owned() }
+    match first {
+        _ if !is_ordinary => text.to_owned(),
+        "vm" | "ct" => first.to_ascii_uppercase() + &text[first.len()..],
+        _ => with_capital(text),
+    }
 }
 
 /// `anna` of `anna (at the page)`.
@@ -99,6 +103,7 @@ mod tests {
     fn ordinary_words_get_a_capital_and_names_keep_their_case() {
         for (text, shown) in [
             ("it is always on", "It is always on."),
+            ("vm 201 is pinned", "VM 201 is pinned."),
             ("wait, or turn on rig", "Wait, or turn on rig."),
             ("blocked: a backup runs", "Blocked: a backup runs."),
             ("would wake at 07:55", "Would wake at 07:55."),

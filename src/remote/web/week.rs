@@ -120,7 +120,8 @@ fn best_change(ctx: &PageContext<'_>, week: &Week) -> Markup {
     html! {
         @if let Some(change) = &week.saves_most {
             div.hold {
-                p { strong { (phrase!(WEEK, "saves_most/title")) ": " } (ctx.words(&change.sentence)) "." }
+                p { strong { (phrase!(WEEK, "saves_most/title")) } }
+                p { (ctx.sentence(&change.sentence)) }
                 (ctx.remedy(&change.remedy))
             }
         } @else if is_unknown {

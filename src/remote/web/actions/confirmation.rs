@@ -86,8 +86,8 @@ pub(super) fn page(
             @if is_booking { (bookings::fields(ctx, &given.from, &given.until)) }
             (effects_section(ctx, action, given, preview, door))
             div.fields {
-                @if is_possible && door.is_none() && (is_up || is_down) { (duration_links(action, given)) }
-                @if door.is_none() && is_up { (start_later_field(given)) }
+                @if is_possible && door.is_none() && (is_up || is_down) { (duration_links(given)) }
+                @if door.is_none() && is_up && (is_possible || has_time) { (start_later_field(given)) }
                 @if is_down && (is_possible || has_time) { (return_date_field(ctx, given)) }
                 input type="hidden" name="door" value=(given.door);
                 input type="hidden" name="form" value=(session.form);
@@ -101,7 +101,7 @@ pub(super) fn page(
                 p.choice {
                     button.primary type="submit" disabled[!is_possible && !has_time] {
                         @if is_booking { "Save booking" }
-                        @else if is_down && !reasons_to_stay_on(preview).is_empty() { "Turn off when possible" }
+                        @else if is_down && has_to_wait(preview) { "Turn off when possible" }
                         @else { (title) }
                     }
                     a.button href=(action.result_page()) { "Back" }
@@ -176,10 +176,8 @@ fn return_date_field(ctx: &PageContext<'_>, given: &ActionForm) -> Markup {
 }
 
 /// The choice of durations. They are links, so that choosing one loads the preview for it.
-fn duration_links(action: &Action, given: &ActionForm) -> Markup {
-    let is_down = matches!(action, Action::Host(HostAction::Down, _));
-    let usual = if is_down { "Until its next window" } else { "Default" };
-    let all = std::iter::once(("", usual)).chain(HOURS);
+fn duration_links(given: &ActionForm) -> Markup {
+    let all = std::iter::once(("", "Default")).chain(HOURS);
     let from = match given.from.as_str() {
         "" => String::new(),
         from => format!("&from={}", encoded(from)),
@@ -233,14 +231,24 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
         ul.plain {
             @for sentence in not_about_others { li.move { (ctx.text(sentence)) } }
         }
-        @for effect in effects { (guests(ctx, effect)) }
         @if is_for_now && !holds.is_empty() {
             h2 { "Blocked for now" }
             ul.plain { @for hold in holds { (ctx.blocked(hold)) } }
         }
+        @for effect in effects { (guests(ctx, effect)) }
         // The effects on the guests already say what the next steps would.
-        @if is_for_now && effects.is_empty() && !plan.moves.is_empty() { (next_steps(ctx, &plan.moves)) }
+        @if is_for_now && effects.is_empty() { (next_steps(ctx, &plan.moves)) }
     }
+}
+
+/// Whether a reason or a block keeps the host on for now.
+fn has_to_wait(preview: &PreviewResult) -> bool {
+    let Ok(CommandReply::Preview { effects, plan, .. }) = preview else { return false };
+    effects.iter().any(|effect| {
+        let keeps_on =
+            |hold: &BlockView| hold.code.keeps_on() && hold.host.as_ref() == Some(&effect.host);
+        !effect.reasons.is_empty() || plan.holds.iter().any(keeps_on)
+    })
 }
 
 /// Why the host cannot turn off yet, apart from blocks.
@@ -270,14 +278,21 @@ fn guests(ctx: &PageContext<'_>, effect: &CommandPreview) -> Markup {
     }
 }
 
+/// The moves that the action adds to those that are planned or in progress anyway.
 fn next_steps(ctx: &PageContext<'_>, moves: &[MoveView]) -> Markup {
+    let planned = ctx.published.plan.moves.iter().map(|step| &step.purpose);
+    let begun = ctx.status().operations.iter().map(|operation| &operation.purpose);
+    let known = Vec::from_iter(planned.chain(begun));
+    let added = Vec::from_iter(moves.iter().filter(|step| !known.contains(&&step.purpose)));
     html! {
-        details.more {
-            summary { "What spot will do first" }
-            ul.plain { @for planned in moves {
-                @if planned.requests.is_empty() { li.move { (ctx.purpose(&planned.purpose)) "." } }
-                @for request in &planned.requests { li.move { (ctx.sentence(request)) } }
-            } }
+        @if !added.is_empty() {
+            details.more {
+                summary { "What spot will do first" }
+                ul.plain { @for step in added {
+                    @if step.requests.is_empty() { li.move { (ctx.purpose(&step.purpose)) "." } }
+                    @for request in &step.requests { li.move { (ctx.sentence(request)) } }
+                } }
+            }
         }
     }
 }

@@ -181,7 +181,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
             "host3 may sleep, but it came up only just now. Until 11:10",
             "Quorum details host2 and host3 can never rest together",
             "Current power (2 hosts are not included)",
-            "5.0 kWh · 1.60 EUR saved 4 days off since 16 Nov",
+            "5.0 kWh · 1.60 EUR saved 4 days off in total since 16 Nov",
         ],
     );
     // The hosts come first, figures below; the page repeats nothing that a card shows.
@@ -204,7 +204,7 @@ fn the_headline_is_the_most_urgent_alert_or_the_hosts_that_are_on() {
         read(&drawn(published, ClusterHistory::default()))
     };
     let calm = told(&|_| {});
-    says(&calm, &["host1 and host2 are on, host3 is off"]);
+    says(&calm, &["host1 and host2 are on; host3 is off"]);
     says(&told(&|status| status.hosts[2].state = "missing".into()), &["host3 is lost"]);
     says(&told(&|status| status.hosts[2].state = "leaving".into()), &["host3 is shutting down"]);
     says(&told(&|status| status.quorate = None), &["spot cannot see the cluster"]);
@@ -247,10 +247,7 @@ fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
     let cards: Vec<&str> = page.split("<article").skip(1).collect();
     let red = |card: &&str| card.contains(" data-fault");
     assert_eq!(cards.iter().map(red).collect::<Vec<_>>(), [false, false, true], "{page}");
-    says(
-        &read(cards[2]),
-        &[&format!("host3 off since 09:00 {failed}. Needed for the schedule evenings")],
-    );
+    says(&read(cards[2]), &["since 09:00 host3 did not wake. Needed for the schedule evenings"]);
 }
 
 #[test]
@@ -377,6 +374,20 @@ fn the_end_of_a_reason_is_not_called_the_end_of_the_time_on() {
 }
 
 #[test]
+fn the_page_of_a_host_names_the_time_at_which_it_turns_off_once() {
+    let mut published = blank();
+    published.status.at = at("2026-11-23T18:00:00Z");
+    published.policy = Some(Arc::new(must_read(POLICY)));
+    let reasons = json!({ "reasons": [
+        { "code": "window", "sentence": "schedule evenings", "until": "2026-11-23T21:00:00Z" },
+    ] });
+    published.status.hosts = vec![host("host3", "awake", &reasons)];
+    let text = read(&page_of_host3(published, ClusterHistory::default()));
+    says(&text, &["Turns off at 22:00"]);
+    assert!(!text.contains("Until 22:00"), "{text}");
+}
+
+#[test]
 fn the_time_before_the_first_look_is_not_drawn_as_off() {
     let mut published = blank();
     published.status.hosts = vec![host("host3", "awake", &json!({ "tier": "low" }))];
@@ -460,5 +471,5 @@ fn a_guest_without_a_name_says_why() {
         "status": "unknown", "put_away": null }]);
     published.stopped = serde_json::from_value(guests).expect("guests");
     let text = read(&drawn(published, ClusterHistory::default()));
-    says(&text, &["Name not known yet vm 301", "PVE reports it only while the host is on."]);
+    says(&text, &["Guests vm 301", "PVE reports it only while the host is on."]);
 }
