@@ -551,7 +551,7 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
         enter("from", "2026-11-26T00:00").await;
         says("The end is not after the start").await;
         enter("until", "2026-11-28T00:00").await;
-        says("skips 2 windows").await;
+        says("skips the schedule evenings 2 times").await;
         browser.click("button.primary").await;
         skipped(3).await;
 
@@ -588,6 +588,8 @@ fn another_hour_is_confirmed_with_its_end() {
     let early =
         "policies:\n  - { name: early, hosts: [host2], run: [{ from: '06:00', for: 80m }] }";
     let policy = POLICY.replace("policies:", early).replace("wake:", "enforce: true, wake:");
+    // Otherwise its guest would keep host2 on, and no hour would be offered.
+    let policy = policy.replace("pinned: true", "pinned: true, otherwise: shutdown");
     browsed(async |browser| {
         let home = served(WORLD, &policy);
         browser.log_in(&home).await;
