@@ -104,7 +104,7 @@ impl<'a> DoorPage<'a> {
             }
             // The service has yet to judge this request, and may refuse it.
             DoorState::Closed => {
-                waiting("it is off, and spot checks whether it may be started".into())
+                waiting("it is off, and spot is checking whether it may be started".into())
             }
             DoorState::Opening => {
                 let left = about(Duration::from_secs(door.ready_in_seconds));

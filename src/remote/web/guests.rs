@@ -65,13 +65,15 @@ fn was_seen_stopping(guest: &GuestView) -> bool {
     guest.stop_record.is_some() || guest.left_off.is_some()
 }
 
-/// A guest on a host that is off counts as stopped, because PVE reports no state for it.
+/// A guest on a host that is off or starting counts as stopped, because PVE reports no state for it.
 fn is_stopped(ctx: &PageContext<'_>, guest: &GuestView) -> bool {
     if guest.status == RunCode::Running {
         return false;
     }
     let mut hosts = ctx.status().hosts.iter();
-    let sleeps = hosts.any(|host| host.name == guest.host && host.state == StateCode::Off);
+    let sleeps = hosts.any(|host| {
+        host.name == guest.host && matches!(host.state, StateCode::Off | StateCode::Starting)
+    });
     was_seen_stopping(guest) || guest.is_stopped() || sleeps
 }
 

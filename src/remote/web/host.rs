@@ -119,7 +119,10 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         @if let Some(next) = card::forecast(ctx, host) { p { strong { (next) } } }
         div.why {
             @for reason in &host.reasons { p { (card::reason(ctx, host, reason)) } }
-            @if let Some(later) = &host.next_reason { p { span.dim { "Afterwards: " } (ctx.sentence(&later.sentence)) } }
+            @if let Some(later) = &host.next_reason
+                && !host.reasons.iter().any(|reason| reason.explains(later)) {
+                p { span.dim { "Afterwards: " } (ctx.sentence(&later.sentence)) }
+            }
             @for remedy in host.remedies().iter().filter(|remedy| is_worth_showing(ctx, host, remedy)) {
                 div.small { (ctx.remedy(remedy)) }
             }
@@ -199,7 +202,7 @@ fn guests(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let stopped = |vmid| known(vmid).is_some_and(|guest| guest.stop_record.is_some());
     let here: Vec<_> = host.guests.iter().copied().filter(|vmid| !stopped(*vmid)).collect();
     html! {
-        @if !here.is_empty() && host.state != StateCode::Off {
+        @if !here.is_empty() && !matches!(host.state, StateCode::Off | StateCode::Starting) {
             ul.chips aria-label={ "Guests on " (escaped(host.name.as_str())) } {
                 @for vmid in here { li { span.vmid { (vmid.to_string()) } " " (escaped(name(vmid))) } }
             }

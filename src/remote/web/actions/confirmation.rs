@@ -214,6 +214,10 @@ fn what_happens(ctx: &PageContext<'_>, action: &Action, preview: &PreviewResult)
     let is_relevant = |hold: &&BlockView| match (&hold.host, action.host()) {
         (None, _) => !hold.code.is_limit(),
         (Some(at), Some(host)) => *at == host.name,
+        // That the host stays on afterwards does not hold up the guest.
+        (Some(_), None) if let Action::StopGuest(guest) | Action::ReleaseGuest(guest) = action => {
+            hold.guest == Some(*guest)
+        }
         // The service chooses the host of a guest, so what the start adds is shown.
         (Some(_), None) => !ctx.status().holds.contains(hold),
     };

@@ -465,11 +465,12 @@ fn the_overview_shows_a_backup_that_a_paused_host_will_miss() {
 }
 
 #[test]
-fn a_guest_without_a_name_says_why() {
+fn a_guest_of_a_starting_host_is_stopped_and_says_why_it_has_no_name() {
     let mut published = blank();
+    published.status.hosts = vec![host("host3", "waking", &json!({}))];
     let guests = json!([{ "vmid": 301, "kind": "vm", "name": null, "host": "host3",
         "status": "unknown", "put_away": null }]);
     published.stopped = serde_json::from_value(guests).expect("guests");
     let text = read(&drawn(published, ClusterHistory::default()));
-    says(&text, &["Guests vm 301", "PVE reports it only while the host is on."]);
+    says(&text, &["vm 301 stopped on host3", "PVE reports it only while the host is on."]);
 }
