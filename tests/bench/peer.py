@@ -4,7 +4,8 @@ own host. Both look at the same simulated cluster, one after the other, each as 
 changes nothing. ProxLB's first plan is the end of its first pass; spot's is the moment when it
 could act on one; both times are medians of starts one after another, for ProxLB's is mostly work of the
 processor. Requests and CPU time of the start are counted until the requests have settled, because
-spot goes on reading after its first plan. Ends standard output with one line of JSON; ratios are ProxLB's figure by spot's.
+spot goes on reading after its first plan. Ends standard output with one line of JSON; ratios are
+ProxLB's figure by spot's.
 """
 
 import json
@@ -109,6 +110,7 @@ def figures(program, requests):
     return {
         "seconds": time.monotonic() - program.began, "cpu": program.cpu(), "requests": len(lines),
         "turns": sum(ONCE_A_TURN in line for line in lines),
+        "paths": {json.loads(line)["path"] for line in lines},
     }
 
 
@@ -126,6 +128,9 @@ def settled(program, requests):
 
 
 def result(before, after, passes):
+    # On a busy machine, a pause within the start can look like its end.
+    if late := after["paths"] - before["paths"]:
+        sys.exit(f"the start had not settled: {sorted(late)} came later")
     return {
         "start_requests": before["requests"],
         "start_cpu_seconds": round(before["cpu"], 2),
@@ -143,7 +148,7 @@ def spot(folder, served, hosts, requests, later):
             return figures(program, requests)
         before = settled(program, requests)
         time.sleep(WATCHED)
-        after = figures(program, requests)
+        after = settled(program, requests)
         return result(before, after, after["turns"] - before["turns"])
 
 
