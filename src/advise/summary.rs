@@ -176,9 +176,9 @@ impl Summariser<'_> {
         let holders = guests.iter().filter(|guest| guest.fate == GuestFate::KeepsHostOn);
         let kept_on = Vec::from_iter(holders.clone().map(|guest| &guest.host));
         let holders = holders.filter(|guest| guest.host == *host);
-        let is_only_for_vote = holders
-            .clone()
-            .all(|guest| self.advice.guest(guest.vmid).is_some_and(|guest| guest.is_kept_for_vote));
+        let is_only_for_vote = holders.clone().all(|guest| {
+            self.advice.guest(guest.vmid).is_some_and(|guest| self.stays_for_vote(guest))
+        });
         let holders = list(holders.map(|guest| &guest.label));
         let can_sleep = self.hours.contains_key(host) && holders.is_empty();
         let (hours, sentence, is_on_for_vote) = match self.hours.get(host) {
@@ -208,6 +208,12 @@ impl Summariser<'_> {
             Some(week) => (week.described(), week.sentence(host), week.is_on_for_vote()),
         };
         HostSummary { name: host.clone(), can_sleep, hours, sentence, is_on_for_vote }
+    }
+
+    /// Whether a guest was left in place for the votes, and those have not changed since.
+    fn stays_for_vote(&self, guest: &StuckGuest) -> bool {
+        let votes = &self.advice.votes;
+        guest.is_kept_for_vote && votes.off_together < votes.may_sleep.len()
     }
 
     fn rule(&self, vmid: Vmid) -> Option<&GuestRule> {
@@ -291,7 +297,7 @@ impl Summariser<'_> {
             Some(forecast) if forecast.stops => {
                 (GuestFate::Off, format!("Shuts down with {host}{when}."))
             }
-            Some(_) if guest.is_kept_for_vote => (
+            Some(_) if self.stays_for_vote(guest) => (
                 GuestFate::KeepsHostOn,
                 format!(
                     "Stays on {host}, which the quorum keeps on anyway. If you change the votes, \
@@ -336,7 +342,8 @@ impl Summariser<'_> {
                 .iter()
                 .filter(|guest| guest.host == *host && guest.fate == GuestFate::KeepsHostOn);
             let holders = Vec::from_iter(holders.filter_map(|guest| self.advice.guest(guest.vmid)));
-            if holders.is_empty() {
+            // A host that the quorum keeps on would not sleep without those guests either.
+            if holders.iter().all(|guest| self.stays_for_vote(guest)) {
                 continue;
             }
             let remedy = self.remedy_for_blockers(host, &holders);

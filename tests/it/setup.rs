@@ -60,7 +60,14 @@ fn a_person_gets_from_nothing_to_an_active_service_in_the_demo() {
     reply(&["The address must begin", "(Enter for none)"], "");
     reply(&["mode: act", "hosts by itself? [y/n]"], "y");
     reply(
-        &["spot is active.", "Password: ", "pveum user delete", "git.md", "End the demo"],
+        &[
+            "spot is active.",
+            "Password: ",
+            "  With these votes",
+            "pveum user delete",
+            "git.md",
+            "End the demo",
+        ],
         ARROW_DOWN,
     );
     reply(&["Test wakes (passed: host2 and host3)", "Mode (active)"], &ARROW_DOWN.repeat(3));

@@ -405,11 +405,20 @@ fn a_guest_that_stays_only_because_of_the_votes_moves_once_they_change() {
     let home = AcceptedHome::of(HABITS, off("host3", "always"));
     assert!(home.line(201).starts_with("Stays on host2, which the quorum"), "{}", home.line(201));
     assert!(home.screen.hosts[1].sentence.ends_with("17:00, but always on for the quorum."));
+    assert_eq!(home.screen.obstacles, [""; 0], "no choice for the guest would help");
     assert_eq!(home.again(HABITS, |_, _| ()).text, home.text);
     let more_votes = HABITS.replace("always_on: true", "always_on: true, votes: 3");
     let planned = |_: &Home, answers: &mut Answers| answers.vote_change = Some(VoteChange::Votes);
     assert_eq!(home.again(HABITS, planned).text, home.text, "the change may never be made");
-    let changed = home.again(&more_votes, |_, _| ());
+    let changed = home.again(&more_votes, |present, _| {
+        // This is how a later `spot setup` finds the new saving.
+        let judged = WholeAdvice::judging(present);
+        assert!(judged.waits_for_votes(present));
+        let host2 = &AdviceSummary::of(present, &judged, Mover::Spot).hosts[1];
+        assert_eq!(host2.sentence, "Stays on for dns (201) and desktop (202).");
+        let decided = WholeAdvice::deciding_open_guests(present).unwrap();
+        assert!(AdviceSummary::of(present, &decided, Mover::Spot).hosts[1].can_sleep);
+    });
     assert!(changed.line(201).starts_with("Moves to host1"), "{}", changed.line(201));
     assert!(changed.line(202).starts_with("Shuts down with host2"), "{}", changed.line(202));
     // The owner's own choice is final.

@@ -174,10 +174,9 @@ fn outlook(view: &HostView, status: &Status) -> String {
             let will = if *certain { "will" } else { "may" };
             format!("{host} {off}, and {will} be on again at {}.", instant(at))
         }
-        (Some(NextSwitch::StaysOn) | None, Some(reason)) => {
-            format!("{host} stays on for now ({}).", reason.sentence)
+        (Some(NextSwitch::StaysOn), _) | (None, Some(_)) => {
+            format!("No power-off of {host} is planned. `spot why {host}` shows what keeps it on.")
         }
-        (Some(NextSwitch::StaysOn), None) => format!("{host} stays on for now."),
         (Some(NextSwitch::StaysOff), _) | (None, None) => {
             format!("{host} {off}. `spot up {host}` wakes it.")
         }
