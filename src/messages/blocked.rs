@@ -213,7 +213,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "min_off",
-        "{host} went off a moment ago and stays off for its `min_off`",
+        "{host} went off a moment ago and stays off for its minimum time (`min_off`)",
         "wait, or [spot up {host}]",
     ),
     (
@@ -248,7 +248,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "min_on",
-        "{host} came up a moment ago and stays on for its `min_on`",
+        "{host} came up a moment ago and stays on for its minimum time (`min_on`)",
         "wait, or [spot down {host}]",
     ),
     (
@@ -299,7 +299,7 @@ pub const ROWS: &[Row] = &[
     (
         "wake_failing",
         "{host} did not come up after {times}; spot keeps trying while the host is needed",
-        "check its power, its `mac:`, and Wake-on-LAN in its firmware; reset it if it hangs; to try again now: [spot up {host}]",
+        "check its power, its `mac:`, and Wake-on-LAN in its firmware, or reset it. To try again now: [spot up {host}]",
     ),
     (
         "wake_failing/unseen",

@@ -39,5 +39,5 @@ pub const ROWS: &[Row] = &[
     ("empty", "stop or move the guests of {what}", ""),
     ("rest", "power off {what}", ""),
     ("place", "run {what}", ""),
-    ("stop", "shut down {what}", ""),
+    ("stop", "stop {what}", ""),
 ];

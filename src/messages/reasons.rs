@@ -94,7 +94,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "votes",
-        "the cluster needs its votes for the quorum",
+        "the cluster needs it for the quorum",
         "wake another host for the quorum with `spot up HOST`; `spot quorum --advise` shows other ways",
     ),
     (

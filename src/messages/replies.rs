@@ -30,7 +30,7 @@ pub const ROWS: &[Row] = &[
         "{lease} does not come back, because {host} has not stayed on. To take a new one: [spot up {host}]",
         "",
     ),
-    ("drain", "{host} is drained and stays on [until spot undrain {host}]", ""),
+    ("drain", "{host} is drained, and will stay on [until spot undrain {host}]", ""),
     (
         "drain/off",
         "{host} is off and stays off; no guest is moved to it [until spot undrain {host}]",
@@ -44,7 +44,11 @@ pub const ROWS: &[Row] = &[
     ("drain/own", "spot itself runs in {kind} {guest} and does not move it; move it yourself", ""),
     ("undrain", "{host} is no longer drained; guests may return", ""),
     ("release/pause", "{host} follows its schedule again", ""),
-    ("freeze", "{host} and its guests stay exactly as they are [until spot unfreeze {host}]", ""),
+    (
+        "freeze",
+        "{host} and its guests will stay exactly as they are [until spot unfreeze {host}]",
+        "",
+    ),
     (
         "prove",
         "{host} will be powered off and woken once; if no packet wakes it, switch it on manually",

@@ -596,3 +596,17 @@ ends: Mon 09:13"
     assert!(all.iter().any(|sentence| sentence.contains("is still running")), "{all:#?}");
     assert_eq!(stop(&said.last()).as_deref(), Some("guest 130 is shut down"));
 }
+
+#[test]
+fn a_missing_host_is_named_with_its_real_votes() {
+    let said = Said::of_story("a-planned-reboot-beside-ha-guests-is-urgent");
+    let blocks = said.blocks("rescue_impossible");
+    assert!(blocks.iter().any(|block| block.sentence.contains("host1 has 3 votes")), "{blocks:?}");
+}
+
+#[test]
+fn a_hibernation_after_a_backup_is_not_called_a_shutdown() {
+    let said = Said::of_story("a-hibernated-vm-is-resumed-for-its-backup");
+    assert_eq!(said.lines("resumed only for its backup").len(), 1);
+    assert_eq!(said.lines("shut down"), [""; 0]);
+}

@@ -120,7 +120,7 @@ impl GuestPreview {
             OutcomeCode::Restarts => format!("will be shut down, and started again on {to}"),
             OutcomeCode::Hibernates => "will be hibernated".to_owned(),
             OutcomeCode::ShutsDown => "will be shut down".to_owned(),
-            OutcomeCode::Stays => "will stay on this host for now".to_owned(),
+            OutcomeCode::Stays => "will keep running here for now".to_owned(),
             OutcomeCode::Unknown | OutcomeCode::Other(_) => {
                 "may be migrated or stopped; spot is still reading its configuration".to_owned()
             }

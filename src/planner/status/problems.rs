@@ -34,7 +34,7 @@ pub struct Problem {
 
 impl Problem {
     /// What to do with [`Problem::accept_line`]. A file can have that key only once.
-    pub const HOW_TO_ACCEPT: &str = "add this entry to `accept` in the policy";
+    pub const HOW_TO_ACCEPT: &str = "add this line to the policy, or extend its `accept` list";
 
     /// Whether the owner should do something about it.
     pub fn needs_attention(&self) -> bool {

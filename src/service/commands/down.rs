@@ -185,7 +185,7 @@ impl CommandContext<'_> {
             let sentence = if self.ledger.host(host).drained().is_some() {
                 format!("{booking} waits while {host} is drained")
             } else {
-                format!("{booking} still applies, and wakes {host} then")
+                format!("{booking} takes priority, and wakes {host} then")
             };
             sentences.push(sentence.into());
         }

@@ -148,7 +148,7 @@ pub(super) fn describe_lease(host: &HostName, lease: &Lease, reader: &str) -> Te
         (LeaseOrigin::Start, Some(guest)) => {
             format!("the lease of guest {guest} on {host}, which was started manually").into()
         }
-        (LeaseOrigin::Door, _) => format!("the use of {by} on {host}").into(),
+        (LeaseOrigin::Door, _) => format!("the time for which {by} keeps {host} on").into(),
         (
             LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength | LeaseOrigin::Knock,
             guest,

@@ -40,7 +40,6 @@ fn notifications_of_a_bad_day() {
     let mut scene = Scene::start(
         "home: three-tiers\nbegins: Mon 08:00\nends: Tue 05:00
 events:
-  - { at: Mon 08:30, policy: { migrations: { per_host: 1 } } }
   - { at: Mon 09:00, press: host3 }
   - { at: Mon 18:00, stop_guest: 202 }
   - { at: Mon 19:00, crash: host2 }
@@ -49,18 +48,16 @@ events:
   - { at: Tue 03:31, mains_back: host2 }
   - { at: Tue 03:32, switch_on: host2 }",
     );
-    scene.at("Tue 04:30", "host3 was switched on manually, host2 crashed, and host3 is unplugged");
+    scene.at("Tue 04:30", "host3 was switched on and later unplugged, and host2 hung all night");
     scene.notifications();
     scene.matches("notifications");
 }
 
 #[test]
 fn notifications_after_the_first_start() {
-    let mut scene = Scene::start(&format!(
-        "{STOCK}\nbegins: Sat 10:00\nends: Sat 11:00
-hosts: [{{ name: host3, state: on }}]"
-    ));
-    scene.at("Sat 10:30", "spot has started while all hosts were on");
+    let rest = "hosts: [{ name: host3, state: on }]\nbegins: Sat 10:00\nends: Sat 14:00";
+    let mut scene = Scene::start(&format!("{STOCK}\n{rest}"));
+    scene.at("Sat 13:45", "spot started this morning, while all hosts were on");
     scene.notifications();
     scene.matches("notifications-first-start");
 }

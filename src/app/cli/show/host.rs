@@ -199,7 +199,10 @@ fn remedies(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
             remedies = std::iter::once(vote).chain(later).collect();
         }
         Some(_) if will_stay_on_untested(host) => {
-            remedies.push(format!("spot test-wake {}", host.name).into());
+            let or = if remedies.iter().all(|remedy| remedy.is_empty()) { "" } else { "or " };
+            let test = format!("spot test-wake {}", host.name);
+            remedies
+                .push(format!("{or}let spot turn it off by itself from then on: {test}").into());
         }
         Some(OnKind::Guests) => {
             remedies.extend(why.night.iter().map(|carrier| Text::from(carrier.remedy.as_str())));
@@ -211,9 +214,9 @@ fn remedies(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
     let title = if host.state == StateCode::Off && host.switchable() && is_unneeded {
         remedies.push(format!("spot up {}", host.name).into());
         "TO TURN IT ON NOW"
-    } else if host.kept_on_by().is_some()
-        || (is_wanted_on && host.switchable() && !host.reasons.iter().any(is_instruction))
-    {
+    } else if host.kept_on_by().is_some() {
+        "WHAT YOU CAN DO"
+    } else if is_wanted_on && host.switchable() && !host.reasons.iter().any(is_instruction) {
         "TO TURN IT OFF SOONER"
     } else {
         "TO CHANGE THAT"

@@ -221,7 +221,7 @@ fn down_ends_at_once_or_says_when_or_why_not() {
     for (state, reason, blocked, seconds, expected, said) in [
         (HostState::Off, None, None, 1, CommandState::Done, "is off"),
         (HostState::ShutByOthers, None, None, 1, CommandState::UnderWay, "is shutting down"),
-        (HostState::On, Some(votes), None, 1, CommandState::Refused, "needs its votes"),
+        (HostState::On, Some(votes), None, 1, CommandState::Refused, "for the quorum"),
         (HostState::On, Some(lease("bert", 9)), None, 10, CommandState::Cancelled, "bert has"),
         (
             HostState::On,
