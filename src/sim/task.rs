@@ -226,12 +226,28 @@ impl World {
         caller: &Caller,
         action: TaskAction,
     ) -> TaskId {
-        let now = self.now;
         if caller.token.is_some()
             && let Some(vmid) = guest
         {
             self.check_api_request(host, kind, vmid, caller, &action);
         }
+        let failure = self.take_task_fault(kind, guest);
+        let id = self.list_task(host, kind, guest, caller, action);
+        self.tasks.get_mut(&id).expect("just listed").failure = failure;
+        self.queue_first_step(id);
+        id
+    }
+
+    /// Adds a running task to the list of its host.
+    fn list_task(
+        &mut self,
+        host: &HostName,
+        kind: &str,
+        guest: Option<Vmid>,
+        caller: &Caller,
+        action: TaskAction,
+    ) -> TaskId {
+        let now = self.now;
         let host_state = self.host_mut(host);
         host_state.next_pid += 1;
         let pid = host_state.next_pid;
@@ -248,7 +264,6 @@ impl World {
         );
         self.sequence += 1;
         let id = self.sequence;
-        let failure = self.take_task_fault(kind, guest);
         let task = Task {
             id,
             upid,
@@ -264,7 +279,7 @@ impl World {
             boot,
             guest,
             action,
-            failure,
+            failure: None,
             copies: None,
             backed_up: Vec::new(),
             has_backup_errors: false,
@@ -273,7 +288,6 @@ impl World {
         };
         self.tasks.insert(id, task);
         self.forget_old_tasks(host);
-        self.queue_first_step(id);
         id
     }
 

@@ -6,7 +6,9 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::{GuestKind, HostName, Vmid};
 
-use super::{InjectedFailure, MigrationCopy, SHORT, Step, Task, TaskAction, TaskId};
+use super::{
+    Caller, EXIT_OK, InjectedFailure, MigrationCopy, SHORT, Step, Task, TaskAction, TaskId,
+};
 use crate::guests::{Guest, GuestRunState, HaRequested};
 use crate::world::World;
 
@@ -109,8 +111,21 @@ impl World {
         } else if restart && guest.run != GuestRunState::Stopped {
             self.stop_for_restart(id, vmid, patience);
         } else {
+            if guest.kind == GuestKind::Vm && guest.run != GuestRunState::Stopped {
+                self.list_start_on_target(vmid, &to);
+            }
             self.queue_task_step(id, LOCK_DELAY, Step::Lock);
         }
+    }
+
+    /// A live migration starts its VM on the target in a task of root@pam, whoever asked for it.
+    fn list_start_on_target(&mut self, vmid: Vmid, to: &HostName) {
+        let id = self.list_task(to, "qmstart", Some(vmid), &Caller::root(), TaskAction::Nothing);
+        let task = self.tasks.get_mut(&id).expect("just listed");
+        // The migration acts on the guest, so the safety rules must not count this as the owner's.
+        task.guest = None;
+        task.log.push("TASK OK".into());
+        task.ended = Some((self.now, EXIT_OK.to_owned()));
     }
 
     /// The first of PVE's checks that a migration fails, if it copies `local_bytes` of disks.
