@@ -178,11 +178,7 @@ impl Verdict {
             };
             expected.retain(|instruction| !may_stay_ended(instruction));
         }
-        // What runs out during the turn of the undo may be gone already.
-        let turn_ends = undo.after.at + TURN_TAKES;
-        expected.retain(|instruction| {
-            found.contains(instruction) || instruction.until.is_none_or(|end| turn_ends < end)
-        });
+        expected.retain(|instruction| found.contains(instruction) || outlasts(instruction, undo));
         if undo.reply.is_some() || expected != found {
             self.note(law, difference("after the undo", &expected, &found));
         }
@@ -284,7 +280,13 @@ fn ended_by(exchange: &Exchange) -> BTreeSet<Instruction> {
     let standing = exchange.after.now();
     let mut ended = exchange.before.as_of(exchange.after.at);
     ended.retain(|earlier| !standing.iter().any(|instruction| instruction.covers(earlier)));
+    ended.retain(|earlier| outlasts(earlier, exchange));
     ended
+}
+
+/// What runs out during the turn of a command may be gone already when that turn ends.
+fn outlasts(instruction: &Instruction, exchange: &Exchange) -> bool {
+    instruction.until.is_none_or(|end| exchange.after.at + TURN_TAKES < end)
 }
 
 /// Whether the sentences tell an instruction from the others: one of them has its kind, and its
@@ -292,7 +294,7 @@ fn ended_by(exchange: &Exchange) -> BTreeSet<Instruction> {
 fn names(sentences: &[String], ended: &Instruction, order: &Order) -> bool {
     let nouns: &[&str] = match ended.kind {
         Kind::Lease => &["lease", "request", "booking"],
-        Kind::Pause => &["pause", "time off", "spot down", "follows its schedule"],
+        Kind::Pause => &["request to keep", "time off", "spot down", "follows its schedule"],
         Kind::BookedOff => &["booking"],
         Kind::Drain => &["drain"],
     };
