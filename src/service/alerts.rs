@@ -431,8 +431,8 @@ fn arrival_alert(host: &HostView, reason: &ReasonView, began: Timestamp) -> Opti
         ReasonCode::FoundOn if reason.since >= Some(began) => (
             AlertTopic::FoundOn,
             format!(
-                "to keep it on longer, run spot up {name}; after spot freeze {name}, spot leaves \
-                 it alone"
+                "to keep it on longer, run spot up {name}; to stop spot from switching it, run \
+                 spot freeze {name}"
             ),
         ),
         ReasonCode::CameBack if host.may_be_in_use_unnoticed => {

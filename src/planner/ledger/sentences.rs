@@ -418,6 +418,9 @@ impl fmt::Display for Entry {
             Entry::GuestMovedAway { guest, from, to } => {
                 format!("guest {guest} was moved {from} → {to} manually or by the HA manager")
             }
+            Entry::GuestNotMoved { guest, why: NotMoved::NoOtherHost } => {
+                format!("guest {guest} is not migrated: the policy allows it only on its host")
+            }
             Entry::GuestNotMoved { guest, why } => {
                 format!("guest {guest} is not migrated, because it {why}")
             }

@@ -92,7 +92,7 @@ impl CommandContext<'_> {
         let sentence = match (until, next) {
             (Some(until), _) => text!(REPLIES, "down", host, first, until = format!("{until:.0}")),
             (None, Some((policy, opening))) => {
-                let until = format!("the schedule {policy} starts at {:.0}", opening.opens);
+                let until = format!("{:.0} (schedule {policy})", opening.opens);
                 text!(REPLIES, "down", host, first, until)
             }
             (None, None) => text!(REPLIES, "down/open", host, first),

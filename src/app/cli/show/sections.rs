@@ -133,7 +133,9 @@ pub fn forecasts(console: &Console, forecasts: &[ForecastView], guests: &[GuestV
                 && matches!(rule.otherwise, OtherwiseCode::ShutDown | OtherwiseCode::Hibernate)
         });
         let ForecastView { then, why, .. } = forecast;
-        let words = if is_intended { then.clone() } else { format!("{then}. It {why}") };
+        // The guest's name stands in front of it.
+        let then = then.strip_prefix("it ").unwrap_or(then);
+        let words = if is_intended { then.to_owned() } else { format!("{then}. It {why}") };
         vec![format!("  {}", console.guest(forecast.guest)), console.localised(&escaped(&words))]
     };
     let rows: Vec<Vec<String>> = forecasts.iter().map(row).collect();
