@@ -82,7 +82,7 @@ fn name(change: &Change, remedies: &VoteRemedies) -> String {
 
 fn explanation(change: &Change) -> String {
     let what = match kind(change) {
-        VoteChange::Votes => format!("It needs no hardware, only {}.", change.sentence),
+        VoteChange::Votes => format!("You set {}, and need no new hardware.", change.sentence),
         VoteChange::Qdevice => "A machine outside the cluster that is always on, such as a \
                                 Raspberry Pi, casts the missing votes. The saving does not include \
                                 the power that it uses."
@@ -154,7 +154,7 @@ fn options(console: &Console, home: &Home, remedies: &VoteRemedies) -> String {
     );
     let shared = list(home.findings.seen.shared_disk_storages());
     let note = if remedies.changes.len() > 1 {
-        "Never combine the two changes.".to_owned()
+        "Never combine other votes with a QDevice.".to_owned()
     } else if !shared.is_empty() {
         format!(
             "More votes for one host are not offered, because guest disks can be on the shared \

@@ -266,8 +266,8 @@ fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers
     }
     if review.lets_a_host_sleep() && !home.was_advised {
         remarks.push(
-            "At first, running hosts stay on for four hours, or for up to 24 while a guest is in \
-             use. spot may send you a warning when that time begins and before it ends."
+            "At first, running hosts stay on for four hours, or up to 24 hours while a guest is in \
+             use. spot may notify you of that."
                 .to_owned(),
         );
     }
