@@ -159,6 +159,6 @@ pub(super) fn forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup>
             @if *certain { (next) } @else { "May be" }
             " on at " (ctx.when(*at)) " (" (ctx.words(because)) ")."
         },
-        NextSwitch::StaysOff => html! { "No wake is planned." },
+        NextSwitch::StaysOff => html! { "No wake is planned this week." },
     })
 }
