@@ -468,7 +468,7 @@ fn an_ignored_client_wakes_nothing_and_passes_while_the_guest_runs() {
     let from =
         |clients: &str| get(home.web_address(), &path, &format!("X-Forwarded-For: {clients}\r\n"));
     let ignored = from("192.0.2.5");
-    assert!(ignored.status == 503 && ignored.body.contains("ignores"), "{}", ignored.body);
+    assert!(ignored.status == 503 && ignored.body.contains("does not wake it"), "{}", ignored.body);
     until(&home, |status| status["doors"][1]["name"] == "raw");
     let mut closed = TcpStream::connect(listen).expect("it listens");
     closed.set_read_timeout(Some(LIMIT)).expect("a limit");
