@@ -109,6 +109,8 @@ impl Browser {
             "--headless",
             "--no-sandbox",
             "--disable-gpu",
+            // A screenshot has no scrollbar, so with one the page would be measured too narrow.
+            "--hide-scrollbars",
             "--disable-quic",
             "--no-first-run",
             "--disable-background-networking",
@@ -805,6 +807,8 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
         let week = week.output().expect("it runs");
         assert!(String::from_utf8_lossy(&week.stdout).contains("always on"), "{week:?}");
         browser.goto(&format!("{url}login")).await;
+        let field = browser.client.find(Locator::Id("name")).await.expect("a name");
+        field.send_keys("anna").await.expect("typed");
         let field = browser.client.find(Locator::Id("password")).await.expect("a password");
         field.send_keys(password).await.expect("typed");
         browser.click("button.primary").await;

@@ -19,6 +19,8 @@ use super::page::{PageContext, encoded, host_path};
 use super::prose::with_capital;
 use super::{Web, bookings, energy, login, windows};
 
+/// Less energy than this would be shown as 0.0 kWh.
+const SHOWN_WATT_HOURS: u64 = 50;
 const GAPS_NOTE: &str =
     "Dotted hours are unknown. Where there is no bar, the host was off or spot was not running.";
 
@@ -237,7 +239,7 @@ fn by_kind(causes: &[CauseTotal]) -> Vec<CauseTotal> {
 fn amount(total: &CauseTotal) -> Markup {
     html! {
         strong { (total.hours()) }
-        @if let Some(energy) = total.energy() { " (" (energy) ")" }
+        @if let Some(energy) = total.energy() && total.watt_hours >= Some(SHOWN_WATT_HOURS) { " (" (energy) ")" }
     }
 }
 
