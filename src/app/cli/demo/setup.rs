@@ -15,7 +15,7 @@ use nix::unistd::Pid;
 use spot_backend::Clock;
 use spot_model::HostName;
 use spot_sim::file::CardSetting;
-use spot_sim::{Event, ScaledClock, Scripted, SharedWorld, World, serve};
+use spot_sim::{Event, Phase, ScaledClock, Scripted, SharedWorld, World, serve};
 
 use super::page::JournalFolder;
 use crate::init::AccessArgs;
@@ -28,6 +28,8 @@ const LOOPBACK: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 0)
 const WORLD: &str = include_str!("stock.yaml");
 /// The service's first ten minutes take half a minute, and a test wake a quarter of one.
 const SPEED: f64 = 20.0;
+/// With these votes, the always-on host has the quorum alone.
+const RAISED_VOTES: u32 = 3;
 /// The secret of the API token, which is valid only in this simulated cluster.
 const SECRET: &str = "11111111-2222-3333-4444-555555555555";
 
@@ -119,14 +121,40 @@ async fn play_in(
     let args = SetupArgs { access, ..SetupArgs::default() };
     loop {
         let exit = setup::run(&host, &host.config, &args, yes).await?;
-        let choices = ["End the demo".to_owned(), "Run the setup again".to_owned()];
-        let question = "\nThe simulated cluster and the web UI run until the demo ends.";
-        let end_demo = 0;
-        if Prompter::new(yes).menu(question, &choices, end_demo)? == end_demo {
+        if !wants_another_setup(&host, yes)? {
             let broken = locked(&host.world).tally().promises_broken;
             anyhow::ensure!(broken.is_empty(), "safety rules were broken: {broken:?}");
             return Ok(exit);
         }
+    }
+}
+
+/// The menu after each setup. A change of the votes is followed by the setup, as in its steps.
+fn wants_another_setup(host: &SimulatedHost, yes: bool) -> anyhow::Result<bool> {
+    const END_DEMO: usize = 0;
+    const CHANGE_VOTES: usize = 2;
+    let spot = format!("spot --config {}", host.config.display());
+    let question = format!(
+        "\nThe simulated cluster and the web UI run until the demo ends. Policies in git are \
+         fetched every two real minutes, or at once with `{spot} reload`."
+    );
+    let mut choices = vec!["End the demo".to_owned(), "Run the setup again".to_owned()];
+    if !host.has_raised_votes() {
+        choices.push(format!("I have changed the votes ({RAISED_VOTES} for {})", host.node));
+    }
+    loop {
+        let choice = Prompter::new(yes).menu(&question, &choices, END_DEMO)?;
+        if choice != CHANGE_VOTES {
+            return Ok(choice != END_DEMO);
+        }
+        if host.are_all_hosts_up() {
+            host.raise_votes();
+            return Ok(true);
+        }
+        output::remark(&format!(
+            "A host that is off during the change cannot rejoin the cluster. First run \
+             `{spot} up --all` in another terminal."
+        ));
     }
 }
 
@@ -205,6 +233,23 @@ impl LocalSystem for SimulatedHost {
 }
 
 impl SimulatedHost {
+    fn has_raised_votes(&self) -> bool {
+        locked(&self.world).hosts().any(|host| host.votes == RAISED_VOTES)
+    }
+
+    fn are_all_hosts_up(&self) -> bool {
+        locked(&self.world).hosts().all(|host| host.phase == Phase::Up)
+    }
+
+    /// Edits corosync.conf and lets every host load it.
+    fn raise_votes(&self) {
+        output::remark("(In this demo, corosync.conf has now been changed for you.)");
+        let edit = Event::EditVotes { host: self.node.clone(), votes: RAISED_VOTES };
+        let now = self.clock.now().monotonic;
+        let script = [edit, Event::RaiseConfig(true)].map(|event| Scripted::after(now, event));
+        locked(&self.world).add_script(script.into());
+    }
+
     fn pveum(&self, arguments: &[&str]) -> Result<String, String> {
         let AccessControl { accounts, roles } = &mut *locked(&self.access);
         let mut output = String::new();
@@ -259,5 +304,35 @@ impl SimulatedHost {
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
         *service = Some(command.env_remove("NOTIFY_SOCKET").spawn()?);
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    #[test]
+    fn corosync_counts_the_raised_votes_on_every_host() {
+        let world = World::read(WORLD).expect("the stock cluster is valid");
+        let node = world.hosts().next().expect("it has hosts").name.clone();
+        let host = SimulatedHost {
+            clock: ScaledClock::new(world.start(), SPEED).expect("the speed is valid"),
+            world: Arc::new(Mutex::new(world)),
+            node,
+            url: String::new(),
+            certificate: String::new(),
+            config: PathBuf::new(),
+            access: Mutex::default(),
+            leftovers: Arc::new(Mutex::new(Leftovers { service: None, folder: None })),
+        };
+        assert!(host.are_all_hosts_up() && !host.has_raised_votes());
+        host.raise_votes();
+        locked(&host.world).advance_to(host.clock.now().civil + Duration::from_secs(60));
+        assert!(host.has_raised_votes());
+        let world = locked(&host.world);
+        let totals = world.hosts().map(|member| world.view(&member.name).map(|view| view.total));
+        assert_eq!(Vec::from_iter(totals), [Some(5); 3]);
     }
 }
