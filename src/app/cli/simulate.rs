@@ -134,6 +134,8 @@ fn announce(headline: &str, server: &RunningServer, device_config: &str) -> anyh
     }
     out += &format!("magic packets  udp {}\n", server.magic);
     out += &format!("token  {token}={secret}\n\n");
+    out += "# The cluster's clock begins at `start:` of the world. Set that to the present time,\n";
+    out += "# or `spot run` sees backups and tasks at the wrong dates.\n";
     out += "# Certificates are new at every start: pins from an earlier one no longer fit.\n";
     out += "# spot.yaml for it; the secret in the environment: SPOT_TOKEN\nhosts:\n";
     for (host, url) in &server.urls {
