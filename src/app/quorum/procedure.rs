@@ -192,21 +192,28 @@ impl Procedure<'_> {
         )
     }
 
-    /// The command that ends the requests of `spot up --all`, if the policy lets any host sleep.
-    fn release(&self) -> Option<String> {
+    /// The hosts that the policy lets sleep, as arguments of a command.
+    fn sleepers(&self) -> Option<String> {
         let is_member =
             |node: &str| self.conf.nodes.values().any(|known| known.name.as_str() == node);
         let hosts = self.policy.hosts().iter();
         let sleepers = hosts.filter(|(_, host)| host.tier != Tier::Low && is_member(&host.node));
         let sleepers = Vec::from_iter(sleepers.map(|(name, _)| HostName::as_str(name))).join(" ");
-        (!sleepers.is_empty()).then(|| format!("spot release {sleepers}"))
+        (!sleepers.is_empty()).then_some(sleepers)
     }
 
     fn finish(&self) -> ProcedureStep {
         let sentence = "See the new saving, and then let the hosts sleep again.";
-        let mut step = ProcedureStep::new(sentence, ["spot setup"]);
-        step.commands.extend(self.release());
-        step
+        let Some(sleepers) = self.sleepers() else {
+            return ProcedureStep::new(sentence, ["spot setup"]);
+        };
+        ProcedureStep::new(
+            format!(
+                "{sentence} Hosts that were on when spot first ran stay on for at least four \
+                 hours from then. To turn them off sooner, run `spot down {sleepers}`."
+            ),
+            ["spot setup", &format!("spot release {sleepers}")],
+        )
     }
 
     fn revert(&self, changed: &Conf) -> Vec<ProcedureStep> {
@@ -225,7 +232,8 @@ impl Procedure<'_> {
             steps.extend(Procedure { address: None, ..*self }.changes(&now, self.conf, None));
         }
         steps.push(self.check(self.conf));
-        if let Some(release) = self.release() {
+        if let Some(sleepers) = self.sleepers() {
+            let release = format!("spot release {sleepers}");
             steps.push(ProcedureStep::new("Let the hosts sleep again.", [release.as_str()]));
         }
         steps
