@@ -304,6 +304,30 @@ quorum"
     }
 
     #[test]
+    fn lists_of_vmids_are_compared_guest_by_guest() {
+        let with = |[stopped, kept]: [&str; 2]| {
+            let rules = format!(
+                "guests:\n  - {{ match: {{ vmid: [{stopped}] }}, otherwise: shutdown }}\n  \
+                 - {{ match: {{ vmid: [{kept}] }}, otherwise: keep-awake }}\n"
+            );
+            must_read(&HOME.replace("guests:\n", &rules))
+        };
+        let before = with(["201, 301", "401, 402"]);
+        for (after, described) in [
+            (["201, 202, 301", "401, 402"], "guest 202: a new rule, otherwise shutdown"),
+            (["201", "401, 402"], "guest 301: its rule is removed"),
+            (["201, 301, 402", "401"], "guest 402: otherwise shutdown, not keep-awake"),
+            (
+                ["201, 401", "301, 402"],
+                "guest 301: otherwise keep-awake, not shutdown; \
+                 guest 401: otherwise shutdown, not keep-awake",
+            ),
+        ] {
+            assert_eq!(preview(&before, &with(after), monday()).join("; "), described);
+        }
+    }
+
+    #[test]
     fn added_and_removed_hosts_and_policies_are_reported() {
         let small = "hosts: { host1: { tier: low } }\n";
         let described = preview(&must_read(HOME), &must_read(small), monday());

@@ -1,9 +1,10 @@
 //! Describes changes in the rules for guests, which are compared by the guests they match.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use spot_messages::list;
-use spot_model::GuestKind;
+use spot_model::{GuestKind, Vmid};
 
 use super::described;
 use crate::describe::Describe;
@@ -11,31 +12,94 @@ use crate::keys::Section;
 use crate::{GuestRule, Match};
 
 pub(super) fn guests(before: &[GuestRule], after: &[GuestRule], changes: &mut Vec<String>) {
+    let (before, after) = (split_along(before, after), split_along(after, before));
     let labels = |rules: &[GuestRule]| -> Vec<String> {
-        rules.iter().map(|rule| guests_matching(&rule.matches)).collect()
+        rules.iter().map(|rule| subject(&rule.matches)).collect()
     };
-    let was = labels(before);
-    let is = labels(after);
-    for (label, rule) in was.iter().zip(before) {
-        match is.iter().position(|other| other == label).and_then(|place| after.get(place)) {
+    let was = labels(&before);
+    let is = labels(&after);
+    let new_place = |label: &String| is.iter().position(|other| other == label);
+    for (label, rule) in was.iter().zip(&before) {
+        match new_place(label).and_then(|place| after.get(place)) {
             Some(now) if now == rule => {}
             Some(now) => {
                 changes.push(format!("{label}: {}", changed_settings(rule, now)));
             }
+            None if is_one_guest(&rule.matches) => {
+                changes.push(format!("{label}: its rule is removed"));
+            }
             None => changes.push(format!("{label}: their rule is removed")),
         }
     }
-    for (label, rule) in is.iter().zip(after).filter(|(label, _)| !was.contains(label)) {
+    for (label, rule) in is.iter().zip(&after).filter(|(label, _)| !was.contains(label)) {
         changes.push(format!("{label}: a new rule, {}", describe(rule)));
     }
     let kept = |labels: &[String], others: &[String]| -> Vec<String> {
         labels.iter().filter(|label| others.contains(label)).cloned().collect()
     };
-    if kept(&was, &is) != kept(&is, &was) {
+    let places = was.iter().zip(&before);
+    let places = places.filter_map(|(label, rule)| Some((new_place(label)?, &rule.matches)));
+    if kept(&was, &is) != kept(&is, &was) && swaps_overlapping_rules(&Vec::from_iter(places)) {
         changes.push(
             "the order of the guest rules changes; the first that matches applies".to_owned(),
         );
     }
+}
+
+fn is_one_guest(matches: &Match) -> bool {
+    matches.vmids.as_ref().is_some_and(|vmids| vmids.len() == 1)
+}
+
+/// Like [`guests_matching`], but in the singular for one VMID.
+fn subject(matches: &Match) -> String {
+    let plural = guests_matching(matches);
+    if is_one_guest(matches) { plural.replacen("s ", " ", 1) } else { plural }
+}
+
+/// Splits each list of VMIDs into the parts that share a rule in `others`. So a guest that joins or
+/// leaves a list is compared alone. A VMID that an earlier rule takes is left out.
+fn split_along(rules: &[GuestRule], others: &[GuestRule]) -> Vec<GuestRule> {
+    let mut split = Vec::new();
+    for (place, rule) in rules.iter().enumerate() {
+        let Some(vmids) = &rule.matches.vmids else {
+            split.push(rule.clone());
+            continue;
+        };
+        let mut parts = BTreeMap::<Option<usize>, BTreeSet<Vmid>>::new();
+        for &vmid in vmids {
+            if first_listing(rules, vmid, &rule.matches) == Some(place) {
+                parts.entry(first_listing(others, vmid, &rule.matches)).or_default().insert(vmid);
+            }
+        }
+        for vmids in parts.into_values() {
+            let mut part = rule.clone();
+            part.matches.vmids = Some(vmids);
+            split.push(part);
+        }
+    }
+    split
+}
+
+/// The place of the first rule that lists `vmid`, and whose other properties are those of `like`.
+fn first_listing(rules: &[GuestRule], vmid: Vmid, like: &Match) -> Option<usize> {
+    let without_vmids = |matches: &Match| Match { vmids: None, ..matches.clone() };
+    rules.iter().position(|rule| {
+        rule.matches.vmids.as_ref().is_some_and(|vmids| vmids.contains(&vmid))
+            && without_vmids(&rule.matches) == without_vmids(like)
+    })
+}
+
+/// Whether two rules that can match the same guest change their order. `places` has the new place
+/// of each rule, in the old order.
+fn swaps_overlapping_rules(places: &[(usize, &Match)]) -> bool {
+    let may_overlap = |one: &Match, other: &Match| match (&one.vmids, &other.vmids) {
+        (Some(one), Some(other)) => !one.is_disjoint(other),
+        _ => true,
+    };
+    places.iter().enumerate().any(|(index, &(place, one))| {
+        let earlier = &places[..index];
+        earlier.iter().any(|&(other_place, other)| other_place > place && may_overlap(one, other))
+    })
 }
 
 /// `guests with tag gpu`
