@@ -31,7 +31,7 @@ use providers::SendError;
 pub use providers::{Mail, MailTls, Provider, send_test};
 use receipts::Receipts;
 use serde::{Deserialize, Serialize};
-use spot_planner::status::{LocalClock, Published, Status, escaped};
+use spot_planner::status::{GuestNames, LocalClock, Published, Status, escaped};
 use spot_service::TaskFaults;
 pub use spot_service::alerts::{Alert, AlertKind, AlertTopic, KINDS, SEVERITIES, Severity};
 use spot_service::outbox::SentProblems;
@@ -313,20 +313,26 @@ async fn back_off(
 }
 
 /// The notices to send after this turn.
-fn due_notices(outbox: &mut Outbox, status: &Status) -> Vec<Notice> {
+pub fn due_notices(outbox: &mut Outbox, status: &Status) -> Vec<Notice> {
     let cluster = status.cluster.as_deref().unwrap_or("cluster");
     let local = LocalClock { now: status.at, zone: outbox.zone().clone() };
     let contents = outbox.contents(status);
     let mut notices = Vec::new();
     for content in &contents {
+        let notice = notice(cluster, &local, &status.guest_names(), content);
         let offers = content.alerts.iter().filter_map(|alert| ExtraHourOffer::of(alert, status));
-        notices.push(Notice { offers: offers.collect(), ..notice(cluster, &local, content) });
+        notices.push(Notice { offers: offers.collect(), ..notice });
     }
     notices
 }
 
 /// Formats a notice.
-fn notice(cluster: &str, local: &LocalClock, content: &NoticeContent) -> Notice {
+fn notice(
+    cluster: &str,
+    local: &LocalClock,
+    names: &GuestNames,
+    content: &NoticeContent,
+) -> Notice {
     let first = content.sentences.first().map_or("", |(sentence, _)| sentence.as_str());
     let more = match content.sentences.len() {
         0 | 1 => String::new(),
@@ -335,15 +341,18 @@ fn notice(cluster: &str, local: &LocalClock, content: &NoticeContent) -> Notice 
     let over = if content.over { "over: " } else { "" };
     let title = format!("{cluster}: {over}{first}{more}");
     let line = |(sentence, remedy): &(String, String)| {
-        if remedy.is_empty() || content.over {
+        // The text may be read without the title, and must not look like a new alarm.
+        if content.over {
+            format!("This is over: {sentence}")
+        } else if remedy.is_empty() {
             sentence.clone()
         } else {
             format!("{sentence}\n→ {remedy}")
         }
     };
     let lines: Vec<String> = content.sentences.iter().map(line).collect();
-    // Times are shown in the reader's time zone.
-    let localised = |text: &str| escaped(&local.localised(text));
+    // Times are shown in the reader's time zone, and guests by their names.
+    let localised = |text: &str| escaped(&local.with_names(&text.into(), names));
     Notice {
         cluster: escaped(cluster),
         at: local.now,

@@ -16,15 +16,16 @@ use std::time::Duration;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::{Here, HostName};
-use spot_planner::status::{EntryView, LocalClock, Published};
+use spot_planner::status::{EntryView, Published};
 use spot_policy::text::{PolicyFile, render};
 use spot_remote::control::{
     ClientMessage, CommandTracker, ControlServer, ServerEnvelope, ServerMessage, VERSION,
     parse_request,
 };
+use spot_remote::notify::{Notice, due_notices};
 use spot_service::alerts::Severity;
 use spot_service::journal::{Journal, JournalStore};
-use spot_service::outbox::{NoticeContent, Outbox};
+use spot_service::outbox::Outbox;
 use spot_service::{Command, CommandReply, entry_view};
 use spot_story::play::{self, CompletedTurn, Hooks, ScenarioEvent, Simulation};
 use spot_story::{BundledHome, STRIDE, Story, block_on_local};
@@ -56,7 +57,7 @@ pub struct Scene {
     begins: Timestamp,
     outbox: Outbox,
     /// The notifications that [`Scene::notifications`] has not returned yet.
-    sent: Vec<(Timestamp, NoticeContent)>,
+    sent: Vec<Notice>,
     listener: UnixListener,
     transcript: String,
     directory: TempDir,
@@ -164,18 +165,10 @@ impl Scene {
 
     /// Writes the notifications that were sent since the last call.
     pub fn notifications(&mut self) {
-        let names = self.last.published.status.guest_names();
-        for (at, content) in std::mem::take(&mut self.sent) {
-            let clock = LocalClock { now: at, zone: zone() };
-            let severity = if content.over { "over" } else { content.severity.word() };
-            let mut text = format!("Notification at {} ({severity})", clock.when(at));
-            for (sentence, remedy) in &content.sentences {
-                text += &format!("\n  {}", clock.with_names(&sentence.as_str().into(), &names));
-                if !remedy.is_empty() {
-                    text += &format!("\n  → {}", clock.with_names(&remedy.as_str().into(), &names));
-                }
-            }
-            self.write(&text);
+        for notice in std::mem::take(&mut self.sent) {
+            let at = notice.at.to_zoned(zone()).strftime("%H:%M");
+            let (severity, text) = (notice.severity.word(), notice.text.replace('\n', "\n  "));
+            self.write(&format!("Notification at {at} ({severity})\n  {text}"));
         }
     }
 
@@ -193,7 +186,7 @@ impl Scene {
         self.steps.send(step).expect("the story has not ended");
         self.last = self.turns.recv().expect("the story has not ended");
         let status = &self.last.published.status;
-        self.sent.extend(self.outbox.contents(status).into_iter().map(|sent| (status.at, sent)));
+        self.sent.extend(due_notices(&mut self.outbox, status));
     }
 
     /// Responds to the program, one connection after the other, until it has exited.
