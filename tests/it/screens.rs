@@ -67,6 +67,22 @@ fn the_first_start() {
 }
 
 #[test]
+fn an_untested_host_that_was_sent_off_turns_off_after_a_later_request() {
+    let untested = STOCK.replace("proven: true", "proven: false");
+    let rest = "hosts: [{ name: host3, state: on }]\nbegins: Mon 19:00\nends: Mon 20:00";
+    let mut scene = Scene::start(&format!("{untested}\n{rest}"));
+    scene.at("Mon 19:01", "the safety check still watches corosync.conf");
+    scene.spot("down host3 --yes --no-wait");
+    scene.spot("why host3");
+    scene.at("Mon 19:02", "anna needs it after all");
+    scene.spot("up host3 --for 20m --no-wait");
+    scene.spot("why host3");
+    scene.at("Mon 19:30", "her lease has ended");
+    scene.spot("why host3");
+    scene.matches("down-then-up");
+}
+
+#[test]
 fn a_host_stays_on_for_its_vote() {
     let mut scene = Scene::start(&format!("{STOCK}\nbegins: Mon 12:30\nends: Mon 22:00"));
     scene.at("Mon 17:00", "host3 is off, so the cluster needs the vote of host2");

@@ -30,6 +30,8 @@ use crate::terminal::{Exit, hints, output};
 /// How long a command waits for a service that was stopped, and how often it looks.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(120);
 const RESTART_POLL: Duration = Duration::from_millis(250);
+/// Before a longer wait than this, the user is told that the command need not be watched.
+const LONG_WAIT: Duration = Duration::from_mins(2);
 /// How often a test wake asks whether the host has reported the Wake-on-LAN setting of its network
 /// card. That report takes 6 to 11 s.
 const CARD_POLL: Duration = Duration::from_secs(1);
@@ -443,6 +445,7 @@ pub async fn print_progress(
     printer: &mut ProgressPrinter,
 ) -> anyhow::Result<Exit> {
     let mut feed = subscribe(service).await?.context(phrase!(COMMANDS, "stopped/long"))?;
+    let mut may_offer_to_leave = printer.offers_undo;
     loop {
         match feed.next().await {
             Ok(Some(FeedEvent::Entry(entry))) => printer.entry(&entry)?,
@@ -452,6 +455,12 @@ pub async fn print_progress(
                         printer.print_undo_hint();
                     }
                     return Ok(exit);
+                }
+                let soon = Some(status.at + LONG_WAIT);
+                if may_offer_to_leave && printer.commands().any(|command| command.until > soon) {
+                    may_offer_to_leave = false;
+                    printer.clear();
+                    output::remark("You need not wait: after Ctrl-C, the service carries on.");
                 }
             }
             // The service was stopped, or restarted for an update.

@@ -80,7 +80,10 @@ fn next_switch(
         let because = cause.unwrap_or(first).sentence.clone();
         return Some(NextSwitch::On { at: first.from, certain: !first.open, because });
     }
-    if !is_up {
+    // The end of a later window says nothing about a power-off that only waits for a block.
+    let is_blocked =
+        hours.periods.first().is_some_and(|first| first.open && first.kind == OnKind::Blocked);
+    if !is_up || is_blocked {
         return None;
     }
     if off_at < end && hours.next_change(now).is_some() {
@@ -112,6 +115,21 @@ mod tests {
 
     fn at(hour: u64) -> Timestamp {
         Timestamp::UNIX_EPOCH + Duration::from_hours(hour)
+    }
+
+    #[test]
+    fn a_blocked_power_off_is_not_dated_by_the_window_that_follows() {
+        let period = |from, until, kind, open| WeekPeriod {
+            from: at(from),
+            until: at(until),
+            kind,
+            sentence: String::new(),
+            open,
+        };
+        let periods =
+            vec![period(0, 2, OnKind::Blocked, true), period(2, 6, OnKind::Schedule, false)];
+        let hours = HostHours { host: "host2".into(), periods };
+        assert_eq!(next_switch(&StateCode::On, &hours, at(0), at(9)), None);
     }
 
     #[test]

@@ -294,8 +294,10 @@ impl CommandContext<'_> {
             return None;
         }
         let until = until_phrase(pause.until);
-        let sentence =
-            format!("after that {name} stays off{until}, because its schedule is still paused");
+        let sentence = format!(
+            "after that {name} stays off{until}, because the earlier request to turn it off still \
+             applies"
+        );
         Some(sentence.into())
     }
 }

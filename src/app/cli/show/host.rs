@@ -102,11 +102,14 @@ fn reasons(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
     let host = &why.host;
     let mut lines = Vec::new();
     let opens = why.next_window.as_ref().map(|window| window.opens);
-    let own = host.reasons.iter().map(|shown| match (shown.until, opens) {
-        (Some(end), Some(opens)) if is_instruction(shown) && is_boot_before(end, opens) => {
-            reason(console, host, &ReasonView { until: Some(opens), ..shown.clone() })
-        }
-        _ => reason(console, host, shown),
+    let own = host.reasons.iter().map(|shown| {
+        let words = match (shown.until, opens) {
+            (Some(end), Some(opens)) if is_instruction(shown) && is_boot_before(end, opens) => {
+                reason(console, host, &ReasonView { until: Some(opens), ..shown.clone() })
+            }
+            _ => reason(console, host, shown),
+        };
+        if is_overruled(host, shown) { format!("after that it stays off: {words}") } else { words }
     });
     match obstacle(console, host, problems) {
         // A reason to be off does not explain why a host is on, so it is introduced.
@@ -153,7 +156,9 @@ fn facts(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
     let is_about_waking =
         |block: &BlockView| matches!(block.code, BlockCode::Unproven | BlockCode::WakeFailing);
     let is_said_elsewhere = host.holds.iter().any(is_about_waking) || will_stay_on_untested(host);
-    if host.may_sleep() && !host.proven && !is_said_elsewhere {
+    let is_sent_off = host.state == StateCode::On
+        && host.reasons.iter().any(|reason| reason.code == ReasonCode::LeaseRest);
+    if host.may_sleep() && !host.proven && !is_said_elsewhere && !is_sent_off {
         lines.push(adapt_commands(&format!(
             "Waking it has not been tested, so spot will not power it off by itself. To test it, \
              run `spot test-wake {}`.",
@@ -283,7 +288,11 @@ pub(super) fn why_briefly(
         };
     }
     let mut parts = Vec::from_iter(main);
-    let instructions = host.reasons.iter().skip(1).filter(|other| is_instruction(other));
+    let instructions = host
+        .reasons
+        .iter()
+        .skip(1)
+        .filter(|other| is_instruction(other) && !is_overruled(host, other));
     parts.extend(instructions.map(brief));
     if host.testing_wake && first.is_none_or(|reason| reason.code != ReasonCode::Proving) {
         parts.push("its test wake is in progress".to_owned());
@@ -334,7 +343,15 @@ fn is_instruction(reason: &ReasonView) -> bool {
 
 /// The instructions for a host that last until a person ends them.
 pub(super) fn open_instructions(host: &HostView) -> impl Iterator<Item = &ReasonView> {
-    host.reasons.iter().filter(|reason| is_instruction(reason) && reason.until.is_none())
+    let open =
+        host.reasons.iter().filter(|reason| is_instruction(reason) && reason.until.is_none());
+    open.filter(|reason| !is_overruled(host, reason))
+}
+
+/// Whether `reason` is a `spot down` that has no effect while a lease keeps the host on.
+fn is_overruled(host: &HostView, reason: &ReasonView) -> bool {
+    reason.code == ReasonCode::LeaseRest
+        && host.reasons.iter().any(|other| other.code == ReasonCode::LeaseAwake)
 }
 
 /// Whether a pause has this `end` only so that its host can boot before it must be `on`.

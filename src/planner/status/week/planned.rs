@@ -8,7 +8,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use spot_messages::{BlockCode, phrase};
+use spot_messages::{BlockCode, ReasonCode, phrase};
 use spot_model::{BackupRun, HostName, Tier};
 use spot_policy::calendar::Opening;
 use spot_policy::{Policy, Rule, stretches};
@@ -136,6 +136,10 @@ impl<'p> Outlook<'p> {
             outlook.stays.extend(upkeep.map(|window| {
                 ForeseenStay::open(window.opens, OnKind::Schedule, window.policy.clone())
             }));
+            // A host that a person has sent off goes off even if its next wake is in doubt.
+            if is_sent_off(host) {
+                outlook.obstacle.take_if(|(kind, _)| *kind == OnKind::Blocked);
+            }
             outlook.stays.extend(blocked_sleep(host, status.at));
             outlook.stays.extend(blocked_power_offs(host, status));
         }
@@ -473,6 +477,14 @@ fn blocked_power_offs(host: &HostView, status: &Status) -> Option<ForeseenStay> 
         lead: Some(Duration::ZERO),
         ..stay
     })
+}
+
+/// Whether a `spot down` will still apply when the host's reasons to be on have ended.
+fn is_sent_off(host: &HostView) -> bool {
+    let (downs, others): (Vec<_>, Vec<_>) =
+        host.reasons.iter().partition(|reason| reason.code == ReasonCode::LeaseRest);
+    let last_end = others.iter().filter_map(|reason| reason.until).max();
+    downs.iter().any(|down| down.until.is_none() || down.until > last_end)
 }
 
 /// A host that should be off stays on for as long as something blocks its sleep.
