@@ -573,7 +573,7 @@ fn turning_off_takes_a_date_and_warns_of_a_needed_vote() {
         browser.until("document.body.innerText.includes('2 of 3 votes')").await;
         browser.goto(&home.url("/ask/down/host2?hours=4")).await;
         browser.loads("Turn off when possible").await;
-        browser.until("document.getElementById('stays-on').innerText.includes('vote')").await;
+        browser.until("document.getElementById('stays-on').innerText.includes('quorum')").await;
         browser.script("document.getElementById('until').value = '2026-12-07'").await;
         // The first press only shows what happens until then.
         browser.click("button.primary").await;
