@@ -155,6 +155,20 @@ impl HostHours {
     /// What is proposed for a host of which nothing is known.
     pub const AT_NIGHT: HostHours =
         HostHours::Off { days: Weekdays::ALL, from: time(1, 0, 0, 0), until: time(7, 0, 0, 0) };
+
+    /// Reads hours after the word `off`, which may be left out, or daily hours after `on`.
+    pub fn read_off_or_on(text: &str) -> Result<HostHours, String> {
+        let lowercase = text.trim().to_lowercase();
+        let Some(on) = lowercase.strip_prefix("on ").filter(|rest| *rest != "demand") else {
+            return lowercase.trim_start_matches("off ").parse();
+        };
+        match on.parse::<HostHours>()? {
+            HostHours::Off { days, from, until } if days == Weekdays::ALL => {
+                Ok(HostHours::Off { days, from: until, until: from })
+            }
+            _ => Err("`on` takes daily hours such as 17:00-23:00; for weekdays use `off`".into()),
+        }
+    }
 }
 
 impl fmt::Display for HostHours {
@@ -251,6 +265,10 @@ mod tests {
         for (text, hours) in [("always", "always"), ("On demand", "always"), ("never", "never")] {
             assert_eq!(text.parse::<HostHours>().unwrap().to_string(), hours, "{text}");
         }
+        for text in ["on 17:00-23:00", "off 23-17", "23:00-17:00"] {
+            assert_eq!(HostHours::read_off_or_on(text).unwrap().to_string(), "23:00-17:00");
+        }
+        assert!(HostHours::read_off_or_on("on Mon-Fri 17:00-23:00").is_err());
         for invalid in ["", "night", "7:00", "7-7", "25-3", "1-2-3", "Mon-Fry 1-7"] {
             assert!(invalid.parse::<HostHours>().is_err(), "{invalid}");
         }

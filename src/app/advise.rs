@@ -322,6 +322,10 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
                 show(drawing::written(&console, file, &saved, &occasion))?;
                 part.written = Some(file.clone());
                 part.kept = saved.backup;
+                if occasion.config_file.is_none() {
+                    let sentence = "If you keep your policy in git, commit and push this file.";
+                    next_steps.push(NextStep { sentence: sentence.into(), commands: Vec::new() });
+                }
                 next_steps.extend(saved.left_to_do);
             }
             _ if review.advice.votes.may_sleep.is_empty() => {}

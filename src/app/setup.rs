@@ -104,6 +104,10 @@ pub struct SetupArgs {
     pub units_folder: Option<PathBuf>,
 }
 
+/// The setup cannot save a policy that comes from git.
+const ADVICE_IN_GIT: &str = "Your policy comes from git. To change it, run this in your clone, and \
+    then commit and push:\n    spot advise --write policies/home.yaml";
+
 /// The setup ends here without an error: the owner has said no, or must do something first.
 #[derive(Debug, thiserror::Error)]
 #[error("the setup is not finished")]
@@ -281,6 +285,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         if self.args.accept == Some(false) {
             return Err(Unfinished.into());
         }
+        anyhow::ensure!(!is_in_git(&self.config()?), "{ADVICE_IN_GIT}");
         let accepts = self.yes || self.args.accept == Some(true);
         if !accepts && !self.ask.is_interactive() {
             self.ask.missing("--accept yes");
@@ -434,9 +439,12 @@ fn saving_or_excuse(saving: anyhow::Result<Vec<String>>) -> Vec<String> {
     saving.unwrap_or_else(|why| vec![format!("The saving could not be estimated: {why:#}")])
 }
 
-fn has_policy(config: &Config) -> bool {
+fn is_in_git(config: &Config) -> bool {
     matches!(config.policies, PolicyOrigin::Branch(_))
-        || !config.policies.in_force(&config.state).names().is_empty()
+}
+
+fn has_policy(config: &Config) -> bool {
+    is_in_git(config) || !config.policies.in_force(&config.state).names().is_empty()
 }
 
 /// Whether the policy is the guess of `spot init`, which the owner has not activated.

@@ -333,7 +333,7 @@ fn a_person_answers_at_a_terminal() {
         ("Where does it receive magic packets", &home.cluster.wake_address()),
         ("what that would save? [y/N]", "y"),
         ("Enter saves this as", "1"),
-        ("When should host2 be off? … arrow keys", ""),
+        ("Which hours should host2 have? … arrow keys", ""),
         ("Enter saves this as", "3"),
         ("What does a kWh cost", "0.25 CHF"),
         ("How many watts does host2 draw", "many"),

@@ -43,9 +43,9 @@ fn a_person_gets_from_nothing_to_an_active_service_in_the_demo() {
     reply(&["runs as a dry run"], "");
     reply(&["Step 2 of 5", "Enter saves this as"], "99");
     reply(&["type a number from 1 to", "Enter saves this as"], "1");
-    reply(&["When should host2 be off?", "arrow keys"], "hours");
-    reply(&["When is host2 off?"], "at night");
-    reply(&["names no hours", "When is host2 off?"], "history");
+    reply(&["Which hours should host2 have?", "arrow keys"], "hours");
+    reply(&["When is host2 off or on?"], "at night");
+    reply(&["names no hours", "When is host2 off or on?"], "history");
     reply(&["WHAT WILL HAPPEN", "Enter saves this as"], "4");
     reply(&["games (301) on host3", "arrow keys"], "junk");
     reply(&["Answer with a number from 1 to 2"], "keep");

@@ -143,23 +143,24 @@ impl Interview<'_> {
         };
         let mut choices = Vec::new();
         if needs.is_none_or(|needs| needs.enough_history) {
-            choices.push((HostHours::History, "History: outside its usual hours of use".into()));
+            choices.push((HostHours::History, "History: on in its usual hours of use".into()));
         }
         choices.push((typed, "Hours that you type".to_owned()));
-        choices.push((HostHours::OnDemand, format!("Always: it is on demand (`spot up {host}`)")));
-        choices.push((HostHours::AlwaysOn, "Never: it is always on".to_owned()));
+        choices.push((HostHours::OnDemand, format!("On demand: off until `spot up {host}`")));
+        choices.push((HostHours::AlwaysOn, "Always on".to_owned()));
         if current == HostHours::Unchanged || self.home.has_windows(host) {
             choices.push((HostHours::Unchanged, "Unchanged: as in your present policy".to_owned()));
         }
         let (hours, items): (Vec<_>, Vec<_>) = choices.into_iter().unzip();
         let proposal = hours.iter().position(|hours| *hours == current).unwrap_or_default();
         let mut chosen =
-            hours[self.ask.menu(&format!("When should {host} be off?"), &items, proposal)?];
+            hours[self.ask.menu(&format!("Which hours should {host} have?"), &items, proposal)?];
         if chosen == typed {
             let text = format!(
-                "When is {host} off? Type hours such as 01:00-07:00 or Mon-Fri 18:00-08:00"
+                "When is {host} off or on? Type for example `off 01:00-07:00`, `off Mon-Fri \
+                 18:00-08:00` or `on 17:00-23:00`"
             );
-            chosen = self.text(&text, &typed.to_string(), str::parse)?;
+            chosen = self.text(&text, &format!("off {typed}"), HostHours::read_off_or_on)?;
         }
         if chosen == HostHours::AlwaysOn {
             // Nothing is left to choose for its guests.

@@ -33,7 +33,8 @@ pub fn usual_file(origin: &PolicyOrigin, revision: &PolicyRevision) -> anyhow::R
     let (why, remedy) = match (origin, revision.files.as_slice()) {
         (PolicyOrigin::Branch(_), _) => (
             "the policies come from git, so --write needs a file name".to_owned(),
-            "give one in your clone, such as `--write home.yaml`, and commit it".to_owned(),
+            "give one in your clone, such as `--write policies/home.yaml`, and commit it"
+                .to_owned(),
         ),
         (PolicyOrigin::Folder(_), [only]) => return Ok(only.name.clone().into()),
         (PolicyOrigin::Folder(path), []) => {
