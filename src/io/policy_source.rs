@@ -367,7 +367,7 @@ fn none_there(folder: &str) -> Diagnostic {
     Diagnostic::of_file(
         folder,
         "there is no policy file in this directory",
-        "write one, such as homelab.yaml; its name ends in .yaml or .yml",
+        "finish `spot setup`, or write one whose name ends in .yaml or .yml",
     )
 }
 
