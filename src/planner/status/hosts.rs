@@ -185,12 +185,19 @@ impl HostView {
     /// What would end its reasons. One command may end several of them.
     pub fn remedies(&self) -> Vec<Text> {
         let mut remedies = Vec::new();
-        for ReasonView { remedy, .. } in self.deciding_reasons() {
+        let in_effect = self.deciding_reasons().filter(|reason| !self.is_overruled(reason));
+        for ReasonView { remedy, .. } in in_effect {
             if !remedy.is_empty() && !remedies.contains(remedy) {
                 remedies.push(remedy.clone());
             }
         }
         remedies
+    }
+
+    /// Whether `reason` is a `spot down` that has no effect while a lease keeps the host on.
+    pub fn is_overruled(&self, reason: &ReasonView) -> bool {
+        reason.code == ReasonCode::LeaseRest
+            && self.reasons.iter().any(|other| other.code == ReasonCode::LeaseAwake)
     }
 
     /// For a frozen host only the freeze counts, because the end of another reason changes nothing.

@@ -109,7 +109,7 @@ fn reasons(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
             }
             _ => reason(console, host, shown),
         };
-        if is_overruled(host, shown) { format!("after that it stays off: {words}") } else { words }
+        if host.is_overruled(shown) { format!("after that it stays off: {words}") } else { words }
     });
     match obstacle(console, host, problems) {
         // A reason to be off does not explain why a host is on, so it is introduced.
@@ -292,7 +292,7 @@ pub(super) fn why_briefly(
         .reasons
         .iter()
         .skip(1)
-        .filter(|other| is_instruction(other) && !is_overruled(host, other));
+        .filter(|other| is_instruction(other) && !host.is_overruled(other));
     parts.extend(instructions.map(brief));
     if host.testing_wake && first.is_none_or(|reason| reason.code != ReasonCode::Proving) {
         parts.push("its test wake is in progress".to_owned());
@@ -345,13 +345,7 @@ fn is_instruction(reason: &ReasonView) -> bool {
 pub(super) fn open_instructions(host: &HostView) -> impl Iterator<Item = &ReasonView> {
     let open =
         host.reasons.iter().filter(|reason| is_instruction(reason) && reason.until.is_none());
-    open.filter(|reason| !is_overruled(host, reason))
-}
-
-/// Whether `reason` is a `spot down` that has no effect while a lease keeps the host on.
-fn is_overruled(host: &HostView, reason: &ReasonView) -> bool {
-    reason.code == ReasonCode::LeaseRest
-        && host.reasons.iter().any(|other| other.code == ReasonCode::LeaseAwake)
+    open.filter(|reason| !host.is_overruled(reason))
 }
 
 /// Whether a pause has this `end` only so that its host can boot before it must be `on`.
