@@ -3,7 +3,7 @@
 
 use jiff::Timestamp;
 use spot_messages::about;
-use spot_model::{GuestFacts, GuestKind, HostName, TaskKind, Tier, Vmid};
+use spot_model::{GuestFacts, GuestKind, HostName, ObservedTask, TaskKind, Tier, Vmid};
 use spot_policy::{OrElse, Otherwise};
 
 use crate::ledger::{AttemptKind, Failure};
@@ -66,10 +66,14 @@ pub fn unlocked(ctx: &PlanContext<'_>, guest: Guest<'_>, lock: Option<&str>) -> 
     locked(guest, lock).temporary()
 }
 
-pub fn is_backup_running(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let mut tasks = ctx.seen.tasks.iter().filter(|task| task.host == *host && task.running());
+pub fn running_tasks<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a ObservedTask> {
     // The task list of a host that is off no longer changes.
-    ctx.seen.is_member(host) && tasks.any(|task| task.kind == TaskKind::Backup)
+    let is_on_member = move |task: &&ObservedTask| ctx.seen.is_member(&task.host);
+    ctx.seen.tasks.iter().filter(|task| task.running()).filter(is_on_member)
+}
+
+pub fn is_backup_running(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    running_tasks(ctx).any(|task| task.kind == TaskKind::Backup && task.host == *host)
 }
 
 pub fn locked(guest: Guest<'_>, lock: &str) -> Blocked {

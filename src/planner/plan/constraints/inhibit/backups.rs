@@ -11,9 +11,8 @@ use spot_model::{
 use spot_policy::{BusyWhen, Inhibitor, Serves};
 
 use super::answers::{FINDING_RENEWED_AFTER, Subject, judge_answer};
-use super::tasks::running_tasks;
 use crate::plan::constraints::rights::shows_pool;
-use crate::plan::constraints::rules::is_backup_running;
+use crate::plan::constraints::rules::{is_backup_running, running_tasks};
 use crate::plan::context::PlanContext;
 use crate::reasons::{Blocker, PlanResult, blocked};
 

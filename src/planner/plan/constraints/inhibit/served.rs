@@ -11,7 +11,8 @@ use super::answers::{
     read_since_hooks,
 };
 use super::backups::{BACKUP_AWAITED_WITHIN, due_backup, next_run};
-use super::tasks::{hosts_with_restore, running_tasks};
+use super::tasks::hosts_with_restore;
+use crate::plan::constraints::rules::running_tasks;
 use crate::plan::context::PlanContext;
 use crate::reasons::storage::MOUNTED;
 use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};

@@ -7,18 +7,13 @@ use spot_model::{Answer, HostName, ObservedTask, Question, TaskKind};
 
 use super::answers::{Subject, judge_answer};
 use crate::plan::constraints::affinity::is_following_partner;
+use crate::plan::constraints::rules::running_tasks;
 use crate::plan::context::PlanContext;
 use crate::reasons::{PlanResult, blocked};
 
 /// How often the tasks of a machine are read, so that it goes off soon after the last one has
 /// ended.
 const MACHINE_TASKS_READ_EVERY: Duration = Duration::from_secs(60);
-
-pub(super) fn running_tasks<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a ObservedTask> {
-    // The task list of a host that is off no longer changes.
-    let is_on_member = move |task: &&ObservedTask| ctx.seen.is_member(&task.host);
-    ctx.seen.tasks.iter().filter(|task| task.running()).filter(is_on_member)
-}
 
 /// The hosts on which a guest is being restored, which may read or write any storage.
 pub fn hosts_with_restore<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a HostName> {
