@@ -13,11 +13,12 @@ use super::keys::{FILE, Form};
 
 /// Words that stand in most files and in many sentences.
 const COMMON_WORDS: &str = "spot pve http https org com net credentials";
+/// The words in the names that `spot setup` and the manual give to credentials. Any other name may
+/// be the secret itself, written in place of its name.
+const CREDENTIAL_WORDS: &str = "deploy key token password page ntfy url smtp mqtt pbs";
 /// A word longer than this counts as quoted even if it is only a part of a word in the file,
 /// because a sentence may shorten a value.
 const LONGEST_CHANCE_MATCH: usize = 7;
-/// A longer run of letters in a credential's name is more likely a generated secret than a word.
-const LONGEST_WORD_OF_NAME: usize = 12;
 
 pub(super) struct Redactor<'a> {
     /// The file without its comments.
@@ -36,8 +37,8 @@ impl<'a> Redactor<'a> {
             };
             values.iter().copied().chain([key.name])
         });
-        let known = known.chain([COMMON_WORDS]).chain(path.to_str());
-        let harmless = known.chain(credential_names(text)).flat_map(words).collect();
+        let known = known.chain([COMMON_WORDS, CREDENTIAL_WORDS]).chain(path.to_str());
+        let harmless = known.flat_map(words).collect();
         let settings = text.lines().map(without_comment).collect::<Vec<_>>().join("\n");
         Redactor { settings, harmless }
     }
@@ -84,19 +85,6 @@ impl<'a> Redactor<'a> {
                 || words(&self.settings).any(|written| written == word)
         })
     }
-}
-
-/// The values of `credential` that consist of lowercase words, such as `deploy-key`. Any other may
-/// be the secret itself, written in place of its name.
-fn credential_names(text: &str) -> impl Iterator<Item = &str> {
-    let settings = text.lines().map(without_comment);
-    let values = settings.flat_map(|line| line.split("credential: ").skip(1));
-    let names = values.filter_map(|value| value.split([',', '}']).next());
-    names.map(|name| name.trim_matches([' ', '"', '\''])).filter(|name| {
-        name.split(['-', '_', '.']).all(|word| {
-            word.len() <= LONGEST_WORD_OF_NAME && word.bytes().all(|b| b.is_ascii_lowercase())
-        })
-    })
 }
 
 /// Whether this is a small number outside quotes, such as a limit (`16`, `30s`) or the highest
@@ -190,7 +178,7 @@ page:
         };
         let named = faults_with("deploy-key");
         assert!(named.contains("there is no credential `deploy-key`"), "{named}");
-        for secret in ["hunter2", "Zq-wXk", "zqwxkzqwxkzqwxk"] {
+        for secret in ["hunter2", "Zq-wXk", "sunshine", "correct-horse-battery-staple"] {
             let faults = faults_with(secret);
             assert!(faults.contains("no credential `…`") && !faults.contains(secret), "{faults}");
         }
