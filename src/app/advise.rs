@@ -26,6 +26,7 @@ pub use options::AdviseAnswers;
 pub use present::PresentPolicy;
 use report::{NextStep, PolicyPart, Report};
 use review::Review;
+pub use saving::change_in_clone;
 use saving::{ConfigAdditions, named_file, usual_file};
 use screen::{AdviceScreen, LineNumbers, ScreenLine};
 use spot_advise::answers::{Answers, HostHours};

@@ -104,10 +104,6 @@ pub struct SetupArgs {
     pub units_folder: Option<PathBuf>,
 }
 
-/// The setup cannot save a policy that comes from git.
-const ADVICE_IN_GIT: &str = "Your policy comes from git. To change it, run this in your clone, and \
-    then commit and push:\n    spot advise --write policies/home.yaml";
-
 /// The setup ends here without an error: the owner has said no, or must do something first.
 #[derive(Debug, thiserror::Error)]
 #[error("the setup is not finished")]
@@ -285,13 +281,14 @@ impl<S: LocalSystem> Setup<'_, S> {
         if self.args.accept == Some(false) {
             return Err(Unfinished.into());
         }
-        anyhow::ensure!(!is_in_git(&self.config()?), "{ADVICE_IN_GIT}");
+        let config = self.config()?;
+        anyhow::ensure!(!is_in_git(&config), advice_in_git(&config));
         let accepts = self.yes || self.args.accept == Some(true);
         if !accepts && !self.ask.is_interactive() {
             self.ask.missing("--accept yes");
             return self.ask.all_answered();
         }
-        match agree(&self.config()?, self.file, &self.args.advice, scope, accepts).await? {
+        match agree(&config, self.file, &self.args.advice, scope, accepts).await? {
             Agreement::Accepted(advice) => {
                 self.set_sleepers(|host| advice.sleepers.contains(host))?;
                 if advice.changed_config {
@@ -441,6 +438,12 @@ fn saving_or_excuse(saving: anyhow::Result<Vec<String>>) -> Vec<String> {
 
 fn is_in_git(config: &Config) -> bool {
     matches!(config.policies, PolicyOrigin::Branch(_))
+}
+
+/// The setup cannot save a policy that comes from git.
+fn advice_in_git(config: &Config) -> String {
+    let how = crate::advise::change_in_clone(&config.policies.in_force(&config.state));
+    format!("Your policy comes from git. To change it, {how}.")
 }
 
 fn has_policy(config: &Config) -> bool {

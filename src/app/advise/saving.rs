@@ -8,6 +8,7 @@ use spot_io::policy_source::{PolicyOrigin, PolicyRevision};
 
 use crate::config::edit;
 use crate::files;
+use crate::terminal::hints;
 
 /// `file`, unless it would stand beside the present policy and define every host twice.
 pub fn named_file(file: &Path, revision: &PolicyRevision) -> anyhow::Result<PathBuf> {
@@ -22,10 +23,19 @@ pub fn named_file(file: &Path, revision: &PolicyRevision) -> anyhow::Result<Path
             file.display(),
             other.name
         );
-        let remedy = "give --write no file name, or one in another directory".to_owned();
-        anyhow::bail!("{why}; {remedy}");
+        anyhow::bail!("{why}; write to that file instead, or to another directory");
     }
     Ok(file.to_owned())
+}
+
+/// How the owner saves an advice if `revision` comes from git, where `spot` never commits.
+pub fn change_in_clone(revision: &PolicyRevision) -> String {
+    let (file, then) = match revision.names()[..] {
+        [only] => (only.to_owned(), "commit and push"),
+        [] => (format!("policies/{}", files::FIRST_POLICY), "commit and push"),
+        _ => ("../proposal.yaml".to_owned(), "replace all policy files by it, commit and push"),
+    };
+    format!("run `spot advise --write {}` in your clone, and then {then}", hints::quoted(&file))
 }
 
 /// The one file of the present policy, or a first one.
@@ -33,8 +43,7 @@ pub fn usual_file(origin: &PolicyOrigin, revision: &PolicyRevision) -> anyhow::R
     let (why, remedy) = match (origin, revision.files.as_slice()) {
         (PolicyOrigin::Branch(_), _) => (
             "the policies come from git, so --write needs a file name".to_owned(),
-            "give one in your clone, such as `--write policies/home.yaml`, and commit it"
-                .to_owned(),
+            change_in_clone(revision),
         ),
         (PolicyOrigin::Folder(_), [only]) => return Ok(only.name.clone().into()),
         (PolicyOrigin::Folder(path), []) => {

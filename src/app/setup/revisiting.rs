@@ -5,7 +5,7 @@ use spot_model::Mode;
 
 use super::arming::{self, ConfigEdit};
 use super::waking::Tested;
-use super::{ADVICE_IN_GIT, LocalSystem, Setup, is_in_git, say};
+use super::{LocalSystem, Setup, advice_in_git, is_in_git, say};
 use crate::advise::AdviceScope;
 use crate::config::{Config, address};
 use crate::terminal::questions::Prompt;
@@ -34,7 +34,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         let change = match choices[chosen] {
             Choice::Nothing => return Ok(()),
             Choice::GoOn => return self.finish().await,
-            Choice::Advice if is_in_git(&config) => return say(ADVICE_IN_GIT),
+            Choice::Advice if is_in_git(&config) => return say(&advice_in_git(&config)),
             Choice::Advice => {
                 self.advise(AdviceScope::OpenChoices).await?;
                 return self.finish().await;

@@ -80,3 +80,20 @@ fn a_push_to_a_repository_on_the_host_takes_effect() {
     let line = service.says("\"Longer evenings\" by Your Name");
     assert!(line.contains("it changes") && line.contains("evenings"), "{line}");
 }
+
+#[test]
+fn the_advice_names_the_policy_file_that_the_repository_has() {
+    let home = Home::at_speed(WORLD, POLICY, 1);
+    shell(&home, &blocks(&home, "Policies in git", "sh").concat());
+    let section = "A repository on the host";
+    shell(&home, &blocks(&home, section, "sh")[0]);
+    shell(&home, "git -C ~/spot-policies mv policies/home.yaml policies/lab.yaml");
+    shell(&home, "cd ~/spot-policies; git commit -m Rename; git push origin HEAD:main");
+    let source = blocks(&home, section, "yaml").concat();
+    home.configure(|config| config.replace("policies: policies\n", &source));
+    let mut service = Running::start(&mut home.command(&["run"]));
+    service.says("\"Rename\" by Your Name");
+
+    let (code, said) = home.run(&["advise", "--yes", "--write"]);
+    assert!(code != 0 && said.contains("--write policies/lab.yaml`"), "{said}");
+}
