@@ -730,11 +730,14 @@ impl Hooks for Recorder {
     }
 }
 
-/// Whether something is in progress, or a pause or a host's reason ends by `until`.
+/// Whether something is in progress, or a pause, a lease or a host's reason ends by `until`.
 fn changes_by(status: &Status, until: Timestamp) -> bool {
     let pauses = status.holds.iter().map(|hold| hold.until);
     let reasons = status.hosts.iter().flat_map(|host| &host.reasons).map(|reason| reason.until);
-    !status.operations.is_empty() || pauses.chain(reasons).flatten().any(|at| at <= until)
+    // A lease that is overruled or cannot be served is not among the reasons.
+    let leases = status.hosts.iter().flat_map(|host| &host.leases).map(|lease| lease.until);
+    let mut ends = pauses.chain(reasons).chain(leases).flatten();
+    !status.operations.is_empty() || ends.any(|at| at <= until)
 }
 
 /// Whether a host has just come so close to the end of a reason that guests now avoid it.
