@@ -89,6 +89,12 @@ pub fn remedy_for_reason(code: &ReasonCode, host: &dyn Display) -> Text {
     }
 }
 
+/// `text` with a capital, for a text that is known not to begin with a name.
+pub fn with_capital(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
+}
+
 /// `host1`, `host1 and host2`, `host1, host2 and host3`.
 pub fn list(names: impl IntoIterator<Item = impl ToString>) -> String {
     let names: Vec<String> = names.into_iter().map(|name| name.to_string()).collect();

@@ -317,9 +317,10 @@ pub fn due_notices(outbox: &mut Outbox, status: &Status) -> Vec<Notice> {
     let cluster = status.cluster.as_deref().unwrap_or("cluster");
     let local = LocalClock { now: status.at, zone: outbox.zone().clone() };
     let contents = outbox.contents(status);
+    let names = status.guest_names();
     let mut notices = Vec::new();
     for content in &contents {
-        let notice = notice(cluster, &local, &status.guest_names(), content);
+        let notice = notice(cluster, &local, &names, content);
         let offers = content.alerts.iter().filter_map(|alert| ExtraHourOffer::of(alert, status));
         notices.push(Notice { offers: offers.collect(), ..notice });
     }

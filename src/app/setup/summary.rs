@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use spot_io::policy_source::PolicyOrigin;
-use spot_messages::list;
+use spot_messages::{list, with_capital};
 use spot_model::Mode;
 use spot_planner::status::{HostView, NextSwitch, StateCode, Status};
 
@@ -37,7 +37,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             });
             let limits = status.holds.iter().filter(|block| block.code.is_limit());
             let lines = sleepers.map(|host| outlook(host, &status));
-            let limits = limits.map(|block| as_sentence(&block.sentence.to_string()));
+            let limits = limits.map(|block| with_capital(&block.sentence.to_string()) + ".");
             for line in lines.chain(limits.take(1)) {
                 say(&format!("  {}", console.localised(&line)))?;
             }
@@ -105,12 +105,6 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
         Ok(())
     }
-}
-
-/// A clause that begins with an ordinary word, as a sentence of its own.
-fn as_sentence(clause: &str) -> String {
-    let mut letters = clause.chars();
-    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).chain(['.']).collect()
 }
 
 /// What follows from an advice, and what it leaves for the owner to do.

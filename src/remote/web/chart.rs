@@ -2,12 +2,12 @@
 
 use jiff::{Timestamp, Zoned};
 use maud::{Markup, html};
+use spot_messages::with_capital;
 use spot_planner::ledger::OnKind;
 use spot_planner::status::BookingView;
 use spot_planner::status::week::WeekPeriod;
 
 use super::page::{PageContext, percent};
-use super::prose::with_capital;
 
 /// The hours of each day that have a mark.
 const MARKED_HOURS: [i8; 3] = [6, 12, 18];

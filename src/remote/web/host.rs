@@ -4,7 +4,7 @@ use axum::extract::{Path, RawQuery, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use maud::{Markup, html};
-use spot_messages::{Text, text};
+use spot_messages::{Text, text, with_capital};
 use spot_model::{HostName, Tier};
 use spot_planner::ledger::Wants;
 use spot_planner::status::week::DAYS;
@@ -17,7 +17,6 @@ use spot_service::HistorySearch;
 use super::buttons::HostAction;
 use super::card::{self, framed, is_hint};
 use super::page::{PageContext, encoded, refusal};
-use super::prose::with_capital;
 use super::{
     Web, another_hour, bookings, history, host_controls, login, problems, under_way, week,
 };

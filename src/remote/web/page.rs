@@ -7,7 +7,7 @@ use axum::response::{Html, IntoResponse, Response};
 use jiff::Timestamp;
 use maud::{DOCTYPE, Markup, html};
 use spot_io::address::Address;
-use spot_messages::{BlockCode, Text, web_user};
+use spot_messages::{BlockCode, Text, web_user, with_capital};
 use spot_model::{HostName, Vmid};
 use spot_planner::status::{
     BlockView, GuestNames, HostView, LocalClock, Problem, Published, Purpose, Status, escaped,
@@ -17,7 +17,7 @@ use spot_service::problems::host_fault;
 
 use super::auth::Session;
 pub(super) use super::buttons::encoded;
-use super::prose::{capitalised, full_stop, user_name, with_capital, with_code};
+use super::prose::{capitalised, full_stop, user_name, with_code};
 use super::{Web, buttons};
 
 /// With more hosts than this, cards are smaller, and blocks are grouped by kind.

@@ -4,7 +4,7 @@
 //! a capital here, unless it is a name.
 
 use maud::{Markup, html};
-use spot_messages::{Span, Text};
+use spot_messages::{Span, Text, with_capital};
 
 /// Programs whose names begin sentences, and look like ordinary words.
 const PROGRAMS: &str = "corosync ethtool git ha-manager journalctl lxc pct pvecm pvesm pveum qm \
@@ -82,12 +82,6 @@ fn length_of_arguments(text: &str, is_host: &dyn Fn(&str) -> bool) -> usize {
         previous = word;
     }
     length
-}
-
-/// `text` with a capital, for a text that is known not to begin with a name.
-pub(super) fn with_capital(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }
 
 /// The full stop that `text` lacks.

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use maud::{Markup, html};
+use spot_messages::with_capital;
 use spot_planner::status::cluster_history::GuestDeparture;
 use spot_planner::status::{
     ClusterHistory, HostView, MigrationProgressView, OperationView, PurposeCode, WakeView, about,
@@ -11,7 +12,6 @@ use spot_planner::status::{
 };
 
 use super::page::{PageContext, counted};
-use super::prose::with_capital;
 
 pub(super) fn row(
     ctx: &PageContext<'_>,

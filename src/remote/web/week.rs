@@ -9,14 +9,13 @@ use axum::http::HeaderMap;
 use axum::response::Response;
 use jiff::{Timestamp, Zoned};
 use maud::{Markup, html};
-use spot_messages::phrase;
+use spot_messages::{phrase, with_capital};
 use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::{CauseTotal, DAYS, HostWeek, Week, WeekPeriod, days, kind_name};
 use spot_planner::status::{BookingView, ClusterHistory, HostView, escaped};
 
 use super::chart::{Chart, code};
 use super::page::{PageContext, encoded, host_path};
-use super::prose::with_capital;
 use super::{Web, bookings, energy, login, windows};
 
 /// Less energy than this would be shown as 0.0 kWh.

@@ -137,7 +137,7 @@ impl<'p> Outlook<'p> {
                 ForeseenStay::open(window.opens, OnKind::Schedule, window.policy.clone())
             }));
             // A host that a person has sent off goes off even if its next wake is in doubt.
-            if is_sent_off(host) {
+            if down_outlasts_reasons(host) {
                 outlook.obstacle.take_if(|(kind, _)| *kind == OnKind::Blocked);
             }
             outlook.stays.extend(blocked_sleep(host, status.at));
@@ -480,7 +480,7 @@ fn blocked_power_offs(host: &HostView, status: &Status) -> Option<ForeseenStay> 
 }
 
 /// Whether a `spot down` will still apply when the host's reasons to be on have ended.
-fn is_sent_off(host: &HostView) -> bool {
+fn down_outlasts_reasons(host: &HostView) -> bool {
     let (downs, others): (Vec<_>, Vec<_>) =
         host.reasons.iter().partition(|reason| reason.code == ReasonCode::LeaseRest);
     let last_end = others.iter().filter_map(|reason| reason.until).max();

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::Deserialize;
+use spot_messages::with_capital;
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{DoorView, HostView};
@@ -12,7 +13,6 @@ use spot_service::{Command, CommandReply, GuestRef};
 use crate::web::buttons::HostAction;
 use crate::web::guests;
 use crate::web::page::{PageContext, host_path};
-use crate::web::prose::with_capital;
 
 impl HostAction {
     fn command(self, ctx: &PageContext<'_>, host: &HostName, given: &ActionForm) -> Command {
