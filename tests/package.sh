@@ -62,7 +62,8 @@ for path in ./usr/bin/spot ./usr/share/man/man1/spot.1.gz ./usr/share/man/man1/s
     ./usr/lib/sysusers.d/spot.conf ./usr/lib/tmpfiles.d/spot.conf ./etc/default/spot; do
     claim "the package has $path" lists " $path\$"
 done
-for path in policies/qdevice/qdevice.yaml policies/local-model policies/homelab.yaml docs/reference/policy.md; do
+for path in policies/qdevice/qdevice.yaml policies/local-model policies/homelab.yaml docs/reference/policy.md \
+    examples/pre-commit examples/policies-workflow.yaml; do
     claim "the package has $path" lists " ./usr/share/doc/spot/$path"
 done
 conffiles() { dpkg-deb --info "$first" conffiles | grep -qx /etc/default/spot; }
