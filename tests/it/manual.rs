@@ -115,9 +115,18 @@ fn the_recipe_for_cron_keeps_the_hours_of_its_crontab() {
             { "from": "Fri 23:10", "until": "Sat 17:30", "off": ["host2"], "stopped": [200] },
         ],
     });
+    assert_story_passes(&serde_yaml::to_string(&story).expect("it is YAML"));
+}
+
+#[test]
+fn the_example_story_passes() {
+    assert_story_passes(&blocks_of("docs/stories.md", "Stories", "yaml").concat());
+}
+
+fn assert_story_passes(story: &str) {
     let folder = tempfile::tempdir().expect("a directory");
-    let file = folder.path().join("cron.yaml");
-    fs::write(&file, serde_yaml::to_string(&story).expect("it is YAML")).expect("written");
+    let file = folder.path().join("story.yaml");
+    fs::write(&file, story).expect("written");
     let (code, said) = run(spot().args(["demo", "--story"]).arg(file));
     assert_eq!(code, 0, "{said}");
 }
