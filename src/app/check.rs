@@ -32,7 +32,7 @@ use crate::terminal::{Exit, output};
 
 #[derive(Debug, clap::Args)]
 pub struct CheckArgs {
-    /// A policy file, a folder of them, or a spot.yaml [default: the policies that spot.yaml
+    /// A policy file, a directory of them, or a spot.yaml [default: the policies that spot.yaml
     /// names, or ./policies]
     #[arg(value_name = "PATH")]
     pub path: Option<PathBuf>,

@@ -73,7 +73,7 @@ pub struct AccessArgs {
     /// skips that test
     #[arg(long, value_name = "check|trust")]
     pub clock: Option<String>,
-    /// The folder of the journal [/var/lib/spot; beside a spot.yaml that is not in /etc/spot]
+    /// The directory of the journal [/var/lib/spot; beside a spot.yaml that is not in /etc/spot]
     #[arg(long, value_name = "DIR")]
     pub state: Option<PathBuf>,
     /// The service's socket [/run/spot/spot.sock; or beside spot.yaml, like the journal]

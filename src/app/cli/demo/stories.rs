@@ -16,14 +16,14 @@ use crate::terminal::Exit;
 use crate::terminal::output::{self, Console, Style, escaped};
 
 pub const HELP: &str = "\
-Play story files instead, and check what each of them expects.
+Run story files instead, and check what each of them expects.
 
 A story is a YAML file: a cluster, a policy, timed events, and the expected results. The real \
-service plays it on a simulated cluster, a day in a fraction of a second. For a single file, spot \
+service runs it on a simulated cluster, a day in a fraction of a second. For a single file, spot \
 shows the whole log. For several files or a directory, it shows only whether each expectation was \
 met. The last line counts the stories: `N passed, N failed`. The exit code is 1 if one failed.
 
-  home: reference               # or stock, pair, equals, or the path of a bundle
+  home: reference               # or stock, single, pair, equals, or the path of a bundle
   policy: { … }                 # as in a policy file
   begins: Mon 07:30
   events:
