@@ -683,10 +683,8 @@ impl Hooks for Recorder {
         let now = turn.at;
         let report = turn.report;
         let mut lasts = lasts;
-        // Energy and hours are counted for ever.
         let entries = report.entries.iter().map(|kept| &kept.entry);
-        let changes = entries
-            .filter(|entry| !matches!(entry, Entry::EnergyCounted { .. } | Entry::OnFor { .. }));
+        let changes = entries.filter(|entry| !only_records_time(entry));
         let changes = changes.map(ToString::to_string);
         let asked = self.posts.borrow()[self.posted.get()..].to_vec();
         let asked: Vec<String> = changes.chain(asked).collect();
@@ -730,14 +728,18 @@ impl Hooks for Recorder {
     }
 }
 
-/// Whether something is in progress, or a pause, a lease or a host's reason ends by `until`.
+/// Energy and hours are counted for ever. The lease of a host that was shut down manually expires
+/// without having been announced.
+fn only_records_time(entry: &Entry) -> bool {
+    matches!(entry, Entry::EnergyCounted { .. } | Entry::OnFor { .. })
+        || matches!(entry, Entry::LeaseEnded { why, .. } if why == "it has expired")
+}
+
+/// Whether something is in progress, or a pause or a host's reason ends by `until`.
 fn changes_by(status: &Status, until: Timestamp) -> bool {
     let pauses = status.holds.iter().map(|hold| hold.until);
     let reasons = status.hosts.iter().flat_map(|host| &host.reasons).map(|reason| reason.until);
-    // A lease that is overruled or cannot be served is not among the reasons.
-    let leases = status.hosts.iter().flat_map(|host| &host.leases).map(|lease| lease.until);
-    let mut ends = pauses.chain(reasons).chain(leases).flatten();
-    !status.operations.is_empty() || ends.any(|at| at <= until)
+    !status.operations.is_empty() || pauses.chain(reasons).flatten().any(|at| at <= until)
 }
 
 /// Whether a host has just come so close to the end of a reason that guests now avoid it.
