@@ -42,7 +42,9 @@ pub(super) fn announce_end(
     }
     let since = announced.notice.unwrap_or(facts.now);
     if facts.now < since + NOTICE_BEFORE_SLEEP {
-        let passed = facts.ledger.voters.passed.get(host);
+        // A vote that was handed over before the host's last boot is not why it was on.
+        let came_up = facts.ledger.host(host).came_up;
+        let passed = facts.ledger.voters.passed.get(host).filter(|at| came_up <= Some(**at));
         let had_vote =
             announced.had_vote || passed.is_some_and(|at| since < *at + NOTICE_BEFORE_SLEEP);
         // Being replaced as a voter is as ordinary as the end of a window, so it gets a reason that
