@@ -40,6 +40,8 @@ pub struct AcceptedAdvice {
     pub saving_a_year: String,
     /// What the owner must still do about the quorum, one sentence each.
     pub left_for_quorum: Vec<String>,
+    /// The owner has chosen more votes or a QDevice, and has yet to change corosync.conf.
+    pub awaits_vote_change: bool,
 }
 
 /// A guest that is off while its host is.
@@ -109,6 +111,7 @@ impl AcceptedAdvice {
             changed_config,
             saving_a_year: review.savings.a_year.to_string(),
             left_for_quorum: quorum_line::left_to_do(answers).into_iter().chain(qnetd).collect(),
+            awaits_vote_change: answers.vote_change.is_some(),
         }
     }
 }

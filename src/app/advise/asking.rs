@@ -58,8 +58,8 @@ impl Interview<'_> {
         }
         if !hosts.is_empty() {
             let text = format!(
-                "PVE has less than a week of history. In which hours may {} be off? Type `always` \
-                 for only on demand",
+                "PVE has less than a week of history. You can change each host's hours on the next \
+                 screen. In which hours may {} be off? Type `always` for only on demand",
                 list(&hosts)
             );
             let hours = self.text(&text, &HostHours::AT_NIGHT.to_string(), str::parse)?;

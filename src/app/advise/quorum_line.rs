@@ -133,13 +133,16 @@ pub fn choose(
     let policy = unchangeable_policy.unwrap_or(&proposed);
     let VoteRemedies { conf, text: file, .. } = &remedies;
     let procedure = Procedure { conf, text: file, policy, address: address.as_deref() };
-    let intro = "spot never changes corosync.conf itself. Finish here first, and then follow \
-                 these steps:";
+    // With the steps that revert the change, little else would remain on a small screen.
+    let mut steps = procedure.steps(change);
+    steps.retain(|step| !step.reverts);
+    let note = "spot never changes corosync.conf itself. Finish here before you begin. Then \
+                `spot quorum --advise` shows these steps again, and how to revert them.";
     show(
         title(console, "Steps")
-            + &text(console, "  ", intro)
+            + &procedure::draw(console, &steps)
             + "\n"
-            + &procedure::draw(console, &procedure.steps(change)),
+            + &text(console, "  ", note),
     )?;
     pause(ask)
 }

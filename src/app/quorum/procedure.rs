@@ -203,16 +203,18 @@ impl Procedure<'_> {
     }
 
     fn finish(&self) -> ProcedureStep {
-        let sentence = "See the new saving, and then let the hosts sleep again.";
+        let sentence = "Run the setup again. It shows the new saving, and tests the wake of each \
+                        host that can now sleep, at the earliest ten minutes after the change.";
         let Some(sleepers) = self.sleepers() else {
             return ProcedureStep::new(sentence, ["spot setup"]);
         };
+        // A test wake ends the lease of its host, so a later `spot release` would fail.
         ProcedureStep::new(
             format!(
-                "{sentence} Hosts that were on when spot first ran stay on for at least four \
-                 hours from then. To turn them off sooner, run `spot down {sleepers}`."
+                "Let the hosts sleep again. {sentence} Hosts that were on when spot first ran \
+                 stay on for at least four hours, unless you run `spot down {sleepers}`."
             ),
-            ["spot setup", &format!("spot release {sleepers}")],
+            [&format!("spot release {sleepers}"), "spot setup"],
         )
     }
 

@@ -169,6 +169,12 @@ impl<S: LocalSystem> Setup<'_, S> {
             say(&format!("  {}", effect.of_guests().unwrap_or_else(no_guests)))?;
             warnings.iter().try_for_each(|warning| say(&format!("  {warning}")))?;
         }
+        if self.advice.as_ref().is_some_and(|advice| advice.awaits_vote_change) {
+            say(
+                "Your change of the votes will start those ten minutes again. To wait only once, \
+                 answer no, and finish the setup. The steps for that change end with the test.",
+            )?;
+        }
         self.consent(
             "--test-wake",
             self.args.test_wake,

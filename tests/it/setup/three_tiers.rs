@@ -44,7 +44,7 @@ const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 #[test]
 #[ignore = "slow; tests/run setup runs it"]
 fn with_more_votes_for_host1() {
-    let steps = [" up --all", "set `quorum_votes` of host1 to 3", "Total votes: 5", "To revert"];
+    let steps = [" up --all", "`quorum_votes` of host1 to 3", "Total votes: 5", " release host2"];
     let changed = STOCK.replace("always_on: true", "always_on: true, votes: 3");
     set_up_and_live_a_week(&["more"], &steps, &changed);
 }
@@ -52,7 +52,7 @@ fn with_more_votes_for_host1() {
 #[test]
 #[ignore = "slow; tests/run setup runs it"]
 fn with_a_qdevice() {
-    let steps = [" up --all", "qdevice setup 192.168.1.5 --force", "`votes: 2`", "To revert"];
+    let steps = [" up --all", "qdevice setup 192.168.1.5 --force", "`votes: 2`", " release host2"];
     let changed = format!("{STOCK}qdevice: {{ algorithm: lms, votes: 2, server: 192.168.1.5 }}\n");
     set_up_and_live_a_week(&["a qdevice", "192.168.1.5"], &steps, &changed);
 }
@@ -95,6 +95,7 @@ fn set_up_and_live_a_week(remedy: &[&str], steps: &[&str], changed: &str) {
     for step in steps {
         rest = rest.split_once(step).unwrap_or_else(|| panic!("{step} is not next: {said}")).1;
     }
+    assert!(rest.contains("To wait only once") && !said.contains("To revert"), "{said}");
     let promised = kwh_after("This saves about ", &said) + kwh_after("save another ", &said);
     let policy = before.text(POLICY_FILE);
     drop(before);
