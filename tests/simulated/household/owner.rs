@@ -175,7 +175,8 @@ pub async fn follow_remedy(house: &House, warning: Warning, random: &mut Rng) ->
     let is_held = || tested.is_some_and(|host| is_held_by_trial(house, host));
     house.until(NEVER, || is_repaired() && !is_held()).await;
     let owner = when_free(house).await?;
-    if is_gone() {
+    // The remedy of `backup_wake` is for work on the host, which is finished by now.
+    if is_gone() || warning.code == "backup_wake" {
         return None;
     }
     // A whole rule is quoted as an item of a list.
