@@ -200,7 +200,8 @@ impl<'f> ConfigReader<'f> {
         let names: Vec<&HostName> =
             apis.iter().map(|(host, _)| *host).chain(machines_config.machines.keys()).collect();
         let mode = get("mode").and_then(|at| self.read.one_of(at, &MODES));
-        let here = get("here").map_or(Some(Here::Unknown), |at| self.here(at, &names));
+        let valid_names = hosts.is_some().then_some(&names[..]);
+        let here = get("here").map_or(Some(Here::Unknown), |at| self.here(at, valid_names));
         let clock_trusted = get("clock").and_then(|at| self.read.one_of(at, &CLOCK_TRUST));
         let state = self.path_or(get("state"), DEFAULT_STATE);
         let socket = self.path_or(get("socket"), DEFAULT_SOCKET);
@@ -352,7 +353,8 @@ impl<'f> ConfigReader<'f> {
         self.fault(at, why)
     }
 
-    fn here(&mut self, at: &Located<'_>, names: &[&HostName]) -> Option<Here> {
+    /// `names` is `None` if the hosts have an error of their own, so that no name can be checked.
+    fn here(&mut self, at: &Located<'_>, names: Option<&[&HostName]>) -> Option<Here> {
         if let Value::Map(_) = at.node.value {
             let entries = self.entries(at, &keys::HERE)?;
             let Some(at) = entries.get("vmid") else {
@@ -365,6 +367,7 @@ impl<'f> ConfigReader<'f> {
         if text.eq_ignore_ascii_case("outside") {
             return Some(Here::Outside);
         }
+        let names = names?;
         if let Some(host) = names.iter().find(|host| host.as_str() == text) {
             return Some(Here::Host((*host).clone()));
         }

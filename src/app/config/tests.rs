@@ -199,6 +199,14 @@ fn policies_from_git_are_recognised() {
 }
 
 #[test]
+fn an_error_in_the_hosts_does_not_make_here_an_error_too() {
+    let hosts = "ca: nowhere\nhosts: { host1: { url: 192.168.1.11 } }\nhere: host1\n";
+    let faults = read(&format!("{hosts}token: {{ id: 'spot@pve!spot', file: token }}\n"));
+    let faults = faults.unwrap_err();
+    assert!(faults.len() == 1 && faults[0].starts_with("spot.yaml:1: "), "{faults:?}");
+}
+
+#[test]
 fn omitted_settings_have_safe_defaults() {
     let config = read(&smallest("")).unwrap();
     assert_eq!(config.mode, Mode::DryRun);
