@@ -97,6 +97,28 @@ fn a_host_stays_on_for_its_vote() {
 }
 
 #[test]
+fn a_host_that_has_booted_since_it_gave_up_its_vote_is_not_on_for_that_vote() {
+    let render = "{ name: render, hosts: [host3], run: [{ from: '13:00', to: '20:00' }] }";
+    let (stock, _) = STOCK.split_once("  policies:").expect("it has policies");
+    let stock = stock.replace("tier: medium,", "tier: medium, min_off: 5m,");
+    let mut scene = Scene::start(&format!(
+        "{stock}  policies:
+    - {render}
+    - {{ name: office, hosts: [host2], run: [{{ from: '13:20', to: '18:00' }}] }}
+begins: Mon 07:30
+events:
+  - {{ at: 'Mon 13:01', down: host2, for: 10m, by: anna }}
+  - {{ at: 'Mon 13:25', policy: {{ policies: [{render}] }} }}
+ends: Mon 15:00"
+    ));
+    scene.at("Mon 13:30", "host2 was woken for a window, which has been removed");
+    let published = scene.published();
+    let host2 = published.status.hosts.iter().find(|host| host.name.as_str() == "host2");
+    let reason = host2.and_then(|host| host.why()).expect("host2 is on");
+    assert_eq!(reason.code.as_str(), "notice");
+}
+
+#[test]
 fn a_blocked_power_off() {
     let mut scene = Scene::start(
         "home: three-tiers\nbegins: Mon 22:00\nends: Tue 02:00
