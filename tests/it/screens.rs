@@ -119,6 +119,22 @@ ends: Mon 15:00"
 }
 
 #[test]
+fn a_window_that_is_pushed_right_after_a_down_is_shown_as_skipped() {
+    let window = "{ name: test, hosts: [host3], run: [{ from: '13:20', to: '14:00' }] }";
+    let events = format!(
+        "events:
+  - {{ at: 'Mon 13:00', down: host3, by: anna }}
+  - {{ at: 'Mon 13:05', policy: {{ policies: [{window}] }} }}"
+    );
+    let mut scene = Scene::start(&format!("{STOCK}\nbegins: Mon 12:30\n{events}\nends: Mon 15:00"));
+    scene.at("Mon 13:10", "anna has turned host3 off, and then given it a window at 13:20");
+    scene.spot("status");
+    scene.at("Mon 14:05", "that window has closed");
+    scene.spot("status");
+    scene.matches("skipped-window");
+}
+
+#[test]
 fn a_blocked_power_off() {
     let mut scene = Scene::start(
         "home: three-tiers\nbegins: Mon 22:00\nends: Tue 02:00

@@ -327,6 +327,7 @@ impl OfflineState {
             ahead: None,
             next_switch: None,
             next_reason: None,
+            skips_window_at: None,
             savings: Savings::default(),
             usage: Usage::default(),
         }

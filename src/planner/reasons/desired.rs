@@ -245,7 +245,8 @@ impl DesiredState {
         // While it is drained, no window wakes it.
         let has_end = pause.by != PausedBy::Shutdown || self.drained.is_none();
         let until = if has_end { pause.until } else { None };
-        ReasonText { until, ..ReasonText::new((code, sentence)) }
+        let since = pause.is_command().then_some(pause.since);
+        ReasonText { since, until, ..ReasonText::new((code, sentence)) }
     }
 }
 

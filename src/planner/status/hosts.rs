@@ -80,6 +80,10 @@ pub struct HostView {
     /// What keeps it on after its main reason has ended; absent if nothing does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_reason: Option<WeekPeriod>,
+    /// The opening of a window that is skipped because it follows a `spot down` too closely; absent
+    /// if there is none, or once it has closed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub skips_window_at: Option<Timestamp>,
     /// What it has saved by being off.
     #[serde(default)]
     pub savings: Savings,
@@ -417,6 +421,7 @@ impl StatusInputs<'_> {
             ahead: self.plan.ahead.get(name).map(|estimate| WakeAheadView::of(name, estimate)),
             next_switch: None,
             next_reason: None,
+            skips_window_at: None,
             savings: Savings::of(&record.off_times, watts.as_ref(), self.price, self.seen.at.civil),
             usage: Usage::of(observed, draw),
         }

@@ -7,9 +7,9 @@ use serde::{Deserialize, Serialize};
 use spot_messages::{ReasonCode, StateCode};
 
 use super::hosts::HostView;
-use super::week::{DAYS, HostHours, Outlook, WeekPeriod};
-use super::{Published, ReasonView, Status};
-use crate::ledger::OnKind;
+use super::week::{DAYS, HostHours, Outlook, WeekPeriod, is_paused};
+use super::{Published, ReasonView, Status, WindowView};
+use crate::ledger::{OnKind, WINDOW_COUNTS_AS_OPEN};
 
 /// What happens to a host next if nobody intervenes. In a dry run it is what would happen.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -34,11 +34,21 @@ impl Published {
         status
     }
 
-    /// Sets `next_switch` and `next_reason` of these hosts.
+    /// Sets `next_switch`, `next_reason` and `skips_window_at` of these hosts.
     pub fn add_forecast(&self, hosts: &mut [HostView]) {
         if let Some(outlook) = Outlook::of(self, DAYS) {
             outlook.add_next_switches(hosts, self.status.at);
         }
+        for host in hosts {
+            host.skips_window_at = self.window_skipped_after_down(host);
+        }
+    }
+
+    fn window_skipped_after_down(&self, host: &HostView) -> Option<Timestamp> {
+        let down = host.reasons.iter().find(|reason| reason.code == ReasonCode::LeaseRest)?.since?;
+        let window = WindowView::next(self.policy.as_deref()?, &host.name, down, &self.backups)?;
+        let is_skipped = window.opens <= down + WINDOW_COUNTS_AS_OPEN && is_paused(&window, self);
+        is_skipped.then_some(window.opens)
     }
 }
 

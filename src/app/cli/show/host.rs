@@ -300,6 +300,8 @@ pub(super) fn why_briefly(
     let is_problem = |block: &&BlockView| block.place(None, problems) == BlockPlace::Problems;
     let next_try = next_try(host.holds.iter().filter(is_problem));
     parts.extend(next_try.map(|at| format!("next try at {}", console.when(at))));
+    let skipped = host.skips_window_at;
+    parts.extend(skipped.map(|at| format!("it skips its window at {}", console.when(at))));
     parts.extend(next_switch(console, host, mode).map(|(_, words)| words));
     parts.join("; ")
 }
@@ -341,11 +343,12 @@ fn is_instruction(reason: &ReasonView) -> bool {
     matches!(reason.code, BookedOff | Emptying | Frozen | LeaseRest | ShutByHand)
 }
 
-/// The instructions for a host that last until a person ends them.
-pub(super) fn open_instructions(host: &HostView) -> impl Iterator<Item = &ReasonView> {
-    let open =
-        host.reasons.iter().filter(|reason| is_instruction(reason) && reason.until.is_none());
-    open.filter(|reason| !host.is_overruled(reason))
+/// The instructions for a host that last until a person ends them, or that make it skip a window
+/// which has just opened or is about to.
+pub(super) fn instructions_to_end(host: &HostView) -> impl Iterator<Item = &ReasonView> {
+    let in_force =
+        host.reasons.iter().filter(|reason| is_instruction(reason) && !host.is_overruled(reason));
+    in_force.filter(|reason| reason.until.is_none() || host.skips_window_at.is_some())
 }
 
 /// Whether a pause has this `end` only so that its host can boot before it must be `on`.

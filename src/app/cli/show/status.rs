@@ -9,7 +9,7 @@ use spot_planner::status::{
 };
 use spot_service::alerts::{refused_policy_sentence, unreached_policy_sentence};
 
-use super::host::{desired_suffix, is_before_boot, open_instructions, state, why_briefly};
+use super::host::{desired_suffix, instructions_to_end, is_before_boot, state, why_briefly};
 use super::sections::{blocks, bookings, in_progress, remedy_line, voters};
 use super::{DRY_RUN, savings, screen, section, styled_paragraph};
 use crate::terminal::hints::adapt_commands;
@@ -207,13 +207,13 @@ fn hosts(console: &Console, status: &Status, problems: &[&Problem]) -> String {
     table(console, &rows)
 }
 
-/// What would end the blocks and the open-ended commands that the table of hosts names.
+/// What would end the blocks and commands that the table of hosts names.
 fn remedies(console: &Console, status: &Status, problems: &[&Problem]) -> String {
     let mut rows = Vec::new();
     for host in &status.hosts {
         let block =
             host.main_block().filter(|block| block.place(Some(host), problems) == BlockPlace::Host);
-        let of_commands = open_instructions(host).map(|reason| &reason.remedy);
+        let of_commands = instructions_to_end(host).map(|reason| &reason.remedy);
         let remedies = block.map(|block| &block.remedy).into_iter().chain(of_commands);
         for remedy in remedies.filter(|remedy| !remedy.is_empty()) {
             rows.push(vec![format!("  {}", escaped(host.name.as_str())), console.text(remedy)]);
