@@ -77,7 +77,7 @@ pub(super) async fn wake_addresses_with_report(
         Some(report) => report,
         None => {
             progress(&format!(
-                "Asking {} for its network cards; that takes up to 11 seconds.",
+                "Asking {} for its network cards; that can take a while.",
                 node.node
             ));
             survey.report(to, &node.node, |node| HostName::from(node)).await

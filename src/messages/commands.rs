@@ -3,7 +3,7 @@
 use super::Row;
 
 pub const ROWS: &[Row] = &[
-    ("reports", "Reading a report from every host; that takes up to 11 seconds.", ""),
+    ("reports", "Reading a report from every host; that can take a while.", ""),
     // How far a command is.
     ("missing", "{host} is lost: it left the cluster without a shutdown", ""),
     ("step/guests", "{host} is on; spot waits for its guests to run there", ""),

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use spot_advise::answers::{Answers, HostHours};
 use spot_advise::savings::Tariff;
-use spot_advise::summary::GuestSummary;
+use spot_advise::summary::{GuestFate, GuestSummary};
 use spot_advise::trial::PlayedHost;
 use spot_advise::{Home, time_zone, votes};
 use spot_messages::{list, phrase};
@@ -257,12 +257,29 @@ fn describe_zone(home: &Home) -> String {
     }
 }
 
+/// An owner who gives a host hours rarely expects all its guests to leave it.
+fn emptied_hosts_remark(review: &Review) -> Option<String> {
+    let is_emptied = |host: &&HostName| {
+        let mut guests =
+            review.summary.guests.iter().filter(|guest| guest.host == **host).peekable();
+        guests.peek().is_some() && guests.all(|guest| guest.fate == GuestFate::MovedOnce)
+    };
+    let hosts = list(sleepers(review).filter(is_emptied));
+    (!hosts.is_empty()).then(|| {
+        format!(
+            "No guest will stay on {hosts}. To keep one there, type its number and choose \
+             `shutdown`."
+        )
+    })
+}
+
 /// What the owner should know before they accept.
 fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers) -> Vec<String> {
     let advice = &review.advice;
     let mut remarks = review.summary.obstacles.clone();
     if numbers == LineNumbers::Shown {
         remarks.retain(|remark| !review.summary.options_for_guests.contains(remark));
+        remarks.extend(emptied_hosts_remark(review));
     }
     if review.lets_a_host_sleep() && !home.was_advised {
         remarks.push(

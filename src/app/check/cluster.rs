@@ -127,7 +127,7 @@ pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<
     questions.extend(guests.take(GUESTS_AT_MOST).map(|(vmid, _)| Question::Guest(*vmid)));
     questions
         .extend(seen.guests.values().any(|guest| guest.ha.is_some()).then_some(Question::HaStatus));
-    output::remark("Asking the cluster about its hosts and guests; that takes up to 11 seconds.");
+    output::remark("Asking the cluster about its hosts and guests; that can take a while.");
     questions.retain(|question| !seen.answers.contains_key(question));
     let mut seen = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
     config.machines.describe(&mut seen);

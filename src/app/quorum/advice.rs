@@ -372,7 +372,10 @@ fn draw(console: &Console, document: &AdviceReport, advice: &Advice) -> String {
     let end = match sections.iter().filter(|(_, view)| view.has_steps()).count() {
         0 => return out,
         1 => "spot never makes this change itself.",
-        _ => "Make only one of these changes, and never combine them. spot makes none itself.",
+        _ => {
+            "These were alternatives, and the first is further up. Make only one of the changes, \
+             and never combine them. spot makes none itself."
+        }
     };
     out + "\n" + &console.paragraph("", "", end)
 }

@@ -203,7 +203,7 @@ impl Procedure<'_> {
     }
 
     fn finish(&self) -> ProcedureStep {
-        let sentence = "Run the setup again. It shows the new saving, and tests the wake of each \
+        let sentence = "The setup shows the new saving, and tests the wake of each \
                         host that can now sleep, at the earliest ten minutes after the change.";
         let Some(sleepers) = self.sleepers() else {
             return ProcedureStep::new(sentence, ["spot setup"]);
