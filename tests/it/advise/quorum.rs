@@ -37,6 +37,17 @@ fn the_screen_leads_from_a_host_on_demand_to_the_steps_for_more_votes() {
 
 #[test]
 #[ignore = "slow; tests/run advise runs it"]
+fn with_enough_votes_the_screen_says_that_all_guests_would_leave_a_host() {
+    let world = WORLD
+        .replace("always_on: true", "always_on: true, votes: 3")
+        .replace("name: desktop,", "name: dns,")
+        .replace(", habits: [{ days: Mon-Fri, from: '09:00', for: 8h }]", "");
+    let (code, out, err) = typed(&Home::without_policy(&world, SPEED), &["q"]);
+    assert!(code == 0 && out.contains("No guest will stay on host2."), "{out}{err}");
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn guest_disks_on_shared_storage_leave_only_the_qdevice() {
     let home = Home::without_policy(&WORLD.replace("'backup,iso'", "'backup,rootdir'"), SPEED);
     let (code, out, err) = typed(&home, &["5", "2", "raspberry", "192.168.1.5", "", ""]);
