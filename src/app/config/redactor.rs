@@ -178,7 +178,9 @@ page:
         };
         let named = faults_with("deploy-key");
         assert!(named.contains("there is no credential `deploy-key`"), "{named}");
-        for secret in ["hunter2", "Zq-wXk", "sunshine", "correct-horse-battery-staple"] {
+        for secret in
+            ["hunter2", "Zq-wXk", "zqwxkzqwxkzqwxk", "sunshine", "correct-horse-battery-staple"]
+        {
             let faults = faults_with(secret);
             assert!(faults.contains("no credential `…`") && !faults.contains(secret), "{faults}");
         }

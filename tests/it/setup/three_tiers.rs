@@ -44,7 +44,8 @@ const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 #[test]
 #[ignore = "slow; tests/run setup runs it"]
 fn with_more_votes_for_host1() {
-    let steps = [" up --all", "`quorum_votes` of host1 to 3", "Total votes: 5", " release host2"];
+    let steps =
+        [" up --all", "set `quorum_votes` of host1 to 3", "Total votes: 5", " release host2"];
     let changed = STOCK.replace("always_on: true", "always_on: true, votes: 3");
     set_up_and_live_a_week(&["more"], &steps, &changed);
 }
