@@ -132,11 +132,15 @@ pub fn counted_backend<C: Clock>(
         .filter(|(name, _)| !config.machines.machines.contains_key(*name))
         .map(|(name, host)| (name.clone(), host.node.clone()))
         .collect();
+    let backend = PveBackend::new(transport, waker(config), clock, config.endpoints(&nodes));
+    Ok((backend.standalone(config.standalone), calls))
+}
+
+/// The sender of wake-up packets.
+pub fn waker(config: &Config) -> NetworkWaker {
     let credentials = config.clone();
     let passwords = move |name: &str| Ok(credentials.credential(name)?.reveal().to_owned());
-    let waker = NetworkWaker::new(config.wake_only.clone(), passwords);
-    let backend = PveBackend::new(transport, waker, clock, config.endpoints(&nodes));
-    Ok((backend.standalone(config.standalone), calls))
+    NetworkWaker::new(config.wake_only.clone(), passwords)
 }
 
 /// The error with its remedy.

@@ -24,6 +24,7 @@ mod policy_zone;
 mod problems;
 mod quorum;
 mod rights;
+mod sender;
 mod signals;
 mod sleepers;
 mod upkeep;
@@ -61,8 +62,8 @@ pub struct DoctorArgs {
     pub look: OutputArgs,
 }
 
-/// The code of the check of a network card.
-const WAKE_CARD_CHECK: &str = "wake_card";
+/// The codes of the checks that the setup shows before the first test wake.
+const WAKE_CHECKS: [&str; 2] = ["wake_card", "wake_network"];
 /// The codes of the warnings that `spot` itself may not come back after a power cut.
 const POWER_CUT_CHECKS: [&str; 2] = ["wait_for_all", "here_without_quorum"];
 /// The remedy for a check that an earlier fault has made impossible.
@@ -128,6 +129,7 @@ struct Examination {
     findings: DoctorFindings,
     /// The hosts that only a packet can wake, and whose card is not set to do so.
     disarmed: Vec<HostName>,
+    unreachable: Vec<HostName>,
 }
 
 impl DoctorFindings {
@@ -248,13 +250,15 @@ pub struct SetupFindings {
     pub power_cut_warnings: String,
     /// The hosts whose card is not set to wake them, and that have no other way.
     pub disarmed: Vec<HostName>,
+    /// The hosts to which no wake-up packet can be sent, and that nothing else can wake.
+    pub unreachable: Vec<HostName>,
 }
 
 pub async fn before_first_sleep(config: &Config) -> anyhow::Result<SetupFindings> {
-    let Examination { findings, disarmed } = examine(config).await?;
+    let Examination { findings, disarmed, unreachable } = examine(config).await?;
     let has_faults = findings.contains(FindingState::Fault);
     let is_shown = |finding: &DoctorFinding| {
-        finding.state == FindingState::Fault || finding.code == WAKE_CARD_CHECK
+        finding.state == FindingState::Fault || WAKE_CHECKS.contains(&finding.code)
     };
     let is_about_power_cuts = |finding: &DoctorFinding| POWER_CUT_CHECKS.contains(&finding.code);
     Ok(SetupFindings {
@@ -262,6 +266,7 @@ pub async fn before_first_sleep(config: &Config) -> anyhow::Result<SetupFindings
         has_faults,
         power_cut_warnings: draw_for_setup(&findings, is_about_power_cuts),
         disarmed,
+        unreachable,
     })
 }
 
@@ -301,6 +306,7 @@ async fn examine(config: &Config) -> anyhow::Result<Examination> {
     here::here(&doctor, &mut findings);
     rights::rights(&doctor, &mut findings).await;
     quorum::quorum(&doctor, &mut findings);
+    let unreachable = sender::sender(&doctor, &mut findings).await?;
     waking::waking(&doctor, &mut findings).await;
     upkeep::upkeep(&doctor, &mut findings).await?;
     machines::machines(&doctor, &mut findings).await?;
@@ -315,7 +321,7 @@ async fn examine(config: &Config) -> anyhow::Result<Examination> {
     jobs::jobs(&doctor, &mut findings).await;
     needs::needs(&doctor, &mut findings);
     moves::moves(&doctor, &mut findings).await?;
-    Ok(Examination { findings, disarmed: waking::disarmed(&doctor) })
+    Ok(Examination { findings, disarmed: waking::disarmed(&doctor), unreachable })
 }
 
 /// One observation of the cluster, shared by all checks.

@@ -11,7 +11,9 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::request::{Request, RequestResult};
 use spot_model::upkeep::CertificateIssuer;
-use spot_model::{ClockState, HostName, Moment, Observation, Question, WolTarget};
+use spot_model::{
+    ClockState, HostName, Moment, Observation, Question, SendErrors, WolTarget, WolTargets,
+};
 
 use crate::{
     Backend, Call, Clock, Reply, SentPackets, Transport, TransportError, Waker, WorkGuard,
@@ -140,6 +142,10 @@ impl Waker for AnyWaker {
         self.0.has_wake_only()
     }
 
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        self.0.check_senders(targets)
+    }
+
     async fn send_wake_packets(&self, targets: &[WolTarget]) -> Result<SentPackets, String> {
         self.0.send_wake_packets(targets).await
     }
@@ -147,6 +153,7 @@ impl Waker for AnyWaker {
 
 trait DynWaker {
     fn has_wake_only(&self) -> bool;
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors;
     fn send_wake_packets<'a>(
         &'a self,
         targets: &'a [WolTarget],
@@ -156,6 +163,10 @@ trait DynWaker {
 impl<T: Waker> DynWaker for T {
     fn has_wake_only(&self) -> bool {
         Waker::has_wake_only(self)
+    }
+
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        Waker::check_senders(self, targets)
     }
 
     fn send_wake_packets<'a>(
@@ -196,6 +207,10 @@ impl Backend for AnyBackend {
         self.0.name_nodes(nodes);
     }
 
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        self.0.check_senders(targets)
+    }
+
     async fn perform(&self, request: &Request) -> RequestResult {
         self.0.perform(request).await
     }
@@ -207,6 +222,7 @@ trait DynBackend {
     fn wait_until(&self, at: Moment) -> BoxFuture<'_, ()>;
     fn observe<'a>(&'a mut self, questions: &'a [Question]) -> BoxFuture<'a, Observation>;
     fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>);
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors;
     fn perform<'a>(&'a self, request: &'a Request) -> BoxFuture<'a, RequestResult>;
 }
 
@@ -229,6 +245,10 @@ impl<T: Backend> DynBackend for T {
 
     fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
         Backend::name_nodes(self, nodes);
+    }
+
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        Backend::check_senders(self, targets)
     }
 
     fn perform<'a>(&'a self, request: &'a Request) -> BoxFuture<'a, RequestResult> {

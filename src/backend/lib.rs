@@ -28,7 +28,7 @@ pub use real_clock::RealClock;
 pub use secret::Secret;
 use spot_model::request::{Request, RequestResult};
 use spot_model::upkeep::CertificateIssuer;
-use spot_model::{HostName, Moment, Observation, Question};
+use spot_model::{HostName, Moment, Observation, Question, SendErrors, WolTargets};
 pub use stopwatch::Stopwatch;
 
 /// A cluster that can be observed and given requests.
@@ -52,6 +52,9 @@ pub trait Backend {
 
     /// Sets the cluster's own node name for each host of the policies.
     fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>);
+
+    /// Finds the hosts for which no wake-up packet could leave this machine. It sends nothing.
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors;
 
     /// Sends one request; after 10 s at most the answer is ambiguous.
     fn perform(&self, request: &Request) -> impl Future<Output = RequestResult>;
@@ -198,6 +201,9 @@ pub trait Waker: Clone + 'static {
     fn has_wake_only(&self) -> bool {
         false
     }
+
+    /// The errors that [`Waker::send_wake_packets`] would return now. It sends nothing.
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors;
 
     /// Sends one packet per target. The error says why none could be sent.
     fn send_wake_packets(

@@ -16,7 +16,9 @@ use std::time::Duration;
 use spot_backend::link::Program;
 use spot_backend::{Backend, Secret};
 use spot_model::request::{Request, RequestResult};
-use spot_model::{Answer, Gap, HostName, Moment, Observation, Question, StampedAnswer};
+use spot_model::{
+    Answer, Gap, HostName, Moment, Observation, Question, SendErrors, StampedAnswer, WolTargets,
+};
 use tokio::task::JoinSet;
 
 use crate::http::{self, Proxy};
@@ -153,6 +155,10 @@ impl<S: Backend> Backend for WithChecks<S> {
 
     fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
         self.backend.name_nodes(nodes);
+    }
+
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        self.backend.check_senders(targets)
     }
 
     async fn perform(&self, request: &Request) -> RequestResult {
@@ -310,6 +316,10 @@ mod tests {
 
         fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
             self.0 = nodes.clone();
+        }
+
+        fn check_senders(&self, _targets: &WolTargets) -> SendErrors {
+            SendErrors::new()
         }
 
         async fn observe(&mut self, _questions: &[Question]) -> Observation {

@@ -14,7 +14,10 @@ use nix::unistd::{AccessFlags, access};
 use spot_backend::Backend;
 use spot_backend::link::Program;
 use spot_model::request::{Request, RequestResult};
-use spot_model::{Answer, Gap, HookRun, HostName, Moment, Observation, Question, StampedAnswer};
+use spot_model::{
+    Answer, Gap, HookRun, HostName, Moment, Observation, Question, SendErrors, StampedAnswer,
+    WolTargets,
+};
 use tokio::task::JoinSet;
 
 use crate::checks::CheckMethod;
@@ -146,6 +149,10 @@ impl<S: Backend> Backend for WithHooks<S> {
 
     fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
         self.backend.name_nodes(nodes);
+    }
+
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        self.backend.check_senders(targets)
     }
 
     async fn perform(&self, request: &Request) -> RequestResult {
@@ -297,6 +304,10 @@ mod tests {
         async fn wait_until(&self, _at: Moment) {}
 
         fn name_nodes(&mut self, _nodes: &BTreeMap<HostName, String>) {}
+
+        fn check_senders(&self, _targets: &WolTargets) -> SendErrors {
+            SendErrors::new()
+        }
 
         async fn observe(&mut self, _questions: &[Question]) -> Observation {
             Observation::blank(self.now())

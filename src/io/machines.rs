@@ -41,7 +41,7 @@ use spot_model::machine::PLUG_OFF_DURATION;
 use spot_model::request::{Request, RequestResult, WakeStep};
 use spot_model::{
     Answer, Gap, HostName, Moment, Observation, ObservedHost, ObservedPower, Question, Readiness,
-    ReportedStatus, StampedAnswer,
+    ReportedStatus, SendErrors, StampedAnswer, WolTargets,
 };
 use tokio::task::JoinSet;
 use ways::Ways;
@@ -366,6 +366,10 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
         let mut nodes = nodes.clone();
         nodes.retain(|host, _| !self.setup.machines.contains_key(host));
         self.backend.name_nodes(&nodes);
+    }
+
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        self.backend.check_senders(targets)
     }
 
     async fn perform(&self, request: &Request) -> RequestResult {

@@ -11,21 +11,23 @@
 //! host with fifty guests has a hundred further interfaces, none of which leads to another host.
 //!
 //! A sent packet does not prove that the host woke; later observations show that.
+//!
+//! The check before a power-off runs the same round, up to the system call that would send.
 
 pub mod listener;
 mod raw;
+mod round;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Display;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::rc::Rc;
 
 use nix::ifaddrs::getifaddrs;
 use nix::net::if_::InterfaceFlags;
-use raw::{EthernetLink, FrameSocket};
+use raw::EthernetLink;
+use round::{Network, Purpose, Round};
 use spot_backend::{SentPackets, Waker};
-use spot_model::{Mac, WolTarget};
-use tokio::net::UdpSocket;
+use spot_model::{Mac, SendErrors, WolTarget, WolTargets};
 
 /// `discard` and `echo`, the ports that the makers of network cards and PVE use.
 const PORTS: [u16; 2] = [9, 7];
@@ -54,6 +56,29 @@ impl NetworkWaker {
         passwords: impl Fn(&str) -> Result<String, String> + 'static,
     ) -> NetworkWaker {
         NetworkWaker { wake_only, passwords: Rc::new(passwords) }
+    }
+
+    fn round(
+        &self,
+        purpose: Purpose,
+        targets: &[WolTarget],
+        network: &Network,
+    ) -> Result<SentPackets, String> {
+        if targets.is_empty() {
+            return Err("no hardware address is known to send packets to".into());
+        }
+
+        let mut round = Round::new(purpose);
+        for target in targets {
+            match self.packet(target) {
+                Ok(packet) if self.has_wake_only() => {
+                    round.by_wake_only(target, &packet, &self.wake_only);
+                }
+                Ok(packet) => round.by_every_interface(target, &packet, network),
+                Err(why) => round.fail(why),
+            }
+        }
+        round.result()
     }
 
     fn packet(&self, target: &WolTarget) -> Result<Vec<u8>, String> {
@@ -103,6 +128,8 @@ struct SourceAddress {
 struct Interfaces {
     sources: Vec<SourceAddress>,
     links: BTreeMap<String, EthernetLink>,
+    /// The interfaces without a carrier. The kernel drops their packets and reports no error.
+    unplugged: BTreeSet<String>,
 }
 
 impl Interfaces {
@@ -117,6 +144,10 @@ impl Interfaces {
                 continue;
             }
             let name = interface.interface_name;
+            if !flags.intersects(InterfaceFlags::IFF_RUNNING | InterfaceFlags::IFF_LOWER_UP) {
+                interfaces.unplugged.insert(name);
+                continue;
+            }
             let link = interface.address.as_ref().and_then(|address| address.as_link_addr());
             if let Some(link) = link.copied().and_then(EthernetLink::new) {
                 interfaces.links.insert(name.clone(), link);
@@ -156,11 +187,6 @@ pub fn interfaces() -> Result<Vec<String>, String> {
     Ok(names.into_iter().collect())
 }
 
-/// Whether an interface exists, even without an address; then only frames can use it.
-pub fn takes_frames(interface: &str) -> bool {
-    Interfaces::list().is_ok_and(|interfaces| interfaces.links.contains_key(interface))
-}
-
 fn directed(address: Ipv4Addr, mask: Ipv4Addr) -> Ipv4Addr {
     Ipv4Addr::from(u32::from(address) | !u32::from(mask))
 }
@@ -180,176 +206,26 @@ impl Waker for NetworkWaker {
         !self.wake_only.is_empty()
     }
 
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        let network = Network::default();
+        targets
+            .iter()
+            .filter_map(|(host, targets)| {
+                let why = self.round(Purpose::Check, targets, &network).err()?;
+                Some((host.clone(), why))
+            })
+            .collect()
+    }
+
     async fn send_wake_packets(&self, targets: &[WolTarget]) -> Result<SentPackets, String> {
-        if targets.is_empty() {
-            return Err("no hardware address is known to send packets to".into());
-        }
-        let mut sent = SendReport::default();
-        if self.wake_only.is_empty() {
-            let interfaces = Interfaces::list()?;
-            let frames = match FrameSocket::open() {
-                Ok(frames) => frames,
-                Err(why) => {
-                    sent.record("a socket for frames", Err(why));
-                    None
-                }
-            };
-            for target in targets {
-                self.by_every_interface(target, &interfaces, frames.as_ref(), &mut sent).await;
-            }
-        } else {
-            for target in targets {
-                self.by_wake_only(target, &mut sent).await;
-            }
-        }
-        sent.result()
+        self.round(Purpose::Send, targets, &Network::default())
     }
-}
-
-/// The result of a round of packets.
-#[derive(Default)]
-struct SendReport {
-    packets: BTreeMap<String, u32>,
-    faults: BTreeSet<String>,
-}
-
-impl SendReport {
-    fn record(&mut self, by: &str, outcome: std::io::Result<usize>) {
-        match outcome {
-            Ok(_) => *self.packets.entry(by.to_owned()).or_default() += 1,
-            Err(why) => {
-                self.faults.insert(format!("{by}: {why}"));
-            }
-        }
-    }
-
-    /// Like [`SendReport::record`], for one packet that is written to the debug log. Its content is
-    /// not, because it may include the SecureOn password.
-    fn record_packet(
-        &mut self,
-        mac: Mac,
-        by: &str,
-        destination: impl Display,
-        outcome: std::io::Result<usize>,
-    ) {
-        match &outcome {
-            Ok(_) => tracing::debug!("wake-up packet for {mac} via {by} to {destination}: sent"),
-            Err(why) => {
-                tracing::debug!("wake-up packet for {mac} via {by} to {destination}: {why}")
-            }
-        }
-        self.record(by, outcome);
-    }
-
-    /// One sent packet counts as success; without any, the error gives the reason.
-    fn result(self) -> Result<SentPackets, String> {
-        let faults: Vec<String> = self.faults.into_iter().collect();
-        if self.packets.is_empty() {
-            return Err(if faults.is_empty() {
-                "no network interface is up and has an IPv4 address; without one, name the \
-                 interface in `wake.interface`"
-                    .into()
-            } else {
-                format!("no packet could be sent ({})", faults.join("; "))
-            });
-        }
-        Ok(SentPackets {
-            count: self.packets.values().sum(),
-            interfaces: self.packets.into_keys().collect(),
-        })
-    }
-}
-
-impl NetworkWaker {
-    async fn by_every_interface(
-        &self,
-        target: &WolTarget,
-        interfaces: &Interfaces,
-        frames: Option<&FrameSocket>,
-        sent: &mut SendReport,
-    ) {
-        let packet = match self.packet(target) {
-            Ok(packet) => packet,
-            Err(why) => {
-                sent.faults.insert(why);
-                return;
-            }
-        };
-        let wanted = |source: &&SourceAddress| {
-            target.interface.as_ref().is_none_or(|wanted| *wanted == source.interface)
-        };
-        let mut has_tried = false;
-        for source in interfaces.sources.iter().filter(wanted) {
-            has_tried = true;
-            let socket = match socket(source).await {
-                Ok(socket) => socket,
-                Err(why) => {
-                    sent.record(&source.interface, Err(why));
-                    continue;
-                }
-            };
-            for destination in destinations(target, source) {
-                let outcome = socket.send_to(&packet, destination).await;
-                sent.record_packet(target.mac, &source.interface, destination, outcome);
-            }
-        }
-        let links = interfaces.links(target);
-        if let Some(frames) = frames {
-            for (name, link) in &links {
-                has_tried = true;
-                for (destination, outcome) in frames.send(link, target.mac, &packet) {
-                    sent.record_packet(target.mac, name, destination, outcome);
-                }
-            }
-        }
-        if !has_tried && let Some(wanted) = &target.interface {
-            sent.faults.insert(if links.is_empty() {
-                format!("the interface {wanted} is not there, or not up")
-            } else {
-                format!(
-                    "the interface {wanted} has no IPv4 address, and frames without one need the \
-                     right CAP_NET_RAW"
-                )
-            });
-        }
-    }
-
-    async fn by_wake_only(&self, target: &WolTarget, sent: &mut SendReport) {
-        let packet = match self.packet(target) {
-            Ok(packet) => packet,
-            Err(why) => {
-                sent.faults.insert(why);
-                return;
-            }
-        };
-        for destination in &self.wake_only {
-            let by = format!("wake_only {destination}");
-            let outcome = send_plain(&packet, *destination).await;
-            sent.record_packet(target.mac, &by, destination, outcome);
-        }
-    }
-}
-
-async fn socket(source: &SourceAddress) -> std::io::Result<UdpSocket> {
-    let socket = UdpSocket::bind((source.address, 0)).await?;
-    socket.set_broadcast(true)?;
-    // Needs a privilege that ordinary users lack; without it, the address bound above decides.
-    let _ = socket.bind_device(Some(source.interface.as_bytes()));
-    Ok(socket)
-}
-
-async fn send_plain(packet: &[u8], destination: SocketAddr) -> std::io::Result<usize> {
-    let any: SocketAddr = match destination {
-        SocketAddr::V4(_) => (Ipv4Addr::UNSPECIFIED, 0).into(),
-        SocketAddr::V6(_) => (std::net::Ipv6Addr::UNSPECIFIED, 0).into(),
-    };
-    let socket = UdpSocket::bind(any).await?;
-    socket.set_broadcast(true)?;
-    socket.send_to(packet, destination).await
 }
 
 #[cfg(test)]
 mod tests {
+    use tokio::net::UdpSocket;
+
     use super::*;
 
     fn target(mac: &str) -> WolTarget {
@@ -431,6 +307,21 @@ mod tests {
         assert_eq!((second, &bytes[102..106]), (106, &[1, 2, 3, 4][..]));
         assert!(elsewhere.try_recv(&mut bytes).is_err());
         assert!(here.try_recv(&mut bytes).is_err());
+    }
+
+    #[tokio::test]
+    async fn wake_only_counts_as_able_to_send_and_gets_nothing_from_a_check() {
+        let receiver = UdpSocket::bind("127.0.0.1:0").await.unwrap();
+        let waker = NetworkWaker::new(vec![receiver.local_addr().unwrap()], |_| unreachable!());
+        let checked =
+            WolTarget { interface: Some("absent0".into()), ..target("a8:a1:59:00:00:02") };
+        assert!(waker.check_senders(&[("host2".into(), vec![checked])].into()).is_empty());
+
+        let woken = [target("a8:a1:59:00:00:03")];
+        waker.send_wake_packets(&woken).await.unwrap();
+        let mut first = [0; 102];
+        receiver.recv(&mut first).await.unwrap();
+        assert_eq!(first[..], magic_packet(woken[0].mac));
     }
 
     #[tokio::test]

@@ -317,6 +317,21 @@ pub const ROWS: &[Row] = &[
         "`spot setup` renews it",
     ),
     (
+        "no_sender",
+        "{host} stays on, because no wake-up packet can be sent to it: {why}",
+        "check the network of the machine that spot runs on, and `wake:` of {host} in its policy; `spot doctor` shows what would work",
+    ),
+    (
+        "no_sender/off",
+        "no wake-up packet can be sent to {host}: {why}",
+        "check the network of the machine that spot runs on, and `wake:` of {host} in its policy; `spot doctor` shows what would work",
+    ),
+    (
+        "wake_failing/not_sent",
+        "{host} was not woken, because no wake-up packet can be sent to it: {why}",
+        "check the network of the machine that spot runs on, and `wake:` of {host} in its policy; `spot doctor` shows what would work",
+    ),
+    (
         "not_sent",
         "no wake-up packet can be sent to {host}: {why}",
         "check interface, broadcast address and credential under `wake:` in the policy",

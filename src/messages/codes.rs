@@ -138,6 +138,7 @@ codes! {
         NoOff "no_off"
         NoPrices "no_prices"
         NoQuorum "no_quorum"
+        NoSender "no_sender"
         NoUrl "no_url"
         NotListening "not_listening"
         NotReady "not_ready"

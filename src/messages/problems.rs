@@ -63,6 +63,7 @@ impl BlockCode {
             LowAbsent | NotReady | Outside => {
                 warning(Hosts, TRANSIENT_FAULT_GRACE).until(HostReady).fault(Always)
             }
+            NoSender => warning(Hosts, TRANSIENT_FAULT_GRACE).with(&[KeepsOn, FullDelay]),
             NotSent => warning(Hosts, CONFIRMATION_DELAY).until(HostReady).fault(Always),
             RebootStuck => warning(Hosts, AT_ONCE).until(HostReady).fault(Always),
             SleepUndone => warning(Hosts, AT_ONCE).until(QuietWeek).with(&[KeepsOn, Lasting]),
@@ -173,7 +174,7 @@ impl BlockCode {
             | NeedsMismatch | NoBackupJob | NoUrl | ServesBackups | StorageUndeclared
             | UnknownHost => Subject::AnyName,
             BackupHibernated => Subject::AnyName,
-            BackupWake => Subject::HostOrGuest,
+            BackupWake | NoSender => Subject::HostOrGuest,
             BackupsUnseen | DeviceSilent | HaNoSpareVote | NeedsCircle | NoPrices
             | NotListening | RescueImpossible | RightMissing | TokenExpires | VotesInDisorder
             | Other(_) => Subject::Varies,

@@ -26,6 +26,7 @@ pub mod processor;
 pub mod quorum;
 pub mod request;
 pub mod rights;
+mod sender;
 mod settings;
 pub mod signal;
 pub mod task;
@@ -60,6 +61,7 @@ pub use knock::Knock;
 pub use machine::{MachineInfo, ObservedPower, PACKET, PowerDeviceInfo, PowerDeviceKind};
 pub use processor::CpuModel;
 pub use quorum::{CorosyncConf, Evidence};
+pub use sender::{SendErrors, SendFailure, WolTargets};
 use serde::{Deserialize, Serialize};
 pub use settings::{EvidenceKind, Here, Mode};
 pub use signal::{Period, SIGNAL_COUNTS_ON, Signal, SignalReading, SignalValues};
@@ -451,6 +453,8 @@ pub struct Observation {
     pub machines: BTreeMap<HostName, MachineInfo>,
     /// The ways of `spot.yaml`, by name.
     pub ways: BTreeMap<String, PowerDeviceInfo>,
+    /// Set by the service: the hosts for which no wake-up packet can leave its machine.
+    pub send_failures: BTreeMap<HostName, SendFailure>,
     /// Hosts in the HA manager's maintenance mode, as PVE lists them (8.3 and later).
     pub in_maintenance: BTreeSet<HostName>,
     /// Every guest that `spot`'s token can see.
@@ -488,6 +492,7 @@ impl Observation {
             equipment: BTreeMap::new(),
             machines: BTreeMap::new(),
             ways: BTreeMap::new(),
+            send_failures: BTreeMap::new(),
             in_maintenance: BTreeSet::new(),
             guests: CowArc::default(),
             storages: CowArc::default(),

@@ -105,11 +105,14 @@ pub struct Operation {
     pub since: Timestamp,
     pub stage: OperationStage,
     pub in_flight: BTreeMap<RequestId, InFlight>,
-    /// How often wake-up packets were sent, and when last.
+    /// How often `spot` tried to send wake-up packets, and when last.
     #[serde(rename = "volleys")]
     pub wake_rounds: u32,
     #[serde(rename = "last_volley")]
     pub last_wake_round: Option<Timestamp>,
+    /// How many of those rounds could not be sent.
+    #[serde(default)]
+    pub failed_rounds: u32,
     /// The fingerprint of the wake settings with which packets were really sent; a successful test
     /// wake is valid for these settings.
     #[serde(default)]
@@ -201,6 +204,7 @@ impl Operation {
             in_flight: BTreeMap::new(),
             wake_rounds: 0,
             last_wake_round: None,
+            failed_rounds: 0,
             fingerprint: None,
             settings_changed: false,
             send_error: None,
@@ -295,6 +299,7 @@ impl Operation {
             | RequestResult::Undelivered { sentence }
             | RequestResult::Ambiguous { sentence } => {
                 self.send_error = Some(sentence.clone());
+                self.failed_rounds += 1;
             }
         }
     }

@@ -266,6 +266,7 @@ fn report_in_every_turn(
     plan.in_use = reports::guest_use::guests_in_use(ctx);
     plan.findings.extend(crate::reasons::sending::constant_senders(ctx));
     plan.findings.extend(crate::reasons::wake_card::obstacles_of_tested_hosts(ctx));
+    plan.findings.extend(constraints::wakeable::report(ctx));
     plan.stuck_voters = reports::stuck_voters::report(ctx, &plan.vote_outlook);
     plan.findings.extend(reports::upkeep::report(ctx));
     let permissions = ctx.seen.permissions();

@@ -35,6 +35,7 @@ pub mod pve_settings;
 mod reason;
 pub mod requests;
 pub mod schedule;
+pub mod sender;
 pub mod sending;
 pub mod signal;
 pub mod storage;

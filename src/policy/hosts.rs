@@ -108,6 +108,12 @@ impl Host {
         WolTarget::fingerprint(&self.wol_targets()) + &by.collect::<String>()
     }
 
+    /// Whether Wake-on-LAN is one of its wake methods.
+    pub fn wakes_by_packet(&self) -> bool {
+        let methods = &self.wake.by;
+        !self.macs.is_empty() && (methods.is_empty() || methods.iter().any(|way| way == PACKET))
+    }
+
     /// Whether there is any way to switch it on.
     pub fn can_wake(&self) -> bool {
         !self.macs.is_empty() || self.wake.by.iter().any(|way| way != PACKET)

@@ -30,6 +30,7 @@ mod firewall;
 mod guest_config;
 mod history;
 mod interfaces;
+mod network_layout;
 mod poll;
 mod probe;
 mod question_kinds;
@@ -69,7 +70,7 @@ use spot_backend::{AnyClock, AnyWaker, Backend, Clock, Transport, Waker, WorkGua
 use spot_model::request::{Migration, Request, RequestResult};
 use spot_model::{
     Answer, Answers, CowArc, Gap, GuestKind, Guests, HostName, Moment, Observation,
-    ObservedEquipment, Question, StampedAnswer,
+    ObservedEquipment, Question, SendErrors, StampedAnswer, WolTargets,
 };
 pub use spot_net::{Fingerprint, Trust};
 pub use survey::{
@@ -592,6 +593,10 @@ impl Backend for PveBackend {
         cache.equipment.clear();
         cache.guests = CowArc::default();
         cache.tasks = None;
+    }
+
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        self.waker.check_senders(targets)
     }
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {

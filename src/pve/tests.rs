@@ -53,6 +53,10 @@ impl Transport for Recorded {
 struct Mute;
 
 impl Waker for Mute {
+    fn check_senders(&self, _targets: &WolTargets) -> SendErrors {
+        SendErrors::new()
+    }
+
     async fn send_wake_packets(&self, ways: &[WolTarget]) -> Result<SentPackets, String> {
         Ok(SentPackets { count: ways.len() as u32, interfaces: vec!["vmbr0".into()] })
     }

@@ -39,6 +39,8 @@ enum StaysOn {
     BackupTimeUnknown,
     /// It might not wake again.
     WakeUnproven,
+    /// No wake-up packet can be sent to it, and nothing else could wake it.
+    NoSender,
 }
 
 /// Whether the policy and people's commands allow the power-off of a host now. The gate then checks
@@ -55,7 +57,7 @@ fn may_power_off(host: &HostFacts<'_>) -> Result<(), StaysOn> {
     }
     // A person has confirmed the test, which wakes the host again at once.
     if host.is_in_test_wake() {
-        return Ok(());
+        return if host.can_be_reached() { Ok(()) } else { Err(StaysOn::NoSender) };
     }
     if host.has_lease() && !host.leases_are_suspended() {
         return Err(StaysOn::Leased);
@@ -75,6 +77,9 @@ fn may_power_off(host: &HostFacts<'_>) -> Result<(), StaysOn> {
     }
     if !host.wake_is_proven() {
         return Err(StaysOn::WakeUnproven);
+    }
+    if !host.can_be_reached() && !host.is_on_battery() {
+        return Err(StaysOn::NoSender);
     }
     Ok(())
 }
@@ -182,6 +187,14 @@ impl HostFacts<'_> {
             Some(fingerprint) => *fingerprint == self.rules.wake_fingerprint(),
             None => self.rules.wake.proven && self.record.unproven_because.is_none(),
         }
+    }
+
+    /// Whether a wake could be sent: as a packet, by a relay that is on, or to a device.
+    fn can_be_reached(&self) -> bool {
+        let wake = &self.rules.wake;
+        !self.seen.send_failures.contains_key(self.name)
+            || wake.relay.as_ref().is_some_and(|relay| self.seen.is_member(relay))
+            || wake.by.iter().any(|way| self.seen.ways.contains_key(way))
     }
 
     fn holds(&self, condition: &Condition) -> bool {

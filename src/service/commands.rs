@@ -47,7 +47,7 @@ use spot_model::{
 };
 use spot_planner::detect;
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger};
-use spot_planner::reasons::{Facts, active, requests};
+use spot_planner::reasons::{Facts, active, requests, sender};
 use spot_planner::status::CommandWant;
 use spot_policy::{Host, Policy};
 
@@ -430,6 +430,9 @@ impl CommandContext<'_> {
         if !host.can_wake() {
             return Err(refused!("no_address", host = name));
         }
+        if let Some(obstacle) = self.facts().and_then(|facts| sender::against_test(&facts, name)) {
+            return Err(CommandReply::blocked_by(&obstacle));
+        }
         if self.ledger.host(name).drained().is_some() {
             return Err(refused!("in_use/drained", host = name));
         }
@@ -507,9 +510,10 @@ pub(super) fn questions_to_refresh(command: &Command, seen: &Observation) -> BTr
         | Question::HaStatus
         | Question::Replications
         | Question::Storages => !hosts.is_empty(),
-        Question::Ceph(host) | Question::Check { host, .. } | Question::MachineTasks(host) => {
-            hosts.contains(host)
-        }
+        Question::Ceph(host)
+        | Question::Check { host, .. }
+        | Question::MachineTasks(host)
+        | Question::WakeAddress(host) => hosts.contains(host),
         _ => false,
     };
     let mut questions = BTreeSet::from_iter(seen.answers.keys().filter(may_have_changed).cloned());

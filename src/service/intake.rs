@@ -43,6 +43,9 @@ impl<S: Backend> Service<S> {
         }
         self.note_calls(&inbox.calls, self.backend.now());
         self.note_visits(&inbox.visits, self.backend.now());
+        if !inbox.commands.is_empty() {
+            self.recheck_senders();
+        }
         // Commands are answered even if the journal cannot be written: they are refused then.
         for submission in inbox.commands {
             // A valid policy is not in force until it is journaled.

@@ -41,6 +41,7 @@ mod reload;
 mod restart;
 mod return_check;
 mod run_loop;
+mod senders;
 mod signals;
 mod spans;
 mod task_faults;
@@ -65,7 +66,7 @@ pub use run_loop::{InboxReceivers, hangups, terminated};
 pub use signals::Signals;
 use spot_backend::Backend;
 use spot_backend::revision::Reachability;
-use spot_model::{Door, GuestActivity, Here, Mac, Mode, Moment, Observation, Question};
+use spot_model::{Door, GuestActivity, Here, HostName, Mac, Mode, Moment, Observation, Question};
 use spot_planner::detect::Interruptions;
 use spot_planner::plan::PreviousTurn;
 use spot_planner::reasons::foreign_backups::ForeignBackups;
@@ -152,6 +153,8 @@ pub struct Service<S: Backend> {
     last_observation: Option<Observation>,
     time: timekeeping::Timekeeping,
     power_off_watch: power_off_watch::PowerOffWatch,
+    /// Since when no wake-up packet can be sent to each of these hosts.
+    unsendable_since: BTreeMap<HostName, Timestamp>,
     plugs: plugs::CutPlugs,
     energy: energy::EnergyCounter,
     on_causes: on_causes::OnCauses,
@@ -219,6 +222,7 @@ impl<S: Backend> Service<S> {
             last_observation: None,
             time,
             power_off_watch: power_off_watch::PowerOffWatch::default(),
+            unsendable_since: BTreeMap::new(),
             plugs: plugs::CutPlugs::default(),
             energy: energy::EnergyCounter::default(),
             on_causes: on_causes::OnCauses::default(),

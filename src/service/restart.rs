@@ -41,6 +41,8 @@ struct Timers {
     pool: BTreeMap<HostName, NeedTimer>,
     /// Since when each power-off has only been waiting.
     waiting: BTreeMap<HostName, Timestamp>,
+    /// Since when no wake-up packet can be sent to each host.
+    unsendable: BTreeMap<HostName, Timestamp>,
     clock: ClockRecord,
 }
 
@@ -90,6 +92,7 @@ impl<S: Backend> Service<S> {
                 self.restart.unread_signals.clone_from(&saved.signals);
                 self.previous_turn.pool.watches.clone_from(&saved.pool);
                 self.power_off_watch.waits.clone_from(&saved.waiting);
+                self.unsendable_since.clone_from(&saved.unsendable);
             }
         }
         self.restart.saved = Some(saved);
@@ -146,6 +149,7 @@ impl<S: Backend> Service<S> {
             signals,
             pool: self.previous_turn.pool.watches.clone(),
             waiting: self.power_off_watch.waits.clone(),
+            unsendable: self.unsendable_since.clone(),
             clock: self.time.record,
         };
         if timers != *saved {

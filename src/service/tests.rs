@@ -18,7 +18,8 @@ use spot_backend::revision::{Commit, Reachability};
 use spot_model::operation::{OperationEvent, OperationStage};
 use spot_model::request::{Move, Request, RequestResult};
 use spot_model::{
-    Answer, ClockState, HostName, ObservedHost, Permissions, ReportedStatus, StampedAnswer,
+    Answer, ClockState, HostName, ObservedHost, Permissions, ReportedStatus, SendErrors,
+    StampedAnswer, WolTargets,
 };
 use spot_planner::ledger::{
     AttemptKind, BootCause, Entry, HostRecord, Lease, LeaveCause, Presence, Wants,
@@ -105,6 +106,10 @@ impl Backend for FakeCluster {
     }
 
     fn name_nodes(&mut self, _nodes: &BTreeMap<HostName, String>) {}
+
+    fn check_senders(&self, _targets: &WolTargets) -> SendErrors {
+        SendErrors::new()
+    }
 
     async fn observe(&mut self, _questions: &[Question]) -> Observation {
         let mut seen = Observation::blank(self.now.get());

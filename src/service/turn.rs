@@ -114,6 +114,7 @@ impl<S: Backend> Service<S> {
     fn complete_observation(&mut self, seen: &mut Observation) {
         seen.is_dry_run = self.settings.mode == Mode::DryRun;
         seen.own_boot = self.backend.booted();
+        seen.send_failures = self.check_senders();
         let zone = self.policy().and_then(|policy| policy.zone());
         spot_planner::detect::complete_standalone(seen, self.store.ledger(), zone);
         self.interruptions.mark(seen, self.store.ledger());

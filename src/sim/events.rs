@@ -45,6 +45,14 @@ impl World {
                 self.log_event("cluster", "the list of tasks stands still");
             }
             Event::LosePackets { host, packets } => self.host_mut(host).packets_to_lose = *packets,
+            Event::InterfaceDown(name) => {
+                self.interfaces_down.insert(name.clone());
+                self.log_event("network", format!("spot's interface {name} is down"));
+            }
+            Event::InterfaceUp(name) => {
+                self.interfaces_down.remove(name);
+                self.log_event("network", format!("spot's interface {name} is up"));
+            }
             Event::Ethtool { host, wol, for_good } => self.set_wake_on_lan(host, *wol, *for_good),
             Event::ChangeMac { host, mac } => self.change_mac(host, *mac),
             Event::ApiHang { host, lasting } => {

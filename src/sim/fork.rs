@@ -57,8 +57,15 @@ impl World {
         let history = (&self.tasks_frozen, &self.wall, &self.last_crash);
         let faults = (&self.answer_faults, &self.task_faults, &self.ha_blind);
         let settings = (&self.storages, &self.tokens, &self.in_maintenance, self.noout);
-        let others =
-            (&self.devices, &self.replicating, self.ceph_needed, settings, faults, history);
+        let others = (
+            &self.devices,
+            &self.replicating,
+            self.ceph_needed,
+            &self.interfaces_down,
+            settings,
+            faults,
+            history,
+        );
         format!("{hardware}\n{hosts:?}\n{:?}\n{tasks:?}\n{due:?}\n{others:?}", self.guests)
     }
 }

@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use serde::Serialize;
 use spot_backend::{Call, Method, Reply, SentPackets, Transport, TransportError, Waker};
 use spot_model::upkeep::CertificateIssuer;
-use spot_model::{HostName, WolTarget};
+use spot_model::{HostName, SendErrors, WolTarget, WolTargets};
 
 use super::answer::{ApiRequest, ApiResponse, NEVER, NO_ROUTE_AFTER, answer};
 use super::clock::{LeapClock, SimClock};
@@ -226,10 +226,27 @@ impl MemoryWaker {
     pub fn new(world: SharedWorld) -> MemoryWaker {
         MemoryWaker { world }
     }
+
+    fn send_error(&self, targets: &[WolTarget]) -> Option<String> {
+        let world = self.world.lock().expect("no code panics while it holds the world");
+        let name = targets.first()?.interface.as_deref().unwrap_or("vmbr0");
+        world.interfaces_down.contains(name).then(|| format!("the interface {name} has no link"))
+    }
 }
 
 impl Waker for MemoryWaker {
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        targets
+            .iter()
+            .filter_map(|(host, targets)| Some((host.clone(), self.send_error(targets)?)))
+            .collect()
+    }
+
     async fn send_wake_packets(&self, ways: &[WolTarget]) -> Result<SentPackets, String> {
+        if let Some(why) = self.send_error(ways) {
+            return Err(why);
+        }
+
         let mut world = self.world.lock().expect("no code panics while it holds the world");
         let mut sent = 0;
         for way in ways {

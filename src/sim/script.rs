@@ -412,6 +412,9 @@ pub enum Event {
     /// The wall clock is wrong by this much from now on, such as `-1h`; `0s` corrects it.
     ClockStep(SignedDuration),
     ClockState(ClockWord),
+    /// No wake-up packet can leave through this interface of the machine of `spot`.
+    InterfaceDown(String),
+    InterfaceUp(String),
     Storage {
         storage: String,
         active: bool,
@@ -644,6 +647,8 @@ impl Event {
             | Event::Heal(_)
             | Event::ClockStep(_)
             | Event::ClockState(_)
+            | Event::InterfaceDown(_)
+            | Event::InterfaceUp(_)
             | Event::Storage { .. } => Vec::new(),
         }
     }

@@ -78,6 +78,8 @@ pub struct World {
     pub(crate) firewall: BTreeMap<String, serde_json::Value>,
     /// Ceph considers none of its daemons safe to stop.
     pub(crate) ceph_needed: bool,
+    /// The interfaces of the machine of `spot` through which no wake-up packet can leave.
+    pub(crate) interfaces_down: BTreeSet<String>,
     pub(crate) answer_faults: Vec<AnswerFault>,
     pub(crate) task_faults: Vec<TaskFault>,
     /// From when and until when the cluster's task list stands still.
@@ -239,6 +241,7 @@ impl World {
             noout: file.noout,
             firewall: file.firewall,
             ceph_needed: false,
+            interfaces_down: BTreeSet::new(),
             answer_faults: Vec::new(),
             task_faults: Vec::new(),
             tasks_frozen: None,

@@ -99,6 +99,32 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
 }
 
 #[test]
+fn the_running_service_is_asked_whether_it_can_send() {
+    let policy = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: high, mac: 'a8:a1:59:00:00:02', wake: { password: { credential: wol } } }
+";
+    let home = Home::of(WORLD, policy);
+    // Only the command has this credential, and the service does not.
+    home.write_with_mode("wol", "aa:bb:cc:dd:ee:ff", 0o600);
+    let has_error = || {
+        let mut doctor = home.command(&["doctor", "--json"]);
+        let output = doctor.env("CREDENTIALS_DIRECTORY", home.path("")).output().unwrap();
+        let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+        let checks = report["checks"].as_array().unwrap();
+        checks.iter().any(|check| check["code"] == "wake_interface" && check["state"] == "fault")
+    };
+    assert!(!has_error());
+
+    let _service = home.service();
+    assert!(has_error());
+    let (code, out) = home.run(&["test-wake", "host2", "--yes"]);
+    assert!(code == 1 && out.contains("no wake-up packet can be sent"), "{out}");
+}
+
+#[test]
 fn what_a_guest_would_miss_on_another_host_is_reported() {
     let guests = "guests:
   - { vmid: 201, kind: ct, name: a, host: host1, disks: [{ storage: nas }], ha: started }

@@ -20,7 +20,7 @@ use spot_io::machines::{
 use spot_io::signals::{self, SignalProtocol};
 use spot_model::operation::OperationEvent;
 use spot_model::request::{Move, Request, RequestResult, WakeStep};
-use spot_model::{HostName, Moment, Observation, Question};
+use spot_model::{HostName, Moment, Observation, Question, SendErrors, WolTargets};
 use spot_planner::ledger::Entry;
 use spot_planner::status::{CommandState, Status};
 use spot_policy::text::PolicyFile;
@@ -363,6 +363,10 @@ impl Backend for NoCluster {
     }
 
     fn name_nodes(&mut self, _nodes: &std::collections::BTreeMap<HostName, String>) {}
+
+    fn check_senders(&self, _targets: &WolTargets) -> SendErrors {
+        SendErrors::new()
+    }
 
     async fn perform(&self, request: &Request) -> RequestResult {
         panic!("the cluster was asked to {request}")

@@ -115,6 +115,29 @@ fn the_reply_to_a_booking_names_what_it_affects_and_nothing_else() {
     }
 }
 
+#[test]
+fn packets_that_cannot_be_sent_are_reported_at_once_and_not_counted() {
+    let cause = "the interface vmbr1 has no link";
+    let said = Said::of_story("no-sender-does-not-stop-spot-down");
+    assert!(said.replies.borrow().iter().any(|reply| reply.contains(cause)));
+
+    let statuses = said.statuses.borrow();
+    let waking: Vec<_> = statuses
+        .iter()
+        .filter_map(|status| {
+            Some((status, status.hosts.iter().find_map(|host| host.wake.as_ref())?))
+        })
+        .collect();
+    assert!(waking.iter().all(|(_, wake)| wake.wake_rounds > 0 && wake.sent_rounds() == 0));
+
+    let commands = &waking[0].0.commands;
+    assert!(
+        commands.iter().flatten().any(|command| command.sentence.contains(cause)),
+        "{commands:?}"
+    );
+    assert!(said.blocks("wake_failing")[0].sentence.contains(cause));
+}
+
 /// A VM on host3 that is too large for host1.
 const BIG_VM: &str = "
 hosts: [{ name: host3, state: on }]

@@ -477,8 +477,7 @@ fn an_interface_that_is_down_is_named() -> Result<(), Failed> {
     network.ip("home", "link add vmbr9 type bridge")?;
     for name in ["vmbr9", "eno7"] {
         let wrong = WolTarget { interface: Some(name.into()), ..way() };
-        let expected =
-            format!("none: no packet could be sent (the interface {name} is not there, or not up)");
+        let expected = format!("none: the interface {name} is not there, or not up");
         same(&send_wake_packets(&network, &wrong)?, &expected)?;
     }
     Ok(())

@@ -177,6 +177,9 @@ impl<C: Clock> Reloader<C> {
             Admin::FindHook { host, hook } => {
                 let _ = reply_to.send(trials::find_hook(&config, &host, &hook));
             }
+            Admin::CheckSenders { targets } => {
+                let _ = reply_to.send(Ok(trials::check_senders(&config, &targets)));
+            }
         }
     }
 

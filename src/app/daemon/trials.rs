@@ -1,12 +1,14 @@
-//! Tries the owner's checks and looks for hooks on behalf of `spot doctor`. Only the service can
-//! tell whether they work for its user and in its sandbox.
+//! Tries the owner's checks, looks for hooks and checks the sender of wake-up packets on behalf of
+//! `spot doctor`. Only the service can tell whether they work for its user and in its sandbox.
 
 use serde_json::{Value, json};
+use spot_backend::Waker;
 use spot_io::checks;
-use spot_model::HostName;
+use spot_model::{HostName, WolTargets};
 use spot_planner::status::ServiceTrouble;
 
 use crate::config::Config;
+use crate::connect;
 
 pub async fn check(config: &Config, host: &HostName, name: &str) -> Result<Value, ServiceTrouble> {
     ensure_known(config, host)?;
@@ -18,6 +20,10 @@ pub fn find_hook(config: &Config, host: &HostName, name: &str) -> Result<Value, 
     ensure_known(config, host)?;
     let hook = config.host_hooks.get(name).ok_or_else(|| unknown(name))?;
     Ok(json!(hook.missing_program(host)))
+}
+
+pub fn check_senders(config: &Config, targets: &WolTargets) -> Value {
+    json!(connect::waker(config).check_senders(targets))
 }
 
 /// The name becomes part of a command or a URL, so it must be one of spot.yaml.

@@ -1,10 +1,9 @@
-//! Whether every host that may be powered off can be woken: its hardware address, the sending
-//! interface, whether Wake-on-LAN is enabled on its card, and earlier successful wakes.
+//! Whether every host that may be powered off can be woken: its hardware address, whether
+//! Wake-on-LAN is enabled on its card, and earlier successful wakes.
 //!
 //! Before 9.2.7 PVE does not report the state of a card. Then the command that enables Wake-on-LAN
 //! is shown unless the host was seen to wake.
 
-use spot_io::wol;
 use spot_messages::{BlockCode, list};
 use spot_model::{HostName, Mac, PACKET, WakeCard, WolState};
 use spot_planner::ledger::HostRecord;
@@ -19,7 +18,6 @@ use crate::check::warnings::false_broadcasts;
 use crate::connect;
 
 pub(super) async fn waking(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
-    interfaces(doctor, findings);
     broadcasts(doctor, findings);
     let ledger = Journal::read_only(&connect::journal_path(doctor.config))
         .and_then(|journal| journal.replay())
@@ -41,60 +39,6 @@ fn broadcasts(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
     for warning in false_broadcasts(policy, &doctor.seen) {
         let how = "`wake.broadcast` of the policies, against the addresses in GET /cluster/status";
         findings.start("wake_interface", how).warning(warning.sentence, warning.remedy);
-    }
-}
-
-/// The interfaces of this machine that send packets.
-fn interfaces(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
-    let mut results = findings.start("wake_interface", "the network interfaces of this machine");
-    if !doctor.config.wake_only.is_empty() {
-        return results.warning(
-            format!("wake-up packets go to {} and nowhere else", list(&doctor.config.wake_only)),
-            "remove `wake_only` from spot.yaml to wake real hosts",
-        );
-    }
-    let names_interface = |name: &HostName| {
-        let host = doctor.policy.and_then(|policy| policy.host(name));
-        host.is_some_and(|host| host.wake.interface.is_some())
-    };
-    let sleepers = doctor.hosts_that_may_sleep();
-    let all_are_named = !sleepers.is_empty() && sleepers.into_iter().all(names_interface);
-    match wol::interfaces() {
-        Ok(names) => report_senders(&mut results, &names, all_are_named),
-        Err(why) => results.unknown(why, "ip address"),
-    }
-    for name in doctor.hosts_that_may_sleep() {
-        let Some(host) = doctor.policy.and_then(|policy| policy.host(name)) else { continue };
-        if let (Some(wanted), Ok(names)) = (&host.wake.interface, wol::interfaces())
-            && !names.contains(wanted)
-        {
-            if wol::takes_frames(wanted) {
-                results.warning(
-                    format!("{name} is woken through {wanted}, which has no IPv4 address here"),
-                    "only raw frames leave through it; they need CAP_NET_RAW: see \
-                     deploy/raw-frames.conf",
-                );
-                continue;
-            }
-            results.fault(
-                format!("{name} is woken through {wanted}, which does not exist or is not up"),
-                format!("correct `wake.interface` of {name} in its policy: {}", names.join(", ")),
-            );
-        }
-    }
-}
-
-/// `names` are the interfaces with an IPv4 address. Hosts that name their interface need none of
-/// them, because raw frames can wake these.
-fn report_senders(results: &mut CheckRecorder<'_>, names: &[String], all_are_named: bool) {
-    if !names.is_empty() {
-        results.good(format!("wake-up packets are sent through {}", list(names)));
-    } else if !all_are_named {
-        results.fault(
-            "no network interface is up and has an IPv4 address, so no wake-up packet can be sent",
-            "run spot in the same network segment as the hosts (in a container: host networking); \
-             with IPv6 only, name the interface in each host's `wake.interface`",
-        );
     }
 }
 
@@ -370,6 +314,11 @@ fn list_cards(doctor: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> Stri
     if descriptions.is_empty() { "not seen".into() } else { descriptions.join(", ") }
 }
 
+/// Whether `spot` has seen the host wake with its present settings. `proven: true` does not count.
+pub(super) fn has_woken(host: &Host, record: &HostRecord) -> bool {
+    record.proven_at.is_some() && record.proof == Some(host.wake_fingerprint())
+}
+
 /// Reports whether the host has passed a test wake with its present wake settings.
 fn check_test_wake(
     doctor: &DoctorContext<'_>,
@@ -434,22 +383,4 @@ fn how_to_enable_and_test(name: &HostName, interface: Option<&str>, test: &str) 
         /usr/sbin/ethtool -s $IFACE wol g`. A NIC outside any bridge also needs the line \
         `auto {interface}`. The firmware must allow waking by network, too."
     )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_machine_without_ipv4_is_at_fault_only_until_each_host_names_its_interface() {
-        let findings = |all_are_named| {
-            let mut findings = DoctorFindings::default();
-            report_senders(&mut findings.start("wake_interface", ""), &[], all_are_named);
-            findings.0
-        };
-        let finding = findings(false).remove(0);
-        assert_eq!(finding.state, FindingState::Fault);
-        assert!(finding.remedy.unwrap().contains("`wake.interface`"));
-        assert!(findings(true).is_empty());
-    }
 }

@@ -12,7 +12,7 @@ use super::{LocalSystem, Setup, Unfinished, heading, say};
 use crate::client::command::{self, ProgressPrinter, TestWakePreview};
 use crate::client::{connect_service, with_remedy};
 use crate::config::Config;
-use crate::doctor;
+use crate::doctor::{self, SetupFindings};
 use crate::terminal::{Exit, output};
 
 /// A test wake that is still blocked after this time is cancelled.
@@ -35,7 +35,7 @@ enum Confirmed {
 impl<S: LocalSystem> Setup<'_, S> {
     pub(super) async fn check_and_test(&mut self, tested: Tested) -> anyhow::Result<()> {
         heading(3, "check Wake-on-LAN")?;
-        let disarmed = self.check_cards().await?;
+        let SetupFindings { disarmed, unreachable, .. } = self.check_cards().await?;
         heading(4, "test the wake")?;
         let status = self.status().await?;
         let config = self.config()?;
@@ -44,6 +44,10 @@ impl<S: LocalSystem> Setup<'_, S> {
             let has_passed = status.hosts.iter().any(|view| view.name == host && view.proven);
             if has_passed && tested == Tested::Skip {
                 say(&format!("spot already knows that it can wake {host}."))?;
+            } else if unreachable.contains(&host) {
+                say(&format!(
+                    "{host} is not tested, because no wake-up packet can be sent to it."
+                ))?;
             } else if disarmed.contains(&host) && !self.tests_disarmed(&host)? {
                 say(&format!(
                     "{host} is not tested, because Wake-on-LAN is disabled on its network card."
@@ -72,9 +76,8 @@ impl<S: LocalSystem> Setup<'_, S> {
         Ok(())
     }
 
-    /// Shows the cards and any problem of the installation. Returns the hosts that will probably not
-    /// wake.
-    async fn check_cards(&mut self) -> anyhow::Result<Vec<HostName>> {
+    /// Shows the cards and any problem of the installation.
+    async fn check_cards(&mut self) -> anyhow::Result<SetupFindings> {
         say("The checks of `spot doctor` only read; one runs `timedatectl show`.")?;
         // Until the service has taken up a new policy, that would be reported as a problem.
         self.status().await?;
@@ -83,11 +86,11 @@ impl<S: LocalSystem> Setup<'_, S> {
             let config = Config { mode: Mode::Act, ..self.config()? };
             let found = doctor::before_first_sleep(&config).await?;
             output::raw(found.text.as_bytes())?;
-            self.power_cut_warnings = found.power_cut_warnings;
+            self.power_cut_warnings.clone_from(&found.power_cut_warnings);
             let are_armed = self.sleepers.iter().all(|(host, _)| !found.disarmed.contains(host));
             let is_fine = are_armed && !found.has_faults;
             if is_fine || !self.ask.is_interactive() {
-                return Ok(found.disarmed);
+                return Ok(found);
             }
             let choices =
                 ["I have fixed it: check again".to_owned(), "Go on without fixing it".to_owned()];
@@ -98,7 +101,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 0,
             )? != 0
             {
-                return Ok(found.disarmed);
+                return Ok(found);
             }
             found.disarmed.iter().for_each(|host| self.system.card_was_armed(host));
         }

@@ -8,7 +8,7 @@ use spot_model::{HostName, Tier};
 
 use crate::ledger::{BY_HAND, Entry, Lease, LeaseOrigin, Pause};
 use crate::reasons::lease::{ended, ended_by_manual_shutdown, is_over, stays_after};
-use crate::reasons::{Facts, door, outage, pause, ways};
+use crate::reasons::{Facts, door, outage, pause, sender, ways};
 
 pub(super) fn endings(facts: &Facts<'_>) -> Vec<Entry> {
     let mut entries = door::ended_uses(facts);
@@ -118,6 +118,12 @@ fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Opti
         "it did not start within 3 hours".to_owned()
     } else if outage::suspends(facts, host) {
         "an outage has begun that overrides leases".to_owned()
+    } else if let Some(obstacle) = sender::against_test(facts, host)
+        && ways::test_wants_it_off(facts, host)
+        && !facts.ledger.power_off_progress(host).is_requested()
+    {
+        // Otherwise the host would go off whenever the cause is fixed, perhaps hours later.
+        obstacle.sentence
     } else {
         return None;
     };

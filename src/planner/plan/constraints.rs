@@ -19,3 +19,4 @@ pub(super) mod shutdown;
 pub(super) mod stopped_ha;
 pub mod target;
 pub mod unstartable;
+pub(super) mod wakeable;

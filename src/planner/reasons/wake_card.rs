@@ -7,7 +7,7 @@ use spot_model::{HostName, PACKET, WakeCard, WolState};
 
 use super::facts::Facts;
 use super::ways::usable;
-use super::{Blocked, blocked, outage};
+use super::{Blocked, blocked, outage, sender};
 use crate::ledger::HostRecord;
 
 /// The card that is to wake `host`, as its last report shows it.
@@ -17,11 +17,16 @@ pub fn reported(facts: &Facts<'_>, host: &HostName) -> Option<WakeCard> {
 
 /// Whether `spot` may power `host` off by itself, as far as its next wake is concerned.
 pub fn is_expected_to_wake(facts: &Facts<'_>, host: &HostName) -> bool {
-    facts.proven(host) && setback(facts, host).is_none()
+    facts.proven(host)
+        && setback(facts, host).is_none()
+        && sender::lasting_obstacle(facts, host).is_none()
 }
 
 /// The block of a host that is not expected to wake.
 pub fn obstacle(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
+    if let Some(obstacle) = sender::lasting_obstacle(facts, host) {
+        return Some(obstacle);
+    }
     if facts.proven(host) {
         return setback(facts, host);
     }

@@ -48,7 +48,7 @@ pub(crate) fn test_tries_another_way(facts: &Facts<'_>, host: &HostName) -> bool
 }
 
 /// Whether a test wake is to power `host` off now: when it begins, and again for each further way.
-pub(super) fn test_wants_it_off(facts: &Facts<'_>, host: &HostName) -> bool {
+pub(crate) fn test_wants_it_off(facts: &Facts<'_>, host: &HostName) -> bool {
     let Some(asked) = facts.ledger.test_wakes.get(host) else { return false };
     let record = facts.ledger.host(host);
     let begins = record.came_up.is_none_or(|came_up| came_up <= *asked)

@@ -305,12 +305,21 @@ pub struct WakeView {
     pub since: Timestamp,
     #[serde(rename = "volleys")]
     pub wake_rounds: u32,
+    /// How many of those rounds could not be sent.
+    #[serde(default)]
+    pub failed_rounds: u32,
     #[serde(rename = "last_volley")]
     pub last_wake_round: Option<Timestamp>,
     /// When the wake counts as failed.
     pub until: Option<Timestamp>,
     /// The slowest of the measured boots.
     pub usual_seconds: Option<u64>,
+}
+
+impl WakeView {
+    pub fn sent_rounds(&self) -> u32 {
+        self.wake_rounds.saturating_sub(self.failed_rounds)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -483,6 +492,7 @@ impl StatusInputs<'_> {
         Some(WakeView {
             since: operation.since,
             wake_rounds: operation.wake_rounds,
+            failed_rounds: operation.failed_rounds,
             last_wake_round: operation.last_wake_round,
             until: boot_within.map(|limit| {
                 operation.ways.last().map_or(operation.since, |tried| tried.since) + limit

@@ -2,7 +2,7 @@
 //! socket, because they read files and run programs on its machine.
 
 use serde::{Deserialize, Serialize};
-use spot_model::HostName;
+use spot_model::{HostName, WolTargets};
 use spot_planner::status::ServiceTrouble;
 use tokio::sync::oneshot;
 
@@ -15,6 +15,9 @@ pub enum Admin {
     Check { host: HostName, check: String },
     /// Looks for the program of a hook. The answer is null, or the path that cannot be run.
     FindHook { host: HostName, hook: String },
+    /// Checks whether these wake-up packets could be sent. The answer has an error for each host
+    /// whose packets could not.
+    CheckSenders { targets: WolTargets },
 }
 
 #[derive(Debug)]

@@ -47,7 +47,7 @@ fn title_of(code: &BlockCode) -> Title {
         LeaseSuspended => OfHost("is off despite a lease"),
         LowAbsent => OfHost("should always be on"),
         Outside => OfHost("is outside the cluster"),
-        NotSent => OfHost("cannot be woken"),
+        NoSender | NotSent => OfHost("cannot be woken"),
         WakeFailing => OfHost("did not wake"),
         RebootStuck => OfHost("did not come back"),
         SlowStop | StopFailing => OfHost("did not power off"),

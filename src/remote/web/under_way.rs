@@ -61,8 +61,8 @@ fn starting(ctx: &PageContext<'_>, host: &HostView, wake: &WakeView) -> Markup {
                 "."
             }
             ol.stages {
-                @let wake_rounds = usize::try_from(wake.wake_rounds).unwrap_or(usize::MAX);
-                (stage(wake.wake_rounds > 0, &with_capital(&format!("{} sent", counted(wake_rounds, "wake-up packet")))))
+                @let wake_rounds = usize::try_from(wake.sent_rounds()).unwrap_or(usize::MAX);
+                (stage(wake.sent_rounds() > 0, &with_capital(&format!("{} sent", counted(wake_rounds, "wake-up packet")))))
                 (stage(host.answering.is_some(), "API responds"))
                 (stage(host.ready.is_some(), "Ready"))
             }

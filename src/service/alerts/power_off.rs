@@ -255,7 +255,8 @@ fn goes_off_when_reasons_end(host: &HostView, status: &Status) -> bool {
     }
     // A host that might not wake again goes off only if a person has asked for that.
     let wake_is_in_doubt = status.problems.iter().any(|problem| {
-        problem.code == BlockCode::Unproven && problem.host.as_ref() == Some(&host.name)
+        matches!(problem.code, BlockCode::Unproven | BlockCode::NoSender)
+            && problem.host.as_ref() == Some(&host.name)
     });
     let is_sent_off = host.reasons.iter().any(|reason| reason.code == ReasonCode::LeaseRest);
     is_sent_off || !wake_is_in_doubt

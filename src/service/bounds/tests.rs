@@ -3,7 +3,10 @@
 use std::time::Duration;
 
 use serde_json::json;
-use spot_model::{MachineInfo, Moment, Signal, StampedAnswer};
+use spot_model::{
+    MachineInfo, Moment, ObservedHost, PowerDeviceInfo, PowerDeviceKind, SendFailure, Signal,
+    StampedAnswer,
+};
 use spot_planner::ledger::{Entry, HoldRecord, HostHold, Lease, OffBooking, PausedBy, StopRequest};
 use spot_policy::text::{PolicyFile, read};
 
@@ -19,6 +22,7 @@ hosts:
   untested: { tier: high, mac: "a8:a1:59:00:00:04" }
   archive: { tier: high, mac: "a8:a1:59:00:00:05", wake: { proven: true } }
   watched: { tier: high, mac: "a8:a1:59:00:00:06", wake: { proven: true }, busy_while: [smb] }
+  remote: { tier: high, mac: "a8:a1:59:00:00:07", wake: { proven: true, relay: router, by: [packet, bmc] } }
 policies:
   - { name: day, hosts: [office], run: [{ from: "0 8 * * *", for: 10h }] }
   - { name: builds, hosts: [idle], when: "builds > 0" }
@@ -42,6 +46,9 @@ enum Given {
     WakeSeen,
     WakeSeenWithAnotherMac,
     WakeFailed,
+    CannotSend,
+    RelayIsOn,
+    HasBmc,
     /// A condition, and the reading for which it holds.
     Holds(&'static str, &'static str),
     MainsComeFromUps,
@@ -102,6 +109,14 @@ const CASES: &[Case] = &[
     ("untested", &[WakeSeen], Ok(())),
     ("idle", &[WakeSeenWithAnotherMac], Err(StaysOn::WakeUnproven)),
     ("idle", &[WakeFailed], Err(StaysOn::WakeUnproven)),
+    ("idle", &[CannotSend], Err(StaysOn::NoSender)),
+    ("idle", &[CannotSend, TestWake], Err(StaysOn::NoSender)),
+    ("idle", &[CannotSend, DEAR], Err(StaysOn::NoSender)),
+    ("idle", &[CannotSend, DownAt(11)], Ok(())),
+    ("idle", &[CannotSend, OUTAGE], Ok(())),
+    ("remote", &[CannotSend], Err(StaysOn::NoSender)),
+    ("remote", &[CannotSend, RelayIsOn], Ok(())),
+    ("remote", &[CannotSend, HasBmc], Ok(())),
 ];
 
 #[test]
@@ -199,6 +214,22 @@ fn arrange(
             record.proof = policy.host(&"office".into()).map(Host::wake_fingerprint)
         }
         WakeFailed => record.unproven_because = Some("it did not wake".into()),
+        CannotSend => {
+            let failure = SendFailure { why: "no link".into(), since: at(12) };
+            seen.send_failures.insert(host.clone(), failure);
+        }
+        RelayIsOn => {
+            seen.hosts.insert("router".into(), ObservedHost::plain("router", Some(true)));
+        }
+        HasBmc => {
+            let bmc = PowerDeviceInfo {
+                kind: PowerDeviceKind::Bmc,
+                sees_off: true,
+                measures: false,
+                asks_bmc: true,
+            };
+            seen.ways.insert("bmc".into(), bmc);
+        }
         LeaseUntil(hour) => {
             let lease = Lease { by, until: Some(at(hour)), ..Lease::default() }.granted(host);
             ledger.write(at(10), &lease, &[]).unwrap();

@@ -5,6 +5,7 @@ use spot_messages::{Text, text};
 use spot_model::HostName;
 use spot_planner::ledger::{Lease, Pause, PausedBy, Replaced};
 use spot_planner::reasons::pause::window_after;
+use spot_planner::reasons::sender;
 use spot_planner::reasons::time_off::delayed_window;
 use spot_planner::reasons::votes::stand_in;
 use spot_planner::status::CommandWant;
@@ -200,7 +201,12 @@ impl CommandContext<'_> {
         if let Some(successor) = stand_in(&facts, host) {
             sentences.push(text!(REPLIES, "down/voter", voter = host, host = successor));
         }
-        if !facts.proven(host) {
+        if let Some(why) = sender::why_unreachable(&facts, host) {
+            sentences.push(Text::from(format!(
+                "no wake-up packet can be sent to {host} ({why}); you may have to switch it on \
+                 manually"
+            )));
+        } else if !facts.proven(host) {
             sentences.push(Text::from(format!(
                 "{host} has not passed a test wake; you may have to switch it on manually"
             )));

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use spot_model::{HostName, Observation, Question};
+use spot_model::{HostName, Observation, Question, SendErrors, WolTargets};
 
 use super::*;
 use crate::journal::{HistoryFilter, Journal};
@@ -30,6 +30,10 @@ impl Backend for Beside {
     async fn wait_until(&self, _at: Moment) {}
 
     fn name_nodes(&mut self, _nodes: &BTreeMap<HostName, String>) {}
+
+    fn check_senders(&self, _targets: &WolTargets) -> SendErrors {
+        SendErrors::new()
+    }
 
     async fn observe(&mut self, _questions: &[Question]) -> Observation {
         Observation::blank(self.looked)

@@ -38,6 +38,7 @@ pub(super) fn explains(tracked: &TrackedProblem, symptom: &Problem, now: Timesta
             let plug_is_off = same_host && cause.code == PlugOff;
             stops_everything || host_is_down || plug_is_off
         }
+        NoSender => same_host && matches!(cause.code, NotSent | WakeFailing),
         GuestWaits => {
             let is_same_stop =
                 *proof == Proof::GuestRuns || matches!(cause.code, NeedsCircle | NeedsUnknown);
@@ -70,7 +71,9 @@ fn keeps_its_host_on(cause: &TrackedProblem, now: Timestamp) -> bool {
     }
     match cause.problem.code {
         Unproven => true,
-        SleepUndone | StaysOnDaily | BackupsUnseen | OutageHeld | RightMissing => cause.is_found,
+        NoSender | SleepUndone | StaysOnDaily | BackupsUnseen | OutageHeld | RightMissing => {
+            cause.is_found
+        }
         _ => false,
     }
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use jiff::{SignedDuration, Timestamp};
 use spot_backend::Backend;
 use spot_model::request::{Request, RequestResult};
-use spot_model::{HostName, Moment, Observation, Question};
+use spot_model::{HostName, Moment, Observation, Question, SendErrors, WolTargets};
 
 /// Gives the time of the system clock, or an estimate that advances with the monotonic clock.
 pub(crate) struct AdjustedTime<S> {
@@ -86,6 +86,10 @@ impl<S: Backend> Backend for AdjustedTime<S> {
 
     fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
         self.inner.name_nodes(nodes);
+    }
+
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        self.inner.check_senders(targets)
     }
 
     async fn perform(&self, request: &Request) -> RequestResult {

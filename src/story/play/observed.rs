@@ -11,7 +11,7 @@ use spot_backend::{Backend, Call, Reply, Transport, TransportError};
 use spot_io::machines::WithMachines;
 use spot_model::request::{Request, RequestResult};
 use spot_model::upkeep::CertificateIssuer;
-use spot_model::{HostName, Moment, Observation, Question};
+use spot_model::{HostName, Moment, Observation, Question, SendErrors, WolTargets};
 use spot_pve::PveBackend;
 use spot_sim::{LeapClock, MemoryLink, MemoryTransport, SharedWorld};
 
@@ -59,6 +59,10 @@ impl<K: Hooks> Backend for ObservedBackend<K> {
 
     fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
         self.inner.name_nodes(nodes);
+    }
+
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        self.inner.check_senders(targets)
     }
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {

@@ -15,7 +15,9 @@ use jiff::Timestamp;
 use spot_backend::{Backend, Clock, WorkGuard};
 use spot_model::operation::OperationEvent;
 use spot_model::request::{Request, RequestResult};
-use spot_model::{ClockState, Here, HostName, Mode, Moment, Observation, Question};
+use spot_model::{
+    ClockState, Here, HostName, Mode, Moment, Observation, Question, SendErrors, WolTargets,
+};
 use spot_planner::ledger::{Entry, Ledger};
 use spot_policy::Policy;
 use spot_pve::{Endpoint, Endpoints, PveBackend};
@@ -110,6 +112,10 @@ impl Backend for Door {
 
     fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
         self.live.name_nodes(nodes);
+    }
+
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        self.live.check_senders(targets)
     }
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {

@@ -9,7 +9,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_backend::Backend;
 use spot_model::request::{Request, RequestResult};
-use spot_model::{HostName, Moment, Observation, Question};
+use spot_model::{HostName, Moment, Observation, Question, SendErrors, WolTargets};
 use spot_planner::status::Published;
 use spot_sim::SharedWorld;
 use spot_story::STRIDE;
@@ -100,6 +100,10 @@ impl<B: Backend> Backend for SkippingBackend<B> {
 
     fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
         self.inner.name_nodes(nodes);
+    }
+
+    fn check_senders(&self, targets: &WolTargets) -> SendErrors {
+        self.inner.check_senders(targets)
     }
 
     async fn perform(&self, request: &Request) -> RequestResult {

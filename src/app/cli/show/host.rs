@@ -138,7 +138,11 @@ fn facts(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
         lines.push(format!("Guests: {}", guests.join(", ")));
     }
     if let Some(wake) = host.wake.as_ref().filter(|wake| wake.wake_rounds > 0) {
-        lines.push(format!("Rounds of wake-up packets sent: {}", wake.wake_rounds));
+        let failed = match wake.failed_rounds {
+            0 => String::new(),
+            rounds => format!(" ({rounds} could not be sent)"),
+        };
+        lines.push(format!("Rounds of wake-up packets sent: {}{failed}", wake.sent_rounds()));
     }
     let is_in_headline = |window: &&WindowView| matches!(host.next_switch, Some(NextSwitch::On { at, .. }) if at == window.opens);
     if let Some(window) = why.next_window.as_ref().filter(|window| !is_in_headline(window))

@@ -19,6 +19,7 @@ use crate::plan::placement::pool::VoteOutlook;
 use crate::reasons::load::SPIKES_DELAY_AT_MOST;
 use crate::reasons::{
     Blocked, Blocker, DesiredState, Facts, PlanResult, Reason, ReasonSource, desires, in_use,
+    sender,
 };
 
 /// The power-off after a use is announced this far ahead.
@@ -128,8 +129,11 @@ fn judge_sleep(
     blockers.extend(may_evict_again(ctx, host).err());
     blockers.extend(below_hourly_limit(ctx, host).err());
     blockers.extend(wake_card_is_read(ctx, host).err());
-    let mut blocks =
-        blockers.iter().filter_map(Blocker::blocked).filter(|block| block.code != BlockCode::Busy);
+    let is_brief = |block: &Blocked| {
+        block.code == BlockCode::Busy
+            || (block.code == BlockCode::NoSender && !sender::is_long_unreachable(ctx, host))
+    };
+    let mut blocks = blockers.iter().filter_map(Blocker::blocked).filter(|block| !is_brief(block));
     if let Some(block) = blocks.find(|block| block.until.is_none_or(|until| end < until)) {
         return Some(ComingSleep::new(
             SleepVerdict::Inhibited(block.clone()),

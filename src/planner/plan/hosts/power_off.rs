@@ -27,9 +27,9 @@ use super::undone::may_evict_again;
 use crate::ledger::{AttemptKind, CountQDevice, StopCause, Wants};
 use crate::plan::constraints::inhibit::answers::ALL_CLEAR_VALID_FOR;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
-use crate::plan::constraints::machines;
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::constraints::rules::sent_off_since;
+use crate::plan::constraints::{machines, wakeable};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::guests::drain::drain;
 use crate::plan::guests::undo::guest_that_may_return;
@@ -436,6 +436,7 @@ pub(in crate::plan) fn may_go_off(
             "guest {guest} stopped when the host went off, and is started again first"
         ));
     }
+    wakeable::may_go_off(ctx, host, desired)?;
     if !commanded {
         backups_known(ctx, host)?;
         if let Some(obstacle) = wake_card::obstacle(ctx, host) {

@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use spot_messages::{ReasonCode, about, list, phrase};
 use spot_model::operation::{Operation, OperationStage};
 use spot_model::request::{Move, Request};
-use spot_model::{Answer, HostName, PACKET, Question};
+use spot_model::{Answer, HostName, Question};
 use spot_policy::Host;
 
 use super::questions::is_overdue;
@@ -20,8 +20,8 @@ use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::{HostState, is_outside};
 use crate::reasons::ways::TEST_WAKE_TIMEOUT;
 use crate::reasons::{
-    Blocked, DesiredState, Facts, PlanResult, Reason, ReasonSource, Urgency, Wish, blocked,
-    pause_against, wake_blocks,
+    DesiredState, Facts, PlanResult, Reason, ReasonSource, Urgency, Wish, blocked, pause_against,
+    sender, wake_blocks,
 };
 
 #[derive(Default)]
@@ -233,7 +233,7 @@ fn plan_packets(
         }
     };
     let mut output = StageOutput::moving(Move::Wake(host.clone()), first_reason(desired), requests);
-    output.blocked.extend(wake.and_then(|wake| report_send_error(host, wake)));
+    output.blocked.extend(wake.and_then(|wake| sender::failed_send(host, wake)));
     output
 }
 
@@ -247,6 +247,11 @@ fn end_as_failed(
 ) -> StageOutput {
     let because = if let Some(token) = hidden_by_token(ctx, host) {
         format!("spot cannot see whether {host} came up, because PVE refuses the API token {token}")
+    } else if let Some(unsent) = sender::failed_send(host, wake)
+        && wake.ways.is_empty()
+        && wake.failed_rounds == wake.wake_rounds
+    {
+        unsent.sentence
     } else if wake.ways.is_empty() {
         let limit = about(settings.boot_within);
         let partly = wake.partial_failure.as_ref().map_or(String::new(), |why| format!(" ({why})"));
@@ -268,14 +273,6 @@ fn end_as_failed(
 /// The API token, if `host` cannot be seen because PVE refuses it. A machine is seen without PVE.
 fn hidden_by_token<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<&'a str> {
     if ctx.seen.is_machine(host) { None } else { ctx.seen.refused_token.as_deref() }
-}
-
-fn report_send_error(host: &HostName, wake: &Operation) -> Option<Blocked> {
-    let why = wake.send_error.as_ref()?;
-    Some(match wake.ways.last().filter(|attempt| attempt.way != PACKET) {
-        Some(attempt) => blocked!(MACHINES, "not_sent", host, way = attempt.way, why),
-        None => blocked!("not_sent", host, why),
-    })
 }
 
 /// The next step of a wake by packets alone.
@@ -358,6 +355,8 @@ fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> PlanResu
     let announced = is_woken_at(ctx, host, next_try).then_some(next_try);
     let block = if let Some(token) = hidden_by_token(ctx, host) {
         blocked!("wake_failing/token", host, token)
+    } else if let Some(why) = sender::why_unreachable(ctx, host) {
+        blocked!("wake_failing/not_sent", host, why)
     } else if may_be_running(ctx, host) {
         blocked!("wake_failing/unseen", host, times)
     } else {

@@ -41,7 +41,8 @@ fn cause_of_voter(plan: &Plan, host: &HostName) -> OnCause {
         Some((OnKind::Blocked, _)) => {
             let mut findings = plan.findings.iter();
             let setback = findings.find(|block| {
-                block.code == BlockCode::Unproven && block.host.as_ref() == Some(host)
+                matches!(block.code, BlockCode::Unproven | BlockCode::NoSender)
+                    && block.host.as_ref() == Some(host)
             });
             cause_for_block(&setback.cloned().unwrap_or_else(|| blocked!("unproven", host)))
         }

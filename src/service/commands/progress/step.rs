@@ -8,6 +8,7 @@ use spot_model::HostName;
 use spot_model::operation::InFlight;
 use spot_model::request::Request;
 use spot_planner::plan::{HostState, PowerOffStage, WakeStage};
+use spot_planner::reasons::sender;
 use spot_planner::status::{CommandView, CommandWant};
 
 use super::TurnSnapshot;
@@ -94,7 +95,15 @@ impl TurnSnapshot<'_> {
     }
 
     fn waking(&self, host: &HostName) -> String {
-        let mut step = format!("waking {host}");
+        let wake = self.ledger.waking(host);
+        if let Some(failure) = wake.and_then(|wake| sender::failed_send(host, wake)) {
+            return format!("{}; spot keeps trying", failure.sentence);
+        }
+
+        let mut step = match wake.and_then(|wake| wake.partial_failure.as_ref()) {
+            Some(why) => format!("waking {host} ({why})"),
+            None => format!("waking {host}"),
+        };
         if let Some(seconds) = self.ledger.host(host).boot_seconds() {
             step += &format!("; it usually takes {}", about(Duration::from_secs(seconds)));
         }

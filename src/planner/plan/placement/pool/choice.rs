@@ -23,6 +23,7 @@ use crate::plan::placement::postponement::defers_replacement;
 use crate::plan::placement::staying::{must_run, stuck_guest};
 use crate::reasons::cost::{costs, saves_enough};
 use crate::reasons::schedule::{kept_off, openings};
+use crate::reasons::sender::is_long_unreachable;
 use crate::reasons::wake_card::is_expected_to_wake;
 use crate::reasons::{Blocker, CarriedGuests, Guest};
 
@@ -368,6 +369,7 @@ fn may_wake(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         && record.memory_bytes.is_some()
         && has_no_failure
         && ctx.proven(host)
+        && !is_long_unreachable(ctx, host)
         && ctx.policy.quiet_now(host, ctx.now).is_none()
         && may_take_guests(ctx, host)
         && may_start(ctx, host)

@@ -14,6 +14,7 @@ use crate::plan::placement::pool::hysteresis::may_start;
 use crate::plan::placement::pool::stay::{SHORTEST_VOTE_TURN, Stay};
 use crate::reasons::cost::{costs, saves_enough};
 use crate::reasons::schedule::{kept_off, openings};
+use crate::reasons::sender::is_long_unreachable;
 use crate::reasons::votes::{sent_off, votes_of};
 
 /// A handover is given the slowest boot, but no less than this …
@@ -233,7 +234,8 @@ pub fn may_not_come(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     let has_no_start_left = !is_called(ctx, host) && !may_start(ctx, host);
     let may_be_broken = record.failure(AttemptKind::Wake).is_some()
-        || record.off.is_some_and(|off| off.is_unwanted());
+        || record.off.is_some_and(|off| off.is_unwanted())
+        || is_long_unreachable(ctx, host);
     let is_quiet = ctx.policy.quiet_now(host, ctx.now).is_some();
     !record.member && (has_no_start_left || may_be_broken || is_quiet)
 }
