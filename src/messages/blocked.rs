@@ -875,6 +875,11 @@ pub const ROWS: &[Row] = &[
         "wait, or [spot down {host}]; ZFS continues after the next boot",
     ),
     (
+        "zfs_suspended",
+        "ZFS has suspended {pools} on {host} after I/O errors, so a shutdown may hang or lose data",
+        "check the disks with `zpool status` on {host}, then run `zpool clear` for the pool",
+    ),
+    (
         "scrub_overdue",
         "spot has seen no ZFS scrub of {pools} on {host} since {date}",
         "run `zpool scrub {names}` on {host}{prevention}",

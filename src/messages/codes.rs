@@ -197,6 +197,7 @@ codes! {
         WatchdogReset "watchdog_reset"
         WayUnknown "way_unknown"
         ZfsScan "zfs_scan"
+        ZfsSuspended "zfs_suspended"
     }
 }
 

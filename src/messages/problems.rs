@@ -72,6 +72,7 @@ impl BlockCode {
             StaysOnDaily => warning(Hosts, AT_ONCE).until(QuietWeek),
             StopFailing => warning(Hosts, AT_ONCE).until(HostOff).fault(Always).with(&[Retried]),
             WakeFailing => warning(Hosts, AT_ONCE).until(HostReady).fault(Always).with(&[Retried]),
+            ZfsSuspended => warning(Hosts, AT_ONCE),
             ShutByHand => remark(Hosts, TRANSIENT_FAULT_GRACE).until(HostSeen).with(&[IntendedOff]),
 
             // Guests.
@@ -174,7 +175,7 @@ impl BlockCode {
             | NeedsMismatch | NoBackupJob | NoUrl | ServesBackups | StorageUndeclared
             | UnknownHost => Subject::AnyName,
             BackupHibernated => Subject::AnyName,
-            BackupWake | NoSender => Subject::HostOrGuest,
+            BackupWake | NoSender | ZfsSuspended => Subject::HostOrGuest,
             BackupsUnseen | DeviceSilent | HaNoSpareVote | NeedsCircle | NoPrices
             | NotListening | RescueImpossible | RightMissing | TokenExpires | VotesInDisorder
             | Other(_) => Subject::Varies,

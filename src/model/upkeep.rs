@@ -19,10 +19,12 @@ pub enum ObservedPools {
 pub struct ZfsPool {
     /// It is `ONLINE`. The monthly scrub skips any other pool.
     pub healthy: bool,
+    /// ZFS has stopped all I/O after failures of its devices.
+    pub suspended: bool,
     pub scan: PoolScan,
 }
 
-/// The latest scan of a pool, which is the only one that ZFS shows.
+/// The work that runs on a pool, or else its latest scan, which is the only one that ZFS shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PoolScan {
     /// There was none, it is paused or cancelled, or it was a resilver.
@@ -40,6 +42,8 @@ pub enum PoolScan {
 pub enum ScanKind {
     Scrub,
     Resilver,
+    Expansion,
+    Removal,
 }
 
 impl fmt::Display for ScanKind {
@@ -47,6 +51,8 @@ impl fmt::Display for ScanKind {
         f.write_str(match self {
             ScanKind::Scrub => "scrub",
             ScanKind::Resilver => "resilver",
+            ScanKind::Expansion => "raidz expansion",
+            ScanKind::Removal => "device removal",
         })
     }
 }

@@ -1,4 +1,4 @@
-//! Reads the free text `scan` of a ZFS pool, which PVE takes from `zpool status`.
+//! Reads what runs on a ZFS pool from the free text that PVE takes from `zpool status`.
 //!
 //! PVE joins its lines with blanks. Its dates are in the host's time zone, and name none.
 
@@ -7,7 +7,28 @@ use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 use spot_model::upkeep::{PoolScan, ScanKind};
 
-pub(crate) fn read(scan: &str, zone: &TimeZone) -> PoolScan {
+/// The most important work on a pool. `section` returns a part of its status by the heading.
+pub(crate) fn of_pool(section: impl Fn(&str) -> String, zone: &TimeZone) -> PoolScan {
+    let scan = read(&section("scan"), zone);
+    if matches!(scan, PoolScan::Running { kind: ScanKind::Resilver, .. }) {
+        return scan;
+    }
+
+    // ZFS prints a `scan` for each rebuilt vdev, and PVE keeps only the last, which may have ended.
+    if section("status").contains("currently being resilvered") {
+        return PoolScan::Running { kind: ScanKind::Resilver, since: None };
+    }
+
+    for (heading, kind) in [("expand", ScanKind::Expansion), ("remove", ScanKind::Removal)] {
+        if let Some((_, rest)) = section(heading).split_once(" in progress since") {
+            let words: Vec<_> = rest.split_whitespace().collect();
+            return PoolScan::Running { kind, since: date(&words, zone) };
+        }
+    }
+    scan
+}
+
+fn read(scan: &str, zone: &TimeZone) -> PoolScan {
     let words = Vec::from_iter(scan.split_whitespace().skip_while(|word| *word == "thorough"));
     let running = |kind, rest: &[&str]| PoolScan::Running { kind, since: date(rest, zone) };
     match words.as_slice() {

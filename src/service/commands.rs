@@ -47,6 +47,7 @@ use spot_model::{
 };
 use spot_planner::detect;
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger};
+use spot_planner::plan::reports::upkeep::suspension_warning;
 use spot_planner::reasons::{Facts, active, requests, sender};
 use spot_planner::status::CommandWant;
 use spot_policy::{Host, Policy};
@@ -402,8 +403,8 @@ impl CommandContext<'_> {
         leases
     }
 
-    /// The scrubs and resilvers that run on `host`. A command does not wait for them.
-    fn interrupted_scans(&self, host: &HostName) -> Vec<Text> {
+    /// What a power-off means for the ZFS pools of `host`. A command does not wait for them.
+    fn zfs_warnings(&self, host: &HostName) -> Vec<Text> {
         if !self.seen.is_member(host) {
             return Vec::new();
         }
@@ -414,6 +415,7 @@ impl CommandContext<'_> {
                 "this interrupts the {kind} of the ZFS pool {pool} on {host} until its next boot"
             )));
         }
+        sentences.extend(suspension_warning(host, &health).map(|warning| warning.sentence.into()));
         sentences
     }
 
@@ -455,7 +457,7 @@ impl CommandContext<'_> {
         let entry = Entry::TestWakeRequested { host: name.clone(), by: by.to_owned() };
         let mut accepted = Accepted::recording(entry, text!(REPLIES, "prove", host = name));
         accepted.sentences.extend(self.outage_warning(name, None, requester.confirmed)?);
-        accepted.sentences.extend(self.interrupted_scans(name));
+        accepted.sentences.extend(self.zfs_warnings(name));
         let card = self.seen.wake_card(name, &host.macs);
         accepted.sentences.extend(card.and_then(|card| card_warning(name, &card)));
         Ok(accepted.with_follow_id(id))
@@ -513,6 +515,7 @@ pub(super) fn questions_to_refresh(command: &Command, seen: &Observation) -> BTr
         Question::Ceph(host)
         | Question::Check { host, .. }
         | Question::MachineTasks(host)
+        | Question::Pools(host)
         | Question::WakeAddress(host) => hosts.contains(host),
         _ => false,
     };

@@ -46,13 +46,18 @@ pub struct CertificateFile {
     pub pinned: bool,
 }
 
-/// What the owner does with the pools of a host.
+/// What happens to the pools of a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PoolAction {
     Scrub,
     Pause,
     Resilver,
+    Expand,
+    Remove,
+    /// Its devices fail, until `Clear`.
+    Suspend,
+    Clear,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -61,6 +66,8 @@ enum Scan {
     Scrubbing { since: Timestamp },
     Paused { since: Timestamp, at: Timestamp },
     Resilvering { since: Timestamp },
+    Expanding { since: Timestamp },
+    Removing { since: Timestamp },
     Scrubbed(Timestamp),
     Resilvered(Timestamp),
 }
@@ -71,6 +78,7 @@ pub(crate) struct Pool {
     scan: Scan,
     /// What remains of the present scan.
     left: Duration,
+    suspended: bool,
 }
 
 /// When the timers fire next in one boot. A missed scrub is not made up, but a missed update is
@@ -106,6 +114,7 @@ impl Upkeep {
                 file: file.clone(),
                 scan: scrubbed.map_or(Scan::Never, Scan::Scrubbed),
                 left: Duration::ZERO,
+                suspended: false,
             }
         };
         Upkeep {
@@ -187,11 +196,24 @@ impl Pool {
     pub fn act(&mut self, action: PoolAction, now: Timestamp) {
         let whole = self.file.scan_takes.0;
         (self.scan, self.left) = match (action, self.scan) {
+            (PoolAction::Suspend | PoolAction::Clear, _) => {
+                self.suspended = action == PoolAction::Suspend;
+                return;
+            }
+            (PoolAction::Expand, _) => (Scan::Expanding { since: now }, whole),
+            (PoolAction::Remove, _) => (Scan::Removing { since: now }, whole),
             (PoolAction::Resilver, _) => (Scan::Resilvering { since: now }, whole),
             (PoolAction::Pause, Scan::Scrubbing { since }) => {
                 (Scan::Paused { since, at: now }, self.left)
             }
-            (PoolAction::Pause, _) | (_, Scan::Scrubbing { .. } | Scan::Resilvering { .. }) => {
+            (PoolAction::Pause, _)
+            | (
+                _,
+                Scan::Scrubbing { .. }
+                | Scan::Resilvering { .. }
+                | Scan::Expanding { .. }
+                | Scan::Removing { .. },
+            ) => {
                 return;
             }
             (PoolAction::Scrub, Scan::Paused { since, .. }) => {
@@ -206,6 +228,7 @@ impl Pool {
         let finished = match self.scan {
             Scan::Scrubbing { .. } => Scan::Scrubbed(now),
             Scan::Resilvering { .. } => Scan::Resilvered(now),
+            Scan::Expanding { .. } | Scan::Removing { .. } => Scan::Never,
             _ => return false,
         };
         self.left = self.left.saturating_sub(step);
@@ -216,10 +239,25 @@ impl Pool {
     }
 
     pub fn health(&self) -> &'static str {
-        if self.file.degraded { "DEGRADED" } else { "ONLINE" }
+        if self.suspended {
+            "SUSPENDED"
+        } else if self.file.degraded {
+            "DEGRADED"
+        } else {
+            "ONLINE"
+        }
     }
 
-    /// The `scan` of `zpool status`, as PVE joins its lines.
+    /// The section of `zpool status` that shows the present work.
+    pub fn scan_heading(&self) -> &'static str {
+        match self.scan {
+            Scan::Expanding { .. } => "expand",
+            Scan::Removing { .. } => "remove",
+            _ => "scan",
+        }
+    }
+
+    /// The text of that section, as PVE joins its lines.
     pub fn scan_text(&self, zone: &TimeZone) -> Option<String> {
         let date = |at| zone.to_datetime(at).strftime("%a %b %e %H:%M:%S %Y");
         let progress = "1.2T / 3T scanned, 600G / 3T issued";
@@ -232,6 +270,13 @@ impl Pool {
             Scan::Resilvering { since } => {
                 format!("resilver in progress since {} {progress}", date(since))
             }
+            Scan::Expanding { since } => {
+                format!("expansion of raidz1-0 in progress since {} 1T / 3T copied", date(since))
+            }
+            Scan::Removing { since } => format!(
+                "Evacuation of mirror in progress since {} 1T copied out of 3T",
+                date(since)
+            ),
             Scan::Paused { since, at } => {
                 format!("scrub paused since {} scrub started on {}", date(at), date(since))
             }

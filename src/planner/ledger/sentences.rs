@@ -701,6 +701,7 @@ fn health_seen(host: &HostName, health: &HostHealth) -> String {
     let mut facts = Vec::new();
     for (pool, record) in &health.pools {
         facts.push(match (record.running, record.scrubbed) {
+            (_, _) if record.suspended => format!("the ZFS pool {pool} is suspended"),
             (Some((kind, _)), _) => format!("a {kind} of the ZFS pool {pool} is running"),
             (None, Some(at)) => format!("the ZFS pool {pool} was scrubbed at {at:.0}"),
             (None, None) => format!("the ZFS pool {pool} shows no scrub"),

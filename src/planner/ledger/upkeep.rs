@@ -42,6 +42,8 @@ pub struct HostHealth {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PoolRecord {
     pub healthy: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub suspended: bool,
     pub first_seen: Timestamp,
     /// The end of the last scrub that was seen. ZFS itself forgets it with the next scan.
     pub scrubbed: Option<Timestamp>,
@@ -107,6 +109,10 @@ impl HostHealth {
         })
     }
 
+    pub fn suspended_pools(&self) -> impl Iterator<Item = &str> {
+        self.pools.iter().filter(|(_, pool)| pool.suspended).map(|(name, _)| name.as_str())
+    }
+
     fn shows_completed(&self, chore: Chore, before: &HostHealth) -> bool {
         let last_scrub =
             |health: &HostHealth| health.pools.values().filter_map(|pool| pool.scrubbed).max();
@@ -122,6 +128,7 @@ impl PoolRecord {
     fn of(pool: &ZfsPool, known: Option<&PoolRecord>, now: Timestamp) -> PoolRecord {
         let mut record = PoolRecord {
             healthy: pool.healthy,
+            suspended: pool.suspended,
             first_seen: known.map_or(now, |known| known.first_seen),
             scrubbed: known.and_then(|known| known.scrubbed),
             running: None,
@@ -136,7 +143,9 @@ impl PoolRecord {
                 let known_start = same_scan.map(|(_, at)| at);
                 let shown_start = since.filter(|at| *at <= now);
                 let since = match kind {
-                    ScanKind::Scrub => shown_start.or(known_start),
+                    ScanKind::Scrub | ScanKind::Expansion | ScanKind::Removal => {
+                        shown_start.or(known_start)
+                    }
                     // With a failing disk a resilver begins again and again. The first beginning is
                     // kept, so that the time limit that counts from it does not move.
                     ScanKind::Resilver => known_start.or(shown_start),
@@ -156,7 +165,7 @@ mod tests {
     fn a_resilver_neither_hides_the_last_scrub_nor_moves_its_own_beginning() {
         let day = |number: i64| Timestamp::from_second(number * 86_400).unwrap();
         let resilver = |since| PoolScan::Running { kind: ScanKind::Resilver, since: Some(since) };
-        let pool = |scan| ZfsPool { healthy: true, scan };
+        let pool = |scan| ZfsPool { healthy: true, suspended: false, scan };
         let mut record = PoolRecord::of(&pool(PoolScan::Scrubbed(day(1))), None, day(2));
         for number in [3, 4] {
             record = PoolRecord::of(&pool(resilver(day(number))), Some(&record), day(number));

@@ -37,11 +37,19 @@ pub(super) async fn pools(
             Err(ReadError::Refused { status: 400, .. }) => continue,
             other => other?,
         };
-        let scan = zfs_scan::read(&text(&status, "scan").unwrap_or_default(), &zone);
-        let healthy = text(&pool, "health").as_deref() == Some("ONLINE");
-        pools.insert(name, ZfsPool { healthy, scan });
+        pools.insert(name, read_pool(&pool, &status, &zone));
     }
     Ok(ObservedPools::Listed(pools))
+}
+
+/// A pool from its entry in the list of pools and its own `status`.
+fn read_pool(listed: &Fields, status: &Fields, zone: &TimeZone) -> ZfsPool {
+    let health = text(listed, "health").unwrap_or_default();
+    ZfsPool {
+        healthy: health == "ONLINE",
+        suspended: health == "SUSPENDED",
+        scan: zfs_scan::of_pool(|section| text(status, section).unwrap_or_default(), zone),
+    }
 }
 
 /// Without the tools of ZFS, PVE says so. Without its kernel module, `zpool list` exits with 1.
@@ -123,7 +131,58 @@ fn text(fields: &Fields, key: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
+    use spot_model::upkeep::PoolScan::{Idle, Running, Scrubbed};
+    use spot_model::upkeep::ScanKind::{Expansion, Removal, Resilver, Scrub};
+
     use super::*;
+
+    #[derive(serde::Deserialize)]
+    struct Recording {
+        list: Vec<Fields>,
+        detail: Fields,
+    }
+
+    #[test]
+    fn the_recorded_states_of_a_pool_are_understood() {
+        let at = |time: &str| format!("2027-01-01T{time}Z").parse::<jiff::Timestamp>().unwrap();
+        let running = |kind, since| Running { kind, since: Some(at(since)) };
+        let states = [
+            ("checkpoint", Idle),
+            ("checkpoint-scrub-finished", Scrubbed(at("15:03:33"))),
+            ("checkpoint-scrub-running", running(Scrub, "15:03:31")),
+            ("degraded", Scrubbed(at("15:03:19"))),
+            ("error-scrub-finished", Idle),
+            ("error-scrub-running", Idle),
+            ("never-scrubbed", Idle),
+            ("raidz-expansion-running", running(Expansion, "15:05:54")),
+            ("rebuild-finished", Idle),
+            ("rebuild-running", running(Resilver, "15:03:01")),
+            ("rebuild-running-mirror0-after-mirror1", Running { kind: Resilver, since: None }),
+            ("removal-running", running(Removal, "15:06:07")),
+            ("resilver-finished", Idle),
+            ("resilver-running", running(Resilver, "15:03:20")),
+            ("scrub-cancelled", Idle),
+            ("scrub-finished", Scrubbed(at("15:03:19"))),
+            ("scrub-finished-with-errors", Scrubbed(at("15:04:27"))),
+            ("scrub-paused", Idle),
+            ("scrub-resumed", running(Scrub, "15:03:13")),
+            ("scrub-running", running(Scrub, "15:03:13")),
+            // PVE's response has no trace of this scrub.
+            ("scrub-running-after-rebuild", Idle),
+            ("suspended", Scrubbed(at("15:03:33"))),
+            ("trim-running", Idle),
+        ];
+        let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/recorded/linux/zfs");
+        assert_eq!(std::fs::read_dir(directory).unwrap().count(), states.len());
+
+        for (name, scan) in states {
+            let json = std::fs::read(format!("{directory}/{name}.json")).unwrap();
+            let Recording { list, detail } = serde_json::from_slice(&json).unwrap();
+            let healthy = !["degraded", "resilver-running", "suspended"].contains(&name);
+            let expected = ZfsPool { healthy, suspended: name == "suspended", scan };
+            assert_eq!(read_pool(&list[0], &detail, &TimeZone::UTC), expected, "{name}");
+        }
+    }
 
     #[test]
     fn acme_renews_only_with_a_domain() {

@@ -40,6 +40,7 @@ fn title_of(code: &BlockCode) -> Title {
         OutageHeld => OfHost("stays on during the outage"),
         CertificateEnds => OfHost("needs a new certificate"),
         ScrubOverdue => OfHost("is overdue for a scrub"),
+        ZfsSuspended => OfHost("has a suspended ZFS pool"),
         DrainedLong => OfHost("is still drained"),
         HookFailed => OfHost("has a failed hook"),
         HostNotReady | NotReady => OfHost("is not ready"),

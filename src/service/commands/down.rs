@@ -178,7 +178,7 @@ impl CommandContext<'_> {
         until: Option<Timestamp>,
         next_window: Option<Timestamp>,
     ) -> Vec<Text> {
-        let mut sentences = self.interrupted_scans(host);
+        let mut sentences = self.zfs_warnings(host);
         let bookings = &self.ledger.host(host).bookings;
         let off_until = until.or(next_window).or(bookings.iter().map(|booked| booked.since).min());
         for booked in bookings.iter().filter(|booked| Some(booked.since) <= off_until) {

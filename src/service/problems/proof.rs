@@ -77,7 +77,7 @@ pub(super) fn ending(
     // If the host is no longer checked for this, the problem has disappeared without being mended.
     let is_unchecked = match problem.code {
         BlockCode::CertificateEnds => host.is_none_or(|host| host.tier.is_none()),
-        BlockCode::ScrubOverdue => !host.is_some_and(HostView::may_sleep),
+        BlockCode::ScrubOverdue | BlockCode::ZfsSuspended => !host.is_some_and(HostView::may_sleep),
         _ => false,
     };
     if is_unchecked {

@@ -263,7 +263,7 @@ fn zfs(context: &RequestContext, name: Option<&str>) -> Answer {
     };
     let pool = pools.find(|pool| pool.file.name == name).ok_or(ApiRefusal::NotThere)?;
     let scan = pool.scan_text(context.world.zone());
-    Ok(json!({ "name": name, "state": pool.health(), "scan": scan }).into())
+    Ok(json!({ "name": name, "state": pool.health(), (pool.scan_heading()): scan }).into())
 }
 
 /// The CA of the cluster, if that is served on sockets, and the host's certificate, if its file

@@ -38,7 +38,7 @@ const NO_CEPH_VALID_FOR: Duration = Duration::from_secs(540);
 const CEPH_NOTICES_LOSS_WITHIN: Duration = Duration::from_secs(30);
 /// A host stays on for a scrub at most this long in one boot.
 const MAX_WAIT_FOR_SCRUB: Duration = Duration::from_hours(24);
-/// The same limit for a resilver.
+/// The same limit for a resilver, a raidz expansion and a device removal.
 const MAX_WAIT_FOR_RESILVER: Duration = Duration::from_hours(72);
 /// How long the answer is valid that a host has no ZFS pools.
 const NO_POOLS_VALID_FOR: Duration = Duration::from_secs(540);
@@ -192,7 +192,7 @@ fn no_replication(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     Ok(())
 }
 
-/// Blocks while a scrub or a resilver runs on `host`, up to a time limit.
+/// Blocks while ZFS scrubs, resilvers or reshapes a pool of `host`, up to a time limit.
 fn no_zfs_scan(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let record = ctx.ledger.host(host);
     let question = Question::Pools(host.clone());
@@ -207,7 +207,9 @@ fn no_zfs_scan(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
         for (pool, kind, since) in health.running_scans() {
             let limit = match kind {
                 ScanKind::Scrub => MAX_WAIT_FOR_SCRUB,
-                ScanKind::Resilver => MAX_WAIT_FOR_RESILVER,
+                ScanKind::Resilver | ScanKind::Expansion | ScanKind::Removal => {
+                    MAX_WAIT_FOR_RESILVER
+                }
             };
             // A scan that ZFS resumes after a boot keeps the date of its first start.
             let since = record.booted.map_or(since, |booted| booted.max(since));

@@ -1,5 +1,5 @@
 //! Keeps track of the certificates of all hosts and the pools of those that sleep, and warns of an
-//! overdue scrub or a certificate that needs the owner.
+//! overdue scrub, a suspended pool or a certificate that needs the owner.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use spot_model::upkeep::{Certificate, CertificateIssuer, ScanKind};
 use spot_model::{HostName, Question, Tier};
 use spot_policy::Host;
 
-use crate::ledger::upkeep::{Chore, PoolRecord, UpkeepRecord};
+use crate::ledger::upkeep::{Chore, HostHealth, PoolRecord, UpkeepRecord};
 use crate::plan::context::PlanContext;
 use crate::reasons::upkeep::{EXPIRY_WARNED_BEFORE, UpkeepWindow, is_given_up, next_windows};
 use crate::reasons::{Blocked, ReasonSource, blocked};
@@ -35,6 +35,9 @@ pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         // Only a host that sleeps misses its scrubs because of `spot`.
         if !ctx.is_always_on(host) && !record.power_offs.is_empty() {
             found.extend(scrub_warning(host, settings, &record.upkeep, ctx.now));
+        }
+        if !ctx.is_always_on(host) {
+            found.extend(suspension_warning(host, &record.upkeep.health));
         }
         found.extend(certificate_warning(host, settings, &record.upkeep, ctx.now));
     }
@@ -66,13 +69,16 @@ fn read_pools_and_certificates(ctx: &PlanContext<'_>, host: &HostName, settings:
         let awaits_scrub = health.running_scans().next().is_some()
             || ctx.reasons(host).iter().any(|reason| reason.source == ReasonSource::Upkeep)
             || scrub_warning(host, settings, &record.upkeep, ctx.now).is_some();
-        read(Question::Pools(host.clone()), awaits_scrub);
+        read(
+            Question::Pools(host.clone()),
+            awaits_scrub || health.suspended_pools().next().is_some(),
+        );
     }
     let awaits_renewal = health.certificates.iter().any(|certificate| is_due(certificate, ctx.now));
     read(Question::Certificates(host.clone()), awaits_renewal);
 }
 
-/// What is overdue on one host.
+/// What needs the owner on one host.
 pub fn warnings(
     host: &HostName,
     settings: &Host,
@@ -81,7 +87,13 @@ pub fn warnings(
 ) -> Vec<Blocked> {
     let scrub = scrub_warning(host, settings, record, now);
     let certificate = certificate_warning(host, settings, record, now);
-    scrub.into_iter().chain(certificate).collect()
+    suspension_warning(host, &record.health).into_iter().chain(scrub).chain(certificate).collect()
+}
+
+/// A suspended pool does not keep its host on, because waiting does not repair it.
+pub fn suspension_warning(host: &HostName, health: &HostHealth) -> Option<Blocked> {
+    let pools = list(health.suspended_pools());
+    (!pools.is_empty()).then(|| blocked!("zfs_suspended", host, pools))
 }
 
 fn scrub_warning(
@@ -212,7 +224,13 @@ mod tests {
     #[test]
     fn a_pool_is_overdue_70_days_after_its_first_sight_or_after_three_tries() {
         let mut record = UpkeepRecord::default();
-        let pool = PoolRecord { healthy: true, first_seen: day(0), scrubbed: None, running: None };
+        let pool = PoolRecord {
+            healthy: true,
+            suspended: false,
+            first_seen: day(0),
+            scrubbed: None,
+            running: None,
+        };
         record.health.pools.insert("tank".into(), pool);
         assert_eq!(warned(&record, false, 69), "");
         assert!(warned(&record, false, 70).contains("`zpool scrub tank`"));

@@ -361,7 +361,7 @@ fn a_reboot_waits_for_a_resilver_even_after_spot_down() {
     let down = Entry::pause(&host, "anna", None, None);
     crate::detect::apply(&mut ledger, now().civil, &down).unwrap();
     let scan = PoolScan::Running { kind: ScanKind::Resilver, since: Some(now().civil) };
-    let pools = [("tank".to_owned(), ZfsPool { healthy: false, scan })].into();
+    let pools = [("tank".to_owned(), ZfsPool { healthy: false, suspended: false, scan })].into();
     answer(&mut seen, Question::Pools(host.clone()), Answer::Pools(ObservedPools::Listed(pools)));
     let policy = policy("");
     let before = PreviousTurn::default();
