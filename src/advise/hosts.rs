@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use spot_messages::list;
 use spot_model::{HostName, Mac, Tier};
 use spot_pve::{Nic, ReportFacts, Survey, SurveyedCluster, SurveyedNode, nics_behind};
 
@@ -83,17 +84,38 @@ pub(super) async fn wake_addresses_with_report(
             survey.report(to, &node.node, |node| HostName::from(node)).await
         }
     };
-    let nics = match &report {
-        Ok(report) => nics_behind(&report.nics, address),
-        Err(why) => return (Vec::new(), why.clone()),
-    };
+    match report {
+        Ok(report) => addresses_in_report(&report, address).unwrap_or_else(|| {
+            (Vec::new(), format!("{why}, and no card is seen to carry {address}"))
+        }),
+        Err(why) => (Vec::new(), why),
+    }
+}
+
+/// The hardware addresses that wake the host with this IP `address`, and how they were found.
+fn addresses_in_report(report: &ReportFacts, address: &str) -> Option<(Vec<Mac>, String)> {
+    let nics = nics_behind(&report.nics, address);
     let names: Vec<&str> = nics.iter().map(|nic| nic.name.as_str()).collect();
+    let macs = macs_that_wake(&nics);
+
+    let better = report.better_cards(&macs);
+    if !better.is_empty() {
+        let how = format!(
+            "also of {}, because Linux shows no Wake-on-LAN for {}",
+            list(better.iter().map(|card| &card.name)),
+            list(names)
+        );
+        // The usual cards stay on the list, because some firmware wakes whatever Linux shows.
+        let all = better.iter().filter_map(|card| card.permanent_mac()).chain(macs).collect();
+        return Some((all, how));
+    }
+
     let how = match names.as_slice() {
-        [] => format!("{why}, and no card is seen to carry {address}"),
+        [] => return None,
         [nic] => format!("of its card {nic}, which carries {address}"),
         many => format!("of its cards {}, which carry {address} together", many.join(", ")),
     };
-    (macs_that_wake(&nics), how)
+    Some((macs, how))
 }
 
 /// One entry of a host's `serves`.
@@ -138,6 +160,25 @@ fn macs_that_wake(nics: &[&Nic]) -> Vec<Mac> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn recorded(layout: &str) -> ReportFacts {
+        let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/recorded/linux/network");
+        let text = std::fs::read_to_string(format!("{directory}/report-{layout}.txt")).unwrap();
+        ReportFacts::read(&text, "host2", |node| node.into())
+    }
+
+    #[test]
+    fn the_proposal_begins_with_permanent_addresses_of_cards_that_can_wake() {
+        // In the recordings, the fifth byte tells the cards apart. The third card cannot wake.
+        for (layout, expected) in
+            [("plain", &[1][..]), ("bond-ab", &[1, 2]), ("tengig", &[1, 2, 3])]
+        {
+            let (macs, how) = addresses_in_report(&recorded(layout), "192.168.1.12").unwrap();
+            let cards: Vec<u8> = macs.iter().map(|mac| mac.0[4]).collect();
+            assert_eq!(cards, expected, "{layout}");
+            assert!(how.contains("eno1"), "{how}");
+        }
+    }
 
     #[test]
     fn the_nics_of_a_bond_are_woken_at_their_own_and_its_address() {

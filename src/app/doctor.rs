@@ -16,6 +16,7 @@ mod hooks;
 mod http_doors;
 mod installation;
 mod jobs;
+mod knocks;
 mod machines;
 mod moves;
 mod needs;
@@ -28,6 +29,7 @@ mod sender;
 mod signals;
 mod sleepers;
 mod upkeep;
+mod wake_cards;
 mod waking;
 
 use std::collections::BTreeMap;
@@ -63,7 +65,7 @@ pub struct DoctorArgs {
 }
 
 /// The codes of the checks that the setup shows before the first test wake.
-const WAKE_CHECKS: [&str; 2] = ["wake_card", "wake_network"];
+const WAKE_CHECKS: [&str; 3] = ["wake_card", "wake_network", "knock_vlan"];
 /// The codes of the warnings that `spot` itself may not come back after a power cut.
 const POWER_CUT_CHECKS: [&str; 2] = ["wait_for_all", "here_without_quorum"];
 /// The remedy for a check that an earlier fault has made impossible.
@@ -315,6 +317,7 @@ async fn examine(config: &Config) -> anyhow::Result<Examination> {
     http_doors::http_doors(&doctor, &mut findings);
     door_addresses::door_addresses(&doctor, &mut findings).await?;
     firewall::firewall(config, doctor.policy, &doctor.survey, &doctor.seen, &mut findings).await;
+    knocks::knocks(&doctor, &mut findings).await?;
     guest_use::guest_use(&doctor, &mut findings).await?;
     signals::signals(&doctor, &mut findings).await;
     backups::backups(&doctor, &mut findings);

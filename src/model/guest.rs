@@ -422,6 +422,8 @@ pub struct GuestFacts {
     pub bridges: BTreeSet<String>,
     /// Those of them on which a card has a VLAN tag.
     pub tagged_bridges: BTreeSet<String>,
+    /// The VLAN tags of its network cards.
+    pub vlans: BTreeSet<u16>,
     /// Sockets times cores of a VM. Its host must have as many CPUs, even if `vcpus` is lower.
     pub processors: Option<u32>,
     /// The machine version of a running VM, as hosts list it: `pc-q35-9.2`, `pc-q35-9.2+pve1`.

@@ -50,10 +50,19 @@ impl WakeCard {
         Some(best.cloned().unwrap_or(WakeCard { wol: WolState::Missing, ..WakeCard::default() }))
     }
 
+    pub fn permanent_mac(&self) -> Option<Mac> {
+        self.macs.last().copied()
+    }
+
+    /// Whether its driver is known to offer no wake by a magic packet.
+    pub fn lacks_wol(&self) -> bool {
+        matches!(self.wol, WolState::Unshown | WolState::Unsupported)
+    }
+
     /// Its permanent address, unless that is among `macs`. Most cards listen only for that one
     /// while their host is off.
     pub fn unnamed_mac(&self, macs: &[Mac]) -> Option<Mac> {
-        self.macs.last().copied().filter(|permanent| !macs.contains(permanent))
+        self.permanent_mac().filter(|permanent| !macs.contains(permanent))
     }
 }
 

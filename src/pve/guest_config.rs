@@ -61,6 +61,7 @@ pub fn facts(
         addresses: addresses(config),
         bridges: bridges(config),
         tagged_bridges: tagged_bridges(config),
+        vlans: vlans(config),
         processors: if kind == GuestKind::Vm { processors(config) } else { None },
         machine: None,
         hook_script: local_hook_script(config, shared),
@@ -203,6 +204,13 @@ fn tagged_bridges(config: &BTreeMap<String, String>) -> BTreeSet<String> {
     let options = cards.map(|(_, line)| line.split(','));
     let tagged = options.filter(|options| options.clone().any(|option| option.starts_with("tag=")));
     tagged.flatten().filter_map(|option| option.strip_prefix("bridge=")).map(Into::into).collect()
+}
+
+fn vlans(config: &BTreeMap<String, String>) -> BTreeSet<u16> {
+    card_options(config)
+        .filter(|(option, _)| *option == "tag")
+        .filter_map(|(_, tag)| tag.parse().ok())
+        .collect()
 }
 
 fn processors(config: &BTreeMap<String, String>) -> Option<u32> {

@@ -18,11 +18,15 @@ pub struct Nic {
     pub made: bool,
     /// A bridge or an internal port of Open vSwitch.
     pub is_ovs: bool,
+    /// The mode of a Linux bond, such as `802.3ad`.
+    pub bond_mode: Option<String>,
+    /// The tag of a VLAN interface.
+    pub vlan: Option<u16>,
 }
 
 /// Further types of virtual interfaces, as `ip -details` names them.
-const VIRTUAL_TYPES: [&str; 9] =
-    ["bridge", "bond", "vlan", "veth", "tun", "vxlan", "dummy", "macvlan", "wireguard"];
+const VIRTUAL_TYPES: [&str; 7] =
+    ["bridge", "veth", "tun", "vxlan", "dummy", "macvlan", "wireguard"];
 /// Enough for 32 bridges and a thousand guests; anything longer is no list of network cards.
 const NICS_AT_MOST: usize = 4_096;
 
@@ -51,6 +55,15 @@ pub(crate) fn nics(report: &str) -> Vec<Nic> {
             Some("inet" | "inet6") => {
                 let address = words.next().and_then(|word| word.split('/').next());
                 nic.addresses.extend(address.map(str::to_owned));
+            }
+            Some("bond") => {
+                nic.made = true;
+                nic.bond_mode = words.skip_while(|word| *word != "mode").nth(1).map(str::to_owned);
+            }
+            Some("vlan") => {
+                nic.made = true;
+                nic.vlan =
+                    words.skip_while(|word| *word != "id").nth(1).and_then(|id| id.parse().ok());
             }
             Some("openvswitch") => {
                 nic.made = true;

@@ -61,6 +61,7 @@ pub use evidence::corosync_file;
 pub use firewall::{Firewall, FirewallOwner, Ingress};
 pub use history::{GuestLoad, LoadSample, SampleState};
 pub use interfaces::Nic;
+pub use network_layout::{Bond, vlan_in_name};
 use poll::PollResult;
 pub use probe::{PresentedCertificate, presented_certificate};
 use question_kinds::{is_quick, needs_cluster_poll, wakes_caller};

@@ -55,6 +55,19 @@ pub struct ReportFacts {
     pub equipment: spot_model::Equipment,
 }
 
+impl ReportFacts {
+    /// Reads the report of `node`. `host` translates node names.
+    pub fn read(report: &str, node: &str, host: impl Fn(&str) -> HostName) -> ReportFacts {
+        ReportFacts {
+            nics: nics(report),
+            cards: crate::wake_cards::read(report),
+            guest_nics: guest_nics(report),
+            evidence: evidence::read(report, node, host).map_err(|why| why.to_string()),
+            equipment: crate::equipment::read(report),
+        }
+    }
+}
+
 /// The `wakeonlan` option of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WakeProperty {
@@ -323,13 +336,7 @@ impl Survey {
         let path = format!("/nodes/{node}/report");
         let found = self.client.get(to, path, &[], REPORT_LIMIT, wire::report).await;
         let report = found.map_err(|why| why.to_string())?;
-        Ok(ReportFacts {
-            nics: nics(&report),
-            cards: crate::wake_cards::read(&report),
-            guest_nics: guest_nics(&report),
-            evidence: evidence::read(&report, node, host).map_err(|why| why.to_string()),
-            equipment: crate::equipment::read(&report),
-        })
+        Ok(ReportFacts::read(&report, node, host))
     }
 }
 
@@ -414,11 +421,12 @@ fn guest_nics(report: &str) -> BTreeMap<Mac, u32> {
 pub fn nics_behind<'a>(nics: &'a [Nic], address: &str) -> Vec<&'a Nic> {
     /// A VLAN on a bridge on a bond of cards.
     const DEEPEST: usize = 4;
-    let Some(top) =
-        nics.iter().find(|nic| nic.addresses.iter().any(|assigned| assigned == address))
-    else {
-        return Vec::new();
-    };
+    // In a routed mesh, several cards have the same address.
+    let mut found: Vec<&Nic> = nics
+        .iter()
+        .filter(|nic| nic.addresses.iter().any(|assigned| assigned == address))
+        .collect();
+    let Some(&top) = found.first() else { return Vec::new() };
     let below = |top: &Nic| -> Vec<&'a Nic> {
         // Linux shows the cards of all bridges of Open vSwitch under one master.
         let master = if top.is_ovs { "ovs-system" } else { &top.name };
@@ -426,7 +434,6 @@ pub fn nics_behind<'a>(nics: &'a [Nic], address: &str) -> Vec<&'a Nic> {
         let carrier = nics.iter().filter(|nic| top.carrier.as_ref() == Some(&nic.name));
         part.chain(carrier).collect()
     };
-    let mut found: Vec<&Nic> = vec![top];
     for _ in 0..DEEPEST {
         found = found
             .into_iter()

@@ -125,6 +125,22 @@ hosts:
 }
 
 #[test]
+fn a_guest_with_knock_in_another_vlan_is_reported() {
+    let guests = "guests:
+  - { vmid: 201, kind: vm, name: a, host: host1, config: { net0: 'virtio,bridge=vmbr0,tag=3020' } }
+  - { vmid: 202, kind: vm, name: b, host: host1, config: { net0: 'virtio,bridge=vmbr0' } }
+  - { vmid: 203, kind: vm, name: c, host: host1, config: { net0: 'virtio,bridge=vmbr0,tag=3030' } }
+";
+    let home = faulty_home(&WORLD.replace("guests:\n", guests));
+    let rule = "guests:\n  - { match: { vmid: [201, 202] }, knock: true }\n";
+    home.write("policies/home.yaml", &POLICY.replace("guests:\n", rule));
+
+    let (_, out, _) = home.spot(&["doctor", "--json"]);
+    assert_eq!(out.matches("knock_vlan").count(), 1, "{out}");
+    assert!(out.contains("guest 201 is in VLAN 3020"), "{out}");
+}
+
+#[test]
 fn what_a_guest_would_miss_on_another_host_is_reported() {
     let guests = "guests:
   - { vmid: 201, kind: ct, name: a, host: host1, disks: [{ storage: nas }], ha: started }

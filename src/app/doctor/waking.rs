@@ -9,9 +9,12 @@ use spot_model::{HostName, Mac, PACKET, WakeCard, WolState};
 use spot_planner::ledger::HostRecord;
 use spot_planner::reasons::wake_card::endangers_wake;
 use spot_policy::Host;
-use spot_pve::{Nic, nics_behind};
+use spot_pve::{Nic, ReportFacts, nics_behind};
 use spot_service::journal::Journal;
 
+use super::wake_cards::{
+    bond_warnings, how_to_enable, lacp_warning, unnamed_mac_warning, use_better_card, with_mac,
+};
 use super::{CheckRecorder, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState};
 use crate::check::Diagnosis;
 use crate::check::warnings::false_broadcasts;
@@ -199,17 +202,18 @@ fn check_card(
         }
         return;
     };
-    let card = &reported.name;
-    if let Some(mac) = reported.unnamed_mac(&host.macs) {
-        results.warning(
-            format!(
-                "NIC {card} of {name} is in a bond, and may listen only for its own address when \
-                 off"
-            ),
-            format!("add {mac} to the list under `mac:` of {name} in its policy"),
-        );
+    let Some(Ok(report)) = doctor.reports.get(name) else { return };
+    if let Some(bond) = report.bond_of(&reported.name) {
+        let is_tested = record.is_some_and(|record| has_woken(host, record));
+        let lacp = lacp_warning(name, &bond).filter(|_| !is_tested);
+        for warning in bond_warnings(name, &bond, &host.macs).into_iter().chain(lacp) {
+            results.add(FindingState::Warning, warning);
+        }
+    } else if let Some(warning) = unnamed_mac_warning(name, &reported, &host.macs) {
+        results.add(FindingState::Warning, warning);
     }
-    let Some(Diagnosis { sentence, remedy }) = card_fault(doctor, name, &reported) else {
+
+    let Some(Diagnosis { sentence, remedy }) = card_fault(doctor, name, report, &reported) else {
         return report_faultless_card(name, &reported, &mut results);
     };
     if record.is_some_and(|record| endangers_wake(record, reported.wol, &host.wake.by)) {
@@ -254,19 +258,18 @@ fn report_faultless_card(name: &HostName, reported: &WakeCard, results: &mut Che
 fn card_fault(
     doctor: &DoctorContext<'_>,
     name: &HostName,
+    report: &ReportFacts,
     reported: &WakeCard,
 ) -> Option<Diagnosis> {
     let card = &reported.name;
     let (sentence, mut remedy) = match reported.wol {
         WolState::Armed | WolState::Unknown => return None,
-        WolState::Disarmed => (
-            format!("Wake-on-LAN is disabled on NIC {card} of {name}"),
-            format!(
-                "enable it now, as root on {name}:\n    ethtool -s {card} wol g\n\
-                To enable it after every boot, add this line below `iface {card}` in \
-                /etc/network/interfaces:\n    post-up /usr/sbin/ethtool -s $IFACE wol g"
-            ),
-        ),
+        WolState::Disarmed => {
+            let mut cards = report.bond_of(card).map_or_else(|| vec![reported], |bond| bond.cards);
+            cards.retain(|card| card.wol == WolState::Disarmed);
+            let names = list(cards.iter().map(|card| format!("NIC {}", card.name)));
+            (format!("Wake-on-LAN is disabled on {names} of {name}"), how_to_enable(name, &cards))
+        }
         WolState::Unplugged => (
             format!("NIC {card} of {name} has no link, so no wake-up packet reaches it"),
             format!(
@@ -275,12 +278,13 @@ fn card_fault(
         ),
         WolState::Unshown | WolState::Unsupported => (
             format!("NIC {card} of {name} does not support magic packets, according to its driver"),
-            "turn on Wake-on-LAN in the firmware; or use another NIC, a BMC or a smart plug"
-                .to_owned(),
+            use_better_card(name, &report.better_cards(&reported.macs)).unwrap_or_else(|| {
+                "turn on Wake-on-LAN in the firmware; or use another NIC, a BMC or a smart plug"
+                    .to_owned()
+            }),
         ),
         WolState::Missing => {
-            let report = doctor.reports.get(name).and_then(|report| report.as_ref().ok());
-            let cards = list_cards(doctor, name, report.map_or(&[], |report| &report.nics));
+            let cards = list_cards(doctor, name, &report.nics);
             (
                 format!("no physical NIC of {name} has the MAC address of its policy"),
                 format!(
@@ -307,8 +311,7 @@ fn list_cards(doctor: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> Stri
         doctor.reports.get(name).and_then(|report| report.as_ref().ok()?.evidence.as_ref().ok());
     let addresses = evidence.map_or(&[][..], |evidence| &evidence.addresses);
     let behind = addresses.iter().flat_map(|address| nics_behind(nics, address));
-    let mut descriptions: Vec<String> =
-        behind.filter_map(|nic| Some(format!("{} ({})", nic.mac?, nic.name))).collect();
+    let mut descriptions: Vec<String> = behind.filter_map(with_mac).collect();
     descriptions.sort();
     descriptions.dedup();
     if descriptions.is_empty() { "not seen".into() } else { descriptions.join(", ") }

@@ -97,7 +97,7 @@ fn guests_whose_macs_are_needed<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item 
 }
 
 /// Guests that a packet may start, by their rule.
-fn guests_with_knock<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Guest<'a>> {
+pub fn guests_with_knock<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Guest<'a>> {
     // There may be thousands of guests, and most policies have no such rule.
     let is_in_any_rule = facts.policy.guest_rules().iter().any(|rule| rule.knock);
     let candidates = is_in_any_rule.then(|| facts.guests()).into_iter().flatten();
