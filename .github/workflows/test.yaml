@@ -13,6 +13,8 @@ jobs:
   # Format, Clippy, and the advisories, licences and sources of the dependencies. These take
   # minutes, so the tests start only if they pass.
   lint:
+    # A pull request from a branch of this repository is already tested by its push.
+    if: github.event_name != 'pull_request' || github.event.pull_request.head.repo.full_name != github.repository
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     container: docker.io/library/rust:1.95-bookworm
@@ -23,7 +25,8 @@ jobs:
       # It also keeps the installed cargo-deny.
       - uses: Swatinem/rust-cache@v2
       - run: cargo clippy --locked --workspace --all-targets -- -D warnings
-      - run: command -v cargo-deny || cargo install --locked cargo-deny
+      # A newer cargo-deny may need a newer Rust than this image has.
+      - run: cargo install --locked cargo-deny --version 0.22.3
       - run: cargo deny check
 
   test:
