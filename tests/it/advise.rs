@@ -171,11 +171,14 @@ guests: [{ match: { any: true }, otherwise: shutdown }]
 policies: [{ name: early, hosts: [host2], run: [{ from: 'Mon-Thu 08:00', for: 10h }, { from: 'Fri 08:00', for: 4h }] }]
 ";
     home.write("early.yaml", early);
-    let (code, out, err) = home.spot(&["advise", "--policy", "early.yaml"]);
+    let (code, out, err) = home.spot(&["advise", "--policy", "early.yaml", "--log-level=debug"]);
     assert_eq!(code, 0, "{err}");
     let missed = Vec::from_iter(out.lines().filter(|line| line.contains("desktop (103): ")));
     assert!(matches!(missed[..], [line] if line.contains("Fri 05 Jun 12:0")), "{out}");
     assert!(out.contains("host2 draws 80 W") && !out.contains("THE POLICY"), "{out}");
+
+    assert!(err.contains("GET "), "the real requests are logged: {err}");
+    assert!(!err.contains("POST ") && !err.contains("power off"), "the replay is logged: {err}");
 }
 
 #[test]

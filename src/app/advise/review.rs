@@ -14,6 +14,7 @@ use spot_advise::trial::{PlayedHost, PlayedWeek, Trial};
 use spot_advise::{Home, WholeAdvice, votes};
 use spot_model::HostName;
 use spot_policy::Policy;
+use tracing::subscriber::NoSubscriber;
 
 use crate::terminal::output;
 use crate::terminal::questions::Progress;
@@ -81,6 +82,12 @@ async fn replay(
 ) -> anyhow::Result<(PlayedWeek, Vec<String>)> {
     let (trial, assumed) = Trial::of(home, advice).map_err(anyhow::Error::msg)?;
     let progress = Progress::of_steps(title, 7);
+
+    // In the log, simulated requests and power-offs would look like real ones. The replay's tasks
+    // all run on this thread, so the guard covers them too.
+    tracing::debug!("replaying the last week on a simulated cluster, which is not logged");
+    let _no_log = tracing::subscriber::set_default(NoSubscriber::new());
+
     Ok((trial.play(move |_day| progress.advance()).await, assumed))
 }
 
