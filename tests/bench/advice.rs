@@ -7,7 +7,8 @@
 //!
 //! `SPOT_ADVICE_REGULAR`, `SPOT_ADVICE_IRREGULAR` and `SPOT_ADVICE_HOUSES` set how many of each
 //! kind are played, `SPOT_ADVICE_FIRST` the lowest seed, and `SPOT_ADVICE_WEEKS` the weeks of a
-//! house. `SPOT_ADVICE_LARGE=0` leaves out the advice for 30 guests, whose CPU time is measured.
+//! house. The CPU time of the advice is measured for 30 guests, and for `SPOT_ADVICE_GUESTS`;
+//! `SPOT_ADVICE_LARGE=0` leaves that out.
 //!
 //! Prints a line for each home to standard error, and ends standard output with one line of JSON.
 
@@ -39,6 +40,7 @@ use spot_testkit::sample::size;
 
 const REGULAR_HOMES: u64 = 12;
 const IRREGULAR_HOMES: u64 = 8;
+const MORE_GUESTS: u64 = 90;
 const HOUSES: u64 = 4;
 const WEEKS_OF_A_HOUSE: u64 = 4;
 /// When the advice is given; the week that is lived follows at once.
@@ -72,11 +74,10 @@ struct Outcome {
 fn main() {
     let setting = |variable: &str, usual: u64| size(variable, usual, usual);
     let first = setting("SPOT_ADVICE_FIRST", 1);
-    let large = (setting("SPOT_ADVICE_LARGE", 1) > 0).then(|| {
-        let before = cpu_time();
-        block_on_local(advised(&DrawnHome::large()));
-        cpu_time() - before
-    });
+    let more_guests = setting("SPOT_ADVICE_GUESTS", MORE_GUESTS) as usize;
+    let large = (setting("SPOT_ADVICE_LARGE", 1) > 0)
+        .then(|| (cpu_seconds_of_advice(30), cpu_seconds_of_advice(more_guests)));
+
     let seeds = |regular: bool, count: u64| {
         (first..).filter(move |seed| DrawnHome::of(*seed).regular == regular).take(count as usize)
     };
@@ -105,7 +106,9 @@ fn main() {
         "irregular": of(|outcome| !outcome.regular),
         "doors": summary_of_doors(&outcomes),
         "houses": summary_of_houses(&houses),
-        "cpu_seconds_for_30_guests": large.map(|time| rounded(time.as_secs_f64())),
+        "cpu_seconds_for_30_guests": large.map(|(usual, _)| rounded(usual)),
+        "more_guests": more_guests,
+        "cpu_ratio_for_more_guests": large.map(|(usual, larger)| rounded(larger / usual)),
     });
     println!("{line}");
 }
@@ -125,6 +128,12 @@ fn on_all_cores<T: Send>(
         let all = Vec::from_iter((0..threads).map(|_| scope.spawn(work)));
         all.into_iter().flat_map(|thread| thread.join().expect("no home panics")).collect()
     })
+}
+
+fn cpu_seconds_of_advice(guests: usize) -> f64 {
+    let before = cpu_time();
+    block_on_local(advised(&DrawnHome::large(guests)));
+    (cpu_time() - before).as_secs_f64()
 }
 
 /// The CPU time of this thread.

@@ -63,6 +63,10 @@ fn mac(host: usize) -> String {
     format!("a8:a1:59:00:00:0{}", host + 1)
 }
 
+fn pci_address(number: u32) -> String {
+    format!("{:04x}:{:02x}:00.0", number / 256, number % 256)
+}
+
 pub fn clock(minutes: usize) -> String {
     format!("{:02}:{:02}", minutes / 60, minutes % 60)
 }
@@ -133,10 +137,13 @@ impl DrawnHome {
         DrawnHome::with(seed, &per_host, regular, &mut random)
     }
 
-    /// Three hosts and 30 guests.
-    pub fn large() -> DrawnHome {
-        let home = DrawnHome::with(0, &[10; 3], true, &mut Rng::with_seed(0));
-        DrawnHome { old_pve: false, ..home }
+    /// Three hosts with this many guests. The same 30 guests are repeated, so that the hosts sleep
+    /// in the same hours whatever the size.
+    pub fn large(guests: usize) -> DrawnHome {
+        let draw = || DrawnHome::with(0, &[10; 3], true, &mut Rng::with_seed(0));
+        let guests = std::iter::repeat_with(draw).flat_map(|home| home.guests).take(guests);
+
+        DrawnHome { old_pve: false, guests: guests.collect(), ..draw() }
     }
 
     fn with(seed: u64, per_host: &[usize], regular: bool, random: &mut Rng) -> DrawnHome {
@@ -185,9 +192,11 @@ impl DrawnHome {
     }
 
     pub fn world(&self, start: Timestamp) -> World {
+        // A larger home has larger hosts, so that its guests fit.
+        let memory_gib = 64 * self.guests.len().div_ceil(30).max(1);
         let host = |(at, votes): (usize, &usize)| {
             json!({
-                "name": name(at), "votes": votes, "mac": mac(at), "memory_gib": 64,
+                "name": name(at), "votes": votes, "mac": mac(at), "memory_gib": memory_gib,
                 "always_on": at == 0 && !self.is_standalone(), "boot_seconds": 45 + 20 * at,
                 "version": if self.old_pve { "8.4.21" } else { "9.2.11" },
             })
@@ -197,7 +206,7 @@ impl DrawnHome {
                 "vmid": vmid, "kind": if guest.container { "ct" } else { "vm" }, "host": name(guest.host),
                 "state": if guest.on_demand { "stopped" } else { "running" }, "onboot": !guest.on_demand,
                 "cores": 2, "disks": [{ "storage": guest.storage, "gib": 16 }],
-                "hostpci": Vec::from_iter(guest.passthrough.then(|| format!("0000:{:02x}:00.0", vmid - 99))),
+                "hostpci": Vec::from_iter(guest.passthrough.then(|| pci_address(vmid - 99))),
                 "habits": guest.habits.iter().map(DrawnHabit::in_world).collect::<Value>(),
             })
         };
