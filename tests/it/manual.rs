@@ -1,6 +1,7 @@
 //! The manual is checked like code: its links lead somewhere, and its example policies are valid.
 
 mod git;
+mod readme;
 
 use std::fs;
 use std::path::{Path, PathBuf};
