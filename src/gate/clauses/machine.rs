@@ -8,7 +8,7 @@ use std::time::Duration;
 use spot_messages::advice;
 use spot_model::machine::OFF_AT_MOST_MILLIWATTS;
 use spot_model::request::{Move, Request};
-use spot_model::{Answer, HostName, PowerDeviceKind, Question, TaskKind};
+use spot_model::{Answer, HostName, PowerDeviceKind, Question, TaskKind, Vmid};
 
 use super::quorum::{EvidenceState, fresh_evidence};
 use super::{ask, ask_again, refuse_if, this_turn};
@@ -20,6 +20,8 @@ const READING_AGE: Duration = Duration::from_secs(20);
 const CHECK_AGE: Duration = Duration::from_secs(35);
 /// The maximum age of the configurations of storages and guests, which are read in batches.
 const CONFIGURATION_AGE: Duration = Duration::from_secs(60);
+/// The maximum age of a host's own list of its guests. It must outlast the turn of the last check.
+const GUEST_LIST_AGE: Duration = Duration::from_secs(10);
 const GUESTS_AT_ONCE: usize = 32;
 /// Storage types that PVE keeps mounted on every host where they are enabled, even if no guest uses
 /// them.
@@ -177,7 +179,8 @@ fn check_guests(
         let has_request = case.others().any(|other| other.guest() == Some(*guest));
         // A backup or a clone holds a lock, also while the guest is stopped.
         let is_locked = observed.busy_lock().is_some();
-        let runs = observed.status.may_run() && !observed.template;
+        let runs = !observed.template
+            && (observed.status.may_run() || has_started_unreported(case, member, *guest)?);
         let is_active = has_request || is_locked || runs;
         if !is_active {
             continue;
@@ -192,6 +195,24 @@ fn check_guests(
         }
     }
     Ok(unread)
+}
+
+/// Whether a guest that the cluster shows as stopped runs according to its own host. The cluster's
+/// view is up to five minutes old if pvestatd hangs.
+fn has_started_unreported(
+    case: &ClauseInput<'_>,
+    member: &HostName,
+    guest: Vmid,
+) -> Result<bool, ClauseResult> {
+    if !case.seen.hosts.get(member).is_some_and(|observed| observed.has_url) {
+        return Ok(false);
+    }
+
+    let question = Question::LiveGuests(member.clone());
+    let Answer::LiveGuests(guests) = answer(case, question.clone(), GUEST_LIST_AGE)? else {
+        return Err(ask([question]));
+    };
+    Ok(guests.get(&guest).is_some_and(|live| live.status.may_run()))
 }
 
 /// Whether a host outside the cluster may be running guests, or is about to.

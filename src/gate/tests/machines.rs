@@ -8,7 +8,33 @@ fn with_stopped_user() -> World {
         let facts = GuestFacts { storages: ["tank".to_owned()].into(), ..GuestFacts::default() };
         w.answer(Question::Guest(Vmid(201)), Answer::Guest(facts.into()));
         w.guest(201).status = RunState::Stopped;
+        host_lists_user_as(w, RunState::Stopped);
     })
+}
+
+fn host_lists_user_as(world: &mut World, status: RunState) {
+    let guest = spot_model::LiveGuest {
+        kind: GuestKind::Vm,
+        status,
+        memory_bytes: None,
+        lock: None,
+        template: false,
+    };
+    world.answer(
+        Question::LiveGuests(host("host2")),
+        Answer::LiveGuests([(Vmid(201), guest)].into()),
+    );
+}
+
+#[test]
+fn a_guest_counts_as_stopped_only_if_its_own_host_says_so() {
+    let mut world = with_stopped_user();
+    host_lists_user_as(&mut world, RunState::Running);
+    assert_eq!(world.verdict(), "storage_unused");
+
+    let question = Question::LiveGuests(host("host2"));
+    world.seen.answers.remove(&question);
+    assert_eq!(world.questions(), [question].into());
 }
 
 #[test]
