@@ -269,7 +269,7 @@ impl ForeseenStay {
         }
         let trust = if !is_independent_of_vote(reason) || reason.kind() == OnKind::Guests {
             Trust::Ignored
-        } else if is_manual(reason) || was_rebooted_in(ctx, host, reason) {
+        } else if is_manual(ctx, host, reason) || was_rebooted_in(ctx, host, reason) {
             Trust::PowerButton
         } else if reason.source == ReasonSource::Postponed {
             Trust::KeepsVote

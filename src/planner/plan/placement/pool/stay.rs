@@ -83,7 +83,8 @@ impl Stay {
         if helping.is_some() {
             return Stay { expected, until: None };
         }
-        let not_manual = independent_reasons.into_iter().filter(|reason| !is_manual(reason));
+        let not_manual =
+            independent_reasons.into_iter().filter(|reason| !is_manual(ctx, host, reason));
         let ends: Option<Vec<Timestamp>> = not_manual.map(fixed_end).collect();
         Stay { expected, until: ends.and_then(|ends| ends.into_iter().max()) }
     }
@@ -94,7 +95,7 @@ impl Stay {
 pub fn stays_indefinitely(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let mut independent_reasons =
         ctx.reasons(host).iter().filter(|reason| is_independent_of_vote(reason));
-    independent_reasons.all(|reason| !is_manual(reason) && is_trusted(ctx, reason))
+    independent_reasons.all(|reason| !is_manual(ctx, host, reason) && is_trusted(ctx, reason))
         && lasting_obstacle(ctx, host).is_some()
 }
 
@@ -109,7 +110,7 @@ fn stay_for(
     let outlasts_handover = end.is_none_or(|end| ctx.set_timer(end - handover_time).is_running());
     let lasts_two_hours =
         end.is_none_or(|end| end >= ctx.now + SHORTEST_VOTE_TURN) && reason.lasts(ctx.now);
-    if is_manual(reason) || was_rebooted_in(ctx, host, reason) {
+    if is_manual(ctx, host, reason) || was_rebooted_in(ctx, host, reason) {
         if outlasts_handover { ExpectedStay::PowerButton } else { ExpectedStay::Briefly }
     } else if lasts_two_hours && is_trusted(ctx, reason) {
         ExpectedStay::TwoHoursOrMore
@@ -160,8 +161,16 @@ pub(super) fn is_independent_of_vote(reason: &Reason) -> bool {
     )
 }
 
-pub(super) fn is_manual(reason: &Reason) -> bool {
-    matches!(reason.code, ReasonCode::ByHand | ReasonCode::FoundOn | ReasonCode::CameBack)
+/// Whether `reason` comes from the power button of `host`, or from its use after that. Whoever uses
+/// a host like a PC also switches it off without telling `spot`.
+pub(super) fn is_manual(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> bool {
+    match reason.code {
+        ReasonCode::ByHand | ReasonCode::FoundOn | ReasonCode::CameBack => true,
+        ReasonCode::GuestByHand | ReasonCode::AtWork => {
+            reason.source == ReasonSource::Use && !ctx.ledger.host(host).woken
+        }
+        _ => false,
+    }
 }
 
 /// Whether `reason` is a lease during which its host has rebooted. Somebody works on it then, and
