@@ -44,7 +44,7 @@ pub trait Backend {
     /// turn asked for have arrived.
     fn wait_until(&self, at: Moment) -> impl Future<Output = ()>;
 
-    /// One basic poll (at most 3 API requests), with the answers to `questions` that have arrived.
+    /// One basic poll (3 or 4 API requests), with the answers to `questions` that have arrived.
     ///
     /// Returns within 5 s and never fails: what is late or missing is a gap. Slow answers are
     /// collected in the background and are part of a later observation.

@@ -26,8 +26,8 @@ use std::time::Duration;
 use spot_messages::advice;
 use spot_model::request::Request;
 use spot_model::{
-    Answer, GuestKind, Here, HostName, Mode, Observation, ObservedGuest, ObservedStorage, Question,
-    RunState, StampedAnswer, TaskKind, Vmid,
+    Answer, GuestKind, Here, HostName, Mode, Observation, ObservationPart, ObservedGuest,
+    ObservedStorage, Question, RunState, StampedAnswer, TaskKind, Vmid,
 };
 
 pub(super) use self::fence::no_fence;
@@ -189,7 +189,9 @@ fn is_commanded(case: &ClauseInput<'_>) -> bool {
 }
 
 pub(super) fn whole_look(case: &ClauseInput<'_>) -> ClauseResult {
-    refuse_if(!case.seen.is_complete(), || {
+    let lacks_live_quorum = matches!(case.request, Request::PowerOff { .. })
+        && !case.seen.has_part(ObservationPart::LiveQuorum);
+    refuse_if(!case.seen.is_complete() || lacks_live_quorum, || {
         let gap = case.seen.gaps.first().map(ToString::to_string);
         refuse!(
             "whole_look",

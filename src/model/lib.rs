@@ -124,10 +124,13 @@ pub struct ObservedStorage {
     pub free_bytes: Option<u64>,
 }
 
-/// The three requests of a basic poll.
+/// The requests of a basic poll.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ObservationPart {
     Status,
+    /// Read only where the quorum in the status may be out of date. After a failure,
+    /// [`Observation::quorate`] is that cached value.
+    LiveQuorum,
     Resources,
     Tasks,
 }
@@ -137,6 +140,7 @@ impl ObservationPart {
     pub fn name(self) -> &'static str {
         match self {
             ObservationPart::Status => "cluster status",
+            ObservationPart::LiveQuorum => "the current quorum",
             ObservationPart::Resources => "resources",
             ObservationPart::Tasks => "tasks",
         }
@@ -169,7 +173,10 @@ pub enum Question {
     Evidence(HostName),
     /// The guests on the host, read from the host itself.
     LiveGuests(HostName),
-    /// The host's own `/cluster/status`: which members it sees, and whether it is quorate. Quick;
+    /// Makes the basic poll bypass PVE's cache of the quorum. It has no [`Answer`]: the result is
+    /// [`Observation::quorate`].
+    LiveQuorum,
+    /// Which members the host itself sees, and whether it is quorate at this moment. Quick;
     /// decisions use it only if it was asked in the same turn. A gap shows that its API is down.
     Membership(HostName),
     /// The host's own connection to the QDevice's server (`/cluster/config/qdevice`). Quick;

@@ -201,6 +201,16 @@ impl Client {
         self.get(to, "/cluster/status".into(), &[], READ_LIMIT, parse).await
     }
 
+    /// Whether the host is quorate at this moment. A standalone host has no quorum to lose.
+    pub async fn live_quorum(&self, to: &HostName, limit: Duration) -> Result<bool, ReadError> {
+        if self.standalone.get() {
+            return Ok(true);
+        }
+
+        let path = "/cluster/ha/status/manager_status".into();
+        self.get(to, path, &[], limit, wire::live_quorum).await
+    }
+
     /// The nodes besides `node` that the host's corosync.conf names. Without that file PVE answers
     /// 424 (`pve-cluster`, `ClusterConfig.pm`).
     pub async fn other_nodes(

@@ -9,7 +9,7 @@
 //! the jobs, waits at most 5 s for the quick ones and copies the cache. A late result is a gap now
 //! and part of a later observation. A report (6 to 11 s) always arrives that way.
 //!
-//! The basic poll asks *one* host, the first that answers, so it costs 3 requests whatever the
+//! The basic poll asks *one* host, the first that answers, so it costs 3 or 4 requests whatever the
 //! cluster's size. A host's own state (guests, quorum, readiness) is read at that host's own
 //! address, because a PVE node that forwards a request applies a timeout and answers from caches.
 //!
@@ -62,7 +62,7 @@ pub use firewall::{Firewall, FirewallOwner, Ingress};
 pub use history::{GuestLoad, LoadSample, SampleState};
 pub use interfaces::Nic;
 pub use network_layout::{Bond, vlan_in_name};
-use poll::PollResult;
+use poll::{PollResult, QuorumSource};
 pub use probe::{PresentedCertificate, presented_certificate};
 use question_kinds::{is_quick, needs_cluster_poll, wakes_caller};
 use questions::ApiJob;
@@ -320,7 +320,7 @@ impl PveBackend {
     }
 
     /// Starts a job for the basic poll, unless one is running or the last result is still fresh.
-    fn start_poll(&mut self) {
+    fn start_poll(&mut self, quorum: QuorumSource) {
         {
             let mut cache = self.context.cache.borrow_mut();
             let now = self.clock.now();
@@ -344,7 +344,7 @@ impl PveBackend {
         let names_generation = context.cache.borrow().names_generation;
         self.jobs.get_mut().spawn_local(async move {
             let mut job = ApiJob::new(&context, working);
-            let poll = poll::run(&mut job, began).await;
+            let poll = poll::run(&mut job, began, quorum).await;
             let working = job.end();
             let mut cache = context.cache.borrow_mut();
             cache.is_polling = false;
@@ -494,7 +494,10 @@ impl PveBackend {
     /// One observation, with the answers to `questions` that arrive `within` this time.
     pub async fn observe_once(&mut self, questions: &[Question], within: Duration) -> Observation {
         let deadline = self.now().plus(within);
-        let mut seen = self.observe(questions).await;
+        // Without a journal it is not known whether the cached quorum can be trusted.
+        let with_live_quorum =
+            |questions: &[Question]| [questions, &[Question::LiveQuorum]].concat();
+        let mut seen = self.observe(&with_live_quorum(questions)).await;
         // Some questions can be asked only after the first observation, and need another round.
         for _ in 0..2 {
             let open = questions.iter().filter(|question| !seen.answers.contains_key(question));
@@ -506,7 +509,7 @@ impl PveBackend {
                 break;
             }
             self.answered(deadline).await;
-            seen = self.observe(&open).await;
+            seen = self.observe(&with_live_quorum(&open)).await;
         }
         seen
     }
@@ -614,9 +617,12 @@ impl Backend for PveBackend {
         }
         let is_cluster_known = self.context.cache.borrow().listed.is_some();
         let waits_for_poll = |question: &&Question| needs_cluster_poll(question, is_cluster_known);
-        self.start_poll();
+        let needs_live_quorum = questions.contains(&Question::LiveQuorum);
+        self.start_poll(if needs_live_quorum { QuorumSource::Live } else { QuorumSource::Cached });
         for question in questions.iter().filter(|question| !waits_for_poll(question)) {
-            self.start_question(question);
+            if *question != Question::LiveQuorum {
+                self.start_question(question);
+            }
         }
         let mut poll_has_ended = false;
         loop {

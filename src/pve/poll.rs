@@ -1,5 +1,8 @@
 //! The basic poll: three requests to one host, combined into an [`Observation`].
 //!
+//! PVE caches the quorum in its status. A fourth request reads the live value if the caller asks
+//! for it, and always before a quorum counts as lost.
+//!
 //! A host that does not answer is skipped and then avoided for a while, so that the poll stays at
 //! three requests while the preferred host is off. It is tried again when the others see it online.
 //! A host that answers without quorum may be partitioned, so another one is asked as well.
@@ -30,9 +33,20 @@ const API_CHECKED_EVERY: Duration = Duration::from_mins(10);
 /// The time limit of that check, which leaves the poll enough time to ask its usual host instead.
 const API_CHECK_LIMIT: Duration = Duration::from_secs(2);
 
+/// The time limit for the live quorum, which leaves enough time for the rest of the poll.
+const LIVE_QUORUM_LIMIT: Duration = Duration::from_secs(2);
+
 /// A host that has just booted has not broadcast its memory yet. Until it has, the memory in its
 /// answer about readiness is used, up to this age.
 const MAX_READINESS_MEMORY_AGE: Duration = Duration::from_secs(30);
+
+/// Where a poll takes the quorum from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum QuorumSource {
+    /// The cluster's status, as long as that shows a quorum.
+    Cached,
+    Live,
+}
 
 /// The result of a basic poll.
 pub struct PollResult {
@@ -68,13 +82,32 @@ enum PowerChange {
     Stop,
 }
 
+/// Replaces the cached quorum in the `status` of `host` where it cannot be trusted.
+async fn update_quorum(
+    job: &mut ApiJob<'_>,
+    host: &HostName,
+    status: &mut ClusterStatus,
+    source: QuorumSource,
+) -> Result<(), ReadError> {
+    if source == QuorumSource::Live || !status.quorate {
+        let client = &job.context().client;
+        status.quorate = job.at(host, client.live_quorum(host, LIVE_QUORUM_LIMIT)).await?;
+    }
+    Ok(())
+}
+
 /// Reads the cluster's status into `poll`, from a host with quorum if there is one. Returns that
 /// host; if none answers, `poll` gets the reasons as gaps.
-async fn read_status(job: &mut ApiJob<'_>, poll: &mut PollResult) -> Option<HostName> {
+async fn read_status(
+    job: &mut ApiJob<'_>,
+    poll: &mut PollResult,
+    source: QuorumSource,
+) -> Option<HostName> {
     let context = job.context();
     let client = &context.client;
     let mut errors = Vec::new();
     let mut refused = Vec::new();
+    let mut quorum_error = None;
     let hosts = context.hosts_to_ask(poll.began);
     for host in hosts {
         if poll.from.is_some() && context.cache.borrow().is_backing_off(&host, job.now().monotonic)
@@ -82,12 +115,14 @@ async fn read_status(job: &mut ApiJob<'_>, poll: &mut PollResult) -> Option<Host
             continue;
         }
         match job.at(&host, client.cluster_status(&host)).await {
-            Ok(status) => {
+            Ok(mut status) => {
                 context.cache.borrow_mut().is_token_refused = false;
+                let updated = update_quorum(job, &host, &mut status, source).await;
                 let quorate = status.quorate;
                 if quorate || poll.from.is_none() {
                     poll.from = Some(host.clone());
                     poll.status = Some(status);
+                    quorum_error = updated.err();
                 }
                 if quorate {
                     break;
@@ -124,6 +159,9 @@ async fn read_status(job: &mut ApiJob<'_>, poll: &mut PollResult) -> Option<Host
             }
         }
     }
+    if let Some(error) = quorum_error {
+        poll.gap(ObservationPart::LiveQuorum, error.to_string());
+    }
     if poll.from.is_none() {
         // Keep asking hosts that reject the token, so that the message stays the same and the same
         // host gives it first.
@@ -139,9 +177,9 @@ async fn read_status(job: &mut ApiJob<'_>, poll: &mut PollResult) -> Option<Host
 }
 
 /// Asks the first host that answers; `began` is when the poll was asked for.
-pub async fn run(job: &mut ApiJob<'_>, began: Moment) -> PollResult {
+pub async fn run(job: &mut ApiJob<'_>, began: Moment, source: QuorumSource) -> PollResult {
     let mut poll = PollResult::blank(began);
-    let Some(host) = read_status(job, &mut poll).await else { return poll };
+    let Some(host) = read_status(job, &mut poll, source).await else { return poll };
     let context = job.context();
     let client = &context.client;
     let resources = job.at(&host, client.resources(&host)).await;

@@ -1,7 +1,7 @@
 //! How each kind of [`Question`] is treated: who waits for its answer, whether it is retried, and
 //! what it is called in a gap.
 
-use spot_model::Question;
+use spot_model::{ObservationPart, Question};
 
 /// Whether the answer ends a caller's wait for the next turn.
 pub fn wakes_caller(question: &Question) -> bool {
@@ -19,6 +19,7 @@ pub fn is_quick(question: &Question) -> bool {
         // Only displayed: no turn waits for it, and a missing value is no gap.
         Question::TaskProgress(_) => false,
         Question::LiveGuests(_)
+        | Question::LiveQuorum
         | Question::Membership(_)
         | Question::Device(_)
         | Question::OtherNodes(_)
@@ -64,6 +65,7 @@ pub fn needs_cluster_poll(question: &Question, is_cluster_known: bool) -> bool {
 pub fn is_retried(question: &Question) -> bool {
     match question {
         Question::Up(_)
+        | Question::LiveQuorum
         | Question::Readiness(_)
         | Question::Task(_)
         | Question::TaskReason(_)
@@ -99,6 +101,7 @@ pub fn name(question: &Question) -> String {
     match question {
         Question::Evidence(host) => format!("evidence of {host}"),
         Question::LiveGuests(host) => format!("guests of {host}"),
+        Question::LiveQuorum => ObservationPart::LiveQuorum.name().into(),
         Question::Membership(host) => format!("membership of {host}"),
         Question::Device(host) => format!("QDevice as {host} sees it"),
         Question::OtherNodes(host) => format!("whether {host} is in a cluster"),

@@ -20,7 +20,7 @@ use spot_model::{
     StorageConfig, Vmid,
 };
 
-use super::client::ReadError;
+use super::client::{READ_LIMIT, ReadError};
 use super::evidence::ReportError;
 use super::question_kinds::{is_retried, name};
 use super::{JobContext, TASK_POLL_INTERVAL, api_name, equipment, evidence, tasks, wire};
@@ -156,6 +156,7 @@ impl<'a> ApiJob<'a> {
         let found = match question {
             Question::Evidence(host) => self.evidence(host).await,
             Question::LiveGuests(host) => self.live_guests(host).await,
+            Question::LiveQuorum => Err("the basic poll reads this".to_owned()),
             Question::Membership(host) => self.membership(host).await.map(Answer::Membership),
             Question::Device(host) => self.device(host).await,
             Question::OtherNodes(host) => self.other_nodes(host).await,
@@ -259,6 +260,20 @@ impl<'a> ApiJob<'a> {
     }
 
     async fn membership(&mut self, host: &HostName) -> Result<Membership, String> {
+        let cached = self.cached_membership(host).await?;
+        let quorate = self.live_quorum(host).await?;
+
+        // The poll needs this host at once if its present one is about to be powered off.
+        self.context.cache.borrow_mut().backoff_until.remove(host);
+        Ok(Membership { quorate, ..cached })
+    }
+
+    async fn live_quorum(&mut self, host: &HostName) -> Result<bool, ReadError> {
+        self.at(host, self.context.client.live_quorum(host, READ_LIMIT)).await
+    }
+
+    /// The host's `/cluster/status`. Its members are current, but its quorum may not be.
+    async fn cached_membership(&mut self, host: &HostName) -> Result<Membership, String> {
         self.require_address(host)?;
         let endpoints = self.context.endpoints();
         let status = self.at(host, self.context.client.cluster_status(host)).await?;
@@ -310,7 +325,11 @@ impl<'a> ApiJob<'a> {
     }
 
     async fn readiness(&mut self, host: &HostName) -> Result<Answer, String> {
-        let quorate = self.membership(host).await?.quorate;
+        let cached = self.cached_membership(host).await?;
+        // A damaged status file of the HA manager must not keep the host's guests from starting.
+        // PVE itself refuses a start without quorum.
+        let quorate = self.live_quorum(host).await.unwrap_or(cached.quorate);
+
         let client = &self.context.client;
         let endpoints = self.context.endpoints();
         let node = endpoints.node(host);

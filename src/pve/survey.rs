@@ -142,7 +142,8 @@ impl Survey {
             match text(entry, "type").as_deref() {
                 Some("cluster") => {
                     found.name = text(entry, "name");
-                    found.quorate = flag(entry, "quorate");
+                    found.quorate = flag(entry, "quorate")
+                        || self.client.live_quorum(to, READ_LIMIT).await == Ok(true);
                 }
                 Some("node") => found.nodes.push(SurveyedNode {
                     node: text(entry, "name").unwrap_or_default(),

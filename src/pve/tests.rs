@@ -78,6 +78,8 @@ struct Fixture {
     backend: PveBackend,
 }
 
+const LIVE_QUORUM: &str = "/cluster/ha/status/manager_status";
+
 const HOSTS: [(&str, &str); 3] = [("host1", "pve1"), ("host2", "pve2"), ("host3", "pve3")];
 
 impl Fixture {
@@ -103,6 +105,7 @@ impl Fixture {
         let fixture = Fixture { clock, transport, backend };
         for (host, node) in HOSTS {
             fixture.says(host, "/cluster/status", status_of(node));
+            fixture.says(host, LIVE_QUORUM, br#"{"data":{"quorum":{"quorate":"1"}}}"#.to_vec());
             fixture.says(host, "/cluster/resources", file("9.2-resources.json"));
             fixture.says(host, "/cluster/tasks", file("9.2-cluster-tasks.json"));
             fixture.says(host, "/cluster/config/nodes", file("9.2-config-nodes.json"));
@@ -201,6 +204,59 @@ fn the_quiet_look_takes_three_requests_to_one_host() {
         assert_eq!(seen.tasks[0].host, "host2".into());
         assert!(seen.tasks[0].label.ends_with("root@pam!full"), "{:?}", seen.tasks[0]);
         assert_eq!(seen.tasks[0].succeeded(), Some(true));
+    });
+}
+
+#[test]
+fn the_live_quorum_overrides_the_cached_one() {
+    alone(async {
+        let mut fixture = Fixture::new();
+        for (host, _) in HOSTS {
+            fixture.says(host, LIVE_QUORUM, br#"{"data":{"quorum":{"quorate":""}}}"#.to_vec());
+        }
+        let membership = Question::Membership("host2".into());
+        let readiness = Question::Readiness("host2".into());
+
+        let seen =
+            fixture.observe(&[Question::LiveQuorum, membership.clone(), readiness.clone()]).await;
+
+        assert_eq!(seen.quorate, Some(false));
+        assert!(
+            matches!(seen.last_answer(&membership), Some(Answer::Membership(view)) if !view.quorate)
+        );
+        assert!(
+            matches!(seen.last_answer(&readiness), Some(Answer::Readiness(view)) if !view.quorate)
+        );
+    });
+}
+
+#[test]
+fn a_cached_loss_of_the_quorum_is_checked_without_being_asked() {
+    alone(async {
+        let mut fixture = Fixture::new();
+        let status = String::from_utf8(status_of("pve1")).unwrap();
+        let stale = status.replace(r#""quorate":1"#, r#""quorate":0"#);
+        fixture.says("host1", "/cluster/status", stale.into_bytes());
+
+        let seen = fixture.observe(&[]).await;
+
+        assert_eq!((seen.quorate, seen.seen_from), (Some(true), Some("host1".into())));
+        assert_eq!(fixture.asked().len(), 4);
+    });
+}
+
+#[test]
+fn an_unreadable_live_quorum_is_a_gap_that_leaves_the_members_known() {
+    alone(async {
+        let mut fixture = Fixture::new();
+        fixture.says("host1", LIVE_QUORUM, br#"{"data":{"quorum":{}}}"#.to_vec());
+        let membership = Question::Membership("host1".into());
+
+        let seen = fixture.observe(&[Question::LiveQuorum, membership.clone()]).await;
+
+        assert!(!seen.has_part(spot_model::ObservationPart::LiveQuorum));
+        assert!(seen.gap(&membership).is_some());
+        assert_eq!(seen.members().len(), 3);
     });
 }
 

@@ -510,6 +510,7 @@ pub(super) fn questions_to_refresh(command: &Command, seen: &Observation) -> BTr
         Question::Permissions | Question::BackupJobs => true,
         Question::QemuMachines(_)
         | Question::HaStatus
+        | Question::LiveQuorum
         | Question::Replications
         | Question::Storages => !hosts.is_empty(),
         Question::Ceph(host)

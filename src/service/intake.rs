@@ -192,13 +192,15 @@ impl<S: Backend> Service<S> {
         let needs_rights =
             inbox.commands.iter().any(|submission| !submission.command.hosts_to_drain().is_empty());
         if needs_rights
-            && let Some(seen) = &mut self.last_observation
+            && let Some(seen) = &self.last_observation
             && seen.permissions().is_some_and(|permissions| permissions.read_only())
         {
             self.questions.insert(Question::Permissions);
-            let questions = Vec::from_iter(self.questions.iter().cloned());
+            let questions = self.next_questions();
             let mut fresh = self.backend.observe(&questions).await;
-            seen.answers.extend(fresh.answers.remove_entry(&Question::Permissions));
+            if let Some(seen) = &mut self.last_observation {
+                seen.answers.extend(fresh.answers.remove_entry(&Question::Permissions));
+            }
         }
     }
 

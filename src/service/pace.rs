@@ -33,6 +33,12 @@ const OLD_ANSWER: Duration = Duration::from_secs(300);
 const WATCHED_WAKES: u32 = 3;
 
 impl<S: Backend> Service<S> {
+    /// What the next observation reads.
+    pub(super) fn next_questions(&self) -> Vec<Question> {
+        let quorum = detect::needs_live_quorum(self.store.ledger()).then_some(Question::LiveQuorum);
+        self.questions.iter().cloned().chain(quorum).collect()
+    }
+
     /// Stores the questions for the next observation, and returns whether a new one is urgent.
     pub(super) fn queue_questions(
         &mut self,

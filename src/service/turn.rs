@@ -12,7 +12,7 @@ use spot_backend::Backend;
 use spot_gate::{Cleared, Ruling};
 use spot_messages::phrase;
 use spot_model::request::{Move, Request};
-use spot_model::{Mode, Moment, Observation, Question};
+use spot_model::{Mode, Moment, Observation};
 use spot_planner::detect;
 use spot_planner::ledger::Entry;
 use spot_planner::plan::{self, Plan};
@@ -77,7 +77,7 @@ impl<S: Backend> Service<S> {
         self.refresh_rights(&inbox).await;
         let inbox_journaled = self.process_inbox(inbox).and(dead_jobs_ended);
 
-        let questions: Vec<Question> = self.questions.iter().cloned().collect();
+        let questions = self.next_questions();
         let mut seen = self.backend.observe(&questions).await;
         let journaled = inbox_journaled.and_then(|()| self.check_clock(&mut seen));
         self.complete_observation(&mut seen);

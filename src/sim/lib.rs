@@ -83,6 +83,7 @@
 //! agree by construction would prove nothing.
 
 pub mod answer;
+mod cached_quorum;
 mod circles;
 pub mod clock;
 mod devices;

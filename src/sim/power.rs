@@ -11,6 +11,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 
+use super::cached_quorum::CachedQuorum;
 use super::file::{CardSetting, HostFile, ProcessorFile};
 use super::guests::{Guest, GuestRunState};
 use super::hardware::QuorumChange;
@@ -165,6 +166,7 @@ pub struct Host {
     pub(crate) had_quorum: bool,
     /// The host has lost that quorum, and the log has a line about it.
     pub(crate) missed_quorum: bool,
+    pub(crate) cached_quorum: Option<CachedQuorum>,
     pub(crate) next_pid: u32,
     /// The last broadcast of its pvestatd.
     pub(crate) reported_at: Option<Timestamp>,
@@ -255,6 +257,7 @@ impl Host {
             shutdown_request: None,
             had_quorum: false,
             missed_quorum: false,
+            cached_quorum: None,
             next_pid: 1_000,
             reported_at: None,
             reported_uptime: 0,

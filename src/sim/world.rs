@@ -498,6 +498,7 @@ impl World {
     /// Must be called after every change of membership or votes.
     pub(crate) fn membership_changed(&mut self) {
         for name in self.hosts.keys().cloned().collect::<Vec<_>>() {
+            self.refresh_quorum_cache(&name);
             let quorate = self.quorate(&name);
             let host = self.host_mut(&name);
             if host.had_quorum && !quorate && host.phase.in_cluster() && !host.missed_quorum {

@@ -146,3 +146,12 @@ fn the_last_look_notices_a_lost_quorum_and_a_new_corosync_conf() {
         assert_eq!(world.verdict(), "survivors_agree", "{quorate} {config_version}");
     }
 }
+
+#[test]
+fn nothing_is_powered_off_while_the_live_quorum_cannot_be_read() {
+    for mut world in [power_off(), machine_off()] {
+        let what = spot_model::ObservationPart::LiveQuorum.name().into();
+        world.seen.gaps.push(Gap { what, why: "no response".into() });
+        assert_eq!(world.verdict(), "whole_look");
+    }
+}

@@ -7,7 +7,7 @@ use spot_model::quorum::Evidence;
 use spot_model::quorum::disorder::written_device_votes;
 use spot_model::{Answer, DeviceLink, HostName, Moment, Observation, Question};
 
-use super::ChangeDetector;
+use super::{ChangeDetector, qdevice_witness};
 use crate::ledger::{Entry, Ledger, QDevice};
 
 /// The flags of votequorum with which the quorum depends on more than the votes present.
@@ -43,18 +43,24 @@ impl ChangeDetector<'_> {
 
     fn note_votes_of_device(&mut self, version: u64) {
         // Hosts disagree about the QDevice while the qdevice daemon of one is stopped. So once this
-        // version of corosync.conf is known, the plan goes by the host from which the cluster is
-        // seen. The gate still asks every host before a power-off.
+        // version of corosync.conf is known, the plan goes by one host. The gate still asks every
+        // host before a power-off.
+        let Some(witness) = qdevice_witness(&self.ledger, self.seen) else { return };
+        // What it said before it last joined may date from its shutdown.
+        let record = self.ledger.host(witness);
+        let is_current = |asked: Moment| record.member && Some(asked.civil) >= record.since;
         let is_known = self.ledger.device.is_some_and(|device| device.version == version);
         let evidence = if is_known {
-            evidence_of_observing_host(self.seen)
+            evidence_of(self.seen, witness).filter(|(asked, _)| is_current(*asked))
         } else {
             newest_evidence(self.seen)
         };
         // The loss of the QDevice's server changes neither members nor quorum, but each host's own
         // daemon notices it.
-        let link_is_lost = device_link_of_observing_host(self.seen).is_some_and(|(asked, link)| {
-            *link != DeviceLink::Connected && evidence.is_none_or(|(at, _)| at < asked)
+        let link_is_lost = device_link_of(self.seen, witness).is_some_and(|(asked, link)| {
+            *link != DeviceLink::Connected
+                && is_current(asked)
+                && evidence.is_none_or(|(at, _)| at < asked)
         });
         if link_is_lost {
             if let Some(QDevice { version: known_version, votes, is_voting: true }) =
@@ -63,7 +69,9 @@ impl ChangeDetector<'_> {
             {
                 self.note(Entry::DeviceSeen { version, votes, cast: false, plain_majority: None });
             }
-        } else if let Some((_, evidence)) = evidence
+        } else if let Some((asked, evidence)) = evidence
+            // A server that is back need not vote again, so only a later report can show that.
+            && (!is_known || Some(asked.civil) >= self.ledger.device_failed)
             && evidence.conf.config_version == Some(version)
         {
             let (votes, cast) = device_votes(evidence);
@@ -123,19 +131,18 @@ fn newest_evidence(seen: &Observation) -> Option<(Moment, &Evidence)> {
     reports.max_by_key(|(asked, _)| *asked)
 }
 
-/// The last report of the host from which the cluster is seen, unless it is older than another
-/// host's by more than a round of questions takes.
-fn evidence_of_observing_host(seen: &Observation) -> Option<(Moment, &Evidence)> {
-    let stamped = seen.answers.get(&Question::Evidence(seen.seen_from.clone()?))?;
+/// The last report of `host`, unless it is older than another host's by more than a round of
+/// questions takes.
+fn evidence_of<'a>(seen: &'a Observation, host: &HostName) -> Option<(Moment, &'a Evidence)> {
+    let stamped = seen.answers.get(&Question::Evidence(host.clone()))?;
     let Ok(Answer::Evidence(evidence)) = &stamped.answer else { return None };
     let (newest, _) = newest_evidence(seen)?;
     (newest.since(stamped.asked) <= MAX_QUORUM_ROUND_TIME).then_some((stamped.asked, &**evidence))
 }
 
-/// The last report on its link to the QDevice of the host from which the cluster is seen, and when
-/// it was asked for.
-fn device_link_of_observing_host(seen: &Observation) -> Option<(Moment, &DeviceLink)> {
-    let stamped = seen.answers.get(&Question::Device(seen.seen_from.clone()?))?;
+/// The last known link of `host` to the QDevice's server, and when it was asked for.
+fn device_link_of<'a>(seen: &'a Observation, host: &HostName) -> Option<(Moment, &'a DeviceLink)> {
+    let stamped = seen.answers.get(&Question::Device(host.clone()))?;
     let Ok(Answer::Device(link)) = &stamped.answer else { return None };
     Some((stamped.asked, link))
 }

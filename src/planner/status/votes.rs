@@ -77,6 +77,10 @@ fn runtime_votes(seen: &Observation) -> Option<VotesView> {
     if newest.members.keys().cloned().collect::<BTreeSet<_>>() != seen.members() {
         return None;
     }
+    // The QDevice has failed or returned since then.
+    if seen.quorate == Some(!newest.quorate) {
+        return None;
+    }
     Some(VotesView {
         expected: Some(newest.expected),
         present: Some(newest.total),

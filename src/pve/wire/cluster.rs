@@ -14,6 +14,7 @@ use super::{Scalar, data, flag, number, text};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterStatus {
     pub name: Option<String>,
+    /// Each API worker caches this until the members or corosync.conf change; see [`live_quorum`].
     pub quorate: bool,
     pub config_version: Option<u64>,
     pub nodes: Vec<NodeMember>,
@@ -97,6 +98,22 @@ fn status(body: &[u8], lone_host: LoneHost) -> Result<ClusterStatus, String> {
         return Err("its response lists no hosts".into());
     }
     Ok(ClusterStatus { name: cluster.name, quorate, config_version: cluster.version, nodes })
+}
+
+/// `GET /cluster/ha/status/manager_status`: whether the queried host is quorate at this moment. PVE
+/// asks the cluster file system for each request, also if HA is not in use.
+pub fn live_quorum(body: &[u8]) -> Result<bool, String> {
+    #[derive(Deserialize)]
+    struct Status {
+        quorum: Quorum,
+    }
+    #[derive(Deserialize)]
+    struct Quorum {
+        #[serde(default, deserialize_with = "flag")]
+        quorate: Option<bool>,
+    }
+
+    data::<Status>(body)?.quorum.quorate.ok_or_else(|| "`quorate` is missing or garbled".into())
 }
 
 /// `GET /cluster/config/join`: the nodes in corosync.conf. A standalone host answers 424 instead.

@@ -14,7 +14,7 @@ use super::tasks::TaskEntry;
 use super::versions::HOST_IN_HA;
 use super::{Answer, ApiRefusal, RequestContext, ResponseData, ha, host_services};
 use crate::guests::Guest;
-use crate::power::Host;
+use crate::power::{Host, Phase};
 use crate::task::{Caller, Task};
 use crate::world::REPORTS_KEPT;
 
@@ -101,7 +101,7 @@ fn status(context: &RequestContext) -> Value {
         "name": world.cluster(),
         "nodes": hosts.len(),
         "version": world.hardware.config_version(&context.executing_host),
-        "quorate": u8::from(world.quorate(&context.executing_host)),
+        "quorate": u8::from(world.shows_quorum(&context.executing_host)),
     })];
     entries.extend(hosts.into_iter().map(|host| {
         let mut entry = json!({
@@ -471,7 +471,9 @@ fn qdevice(context: &RequestContext) -> Value {
     let Some((device, view)) = world.device.as_ref().zip(view) else {
         return json!({});
     };
-    if !view.flags.contains(&"Qdevice") {
+    // systemd stops corosync-qdevice at the start of a shutdown, long before the API.
+    let is_shutting_down = world.hosts[&context.executing_host].phase == Phase::Stopping;
+    if is_shutting_down || !view.flags.contains(&"Qdevice") {
         return json!({});
     }
     let connected = view.device.is_some_and(|(cast, _)| cast > 0);

@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use spot_model::{Answer, BackupJob, DeviceLink, HostName, Question};
+use spot_model::{Answer, BackupJob, DeviceLink, HostName, ObservationPart, Question};
 use spot_policy::{EvidencePolicy, Host};
 
 use super::ways;
-use crate::detect::READY_TWICE_APART;
-use crate::ledger::{Presence, QDevice};
+use crate::detect::{READY_TWICE_APART, qdevice_witness};
+use crate::ledger::{CountQDevice, Presence, QDevice};
 use crate::plan::constraints::{machines, rights};
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::plan::placement::pool::VoteOutlook;
@@ -27,6 +27,8 @@ const DEVICE_READ_EVERY: Duration = Duration::from_secs(240);
 /// How often a host is asked about the QDevice's server while the QDevice does not vote. Hosts may
 /// then be on only to replace its vote.
 const SILENT_DEVICE_READ_EVERY: Duration = Duration::from_secs(30);
+/// After an unexplained loss of the quorum, an older response about the QDevice is renewed at once.
+const SUSPECT_DEVICE_READ_AFTER: Duration = Duration::from_secs(15);
 /// How often the report is read again while the QDevice is connected but does not vote.
 const AWAITED_REPORT_READ_EVERY: Duration = Duration::from_secs(60);
 /// How often a host is asked about its progress if it was not ready in time.
@@ -83,7 +85,7 @@ fn ask_about_votes(ctx: &PlanContext<'_>) {
     if ctx.ledger.votes.as_ref().is_none_or(|(read_at_version, _)| *read_at_version != version) {
         ctx.ask(Question::ConfiguredVotes);
     }
-    if let Some(host) = &ctx.seen.seen_from {
+    if let Some(host) = qdevice_witness(ctx.ledger, ctx.seen) {
         ask_about_qdevice(ctx, host, version);
     }
 }
@@ -96,9 +98,14 @@ fn ask_about_qdevice(ctx: &PlanContext<'_>, host: &HostName, version: u64) {
         && votes > 0
     {
         // Without quorum the HA watchdog may reset the host within a minute.
-        let is_uncertain = !is_voting || ctx.seen.quorate == Some(false);
+        let is_uncertain = !is_voting
+            || ctx.seen.quorate == Some(false)
+            || !ctx.seen.has_part(ObservationPart::LiveQuorum);
         let every = if is_uncertain { SILENT_DEVICE_READ_EVERY } else { DEVICE_READ_EVERY };
         ctx.ask_every(link.clone(), every);
+        if is_voting {
+            ask_why_quorum_is_lost(ctx, host);
+        }
     }
     // A QDevice that did not vote may have recovered, so it is asked about again.
     let is_device_known = ctx
@@ -121,6 +128,27 @@ fn ask_about_qdevice(ctx: &PlanContext<'_>, host: &HostName, version: u64) {
         && ctx.seen.age(&link) < report_age;
     if !was_read_lately || may_vote_again {
         ctx.ask(report);
+    }
+}
+
+/// If the quorum is lost although the known votes suffice, the QDevice has probably stopped voting.
+/// The rescue waits for `host` to confirm that, so it is asked without waiting for the next poll.
+fn ask_why_quorum_is_lost(ctx: &PlanContext<'_>, host: &HostName) {
+    if ctx.seen.quorate != Some(false) {
+        return;
+    }
+    let count = ctx.ledger.vote_count(&ctx.seen.members(), CountQDevice::IfVoting);
+    if count.is_none_or(|count| count.present < count.needed) {
+        return;
+    }
+
+    // A server that has restarted may be connected and still withhold its vote.
+    ctx.ask_every(Question::Evidence(host.clone()), AWAITED_REPORT_READ_EVERY);
+
+    let link = Question::Device(host.clone());
+    if ctx.seen.age(&link).is_none_or(|age| age >= SUSPECT_DEVICE_READ_AFTER) {
+        ctx.ask(link);
+        ctx.set_timer(ctx.now + Duration::from_secs(1));
     }
 }
 

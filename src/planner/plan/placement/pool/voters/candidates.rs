@@ -8,6 +8,7 @@ use spot_model::{HostName, Question};
 use spot_policy::Rescue;
 
 use super::cost::{Instruction, ReadyHost, Role, VoteCost, vote_cost};
+use crate::detect::qdevice_witness;
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::hysteresis::may_start;
@@ -191,7 +192,7 @@ fn was_relieved_for_a_turn(ctx: &PlanContext<'_>, usual: &HostName, stay: Stay) 
 /// manager runs, a stand-in is woken, and its vote restores the quorum.
 pub fn turns_are_safe(ctx: &PlanContext<'_>) -> bool {
     if ctx.ledger.plain_majority.is_none()
-        && let Some(host) = &ctx.seen.seen_from
+        && let Some(host) = qdevice_witness(ctx.ledger, ctx.seen)
     {
         ctx.ask_every(Question::Evidence(host.clone()), OPTIONS_READ_EVERY);
     }
