@@ -17,7 +17,7 @@ use spot_planner::plan::reports::forecast::for_guest;
 use spot_planner::plan::{Forecast, plan_without_journal};
 use spot_planner::reasons::load::Thresholds;
 use spot_policy::text::{self, PolicyFile};
-use spot_policy::{GuestRule, GuestTraits, Policy};
+use spot_policy::{GuestRule, GuestTraits, Policy, STOP_TAG};
 
 use super::draft::{Draft, DraftEntry, single};
 use super::hosts::{ServedStorage, proposed_tier};
@@ -27,8 +27,7 @@ use super::usage::{GuestUse, PresentState, RunPattern};
 
 /// A week, less six hours for the newest step of the history, which PVE has not finished yet.
 pub(super) const ENOUGH_HISTORY: Duration = Duration::from_hours(7 * 24 - 6);
-/// The tags by which a guest is decided in PVE's own web UI.
-pub const STOP_TAG: &str = "spot-stop";
+/// The tag in PVE that lets a guest migrate with its disks.
 pub const MOVE_TAG: &str = "spot-move";
 
 /// What the advice needs to know besides the cluster and the policy.

@@ -35,6 +35,7 @@ mod week;
 mod weekdays;
 mod whole;
 
-pub use home::{Home, MOVE_TAG, STOP_TAG, Setting};
+pub use home::{Home, MOVE_TAG, Setting};
 pub use hours::described as hours_in_words;
+pub use spot_policy::STOP_TAG;
 pub use whole::WholeAdvice;

@@ -65,6 +65,9 @@ pub use rules::{ForBackups, Rule};
 use spot_model::{BackupRun, GuestKind, HostName, ObservedGuest, Vmid};
 pub use when_full::WhenFull;
 
+/// The tag in PVE for which the setup writes a rule that shuts a guest down with its host.
+pub const STOP_TAG: &str = "spot-stop";
+
 /// The validated contents of all policy files.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Policy {
@@ -288,6 +291,19 @@ impl Policy {
     /// The first rule that matches a guest.
     pub fn guest_rule(&self, guest: &GuestTraits<'_>) -> Option<&GuestRule> {
         self.guests.iter().find(|rule| rule.matches.applies(guest))
+    }
+
+    /// Whether [`STOP_TAG`] is enough to have a guest shut down that no other rule matches.
+    pub fn has_stop_tag_rule(&self) -> bool {
+        self.guests
+            .iter()
+            .find(|rule| match &rule.matches {
+                Match {
+                    tag: Some(tag), vmids: None, name: None, pool: None, kind: None, ..
+                } => tag.eq_ignore_ascii_case(STOP_TAG),
+                _ => false,
+            })
+            .is_some_and(|rule| rule.otherwise.shuts_down())
     }
 
     /// An index that finds the rules of many guests quickly.

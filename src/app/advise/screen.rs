@@ -6,7 +6,7 @@ use spot_advise::answers::{Answers, HostHours};
 use spot_advise::savings::Tariff;
 use spot_advise::summary::{GuestFate, GuestSummary};
 use spot_advise::trial::PlayedHost;
-use spot_advise::{Home, time_zone, votes};
+use spot_advise::{Home, STOP_TAG, time_zone, votes};
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
 
@@ -288,6 +288,13 @@ fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers
                 .to_owned(),
         );
     }
+    if review.lets_a_host_sleep() && advice.policy.has_stop_tag_rule() && !has_rule_for_all(review)
+    {
+        remarks.push(format!(
+            "A new guest with a local disk keeps its host on while it runs. To have it shut down \
+             with its host, give it the tag `{STOP_TAG}` in PVE."
+        ));
+    }
     if review.summary.voters_rotate {
         remarks.push(
             "Hosts take turns at staying on for the quorum. Until the first of their windows \
@@ -315,6 +322,10 @@ fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers
         remarks.extend(home.may_save().err());
     }
     remarks
+}
+
+fn has_rule_for_all(review: &Review) -> bool {
+    review.advice.policy.guest_rules().iter().any(|rule| rule.matches.any)
 }
 
 fn spare_vote_remark(home: &Home) -> Option<String> {

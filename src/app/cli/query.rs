@@ -91,7 +91,7 @@ pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
         output::json(&why)?
     } else {
         let console = Console::stdout(why.at).with_guest_names(fetch_guest_names(service).await);
-        output::raw(show::why(&console, &why).as_bytes())?;
+        output::raw(show::why(&console, &status, &why).as_bytes())?;
     }
     Ok(Exit::Success)
 }

@@ -145,10 +145,19 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
     let problems = Vec::from_iter(report.problems.iter().filter(|problem| !problem.accepted));
     let is_listed = |block: &&BlockView| block.place(None, &problems) != BlockPlace::Problems;
     let blocks = Vec::from_iter(report.holds.iter().filter(is_listed).cloned());
+    let remedies: String = report
+        .forecasts
+        .iter()
+        .filter(|forecast| !status.reports_staying(forecast.guest))
+        .filter_map(|forecast| forecast.remedy.as_deref())
+        .map(|remedy| show::remedy_line(console, &remedy.into()))
+        .collect();
+
     out + &show::in_progress(console, &report.operations, &[])
         + &show::problems_to_accept(console, &report.problems)
         + &show::blocks(console, &blocks)
         + &show::forecasts(console, &report.forecasts, &status.guests)
+        + &remedies
 }
 
 /// Why the guest is off, and how to start it. Empty if it runs.

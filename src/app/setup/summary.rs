@@ -155,7 +155,9 @@ fn outlook(view: &HostView, status: &Status) -> String {
     if !view.proven && !is_off {
         return format!("{host} stays on until it has passed a test wake.");
     } else if let Some(carrier) = status.night.iter().find(|carrier| carrier.host == *host) {
-        return format!("{}.", carrier.sentence);
+        let fix = status.guests_without_rule(view).next();
+        let fix = fix.map(|(_, remedy)| format!(" {}.", with_capital(remedy))).unwrap_or_default();
+        return format!("{}.{fix}", carrier.sentence);
     }
     let instant = |at: &Timestamp| format!("{at:.0}");
     let off = if is_off { "is off" } else { "will turn off in the next minutes" };

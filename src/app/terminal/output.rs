@@ -248,7 +248,7 @@ fn wrapped(width: usize, first: &str, indent: &str, text: &str) -> String {
     let mut out = String::new();
     let mut line = first.to_owned();
     let mut has_words = false;
-    for word in text.split_whitespace() {
+    for word in unbreakable_parts(text) {
         let fits = display_width(&line) + display_width(word) + usize::from(has_words) <= width;
         if !fits && has_words {
             out += line.trim_end();
@@ -263,6 +263,18 @@ fn wrapped(width: usize, first: &str, indent: &str, text: &str) -> String {
         has_words = true;
     }
     out + line.trim_end()
+}
+
+/// The words of `text`. A quoted item of a YAML list stays whole, so that it can be pasted.
+fn unbreakable_parts(text: &str) -> impl Iterator<Item = &str> {
+    let mut rest = text.trim_start();
+    std::iter::from_fn(move || {
+        let quoted = if rest.starts_with("`- {") { rest.find("}`").unwrap_or(0) } else { 0 };
+        let end = rest[quoted..].find(char::is_whitespace).map_or(rest.len(), |at| quoted + at);
+        let part = &rest[..end];
+        rest = rest[end..].trim_start();
+        (!part.is_empty()).then_some(part)
+    })
 }
 
 /// The displayed width of a text, without colour codes.

@@ -6,10 +6,10 @@
 use spot_messages::{list, phrase};
 use spot_model::request::Migration;
 use spot_model::{GuestFacts, GuestKind, LocalVolume, Observation, VolumeKind};
-use spot_policy::LocalDisks;
+use spot_policy::{LocalDisks, Policy, STOP_TAG};
 
 use super::blocked::{Blocked, PlanResult};
-use super::facts::Guest;
+use super::facts::{Facts, Guest};
 use crate::blocked;
 
 /// Storage types whose volumes PVE can copy between hosts.
@@ -156,6 +156,40 @@ pub fn would_shutdown_help(guest: Guest<'_>) -> bool {
     guest.ha.is_none() && !guest.may_be_shut_down()
 }
 
+/// The shortest way to have a guest without a rule shut down with its host. `None` if it has a
+/// rule, or if `spot` would not shut it down under any rule.
+pub fn missing_rule_remedy(policy: &Policy, guest: Guest<'_>) -> Option<String> {
+    if guest.rule.is_some() || !would_shutdown_help(guest) {
+        return None;
+    }
+
+    let vmid = guest.vmid;
+    let step = if policy.has_stop_tag_rule() {
+        format!("give it the tag `{STOP_TAG}` in PVE")
+    } else {
+        let rule = format!("- {{ match: {{ vmid: [{vmid}] }}, otherwise: shutdown }}");
+        phrase!(CAUSES, "remedy/rule_new", rule)
+    };
+    Some(format!("to have guest {vmid} shut down with its host, {step}"))
+}
+
+/// Gives the `obstacle` of a guest that keeps its host on the [`missing_rule_remedy`]. That replaces
+/// the laborious remedies for local disks and devices, and is added to any other.
+pub fn with_missing_rule_remedy(facts: &Facts<'_>, guest: Guest<'_>, obstacle: Blocked) -> Blocked {
+    let Some(shutdown) = missing_rule_remedy(facts.policy, guest) else { return obstacle };
+
+    let is_tied_to_host = guest.facts(facts.seen).is_some_and(|config| {
+        config.devices.iter().any(|device| device.prevents_migration)
+            || config.local.iter().any(|volume| {
+                volume.kind == VolumeKind::Mount
+                    || volume_obstacle_by_rule(guest, config, volume).is_some()
+            })
+    });
+    let remedy =
+        if is_tied_to_host { shutdown } else { format!("{}; or, {shutdown}", obstacle.remedy) };
+    obstacle.remedy(remedy)
+}
+
 /// The remedy for a guest that its own rule keeps on its host.
 pub fn stop_remedy(guest: Guest<'_>) -> String {
     if would_shutdown_help(guest) {
@@ -165,9 +199,10 @@ pub fn stop_remedy(guest: Guest<'_>) -> String {
     }
 }
 
-/// Adds `otherwise: shutdown` to the remedy of an obstacle, if that would help.
+/// Adds `otherwise: shutdown` to the remedy of an obstacle, if the guest has a rule in which that
+/// would help.
 pub fn or_shut_down(guest: Guest<'_>, obstacle: Blocked) -> Blocked {
-    if !would_shutdown_help(guest) {
+    if guest.rule.is_none() || !would_shutdown_help(guest) {
         return obstacle;
     }
     let remedy = phrase!(CAUSES, "remedy/or_shutdown", remedy = obstacle.remedy, vmid = guest.vmid);
@@ -290,7 +325,6 @@ mod tests {
 
     use super::*;
     use crate::ledger::Ledger;
-    use crate::reasons::Facts;
 
     /// How guest 201 with these local volumes leaves under these rules, or what the owner is to do.
     fn leaves(kind: GuestKind, volumes: &[VolumeKind], rules: &str) -> Result<bool, String> {
@@ -313,6 +347,20 @@ mod tests {
         let guest = Facts::new(&policy, &seen, &ledger, now.civil).guest(Vmid(201)).unwrap();
         let way = migration_method(&seen, guest, true, &config);
         way.map(|(_, disks)| disks).map_err(|blocker| blocker.blocked().unwrap().remedy.to_string())
+    }
+
+    #[test]
+    fn the_tag_counts_only_if_it_would_have_any_guest_shut_down() {
+        for (rule, counts) in [
+            ("match: { tag: spot-stop }, otherwise: shutdown", true),
+            ("match: { tag: spot-stop, vmid: [300] }, otherwise: shutdown", false),
+            ("match: { tag: spot-stop }, otherwise: keep-awake", false),
+            ("match: { tag: games }, otherwise: shutdown", false),
+        ] {
+            let text = format!("hosts: {{ host1: {{ tier: low }} }}\nguests: [{{ {rule} }}]");
+            let policy = read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap();
+            assert_eq!(policy.has_stop_tag_rule(), counts, "{rule}");
+        }
     }
 
     #[test]

@@ -176,8 +176,11 @@ pub struct ForecastView {
     pub why: String,
     /// `it will be shut down when host3 turns off`
     pub then: String,
-    /// Both in one sentence.
+    /// Both in one sentence, followed by the `remedy` if there is one.
     pub sentence: String,
+    /// The shortest fix; absent unless it keeps its host on because it has no rule.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub remedy: Option<String>,
     /// Whether it goes on running where it is. Only the service itself reads this.
     #[serde(skip)]
     pub stays: bool,
@@ -185,12 +188,19 @@ pub struct ForecastView {
 
 impl From<&Forecast> for ForecastView {
     fn from(forecast: &Forecast) -> ForecastView {
+        let sentence = match &forecast.remedy {
+            Some(remedy) => {
+                format!("{}. {}", forecast.sentence(), spot_messages::with_capital(remedy))
+            }
+            None => forecast.sentence(),
+        };
         ForecastView {
             guest: forecast.guest,
             host: forecast.host.clone(),
             why: forecast.why.to_string(),
             then: forecast.consequence.clone(),
-            sentence: forecast.sentence(),
+            sentence,
+            remedy: forecast.remedy.clone(),
             stays: !forecast.stops,
         }
     }

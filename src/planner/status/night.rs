@@ -2,11 +2,12 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use spot_messages::{list, phrase};
+use spot_messages::{BlockCode, list, phrase};
 use spot_model::{HostName, Tier, Vmid};
 use spot_policy::GuestTraits;
 
 use super::hosts::StatusInputs;
+use super::{ForecastView, HostView, Status};
 use crate::plan::Carrier;
 use crate::reasons::{Blocked, CarriedGuests};
 
@@ -27,6 +28,9 @@ impl CarrierView {
     ) -> CarrierView {
         let (_, carried) = carries.coded();
         let (why, remedy) = match obstacle {
+            Some((guest, Blocked { sentence, remedy, .. })) if carries.guests == [*guest] => {
+                (format!("guest {guest} {sentence}"), remedy.to_string())
+            }
             Some((guest, Blocked { sentence, remedy, .. })) => {
                 (format!("{carried}; guest {guest} {sentence}"), remedy.to_string())
             }
@@ -38,6 +42,27 @@ impl CarrierView {
             format!("{host} is to be woken in place of a more expensive host: {why}")
         };
         CarrierView { host: host.clone(), guests: carries.guests.clone(), sentence, remedy }
+    }
+}
+
+impl Status {
+    /// The guests that keep `host` on because they have no rule, each with its fix.
+    pub fn guests_without_rule<'s>(
+        &'s self,
+        host: &'s HostView,
+    ) -> impl Iterator<Item = (&'s ForecastView, &'s str)> {
+        self.forecasts
+            .iter()
+            .filter(|forecast| forecast.host == host.name && host.switchable())
+            .filter_map(|forecast| Some((forecast, forecast.remedy.as_deref()?)))
+    }
+
+    /// Whether a block or a problem says that `guest` keeps its host on. That one has the remedy,
+    /// so a screen need not repeat it.
+    pub fn reports_staying(&self, guest: Vmid) -> bool {
+        let blocks = self.holds.iter().map(|block| (&block.code, block.guest));
+        let problems = self.problems.iter().map(|problem| (&problem.code, problem.guest));
+        blocks.chain(problems).any(|about| about == (&BlockCode::GuestStays, Some(guest)))
     }
 }
 

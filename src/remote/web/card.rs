@@ -16,6 +16,9 @@ pub(super) fn card(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let body = html! {
         @if let Some(fault) = short_fault(ctx, host) { p.fault { (ctx.sentence(&fault)) } }
         p.why { (why(ctx, host)) }
+        @if let Some((_, remedy)) = ctx.status().guests_without_rule(host).next() {
+            div.small { (ctx.remedy(&remedy.into())) }
+        }
     };
     framed(ctx, host, &body)
 }
@@ -148,7 +151,7 @@ pub(super) fn forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup>
             (stays) " on all week"
             @match host.next_reason.as_ref().map(|later| later.kind) {
                 Some(OnKind::Vote) => " for the quorum",
-                Some(OnKind::Guests) => " for guests",
+                Some(OnKind::Guests) => { " for " (carried_guests(ctx, host)) }
                 _ => {}
             }
             "."
@@ -161,4 +164,13 @@ pub(super) fn forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup>
         },
         NextSwitch::StaysOff => html! { "No wake is planned this week." },
     })
+}
+
+/// The name of the guest for which a host stays on, or `guests` if there are several.
+fn carried_guests(ctx: &PageContext<'_>, host: &HostView) -> String {
+    let carrier = ctx.status().night.iter().find(|carrier| carrier.host == host.name);
+    match carrier.map(|carrier| carrier.guests.as_slice()) {
+        Some([only]) => ctx.guest(*only),
+        _ => "guests".to_owned(),
+    }
 }

@@ -5,11 +5,11 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use maud::{Markup, html};
 use spot_messages::{Text, text, with_capital};
-use spot_model::{HostName, Tier};
-use spot_planner::ledger::Wants;
+use spot_model::{HostName, Tier, Vmid};
+use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{
-    BlockView, ClusterHistory, HostView, NextSwitch, QuietView, StateCode, Usage, WhyView,
+    BlockView, ClusterHistory, HostView, NextSwitch, QuietView, StateCode, Status, Usage, WhyView,
     WindowView, escaped,
 };
 use spot_service::HistorySearch;
@@ -110,6 +110,7 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
     };
     let open = ctx.status().operations.iter().filter(|operation| operation.host == host.name);
     let open: Vec<_> = open.take(OPERATIONS).collect();
+    let staying = staying_guests(ctx.status(), host);
     html! {
         @if faults.is_empty() && let Some(fault) = ctx.fault(host) {
             p.fault { (ctx.sentence(&fault)) }
@@ -119,12 +120,18 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         div.why {
             @for reason in &host.reasons { p { (card::reason(ctx, host, reason)) } }
             @if let Some(later) = &host.next_reason
+                && (later.kind != OnKind::Guests || staying.is_empty())
                 && !host.reasons.iter().any(|reason| reason.explains(later)) {
                 p { span.dim { "Afterwards: " } (ctx.sentence(&later.sentence)) }
             }
             @for remedy in host.remedies().iter().filter(|remedy| is_worth_showing(ctx, host, remedy)) {
                 div.small { (ctx.remedy(remedy)) }
             }
+        }
+        @if !staying.is_empty() {
+            ul.plain { @for (cause, remedy) in &staying {
+                li.hold { p { (ctx.sentence(cause)) } (ctx.remedy(remedy)) }
+            } }
         }
         (shell_advice(ctx, host))
         (host_controls::commands(ctx, host))
@@ -136,6 +143,31 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         (guests(ctx, host))
         (listed(&hints))
     }
+}
+
+/// Why guests keep the host on after all its other reasons, and the remedies. What a block or a
+/// problem on the same page says is left out.
+fn staying_guests(status: &Status, host: &HostView) -> Vec<(String, Text)> {
+    let mut named = Vec::new();
+    let mut causes = Vec::new();
+    for (forecast, remedy) in status.guests_without_rule(host) {
+        let guest = forecast.guest;
+        if !status.reports_staying(guest) {
+            let cause =
+                format!("guest {guest} keeps {} on, because it {}", host.name, forecast.why);
+            causes.push((cause, remedy.into()));
+            named.push(guest);
+        }
+    }
+
+    let is_named = |guest: &Vmid| named.contains(guest) || status.reports_staying(*guest);
+    let others = status
+        .night
+        .iter()
+        .find(|carrier| carrier.host == host.name && !carrier.guests.iter().all(is_named))
+        .map(|carrier| (carrier.sentence.clone(), carrier.remedy.as_str().into()));
+    causes.extend(others);
+    causes
 }
 
 /// Whether the remedy of a reason has a button that the main button of the host does not replace.

@@ -142,7 +142,7 @@ fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
             let name = &host.name;
             let sentence = &host.why().expect("a reason").sentence;
             let row = table.lines().find(|line| line.trim().starts_with(&format!("{name}  ")));
-            let why = show::why(&console, &published.why(name).unwrap());
+            let why = show::why(&console, &published.status, &published.why(name).unwrap());
             for text in [row.expect("a row"), why.lines().nth(3).unwrap(), &card(&page, name)] {
                 assert!(tells(text, sentence), "{now}: `{text}` lacks `{sentence}`");
             }

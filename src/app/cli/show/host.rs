@@ -8,7 +8,7 @@ use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{
     BlockPlace, BlockView, HostView, ModeCode, NextSwitch, Problem, ReasonView, StageCode,
-    StateCode, WhyView, WindowView,
+    StateCode, Status, WhyView, WindowView,
 };
 
 use super::sections::{blocks, bookings, hosts_kept_on, in_progress, problems_to_accept};
@@ -21,7 +21,7 @@ use crate::terminal::output::{Console, Style, escaped};
 const BOOT_AFTER_PAUSE: Duration = Duration::from_mins(10);
 
 /// All details of one host.
-pub fn why(console: &Console, why: &WhyView) -> String {
+pub fn why(console: &Console, status: &Status, why: &WhyView) -> String {
     let host = &why.host;
     let problems = Vec::from_iter(why.problems.iter().filter(|problem| !problem.accepted));
     let is_listed = |block: &&BlockView| match block.place(Some(host), &problems) {
@@ -33,7 +33,9 @@ pub fn why(console: &Console, why: &WhyView) -> String {
     let other_blocks =
         Vec::from_iter(host.holds.iter().chain(&why.holds).filter(is_listed).cloned());
     let is_explained = host.next_reason.as_ref().is_some_and(|next| next.kind == OnKind::Guests);
-    let carrier = why.night.as_ref().filter(|_| !is_explained);
+    let carrier = why.night.as_ref().filter(|carrier| {
+        !is_explained && !carrier.guests.iter().all(|guest| status.reports_staying(*guest))
+    });
     screen(&[
         console.paragraph("", "", &headline(console, why)),
         section(console, "REASONS", &reasons(console, why, &problems)),
@@ -213,8 +215,9 @@ fn remedies(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
             remedies
                 .push(format!("{or}let spot turn it off by itself from then on: {test}").into());
         }
-        Some(OnKind::Guests) => {
-            remedies.extend(why.night.iter().map(|carrier| Text::from(carrier.remedy.as_str())));
+        Some(OnKind::Guests) if let Some(carrier) = &why.night => {
+            // `spot down` would wait for these guests too.
+            remedies = with_first_step(carrier.remedy.as_str().into(), &remedies);
         }
         _ => {}
     }
@@ -232,6 +235,15 @@ fn remedies(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
     };
     let line = |remedy: &Text| console.paragraph("  ", "    ", &console.text(remedy));
     section(console, title, &remedies.iter().map(line).collect::<String>())
+}
+
+/// `first`, followed by the remedies that help only after it.
+fn with_first_step(first: Text, remedies: &[Text]) -> Vec<Text> {
+    let later = remedies
+        .iter()
+        .filter(|remedy| !remedy.is_empty() && **remedy != first)
+        .map(|remedy| Text::from(format!("after that: {remedy}")));
+    std::iter::once(first.clone()).chain(later).collect()
 }
 
 /// `host3 is on (its strongest reason).`

@@ -116,7 +116,7 @@ pub(super) fn block_lines(console: &Console, blocks: &[BlockView]) -> String {
 }
 
 /// The line below a problem or block; nothing if there is no remedy.
-pub(super) fn remedy_line(console: &Console, remedy: &Text) -> String {
+pub fn remedy_line(console: &Console, remedy: &Text) -> String {
     if remedy.is_empty() {
         return String::new();
     }
@@ -160,8 +160,8 @@ pub fn voters(console: &Console, voters: &[VoterView]) -> String {
 pub fn hosts_kept_on(console: &Console, carriers: &[CarrierView]) -> String {
     let lines = |carrier: &CarrierView| {
         let sentence = console.wrapped("  ", "  ", &console.localised(&escaped(&carrier.sentence)));
-        format!("{sentence}\n{}\n", console.wrapped("    → ", "      ", &escaped(&carrier.remedy)))
+        format!("{sentence}\n{}", remedy_line(console, &carrier.remedy.as_str().into()))
     };
     let lines: String = carriers.iter().map(lines).collect();
-    section(console, "KEPT ON FOR GUESTS, AFTER ALL WINDOWS AND LEASES", &lines)
+    section(console, "KEPT ON FOR GUESTS", &lines)
 }

@@ -1,7 +1,7 @@
 //! The screen of `spot status`.
 
 use jiff::Timestamp;
-use spot_messages::BlockCode;
+use spot_messages::{BlockCode, Text};
 use spot_planner::ledger::StopCause;
 use spot_planner::status::{
     BlockPlace, BlockView, CommandState, CommandView, CommandWant, EvidenceCode, GuestView,
@@ -207,14 +207,20 @@ fn hosts(console: &Console, status: &Status, problems: &[&Problem]) -> String {
     table(console, &rows)
 }
 
-/// What would end the blocks and commands that the table of hosts names.
+/// What would end the blocks, commands and guests that the table of hosts names.
 fn remedies(console: &Console, status: &Status, problems: &[&Problem]) -> String {
     let mut rows = Vec::new();
     for host in &status.hosts {
         let block =
             host.main_block().filter(|block| block.place(Some(host), problems) == BlockPlace::Host);
         let of_commands = instructions_to_end(host).map(|reason| &reason.remedy);
-        let remedies = block.map(|block| &block.remedy).into_iter().chain(of_commands);
+        let of_guests: Vec<Text> = status
+            .guests_without_rule(host)
+            .filter(|(forecast, _)| !status.reports_staying(forecast.guest))
+            .map(|(_, remedy)| remedy.into())
+            .collect();
+        let remedies =
+            block.map(|block| &block.remedy).into_iter().chain(of_commands).chain(&of_guests);
         for remedy in remedies.filter(|remedy| !remedy.is_empty()) {
             rows.push(vec![format!("  {}", escaped(host.name.as_str())), console.text(remedy)]);
         }

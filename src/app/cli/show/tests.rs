@@ -140,7 +140,7 @@ fn a_host_is_starting_since_its_wake_began_not_since_it_went_off() {
         "purpose": "wake nas", "requests": [], "since": "2026-11-23T18:00:00Z" }]))
     .unwrap();
     let console = Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC);
-    let rendered = why(&console, &all.why(&"nas".into()).unwrap());
+    let rendered = why(&console, &all, &all.why(&"nas".into()).unwrap());
     assert!(rendered.lines().next().unwrap().ends_with(" since 18:00."), "{rendered}");
     assert!(!status(&console, &all, Detail::Brief).contains("09:00"));
 }

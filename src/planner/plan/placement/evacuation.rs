@@ -45,7 +45,7 @@ use crate::plan::constraints::rules::{backoff, fallback_hosts, guest_waits_block
 use crate::plan::constraints::shutdown::stops_anyway;
 use crate::plan::constraints::stopped_ha::must_leave;
 use crate::plan::context::PlanContext;
-use crate::reasons::obstacle::{stop_remedy, would_shutdown_help};
+use crate::reasons::obstacle::{missing_rule_remedy, stop_remedy, would_shutdown_help};
 use crate::reasons::{Blocked, Blocker, Guest, PlanResult, outage};
 
 /// After this, a host's report counts as missing instead of still to come.
@@ -163,7 +163,9 @@ pub fn why_it_stays(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocked {
         Err(Blocker::Lasting(block)) if block.code == BlockCode::GuestStays => block,
         // A lock or a missing answer hides the obstacle for now.
         Ok(_) | Err(_) => {
-            let remedy = if would_shutdown_help(guest) {
+            let remedy = if let Some(remedy) = missing_rule_remedy(ctx.policy, guest) {
+                remedy
+            } else if would_shutdown_help(guest) {
                 phrase!(CAUSES, "remedy/stuck_on_voter", guest = guest.vmid)
             } else {
                 stop_remedy(guest)

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use spot_messages::with_capital;
 use spot_model::{GuestKind, HostName, Question, RunState, StampedAnswer, Tier, Vmid};
 use spot_policy::Policy;
 
@@ -18,7 +19,7 @@ use crate::plan::placement::evacuation::{
     Departure, departure_without_target, intrinsic_obstacle, may_stop,
 };
 use crate::plan::placement::staying::{lasting_need, only_always_on};
-use crate::reasons::obstacle::would_shutdown_help;
+use crate::reasons::obstacle::{missing_rule_remedy, would_shutdown_help};
 use crate::reasons::{Blocker, Guest, PlanResult};
 
 /// This long before a window opens or closes, the facts of its guests are read …
@@ -37,6 +38,8 @@ pub struct Forecast {
     pub consequence: String,
     /// Whether it will not run while its host sleeps, even if other guests delay that.
     pub stops: bool,
+    /// The shortest fix, if it keeps its host on only because it has no rule.
+    pub remedy: Option<String>,
 }
 
 impl Forecast {
@@ -111,11 +114,13 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
     let fate =
         if host_sleeps { Fate::on_sleeping_host(guest, &departure) } else { Fate::StaysInPlace };
     let stops = fate.stops();
+    let remedy =
+        if host_sleeps && need.is_none() { missing_rule_remedy(ctx.policy, guest) } else { None };
     let consequence = match need {
         Some(need) if stops => format!("it keeps {host} on while it {}", need.sentence),
         Some(_) | None => fate.sentence(&host),
     };
-    Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, consequence, stops })
+    Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, consequence, stops, remedy })
 }
 
 /// How a guest that a person asks for would keep `host` on after its lease, if it might.
@@ -126,10 +131,12 @@ pub fn outlasts_lease(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) 
     }
     let vmid = guest.vmid;
     let obstacle = intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps));
-    let remedy = if would_shutdown_help(guest) {
-        ". With `otherwise: shutdown` in its rule, spot shuts it down for you"
+    let remedy = if let Some(remedy) = missing_rule_remedy(ctx.policy, guest) {
+        format!(". {}", with_capital(&remedy))
+    } else if would_shutdown_help(guest) {
+        ". With `otherwise: shutdown` in its rule, spot shuts it down for you".to_owned()
     } else {
-        ""
+        String::new()
     };
     let is_known_to_migrate = guest.status == RunState::Running && guest.facts(ctx.seen).is_some();
     match obstacle {

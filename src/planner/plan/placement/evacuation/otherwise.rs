@@ -17,7 +17,7 @@ use crate::plan::constraints::rules::{
     failed_stop, fallback_hosts, guest_waits_block, ignored_shutdown, pve_hibernates,
 };
 use crate::plan::context::PlanContext;
-use crate::reasons::obstacle::stop_remedy;
+use crate::reasons::obstacle::{stop_remedy, with_missing_rule_remedy};
 use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};
 
 /// What becomes of a guest that no other host takes. This is for callers that want only the kind of
@@ -45,6 +45,7 @@ pub(super) fn without_target(
         (Some(Blocker::AwaitingData), _) => return Err(Blocker::AwaitingData),
         (Some(Blocker::Intrinsic(obstacle)), _) => {
             let not_moved = NotMoved::Obstacle(obstacle.sentence.clone());
+            let obstacle = with_missing_rule_remedy(ctx, guest, obstacle);
             let if_it_stays = block_for_obstacle(guest, &Blocker::Intrinsic(obstacle));
             return apply_otherwise(ctx, guest, if_it_stays, not_moved);
         }

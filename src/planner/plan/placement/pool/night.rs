@@ -12,7 +12,7 @@ use crate::plan::constraints::migratable::{never_goes, unfit_preferred_hosts};
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::{StaysOn, kept_for_others, lasting_need, stuck_guest};
-use crate::reasons::obstacle::may_restart;
+use crate::reasons::obstacle::{may_restart, with_missing_rule_remedy};
 use crate::reasons::{Blocked, Blocker, CarriedGuests, Guest, ReasonSource};
 
 /// A host that stays on at night.
@@ -74,8 +74,9 @@ fn obstacle(
         return None;
     }
     ctx.guests().filter(|guest| carries.guests.contains(&guest.vmid)).find_map(|guest| {
-        let obstacle =
-            lasting_need(ctx, guest, stays_on).or_else(|| migration_obstacle(ctx, guest));
+        let obstacle = lasting_need(ctx, guest, stays_on).or_else(|| {
+            Some(with_missing_rule_remedy(ctx, guest, migration_obstacle(ctx, guest)?))
+        });
         Some((guest.vmid, obstacle?))
     })
 }
