@@ -76,7 +76,7 @@ sed -i '$d' /etc/spot/spot.yaml
 install -m 600 /dev/stdin /etc/spot/credentials/phone <<<0123456789abcdef
 echo 'page: { listen: "127.0.0.1:18010", tokens: { phone: { credential: phone } } }' >>/etc/spot/spot.yaml
 claim "a new credential needs a restart" bash -c "spot reload | grep 'systemctl restart spot'"
-claim "the lease has lasted" shows "requested by root"
+claim "the lease has lasted" shows "for root"
 claim "in the same process" [ "$(systemctl show -P MainPID spot)" = "$before" ]
 
 lab=(--config /etc/spot/lab/spot.yaml)

@@ -10,19 +10,19 @@ pub const ROWS: &[Row] = &[
     (
         "lease_awake",
         "it was requested by {by}{because}",
-        "[spot undo {host}, with --yes if the lease is not yours]",
+        "[spot undo {host}, with --yes if the request is not yours]",
     ),
     ("lease_awake/guest", "guest {guest} was requested by {by}{because}", ""),
     ("signal", "{signal} is {reading}, read {ago} ago (policy {policy})", "[spot down {host}]"),
     ("signal/was", "{signal} was {reading} until {ago} ago (policy {policy})", ""),
     (
         "rested",
-        "its schedule is paused: {signal} is {reading}, read {ago} ago (policy {policy})",
+        "its schedule is skipped because {signal} is {reading}, read {ago} ago (policy {policy})",
         "[spot up {host}]",
     ),
     (
         "rested/was",
-        "its schedule is paused: {signal} was {reading} until {ago} ago (policy {policy})",
+        "its schedule is skipped because {signal} was {reading} until {ago} ago (policy {policy})",
         "",
     ),
     ("upkeep", "upkeep (monthly ZFS scrub)", "[spot down {host}]"),
@@ -85,6 +85,7 @@ pub const ROWS: &[Row] = &[
     ("night", "{host} stays on: {why}", ""),
     ("preemptible", "there is room for it", ""),
     ("found_on", "spot found it running", "[spot down {host}]"),
+    ("found_on/brief", "on since before spot started", ""),
     ("came_back", "it came up again right after its power-off", "[spot down {host}]"),
     ("guest_by_hand", "guest {guest} was started manually", "[spot down {host}]"),
     (
@@ -136,7 +137,7 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("unmanaged", "no policy names it, so spot leaves it alone", ""),
-    ("idle", "it was idle, so its schedule is paused", "[spot up {host}]"),
+    ("idle", "it was idle, so the rest of its window is skipped", "[spot up {host}]"),
     ("nothing", "nothing needs it", ""),
     // Windows in the agenda.
     ("booked", "booking by {by}", ""),

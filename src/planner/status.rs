@@ -23,6 +23,7 @@ mod next_switch;
 mod night;
 mod plan_view;
 mod problems;
+mod relevance;
 mod savings;
 mod under_way;
 mod usage;

@@ -414,7 +414,12 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
         browser.until("location.pathname === '/host/host2'").await;
         let reasons = format!("return document.querySelector(\"{host2} .why\").innerText");
         let before = browser.script(&reasons).await;
-        assert!(before.to_string().contains("(films). Until"), "{before}");
+        assert!(
+            ["On until ", " for anna (films)."]
+                .iter()
+                .all(|words| before.to_string().contains(words)),
+            "{before}"
+        );
         press("a.switch", "/ask/down/host2").await;
         // A pinned guest blocks the sleep, so the host is not said to be turning off.
         says(".why", "anna asked to turn it off").await;

@@ -863,7 +863,7 @@ fn up_and_down_work_without_the_service() {
     // This service uses the real clock; the cluster still runs forty times as fast.
     let (code, out, err) = home.spot(&["up", "host3"]);
     assert_eq!(code, 0, "{out}{err}");
-    assert!(err.contains("nothing ends this lease"), "{err}");
+    assert!(err.contains("nothing turns the host off"), "{err}");
     assert!(out.contains("host3 is on and ready"), "{out}");
     let (code, out, err) = home.spot(&["up", "--guest", "201"]);
     assert!(code == 0 && out.contains("runs on host3"), "{code}: {out}{err}");

@@ -48,7 +48,7 @@ pub async fn up(
         args.from.is_some() || args.lease.until.is_some() || args.lease.length.is_some();
     anyhow::ensure!(
         !has_times && !args.no_wait,
-        "the lease lasts while the program runs; leave out --for, --until, --from and --no-wait"
+        "the hosts stay on while the program runs; leave out --for, --until, --from and --no-wait"
     );
     let job = Job::new(service).await?;
     let program = Program::new(&args.program)?;
@@ -87,7 +87,7 @@ async fn run_when_ready(
     };
     if !leases.is_empty() {
         output::remark(&format!(
-            "spot extends the lease while {} runs, and ends it afterwards.",
+            "spot renews this request while {} runs, and ends it afterwards.",
             program.name()
         ));
     }
@@ -163,10 +163,10 @@ impl<'a> Job<'a> {
             let why = match self.submit_confirmed(JobStep::Extend).await {
                 Ok(extended) if needed.iter().all(|lease| extended.contains(lease)) => None,
                 Ok(_) => Some(
-                    "A lease of this program was ended, so its host may go off. See spot history."
+                    "A request of this program was ended, so its host may go off. See spot history."
                         .to_owned(),
                 ),
-                Err(why) => Some(format!("spot cannot extend the lease: {why}.")),
+                Err(why) => Some(format!("spot cannot renew the request: {why}.")),
             };
             if !has_failed && let Some(why) = &why {
                 output::remark(why);
@@ -179,7 +179,7 @@ impl<'a> Job<'a> {
     async fn end(&self) {
         if let Err(why) = retry(RELEASE_TIMEOUT, || self.submit_confirmed(JobStep::End)).await {
             output::remark(&format!(
-                "spot could not end the lease, which runs out within an hour: {why}."
+                "spot could not end the request, which runs out within an hour: {why}."
             ));
         }
     }

@@ -208,7 +208,7 @@ fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
                 lease.until.map_or(String::new(), |at| format!(" until {}", console.when(at)));
             let by = console.localised(&escaped(&lease.by));
             let host = escaped(host.name.as_str());
-            lines.push(format!("{by} has a lease for it on {host}{until}."));
+            lines.push(format!("{by} has requested it on {host}{until}."));
         }
     }
     if !guest.needs.is_empty() {

@@ -77,7 +77,9 @@ pub(super) async fn execute(cli: &Cli, command: Command, wait: Wait) -> anyhow::
     daemon::restore_state_ownership(&config.state);
     let exit = exit?;
     if exit == Exit::Success && !matches!(command, Command::TestWake { .. }) {
-        output::remark("No service runs, so nothing ends this lease: start the service.");
+        output::remark(
+            "No service runs, so nothing turns the host off afterwards: start the service.",
+        );
     }
     Ok(exit)
 }

@@ -135,7 +135,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         };
         if self.ask.decide(
             "--test-in-use",
-            &format!("End the leases that keep {host} on, and go on with its test wake?"),
+            &format!("End the requests that keep {host} on, and go on with its test wake?"),
             given,
         )? != Some(true)
         {
@@ -175,7 +175,8 @@ impl<S: LocalSystem> Setup<'_, S> {
         if self.advice.as_ref().is_some_and(|advice| advice.awaits_vote_change) {
             say(
                 "Your change of the votes will start those ten minutes again. To wait only once, \
-                 answer no, and finish the setup. The steps for that change end with the test.",
+                 answer no, and finish the setup. Run `spot setup` again after that \
+                 change to test the wakes.",
             )?;
         }
         self.consent(

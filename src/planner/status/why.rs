@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use spot_messages::{ModeCode, Text};
+use spot_messages::{ModeCode, ReasonCode, StateCode, Text, remedy_for_reason};
 use spot_model::HostName;
 
 use super::{
@@ -44,7 +44,13 @@ pub struct WhyView {
 impl Status {
     /// The details of one host; `None` if it is unknown.
     pub fn why(&self, host: &HostName) -> Option<WhyView> {
-        let shown = self.hosts.iter().find(|shown| shown.name == *host)?;
+        let mut shown = self.hosts.iter().find(|shown| shown.name == *host)?.clone();
+        for reason in shown.reasons.iter_mut().chain(&mut shown.main_reason) {
+            if reason.code == ReasonCode::Votes {
+                reason.remedy = self.vote_remedy(host);
+            }
+        }
+
         let concerns_host = |operation: &&OperationView| operation.host == *host;
         let is_cluster_wide = |hold: &&BlockView| hold.host.is_none() && hold.guest.is_none();
         let remedies = shown.holds.iter().map(|hold| hold.remedy.clone());
@@ -72,6 +78,23 @@ impl Status {
             next_window: None,
             night: self.night.iter().find(|carrier| carrier.host == *host).cloned(),
         })
+    }
+
+    /// What would let the quorum do without the vote of `host`.
+    pub fn vote_remedy(&self, host: &HostName) -> Text {
+        let others: Vec<&HostView> =
+            self.hosts.iter().filter(|other| other.name != *host && other.node.is_some()).collect();
+        if others.iter().any(|other| other.state != StateCode::On) {
+            return remedy_for_reason(&ReasonCode::Votes, host);
+        }
+
+        if self.votes.spare > Some(0) && others.iter().any(|other| other.switchable()) {
+            "keep another host on in its place with `spot up HOST`; `spot quorum --advise` shows \
+             other ways"
+                .into()
+        } else {
+            "`spot quorum --advise` shows how the quorum could do without it".into()
+        }
     }
 }
 

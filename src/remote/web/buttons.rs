@@ -83,8 +83,12 @@ impl HostAction {
             HostAction::Release if is_paused(host) => {
                 ("Resume schedule".to_owned(), "The host follows its schedule again.".to_owned())
             }
+            HostAction::Release if was_sent_off(host) => (
+                "Return to schedule".to_owned(),
+                "The requests to keep it on or off end.".to_owned(),
+            ),
             HostAction::Release => (
-                "End lease".to_owned(),
+                "Stop keeping on".to_owned(),
                 "It turns off when no other reason keeps it on.".to_owned(),
             ),
             HostAction::TestWake => (
@@ -98,8 +102,7 @@ impl HostAction {
             HostAction::Unfreeze => ("Unfreeze".to_owned(), "spot manages it again.".to_owned()),
             HostAction::Undo => (
                 "Undo".to_owned(),
-                "The host gets back the leases and the schedule that it had before you turned it \
-                 off."
+                "The host stays on for as long as it would have before you turned it off."
                     .to_owned(),
             ),
         }
@@ -119,10 +122,10 @@ impl HostAction {
             HostAction::Release if is_paused(host) || is_off_without_lease(host) => {
                 format!("resume the schedule of {name}")
             }
-            HostAction::Release if host.leases.iter().any(|lease| lease.wants == Wants::Off) => {
-                format!("end the lease and the pause of {name}")
+            HostAction::Release if was_sent_off(host) => {
+                format!("return {name} to its schedule")
             }
-            HostAction::Release => format!("end the lease of {name}"),
+            HostAction::Release => format!("stop keeping {name} on"),
             HostAction::TestWake => format!("test waking {name}"),
             HostAction::Freeze => format!("freeze {name}"),
             HostAction::Unfreeze => format!("unfreeze {name}"),
@@ -166,6 +169,11 @@ impl HostAction {
 
 fn is_paused(host: &HostView) -> bool {
     host.lease.as_ref().is_some_and(|lease| lease.wants == Wants::Off)
+}
+
+/// Whether a command to turn it off is in force, even if a later request overrules that.
+fn was_sent_off(host: &HostView) -> bool {
+    host.leases.iter().any(|lease| lease.wants == Wants::Off)
 }
 
 fn is_off_without_lease(host: &HostView) -> bool {

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use maud::{Markup, html};
-use spot_messages::{BlockCode, ReasonCode};
+use spot_messages::{BlockCode, ReasonCode, phrase};
 use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::{
     BlockView, HostView, ModeCode, NextSwitch, ReasonView, StateCode, escaped,
@@ -77,7 +77,7 @@ fn why(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     if let Some(down) = buttons::turning_off(ctx.status(), host) {
         return ctx.sentence(&down.sentence);
     }
-    match (forecast(ctx, host), host.reasons.first()) {
+    match (forecast(ctx, host), host.relevant_reasons().next()) {
         (Some(next), _) if is_off_by_schedule(host) => next,
         (_, Some(first)) => reason_with_forecast(ctx, host, first),
         (next, None) => next.unwrap_or_default(),
@@ -114,26 +114,43 @@ pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView
     let turns_off_at =
         |end| matches!(host.next_switch, Some(NextSwitch::Off { at, .. }) if at == end);
     html! {
-        (reason_sentence(ctx, reason))
-        @if let Some(until) = reason.until && !turns_off_at(until) { (ctx.time_note("until", until)) }
+        (reason_sentence(ctx, host, reason))
+        @if let Some(until) = reason.until && !turns_off_at(until) && host.effect_of(reason).is_none() {
+            (ctx.time_note("until", until))
+        }
     }
 }
 
-fn reason_sentence(ctx: &PageContext<'_>, reason: &ReasonView) -> Markup {
+fn reason_sentence(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView) -> Markup {
     html! {
         // The sentence of a window is only the name of its schedule.
         @if reason.code == ReasonCode::Window {
             "Needed for the " (ctx.words(&reason.sentence)) "."
+        } @else if reason.code == ReasonCode::FoundOn {
+            (ctx.sentence(&phrase!(REASONS, "found_on/brief")))
+        } @else if let Some(effect) = host.effect_of(reason) {
+            (ctx.sentence(&effect))
         } @else { (ctx.sentence(&reason.sentence)) }
     }
 }
 
 /// A reason, and when the host really turns off or on. Without a forecast it has its own end.
 fn reason_with_forecast(ctx: &PageContext<'_>, host: &HostView, main: &ReasonView) -> Markup {
-    match forecast(ctx, host) {
-        Some(next) => html! { (reason_sentence(ctx, main)) " " span.dim { (next) } },
+    match forecast_beside(ctx, host, Some(main)) {
+        Some(next) => html! { (reason_sentence(ctx, host, main)) " " span.dim { (next) } },
         None => reason(ctx, host, main),
     }
+}
+
+/// The forecast, unless the words for the `main` reason say the same.
+pub(super) fn forecast_beside(
+    ctx: &PageContext<'_>,
+    host: &HostView,
+    main: Option<&ReasonView>,
+) -> Option<Markup> {
+    let is_repeated = ctx.status().mode == ModeCode::Act
+        && main.is_some_and(|main| host.effect_names_next_switch(main));
+    if is_repeated { None } else { forecast(ctx, host) }
 }
 
 /// When the host will next turn off or on, as far as the forecast knows.

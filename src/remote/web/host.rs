@@ -116,9 +116,18 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
             p.fault { (ctx.sentence(&fault)) }
         }
         (listed(&faults))
-        @if let Some(next) = card::forecast(ctx, host) { p { strong { (next) } } }
+        @if let Some(next) = card::forecast_beside(ctx, host, host.relevant_reasons().next()) {
+            p { strong { (next) } }
+        }
         div.why {
-            @for reason in &host.reasons { p { (card::reason(ctx, host, reason)) } }
+            @for reason in host.relevant_reasons() { p { (card::reason(ctx, host, reason)) } }
+            @if let Some(down) = ctx.published.down_after_requests(host) {
+                p {
+                    "After that it is kept off"
+                    @if let Some(until) = down.until { " until " (ctx.when(until)) }
+                    " (" (ctx.words(&down.sentence)) ")."
+                }
+            }
             @if let Some(later) = &host.next_reason
                 && (later.kind != OnKind::Guests || staying.is_empty())
                 && !host.reasons.iter().any(|reason| reason.explains(later)) {
@@ -263,12 +272,13 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
                 }
             }))
         }
-        @if let Some(at) = host.ready { (row("Ready since", ctx.when(at))) }
-        @else if let Some(at) = host.answering { (row("API reachable since", ctx.when(at))) }
-        // The reasons above name the leases that count now.
-        @for lease in host.leases.iter().filter(|lease| host.desired != Some(lease.wants)) {
+        @if host.ready.is_none() && let Some(at) = host.answering {
+            (row("API reachable since", ctx.when(at)))
+        }
+        // The reasons above name the requests that count now.
+        @for lease in host.leases.iter().filter(|lease| lease.wants == Wants::On && host.desired != Some(Wants::On)) {
             (row(
-                match lease.wants { Wants::On => "Requested by", Wants::Off => "Paused by" },
+                "Requested by",
                 html! {
                     (ctx.localise(&lease.by))
                     @if let Some(guest) = lease.guest { " for " (ctx.guest(guest)) }

@@ -45,7 +45,7 @@ fn title_of(code: &BlockCode) -> Title {
         HookFailed => OfHost("has a failed hook"),
         HostNotReady | NotReady => OfHost("is not ready"),
         HoursLost => OfHost("missed some of its hours"),
-        LeaseSuspended => OfHost("is off despite a lease"),
+        LeaseSuspended => OfHost("is off although it was requested"),
         LowAbsent => OfHost("should always be on"),
         Outside => OfHost("is outside the cluster"),
         NoSender | NotSent => OfHost("cannot be woken"),

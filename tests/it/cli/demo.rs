@@ -58,8 +58,8 @@ fn more_votes_and_a_qdevice_save_what_the_demo_says() {
     let policy = example("default-votes/home.yaml");
     let said = demo(&policy, None);
     let promised = number_after(&said, "or a QDevice would save another ");
-    let saved = number_after(&said, "and saved ");
-    assert!(promised > 0.2, "{said}");
+    let saved = number_after(&said, " EUR (");
+    assert!(promised > 24.0, "{said}");
 
     let tested =
         policy.replace("    tier: medium\n", "    tier: medium\n    wake: { proven: true }\n");
@@ -69,8 +69,11 @@ fn more_votes_and_a_qdevice_save_what_the_demo_says() {
     let qdevice = format!("{world}qdevice: {{ algorithm: lms, votes: 2, server: 10.0.0.9 }}\n");
     let outside = format!("{tested}quorum: {{ qnetd: outside }}\n");
     for said in [demo(&tested, Some(&more_votes)), demo(&outside, Some(&qdevice))] {
-        let more = number_after(&said, "and saved ") - saved;
-        assert!((more - promised).abs() < 0.15 * promised, "{promised} kWh were promised: {said}");
+        let more = number_after(&said, " EUR (") - saved;
+        assert!(
+            (more - promised).abs() < 0.15 * promised,
+            "{promised} EUR a year were promised: {said}"
+        );
     }
 }
 

@@ -27,7 +27,7 @@ fn each_instruction_shows_its_end() {
     }
     let out = Vec::from_iter(home.spot(&["status"]).1.split_whitespace()).join(" ");
     assert!(out.contains("CAN DO host2 spot --config spot.yaml unfreeze host2"), "{out}");
-    assert!(out.contains("asked to turn it off, until "), "{out}");
+    assert!(out.contains("kept off until ") && out.contains("asked to turn it off"), "{out}");
 }
 
 #[test]

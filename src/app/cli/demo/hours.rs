@@ -49,7 +49,11 @@ pub fn bars(console: &Console, week: &Week, tally: &Tally, played: &Range<Timest
     let cells = Vec::from_iter(cells);
     let name = |hours: &HostWeek| escaped(hours.host.as_str());
     let width = week.hosts.iter().map(|hours| display_width(&name(hours))).max().unwrap_or(0);
-    let title = if from > start { "The last day, and the hours on in all" } else { "Hours on" };
+    let title = if from > start {
+        "When each host was on during the last day, and its total hours on"
+    } else {
+        "Hours on"
+    };
     let mut axis = String::new();
     for cell in cells.iter().step_by(CELLS_PER_LABEL) {
         axis += &format!("{:CELLS_PER_LABEL$}", console.local(*cell).strftime("%H:%M").to_string());
@@ -87,15 +91,18 @@ pub fn saved(savings: &Savings, length: Duration) -> String {
     };
     let saved =
         format!("{off} and saved {:.2} kWh, or {:.2} {currency}", kwh.number(), money.number());
-    format!("{saved}{}.", a_year(money.number(), currency, length))
+    match a_year(money.number(), currency, length) {
+        Some(yearly) => format!("{saved} ({yearly})."),
+        None => format!("{saved}."),
+    }
 }
 
-/// ` (55 EUR a year)`, if `money` was counted for at least a day.
-fn a_year(money: f64, currency: &str, length: Duration) -> String {
+/// `55 EUR a year`, if `money` was counted for at least a day.
+fn a_year(money: f64, currency: &str, length: Duration) -> Option<String> {
     if length < DAY {
-        return String::new();
+        return None;
     }
-    format!(" ({:.0} {currency} a year)", money * (DAY * 365).div_duration_f64(length))
+    Some(format!("{:.0} {currency} a year", money * (DAY * 365).div_duration_f64(length)))
 }
 
 pub fn untested_wakes(untested: &[HostName]) -> Option<String> {
@@ -147,7 +154,8 @@ pub fn cost_of_votes(
     let amount = kwh.map_or("these hours".to_owned(), |kwh| {
         let price = page::price();
         let money = kwh * f64::from(page::PRICE_MILLIONTHS) / 1e6;
-        format!("another {kwh:.2} kWh{}", a_year(money, &price.currency, counted))
+        let saving = a_year(money, &price.currency, counted);
+        format!("another {}", saving.unwrap_or_else(|| format!("{kwh:.2} kWh")))
     });
     // Which remedies are safe depends on storages and HA. Both suit the built-in cluster.
     Some(match origin {

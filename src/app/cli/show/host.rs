@@ -1,9 +1,7 @@
 //! The state of one host and its reasons: briefly for tables, and in full for `spot why`.
 
-use std::time::Duration;
-
 use jiff::Timestamp;
-use spot_messages::{BlockCode, ReasonCode, Text, remedy_for_reason};
+use spot_messages::{BlockCode, ReasonCode, Text, phrase};
 use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{
@@ -15,10 +13,6 @@ use super::sections::{blocks, bookings, hosts_kept_on, in_progress, problems_to_
 use super::{screen, section};
 use crate::terminal::hints::adapt_commands;
 use crate::terminal::output::{Console, Style, escaped};
-
-/// A pause before a window ends a little early, so that the host can boot. If the host is on within
-/// this time after the end of a pause, both are shown as one event.
-const BOOT_AFTER_PAUSE: Duration = Duration::from_mins(10);
 
 /// All details of one host.
 pub fn why(console: &Console, status: &Status, why: &WhyView) -> String {
@@ -45,7 +39,7 @@ pub fn why(console: &Console, status: &Status, why: &WhyView) -> String {
         blocks(console, &other_blocks),
         bookings(console, &why.bookings),
         hosts_kept_on(console, carrier.cloned().as_slice()),
-        remedies(console, why, &problems),
+        remedies(console, status, why, &problems),
     ])
 }
 
@@ -105,8 +99,8 @@ fn reasons(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
     let mut lines = Vec::new();
     let opens = why.next_window.as_ref().map(|window| window.opens);
     let own = host.reasons.iter().map(|shown| {
-        let words = match (shown.until, opens) {
-            (Some(end), Some(opens)) if is_instruction(shown) && is_boot_before(end, opens) => {
+        let words = match opens {
+            Some(opens) if is_instruction(shown) && shown.ends_for_boot_before(opens) => {
                 reason(console, host, &ReasonView { until: Some(opens), ..shown.clone() })
             }
             _ => reason(console, host, shown),
@@ -190,7 +184,7 @@ fn next_try<'a>(blocks: impl Iterator<Item = &'a BlockView>) -> Option<Timestamp
 }
 
 /// What would change the state of the host.
-fn remedies(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
+fn remedies(console: &Console, status: &Status, why: &WhyView, problems: &[&Problem]) -> String {
     let host = &why.host;
     let is_wanted_on = host.state == StateCode::On && host.desired == Some(Wants::On);
     let mut remedies = match host.kept_on_by() {
@@ -203,11 +197,8 @@ fn remedies(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
     };
     match host.next_reason.as_ref().map(|next| next.kind) {
         Some(OnKind::Vote) => {
-            let vote = remedy_for_reason(&ReasonCode::Votes, &host.name);
             // No other remedy helps before another host has the vote.
-            remedies.retain(|remedy| !remedy.is_empty() && *remedy != vote);
-            let later = remedies.iter().map(|remedy| Text::from(format!("after that: {remedy}")));
-            remedies = std::iter::once(vote).chain(later).collect();
+            remedies = with_first_step(status.vote_remedy(&host.name), &remedies);
         }
         Some(_) if will_stay_on_untested(host) => {
             let or = if remedies.iter().all(|remedy| remedy.is_empty()) { "" } else { "or " };
@@ -283,32 +274,35 @@ pub(super) fn why_briefly(
     mode: &ModeCode,
     problems: &[&Problem],
 ) -> String {
-    let first = host.reasons.first();
-    // While a host is still on, the end of its time off would be taken for the time it turns off.
-    let brief = |shown: &ReasonView| {
-        if shown.code == ReasonCode::LeaseRest && host.state == StateCode::On {
+    let first = host.relevant_reasons().next();
+    let brief = |shown: &ReasonView| match host.effect_of(shown) {
+        Some(effect) => console.localised(&escaped(&effect)),
+        // While a host is still on, the end of its time off would be taken for its power-off.
+        None if shown.code == ReasonCode::LeaseRest && host.state == StateCode::On => {
             console.localised(&escaped(&shown.sentence))
-        } else {
-            reason(console, host, shown)
         }
+        None if shown.code == ReasonCode::FoundOn => {
+            let end = shown.until.filter(|_| !is_end_shown_as_switch(host, shown));
+            let end = end.map(|at| format!(", until {}", console.when(at))).unwrap_or_default();
+            phrase!(REASONS, "found_on/brief") + &end
+        }
+        None => reason(console, host, shown),
     };
     let mut main = first.map(brief);
     if let Some(obstacle) = obstacle(console, host, problems) {
         main =
             Some(main.map_or(obstacle.clone(), |to_go_off| format!("{to_go_off}, but {obstacle}")));
     }
-    if let Some((main, next)) = main.as_mut().zip(host.next_reason.as_ref()) {
+    if let Some((main, next)) = main.as_mut().zip(host.next_reason.as_ref())
+        && !first.is_some_and(|reason| reason.explains(next))
+    {
         *main += &match next.kind {
             OnKind::Vote => "; then on for the quorum".to_owned(),
             _ => format!("; after that, {}", console.localised(&escaped(&next.sentence))),
         };
     }
     let mut parts = Vec::from_iter(main);
-    let instructions = host
-        .reasons
-        .iter()
-        .skip(1)
-        .filter(|other| is_instruction(other) && !host.is_overruled(other));
+    let instructions = host.relevant_reasons().skip(1).filter(|other| is_instruction(other));
     parts.extend(instructions.map(brief));
     if host.testing_wake && first.is_none_or(|reason| reason.code != ReasonCode::Proving) {
         parts.push("its test wake is in progress".to_owned());
@@ -318,7 +312,9 @@ pub(super) fn why_briefly(
     parts.extend(next_try.map(|at| format!("next try at {}", console.when(at))));
     let skipped = host.skips_window_at;
     parts.extend(skipped.map(|at| format!("it skips its window at {}", console.when(at))));
-    parts.extend(next_switch(console, host, mode).map(|(_, words)| words));
+    if *mode == ModeCode::DryRun || !first.is_some_and(|main| host.effect_names_next_switch(main)) {
+        parts.extend(next_switch(console, host, mode).map(|(_, words)| words));
+    }
     parts.join("; ")
 }
 
@@ -367,23 +363,21 @@ pub(super) fn instructions_to_end(host: &HostView) -> impl Iterator<Item = &Reas
     in_force.filter(|reason| reason.until.is_none() || host.skips_window_at.is_some())
 }
 
-/// Whether a pause has this `end` only so that its host can boot before it must be `on`.
-fn is_boot_before(end: Timestamp, on: Timestamp) -> bool {
-    (on - BOOT_AFTER_PAUSE..=on).contains(&end)
+/// Whether the host's next switch has the time at which `reason` ends, if only as the earliest one.
+fn is_end_shown_as_switch(host: &HostView, reason: &ReasonView) -> bool {
+    host.switches_at_end_of(reason)
+        || matches!(host.next_switch, Some(NextSwitch::Off { at, .. }) if reason.until == Some(at))
 }
 
 /// A reason with its end, unless the sentence or the host's next switch has that time.
 fn reason(console: &Console, host: &HostView, reason: &ReasonView) -> String {
     use ReasonCode::{ByHand, CameBack, FoundOn, GuestByHand, Knock};
     let sentence = Text::from(reason.sentence.as_str());
-    let is_next_switch = |end: Timestamp| match host.next_switch {
-        Some(NextSwitch::Off { at, certain: true }) => at == end,
-        Some(NextSwitch::On { at, certain: true, .. }) => is_boot_before(end, at),
-        _ => false,
-    };
     let time = match (reason.since, reason.until) {
         (Some(at), _) if reason.code == ReasonCode::Ahead => format!(", at {}", console.when(at)),
-        (_, Some(at)) if is_next_switch(at) || sentence.names_time(at) => String::new(),
+        (_, Some(at)) if is_end_shown_as_switch(host, reason) || sentence.names_time(at) => {
+            String::new()
+        }
         // These sentences are about a past event, which has no end itself.
         (_, Some(at))
             if matches!(reason.code, ByHand | CameBack | FoundOn | GuestByHand | Knock) =>

@@ -1,0 +1,104 @@
+//! Which reasons of a host the brief screens show, and in which words. `spot why` and the JSON have
+//! all reasons, also those that change nothing.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::{ReasonCode, StateCode};
+
+use super::{HostView, NextSwitch, Published, ReasonView};
+use crate::ledger::Wants;
+
+/// A pause before a window ends at most this much earlier, so that the host can boot.
+const BOOT_AFTER_PAUSE: Duration = Duration::from_mins(10);
+
+impl HostView {
+    /// The reasons that decide its state now, the main one first.
+    pub fn relevant_reasons(&self) -> impl Iterator<Item = &ReasonView> {
+        self.reasons.iter().filter(|reason| {
+            let is_needless = reason.code == ReasonCode::FoundOn && self.is_outlasted(reason);
+            !is_needless && !self.is_overruled(reason)
+        })
+    }
+
+    /// Whether another reason keeps the host on for at least as long. A use or a backup without a
+    /// known end does not count, because it may end at any moment.
+    fn is_outlasted(&self, reason: &ReasonView) -> bool {
+        use ReasonCode::{AlwaysOn, Pool, Votes};
+        self.reasons.iter().filter(|other| other.code != reason.code && !other.keeps_off()).any(
+            |other| match other.until {
+                Some(end) => reason.until.is_some_and(|own_end| own_end <= end),
+                None => matches!(other.code, AlwaysOn | Pool | Votes),
+            },
+        )
+    }
+
+    /// A person's command by its effect: `on until 22:00 for Sam`, or `kept off until 14:00 (…)`.
+    /// `None` for any other reason, and while the host is not in the requested state.
+    pub fn effect_of(&self, reason: &ReasonView) -> Option<String> {
+        let until = reason.until?;
+        match (&reason.code, &self.state) {
+            (ReasonCode::LeaseAwake, StateCode::On | StateCode::Starting) => {
+                let requests: Vec<_> = self
+                    .leases
+                    .iter()
+                    .filter(|lease| lease.wants == Wants::On && lease.until == reason.until)
+                    .collect();
+                // Of several requests with the same end, it is unknown which one this is.
+                let [request] = requests[..] else { return None };
+
+                let mut words = format!("on until {until:.0} for {}", request.by);
+                words.extend(request.guest.map(|guest| format!(", who needs guest {guest}")));
+                words.extend(request.because.as_ref().map(|because| format!(" ({because})")));
+                Some(words)
+            }
+            (ReasonCode::LeaseRest | ReasonCode::BookedOff, StateCode::Off) => {
+                let until = match self.next_switch {
+                    Some(NextSwitch::On { at, .. }) if self.switches_at_end_of(reason) => at,
+                    _ => until,
+                };
+                Some(format!("kept off until {until:.0} ({})", reason.sentence))
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether the host is certain to turn off or on when `reason` ends.
+    pub fn switches_at_end_of(&self, reason: &ReasonView) -> bool {
+        match self.next_switch {
+            Some(NextSwitch::Off { at, certain: true }) => reason.until == Some(at),
+            Some(NextSwitch::On { at, certain: true, .. }) => reason.ends_for_boot_before(at),
+            _ => false,
+        }
+    }
+
+    /// Whether the words of [`HostView::effect_of`] have the time of the next switch already.
+    pub fn effect_names_next_switch(&self, reason: &ReasonView) -> bool {
+        self.switches_at_end_of(reason) && self.effect_of(reason).is_some()
+    }
+}
+
+impl ReasonView {
+    /// Whether it ends just early enough for its host to boot and be `on` at that time. Screens
+    /// show both as one event.
+    pub fn ends_for_boot_before(&self, on: Timestamp) -> bool {
+        self.until.is_some_and(|end| (on - BOOT_AFTER_PAUSE..=on).contains(&end))
+    }
+}
+
+impl Published {
+    /// An earlier `spot down` that a request overrules for now, if it will keep the host off in a
+    /// window after that request has ended.
+    pub fn down_after_requests<'h>(&self, host: &'h HostView) -> Option<&'h ReasonView> {
+        let policy = self.policy.as_deref()?;
+        let requests_end = host.reasons_end()?;
+        let needed_from = match policy.opening(&host.name, requests_end, &self.backups) {
+            Some(_) => requests_end,
+            None => policy.next_opening(&host.name, requests_end, &self.backups)?.1.opens,
+        };
+
+        host.reasons.iter().find(|reason| {
+            host.is_overruled(reason) && reason.until.is_none_or(|end| needed_from < end)
+        })
+    }
+}
