@@ -7,6 +7,7 @@
 
 mod confirmation;
 mod form;
+mod keep_on;
 
 use std::time::Duration;
 
@@ -17,6 +18,7 @@ use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
 use confirmation::{PreviewResult, ends_more_than_was_shown, reasons_of_others};
 use form::{Action, ActionForm};
+use keep_on::LaterEnds;
 use serde::Deserialize;
 use spot_messages::advice;
 use spot_planner::status::{CommandPreview, ServiceTrouble};
@@ -66,11 +68,14 @@ async fn show(
     State(web): State<Web>,
     headers: HeaderMap,
     Path((verb, target)): Path<(String, String)>,
-    Query(given): Query<ActionForm>,
+    Query(mut given): Query<ActionForm>,
 ) -> Response {
     let ctx = PageContext::new(&web, &headers);
     let Some(session) = &ctx.session else { return not_logged_in(&web) };
     let Some(action) = Action::parse(&ctx, &verb, &target) else { return not_found() };
+    if let Some(ends) = LaterEnds::of(&ctx, &action, &given) {
+        ends.preselect(&mut given);
+    }
     if let Some(refused) = given.time_refusal(&ctx, &action) {
         let page = confirmation::page(&ctx, session, &action, &given, &Ok(refused));
         return (StatusCode::BAD_REQUEST, page).into_response();

@@ -8,6 +8,7 @@ use spot_planner::status::{
 use spot_service::CommandReply;
 
 use super::form::{Action, ActionForm};
+use super::keep_on::LaterEnds;
 use crate::web::auth::Session;
 use crate::web::buttons::{HostAction, encoded};
 use crate::web::page::{PageContext, host_path};
@@ -76,6 +77,7 @@ pub(super) fn page(
     let is_possible = matches!(preview, Ok(CommandReply::Preview { .. }));
     // If the action has a time, the button stays enabled after a refusal: the user may correct it.
     let has_time = is_booking || !given.from.is_empty() || !given.until.is_empty();
+    let later_ends = LaterEnds::of(ctx, action, given);
     let body = html! {
         nav.crumbs aria-label="Breadcrumb" {
             a href="/" { "Overview" }
@@ -86,8 +88,12 @@ pub(super) fn page(
             @if is_booking { (bookings::fields(ctx, &given.from, &given.until)) }
             (effects_section(ctx, action, given, preview, door))
             div.fields {
-                @if is_possible && door.is_none() && (is_up || is_down) { (duration_links(given)) }
-                @if door.is_none() && is_up && (is_possible || has_time) { (start_later_field(given)) }
+                @if let Some(ends) = &later_ends { (ends.links(ctx, given)) }
+                @else if is_possible && door.is_none() && (is_up || is_down) { (duration_links(given)) }
+                @if door.is_none() && is_up && (is_possible || has_time) {
+                    (end_field(given))
+                    @if later_ends.is_none() { (start_later_field(given)) }
+                }
                 @if is_down && (is_possible || has_time) { (return_date_field(ctx, given)) }
                 input type="hidden" name="door" value=(given.door);
                 input type="hidden" name="form" value=(session.form);
@@ -150,6 +156,13 @@ fn effects_section(
             input type="hidden" name="others" value=(reasons_of_others(preview));
             input type="hidden" name="ends" value=(ended_instructions(preview));
         }
+    }
+}
+
+fn end_field(given: &ActionForm) -> Markup {
+    html! {
+        label for="until" { "Or until a time of your choice" }
+        input id="until" name="until" type="datetime-local" value=(given.until);
     }
 }
 

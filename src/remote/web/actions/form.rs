@@ -31,9 +31,8 @@ impl HostAction {
             },
             HostAction::Up => given.lease(ctx, vec![host], None),
             HostAction::Down => {
-                // A date replaces the duration that was chosen before.
                 let until = local_time(ctx, &given.until);
-                let for_seconds = if until.is_some() { None } else { given.seconds() };
+                let for_seconds = given.seconds();
                 Command::Down { hosts: vec![host], until, for_seconds, leave_others: false }
             }
             HostAction::Drain => Command::Drain { host, leave_others: false },
@@ -80,6 +79,12 @@ impl Action {
                     return None;
                 }
                 Action::CancelBooking(HostName::new(target.to_owned()))
+            }
+            "up" => {
+                // "Keep on" offers times after the planned power-off.
+                let mut host = host?;
+                ctx.published.add_forecast(std::slice::from_mut(&mut *host));
+                Action::Host(HostAction::Up, host)
             }
             "book-on" => Action::Book(Wants::On, host?),
             "book-off" => Action::Book(Wants::Off, host?),
@@ -163,10 +168,10 @@ pub(super) struct ActionForm {
     /// The beginning for which the effects were shown.
     #[serde(default)]
     pub shown_from: String,
-    /// The day on which a host that is turned off follows its schedule again.
+    /// When the command ends, in the zone of the page: a day, or a day and a time.
     #[serde(default)]
     pub until: String,
-    /// The day for which the effects were shown.
+    /// The end for which the effects were shown.
     #[serde(default)]
     pub shown_until: String,
     #[serde(default)]
@@ -185,7 +190,11 @@ pub(super) struct ActionForm {
 }
 
 impl ActionForm {
+    /// The chosen duration, unless an end was entered in its place.
     fn seconds(&self) -> Option<u64> {
+        if !self.until.is_empty() {
+            return None;
+        }
         self.hours.parse().ok().map(|hours: u64| hours.saturating_mul(3600))
     }
 
@@ -203,7 +212,7 @@ impl ActionForm {
             hosts,
             guest,
             from: local_time(ctx, &self.from),
-            until: None,
+            until: local_time(ctx, &self.until),
             for_seconds: self.seconds(),
             because: self.because(),
             alone: false,
@@ -268,6 +277,6 @@ impl ActionForm {
 }
 
 /// The time in a field, in the zone of the page. A date stands for its midnight.
-fn local_time(ctx: &PageContext<'_>, field: &str) -> Option<Timestamp> {
+pub(super) fn local_time(ctx: &PageContext<'_>, field: &str) -> Option<Timestamp> {
     ctx.local.zone.to_timestamp(field.parse().ok()?).ok()
 }

@@ -133,6 +133,11 @@
   };
   for (const field of times) field.addEventListener("input", () => setTimeout(preview, TYPING_MS, ++lastEdit));
 
+  // A typed end replaces the choice above it.
+  document.querySelector(".ask #until")?.addEventListener("input", () => {
+    document.querySelector(".lengths [aria-current]")?.removeAttribute("aria-current");
+  });
+
   if (parts().length) {
     document.addEventListener("visibilitychange", followIfVisible);
     follow();
