@@ -10,7 +10,7 @@ use super::answers::{Answers, HostHours, QnetdPlace};
 use super::draft::{DraftEntry, flow, items, single};
 use super::home::{Home, host_of_spot, macs_of};
 use super::needs::answered_hours;
-use super::savings::ON_DEMAND_WATTS;
+use super::savings::MEDIUM_WATTS;
 
 /// The keys of a host that have no effect while it is always on.
 const KEYS_OF_SLEEPERS: [&str; 3] = ["knock", "idle", "upkeep"];
@@ -30,7 +30,7 @@ impl Home {
                 // The quorum keeps a host of this tier on only if no other one will do.
                 Some(HostHours::OnDemand) => Tier::High,
                 Some(_) if settings.tier == Tier::Low => Tier::Medium,
-                Some(HostHours::History | HostHours::Off { .. }) => continue,
+                Some(HostHours::History | HostHours::Off { .. } | HostHours::On { .. }) => continue,
             };
             if tier != settings.tier {
                 home.set_tier(host, tier, answers);
@@ -65,8 +65,9 @@ impl Home {
         if assumes_watts && assumed_keys.remove("watts") {
             keys.shift_remove("watts");
         }
+        // On demand means `tier: high`, but does not make the host draw more.
         if assumes_watts && tier == Tier::High && !keys.contains_key("watts") {
-            keys.insert("watts".into(), ON_DEMAND_WATTS.into());
+            keys.insert("watts".into(), MEDIUM_WATTS.into());
             assumed_keys.insert("watts".to_owned());
         }
         if was_always_on {

@@ -13,6 +13,7 @@ use spot_messages::phrase;
 use spot_model::{HostName, Vmid};
 use spot_policy::scalars;
 
+use super::hours::clock;
 use super::savings::Tariff;
 use super::weekdays::Weekdays;
 
@@ -149,26 +150,18 @@ pub enum HostHours {
         from: Time,
         until: Time,
     },
+    /// On between these times, beginning on each of these days. Daily hours are always `Off`.
+    On {
+        days: Weekdays,
+        from: Time,
+        until: Time,
+    },
 }
 
 impl HostHours {
     /// What is proposed for a host of which nothing is known.
     pub const AT_NIGHT: HostHours =
         HostHours::Off { days: Weekdays::ALL, from: time(1, 0, 0, 0), until: time(7, 0, 0, 0) };
-
-    /// Reads hours after the word `off`, which may be left out, or daily hours after `on`.
-    pub fn read_off_or_on(text: &str) -> Result<HostHours, String> {
-        let lowercase = text.trim().to_lowercase();
-        let Some(on) = lowercase.strip_prefix("on ").filter(|rest| *rest != "demand") else {
-            return lowercase.trim_start_matches("off ").parse();
-        };
-        match on.parse::<HostHours>()? {
-            HostHours::Off { days, from, until } if days == Weekdays::ALL => {
-                Ok(HostHours::Off { days, from: until, until: from })
-            }
-            _ => Err("`on` takes daily hours such as 17:00-23:00; for weekdays use `off`".into()),
-        }
-    }
 }
 
 impl fmt::Display for HostHours {
@@ -178,6 +171,9 @@ impl fmt::Display for HostHours {
             HostHours::Unchanged => f.write_str("unchanged"),
             HostHours::OnDemand => f.write_str("always"),
             HostHours::AlwaysOn => f.write_str("never"),
+            HostHours::On { days, from, until } => {
+                write!(f, "on {}{}-{}", days.prefix(), clock(*from), clock(*until))
+            }
             HostHours::Off { days, from, until } => {
                 write!(f, "{}{}-{}", days.prefix(), from.strftime("%H:%M"), until.strftime("%H:%M"))
             }
@@ -189,25 +185,36 @@ impl FromStr for HostHours {
     type Err = String;
 
     /// When a host is off: `01:00-07:00`, `Mon-Fri from 1 to 7`, `11 pm - 6:30 am`, `always`,
-    /// `never`, `history` or `unchanged`.
+    /// `never`, `history` or `unchanged`. Hours after the word `on` say when it is on instead.
     fn from_str(text: &str) -> Result<HostHours, String> {
         let lowercase = text.to_lowercase();
-        let times = match lowercase.trim() {
+        let times = match lowercase.trim().trim_start_matches("off ") {
             "always" | "on demand" | "on-demand" => return Ok(HostHours::OnDemand),
             "never" | "always on" => return Ok(HostHours::AlwaysOn),
             "history" => return Ok(HostHours::History),
             "unchanged" => return Ok(HostHours::Unchanged),
             times => times,
         };
+        let is_on = times.starts_with("on ");
+        let times = times.trim_start_matches("on ");
+
         let first_digit = times.find(|c: char| c.is_ascii_digit()).unwrap_or_default();
         let (days, times) = times.split_at(first_digit);
         let days = Weekdays::read(days.trim().trim_end_matches("from"));
         let days = days.ok_or_else(|| phrase!(ADVISE, "hours/odd", text))?;
         let ends = times.split_once(['-', '–']).or_else(|| times.split_once(" to "));
-        match ends.and_then(|(from, until)| clock_time(from).zip(clock_time(until))) {
-            Some((from, until)) if from != until => Ok(HostHours::Off { days, from, until }),
-            Some(_) | None => Err(phrase!(ADVISE, "hours/odd", text)),
-        }
+        let (from, until) = ends
+            .and_then(|(from, until)| clock_time(from).zip(clock_time(until)))
+            .filter(|(from, until)| from != until)
+            .ok_or_else(|| phrase!(ADVISE, "hours/odd", text))?;
+
+        Ok(if !is_on {
+            HostHours::Off { days, from, until }
+        } else if days == Weekdays::ALL {
+            HostHours::Off { days, from: until, until: from }
+        } else {
+            HostHours::On { days, from, until }
+        })
     }
 }
 
@@ -266,9 +273,11 @@ mod tests {
             assert_eq!(text.parse::<HostHours>().unwrap().to_string(), hours, "{text}");
         }
         for text in ["on 17:00-23:00", "off 23-17", "23:00-17:00"] {
-            assert_eq!(HostHours::read_off_or_on(text).unwrap().to_string(), "23:00-17:00");
+            assert_eq!(text.parse::<HostHours>().unwrap().to_string(), "23:00-17:00");
         }
-        assert!(HostHours::read_off_or_on("on Mon-Fri 17:00-23:00").is_err());
+        for text in ["on Mon-Fri 17:00-23:00", "On mon..fri from 17 to 23"] {
+            assert_eq!(text.parse::<HostHours>().unwrap().to_string(), "on Mon-Fri 17:00-23:00");
+        }
         for invalid in ["", "night", "7:00", "7-7", "25-3", "1-2-3", "Mon-Fry 1-7"] {
             assert!(invalid.parse::<HostHours>().is_err(), "{invalid}");
         }

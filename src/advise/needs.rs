@@ -257,7 +257,7 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
     let harms_nobody = exposed.is_empty() || gains_windows;
     let renewed = match hours {
         HostHours::History => enough_history && harms_nobody,
-        HostHours::Off { .. } | HostHours::OnDemand => true,
+        HostHours::Off { .. } | HostHours::On { .. } | HostHours::OnDemand => true,
         HostHours::Unchanged | HostHours::AlwaysOn => false,
     };
     if follows_history && !renewed {
@@ -301,6 +301,10 @@ fn windows_for(
             (Vec::new(), HalfHours::new())
         }
         HostHours::Unchanged => (Vec::new(), present_windows(home, host)),
+        HostHours::On { days, from, until } => {
+            let (window, open) = days.window_between(from, until);
+            (vec![window], open)
+        }
         HostHours::Off { days, from, until } => {
             days.windows_around(from, until, min_on(home, host))
         }

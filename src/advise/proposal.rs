@@ -199,6 +199,12 @@ fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
             let comment = phrase!(ADVISE, "policy/own_hours", host, from, until);
             (fixed_hours_policy_name(host), comment, vec![window(&until, ("to", &from))])
         }
+        HostHours::On { days, from, until } => {
+            let from = days.prefix() + &clock(from);
+            let until = clock(until);
+            let comment = phrase!(ADVISE, "policy/own_hours_on", host, from, until);
+            (fixed_hours_policy_name(host), comment, vec![window(&from, ("to", &until))])
+        }
         HostHours::OnDemand | HostHours::AlwaysOn => return None,
         HostHours::History | HostHours::Unchanged => {
             let comment = phrase!(ADVISE, "policy/windows", host, hours = needs.hours_a_week);

@@ -12,11 +12,10 @@ use super::home::Home;
 
 const WEEKS_A_YEAR: f64 = 365.25 / 7.0;
 /// What an idle host is assumed to draw: a small PC, and a workstation or server.
-const MEDIUM_WATTS: f64 = 40.0;
+pub(super) const MEDIUM_WATTS: f64 = 40.0;
 const HIGH_WATTS: f64 = 80.0;
-/// Choosing on demand gives a host `tier: high`, but does not make it a server. It is assumed to
-/// draw just so much more than a medium host that the quorum prefers to keep that one on.
-pub(super) const ON_DEMAND_WATTS: u8 = 45;
+/// What earlier versions assumed for a host on demand, and wrote into policies.
+const FORMER_ON_DEMAND_WATTS: f64 = 45.0;
 const ASSUMED_MILLIONTHS: u64 = 300_000;
 
 /// What the owner has said beyond the policy.
@@ -36,8 +35,8 @@ pub struct YearlySaving {
 
 impl std::fmt::Display for YearlySaving {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let money = format!("{:.0} {}", self.money, self.currency);
-        write!(f, "{:.0} kWh ({})", self.kwh, money.trim_end())
+        let currency = if self.currency.is_empty() { "in your currency" } else { &self.currency };
+        write!(f, "{:.0} kWh ({:.0} {currency})", self.kwh, self.money)
     }
 }
 
@@ -58,7 +57,7 @@ impl Tariff {
     pub fn assumes_watts(&self, home: &Home, host: &HostName) -> bool {
         let entry = home.draft.hosts.iter().find(|(name, _)| name == host.as_str());
         let is_marked = entry.is_some_and(|(_, entry)| entry.assumed_keys.contains("watts"));
-        let guesses = [MEDIUM_WATTS, f64::from(ON_DEMAND_WATTS), HIGH_WATTS];
+        let guesses = [MEDIUM_WATTS, FORMER_ON_DEMAND_WATTS, HIGH_WATTS];
         let is_guess = |watts| is_marked && guesses.contains(&watts);
         !self.watts.contains_key(host) && self.known_watts(&home.policy, host).is_none_or(is_guess)
     }
@@ -73,8 +72,12 @@ impl Tariff {
         let guess = self.saved_watts(&home.policy, host);
         let sleepers = home.sleepers();
         let fits = |other: &&HostName| match (tier(other), tier(host)) {
-            (Some(Tier::Medium), Some(Tier::High)) => self.saved_watts(&home.policy, other) < guess,
-            (Some(Tier::High), Some(Tier::Medium)) => self.saved_watts(&home.policy, other) > guess,
+            (Some(Tier::Medium), Some(Tier::High)) => {
+                self.saved_watts(&home.policy, other) <= guess
+            }
+            (Some(Tier::High), Some(Tier::Medium)) => {
+                self.saved_watts(&home.policy, other) >= guess
+            }
             _ => true,
         };
         (sleepers.contains(&host) && sleepers.iter().all(fits)).then_some(guess)

@@ -1,4 +1,4 @@
-//! The days on which a host goes off, and the windows that remain between those hours.
+//! The weekdays of typed hours, and the windows that result from those hours.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -54,6 +54,24 @@ impl Weekdays {
         (0..7).filter(|day| self.0[*day]).collect()
     }
 
+    /// The window of a host that is on between these times, and its half hours.
+    pub(super) fn window_between(self, from: Time, until: Time) -> (WindowText, HalfHours) {
+        let minutes = minute_of_week(usize::from(until < from), until) - minute_of_week(0, from);
+        let open = self
+            .numbers()
+            .into_iter()
+            .flat_map(|day| half_hours(minute_of_week(day, from), minutes))
+            .collect();
+        (self.window(from, minutes), open)
+    }
+
+    fn window(self, opens: Time, minutes: usize) -> WindowText {
+        WindowText {
+            from: self.prefix() + &clock(opens),
+            length: format!("{}h{}m", minutes / 60, minutes % 60).replace("h0m", "h"),
+        }
+    }
+
     /// The windows of a host that is off between these times, and their half hours. Those that
     /// would be shorter than `shortest` are left out.
     pub(super) fn windows_around(
@@ -74,14 +92,17 @@ impl Weekdays {
                 continue;
             }
             by_length.entry(closes - opens).or_default()[wake_day % 7] = true;
-            open.extend((0..(closes - opens).div_ceil(30)).map(|step| (opens / 30 + step) % WEEK));
+            open.extend(half_hours(opens, closes - opens));
         }
-        let windows = by_length.into_iter().map(|(minutes, days)| WindowText {
-            from: Weekdays(days).prefix() + &clock(until),
-            length: format!("{}h{}m", minutes / 60, minutes % 60).replace("h0m", "h"),
-        });
+        let windows =
+            by_length.into_iter().map(|(minutes, days)| Weekdays(days).window(until, minutes));
         (windows.collect(), open)
     }
+}
+
+/// The half hours of a window that `opens` in this minute of the week.
+fn half_hours(opens: usize, minutes: usize) -> impl Iterator<Item = usize> {
+    (0..minutes.div_ceil(30)).map(move |step| (opens / 30 + step) % WEEK)
 }
 
 fn day_number(name: &str) -> Option<usize> {

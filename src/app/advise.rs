@@ -411,10 +411,14 @@ async fn consult(
     if !asks {
         return Ok(current);
     }
+    let mut before_change: Option<AdviceScreen> = None;
     loop {
         let Consultation { home: answered, answers, review, .. } = &current;
         let screen = AdviceScreen::of(console, answered, review, answers, LineNumbers::Shown);
-        show(screen.draw(console))?;
+        show(match before_change.take() {
+            Some(before) => screen.draw_changes(console, &before),
+            None => screen.draw(console),
+        })?;
         let may_save = is_worth_saving(review, answers) && home.may_save().is_ok();
         let question = match &occasion.file {
             Some(file) if may_save => format!(
@@ -438,6 +442,7 @@ async fn consult(
             }
             ScreenReply::Details => show(drawing::details(console, answered, review))?,
             ScreenReply::Change(line) => {
+                before_change = Some(screen);
                 interview.change(console, &line, review)?;
                 match propose(home, &changed) {
                     // Until the owner has made the change, the week stays the same.

@@ -71,6 +71,7 @@ pub const ROWS: &[Row] = &[
         "A guest with this tag in PVE moves to another host while its own sleeps, with its disks.",
         "",
     ),
+    ("policy/own_hours_on", "{host} is on from {from} to {until}, as you chose.", ""),
     ("policy/own_hours", "{host} is off from {from} to {until}, unless something keeps it on.", ""),
     (
         "old_replica",

@@ -46,13 +46,13 @@ fn a_person_gets_from_nothing_to_an_active_service_in_the_demo() {
     reply(&["Which hours should host2 have?", "arrow keys"], "hours");
     reply(&["When is host2 off or on?"], "at night");
     reply(&["names no hours", "When is host2 off or on?"], "history");
-    reply(&["WHAT WILL HAPPEN", "Enter saves this as"], "4");
+    reply(&["The lines of the proposal are unchanged", "Enter saves this as"], "4");
     reply(&["games (301) on host3", "arrow keys"], "junk");
     reply(&["Answer with a number from 1 to 2"], "keep");
     reply(&["Stays on for games", "Enter saves this as"], "4");
     reply(&["games (301) on host3", "arrow keys"], "shutdown");
     reply(&["start when somebody connects"], "");
-    reply(&["WHAT WILL HAPPEN", "host3 at night", "Enter saves this as"], "");
+    reply(&["Shuts down with host3", "host3 at night", "Enter saves this as"], "");
     reply(&["pveum acl modify /nodes/host3 --roles SpotNode", "Run these commands? [y/n]"], "y");
     reply(&["is disabled on NIC eno1 of host3", "check again"], "");
     reply(&["is enabled on NIC eno1 of host3", "games", "Test now?"], "y");

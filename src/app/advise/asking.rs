@@ -138,7 +138,7 @@ impl Interview<'_> {
         let needs = review.advice.needs.iter().find(|needs| needs.name == *host);
         let current = needs.map_or(HostHours::AlwaysOn, |needs| needs.hours);
         let typed = match current {
-            HostHours::Off { .. } => current,
+            HostHours::Off { .. } | HostHours::On { .. } => current,
             _ => HostHours::AT_NIGHT,
         };
         let mut choices = Vec::new();
@@ -157,10 +157,11 @@ impl Interview<'_> {
             hours[self.ask.menu(&format!("Which hours should {host} have?"), &items, proposal)?];
         if chosen == typed {
             let text = format!(
-                "When is {host} off or on? Type for example `off 01:00-07:00`, `off Mon-Fri \
-                 18:00-08:00` or `on 17:00-23:00`"
+                "When is {host} off or on? Type for example `off 01:00-07:00`, `on 17:00-23:00` \
+                 or `on Mon-Fri 17:00-23:00`"
             );
-            chosen = self.text(&text, &format!("off {typed}"), HostHours::read_off_or_on)?;
+            let off = if matches!(typed, HostHours::Off { .. }) { "off " } else { "" };
+            chosen = self.text(&text, &format!("{off}{typed}"), str::parse)?;
         }
         if chosen == HostHours::AlwaysOn {
             // Nothing is left to choose for its guests.

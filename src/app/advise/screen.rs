@@ -83,19 +83,52 @@ impl AdviceScreen {
     }
 
     pub fn draw(&self, console: &Console) -> String {
-        let with_numbers = self.line_numbers == LineNumbers::Shown;
-        let mut numbers = 1..;
-        let rows = self.rows.iter().map(|Row { line, subject, sentence }| {
-            let number = if with_numbers && line.is_some() { numbers.next() } else { None };
-            let number = number.map(|number: usize| number.to_string()).unwrap_or_default();
-            let lead = if with_numbers { format!("{number:>3} ") } else { " ".into() };
-            vec![format!("{lead} {}", escaped(subject)), escaped(&adapt_commands(sentence))]
-        });
         title(console, "What will happen")
-            + &table(console, &Vec::from_iter(rows))
+            + &table(console, &self.cells())
             + "\n"
             + &text(console, "  ", &self.saving)
             + &items(console, &self.remarks)
+    }
+
+    /// What differs from the screen `before`, and the saving. If lines have come or gone, the
+    /// numbers may have moved, so the whole screen is drawn.
+    pub fn draw_changes(&self, console: &Console, before: &AdviceScreen) -> String {
+        let (mut rows, old_rows) = (self.cells(), before.cells());
+        if !rows.iter().map(|row| &row[0]).eq(old_rows.iter().map(|row| &row[0])) {
+            return self.draw(console);
+        }
+
+        rows.retain(|row| !old_rows.contains(row));
+        if rows.is_empty() && self.saving == before.saving && self.remarks == before.remarks {
+            return format!("\n{}", text(console, "", "The lines of the proposal are unchanged."));
+        }
+
+        let new_remarks: Vec<String> = self
+            .remarks
+            .iter()
+            .filter(|remark| !before.remarks.contains(remark))
+            .cloned()
+            .collect();
+        title(console, "What has changed")
+            + &table(console, &rows)
+            + "\n"
+            + &text(console, "  ", &self.saving)
+            + &items(console, &new_remarks)
+    }
+
+    /// The number and subject, and the sentence of each row.
+    fn cells(&self) -> Vec<Vec<String>> {
+        let with_numbers = self.line_numbers == LineNumbers::Shown;
+        let mut numbers = 1..;
+        self.rows
+            .iter()
+            .map(|Row { line, subject, sentence }| {
+                let number = if with_numbers && line.is_some() { numbers.next() } else { None };
+                let number = number.map(|number: usize| number.to_string()).unwrap_or_default();
+                let lead = if with_numbers { format!("{number:>3} ") } else { " ".into() };
+                vec![format!("{lead} {}", escaped(subject)), escaped(&adapt_commands(sentence))]
+            })
+            .collect()
     }
 
     fn add(&mut self, line: Option<ScreenLine>, subject: &str, sentence: String) {

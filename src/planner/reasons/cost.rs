@@ -16,13 +16,20 @@ pub fn costs<'h>(facts: &Facts<'_>, hosts: &[&'h HostName]) -> BTreeMap<&'h Host
     by_watts_or_tier(hosts, |host| (facts.watts(host), facts.tier(host)))
 }
 
-/// Costs by watts if all of `hosts` have them, else by tier.
+/// Costs by watts if all of `hosts` have them, else by tier. The tier also decides between
+/// equal watts, by enough to make an exchange worthwhile.
 pub fn by_watts_or_tier<'h>(
     hosts: &[&'h HostName],
     watts_and_tier: impl Fn(&HostName) -> (Option<f64>, Option<Tier>),
 ) -> BTreeMap<&'h HostName, u64> {
     let all_have_watts = hosts.iter().all(|host| watts_and_tier(host).0.is_some());
+    let ties_with_medium = |watts| {
+        hosts.iter().any(|other| watts_and_tier(other) == (Some(watts), Some(Tier::Medium)))
+    };
     let cost = |host: &HostName| match watts_and_tier(host) {
+        (Some(watts), Some(Tier::High)) if all_have_watts && ties_with_medium(watts) => {
+            watts.round().max(1.0) as u64 * 100 / (100 - SAVES_PERCENT) + 1
+        }
         (Some(watts), _) if all_have_watts => watts.round().max(1.0) as u64,
         (_, Some(Tier::High)) => HIGH_TIER,
         (_, Some(Tier::Low | Tier::Medium) | None) => 1,
@@ -39,4 +46,24 @@ pub fn saves_enough(new: u64, old: u64) -> bool {
 /// saves enough.
 pub fn weighted(cost: u64, is_on: bool) -> u64 {
     if is_on { cost * (100 - SAVES_PERCENT) } else { cost * 100 }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_tier_decides_only_between_equal_watts() {
+        let [medium, high] = ["medium", "high"].map(HostName::from);
+        for (high_watts, is_replaced) in [(30.0, false), (40.0, true), (80.0, true)] {
+            let costs = by_watts_or_tier(&[&medium, &high], |host| {
+                if *host == high {
+                    (Some(high_watts), Some(Tier::High))
+                } else {
+                    (Some(40.0), Some(Tier::Medium))
+                }
+            });
+            assert_eq!(saves_enough(costs[&medium], costs[&high]), is_replaced, "{high_watts} W");
+        }
+    }
 }

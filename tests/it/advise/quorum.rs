@@ -30,9 +30,28 @@ fn the_screen_leads_from_a_host_on_demand_to_the_steps_for_more_votes() {
     let home = Home::without_policy(WORLD, SPEED).with_env("COLUMNS", "100");
     let (code, out, err) = typed_with(&home, &["--off=host3=always"], &["5", "more", "", "q"]);
     assert_eq!(code, 0, "{out}{err}");
-    let (first, again) = out.rsplit_once("\nWHAT WILL HAPPEN").expect("two screens");
+    let (first, again) = out.rsplit_once("\nWHAT HAS CHANGED").expect("two screens");
     snapbox::assert_data_eq!(first.to_owned(), snapbox::file!["../../screens/setup-step-2.txt"]);
     assert!(again.contains("changed the votes, you save"), "{again}");
+}
+
+#[test]
+#[ignore = "slow; tests/run advise runs it"]
+fn typed_weekdays_show_only_the_lines_that_they_change() {
+    let world = WORLD.replace("always_on: true", "always_on: true, votes: 3");
+    let home = Home::without_policy(&world, SPEED).with_env("COLUMNS", "100");
+    let lines = ["1", "hours", "on Mon-Fri 17:00-23:00", ""];
+    let (code, out, err) = typed_with(&home, &["--off=host3=always", "--price=0.35"], &lines);
+    assert_eq!(code, 0, "{out}{err}");
+
+    let (_, changes) = out.split_once("WHAT HAS CHANGED").expect(&out);
+    assert!(changes.contains("On Mon-Fri 17:00-23:00."), "{out}");
+    assert!(changes.contains(" in your currency) a year"), "{out}");
+    assert!(!changes.contains("Time zone"), "{out}");
+
+    let policy = home.read("policies/home.yaml");
+    assert!(policy.contains(r#"from: "Mon-Fri 17:00", to: "23:00""#), "{policy}");
+    assert_eq!(policy.matches("watts: 40").count(), 2, "{policy}");
 }
 
 #[test]
