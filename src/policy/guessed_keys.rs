@@ -31,6 +31,18 @@ pub(crate) fn explain_second_accept(fault: &mut Diagnostic) {
     }
 }
 
+/// Says in the error for a key like `holidays` how days without windows are written.
+pub(crate) fn explain_holidays(fault: &mut Diagnostic) {
+    let key = fault.path.rsplit('.').next().unwrap_or_default();
+    let means_holidays = ["holiday", "vacation"].contains(&key.trim_end_matches('s'));
+    if means_holidays && fault.message == format!("unknown key `{key}`") {
+        fault.help =
+            "write `except: [\"12-24..01-02\"]` at the top of the file or in a policy; for \
+                      a single holiday, run `spot down HOST --from DATE --until DATE`"
+                .to_owned();
+    }
+}
+
 /// Says in the error for a key like `off` how those hours are written.
 pub(crate) fn explain_hours_off(fault: &mut Diagnostic) {
     let key = fault.path.rsplit('.').next().unwrap_or_default();
@@ -50,6 +62,20 @@ pub(crate) fn explain_hours_off(fault: &mut Diagnostic) {
 mod tests {
     use crate::cases::SOUND;
     use crate::text::{PolicyFile, must_read, read};
+
+    #[test]
+    fn the_help_for_holidays_is_a_line_that_skips_them() {
+        let text = format!("{SOUND}holidays: [12-24]\n");
+        let faults = read(&[PolicyFile { name: "a.yaml".into(), text }]).faults;
+        let line = faults[0].help.split('`').nth(1).unwrap();
+
+        let policy = must_read(&format!("{SOUND}{line}\n"));
+        let is_on = |day: u8| {
+            let at = format!("2026-12-{day}T12:00:00Z").parse().unwrap();
+            policy.opening(&"host3".into(), at, &[]).is_some()
+        };
+        assert_eq!([23, 24].map(is_on), [true, false]);
+    }
 
     #[test]
     fn the_help_for_a_second_accept_keeps_both_problems() {

@@ -269,10 +269,18 @@ const SYNONYMS: [(&str, &str); 12] = [
 ];
 
 const GUEST_TIP: &str = "`spot up --guest` starts a guest, and `spot down --guest` stops it again";
+const SKIP_TIP: &str = "`spot down HOST --from tomorrow --for 1d` skips tomorrow";
+const HOLIDAY_TIP: &str =
+    "`spot down HOST --from \"Fri 18:00\" --for 14d` keeps a host off for two weeks";
+const END_TIP: &str = "`--from` needs an end, as in `spot down HOST --from tomorrow --for 1d`";
+const ALL_TIP: &str = "name each host, as in `spot down host2 host3`; `spot status` lists them";
 const SAVINGS_TIP: &str = "`spot status --verbose` shows the energy and money saved, and `spot history --week` shows what would save more";
 
 /// Words that are no command, each with a tip on where to find what the user may be looking for.
-const TIPS: [(&str, &str); 5] = [
+const TIPS: [(&str, &str); 8] = [
+    ("skip", SKIP_TIP),
+    ("holiday", HOLIDAY_TIP),
+    ("saved", SAVINGS_TIP),
     ("start", GUEST_TIP),
     ("stop", GUEST_TIP),
     ("savings", SAVINGS_TIP),
@@ -280,13 +288,25 @@ const TIPS: [(&str, &str); 5] = [
     ("cost", SAVINGS_TIP),
 ];
 
+/// The form that works, for an option that is unknown or missing.
+fn tip_for_option(error: &clap::Error) -> Option<&'static str> {
+    let option = error.get(ContextKind::InvalidArg)?.to_string();
+    let is_down =
+        error.get(ContextKind::Usage).is_some_and(|usage| usage.to_string().contains(" down "));
+    match error.kind() {
+        ErrorKind::UnknownArgument if option == "--guest" => Some(GUEST_TIP),
+        ErrorKind::UnknownArgument if is_down && option == "--all" => Some(ALL_TIP),
+        ErrorKind::MissingRequiredArgument if is_down && option.contains("--until") => {
+            Some(END_TIP)
+        }
+        _ => None,
+    }
+}
+
 /// The error, with hidden names replaced by those that `--help` shows.
 pub fn with_visible_suggestions(mut error: clap::Error) -> clap::Error {
-    let is_unknown = error.kind() == ErrorKind::UnknownArgument;
-    if is_unknown
-        && error.get(ContextKind::InvalidArg).is_some_and(|arg| arg.to_string() == "--guest")
-    {
-        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![GUEST_TIP.into()]));
+    if let Some(tip) = tip_for_option(&error) {
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
     }
     let typed = error.get(ContextKind::InvalidSubcommand).map(ToString::to_string);
     let word = typed.as_deref().unwrap_or_default();

@@ -78,6 +78,10 @@ impl<'a> Redactor<'a> {
         if unquoted != part && words(part).next().is_none() {
             return unquoted.chars().count() > 1 && self.settings.contains(unquoted);
         }
+        // The name of a file that exists is no secret that was pasted in the wrong place.
+        if Path::new(unquoted.trim_start_matches("chmod 600 ")).is_file() {
+            return false;
+        }
         words(part).filter(|word| !self.harmless.contains(word)).any(|word| {
             // The file may have a letter outside ASCII as an escape sequence.
             !word.is_ascii()
@@ -132,6 +136,8 @@ fn part_length(sentence: &str) -> usize {
 
 #[cfg(test)]
 mod tests {
+    use std::os::unix::fs::PermissionsExt;
+
     use crate::config::Config;
 
     const VALID: &str = "# The first line is no setting.
@@ -184,6 +190,16 @@ page:
             let faults = faults_with(secret);
             assert!(faults.contains("no credential `…`") && !faults.contains(secret), "{faults}");
         }
+    }
+
+    #[test]
+    fn a_secret_file_that_others_may_read_is_named_with_its_remedy() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        file.as_file().set_permissions(PermissionsExt::from_mode(0o644)).unwrap();
+        let path = file.path().display();
+
+        let faults = faults(&VALID.replacen("env: CARGO_PKG_NAME", &format!("file: {path}"), 1));
+        assert!(faults.ends_with(&format!("protect it with `chmod 600 {path}`")), "{faults}");
     }
 
     #[test]

@@ -194,6 +194,11 @@ pub fn time(flag: &str, text: &str, now: &Zoned) -> Result<Timestamp, String> {
 fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp, String> {
     let is_beginning = flag == "from";
     let unreadable = || format!("--{flag} {text}: {FORMS}");
+    if ["tonight", "evening", "this evening"].contains(&text.trim().to_lowercase().as_str()) {
+        let example =
+            if is_beginning { "`--from 18:00`" } else { "`--until 23:00` or `--until midnight`" };
+        return Err(format!("--{flag} {text}: give the time, as in {example}"));
+    }
     let typed = TypedTime::read(text).ok_or_else(unreadable)?;
     let is_today = [Day::Today, Day::Date(today)].map(TypedTime::WholeDay).contains(&typed);
     if is_beginning && (is_today || typed == TypedTime::Now) {
