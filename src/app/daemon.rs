@@ -182,7 +182,12 @@ async fn serve(
         visits: visits.clone(),
         task_faults: service.task_faults(),
         signals: service.signals(),
-        policies: policies::PolicyFeed { updates, reachability, reload },
+        policies: policies::PolicyFeed {
+            updates,
+            reachability,
+            reload,
+            reads: watch::Sender::default(),
+        },
         page_url: watch::Sender::default(),
     };
     let parts = Parts::start(config, links, source, first_read);

@@ -14,7 +14,11 @@ pub async fn reload(config: &Config) -> anyhow::Result<Exit> {
     };
     match client.admin::<Vec<ServiceTrouble>>(Admin::Reload).await {
         Ok(warnings) => {
-            output::line("The service has reloaded spot.yaml, and reads the policies again.")?;
+            output::line(if warnings.is_empty() {
+                "The service has reloaded spot.yaml and the policies."
+            } else {
+                "The service has reloaded spot.yaml, with these warnings:"
+            })?;
             for warning in &warnings {
                 print_trouble(warning)?;
             }

@@ -1,13 +1,19 @@
 //! Polls the source of the policies, and sends its updates to the service.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use spot_io::policy_source::{PolicySource, Reachability, SourceUpdate};
+use spot_planner::status::ServiceTrouble;
 use spot_policy::text::Diagnostic;
 use spot_service::PolicyUpdate;
+use spot_service::alerts::refused_policy_sentence;
 use tokio::sync::{Notify, mpsc, watch};
 
 use crate::terminal::output;
+
+/// How long `spot reload` waits for the policies. Its client gives up after 45 seconds.
+const READ_WITHIN: Duration = Duration::from_secs(15);
 
 /// The channels between a source of policies and the service.
 #[derive(Clone)]
@@ -16,6 +22,37 @@ pub struct PolicyFeed {
     pub reachability: watch::Sender<Reachability>,
     /// Asks [`follow`] to read the source at once.
     pub reload: Arc<Notify>,
+    pub reads: watch::Sender<Reads>,
+}
+
+/// The reads of the source, which are numbered from 1.
+#[derive(Default)]
+pub struct Reads {
+    last_started: u64,
+    last_finished: u64,
+    /// Why the newest policies are not in force after the last finished read.
+    trouble: Option<ServiceTrouble>,
+}
+
+impl PolicyFeed {
+    /// Has the source read at once. The future tells why its newest policies are not in force.
+    pub fn read_now(&self) -> impl Future<Output = Option<ServiceTrouble>> + use<> {
+        let mut reads = self.reads.subscribe();
+        // A fetch that is in progress may have missed the push.
+        let outdated = reads.borrow().last_started;
+        self.reload.notify_one();
+
+        async move {
+            let finished = reads.wait_for(|reads| reads.last_finished > outdated);
+            match tokio::time::timeout(READ_WITHIN, finished).await {
+                Ok(Ok(reads)) => reads.trouble.clone(),
+                Ok(Err(_)) | Err(_) => Some(ServiceTrouble {
+                    sentence: "the policies are still being read".to_owned(),
+                    remedy: "`spot status` will show the result".to_owned(),
+                }),
+            }
+        }
+    }
 }
 
 /// Whether the source was read just before [`follow`] starts.
@@ -27,12 +64,15 @@ pub enum FirstRead {
 
 /// Polls the source and forwards its updates, until the service no longer receives them.
 pub async fn follow(mut source: PolicySource, mut first_read: FirstRead, feed: PolicyFeed) {
-    let PolicyFeed { updates, reachability, reload } = feed;
+    let PolicyFeed { updates, reachability, reload, reads } = feed;
+    // A branch reports each commit only once, so its refusal is kept for later reloads.
+    let mut refusal = None;
     loop {
         // Except before the first read, this waits for the next poll or for a request to reload.
         let must_reload = first_read == FirstRead::Pending
             || tokio::time::timeout(source.pause(), reload.notified()).await.is_ok();
         first_read = FirstRead::Done;
+        reads.send_modify(|reads| reads.last_started += 1);
         let update = if must_reload { source.reload().await } else { source.poll().await };
         if let Some(now) = source.reach() {
             // Wake the service only if the source has become reachable or unreachable.
@@ -42,12 +82,30 @@ pub async fn follow(mut source: PolicySource, mut first_read: FirstRead, feed: P
                 trouble_changed
             });
         }
+        match &update {
+            Some(SourceUpdate::Refused { sentence, .. }) => refusal = Some(sentence.clone()),
+            Some(SourceUpdate::Valid { .. } | SourceUpdate::Remembered { .. }) => refusal = None,
+            None => {}
+        }
         if let Some(update) = update
             && updates.send(log_and_convert(update)).await.is_err()
         {
             return;
         }
+        reads.send_modify(|reads| {
+            reads.last_finished = reads.last_started;
+            reads.trouble = trouble(&source, refusal.as_deref());
+        });
     }
+}
+
+/// Why the newest policies of `source` are not in force, given the `refusal` of the last ones read.
+fn trouble(source: &PolicySource, refusal: Option<&str>) -> Option<ServiceTrouble> {
+    let (sentence, remedy) = match source.reach().and_then(|reach| reach.trouble.clone()) {
+        Some(unreachable) => (unreachable, "run `spot reload` again after the fix"),
+        None => (refused_policy_sentence(refusal?), "`spot check` shows every error"),
+    };
+    Some(ServiceTrouble { sentence, remedy: remedy.to_owned() })
 }
 
 /// Logs the warnings and errors of an update, and converts it for the service.

@@ -166,8 +166,15 @@ impl<C: Clock> Reloader<C> {
         let config = self.running.state().config.clone();
         match what {
             Admin::Reload => {
-                self.parts.links.policies.reload.notify_one();
-                let _ = reply_to.send(self.reload().await.map(|remarks| json!(remarks)));
+                // `spot.yaml` comes first, because it may name another source of policies.
+                let mut outcome = self.reload().await;
+                let policy_trouble = self.parts.links.policies.read_now();
+                tokio::task::spawn_local(async move {
+                    if let Ok(warnings) = &mut outcome {
+                        warnings.extend(policy_trouble.await);
+                    }
+                    let _ = reply_to.send(outcome.map(|warnings| json!(warnings)));
+                });
             }
             Admin::Check { host, check } => {
                 tokio::task::spawn_local(async move {

@@ -79,6 +79,18 @@ fn a_push_to_a_repository_on_the_host_takes_effect() {
     assert!(said.contains("Compared with HEAD"), "{said}");
     let line = service.says("\"Longer evenings\" by Your Name");
     assert!(line.contains("it changes") && line.contains("evenings"), "{line}");
+
+    home.write("spot-policies/policies/home.yaml", &format!("{POLICY}holidays: [12-24]\n"));
+    shell(&home, "cd ~/spot-policies; git commit -am Holidays; git push origin HEAD:main");
+    // The second reload finds no new commit.
+    for _ in 0..2 {
+        let said = shell(&home, "spot reload");
+        assert!(said.contains("was refused") && said.contains("\"Holidays\" by"), "{said}");
+    }
+
+    shell(&home, "cd ~/spot-policies; git revert --no-edit HEAD; git push origin HEAD:main");
+    let said = shell(&home, "spot reload");
+    assert!(!said.contains("refused"), "{said}");
 }
 
 #[test]
