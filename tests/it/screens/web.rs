@@ -63,7 +63,25 @@ fn notifications_after_the_first_start() {
 }
 
 /// Writes the text of the page at `path`, as a user sees it who has logged in.
-fn confirmation(scene: &mut Scene, path: &'static str) {
+pub fn confirmation(scene: &mut Scene, path: &'static str) {
+    let page = load(scene, path);
+    let form = &page[page.find("<h1").expect(&page)..page.rfind("</form>").expect(&page)];
+    scene.write(&format!("GET {path}\n{}", text_of(form)));
+}
+
+/// Writes the text of the hosts' cards on the page at `path`, and of a host's details.
+pub fn cards(scene: &mut Scene, path: &'static str) {
+    let page = load(scene, path);
+    let cards = &page[page.find("<article").expect(&page)..page.rfind("</article>").expect(&page)];
+    let details = page
+        .split_once("id=\"facts\"")
+        .and_then(|(_, rest)| rest.split("</section>").next())
+        .unwrap_or_default();
+    let details = details.find('<').map_or("", |start| &details[start..]);
+    scene.write(&format!("GET {path}\n{}", text_of(&format!("{cards}{details}"))));
+}
+
+fn load(scene: &mut Scene, path: &'static str) -> String {
     let (mailbox, mut submissions) = mpsc::channel(1);
     let published = scene.published();
     let browser = std::thread::spawn(move || {
@@ -76,8 +94,7 @@ fn confirmation(scene: &mut Scene, path: &'static str) {
         let reply = scene.submit(command, true);
         reply_to.expect("the page waits").send(reply).expect("it still waits");
     }
-    let page = browser.join().expect("the page was loaded");
-    scene.write(&format!("GET {path}\n{}", text_of(&page)));
+    browser.join().expect("the page was loaded")
 }
 
 async fn visit(published: Arc<Published>, mailbox: mpsc::Sender<Submission>, path: &str) -> String {
@@ -116,14 +133,15 @@ async fn request(address: SocketAddr, head: &str, body: &str) -> String {
     response
 }
 
-/// The title and the form of a page, with a line for each block and brackets around each button.
-fn text_of(page: &str) -> String {
-    let form = &page[page.find("<h1").expect(page)..page.rfind("</form>").expect(page)];
+/// The text of a part of a page, with a line for each block and brackets around each button.
+fn text_of(html: &str) -> String {
     let mut text = String::new();
-    for part in form.split('<').skip(1) {
+    for part in html.split('<').skip(1) {
         let (tag, words) = part.split_once('>').expect("the end of a tag");
         text += match tag.split(' ').next() {
             Some("p" | "li" | "h2" | "dt" | "label" | "summary") => "\n",
+            Some("h3") => "\n# ",
+            Some("dd") if !text.ends_with(' ') => ": ",
             Some("a" | "button") => "[",
             Some("/a" | "/button") => "] ",
             _ => "",

@@ -1,0 +1,104 @@
+//! Everyday tasks, on the command line and in the web UI.
+
+use super::STOCK;
+use super::scene::Scene;
+use super::web::{cards, confirmation};
+
+#[test]
+fn keeping_a_host_on_for_longer() {
+    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 16:30\nends: Mon 22:00");
+    scene.at("Mon 18:30", "host2 is on until 23:00, and host3 is off");
+    confirmation(&mut scene, "/ask/up/host2");
+    confirmation(&mut scene, "/ask/up/host2?hours=8");
+    confirmation(&mut scene, "/ask/up/host3?hours=2&until=2026-01-05T22:15");
+    confirmation(&mut scene, "/ask/up/host3?until=2026-01-05T08:00");
+    scene.matches("keep-on");
+}
+
+/// An evening on which a person creates and starts a VM. No rule matches it.
+fn with_a_new_vm(more_rules: &str) -> Scene {
+    Scene::start(&format!(
+        "home: three-tiers
+begins: Mon 16:30
+events:
+  - at: Mon 16:35
+    policy:
+      guests: [{{ match: {{ vmid: [201, 202, 301] }}, otherwise: shutdown }}, {more_rules}]
+  - at: Mon 20:00
+    create_guest:
+      {{ vmid: 210, kind: vm, name: lab, host: host2, state: stopped, disks: [{{ storage: local-lvm }}] }}
+  - {{ at: Mon 20:05, start_guest: 210 }}
+ends: Tue 03:00"
+    ))
+}
+
+#[test]
+fn a_new_vm_that_needs_the_tag() {
+    let mut scene = with_a_new_vm("{ match: { tag: spot-stop }, otherwise: shutdown }");
+    for (time, heading) in
+        [("Mon 20:30", "lab is new, and has a local disk"), ("Tue 02:00", "it has kept host2 on")]
+    {
+        scene.at(time, heading);
+        scene.notifications();
+        scene.spot("status");
+        scene.spot("why host2");
+        scene.spot("why lab");
+        cards(&mut scene, "/");
+        cards(&mut scene, "/host/host2");
+    }
+    scene.matches("new-vm-tag");
+}
+
+#[test]
+fn a_new_vm_that_needs_a_rule() {
+    let mut scene = with_a_new_vm("");
+    scene.at("Mon 20:30", "lab is new, and the policy has no rule for a tag");
+    scene.spot("why host2");
+    scene.spot("plan");
+    confirmation(&mut scene, "/ask/down/host2");
+    scene.matches("new-vm-rule");
+}
+
+#[test]
+fn an_earlier_down_is_shown_only_if_it_skips_a_window() {
+    let mut scene = Scene::start(
+        "home: three-tiers\nbegins: Mon 16:30\nends: Mon 22:00
+events:
+  - { at: Mon 16:35, down: host3, by: root }
+  - { at: Mon 16:35, down: host2, for: 20h, by: root }
+  - { at: Mon 18:00, up: host3, for: 4h, by: Sam }
+  - { at: Mon 18:00, up: host2, for: 2h, by: Sam }",
+    );
+    scene.at("Mon 17:00", "root has turned both hosts off");
+    scene.spot("status");
+    cards(&mut scene, "/");
+    scene.at("Mon 18:10", "Sam has turned them on");
+    scene.spot("status");
+    scene.spot("why host3");
+    cards(&mut scene, "/host/host3");
+    cards(&mut scene, "/host/host2");
+    confirmation(&mut scene, "/ask/release/host3");
+    scene.matches("on-for-sam");
+}
+
+#[test]
+fn a_voter_while_all_hosts_are_on() {
+    let rest = "hosts: [{ name: host3, state: on }]\nbegins: Sat 10:00\nends: Sat 11:00";
+    let mut scene = Scene::start(&format!("{STOCK}\n{rest}"));
+    scene.at("Sat 10:15", "spot has just started, and all hosts are on");
+    scene.spot("status");
+    scene.spot("why host2");
+    cards(&mut scene, "/");
+    scene.matches("all-hosts-on");
+}
+
+#[test]
+fn wrong_guesses_show_the_form_that_works() {
+    let mut scene = Scene::start("home: three-tiers\nbegins: Mon 09:00\nends: Mon 10:00");
+    for guess in
+        ["down --all", "skip", "saved", "up host3 --until tonight", "down host2 --from tomorrow"]
+    {
+        scene.spot(guess);
+    }
+    scene.matches("wrong-guesses");
+}
