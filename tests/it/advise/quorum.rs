@@ -32,6 +32,7 @@ fn the_screen_leads_from_a_host_on_demand_to_the_steps_for_more_votes() {
     assert_eq!(code, 0, "{out}{err}");
     let (first, again) = out.rsplit_once("\nWHAT HAS CHANGED").expect("two screens");
     snapbox::assert_data_eq!(first.to_owned(), snapbox::file!["../../screens/setup-step-2.txt"]);
+    let again = again.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(again.contains("changed the votes, you save"), "{again}");
 }
 
