@@ -185,6 +185,31 @@ async fn reports(config: &Config, policy: &Policy) -> anyhow::Result<Observation
     Ok(backend.observe_once(&reports, REPORT_TIMEOUT).await)
 }
 
+/// The hosts that run the QDevice's server, according to the policy or to the server's address.
+/// `named` translates the node names of corosync.conf.
+fn qnetd_hosts(
+    evidence: &BTreeMap<HostName, &Evidence>,
+    bounds: &Bounds,
+    named: impl Fn(&HostName) -> HostName,
+) -> BTreeSet<HostName> {
+    let mut hosts = BTreeSet::new();
+    for (host, report) in evidence {
+        let Some(device) = &report.conf.device else { continue };
+        hosts.extend(bounds.qnetd_on.iter().cloned());
+
+        let Some(server) = &device.server else { continue };
+        if report.addresses.contains(server) {
+            hosts.insert(host.clone());
+        }
+        for (node, addresses) in &report.conf.addresses {
+            if node == server || addresses.contains(server) {
+                hosts.insert(named(&HostName::new(node)));
+            }
+        }
+    }
+    hosts
+}
+
 /// The votes of the whole cluster; each is `None` if it is not known.
 #[derive(Default)]
 struct VoteTotals {
@@ -202,6 +227,7 @@ struct QuorumContext<'a> {
     under_way: Vec<Operation>,
     evidence: BTreeMap<HostName, &'a Evidence>,
     configured: Option<&'a BTreeMap<HostName, u32>>,
+    qnetd_hosts: BTreeSet<HostName>,
     foresight: Option<CalibratedModel>,
     gaps: Vec<String>,
 }
@@ -252,9 +278,22 @@ impl<'a> QuorumContext<'a> {
             let known = seen.hosts.iter().find(|(_, observed)| observed.node == node.as_str());
             known.map_or_else(|| node.clone(), |(host, _)| host.clone())
         };
-        let foresight = if reports_agree { CalibratedModel::of(&evidence, named) } else { None };
+        let qnetd_hosts = qnetd_hosts(&evidence, &bounds, named);
+        let foresight = CalibratedModel::of(&evidence, named)
+            .filter(|_| reports_agree)
+            .map(|model| model.with_server_on(qnetd_hosts.clone()));
         let under_way = ledger.operations.values().cloned().collect();
-        QuorumContext { policy, seen, bounds, under_way, evidence, configured, foresight, gaps }
+        QuorumContext {
+            policy,
+            seen,
+            bounds,
+            under_way,
+            evidence,
+            configured,
+            qnetd_hosts,
+            foresight,
+            gaps,
+        }
     }
 
     /// Whether every member has sent its report and they agree.

@@ -419,6 +419,24 @@ backups:",
 }
 
 #[test]
+fn quorum_says_that_the_host_of_the_qdevice_must_not_fail() {
+    let by_policy = POLICY.replace("tier: low", "tier: low, serves: [{ qnetd: true }]");
+    for (policy, server, expected) in [
+        (by_policy.as_str(), "10.0.0.99", "loses its quorum if it loses host1."),
+        (POLICY, "10.0.0.12", "loses its quorum if it loses host2."),
+        (POLICY, "10.0.0.99", "keeps its quorum through any single failure"),
+    ] {
+        let device = format!("qdevice: {{ algorithm: ffsplit, votes: 1, server: {server} }}");
+        let home = faulty_home(&format!("{device}{WORLD}"));
+        home.write("policies/home.yaml", policy);
+
+        let (_, out, err) = home.spot(&["quorum"]);
+
+        assert!(out.contains(expected), "{expected}\n{out}{err}");
+    }
+}
+
+#[test]
 fn doctor_and_quorum_say_that_two_node_lets_no_host_sleep() {
     let home = faulty_home(&format!("two_node: true{WORLD}"));
     let (_, quorum, _) = home.spot(&["quorum"]);

@@ -10,12 +10,12 @@ use std::path::Path;
 use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::phrase;
+use spot_model::HostName;
 use spot_model::quorum::advise::{
     Advice, AdviceInput, Change, ConfEdit, Remedy, Warning, advise, change_steps,
 };
 use spot_model::quorum::conf::Conf;
 use spot_model::quorum::{diff, foresight};
-use spot_model::{Evidence, HostName};
 use spot_policy::Policy;
 use spot_policy::votes::off_together;
 
@@ -141,21 +141,9 @@ pub(super) async fn live(config: &Config, args: &QuorumArgs) -> anyhow::Result<E
     let mut input = advice_input(&policy, conf);
     input.shared_storage = !seen.shared_disk_storages().is_empty();
     input.has_ha = seen.has_ha_guests();
-    input.server_inside = server_inside(report, &view);
+    input.server_inside = view.qnetd_hosts.first().map(ToString::to_string);
     input.server = report.conf.device.as_ref().and_then(|device| device.server.clone());
     print_advice(args, seen.cluster.clone(), &input, &report.conf.text, &policy)
-}
-
-/// Where the QDevice's server runs, if that is inside the cluster.
-fn server_inside(report: &Evidence, view: &super::QuorumContext) -> Option<String> {
-    let device = report.conf.device.as_ref()?;
-    if let Some(host) = view.bounds.qnetd_on.first() {
-        return Some(host.to_string());
-    }
-    let server = device.server.as_ref()?;
-    let reported = view.evidence.iter().find(|(_, report)| report.addresses.contains(server));
-    let named = report.conf.addresses.iter().find(|(_, addresses)| addresses.contains(server));
-    reported.map(|(host, _)| host.to_string()).or_else(|| named.map(|(node, _)| node.clone()))
 }
 
 /// What the advice needs from the policy and corosync.conf. The fields that only a live cluster can

@@ -17,6 +17,8 @@ use crate::HostName;
 pub struct CalibratedModel {
     model: Model,
     ids: BTreeMap<HostName, NodeId>,
+    /// The hosts without which the QDevice's server does not run.
+    server_hosts: BTreeSet<HostName>,
 }
 
 /// A single failure that may come next.
@@ -57,10 +59,16 @@ impl CalibratedModel {
             model.set_server(voting);
             model.set_up(&up);
             if matches_evidence(&model) {
-                return Some(CalibratedModel { model, ids });
+                return Some(CalibratedModel { model, ids, server_hosts: BTreeSet::new() });
             }
         }
         None
+    }
+
+    /// The same cluster with a QDevice whose server fails together with any of `server_hosts`.
+    #[must_use]
+    pub fn with_server_on(self, server_hosts: BTreeSet<HostName>) -> CalibratedModel {
+        CalibratedModel { server_hosts, ..self }
     }
 
     /// The cluster after these hosts have stopped.
@@ -72,6 +80,9 @@ impl CalibratedModel {
             .into_iter()
             .filter(|id| !stops.iter().any(|host| self.ids.get(host) == Some(id)));
         let stay = stay.collect();
+        if !self.server_hosts.is_disjoint(stops) {
+            after.model.set_server(false);
+        }
         after.model.set_up(&stay);
         after
     }
@@ -88,6 +99,9 @@ impl CalibratedModel {
         let mut lost = Vec::new();
         for (host, id) in self.ids.iter().filter(|(_, id)| up.contains(id)) {
             let mut after = self.clone();
+            if self.server_hosts.contains(host) {
+                after.model.set_server(false);
+            }
             after.model.crash(&BTreeSet::from([*id]));
             if !after.quorate() {
                 lost.push(NextFailure::Host(host.clone()));
