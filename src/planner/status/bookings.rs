@@ -19,16 +19,28 @@ pub struct BookingView {
     pub until: Timestamp,
     /// The guest for which the host is booked.
     pub guest: Option<Vmid>,
+    /// The host that was first chosen for the guest, if another one holds the request now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub asked_on: Option<HostName>,
 }
 
 impl Status {
-    /// When the bookings of `host` begin, or have begun.
+    /// When the bookings of `host` begin, or have begun. Those that have moved to another host with
+    /// their guest are included.
     pub fn booking_beginnings(&self, host: &HostName) -> Vec<Timestamp> {
-        let bookings = self.bookings.iter().filter(|booking| booking.host == *host);
-        let leases =
-            self.hosts.iter().filter(|view| view.name == *host).flat_map(|view| &view.leases);
-        let begun = leases.filter_map(|lease| lease.booked_from);
-        bookings.map(|booking| booking.from).chain(begun).collect()
+        let coming = self
+            .bookings
+            .iter()
+            .filter(|booking| booking.host == *host || booking.asked_on.as_ref() == Some(host))
+            .map(|booking| booking.from);
+        let begun = self.hosts.iter().flat_map(|view| {
+            view.leases
+                .iter()
+                .filter(|lease| view.name == *host || lease.asked_on.as_ref() == Some(host))
+                .filter_map(|lease| lease.booked_from)
+        });
+
+        coming.chain(begun).collect()
     }
 }
 
@@ -53,12 +65,21 @@ impl BookingView {
             from: lease.tag.booked_from.unwrap_or(lease.since),
             until: lease.until.unwrap_or(lease.since),
             guest: lease.guest,
+            asked_on: lease.tag.asked_on.clone(),
         }
     }
 
     pub fn off(host: &HostName, booking: &OffBooking) -> BookingView {
         let OffBooking { by, from, until, .. } = booking.clone();
-        BookingView { host: host.clone(), wants: Wants::Off, by, from, until, guest: None }
+        BookingView {
+            host: host.clone(),
+            wants: Wants::Off,
+            by,
+            from,
+            until,
+            guest: None,
+            asked_on: None,
+        }
     }
 
     /// `on` or `off`.

@@ -334,6 +334,9 @@ pub struct LeaseView {
     /// The beginning of the booking that has become this lease.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub booked_from: Option<Timestamp>,
+    /// The host that was first chosen for the guest, if another one holds the request now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub asked_on: Option<HostName>,
 }
 
 /// The leases that others ended, unless `spot undo` has brought them back.
@@ -357,6 +360,7 @@ impl LeaseView {
             by: lease.by.clone(),
             guest: lease.guest,
             booked_from: lease.tag.booked_from,
+            asked_on: lease.tag.asked_on.clone(),
         };
         let mut pauses = Vec::from_iter(&record.pauses);
         pauses.sort_by_key(|pause| std::cmp::Reverse(pause.until));
@@ -367,6 +371,7 @@ impl LeaseView {
             by: pause.by.clone().into(),
             guest: None,
             booked_from: None,
+            asked_on: None,
         });
         leases.into_iter().map(lease).chain(pauses).collect()
     }

@@ -39,6 +39,23 @@ fn a_booking_is_shown_and_cancelled_by_the_command_in_its_reply() {
 }
 
 #[test]
+fn a_booking_that_has_moved_is_cancelled_by_its_first_host_and_its_date() {
+    let home = Home::new();
+    let mut service = home.service();
+    let bookings = || home.json(&["status", "--json"])["bookings"].clone();
+    let (code, said) =
+        home.run(&["up", "--guest", "201", "--from", "tomorrow 9:00", "--for", "2h", "--yes"]);
+    assert!(code == 0 && bookings()[0]["host"] == "host3", "{said}");
+
+    home.write("policies/home.yaml", &POLICY.replace("vmid: [100]", "vmid: [100, 201]"));
+    service.says("now wakes host1 instead of host3");
+    assert_eq!(bookings()[0]["host"], "host1");
+
+    let (code, said) = home.run(&["undo", "host3", "--from", "2026-11-24"]);
+    assert!(code == 0 && bookings()[0].is_null(), "{said}");
+}
+
+#[test]
 fn release_asks_at_a_terminal_before_it_cancels_a_booking() {
     let home = Home::new();
     let _service = home.service();
