@@ -12,6 +12,7 @@ mod guests_in_use;
 mod one_subject;
 mod outlook;
 mod own_failures;
+mod policy_edits;
 mod problems;
 mod programs;
 mod public_certificate;

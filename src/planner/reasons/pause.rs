@@ -166,13 +166,14 @@ pub fn window_after<'a>(
 
 /// The windows of a new policy end a pause only if they open after it came into force. A policy
 /// that the service finds at its start may have been written at any time of its absence, so the
-/// windows that opened in that time count too.
+/// windows that opened in that time count too. All of them count if no earlier service ran for long
+/// enough to have watched the cluster.
 fn windows_count_from(ledger: &Ledger) -> Option<Timestamp> {
     let taken = ledger.policy_in_force_since()?;
     let was_found_at_start = ledger
         .started
         .is_some_and(|started| (started..started + POLICY_READ_WITHIN).contains(&taken));
-    Some(if was_found_at_start { ledger.noted_before.unwrap_or(taken) } else { taken })
+    if was_found_at_start { ledger.noted_before } else { Some(taken) }
 }
 
 fn wake_for(facts: &Facts<'_>, host: &HostName, opens: Timestamp) -> Option<Timestamp> {
