@@ -705,6 +705,11 @@ pub const ROWS: &[Row] = &[
         "wait until it has finished, or set `inhibit: {backups: false}` for {host}",
     ),
     (
+        "backup_stuck",
+        "a backup on {host} has been running since {since}, for more than 24 hours",
+        "read the log of that task in PVE and check its storage; if it hangs, stop the task",
+    ),
+    (
         "backup_soon",
         "a backup of guests on {host} starts soon ({job}, at {at})",
         "wait until it has finished, or set `inhibit: {backups: false}` for {host}",

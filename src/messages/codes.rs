@@ -80,6 +80,7 @@ codes! {
         BackupMissed "backup_missed"
         BackupRunning "backup_running"
         BackupSoon "backup_soon"
+        BackupStuck "backup_stuck"
         BackupWake "backup_wake"
         BackupsUnseen "backups_unseen"
         Busy "busy"

@@ -103,6 +103,7 @@ impl BlockCode {
             BackupHibernated => {
                 warning(Service, TRANSIENT_FAULT_GRACE).until(QuietWeek).with(&[FullDelay])
             }
+            BackupStuck => warning(Service, AT_ONCE),
             BackupWake => warning(Hosts, CONFIRMATION_DELAY),
             BackupMissed => warning(Service, FORECAST_STANDS_FOR),
             BackupsUnseen => warning(Service, TRANSIENT_FAULT_GRACE).with(&[FullDelay]),
@@ -175,7 +176,7 @@ impl BlockCode {
             | NeedsMismatch | NoBackupJob | NoUrl | ServesBackups | StorageUndeclared
             | UnknownHost => Subject::AnyName,
             BackupHibernated => Subject::AnyName,
-            BackupWake | NoSender | ZfsSuspended => Subject::HostOrGuest,
+            BackupWake | NoSender | ZfsSuspended | BackupStuck => Subject::HostOrGuest,
             BackupsUnseen | DeviceSilent | HaNoSpareVote | NeedsCircle | NoPrices
             | NotListening | RescueImpossible | RightMissing | TokenExpires | VotesInDisorder
             | Other(_) => Subject::Varies,

@@ -76,6 +76,7 @@ fn title_of(code: &BlockCode) -> Title {
         BackupFailed | BackupLost => Whole("A backup failed"),
         BackupHeldOff | BackupMissed => Whole("A backup will be missed"),
         BackupHibernated => OfGuest("gets no backup while hibernated"),
+        BackupStuck => Whole("A backup seems to hang"),
         BackupWake => OfHost("will be woken for a backup"),
         BackupsUnseen => Whole("spot cannot see the backups"),
         AnotherSpot => Whole("A second spot is running"),

@@ -71,9 +71,8 @@ fn keeps_its_host_on(cause: &TrackedProblem, now: Timestamp) -> bool {
     }
     match cause.problem.code {
         Unproven => true,
-        NoSender | SleepUndone | StaysOnDaily | BackupsUnseen | OutageHeld | RightMissing => {
-            cause.is_found
-        }
+        NoSender | SleepUndone | StaysOnDaily | BackupsUnseen | OutageHeld | RightMissing
+        | BackupStuck => cause.is_found,
         _ => false,
     }
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use jiff::tz::TimeZone;
 use spot_messages::problems::Flag;
 use spot_messages::{BlockCode, ReasonCode, StageCode, StateCode};
-use spot_model::{HostName, Observation, Vmid};
+use spot_model::{HostName, Observation, ObservedTask, TaskKind, Vmid};
 use spot_planner::ledger::{Ledger, Wants};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::{Blocked, GuestScope, Reason, blocked};
@@ -41,6 +41,7 @@ impl Outcomes<'_> {
         for host in &self.status.hosts {
             found.extend(self.not_ready(host));
             found.extend(self.stays_on(host, counts));
+            found.extend(self.stuck_backup(host));
             found.extend(self.kept_on_by_idle_guest(host, counts));
         }
         let missing = self.plan.missing_guests.iter();
@@ -101,6 +102,23 @@ impl Outcomes<'_> {
         symptoms.into_iter().filter_map(|symptom| self.alert(symptom, block)).collect()
     }
 
+    /// A backup that seems to hang. With `for_backups` it is a reason to be on, for its own host or
+    /// for the server of its storage, so neither would ever be reported for staying on.
+    fn stuck_backup(&self, view: &HostView) -> Option<Alert> {
+        let host = &view.name;
+        let backup = self
+            .hanging_tasks()
+            .filter(|task| task.kind == TaskKind::Backup && task.host == *host)
+            .min_by_key(|task| task.started)?;
+
+        let wakes_for_backups = self.policy.rules().iter().any(|rule| rule.for_backups.is_some());
+        if !view.may_sleep() && !wakes_for_backups {
+            return None;
+        }
+
+        self.alert(blocked!("backup_stuck", host, since = format!("{:.0}", backup.started)), None)
+    }
+
     /// A host that never sleeps, because something starts a guest every day. Each start gives the
     /// host a reason to be on, so it never counts as one that should be off.
     fn kept_on_by_idle_guest(&self, view: &HostView, counts: &mut SymptomCounts) -> Option<Alert> {
@@ -137,11 +155,11 @@ impl Outcomes<'_> {
             return false;
         }
         block.code.has(Flag::IntendedWait)
-            || (block.code.has(Flag::AwaitsTask) && !self.has_hanging_task())
+            || (block.code.has(Flag::AwaitsTask) && self.hanging_tasks().next().is_none())
     }
 
-    fn has_hanging_task(&self) -> bool {
-        self.seen.tasks.iter().any(|task| {
+    fn hanging_tasks(&self) -> impl Iterator<Item = &ObservedTask> {
+        self.seen.tasks.iter().filter(|task| {
             let counts =
                 task.running() && task.forgotten_at().is_none() && self.seen.is_member(&task.host);
             counts && task.started + WORK_LASTS_AT_MOST < self.status.at
