@@ -845,6 +845,11 @@ pub const ROWS: &[Row] = &[
         "wait until it has finished, or set `inhibit: {tasks: false}` for {host}",
     ),
     (
+        "task_running/console",
+        "a console of PVE's web interface is open on {host} ({task})",
+        "close that console if nothing runs in it, or stop its task in PVE",
+    ),
+    (
         "serves_guests",
         "{host} serves storage {storage}, which guest {guest} on {on} uses",
         "stop guest {guest}, or move its disks to another storage",

@@ -116,6 +116,8 @@ impl std::fmt::Display for Blocker {
 impl Blocked {
     /// A value of `part`: the block has the code of an inhibitor whose state could not be read.
     pub const UNREAD: &str = "unread";
+    /// A value of `part`: the only tasks that keep the host on are open consoles.
+    pub const CONSOLE: &str = "console";
     /// A value of `part`: the host is lost, and a power cut explains that.
     pub const POWER_CUT: &str = "power_cut";
     /// A value of `part`: the guest only waits in line behind others in an ordinary start.

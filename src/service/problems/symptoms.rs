@@ -84,9 +84,11 @@ impl Outcomes<'_> {
         let is_wasted = could_be_off && !self.is_on_by_choice(view);
         // Guests with large disks may need an hour to leave, every day.
         let is_leaving = view.stage == StageCode::Draining && view.holds.is_empty();
+        // Somebody may also work late in a console, every day.
+        let may_be_routine = is_leaving || view.holds.iter().any(is_console);
         let zone = self.policy.zone().cloned().unwrap_or(TimeZone::UTC);
         let is_daily =
-            counts.loses_hours_daily(host, is_wasted && !is_leaving, self.status.at, &zone);
+            counts.loses_hours_daily(host, is_wasted && !may_be_routine, self.status.at, &zone);
         if !is_wasted {
             return Vec::new();
         }
@@ -151,7 +153,7 @@ impl Outcomes<'_> {
 
     /// Whether the owner wants a power-off to wait for `block`.
     fn is_intended_wait(&self, block: &BlockView) -> bool {
-        if block.part.as_deref() == Some(Blocked::UNREAD) {
+        if block.part.as_deref() == Some(Blocked::UNREAD) || is_console(block) {
             return false;
         }
         block.code.has(Flag::IntendedWait)
@@ -175,6 +177,11 @@ impl Outcomes<'_> {
         let alert = block_alert(&(&symptom).into(), self.status)?;
         Some(Alert { cause: cause.map(Into::into), ..alert })
     }
+}
+
+/// Unlike other tasks, a console does not end by itself, and may have been forgotten.
+fn is_console(block: &BlockView) -> bool {
+    block.code == BlockCode::TaskRunning && block.part.as_deref() == Some(Blocked::CONSOLE)
 }
 
 fn quoted(cause: Option<&BlockView>) -> String {

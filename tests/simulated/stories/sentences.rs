@@ -32,6 +32,11 @@ const CASES: &[Case] = &[
         never_says: &["PVE does not back up"],
     },
     Case {
+        story: "a-forgotten-console-is-reported",
+        says: &["more than 6 hours", "close that console"],
+        never_says: &[],
+    },
+    Case {
         story: "a-job-that-lists-a-deleted-guest-fails",
         says: &["lists guest 999"],
         never_says: &[],

@@ -9,7 +9,7 @@ use super::answers::{Subject, judge_answer};
 use crate::plan::constraints::affinity::is_following_partner;
 use crate::plan::constraints::rules::running_tasks;
 use crate::plan::context::PlanContext;
-use crate::reasons::{PlanResult, blocked};
+use crate::reasons::{Blocked, PlanResult, blocked};
 
 /// How often the tasks of a machine are read, so that it goes off soon after the last one has
 /// ended.
@@ -23,14 +23,24 @@ pub fn hosts_with_restore<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a
 /// Blocks while a task runs on `host` that `spot` did not start. Backups are left to their own
 /// inhibitor, and an open console counts only for a day.
 pub(super) fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let foreign = running_tasks(ctx).find(|task| {
+    let foreign = running_tasks(ctx).filter(|task| {
         task.forgotten_at().is_none_or(|at| ctx.now < at)
             && task.host == *host
             && task.kind != TaskKind::Backup
             && !is_for_our_request(ctx, task)
             && !moves_partner_along(ctx, task)
     });
-    foreign.map_or(Ok(()), |task| blocked!("task_running", host, task = task.label).lasting())
+
+    // A console is named last, because closing it does not help while another task runs.
+    match foreign.min_by_key(|task| task.kind == TaskKind::Console) {
+        None => Ok(()),
+        Some(task) if task.kind == TaskKind::Console => {
+            blocked!("task_running/console", host, task = task.label)
+                .part(&Blocked::CONSOLE)
+                .lasting()
+        }
+        Some(task) => blocked!("task_running", host, task = task.label).lasting(),
+    }
 }
 
 /// Whether `task` carries out a request of `spot`. Beside its UPID, it is recognised by its kind
