@@ -367,10 +367,10 @@ impl ProblemList {
         for TrackedProblem { problem, ended, .. } in not_found {
             let result = problem.part.as_ref().and_then(|job| self.backup_results.get(job));
             let is_dropped = match problem.code {
-                BlockCode::BackupMissed => {
-                    let loss = result.and_then(|result| result.problem.as_ref());
-                    loss.is_some_and(|loss| now < loss.due + RECOVERY_GRACE)
-                }
+                BlockCode::BackupMissed => result
+                    .into_iter()
+                    .flat_map(JobResult::losses)
+                    .any(|loss| now < loss.due + RECOVERY_GRACE),
                 BlockCode::BackupFailed | BlockCode::BackupLost => {
                     let has_succeeded = result.is_some_and(JobResult::has_succeeded);
                     ended.is_some() && !has_succeeded

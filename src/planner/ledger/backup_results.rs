@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+use spot_messages::list;
 use spot_model::{HostName, Vmid};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -12,9 +13,12 @@ pub struct JobResult {
     /// The hosts that had guests to back up. Empty if the job involves nothing that `spot`
     /// switches.
     pub hosts: BTreeMap<HostName, HostResult>,
-    /// The one failure that is reported. That of an earlier run stays here for as long as the
+    /// The gravest failure. That of an earlier run stays here for as long as the
     /// present run may still succeed.
     pub problem: Option<Loss>,
+    /// The failures on other hosts, one for each, which stay in the same way.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub other_problems: Vec<Loss>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,7 +39,7 @@ pub struct Loss {
     pub kind: LossKind,
 }
 
-/// Of several losses in one run, the first in this order is reported.
+/// The gravest kind comes first.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum LossKind {
@@ -63,6 +67,11 @@ pub struct StorageServer {
 }
 
 impl JobResult {
+    /// The failures that are reported, the gravest first.
+    pub fn losses(&self) -> impl Iterator<Item = &Loss> {
+        self.problem.iter().chain(&self.other_problems)
+    }
+
     /// Whether the job was seen to work, so that its problem is solved rather than just gone.
     pub fn has_succeeded(&self) -> bool {
         self.problem.is_none()
@@ -75,11 +84,17 @@ impl JobResult {
     }
 
     pub(super) fn summary(&self) -> String {
-        match self.problem.as_ref().filter(|loss| loss.due == self.due) {
-            Some(loss) => format!("did not back up the guests of {}", loss.host),
-            None if self.has(&HostResult::Pending) => "has not finished on every host yet".into(),
-            None if self.has_succeeded() => "has succeeded".into(),
-            None => "was due".into(),
+        let failed: Vec<&HostName> =
+            self.losses().filter(|loss| loss.due == self.due).map(|loss| &loss.host).collect();
+
+        if !failed.is_empty() {
+            format!("did not back up the guests of {}", list(failed))
+        } else if self.has(&HostResult::Pending) {
+            "has not finished on every host yet".into()
+        } else if self.has_succeeded() {
+            "has succeeded".into()
+        } else {
+            "was due".into()
         }
     }
 }

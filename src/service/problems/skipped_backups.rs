@@ -4,32 +4,45 @@
 
 use jiff::Timestamp;
 use spot_messages::BlockCode;
-use spot_planner::ledger::backup_results::LossKind;
+use spot_planner::ledger::backup_results::{JobResult, Loss, LossKind};
 use spot_planner::ledger::{HostRecord, Ledger};
 
 use crate::alerts::{AlertKey, AlertTopic, REMINDER_INTERVAL};
 
 /// The keys of the problems of such backups, which are no more than remarks. A key of the `earlier`
-/// turn is kept while its job has no problem, because the plan still reports a problem in the turn
+/// turn is kept while its loss is gone, because the plan still reports a problem in the turn
 /// after its end, and it must not become a warning then.
 pub(super) fn intended(ledger: &Ledger, earlier: &[AlertKey], now: Timestamp) -> Vec<AlertKey> {
-    let skipped = ledger.backups.results.iter().filter_map(|(job, result)| {
-        let loss = result.problem.as_ref().filter(|loss| loss.kind == LossKind::Skipped)?;
-        if may_be_forgotten(ledger.host(&loss.host), now) {
-            return None;
-        }
-        Some(AlertKey {
-            topic: AlertTopic::Blocked(BlockCode::BackupFailed),
-            host: Some(loss.host.to_string()),
-            guest: None,
-            part: Some(job.clone()),
-        })
+    let skipped = ledger.backups.results.iter().flat_map(|(job, result)| {
+        result
+            .losses()
+            .filter(move |loss| {
+                loss.kind == LossKind::Skipped
+                    && !is_missed_by_others(result, loss.host.as_str())
+                    && !may_be_forgotten(ledger.host(&loss.host), now)
+            })
+            .map(move |loss| AlertKey {
+                topic: AlertTopic::Blocked(BlockCode::BackupFailed),
+                host: Some(loss.host.to_string()),
+                guest: None,
+                part: Some(job.clone()),
+            })
     });
     let has_ended = |key: &&AlertKey| {
         let result = key.part.as_ref().and_then(|job| ledger.backups.results.get(job));
-        result.is_some_and(|result| result.problem.is_none())
+        result.zip(key.host.as_deref()).is_some_and(|(result, host)| {
+            result.losses().all(|loss| loss.host.as_str() != host)
+                && !is_missed_by_others(result, host)
+        })
     };
     skipped.chain(earlier.iter().filter(has_ended).cloned()).collect()
+}
+
+/// Whether the job has failed elsewhere because `host`, which serves its storage, was off.
+fn is_missed_by_others(result: &JobResult, host: &str) -> bool {
+    let misses_host =
+        |loss: &Loss| matches!(&loss.kind, LossKind::NeededHostOff(off) if off.as_str() == host);
+    result.losses().any(misses_host)
 }
 
 /// Whether a freeze or a pause without an end has lasted for a week. A drain has a reminder of its

@@ -17,5 +17,5 @@ events:
   - { at: "Tue 02:53", reboot: host2 }
 ends: Tue 03:20
 expect:
-  - { until: "Tue 02:10", warned: [backup_lost], of: [host1] }
-  - { from: "Tue 03:00", backed_up: [100], warned: [backup_lost], of: [host2], not_over: [host1] }
+  - { until: "Tue 02:10", warned: [backup_lost], of: [host1, host2] }
+  - { from: "Tue 03:00", backed_up: [100], not_over: [host1, host2] }

@@ -1,7 +1,8 @@
 //! Judges each run of a backup job that involves something which `spot` switches: did every host
-//! with covered guests finish its task successfully? The job has one problem until a run succeeds.
+//! with covered guests finish its task successfully? Each host on which it failed has a problem
+//! until a run succeeds there.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -38,17 +39,23 @@ pub fn judge(ctx: &PlanContext<'_>) -> Vec<Entry> {
     entries
 }
 
-/// Reports the problem of each job. It is one of the `findings`, unless a host that the job needed
+/// Reports the problems of each job. Each is one of the `findings`, unless a host that the job needed
 /// is still off: then it is a block in `all`, so that it is shown with that host.
 pub fn report(ctx: &PlanContext<'_>, all: &mut StageOutput, findings: &mut Vec<Blocked>) {
     for job in &ctx.ledger.backups.jobs {
-        let result = ctx.ledger.backups.results.get(&job.id);
-        let Some(loss) = result.and_then(|result| result.problem.as_ref()) else { continue };
-        let problems = describe(ctx, job, loss);
-        if missing_host(loss).is_some_and(|host| is_off_since(ctx, host, loss.due)) {
-            all.blocked.extend(problems);
-        } else {
-            findings.extend(problems);
+        let Some(result) = ctx.ledger.backups.results.get(&job.id) else { continue };
+
+        // The losses that one storage server has caused are a single problem.
+        let mut reported = BTreeSet::new();
+        for loss in result.losses() {
+            let mut problems = describe(ctx, job, result, loss);
+            problems.retain(|problem| reported.insert(problem.key()));
+
+            if missing_host(loss).is_some_and(|host| is_off_since(ctx, host, loss.due)) {
+                all.blocked.extend(problems);
+            } else {
+                findings.extend(problems);
+            }
         }
     }
 }
@@ -105,11 +112,18 @@ impl<'a> Run<'a> {
             HostResult::Lost(kind) => Some(Loss { due, host: host.clone(), kind: kind.clone() }),
             HostResult::Pending | HostResult::Succeeded | HostResult::Excused => None,
         });
-        let earlier = known.and_then(|known| known.problem.clone());
-        let earlier = earlier.filter(|loss| self.still_stands(loss, &hosts));
-        let gravest =
-            earlier.into_iter().chain(losses).min_by(|left, right| left.kind.cmp(&right.kind));
-        JobResult { due, hosts, problem: gravest }
+        let mut standing: Vec<Loss> = known
+            .into_iter()
+            .flat_map(JobResult::losses)
+            .filter(|loss| self.still_stands(loss, &hosts))
+            .cloned()
+            .chain(losses)
+            .collect();
+        standing.sort_by(|left, right| left.kind.cmp(&right.kind));
+
+        let mut named = BTreeSet::new();
+        let mut gravest = standing.into_iter().filter(|loss| named.insert(loss.host.clone()));
+        JobResult { due, hosts, problem: gravest.next(), other_problems: gravest.collect() }
     }
 
     /// Whether a `loss` that is already known remains a problem: this run has left its host out, or
@@ -125,7 +139,7 @@ impl<'a> Run<'a> {
     }
 
     /// Whether a result may be recorded now. A loss is recorded only when all hosts have begun
-    /// their tasks, so that one warning names the gravest. A loss on a host that the owner keeps
+    /// their tasks, so that one notification names them all. A loss on a host that the owner keeps
     /// off is recorded sooner: just when the advance warning of `missed_backups` ends, so that no
     /// gap opens between the two warnings.
     fn is_final(self, result: &HostResult) -> bool {
@@ -411,8 +425,19 @@ fn deleted_guests(ctx: &PlanContext<'_>, job: &BackupJob) -> Vec<Vmid> {
     job.deleted_guests(|vmid| ctx.seen.guests.contains_key(&vmid))
 }
 
-/// The problem of a job; one for each VM if it has failed for hibernated VMs.
-fn describe(ctx: &PlanContext<'_>, backup_job: &BackupJob, loss: &Loss) -> Vec<Blocked> {
+/// The hosts on which a job has failed whose storage needs `server`.
+fn hosts_failed_with(result: &JobResult, server: &StorageServer) -> String {
+    let needs_server = |loss: &&Loss| matches!(&loss.kind, LossKind::Failed { server: Some(own), .. } if own == server);
+    list(result.losses().filter(needs_server).map(|loss| &loss.host))
+}
+
+/// The problem of a job on one host; one for each VM if it has failed for hibernated VMs.
+fn describe(
+    ctx: &PlanContext<'_>,
+    backup_job: &BackupJob,
+    result: &JobResult,
+    loss: &Loss,
+) -> Vec<Blocked> {
     let job = &backup_job.id;
     let time = format!("{:.0}", loss.due);
     let on = &loss.host;
@@ -430,10 +455,12 @@ fn describe(ctx: &PlanContext<'_>, backup_job: &BackupJob, loss: &Loss) -> Vec<B
         LossKind::NeededHostOff(host) => describe_absence(ctx, backup_job, host, &time),
         LossKind::Skipped => describe_absence(ctx, backup_job, on, &time),
         LossKind::Failed { status, server } => match server {
-            Some(StorageServer { host, guest: Some(guest) }) => {
+            Some(server @ StorageServer { host, guest: Some(guest) }) => {
+                let on = hosts_failed_with(result, server);
                 blocked!("backup_lost/guest", job, on, time, status, guest = *guest).host(host)
             }
-            Some(StorageServer { host, .. }) => {
+            Some(server @ StorageServer { host, .. }) => {
+                let on = hosts_failed_with(result, server);
                 blocked!("backup_lost/server", job, on, time, status, host)
             }
             None => {
