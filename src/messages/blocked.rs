@@ -222,6 +222,11 @@ pub const ROWS: &[Row] = &[
         "to let guests return: [spot undrain {host}]",
     ),
     (
+        "started_in_drain",
+        "guest {guest} was started on {host}, but spot stops it again, because {host} is drained",
+        "to let guests run there again: [spot undrain {host}]",
+    ),
+    (
         "not_silent_yet",
         "{host} went off less than a minute ago; the test wakes it when that minute is over",
         "",

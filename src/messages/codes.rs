@@ -176,6 +176,7 @@ codes! {
         SlowStop "slow_stop"
         PlugOff "socket_off"
         SpotStay "spot_stay"
+        StartedInDrain "started_in_drain"
         StartsADay "starts_a_day"
         StaysOn "stays_on"
         StaysOnDaily "stays_on_daily"

@@ -84,6 +84,7 @@ impl BlockCode {
             NeededNotReady => warning(Guests, AT_ONCE).until(GuestRuns),
             NeedsCircle | NeedsUnknown => warning(Guests, TRANSIENT_FAULT_GRACE),
             RunsWithout => warning(Guests, TRANSIENT_FAULT_GRACE).until(HostSeen),
+            StartedInDrain => warning(Guests, AT_ONCE).until(DrainEnded),
             DoorInVain => remark(Guests, AT_ONCE),
             GuestOff => remark(Guests, TRANSIENT_FAULT_GRACE).until(GuestRuns),
 
@@ -176,7 +177,9 @@ impl BlockCode {
             | NeedsMismatch | NoBackupJob | NoUrl | ServesBackups | StorageUndeclared
             | UnknownHost => Subject::AnyName,
             BackupHibernated => Subject::AnyName,
-            BackupWake | NoSender | ZfsSuspended | BackupStuck => Subject::HostOrGuest,
+            BackupWake | NoSender | ZfsSuspended | BackupStuck | StartedInDrain => {
+                Subject::HostOrGuest
+            }
             BackupsUnseen | DeviceSilent | HaNoSpareVote | NeedsCircle | NoPrices
             | NotListening | RescueImpossible | RightMissing | TokenExpires | VotesInDisorder
             | Other(_) => Subject::Varies,
@@ -367,6 +370,7 @@ pub enum Proof {
     VotesSuffice,
     GuestRuns,
     DoorListens,
+    DrainEnded,
     QuietWeek,
 }
 

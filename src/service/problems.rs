@@ -6,6 +6,7 @@
 
 mod causes;
 mod counts;
+mod drained_starts;
 mod faults;
 mod monitors;
 mod planned_reboots;
@@ -506,6 +507,7 @@ impl<S: Backend> Service<S> {
         let is_armed = status.mode == ModeCode::Act;
         let mut blocks = plan.findings.clone();
         blocks.extend(self.task_faults.all());
+        blocks.extend(drained_starts::find(ledger));
         if let Some(times) = ledger.repeated_crashes(status.at) {
             blocks.push(spot_planner::blocked!("service_crashing", times));
         }

@@ -52,6 +52,8 @@ pub(super) fn explains(tracked: &TrackedProblem, symptom: &Problem, now: Timesta
             let same_job = (same_host || cause.host.is_none()) && cause.part == symptom.part;
             host_is_reported_down || (same_job && cause.code == BackupMissed)
         }
+        // One explanation is enough for each drain.
+        StartedInDrain => same_host && cause.code == StartedInDrain && !cause.accepted,
         code => {
             let is_quoted = *quoted == Some(AlertKey::from(symptom))
                 || (cause.code == OutageHeld && (code.keeps_on() || code.is_lasting()));

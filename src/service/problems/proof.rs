@@ -174,6 +174,9 @@ fn verdict(
                 is_dropped: address.is_none(),
             }
         }
+        Proof::DrainEnded => {
+            Verdict { is_solved: false, is_dropped: host.is_none_or(|host| !host.draining) }
+        }
         Proof::QuietWeek => Verdict {
             is_solved: false,
             is_dropped: is_long_past || (problem.code == BlockCode::DoorUnused && door.is_none()),
