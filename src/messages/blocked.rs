@@ -383,6 +383,11 @@ pub const ROWS: &[Row] = &[
         "check {host}; `spot why {host}` shows what spot waits for",
     ),
     (
+        "reboot_loop",
+        "{host} has rebooted at least {times} times within an hour",
+        "`journalctl -b -1 -e` on {host} shows how its previous boot ended; also check its power supply and its watchdog",
+    ),
+    (
         "reboot_stuck",
         "{host} has not come back since it shut down for the program of `spot drain`",
         "check the console of {host}; if it has powered off, [spot up {host}]",

@@ -156,6 +156,7 @@ codes! {
         PoolHidden "pool_hidden"
         PowerOffsAnHour "power_offs_an_hour"
         Quiet "quiet"
+        RebootLoop "reboot_loop"
         RebootStuck "reboot_stuck"
         ReplicationRunning "replication_running"
         Rescue "rescue"

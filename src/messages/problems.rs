@@ -65,6 +65,7 @@ impl BlockCode {
             }
             NoSender => warning(Hosts, TRANSIENT_FAULT_GRACE).with(&[KeepsOn, FullDelay]),
             NotSent => warning(Hosts, CONFIRMATION_DELAY).until(HostReady).fault(Always),
+            RebootLoop => warning(Hosts, AT_ONCE).until(HostSeen),
             RebootStuck => warning(Hosts, AT_ONCE).until(HostReady).fault(Always),
             SleepUndone => warning(Hosts, AT_ONCE).until(QuietWeek).with(&[KeepsOn, Lasting]),
             SlowStop => warning(Hosts, TRANSIENT_FAULT_GRACE).until(HostOff).fault(Always),
@@ -177,7 +178,7 @@ impl BlockCode {
             | NeedsMismatch | NoBackupJob | NoUrl | ServesBackups | StorageUndeclared
             | UnknownHost => Subject::AnyName,
             BackupHibernated => Subject::AnyName,
-            BackupWake | NoSender | ZfsSuspended | BackupStuck | StartedInDrain => {
+            BackupWake | NoSender | ZfsSuspended | BackupStuck | StartedInDrain | RebootLoop => {
                 Subject::HostOrGuest
             }
             BackupsUnseen | DeviceSilent | HaNoSpareVote | NeedsCircle | NoPrices

@@ -11,6 +11,7 @@ mod faults;
 mod monitors;
 mod planned_reboots;
 mod proof;
+mod reboot_loops;
 mod renewal;
 mod skipped_backups;
 mod symptoms;
@@ -508,6 +509,7 @@ impl<S: Backend> Service<S> {
         let mut blocks = plan.findings.clone();
         blocks.extend(self.task_faults.all());
         blocks.extend(drained_starts::find(ledger));
+        blocks.extend(self.problems.counts.reboot_loops.follow(seen, ledger, status.at));
         if let Some(times) = ledger.repeated_crashes(status.at) {
             blocks.push(spot_planner::blocked!("service_crashing", times));
         }

@@ -50,6 +50,7 @@ fn title_of(code: &BlockCode) -> Title {
         Outside => OfHost("is outside the cluster"),
         NoSender | NotSent => OfHost("cannot be woken"),
         WakeFailing => OfHost("did not wake"),
+        RebootLoop => OfHost("keeps rebooting"),
         RebootStuck => OfHost("did not come back"),
         SlowStop | StopFailing => OfHost("did not power off"),
         StaysOn | StaysOnDaily | SleepUndone => OfHost("stays on too long"),

@@ -13,6 +13,8 @@ use spot_model::{HostName, Vmid};
 use spot_planner::ledger::{LastUse, Ledger};
 use spot_planner::status::{DoorState, DoorView, Status};
 
+use super::reboot_loops::RebootLoops;
+
 const LOST_A_DAY: Duration = Duration::from_hours(1);
 const DAYS_IN_A_ROW: u32 = 3;
 const UNUSED_WAKES: usize = 6;
@@ -27,6 +29,7 @@ pub(super) struct SymptomCounts {
     idle_guest_days: BTreeMap<HostName, (Date, u32)>,
     /// When each door began its last wakes that nobody used.
     unused_wakes: BTreeMap<String, Vec<Timestamp>>,
+    pub reboot_loops: RebootLoops,
     #[serde(skip)]
     lost_today: BTreeMap<HostName, LostTime>,
     #[serde(skip)]
@@ -66,6 +69,7 @@ impl SymptomCounts {
             lost_days: self.lost_days.clone(),
             idle_guest_days: self.idle_guest_days.clone(),
             unused_wakes: self.unused_wakes.clone(),
+            reboot_loops: self.reboot_loops.clone(),
             ..SymptomCounts::default()
         }
     }

@@ -78,6 +78,7 @@ pub(super) fn ending(
     let is_unchecked = match problem.code {
         BlockCode::CertificateEnds => host.is_none_or(|host| host.tier.is_none()),
         BlockCode::ScrubOverdue | BlockCode::ZfsSuspended => !host.is_some_and(HostView::may_sleep),
+        BlockCode::RebootLoop => host.is_some_and(|host| host.draining || host.frozen),
         _ => false,
     };
     if is_unchecked {
