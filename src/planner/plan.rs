@@ -93,6 +93,9 @@ pub struct Plan {
     /// What keeps those hosts from going off that got the vote, or carry guests, only because they
     /// cannot. No drain is tried there, so `blocked` does not show it.
     pub stuck_voters: Vec<Blocked>,
+    /// The hosts that a lease keeps on for the next run of a backup job, each with that job. This
+    /// plan does not show whether they will miss its later runs.
+    pub leased_for_backups: Vec<(HostName, String)>,
     /// Guests that should run and do not, each with the host that wants it.
     pub missing_guests: Vec<(Vmid, HostName)>,
     /// Why doors stay closed, by the holders of their leases. The service adds these.
@@ -258,6 +261,7 @@ fn report_in_every_turn(
     plan.findings.extend(reports::hibernated_backups::report(ctx, &plan.vote_outlook, collected));
     let jobs = &ctx.ledger.backups.jobs;
     plan.findings.extend(moved_from_node(ctx, &plan.vote_outlook, jobs));
+    plan.leased_for_backups = reports::missed_backups::leased_for_backups(ctx);
     plan.findings.extend(warnings::backup_wakes(ctx));
     plan.findings.extend(reports::watchdog::report(ctx));
     plan.coming_sleeps =

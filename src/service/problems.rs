@@ -32,7 +32,7 @@ use serde::{Deserialize, Serialize};
 use spot_backend::Backend;
 use spot_messages::BlockCode;
 use spot_messages::problems::{Flag, Proof};
-use spot_model::{Here, Observation, Vmid};
+use spot_model::{Here, HostName, Observation, Vmid};
 use spot_planner::ledger::backup_results::JobResult;
 use spot_planner::ledger::{Ledger, QUICK_RESTART};
 use spot_planner::plan::Plan;
@@ -138,6 +138,17 @@ impl TrackedProblem {
         self.proof == Proof::VotesSuffice && status.quorate == Some(true)
     }
 
+    /// Whether this is a warning of a missed backup whose host is `leased` for the next run. That
+    /// does not fix the policy, so it earns neither an all-clear nor a second warning afterwards.
+    fn is_hidden_by_lease(&self, leased: &[(HostName, String)]) -> bool {
+        let Problem { code, host, part, .. } = &self.problem;
+        *code == BlockCode::BackupMissed
+            && self.is_open()
+            && leased
+                .iter()
+                .any(|(on, job)| host.as_ref() == Some(on) && part.as_ref() == Some(job))
+    }
+
     fn is_due_by(&self, time: Timestamp) -> bool {
         self.is_found && self.problem.raised.is_none() && self.due <= time
     }
@@ -176,6 +187,8 @@ pub struct ProblemList {
     backup_results: BTreeMap<String, JobResult>,
     /// The backups that the owner has skipped on purpose.
     skipped_backups: Vec<AlertKey>,
+    /// See [`Plan::leased_for_backups`].
+    leased_for_backups: Vec<(HostName, String)>,
     planned_reboots: PlannedReboots,
     /// The guests whose signal is a problem, and has not been read since.
     unread_guests: Vec<Vmid>,
@@ -334,6 +347,7 @@ impl ProblemList {
             tracked.reported_causes.interrupt();
             if tracked.ended.is_some()
                 || self.unjudged.contains(&tracked.problem.code)
+                || tracked.is_hidden_by_lease(&self.leased_for_backups)
                 || !tracked.would_be_found(key, status)
             {
                 continue;
@@ -523,6 +537,7 @@ impl<S: Backend> Service<S> {
             findings.extend(outcomes.symptoms(&mut self.problems.counts));
         }
         self.problems.refresh_facts(policy, &self.settings.here, seen, ledger, status.at);
+        self.problems.leased_for_backups.clone_from(&plan.leased_for_backups);
         self.problems.update(status, findings, stopped, policy);
         self.problems.save_if_changed(&mut self.store);
     }

@@ -23,7 +23,7 @@ use crate::plan::placement::pool::VoteOutlook;
 use crate::reasons::backup_needs::servers_for;
 use crate::reasons::storage::{is_mounted, served};
 use crate::reasons::time_off::is_not_ready;
-use crate::reasons::{Blocked, Guest, Rank, blocked, outage, paused};
+use crate::reasons::{Blocked, Guest, Rank, blocked, lease, outage, paused};
 
 /// PVE's scheduler has begun a job this long after it was due.
 pub(super) const BEGINS_WITHIN: Duration = Duration::from_mins(1);
@@ -146,8 +146,11 @@ pub fn moved_from_node(
                 other.enabled && other.whose.includes(guest.vmid, guest.pool.as_deref())
             })
         };
-        let covered =
-            ctx.guests().filter(|guest| job.covers(host, guest.vmid, guest.pool.as_deref()));
+        let is_leased = is_leased_at(ctx, host, at);
+        let covered = ctx
+            .guests()
+            .filter(|guest| job.covers(host, guest.vmid, guest.pool.as_deref()))
+            .filter(|guest| !is_leased || guest.host != *host);
         let skipped = Vec::from_iter(
             covered.filter(|guest| is_moved_from(ctx, *guest, host) && !has_other_job(guest)),
         );
@@ -351,7 +354,32 @@ pub fn sleeps_through(
     let is_kept_on = record.member && (record.drained().is_some() || record.is_frozen());
     !is_kept_on
         && !is_on_for(ctx, host, job)
-        && job.next_run.is_none_or(|at| !is_on_at(ctx.policy, voters, host, at))
+        && job.next_run.is_none_or(|at| {
+            !is_on_at(ctx.policy, voters, host, at) && !is_leased_at(ctx, host, at)
+        })
+}
+
+/// Whether a lease or a booking keeps `host` on at this time.
+fn is_leased_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
+    let record = ctx.ledger.host(host);
+    if is_set_aside_and_off(ctx, host) || record.booked_off_until(at).is_some() {
+        return false;
+    }
+
+    lease::unsuspended(ctx, host)
+        .chain(&record.bookings)
+        .any(|lease| lease.since <= at && lease::end(ctx, lease).is_none_or(|end| at < end))
+}
+
+/// Each host that a lease keeps on for the next run of a job, with the ID of that job.
+pub fn leased_for_backups(ctx: &PlanContext<'_>) -> Vec<(HostName, String)> {
+    let mut leased = Vec::new();
+    for job in ctx.ledger.backups.jobs.iter().filter(|job| job.enabled) {
+        let Some(at) = job.next_run else { continue };
+        let hosts = ctx.policy.hosts().keys().filter(|host| is_leased_at(ctx, host, at));
+        leased.extend(hosts.map(|host| (host.clone(), job.id.clone())));
+    }
+    leased
 }
 
 /// Whether PVE catches up on a run that `host` has missed. It does so after the next boot, which
