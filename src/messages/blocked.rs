@@ -539,7 +539,7 @@ pub const ROWS: &[Row] = &[
     ("busy/leaving", "{host} is needed, but {with}", "spot continues when it is off"),
     (
         "host_missing",
-        "{host} went off unexpectedly; spot does not start its guests elsewhere",
+        "{host} stopped responding; spot does not start its guests elsewhere",
         "check {host}; switch it on, or [spot up {host}]",
     ),
     (

@@ -5,7 +5,7 @@ use super::Row;
 pub const ROWS: &[Row] = &[
     ("reports", "Reading a report from every host; that can take a while.", ""),
     // How far a command is.
-    ("missing", "{host} is lost: it left the cluster without a shutdown", ""),
+    ("missing", "{host} is lost: it stopped responding, and no shutdown was seen", ""),
     ("step/guests", "{host} is on; spot waits for its guests to run there", ""),
     (
         "step/confirms",

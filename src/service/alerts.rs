@@ -255,7 +255,7 @@ pub fn states(status: &Status) -> Vec<Alert> {
         found.extend(Alert::defined(AlertTopic::PolicyUnreached.cluster_key(), sentence, remedy));
     }
     for host in &status.hosts {
-        if went_off_unexpectedly(host, status) {
+        if has_stopped_responding(host, status) {
             found.extend(lost_host_alert(host, status));
         }
         if is_being_woken(host, status) {
@@ -277,7 +277,7 @@ fn has_just_changed_state(host: &HostView, status: &Status) -> bool {
     host.since.is_some_and(|since| is_news(since, status))
 }
 
-fn went_off_unexpectedly(host: &HostView, status: &Status) -> bool {
+fn has_stopped_responding(host: &HostView, status: &Status) -> bool {
     // A node that is woken at once shows as starting, but its guests have crashed all the same. A
     // machine beside the cluster may only be rebooting.
     let was_just_lost =
@@ -295,7 +295,7 @@ fn lost_host_alert(host: &HostView, status: &Status) -> Option<Alert> {
     let sentence = if had_power_cut {
         format!("there was a power cut, and {name} has not come back on by itself")
     } else {
-        format!("{name} went off unexpectedly")
+        format!("{name} stopped responding")
     };
     let remedy = if host.frozen {
         format!("spot wakes no frozen host; switch {name} on, or spot unfreeze {name}")

@@ -39,7 +39,7 @@ fn the_return_of_the_quorum_is_told_soon_and_a_freeze_is_no_all_clear() {
     let ends = lines("notice-of-a-dead-voter-that-is-frozen", "(over)");
     let minute = |words| ends.iter().find(|(_, what)| what.contains(words)).map(|(at, _)| *at);
     assert!(minute("lost its quorum").is_some_and(|at| at < 35), "{ends:?}");
-    assert!(minute("host3 went off unexpectedly").is_some_and(|at| at > 75), "{ends:?}");
+    assert!(minute("host3 stopped responding").is_some_and(|at| at > 75), "{ends:?}");
     assert_eq!(minute("did not come up"), None, "{ends:?}");
 }
 

@@ -277,7 +277,7 @@ impl fmt::Display for Entry {
             Entry::HostLeft { host, leaving, began, .. } => match leaving {
                 LeaveCause::BySpot => format!("{host} is off"),
                 LeaveCause::Vanished if began.is_none() => {
-                    format!("{host} was lost: it left the cluster without a shutdown")
+                    format!("{host} was lost: it stopped responding, and no shutdown was seen")
                 }
                 LeaveCause::ByOthers | LeaveCause::Vanished => {
                     format!("{host} was shut down or rebooted, but not by spot")

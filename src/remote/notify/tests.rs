@@ -104,7 +104,7 @@ fn an_incident_is_reported_once_and_so_is_its_end() {
     story.extend(every(900..2_000, |at| missing(at, "awake")));
     assert_eq!(
         describe(&mut outbox(Severity::Warning), story),
-        ["120 home: host3 went off unexpectedly", "1020 home: over: host3 went off unexpectedly",]
+        ["120 home: host3 stopped responding", "1020 home: over: host3 stopped responding",]
     );
 }
 
@@ -179,8 +179,8 @@ fn a_returning_alert_is_reported_again_during_its_incident() {
         describe(&mut outbox(Severity::Warning), story),
         [
             "0 home: host2 would be thrown out (and 1 more)",
-            "660 home: host3 went off unexpectedly",
-            "1020 home: over: host3 went off unexpectedly",
+            "660 home: host3 stopped responding",
+            "1020 home: over: host3 stopped responding",
             "1320 home: over: host2 would be thrown out",
         ]
     );
@@ -339,7 +339,7 @@ fn a_channel_gets_only_its_kinds_of_alerts() {
         let way = way(Severity::Remark, &[kind], None);
         describe(&mut way.outbox(TimeZone::UTC), story())
     };
-    assert_eq!(only(AlertKind::Hosts), ["60 home: host3 went off unexpectedly"]);
+    assert_eq!(only(AlertKind::Hosts), ["60 home: host3 stopped responding"]);
     let policy = only(AlertKind::Policies);
     assert_eq!(policy, ["60 home: a newer policy was refused, the last valid one stays: line 3"]);
     assert_eq!(only(AlertKind::Guests), [""; 0]);

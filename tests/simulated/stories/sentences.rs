@@ -28,7 +28,7 @@ const CASES: &[Case] = &[
     },
     Case {
         story: "a-lost-host-asks-for-no-backup-policy",
-        says: &["host2 went off unexpectedly"],
+        says: &["host2 stopped responding"],
         never_says: &["PVE does not back up"],
     },
     Case {

@@ -1,5 +1,5 @@
 # The owner reboots the voter host2 through PVE. The quorum is gone for a minute, and host3 is woken.
-# He is told of both, but not that host2 went off unexpectedly.
+# He is told of both, but not that host2 stopped responding.
 home: stock
 policy:
   timezone: Europe/Berlin
