@@ -282,6 +282,11 @@ pub const ROWS: &[Row] = &[
         "[spot test-wake {host}]",
     ),
     (
+        "unproven/late",
+        "{host} stays on until a test wake ({why}). It came up late in a wake attempt, so spot cannot tell whether its {method} woke it",
+        "[spot test-wake {host}]; if it is slow to start, raise its `boot_within` first",
+    ),
+    (
         "unproven/no_card",
         "{host} stays on, because none of its network cards has the MAC address of its policy",
         "if a NIC was replaced, correct the address in the policy; `spot doctor` lists the NICs",

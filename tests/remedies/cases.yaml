@@ -390,7 +390,7 @@ cases:
       events: [{ at: Mon 07:50, ethtool: { host: host2, wol: unshown, for_good: true } }]
       ends: Mon 08:25
   blocked unproven/lost:
-    at: Mon 08:20
+    at: Mon 08:35
     then: { off: [host3] }
     story:
       hosts: [{ name: host3, boot_seconds: 45 }]
@@ -400,7 +400,16 @@ cases:
       events:
         - { at: Mon 07:57, change_mac: { host: host3, mac: "a8:a1:59:00:00:33" } }
         - { at: Mon 08:10, change_mac: { host: host3, mac: "a8:a1:59:00:00:03" } }
-        - { at: Mon 08:15, press: host3 }
+        - { at: Mon 08:30, press: host3 }
+      ends: Mon 09:10
+  blocked unproven/late:
+    at: Mon 08:25
+    then: { off: [host3] }
+    story:
+      policy:
+        hosts: { host3: { min_on: 1m, enforce: true } }
+        policies: [{ name: short, hosts: [host3], run: [{ from: "0 7 * * *", for: 80m }] }]
+      events: [{ at: Mon 07:57, boot_slow: { host: host3, by: 10m } }]
       ends: Mon 08:55
   machines host_missing:
     at: Mon 08:12

@@ -362,6 +362,10 @@ fn check_test_wake(
             format!("{name} has woken by packet, but `mac:` or `wake:` has changed since"),
             test,
         ),
+        (None, Some(record)) if revoked && record.came_up_late_in_wake() => results.warning(
+            format!("{name} came up late, so spot cannot tell whether its packet woke it"),
+            enable_and_test,
+        ),
         (None, Some(HostRecord { unproven_because: Some(why), .. })) => {
             results.warning(format!("{name} may no longer wake by packet: {why}"), enable_and_test);
         }

@@ -17,15 +17,13 @@ use super::effects::{SAME_OUTAGE_WITHIN, in_same_outage};
 use super::{BOOT_MARGIN, proofs, watchdog};
 use crate::ledger::{
     BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, NOTICE_BEFORE_SLEEP,
-    OffRecord, Pause, RESTART_WITHIN,
+    OffRecord, Pause, RESTART_WITHIN, WAKE_EXPLAINS_BOOT_FOR,
 };
 use crate::reasons::votes::{QUORUM_FORMS_WITHIN, quorum_hosts};
 use crate::reasons::{
     Facts, Guest, GuestScope, ReasonSource, in_use, lease, outage, schedule, signal,
 };
 
-/// A host that boots this soon after a packet, or after its plug was restored, was woken by that.
-const WAKE_EXPLAINS_BOOT_FOR: Duration = Duration::from_mins(10);
 /// PVE shows the uptime of a host this soon after it has joined the cluster.
 const UPTIME_REPORTED_WITHIN: Duration = Duration::from_mins(1);
 

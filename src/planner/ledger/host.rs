@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use spot_model::{CpuModel, Equipment, HookRun, Vmid};
 
 pub use self::drains::{DrainCommand, HoldRecord, HostHold};
+use super::WAKE_EXPLAINS_BOOT_FOR;
 use super::declined::DeclinedPowerOff;
 use super::ended_wakes::EndedWakes;
 use super::energy::MonthlyEnergy;
@@ -322,6 +323,15 @@ impl HostRecord {
             Some(proof) => proof == fingerprint,
             None => vouched && self.unproven_because.is_none(),
         }
+    }
+
+    /// Whether its present boot followed a wake by `spot`, but not closely enough to prove it.
+    pub fn came_up_late_in_wake(&self) -> bool {
+        let Some((booted, sent)) = self.booted.zip(self.last_wake_packet) else { return false };
+        self.member
+            && self.woken
+            && booted <= sent + WAKE_EXPLAINS_BOOT_FOR
+            && self.proven_at < Some(booted)
     }
 
     /// The boot time to plan with: the longest of the recent boots.

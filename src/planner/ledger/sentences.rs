@@ -324,7 +324,9 @@ impl fmt::Display for Entry {
                 format!("energy used: {}", Vec::from_iter(per_host).join(", "))
             }
             Entry::WakeProven { host, .. } => format!("spot has verified that it can wake {host}"),
-            Entry::WakeUnproven { host, why } => format!("{host} may no longer wake: {why}"),
+            Entry::WakeUnproven { host, why } => {
+                format!("waking {host} has to be tested again: {why}")
+            }
             Entry::WakeCardSeen { host, card, wol } => wake_card_seen(host, card, *wol),
             Entry::HealthSeen { host, health } => health_seen(host, health),
             Entry::UpkeepTried { host, chore: Chore::Scrub, .. } => {

@@ -78,6 +78,12 @@ fn lost_proof(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
     let record = facts.ledger.host(host);
     let changed = record.proof.is_some().then(|| "its wake settings changed".to_owned());
     let why = record.unproven_because.clone().or(changed)?;
+    if record.came_up_late_in_wake() {
+        let ways = &facts.policy.host(host)?.wake.by;
+        let method = if ways.iter().all(|way| way == PACKET) { "packet" } else { "request" };
+        return Some(blocked!("unproven/late", host, why, method));
+    }
+
     Some(blocked!("unproven/lost", host, why))
 }
 
