@@ -108,7 +108,7 @@ pub const ROWS: &[Row] = &[
     (
         "signal_unread",
         "signal {signal} cannot be read, so its last value still applies to {host}: {why}",
-        "spot doctor reads each signal of spot.yaml and shows the error",
+        "spot doctor reads each signal of spot.yaml and shows the error; if this is normal, as for an inverter at night, add `accept: [{ problem: signal_unread, of: {host} }]` to the policy",
     ),
     (
         "signal_asleep",

@@ -37,6 +37,11 @@ const CASES: &[Case] = &[
         never_says: &[],
     },
     Case {
+        story: "an-inverter-sleeps-every-night",
+        says: &["accept: [{ problem: signal_unread, of: host3 }]"],
+        never_says: &[],
+    },
+    Case {
         story: "a-job-that-lists-a-deleted-guest-fails",
         says: &["lists guest 999"],
         never_says: &[],
