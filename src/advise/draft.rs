@@ -2,12 +2,14 @@
 //! one line for each host, rule and policy.
 
 mod comments;
+mod generated;
 mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use comments::{CommentedPart, Comments};
+use generated::Place;
 use serde_yaml::{Mapping, Value};
 use spot_model::HostName;
 use spot_planner::status::escaped;
@@ -67,6 +69,7 @@ impl DraftEntry {
     /// The entry at this position of a section, which takes its comments out of `comments`.
     fn of(
         (section, number): (&str, usize),
+        place: &Place,
         value: &Value,
         comments: &mut BTreeMap<CommentedPart, Comments>,
     ) -> DraftEntry {
@@ -87,7 +90,7 @@ impl DraftEntry {
                 key_comments.insert(key, found);
             }
         }
-        let comment = entry_comments.take_generated().unwrap_or_default();
+        let comment = entry_comments.take_generated(place).unwrap_or_default();
         DraftEntry { keys, comment, assumed_keys, entry_comments, key_comments }
     }
 
@@ -114,10 +117,18 @@ fn assumed_comment() -> String {
 fn list_entries(
     top: &Value,
     section: &str,
+    place: fn(&Value) -> Place,
     comments: &mut BTreeMap<CommentedPart, Comments>,
 ) -> Vec<DraftEntry> {
     let values = top[section].as_sequence().into_iter().flatten();
-    values.enumerate().map(|(at, value)| DraftEntry::of((section, at), value, comments)).collect()
+    values
+        .enumerate()
+        .map(|(at, value)| DraftEntry::of((section, at), &place(value), value, comments))
+        .collect()
+}
+
+fn place_of_policy(policy: &Value) -> Place {
+    Place::Policy { hosts: items(&policy["hosts"]).iter().map(name).collect() }
 }
 
 /// A mapping with one key.
@@ -142,16 +153,18 @@ impl Draft {
             };
             let top = values::as_written(&root);
             let mut comments = comments::by_part(text, &root);
-            let guests = list_entries(&top, "guests", &mut comments);
-            let policies = list_entries(&top, "policies", &mut comments);
+            let guests = list_entries(&top, "guests", |_| Place::GuestRule, &mut comments);
+            let policies = list_entries(&top, "policies", place_of_policy, &mut comments);
             draft.add_settings(&top, files.len() == 1);
             for ((host, keys), at) in top["hosts"].as_mapping().into_iter().flatten().zip(0..) {
-                draft.hosts.push((name(host), DraftEntry::of(("hosts", at), keys, &mut comments)));
+                let place = Place::Host(name(host));
+                let entry = DraftEntry::of(("hosts", at), &place, keys, &mut comments);
+                draft.hosts.push((name(host), entry));
             }
             // The entries have taken their comments out, so those outside the entries are left.
             for (part, mut found) in comments {
                 // The title is written anew.
-                found.take_generated();
+                found.take_generated(&Place::TopLevel);
                 draft.comments.entry(part).or_default().append(found);
             }
             draft.guests.extend(guests);
@@ -443,6 +456,25 @@ policies:
         let found = draft("hosts:\n  # Mine.\n  # a is always on.\n  a: { tier: low }\n");
         assert_eq!(found.hosts[0].1.comment, "a is always on.");
         assert_eq!(found.comments_missing_in(""), ["# Mine."]);
+    }
+
+    #[test]
+    fn a_comment_that_only_resembles_one_of_the_advice_is_the_owners() {
+        let text = "# a is always on.
+hosts:
+  # Pi-hole is always on.
+  a: { tier: low }
+guests:
+  # The rule for the kids' games, ask before changing it.
+  - { match: { any: true } }
+policies:
+  # b is off from dusk to dawn, unless something keeps it on.
+  - { name: day, hosts: [b] }
+";
+        let comments: Vec<&str> =
+            text.lines().map(str::trim).filter(|line| line.starts_with('#')).collect();
+
+        assert_eq!(draft(text).comments_missing_in(""), comments);
     }
 
     #[test]

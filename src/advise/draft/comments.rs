@@ -3,13 +3,11 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use spot_messages::ADVISE;
-use spot_policy::matches_pattern;
 use spot_yaml::yaml::{Entry, Node, Value};
 
-/// The rows of [`ADVISE`] that an earlier advice may have written as comments.
-const WRITTEN_BY_ADVICE: [&str; 3] = ["policy/", "host/", "rule/"];
-/// None of those comments has more lines.
+use super::generated::Place;
+
+/// No comment of the advice has more lines.
 const LINES_AT_MOST: usize = 40;
 
 /// The comments of one section, entry or key. Each begins with its `#`.
@@ -49,13 +47,14 @@ impl Comments {
         }
     }
 
-    /// Takes out the sentence that an earlier advice wrote. What remains is the owner's.
-    pub fn take_generated(&mut self) -> Option<String> {
+    /// Takes out the sentence that an earlier advice wrote at this `place`. What
+    /// remains is the owner's.
+    pub fn take_generated(&mut self, place: &Place) -> Option<String> {
         let count = self.above.len();
         let ranges = (1..=count.min(LINES_AT_MOST))
             .flat_map(|length| (0..=count - length).map(move |first| first..first + length));
         let mut sentences = ranges.map(|range| (joined(&self.above[range.clone()]), range));
-        let (sentence, range) = sentences.find(|(sentence, _)| is_generated(sentence))?;
+        let (sentence, range) = sentences.find(|(sentence, _)| place.is_generated(sentence))?;
         self.above.drain(range);
         Some(sentence)
     }
@@ -63,29 +62,6 @@ impl Comments {
 
 fn joined(lines: &[String]) -> String {
     Vec::from_iter(lines.iter().map(|line| line.trim_start_matches('#').trim())).join(" ")
-}
-
-/// Whether the text is a comment of the advice, without a further sentence of the owner.
-fn is_generated(text: &str) -> bool {
-    let mut rows = ADVISE
-        .iter()
-        .filter(|(name, ..)| WRITTEN_BY_ADVICE.iter().any(|prefix| name.starts_with(prefix)));
-    rows.any(|(_, template, _)| fits_template(text, template))
-}
-
-/// Whether `text` is `template` with something in the place of each `{name}`.
-fn fits_template(text: &str, template: &str) -> bool {
-    // A placeholder could otherwise match a whole sentence that the owner has added.
-    if text.matches(". ").count() != template.matches(". ").count() {
-        return false;
-    }
-    let fixed_parts = Vec::from_iter(template.split(['{', '}']).step_by(2));
-    if !fixed_parts[0].is_empty() {
-        return matches_pattern(&fixed_parts.join("*"), text);
-    }
-    // A placeholder at the beginning stands for a name, which is one word.
-    let Some(end_of_name) = text.find(' ') else { return false };
-    matches_pattern(&fixed_parts[1..].join("*"), &text[end_of_name..])
 }
 
 /// All comments of the text that `root` was read from.
