@@ -51,19 +51,39 @@ pub(super) fn read(file: &Path) -> anyhow::Result<(WhatIf, Option<String>)> {
     .with_context(|| format!("{name} cannot be read"))?;
     let text = decoded(bytes).map_err(|why| anyhow::anyhow!("{name}: {why}; {HELP}"))?;
     let found = if is_corosync_conf(&text) {
-        corosync(&text).map(|what_if| (what_if, Some(text)))
+        pasted_corosync(&text).map(|(what_if, conf)| (what_if, Some(conf)))
     } else {
         WhatIf::read(&text).map(|what_if| (what_if, None))
     };
     found.map_err(|fault| anyhow::anyhow!("{name}: {fault}"))
 }
 
-/// Whether a text begins with a section of corosync.conf: `totem {`.
+/// Whether a line of the text opens a section of corosync.conf: `totem {`.
 fn is_corosync_conf(text: &str) -> bool {
-    let mut lines = text.lines().map(str::trim);
-    let first = lines.find(|line| !line.is_empty() && !line.starts_with('#'));
-    let name = first.and_then(|line| line.strip_suffix('{')).map(str::trim);
-    name.is_some_and(|name| !name.is_empty() && name.bytes().all(|b| b.is_ascii_alphabetic()))
+    text.lines()
+        .filter_map(|line| line.trim().strip_suffix('{'))
+        .map(str::trim)
+        .any(|name| !name.is_empty() && name.bytes().all(|b| b.is_ascii_alphabetic()))
+}
+
+/// The cluster of a corosync.conf that may have been copied from a terminal, and that file without
+/// the prompts of the shell.
+fn pasted_corosync(text: &str) -> Result<(WhatIf, String), String> {
+    let with_prompts_as = |replacement: &'static str| -> String {
+        text.split_inclusive('\n')
+            .map(|line| if is_prompt(line) { replacement } else { line })
+            .collect()
+    };
+
+    // Empty lines keep the line numbers in errors right.
+    Ok((corosync(&with_prompts_as("\n"))?, with_prompts_as("")))
+}
+
+/// Whether a line begins like `root@host1:~#` or `$`.
+fn is_prompt(line: &str) -> bool {
+    let first = line.split_whitespace().next().unwrap_or_default();
+    let key = first.split(':').next().unwrap_or_default();
+    !first.starts_with('#') && (key.contains('@') || first.ends_with(['#', '$']))
 }
 
 /// The cluster of a corosync.conf, with all its hosts up.
@@ -126,6 +146,32 @@ fn rows(console: &Console, answer: &StepAnswer) -> Vec<Vec<String>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    const CONF: &str = "# By anna@home\nnodelist {\n  node {\n    name: n1\n  }\n}\n";
+
+    fn read_text(text: &str) -> anyhow::Result<(WhatIf, Option<String>)> {
+        let file = tempfile::NamedTempFile::new()?;
+        std::fs::write(&file, text)?;
+        read(file.path())
+    }
+
+    #[test]
+    fn a_corosync_conf_is_read_without_the_prompts_around_it() {
+        for prompt in ["root@host1:~#", "[anna@host1 ~]$", "host1:/etc/pve#", "$"] {
+            let pasted = format!("{prompt} cat corosync.conf\n{CONF}{prompt} ");
+
+            let (what_if, conf) = read_text(&pasted).expect(prompt);
+
+            assert_eq!((what_if.conf.nodes.len(), conf.as_deref()), (1, Some(CONF)));
+        }
+    }
+
+    #[test]
+    fn other_text_before_a_corosync_conf_is_named_with_its_line() {
+        let error = read_text(&format!("$ ssh host1\nWelcome\n{CONF}")).unwrap_err().to_string();
+
+        assert!(error.contains("line 2 of corosync.conf: `Welcome`"), "{error}");
+    }
 
     #[test]
     fn the_what_if_example_in_the_help_is_valid_and_has_every_step() {
