@@ -114,6 +114,8 @@ fn card_of<'c>(cards: &'c [GuestCard], ingress: &Ingress) -> Option<&'c GuestCar
 #[derive(Clone, Debug)]
 struct Rule {
     accepts: bool,
+    /// `4` or `6`, if its addresses or its protocol limit the rule to one version of IP.
+    ip_version: Option<String>,
     interface: Option<String>,
     protocol: Option<String>,
     /// As in `7,9,8000:8100`.
@@ -126,6 +128,7 @@ impl Rule {
     /// `None` for an outbound rule, and for a macro, which stands for the ports of another service.
     async fn read(entry: &Value, book: &mut AddressBook<'_>) -> Result<Option<Rule>, String> {
         let applies = is_enabled(entry)
+            && !has_errors(entry)
             && text(entry, "type").as_deref() == Some("in")
             && text(entry, "macro").is_none();
         if !applies {
@@ -133,6 +136,7 @@ impl Rule {
         }
         Ok(Some(Rule {
             accepts: text(entry, "action").as_deref() == Some("ACCEPT"),
+            ip_version: text(entry, "ipversion"),
             interface: text(entry, "iface"),
             protocol: text(entry, "proto"),
             ports: text(entry, "dport"),
@@ -157,7 +161,9 @@ impl Rule {
         };
         let is_other_protocol = self.protocol.as_deref().is_some_and(|name| !names.contains(&name));
         let is_other_port = self.ports.as_deref().is_some_and(|ports| !has_port(ports, port));
-        if is_other_protocol || is_other_port {
+        let version = if ingress.subnet.first().is_ipv4() { "4" } else { "6" };
+        let is_other_version = self.ip_version.as_deref().is_some_and(|own| own != version);
+        if is_other_version || is_other_protocol || is_other_port {
             return false;
         }
         let covers = |addresses: &Option<Addresses>, range| match addresses {
@@ -242,7 +248,7 @@ impl Survey {
 
 /// The security group that a rule inserts. Its name becomes part of a path.
 fn group_of(entry: &Value) -> Option<String> {
-    if !is_enabled(entry) || text(entry, "type").as_deref() != Some("group") {
+    if !is_enabled(entry) || has_errors(entry) || text(entry, "type").as_deref() != Some("group") {
         return None;
     }
     text(entry, "action").filter(|name| is_plain_name(name))
@@ -255,6 +261,11 @@ fn is_plain_name(name: &str) -> bool {
 /// `enable` may be any number.
 fn is_enabled(entry: &Value) -> bool {
     text(entry, "enable").is_some_and(|number| number != "0")
+}
+
+/// PVE lists a rule or a member of an IP set that has errors, such as a deleted alias, but skips it.
+fn has_errors(entry: &Value) -> bool {
+    entry["errors"].is_object()
 }
 
 fn entries(list: &Value) -> impl Iterator<Item = &Value> {
@@ -280,6 +291,7 @@ mod tests {
         });
         let accept_at_net1 = Rule {
             accepts: true,
+            ip_version: None,
             interface: Some("net1".into()),
             protocol: None,
             ports: None,

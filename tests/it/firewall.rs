@@ -85,6 +85,22 @@ fn only_missing_rules_are_printed() {
 }
 
 #[test]
+fn a_rule_that_pve_skips_does_not_count() {
+    let rules = "
+  /nodes/host1/firewall/rules:
+    - { type: in, action: DROP, enable: 1, errors: { sport: invalid port } }
+    - { type: in, action: ACCEPT, enable: 1, proto: tcp, dport: '2222', source: gone, errors: { source: no such alias } }
+    - { type: in, action: ACCEPT, enable: 1, proto: tcp, dport: '2222', source: 'fd00::/8', ipversion: 6 }
+    - { type: group, action: all, enable: 1, errors: { log: invalid level } }
+    - { type: in, action: ACCEPT, enable: 1, proto: tcp, dport: '8010', source: 127.0.0.0/8, ipversion: 4 }
+    - { type: in, action: ACCEPT, enable: 1, proto: udp }
+  /cluster/firewall/groups/all: [{ type: in, action: ACCEPT, enable: 1 }]
+";
+    let found = finding("host1", &format!("{ON}{rules}"));
+    assert!(matches!(commands(&found)[..], [only] if only.contains("--dport 2222")), "{found:#}");
+}
+
+#[test]
 fn a_guest_gets_the_rules_in_its_own_firewall() {
     let own = "  /nodes/host1/lxc/105/firewall/options: { enable: 1 }\n";
     let found = finding("{ vmid: 105 }", &format!("{ON}{own}"));

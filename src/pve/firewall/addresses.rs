@@ -10,7 +10,7 @@ use serde_json::Value;
 use spot_model::HostName;
 use spot_model::door::AddressRange;
 
-use super::{DATACENTER, entries, is_plain_name, text};
+use super::{DATACENTER, entries, has_errors, is_plain_name, text};
 use crate::Survey;
 
 /// The alias that PVE defines itself, unless the owner has.
@@ -104,7 +104,7 @@ impl<'a> AddressBook<'a> {
                 continue;
             }
             let members = self.list(format!("{scope}/ipset/{name}")).await?.clone();
-            for member in entries(&members) {
+            for member in entries(&members).filter(|member| !has_errors(member)) {
                 let range = self.range(&text(member, "cidr").unwrap_or_default()).await?;
                 if text(member, "nomatch").is_some_and(|flag| flag != "0") {
                     addresses.excepted.extend(range);
