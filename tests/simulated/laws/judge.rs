@@ -11,7 +11,7 @@ use crate::sequence::{
     Home, Order, SPARE_GUEST, STORY_BEGINS, Sequel, Sequence, Step, USUAL_GUEST, Verb, clock_time,
 };
 use crate::served::Demand;
-use crate::standing::{Instruction, Kind};
+use crate::standing::{Instruction, Kind, Standing};
 
 /// A command is taken this much before or after the time of the status that shows it.
 const TURN_TAKES: Duration = Duration::from_secs(10);
@@ -165,7 +165,7 @@ impl Verdict {
     /// whose host is still on must bring the leases back.
     fn judge_undo(&mut self, law: Law, command: &Exchange, undo: &Exchange) {
         let found = undo.after.now();
-        let mut expected = command.before.as_of(undo.after.at);
+        let mut expected = expected_after(&command.before, undo);
         if !undo.before.host_is_on || !command.before.host_is_on {
             let ended = ended_by(command);
             let is_down =
@@ -178,7 +178,6 @@ impl Verdict {
             };
             expected.retain(|instruction| !may_stay_ended(instruction));
         }
-        expected.retain(|instruction| found.contains(instruction) || outlasts(instruction, undo));
         if undo.reply.is_some() || expected != found {
             self.note(law, difference("after the undo", &expected, &found));
         }
@@ -188,7 +187,7 @@ impl Verdict {
     fn judge_second_undo(&mut self, down: &Exchange, second_undo: &Exchange) {
         let now = second_undo.after.at;
         let taken = &down.before.as_of(now) - &down.after.as_of(now);
-        let mut restored = &taken & &second_undo.before.as_of(now);
+        let mut restored = &taken & &expected_after(&second_undo.before, second_undo);
         restored.retain(|instruction| instruction.kind == Kind::Lease);
         if !restored.is_empty() {
             let found = &restored & &second_undo.after.now();
@@ -199,7 +198,7 @@ impl Verdict {
     /// A length counts from the repetition, so ends may be later by the time in between.
     fn judge_repetition(&mut self, once: &Exchange, twice: &Exchange) {
         let delay = twice.after.at.duration_since(once.before.at).unsigned_abs() + TURN_TAKES;
-        let (expected, found) = (once.after.as_of(twice.after.at), twice.after.now());
+        let (expected, found) = (expected_after(&once.after, twice), twice.after.now());
         let is_same = expected.len() == found.len()
             && found.iter().zip(&expected).all(|(later, earlier)| later.renews(earlier, delay));
         let breach = if is_same { None } else { difference("after twice", &expected, &found) };
@@ -210,7 +209,7 @@ impl Verdict {
         let law = Law::NothingEndsInSilence;
         let Some(reply) = &exchange.reply else {
             let (expected, found) =
-                (exchange.before.as_of(exchange.after.at), exchange.after.now());
+                (expected_after(&exchange.before, exchange), exchange.after.now());
             let changed = difference("after a refusal", &expected, &found);
             self.breaches.extend(changed.map(|what| Breach { law, what, expectation: None }));
             return;
@@ -282,6 +281,14 @@ fn ended_by(exchange: &Exchange) -> BTreeSet<Instruction> {
     ended.retain(|earlier| !standing.iter().any(|instruction| instruction.covers(earlier)));
     ended.retain(|earlier| outlasts(earlier, exchange));
     ended
+}
+
+/// The `earlier` instructions that must still stand after an exchange that ends none of them.
+fn expected_after(earlier: &Standing, exchange: &Exchange) -> BTreeSet<Instruction> {
+    let found = exchange.after.now();
+    let mut expected = earlier.as_of(exchange.after.at);
+    expected.retain(|instruction| found.contains(instruction) || outlasts(instruction, exchange));
+    expected
 }
 
 /// What runs out during the turn of a command may be gone already when that turn ends.

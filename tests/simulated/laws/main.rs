@@ -28,7 +28,10 @@ fn main() {
     let arguments = Arguments::from_args();
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let threads = arguments.test_threads.unwrap_or(cores);
-    let trials = vec![Trial::test("commands keep their laws", move || laws_hold(threads))];
+    let trials = vec![
+        Trial::test("commands keep their laws", move || laws_hold(threads)),
+        Trial::test("a refusal is not blamed for a lease that expires", expiry_is_no_breach),
+    ];
     libtest_mimic::run(&arguments, trials).exit();
 }
 
@@ -58,6 +61,17 @@ fn laws_hold(threads: usize) -> Result<(), Failed> {
     } else {
         Ok(())
     }
+}
+
+/// In these sequences a lease expires in the same second in which a command is refused.
+fn expiry_is_no_breach() -> Result<(), Failed> {
+    for seed in [8_910_063, 8_910_151] {
+        let verdict = judge(&Sequence::draw(seed), &[Law::NothingEndsInSilence]);
+        if let Some(breach) = verdict.breaches.first() {
+            return Err(format!("seed {seed}: {}", breach.what).into());
+        }
+    }
+    Ok(())
 }
 
 fn play_seed(seed: u64) -> Verdict {
