@@ -21,7 +21,7 @@ use spot_model::upkeep::ScanKind;
 use spot_model::{Answer, HostName, ObservedReplication, Question};
 use spot_policy::{Host, Inhibitor};
 
-use self::answers::{Subject, has_pending_hook, judge_answer, read_since_hooks};
+use self::answers::{Subject, has_pending_hook, judge_answer, read_since_hooks, shows_absence};
 use self::backups::{no_backup, no_backup_soon};
 use self::ha::ha_allows_power_off;
 use self::served::served_verdicts;
@@ -31,17 +31,12 @@ use super::rules::locked;
 use crate::plan::context::PlanContext;
 use crate::reasons::{Blocked, Blocker, PlanResult, blocked, outage};
 
-/// How long the answer is valid that a host has no Ceph daemons: Ceph is not installed faster than
-/// this.
-const NO_CEPH_VALID_FOR: Duration = Duration::from_secs(540);
 /// Ceph's monitors notice the loss of one of them within this time.
 const CEPH_NOTICES_LOSS_WITHIN: Duration = Duration::from_secs(30);
 /// A host stays on for a scrub at most this long in one boot.
 const MAX_WAIT_FOR_SCRUB: Duration = Duration::from_hours(24);
 /// The same limit for a resilver, a raidz expansion and a device removal.
 const MAX_WAIT_FOR_RESILVER: Duration = Duration::from_hours(72);
-/// How long the answer is valid that a host has no ZFS pools.
-const NO_POOLS_VALID_FOR: Duration = Duration::from_secs(540);
 
 /// How far the drain of a host has come when its inhibitors are checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -197,9 +192,7 @@ fn no_zfs_scan(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let record = ctx.ledger.host(host);
     let question = Question::Pools(host.clone());
     let health = record.upkeep.health.updated_by(ctx.seen, host);
-    let has_no_pools =
-        health.pools.is_empty() && ctx.seen.answer(&question, NO_POOLS_VALID_FOR).is_some();
-    if has_no_pools {
+    if shows_absence(ctx, &question, |_| health.pools.is_empty()) {
         return Ok(());
     }
     let subject = Subject { host, what: "its ZFS pools", code: BlockCode::Unread };
@@ -225,7 +218,7 @@ fn ceph_can_spare(ctx: &PlanContext<'_>, host: &HostName, hook_may_set_flag: boo
     let question = Question::Ceph(host.clone());
     let has_daemons =
         |answer: &Answer| matches!(answer, Answer::Ceph(ceph) if !ceph.daemons.is_empty());
-    if ctx.seen.answer(&question, NO_CEPH_VALID_FOR).is_some_and(|answer| !has_daemons(answer)) {
+    if shows_absence(ctx, &question, |answer| !has_daemons(answer)) {
         return Ok(());
     }
     read_since_hooks(ctx, host, &question)?;

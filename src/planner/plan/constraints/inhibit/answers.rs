@@ -18,6 +18,8 @@ pub(super) const ALL_CLEAR_RENEWED_AFTER: Duration = Duration::from_secs(15);
 pub(super) const FINDING_RENEWED_AFTER: Duration = Duration::from_secs(300);
 /// A question that failed is asked again sooner, because the host asked may just have left.
 pub(super) const FAILURE_RENEWED_AFTER: Duration = Duration::from_secs(60);
+/// An answer that a host has no Ceph or no ZFS is renewed at this age. Neither is set up faster.
+const ABSENCE_RENEWED_AFTER: Duration = Duration::from_mins(9);
 
 /// Describes the data that an inhibitor needs, for the block that is reported if that data cannot
 /// be read.
@@ -75,6 +77,23 @@ pub(super) fn judge_answer(
         }
     };
     if is_valid { verdict } else { Err(Blocker::AwaitingData) }
+}
+
+/// Whether a recent answer shows that what an inhibitor protects `is_absent` from the host. It stays
+/// valid while it is renewed, because even one turn without it restarts the delay of an exchange
+/// of hosts.
+pub(super) fn shows_absence(
+    ctx: &PlanContext<'_>,
+    question: &Question,
+    is_absent: impl FnOnce(&Answer) -> bool,
+) -> bool {
+    let valid_for = ABSENCE_RENEWED_AFTER + ALL_CLEAR_VALID_FOR;
+    if !ctx.seen.answer(question, valid_for).is_some_and(is_absent) {
+        return false;
+    }
+
+    ctx.ask_every(question.clone(), ABSENCE_RENEWED_AFTER);
+    true
 }
 
 /// Whether a hook is still to run before the sleep. It may set Ceph's flag or disable a storage, so

@@ -336,6 +336,28 @@ fn unreadable_data_counts_as_active() {
 }
 
 #[test]
+fn the_absence_of_ceph_and_zfs_is_read_again_before_it_expires() {
+    let host = HostName::from("host2");
+    let policy = policy("");
+    let (ledger, before) = (Ledger::default(), PreviousTurn::default());
+
+    for question in [Question::Ceph(host.clone()), Question::Pools(host.clone())] {
+        for (minutes, is_asked, is_valid) in [(8, false, true), (10, true, true), (12, true, false)]
+        {
+            let mut seen = quiet();
+            seen.answers.get_mut(&question).unwrap().asked.monotonic -=
+                Duration::from_mins(minutes);
+            let ctx = crate::plan::build_context(&policy, &seen, &ledger, now().civil, &before);
+
+            let blockers = inhibitors(&ctx, &host, policy.host(&host).unwrap(), Pending);
+
+            assert_eq!(blockers.is_empty(), is_valid, "{question:?} after {minutes} min");
+            assert_eq!(ctx.take_questions().contains(&question), is_asked, "{minutes} min");
+        }
+    }
+}
+
+#[test]
 fn a_reboot_does_not_count_on_a_hook_to_set_noout() {
     let hooked = ", before_off: [noout]";
     let host = HostName::from("host2");
