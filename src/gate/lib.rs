@@ -545,7 +545,7 @@ fn judge_stage(
     let refusal = match first_failed {
         Some((clause, sentence)) => refusal_by(clause, sentence, remedy),
         None => {
-            let sentence = "it waits for responses from the cluster".into();
+            let sentence = "it waits for responses from PVE".into();
             Refusal { waiting: true, ..refusal_by(first_asking, sentence, remedy) }
         }
     };

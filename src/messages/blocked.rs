@@ -97,7 +97,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "another_spot",
-        "another spot seems to manage this cluster ({what}); nothing is moved or powered off",
+        "another spot seems to manage the same hosts ({what}); nothing is moved or powered off",
         "stop the other spot, or give it its own API token; this one continues 30 min after the last sign of it",
     ),
     (
@@ -323,7 +323,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "token_expires",
-        "the API token {token} expires on {date}. After that, spot cannot see the cluster",
+        "the API token {token} expires on {date}. After that, spot has no access to PVE",
         "`spot setup` renews it",
     ),
     (
@@ -356,6 +356,11 @@ pub const ROWS: &[Row] = &[
         "not_ready",
         "{host} is on but not ready: {why}",
         "check the API of {host}, its quorum (`pvecm status`) and its storages (`pvesm status`)",
+    ),
+    (
+        "not_ready/standalone",
+        "{host} is on but not ready: {why}",
+        "check the API of {host} and its storages (`pvesm status`)",
     ),
     (
         "not_ready/api",
@@ -439,7 +444,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backup_lost/deleted",
-        "backup job {job} failed on {host} ({time}). It lists {guests}, which spot does not find in the cluster",
+        "backup job {job} failed on {host} ({time}). It lists {guests}, which spot does not find in PVE",
         "remove deleted guests from the job under Datacenter → Backup",
     ),
     (
@@ -504,12 +509,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "no_backup_job",
-        "no backup job of the cluster writes to `{storage}`, so policy {policy} wakes no host for one",
-        "the cluster's backup jobs write to {storages}",
+        "no backup job writes to `{storage}`, so policy {policy} wakes no host for one",
+        "PVE's backup jobs write to {storages}",
     ),
     (
         "no_backup_job/none",
-        "no backup job of the cluster writes to `{storage}`, so policy {policy} wakes no host for one",
+        "no backup job writes to `{storage}`, so policy {policy} wakes no host for one",
         "no backup job is enabled: add one under Datacenter → Backup",
     ),
     ("votes_in_disorder", "no host can be powered off: {why}", ""),

@@ -18,5 +18,5 @@ pub const ROWS: &[Row] = &[
     // Answers.
     ("stopping", "spot is stopping", "Try again when it runs."),
     // The headline.
-    ("quorum/unseen", "spot cannot see the cluster", ""),
+    ("quorum/unseen", "spot gets no data from PVE", ""),
 ];

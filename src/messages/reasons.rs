@@ -129,6 +129,7 @@ pub const ROWS: &[Row] = &[
         "it was shut down manually (the quorum or new demand can wake it from {at})",
         "",
     ),
+    ("shut_by_hand/standalone", "it was shut down manually (new demand can wake it from {at})", ""),
     ("shut_by_hand/lately", "it was shut down or rebooted manually", ""),
     ("shut_by_hand/machine", "it was shut down manually, has crashed or lost its power", ""),
     (

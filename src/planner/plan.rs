@@ -46,7 +46,7 @@ pub use reports::outcome::GuestOutcome;
 use reports::{forecast, outage, outcome, overdue};
 use spot_model::operation::{Operation, OperationStage};
 use spot_model::request::{Move, Request};
-use spot_model::{HostName, Mac, Moment, Observation, Question, RunState, Vmid};
+use spot_model::{HostName, Mac, Moment, Observation, ObservationPart, Question, RunState, Vmid};
 use spot_policy::{Condition, Policy};
 pub use state::{HostState, PowerOffStage, Transitions, WakeStage};
 
@@ -465,8 +465,13 @@ fn build_context<'a>(
 /// Whether anything may be moved or switched off.
 fn may_act(ctx: &PlanContext<'_>) -> PlanResult {
     if !ctx.seen.is_complete() {
-        let gap = ctx.seen.gaps.first();
-        let what = gap.map_or("the cluster was not seen".into(), ToString::to_string);
+        let what = match (ctx.seen.gaps.first(), &ctx.seen.standalone) {
+            (Some(gap), Some(standalone)) if gap.what == ObservationPart::Status.name() => {
+                format!("could not see {}: {}", standalone.host, gap.why)
+            }
+            (Some(gap), _) => gap.to_string(),
+            (None, _) => "PVE has not responded".to_owned(),
+        };
         return blocked!("unseen", what).temporary();
     }
     if let Some((at, what)) = &ctx.ledger.other_instance {

@@ -163,7 +163,7 @@ fn in_one_line(status: &Status) -> String {
     let quorate = match status.quorate {
         Some(true) => "",
         Some(false) => "not quorate; ",
-        None => "the cluster is not seen; ",
+        None => "PVE cannot be read; ",
     };
     escaped(&format!("{}: {quorate}{}", status.mode, hosts.join(", ")))
 }

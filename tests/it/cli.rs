@@ -613,8 +613,7 @@ fn policies_are_compared_with_the_cluster() {
         })
         .collect();
     let other = "host2 is woken at a8:a1:59:00:00:22, and PVE would wake it at a8:a1:59:00:00:02";
-    let jobs =
-        "no backup job of the cluster writes to `attic`, so policy attic wakes no host for one";
+    let jobs = "no backup job writes to `attic`, so policy attic wakes no host for one";
     let votes = "with these votes host2 and host3 can never be off together: 1 vote would remain and \
                  2 are needed";
     for expected in [

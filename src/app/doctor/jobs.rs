@@ -271,7 +271,7 @@ fn doubts_about_jobs(
             let guests = list(deleted.iter().map(|guest| format!("guest {guest}")));
             doubts.push((
                 format!(
-                    "backup job {id} lists {guests}, which spot does not find in the cluster; PVE \
+                    "backup job {id} lists {guests}, which spot does not find; PVE \
                      fails a job that lists a deleted guest"
                 ),
                 "remove deleted guests from the job under Datacenter → Backup".to_owned(),

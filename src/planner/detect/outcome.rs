@@ -546,7 +546,7 @@ fn guest_outcome(
         return failed(format!("guest {guest} is no longer listed"));
     };
     if is_long_gone(host, ledger, seen) {
-        return host_left(format!("{host} left the cluster during a request for guest {guest}"));
+        return host_left(format!("{host} went offline during a request for guest {guest}"));
     }
     let should_run = wanted == WantedState::Running;
     let is_known = observed.status != RunState::Unknown;

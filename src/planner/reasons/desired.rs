@@ -32,6 +32,8 @@ pub struct DesiredState {
     pub delayed_window: Option<DelayedWindow>,
     /// It was shut down manually so recently that this may be a reboot.
     pub may_be_rebooting: bool,
+    /// It is neither a standalone host nor a machine.
+    pub is_in_cluster: bool,
     /// It is a machine, whose crash looks like a manual shutdown.
     pub may_have_crashed: bool,
     /// It is a machine that stays on without a reason, because its use cannot be seen.
@@ -117,6 +119,7 @@ impl DesiredState {
             pauses,
             may_be_rebooting: facts.shut_down_manually(host).is_some()
                 && facts.may_be_rebooting(host),
+            is_in_cluster: facts.seen.standalone.is_none() && !facts.seen.is_machine(host),
             may_have_crashed: facts.seen.is_machine(host),
             may_be_in_use_unnoticed: facts.may_be_in_use_unnoticed(host),
             paused_by_signal: signal::schedule_pause(facts, host).map(ReasonText::new),
@@ -224,7 +227,8 @@ impl DesiredState {
             return coded!(REASONS, "shut_by_hand/lately");
         }
         match drops_at {
-            Some(at) => coded!(REASONS, "shut_by_hand/at_first", at),
+            Some(at) if self.is_in_cluster => coded!(REASONS, "shut_by_hand/at_first", at),
+            Some(at) => coded!(REASONS, "shut_by_hand/standalone", at),
             None => coded!(REASONS, "shut_by_hand"),
         }
     }

@@ -82,7 +82,7 @@ impl<'a> DoorPage<'a> {
     fn wording(&self) -> Wording {
         let name = &self.name;
         let Some(door) = &self.outcome.view else {
-            let detail = "it has not polled the cluster yet".into();
+            let detail = "it has not polled PVE yet".into();
             return Wording { title: "waiting for spot".into(), detail };
         };
         let waiting = |detail: String| Wording { title: format!("waiting for {name}"), detail };

@@ -85,7 +85,9 @@ fn cluster_blocks_and_facts(ctx: &PageContext<'_>, why: &WhyView) -> Markup {
         div.pair id="why" data-live {
             @if !blocks.is_empty() {
                 section.card aria-labelledby="why-title" {
-                    h2 id="why-title" { "Blocked for the whole cluster" }
+                    h2 id="why-title" {
+                        @if ctx.status().standalone { "Blocked" } @else { "Blocked for the whole cluster" }
+                    }
                     ul.plain { @for hold in blocks { (ctx.blocked(hold)) } }
                 }
             }

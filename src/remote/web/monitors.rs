@@ -57,7 +57,7 @@ impl HealthTracker {
         if let Some(age) = age
             && age > STALE_AFTER
         {
-            return Some(format!("spot has not polled the cluster for {}", about(age)));
+            return Some(format!("spot has not polled PVE for {}", about(age)));
         }
         status.quorate.is_none().then(|| phrase!(PAGE, "quorum/unseen"))
     }

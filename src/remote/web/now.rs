@@ -39,7 +39,7 @@ pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
             @if !holds.is_empty() {
                 section.card aria-labelledby="blocked-title" {
                     h2 id="blocked-title" {
-                        @if has_large_cards { "Blocked for the whole cluster " } @else { "Blocked " }
+                        @if has_large_cards && !status.standalone { "Blocked for the whole cluster " } @else { "Blocked " }
                         span.count { (holds.len()) }
                     }
                     (blocked(ctx, &holds))

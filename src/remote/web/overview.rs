@@ -125,7 +125,7 @@ fn gaps(ctx: &PageContext<'_>) -> Markup {
                     summary {
                         @match status.gaps.as_slice() {
                             [gap] => (ctx.sentence(gap)),
-                            many => (format!("spot could not read {} items from the cluster, \
+                            many => (format!("spot could not read {} items from PVE, \
                                 and keeps hosts on until it can.", many.len())),
                         }
                     }
@@ -297,6 +297,7 @@ fn footer(ctx: &PageContext<'_>) -> Markup {
                 " " (ctx.local.at(status.at).strftime("%Z").to_string()) }
             @match &status.here {
                 None => {},
+                Some(HereCode::Outside) if status.standalone => span { "spot runs on another machine" },
                 Some(HereCode::Outside) => span { "spot runs outside the cluster" },
                 Some(here) => span { "spot runs on " (escaped(here.as_str())) }
             }

@@ -72,7 +72,7 @@ fn title_of(code: &BlockCode) -> Title {
         PolicyRefused => Whole("The policy has an error"),
         PolicyUnreached => Whole("The policy cannot be fetched"),
         StorageUndeclared | NoBackupJob | TrafficUncounted | UnknownHost => {
-            Whole("The policy does not match the cluster")
+            Whole("The policy does not match PVE")
         }
 
         BackupFailed | BackupLost => Whole("A backup failed"),
@@ -93,7 +93,7 @@ fn title_of(code: &BlockCode) -> Title {
         DeadManFailing => Whole("The monitor cannot be reached"),
         ServiceCrashing => Whole("spot keeps crashing"),
         SignalUnread | SignalAsleep => Whole("A signal cannot be read"),
-        Unseen => Whole("spot cannot see the cluster"),
+        Unseen => Whole("spot gets no data from PVE"),
 
         _ if code.is_limit() => Whole("This cluster has a limit"),
         _ if code.keeps_on() => OfHost("stays on"),

@@ -42,6 +42,16 @@ const CASES: &[Case] = &[
         never_says: &[],
     },
     Case {
+        story: "standalone-reboot-raises-an-alarm",
+        says: &["new demand such as a door"],
+        never_says: &["quorum"],
+    },
+    Case {
+        story: "standalone-crash-is-told",
+        says: &["could not see host1"],
+        never_says: &["cluster status", "it left the cluster"],
+    },
+    Case {
         story: "a-job-that-lists-a-deleted-guest-fails",
         says: &["lists guest 999"],
         never_says: &[],

@@ -21,7 +21,7 @@ pub fn plan(
     let is_blind = plan.holds.iter().any(|block| block.code == BlockCode::Unseen);
     let is_blocked = plan.holds.iter().any(|block| title_of(block) == BLOCKED);
     let now = match plan.moves.as_slice() {
-        [] if is_blind => "Nothing is planned, because spot cannot see the whole cluster.\n".into(),
+        [] if is_blind => "Nothing is planned, because some data from PVE is missing.\n".into(),
         [] if is_blocked => "spot is waiting, and has nothing else to do now.\n".into(),
         [] => "Nothing to do now.\n".into(),
         moves => moves.iter().map(|planned| describe_move(console, planned)).collect(),

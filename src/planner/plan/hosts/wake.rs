@@ -155,7 +155,11 @@ fn await_ready(
         };
     }
     let why = why_not_ready(ctx, host);
-    let mut output = StageOutput::blocked(blocked!("not_ready", host, why));
+    let mut output = StageOutput::blocked(if ctx.seen.standalone.is_some() {
+        blocked!("not_ready/standalone", host, why)
+    } else {
+        blocked!("not_ready", host, why)
+    });
     if let Some(wake) = wake {
         let because = format!("{host} is on but not ready; spot keeps checking");
         output.add(StageOutput::ending(wake.id, OperationStage::Dropped, because));

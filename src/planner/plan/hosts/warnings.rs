@@ -218,7 +218,9 @@ fn shut_down_manually(ctx: &PlanContext<'_>, host: &HostName, pause: &ActivePaus
         None => "no wake is scheduled".to_owned(),
     };
     if let Some(at) = pause.drops_at() {
-        ends += &format!(". From {at:.0}, the quorum or new demand such as a door can wake it");
+        let is_in_cluster = ctx.desired_state(host).is_some_and(|desired| desired.is_in_cluster);
+        let quorum = if is_in_cluster { "the quorum or " } else { "" };
+        ends += &format!(". From {at:.0}, {quorum}new demand such as a door can wake it");
     }
     let block = if ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting) {
         blocked!("shut_by_hand/lately", host, ends)

@@ -207,7 +207,7 @@ fn the_headline_is_the_most_urgent_alert_or_the_hosts_that_are_on() {
     says(&calm, &["host1 and host2 are on; host3 is off"]);
     says(&told(&|status| status.hosts[2].state = "missing".into()), &["host3 is lost"]);
     says(&told(&|status| status.hosts[2].state = "leaving".into()), &["host3 is shutting down"]);
-    says(&told(&|status| status.quorate = None), &["spot cannot see the cluster"]);
+    says(&told(&|status| status.quorate = None), &["spot gets no data from PVE"]);
     says(
         &told(&|status| {
             status.quorate = Some(false);
