@@ -246,6 +246,7 @@ impl ProgressTracker {
         let why = match turn.future_end(block.until) {
             Some(at) if will_retry => format!("{why}; the next try is at {at:.0}"),
             None if !block_is_final => {
+                let why = turn.cause_while_waiting(block);
                 phrase!(COMMANDS, "waits/limit", why, at = format!("{final_from:.0}"))
             }
             Some(_) | None => why.clone(),

@@ -58,6 +58,17 @@ impl TurnSnapshot<'_> {
         self.plan.blocked.iter().filter(move |block| concerns(block, command))
     }
 
+    /// What a command says of `block` as long as that may still pass. The advice about a refused
+    /// token is long, and its wording varies with the hosts that answered, so it is kept for the end.
+    pub(super) fn cause_while_waiting(&self, block: &Blocked) -> String {
+        match &self.seen.refused_token {
+            Some(token) if block.code == BlockCode::Unseen => {
+                format!("PVE refuses the API token {token} (`spot setup` repairs it)")
+            }
+            Some(_) | None => block.sentence.clone(),
+        }
+    }
+
     /// Whether the safety check has refused this very command.
     pub(super) fn was_declined(&self, command: &CommandView, block: &Blocked) -> bool {
         let declined = self.ledger.host(&command.host).declined.as_ref();

@@ -4,7 +4,7 @@ use spot_messages::BlockCode;
 use spot_model::operation::OperationEvent;
 use spot_model::request::{Migration, Request};
 use spot_model::{Answer, GuestKind, Moment, ObservedHost, RunState, StampedAnswer};
-use spot_planner::ledger::{AttemptKind, Failure, Lease, LeaveCause, QDevice};
+use spot_planner::ledger::{AttemptKind, BlockKey, Failure, Lease, LeaveCause, QDevice};
 use spot_planner::plan::{HostState, PowerOffStage, WakeStage};
 use spot_planner::reasons::{ActivePause, blocked};
 
@@ -153,6 +153,29 @@ fn up_is_done_a_moment_after_nothing_is_in_progress_any_more() {
     assert_eq!((done.state, done.at), (CommandState::Done, at(82)));
     // What happens later belongs to other commands.
     assert_eq!(home.annas_command(9_000, HostState::Lost), done);
+}
+
+#[test]
+fn up_gives_the_advice_about_a_refused_token_only_when_it_ends() {
+    let mut home = Home::new(&[]);
+    home.desired().reasons = vec![lease("anna", 0)];
+    home.seen.refused_token = Some("spot@pve!spot".into());
+    let block = blocked!("unseen", what = "long advice");
+    let BlockKey { code, host, guest } = block.key();
+    home.happened(
+        0,
+        &[Entry::Blocked { code, host, guest, sentence: block.sentence, for_seconds: None }],
+    );
+
+    let polls = [(5, "long advice"), (10, "long advice; host2 too"), (100, "long advice")];
+    let [first, second, last] = polls.map(|(seconds, what)| {
+        home.plan.blocked = vec![blocked!("unseen", what)];
+        home.annas_command(seconds, HostState::Unknown).sentence
+    });
+
+    assert!(first.starts_with("PVE refuses the API token spot@pve!spot"), "{first}");
+    assert_eq!(first, second);
+    assert!(last.contains("long advice"), "{last}");
 }
 
 #[test]
