@@ -338,6 +338,63 @@ fn what_version_0_6_0_left_in_force_is_in_force_again() {
     }
 }
 
+#[test]
+fn what_version_0_7_0_left_in_force_is_in_force_again() {
+    let (status, ledger) = reopen("journal-8");
+
+    let own = [
+        "host2 awake for phone until 2030-05-01T12:00:00Z: music",
+        "ledger: host2 has 3 leases",
+        "host3 awake for anna until 2030-04-01T12:00:00Z, guest 222",
+        "host3 awake for ben (job 76170504) until 2030-01-07T08:00:21.692006856Z: sh",
+        "host3 awake for phone until 2030-05-01T12:00:00Z: third",
+        "host4 rest for phone until 2030-10-01T12:00:00Z",
+        "host8 awake for 127.0.0.1 until 2030-11-03T06:04:45.412875775Z, guest 208: games",
+        "host10 awake for ben until 2030-03-01T12:00:00Z",
+        "host10 awake for phone until 2030-02-01T12:00:00Z",
+        "host10 awake for phone until 2030-03-02T12:00:00Z, guest 231",
+        "host10 awake for phone until 2030-04-02T12:00:00Z, guest 230",
+        "host17 is awake: at_work",
+        "host18 is resting: nothing",
+        "host19 is awake: guest_by_hand",
+        "host21 is resting: booked_off",
+        "host22 awake for anna until 2030-04-01T12:00:00Z, guest 224",
+        "host22 awake for ben until 2030-04-03T12:00:00Z, guest 229",
+        "host22 rest for ben until 2030-08-01T12:00:00Z",
+        "host22 rest for phone until 2030-09-01T12:00:00Z",
+        "guest 218 will be started again: shut_down",
+        "guest 226 will be started again: shut_down",
+    ];
+    let replaced = ["ledger: host2 has", "host8 awake for"];
+    let same =
+        IN_FORCE.into_iter().filter(|line| !replaced.iter().any(|old| line.starts_with(old)));
+    assert_in_force(same.chain(ALSO_IN_FORCE).chain(own), &status, &ledger);
+
+    let moved = "host13 on for anna from 2030-07-02T10:00:00Z until 2030-07-02T12:00:00Z";
+    assert_eq!(booked(&status), [&BOOKED[..], &[moved]].concat());
+
+    let requested: Vec<u32> = status
+        .guests
+        .iter()
+        .filter(|guest| guest.started_on_request)
+        .map(|guest| guest.vmid.0)
+        .collect();
+    assert_eq!(requested, [208, 209, 222, 224, 230, 231]);
+    assert!(ledger.guest(Vmid(228)).runs_for_backup());
+
+    for (code, since, accepted) in [
+        ("backup_hibernated", "2030-01-07T04:14:39.900677646Z", false),
+        ("certificate_ends", "2030-01-07T04:18:20.494905513Z", false),
+        ("scrub_overdue", "2030-01-07T04:58:18.368344838Z", true),
+        ("token_expires", "2030-01-07T04:14:39.900677646Z", false),
+        ("wake_failing", "2030-01-07T04:25:02.73900997Z", false),
+    ] {
+        let problem = status.problems.iter().find(|problem| problem.code.as_str() == code);
+        let found = problem.map(|problem| (problem.since.to_string(), problem.accepted));
+        assert_eq!(found, Some((since.to_owned(), accepted)), "{code}");
+    }
+}
+
 fn booked(status: &Status) -> Vec<String> {
     let bookings = status.bookings.iter().map(|booking| {
         let BookingView { host, by, from, until, .. } = booking;
