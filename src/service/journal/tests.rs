@@ -121,9 +121,9 @@ fn a_journal_of_a_newer_version_is_refused() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     drop(Journal::open(&path, "home", "host1").unwrap());
-    Connection::open(&path).unwrap().pragma_update(None, "user_version", 9).unwrap();
+    Connection::open(&path).unwrap().pragma_update(None, "user_version", 10).unwrap();
     let fault = Journal::open(&path, "home", "host1").map(|_| ()).unwrap_err();
-    assert!(fault.to_string().contains("was written by a newer spot (schema 9"), "{fault}");
+    assert!(fault.to_string().contains("was written by a newer spot (schema 10"), "{fault}");
 }
 
 /// An entry kind introduced after the last change of the schema.
@@ -435,6 +435,7 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
         ("journal-5", 5, 1789),
         ("journal-6", 6, 1849),
         ("journal-7", 7, 1765),
+        ("journal-8", 8, 1721),
     ];
     for (name, old, entries) in journals {
         let folder = tempfile::tempdir().unwrap();
@@ -447,7 +448,7 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
             drop(Journal::open(&path, "home", "host1").unwrap());
         }
         let kept = folder.path().join(concat!("before-", env!("CARGO_PKG_VERSION")));
-        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 8));
+        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 9));
         let permissions = std::fs::metadata(kept.join("journal.db")).unwrap().permissions();
         assert_eq!(std::os::unix::fs::PermissionsExt::mode(&permissions) & 0o777, 0o600);
         assert_eq!(history(&kept.join("journal.db")).unwrap().len(), entries);
