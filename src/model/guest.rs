@@ -371,6 +371,8 @@ impl HookScript {
 pub struct GuestFacts {
     /// The guest's host at that time; after a migration the other fields are out of date.
     pub on: Option<HostName>,
+    /// The guest was locked at that time, so PVE did not say where it may migrate.
+    pub was_locked: bool,
     /// Volumes on storages that are not shared, and mounts of host paths.
     pub local: Vec<LocalVolume>,
     /// Passed-through host devices.

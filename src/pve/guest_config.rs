@@ -38,6 +38,7 @@ pub fn facts(
         .chain(optional_mounts(config).filter_map(storage_of));
     GuestFacts {
         on: None,
+        was_locked: false,
         local,
         devices,
         cards: cards(config),
@@ -120,7 +121,7 @@ fn optional_mounts(config: &BTreeMap<String, String>) -> impl Iterator<Item = &s
 }
 
 /// What PVE's precondition would say of a running VM, as far as its configuration shows it. PVE
-/// answers that call only to a token that may migrate.
+/// answers that call only to a token that may migrate, and not for a locked guest.
 pub fn precondition_of(
     config: &BTreeMap<String, String>,
     shared: &BTreeSet<String>,
@@ -230,10 +231,22 @@ fn is_numbered(key: &str, prefix: &str) -> bool {
 }
 
 /// FNV-1a of what the owner has configured. A migration renames volumes, a backup adds a lock and a
-/// snapshot, PVE 9.3 adds a `uid`, and notes and tags do not affect a start.
+/// snapshot, a hibernation adds the saved state, PVE 9.3 adds a `uid`, and notes and tags do not
+/// affect a start.
 fn checksum(config: &BTreeMap<String, String>) -> u32 {
-    const IGNORED: [&str; 7] =
-        ["digest", "lock", "parent", "description", "tags", "uid", "vmgenid"];
+    const IGNORED: [&str; 11] = [
+        "digest",
+        "lock",
+        "parent",
+        "description",
+        "tags",
+        "uid",
+        "vmgenid",
+        "vmstate",
+        "runningcpu",
+        "runningmachine",
+        "running-nets-host-mtu",
+    ];
     let volumes: BTreeMap<&str, &str> = storages(config).collect();
     let lines = config.iter().filter(|(key, _)| !IGNORED.contains(&key.as_str()));
     let parts = lines.flat_map(|(key, line)| match volumes.get(key.as_str()) {

@@ -91,7 +91,7 @@ struct StuckGuest {
     then: String,
 }
 
-/// PVE reports little about a hibernated guest, and such a guest keeps no host on.
+/// A hibernated guest keeps no host on.
 fn is_hibernated(guest: &ObservedGuest) -> bool {
     guest.lock.as_deref() == Some("suspended")
 }
@@ -123,7 +123,7 @@ pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<
     questions.extend(reporting.map(Question::Evidence));
     questions.extend(warnings::questions(policy, &seen));
     questions.extend(seen.members().into_iter().map(Question::Readiness));
-    let guests = seen.guests.iter().filter(|(_, guest)| !guest.template && !is_hibernated(guest));
+    let guests = seen.guests.iter().filter(|(_, guest)| !guest.template);
     questions.extend(guests.take(GUESTS_AT_MOST).map(|(vmid, _)| Question::Guest(*vmid)));
     questions
         .extend(seen.guests.values().any(|guest| guest.ha.is_some()).then_some(Question::HaStatus));

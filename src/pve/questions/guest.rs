@@ -26,8 +26,13 @@ impl ApiJob<'_> {
             format!("/nodes/{}/{}/{guest}", self.context.endpoints().node(&host), api_name(kind));
         let client = &self.context.client;
         let config = self.at(&to, client.guest_config(&to, &path)).await?;
+        let is_locked = has_lock_and_is_complete(&config);
         let precondition = match self.at(&to, client.precondition(&to, &path)).await {
             Err(ReadError::Refused { status: 403, .. }) if client.only_reads.get() => {
+                Some(precondition_of(&config, &shared))
+            }
+            // PVE refuses the precondition of a locked guest, such as a hibernated VM.
+            Err(ReadError::Refused { status: 500, .. }) if is_locked => {
                 Some(precondition_of(&config, &shared))
             }
             other => other?,
@@ -57,6 +62,7 @@ impl ApiJob<'_> {
             facts.machine = self.at(&to, client.running_machine(&to, &path)).await.ok().flatten();
         }
         facts.on = Some(host);
+        facts.was_locked = is_locked;
         Ok(Answer::Guest(facts.into()))
     }
 
@@ -148,4 +154,9 @@ impl ApiJob<'_> {
         }
         Ok(Answer::Replications(all))
     }
+}
+
+/// While PVE creates, restores or clones a guest, its configuration is only a locked placeholder.
+fn has_lock_and_is_complete(config: &BTreeMap<String, String>) -> bool {
+    config.get("lock").is_some_and(|lock| !matches!(lock.as_str(), "create" | "clone"))
 }

@@ -361,7 +361,8 @@ pub fn configuration<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a 
         return None;
     };
     let was_read_on_its_host = facts.on.as_ref().is_none_or(|on| *on == guest.host);
-    if !was_read_on_its_host || has_started_since_last_read(ctx, guest) {
+    let lacks_precondition = facts.was_locked && guest.lock.is_none() && ctx.is_for_a_request();
+    if !was_read_on_its_host || lacks_precondition || has_started_since_last_read(ctx, guest) {
         ctx.ask_for_configuration(guest.vmid);
         return None;
     }
