@@ -36,6 +36,8 @@ pub enum TaskKind {
     Backup,
     /// Restores a guest from a backup. PVE does not say from which storage.
     Restore,
+    /// Takes or removes a snapshot.
+    Snapshot,
     /// Starts guests of a host: at its boot if the starter is `System`, or else in a Bulk Start.
     StartAll,
     /// Stops guests of a host: at its shutdown if the starter is `System`, or else in a Bulk

@@ -143,6 +143,7 @@ fn task_kind(kind: &str) -> TaskKind {
         "qmdestroy" | "vzdestroy" => TaskKind::Delete,
         "vzdump" => TaskKind::Backup,
         "qmrestore" | "vzrestore" => TaskKind::Restore,
+        "qmsnapshot" | "qmdelsnapshot" | "vzsnapshot" | "vzdelsnapshot" => TaskKind::Snapshot,
         "startall" => TaskKind::StartAll,
         "stopall" => TaskKind::StopAll,
         "vncshell" | "vncproxy" | "spiceshell" | "spiceproxy" => TaskKind::Console,

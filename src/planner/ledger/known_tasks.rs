@@ -96,6 +96,7 @@ impl KnownTasks {
             | TaskKind::StopAll
             | TaskKind::Console
             | TaskKind::Restore
+            | TaskKind::Snapshot
             | TaskKind::Other => false,
         };
         task.starter == TaskStarter::Us

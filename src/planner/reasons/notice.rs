@@ -83,8 +83,8 @@ fn end_of_overrunning_task(
     if facts.now < due { last_end } else { None }
 }
 
-/// Whether a task shows that a person is working on the host. Backup jobs and the HA manager also
-/// act as root, so their kinds of task do not count.
+/// Whether a task shows that a person is working on the host. Backup jobs, the HA manager and
+/// snapshot scripts also act as root, so their kinds of task do not count.
 fn is_manual_work(task: &ObservedTask) -> bool {
     task.starter == TaskStarter::Person
         && matches!(

@@ -25,8 +25,8 @@ use crate::plan::constraints::{copies, machines, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
 use crate::reasons::{
-    Blocked, Blocker, DesiredState, Guest, GuestScope, PlanResult, Reason, backup_resume, lease,
-    outage, timed,
+    Blocked, Blocker, DesiredState, Guest, GuestScope, PlanResult, Reason, ReasonSource,
+    backup_resume, lease, outage, timed,
 };
 
 /// A host that has been up for this long without a `startall` task will not run one.
@@ -162,9 +162,16 @@ fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
         Some(StopCause::ByPolicy) => !pci_cards::is_host_on_only_for_others(ctx, guest),
         Some(StopCause::Hibernated) if guest.record.resumed_for_backup => false,
         Some(StopCause::ShutDown | StopCause::Hibernated | StopCause::Died) | None => {
-            stopped_in_this_boot || guest.has_schedule()
+            (stopped_in_this_boot && !is_sleep_only_delayed(ctx, guest)) || guest.has_schedule()
         }
     }
+}
+
+/// Whether the host of a guest is on only for the half hour before its power-off, after which the
+/// guest would be stopped again.
+fn is_sleep_only_delayed(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    matches!(ctx.reasons(&guest.host), [only] if only.source == ReasonSource::Notice)
+        && guest.may_sleep_with_host()
 }
 
 /// Whether a guest is down only because it was stopped for a migration that then failed. Such a
