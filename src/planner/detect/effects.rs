@@ -21,7 +21,7 @@ use super::links::link_speeds;
 use super::usual_hours;
 use crate::ledger::{
     AttemptKind, BY_HAND, BootCause, BroughtUp, Effect, Entry, Lease, LeaseOrigin, LeaveCause,
-    Ledger, OffRecord, RunningBackup, StopCause, Wants,
+    Ledger, NOTICE_BEFORE_SLEEP, OffRecord, RunningBackup, StopCause, Wants,
 };
 
 /// A shutdown this close to the beginning of an outage, or a boot this close to its end, counts as
@@ -106,6 +106,9 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
         }
         Entry::GuestStopped { guest, host, .. } => {
             Vec::from_iter(left_for_test(ledger, *guest, Some(host)))
+        }
+        Entry::GuestMaintenanceEnded { guest, host, .. } => {
+            vec![shortened_start_lease(ledger, at, *guest, host)]
         }
         Entry::GuestLeftPaused { guest, host } => {
             let failed = Effect::Failed(*guest, AttemptKind::Arrival, None, Some(host.clone()));
@@ -404,6 +407,18 @@ fn forget_guests_that_left_for_test(ledger: &Ledger, host: &HostName) -> Vec<Eff
         .iter()
         .filter(|(_, record)| record.left_for_test.as_ref().is_some_and(|(from, _)| from == host));
     absent.map(|(guest, _)| Effect::LeftForTest(*guest, None)).collect()
+}
+
+/// After the maintenance of a guest, the lease for its start lasts only another half hour, in which
+/// a script can go on to the next guest.
+fn shortened_start_lease(ledger: &Ledger, at: Timestamp, guest: Vmid, host: &HostName) -> Effect {
+    let mut leases = ledger.host(host).leases.clone();
+    for lease in &mut leases {
+        if lease.origin == LeaseOrigin::Start && lease.guest == Some(guest) {
+            lease.until = Some(end_of(lease).min(at + NOTICE_BEFORE_SLEEP));
+        }
+    }
+    Effect::Leases(host.clone(), leases)
 }
 
 /// When a manually started guest moves, its lease moves with it and keeps the new host on.

@@ -4,6 +4,7 @@
 //! person, or of a host that shuts down. A guest that stopped without a task was shut down from
 //! inside, or died. One that PVE will start again has not stopped (`interruptions`).
 
+mod maintenance;
 mod stops;
 
 use std::time::Duration;
@@ -112,7 +113,11 @@ impl ChangeDetector<'_> {
             if let Some(restart) = self.restarted_by_hook(&entry) {
                 self.note(restart);
             }
+            let maintenance = self.maintenance_began(&entry);
             self.note(entry);
+            if let Some(began) = maintenance {
+                self.note(began);
+            }
         }
         let record = self.ledger.guest(guest);
         // While PVE creates or restores a guest, it shows a placeholder for its name.

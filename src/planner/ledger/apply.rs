@@ -16,6 +16,7 @@ use super::guest::{GuestRecord, GuestState, Home, RunOrigin, StopRequest};
 use super::host::HostRecord;
 use super::learned::{LastMigration, keep_sample};
 use super::lease::{Lease, LeaseOrigin};
+use super::maintenance::MaintenanceRun;
 use super::off_times::RECENT;
 use super::{BlockKey, BlockRecord, Ledger, PolicyRecord, QDevice, QUICK_RESTART, RunningBackup};
 
@@ -208,6 +209,13 @@ impl Ledger {
             }
             Entry::GuestKeptAfterBackup { guest } => {
                 self.guest_mut(*guest).resumed_for_backup = false;
+            }
+            Entry::GuestMaintenanceBegan { guest, beside } => {
+                self.guest_mut(*guest).maintenance =
+                    Some(MaintenanceRun::Running { beside: beside.clone() });
+            }
+            Entry::GuestMaintenanceEnded { guest, how, .. } => {
+                self.guest_mut(*guest).end_maintenance(at, *how);
             }
             Entry::GuestRestartedByHook { guest } => {
                 if let Some(run) = &mut self.guest_mut(*guest).earlier_run {

@@ -639,6 +639,19 @@ pub enum Entry {
     GuestKeptAfterBackup {
         guest: Vmid,
     },
+    /// Somebody else has started a guest that `spot` had stopped, while its host was on only for a
+    /// backup or upkeep.
+    GuestMaintenanceBegan {
+        guest: Vmid,
+        /// The guests that ran beside it before `spot` stopped it.
+        beside: BTreeSet<Vmid>,
+    },
+    /// Such a guest was soon stopped again, and still returns with its host.
+    GuestMaintenanceEnded {
+        guest: Vmid,
+        host: HostName,
+        how: StopCause,
+    },
     /// The start of this guest that follows continues the run that a backup's hook script ended.
     GuestRestartedByHook {
         guest: Vmid,

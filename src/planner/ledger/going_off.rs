@@ -73,6 +73,7 @@ impl Ledger {
             .guests
             .values()
             .filter(|guest| guest.stopped_by_command().is_none())
+            .filter(|guest| !guest.is_stopped_after_maintenance())
             .filter_map(GuestRecord::stopped);
         let stops_for_power_off = stops.filter(|(stop, how)| {
             stop.host == *host && !matches!(how, StopCause::WithHost | StopCause::ByPolicy)

@@ -16,6 +16,7 @@ use super::entry::StopCause;
 use super::failure::{AttemptKind, Failure};
 use super::harm::Harm;
 use super::learned::LastMigration;
+use super::maintenance::MaintenanceRun;
 use super::not_moved::NotMoved;
 use super::{LATE_STOP_WITHIN, RESTART_WITHIN};
 
@@ -138,6 +139,9 @@ pub struct GuestRecord {
     /// Its last run was only for a backup: `spot` had hibernated it, and resumed it for that.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub resumed_for_backup: bool,
+    /// Set if its last run was one for maintenance.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub maintenance: Option<MaintenanceRun>,
     /// The command that is to end its last run, or has ended it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stop_request: Option<StopRequest>,
@@ -336,6 +340,7 @@ impl GuestRecord {
             }),
         };
         self.not_moved = None;
+        self.maintenance = None;
         self.last = Some(LastGuestEvent { at, host: host.clone(), what });
         self.failures.remove(&AttemptKind::Guest);
         self.failures.remove(&AttemptKind::Arrival);

@@ -44,6 +44,8 @@ impl Entry {
             | Entry::GuestInUse { guest, .. }
             | Entry::GuestResumedForBackup { guest, .. }
             | Entry::GuestKeptAfterBackup { guest }
+            | Entry::GuestMaintenanceBegan { guest, .. }
+            | Entry::GuestMaintenanceEnded { guest, .. }
             | Entry::GuestRestartedByHook { guest }
             | Entry::UseChanged { guest: Some(guest), .. }
             | Entry::SendingChanged { guest, .. }
@@ -356,6 +358,12 @@ impl fmt::Display for Entry {
             }
             Entry::GuestKeptAfterBackup { guest } => {
                 format!("guest {guest} keeps running after its backup")
+            }
+            Entry::GuestMaintenanceBegan { guest, .. } => {
+                format!("guest {guest} was started during a backup or maintenance of its host")
+            }
+            Entry::GuestMaintenanceEnded { guest, host, .. } => {
+                format!("guest {guest} was stopped within an hour, so it still returns with {host}")
             }
             Entry::GuestRestartedByHook { guest } => format!(
                 "guest {guest} was stopped during a backup with a hook script, so its start counts \

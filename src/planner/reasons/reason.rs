@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use spot_messages::{ReasonCode, coded, list};
 use spot_model::{HostName, Vmid};
 
-use crate::ledger::{OnKind, SHORT_STAY};
+use crate::ledger::{Ledger, OnKind, SHORT_STAY};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reason {
@@ -177,6 +177,13 @@ impl Reason {
     pub fn for_backups(&self) -> bool {
         matches!(self.source, ReasonSource::Window | ReasonSource::Ahead)
             && self.guests != GuestScope::All
+    }
+
+    /// Whether it exists only because a guest was started for its maintenance.
+    pub fn is_from_maintenance(&self, ledger: &Ledger) -> bool {
+        let GuestScope::Only(guest) = self.guests else { return false };
+        matches!(self.code, ReasonCode::GuestByHand | ReasonCode::AtWork)
+            && ledger.guest(guest).maintenance.is_some()
     }
 
     /// Whether it holds for long enough to be worth a migration or a start.

@@ -21,7 +21,6 @@ impl ChangeDetector<'_> {
     pub(super) fn judge_stop(&self, guest: Vmid, observed: &ObservedGuest) -> Option<Entry> {
         let last = self.ledger.guest(guest).last.as_ref()?;
         let host = &observed.host;
-        let stays_off = |why: String| Some(Entry::GuestLeftAlone { guest, why });
         let starts_again =
             |how: StopCause| Some(self.stop_entry(guest, observed.kind, host.clone(), how));
         let with_host = self.stopped_with_host(guest, host, last);
@@ -33,7 +32,8 @@ impl ChangeDetector<'_> {
                 return starts_again(self.cause_of_requested_stop(guest, host, None));
             }
             if task.starter != TaskStarter::Us && !with_host {
-                return stays_off(format!("it was shut down ({})", task.label));
+                let why = format!("it was shut down ({})", task.label);
+                return Some(self.manual_stop_entry(guest, task.started, why));
             }
         }
         if with_host {
@@ -53,7 +53,13 @@ impl ChangeDetector<'_> {
         if !host_has_reported {
             return None;
         }
-        stays_off("it was shut down from inside, or died".to_owned())
+        let why = "it was shut down from inside, or died".to_owned();
+        Some(self.manual_stop_entry(guest, self.at, why))
+    }
+
+    /// The entry for a guest that somebody else has `stopped` at that time.
+    fn manual_stop_entry(&self, guest: Vmid, stopped: Timestamp, why: String) -> Entry {
+        self.maintenance_ended(guest, stopped).unwrap_or(Entry::GuestLeftAlone { guest, why })
     }
 
     /// Whether a guest may only now have obeyed a shutdown of `spot` that had timed out.
@@ -101,7 +107,7 @@ impl ChangeDetector<'_> {
         if host_went_down { StopCause::WithHost } else { StopCause::Died }
     }
 
-    /// The entry that leaves a guest off although `spot` was going to start it again. Either a
+    /// The entry for a manual stop of a guest that `spot` was going to start again. Either a
     /// person has started and stopped it between two observations, or it was stopped by a bulk
     /// shutdown on a host that stayed on.
     pub(super) fn stopped_manually_meanwhile(&self, guest: Vmid, host: &HostName) -> Option<Entry> {
@@ -123,7 +129,7 @@ impl ChangeDetector<'_> {
                 has_succeeded && is_reported && task.started > last.at && self.by_person(task)
             })?;
         let why = format!("it was started and stopped manually ({})", task.label);
-        Some(Entry::GuestLeftAlone { guest, why })
+        Some(self.manual_stop_entry(guest, self.at, why))
     }
 
     /// The label of a `stopall` task that began on `host` no later than `by`, if the host neither
@@ -170,7 +176,7 @@ impl ChangeDetector<'_> {
                 && let Some(task) = self.unnoticed_manual_stop(guest, start, last_seen)
             {
                 let why = format!("it was shut down ({})", task.label);
-                entries.push(Entry::GuestLeftAlone { guest, why });
+                entries.push(self.manual_stop_entry(guest, task.started, why));
             }
         }
         for entry in entries {

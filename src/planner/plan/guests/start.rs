@@ -120,7 +120,9 @@ fn requesting_host<'c>(ctx: &'c PlanContext<'_>, guest: Guest<'_>) -> Option<&'c
         let still_stands = Some(reason.since) > stopped_at
             || guest.record.should_run()
             || guest.record.is_off_after_request();
-        reason.guests == GuestScope::Only(guest.vmid) && still_stands
+        reason.guests == GuestScope::Only(guest.vmid)
+            && still_stands
+            && !reason.is_from_maintenance(ctx.ledger)
     };
     ctx.desired.keys().find(|host| ctx.reasons(host).iter().any(is_open_request))
 }
@@ -157,6 +159,7 @@ fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
         && guest.record.last.as_ref().is_some_and(|last| Some(last.at) >= host.came_up);
     match guest.record.stopped().map(|(_, how)| how) {
         Some(StopCause::WithHost) => true,
+        Some(_) if guest.record.is_stopped_after_maintenance() => guest.has_schedule(),
         // The guest may have been stopped to free its PCI card for the guest that the host is on
         // for.
         Some(StopCause::ByPolicy) => !pci_cards::is_host_on_only_for_others(ctx, guest),

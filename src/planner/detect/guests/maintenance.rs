@@ -1,0 +1,91 @@
+//! Whether a guest only ran for its maintenance. An update script starts a stopped guest and stops
+//! it again, which PVE shows like the owner's decision to leave it off.
+//!
+//! A guest that `spot` stopped still returns with its host if somebody else starts it while that
+//! host is on only for a backup or upkeep, and stops it within an hour.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::{HostName, ObservedGuest, TaskKind, Vmid};
+
+use crate::detect::ChangeDetector;
+use crate::ledger::{Entry, GuestState, StopCause};
+use crate::reasons::{Facts, ReasonSource, desires};
+
+/// A guest that runs for longer was probably used, so its stop is final.
+const LONGEST_MAINTENANCE: Duration = Duration::from_hours(1);
+
+impl ChangeDetector<'_> {
+    /// The entry that follows a `start` for maintenance. It must be made while the ledger still has
+    /// the guest as stopped.
+    pub(super) fn maintenance_began(&self, start: &Entry) -> Option<Entry> {
+        let Entry::GuestRunning { guest, by_others: true, host: Some(host), .. } = start else {
+            return None;
+        };
+        let beside = self.neighbours_if_due_back(*guest)?;
+
+        self.is_on_only_for_maintenance(host, self.at)
+            .then(|| Entry::GuestMaintenanceBegan { guest: *guest, beside: beside.clone() })
+    }
+
+    /// The entry for a guest that somebody else has `stopped` at that time, if that only ended its
+    /// maintenance.
+    pub(super) fn maintenance_ended(&self, guest: Vmid, stopped: Timestamp) -> Option<Entry> {
+        let record = self.ledger.guest(guest);
+        let last = record.last.as_ref()?;
+        let started = match record.runs() {
+            Some(run) => record.maintenance.is_some().then_some(run.at)?,
+            None => self.unnoticed_maintenance_start(guest, &last.host)?,
+        };
+        if stopped > started + LONGEST_MAINTENANCE || record.pending_stop(self.at).is_some() {
+            return None;
+        }
+
+        let is_hibernated = self.seen.guests.get(&guest).is_some_and(ObservedGuest::is_hibernated);
+        let how = if is_hibernated { StopCause::Hibernated } else { StopCause::ShutDown };
+        Some(Entry::GuestMaintenanceEnded { guest, host: last.host.clone(), how })
+    }
+
+    /// When a run for maintenance began that was over before the next observation.
+    fn unnoticed_maintenance_start(&self, guest: Vmid, host: &HostName) -> Option<Timestamp> {
+        self.neighbours_if_due_back(guest)?;
+        let start = self.seen.start_of(guest, self.ledger.guest(guest).last_event_at())?;
+
+        self.is_on_only_for_maintenance(host, start.started).then_some(start.started)
+    }
+
+    /// The guests that ran beside one that `spot` has stopped and will start again.
+    fn neighbours_if_due_back(&self, guest: Vmid) -> Option<&BTreeSet<Vmid>> {
+        let record = self.ledger.guest(guest);
+        let GuestState::Stopped { how, beside } = &record.last.as_ref()?.what else { return None };
+        let is_by_spot =
+            matches!(how, StopCause::ShutDown | StopCause::Hibernated | StopCause::ByPolicy);
+
+        (is_by_spot && !record.is_only_requested()).then_some(beside)
+    }
+
+    /// Whether `host` is on for a backup or upkeep and for nothing else. A backup that has ended
+    /// since the guest was `started` still counts.
+    fn is_on_only_for_maintenance(&self, host: &HostName, started: Timestamp) -> bool {
+        let Some(policy) = self.policy else { return false };
+        let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
+        let (mut desired, ..) = desires(&facts, &BTreeMap::new());
+        let mut reasons = desired.remove(host).unwrap_or_default().reasons;
+        reasons.retain(|reason| reason.source != ReasonSource::Notice);
+
+        if reasons.is_empty() {
+            return self.seen.tasks.iter().any(|task| {
+                task.host == *host
+                    && task.kind == TaskKind::Backup
+                    && (task.started..=task.ended_at.unwrap_or(self.at)).contains(&started)
+            });
+        }
+        reasons.iter().all(|reason| {
+            reason.for_backups()
+                || reason.source == ReasonSource::Upkeep
+                || reason.is_from_maintenance(&self.ledger)
+        })
+    }
+}

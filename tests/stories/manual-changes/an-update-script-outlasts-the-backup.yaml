@@ -1,0 +1,29 @@
+# An update script takes one guest after the other, and spot restarts meanwhile. The backup is over before the second
+# guest. The host sleeps half an hour later, and both return in the morning.
+home: reference
+guests:
+  - { vmid: 201, kind: ct, name: films, host: host2 }
+  - { vmid: 202, kind: ct, name: photos, host: host2 }
+backups: [{ id: nightly, schedule: "02:30", storage: nas, all: 1, lasts: 50m }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests: [{ match: { vmid: [201, 202] }, otherwise: shutdown }]
+  policies:
+    - { name: days, hosts: [host2], run: [{ from: "08:00", to: "22:00" }] }
+    - { name: backups, hosts: [host2], for_backups: { storage: nas, before: 5m } }
+begins: Mon 17:00
+events:
+  - { at: "Tue 03:00", start_guest: 201 }
+  - { at: "Tue 03:05", service_down: 1m }
+  - { at: "Tue 03:30", stop_guest: 201 }
+  - { at: "Tue 03:32", start_guest: 202 }
+  - { at: "Tue 03:40", stop_guest: 202 }
+ends: Tue 09:00
+expect:
+  - { from: "Tue 02:00", until: "Tue 07:00", at_most: { starts: 0, notices: 0 } }
+  - { at: "Tue 04:30", off: [host2] }
+  - { at: "Tue 08:30", running: { 201: host2, 202: host2 } }
