@@ -43,6 +43,7 @@ codes! {
         InventorySeen "inventory_seen"
         LeaseEnded "lease_ended"
         LeaseGranted "lease_granted"
+        MappingShared "mapping_shared"
         OnFor "on_for"
         PowerWasOut "power_was_out"
         PostponementEnded "postponement_ended"
@@ -102,6 +103,7 @@ impl EntryKind {
         HostProcessor,
         HealthSeen,
         HostEquipped,
+        MappingShared,
         HostWanted,
         OnFor,
         WakeCardSeen,

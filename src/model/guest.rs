@@ -351,6 +351,15 @@ impl PassthroughDevice {
     }
 }
 
+/// A VM's use of a PCI resource mapping. At its start, PVE gives it the first free devices.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct MappingUse {
+    /// How many devices the VM takes.
+    pub takes: u32,
+    /// How many the mapping has on each host. Empty if the API token may not see the mapping.
+    pub devices: BTreeMap<HostName, u32>,
+}
+
 /// A guest's hook script on a storage that is not shared. PVE does not start the guest without it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HookScript {
@@ -378,8 +387,10 @@ pub struct GuestFacts {
     /// Passed-through host devices.
     pub devices: Vec<PassthroughDevice>,
     /// The PCI devices that only one running guest can have: addresses, with their function or as a
-    /// whole, and names of mappings.
+    /// whole.
     pub cards: BTreeSet<String>,
+    /// The PCI resource mappings from which it takes devices, by name.
+    pub mappings: BTreeMap<String, MappingUse>,
     /// Every storage that holds a disk, an inserted image, an unused volume or the hook script of
     /// it, or a folder that it mounts.
     pub storages: BTreeSet<String>,
@@ -441,6 +452,11 @@ pub struct GuestFacts {
 }
 
 impl GuestFacts {
+    /// Whether it takes a PCI device for itself, by its address or from a mapping.
+    pub fn has_cards(&self) -> bool {
+        !self.cards.is_empty() || !self.mappings.is_empty()
+    }
+
     /// Whether both need the same PCI device, so that PVE starts only one of them.
     pub fn shares_card(&self, other: &GuestFacts) -> bool {
         let is_part_of = |card: &str, whole: &str| {

@@ -43,8 +43,8 @@ pub use backup::{BackupJob, BackupRun, BackupSelection, BackupStage};
 pub use door::{Door, DoorTarget};
 pub use equipment::{Equipment, ObservedEquipment, USUAL_ARCHITECTURE};
 pub use guest::{
-    GuestFacts, GuestKind, HookScript, Interruption, LiveGuest, LocalVolume, ObservedGuest,
-    PassthroughDevice, RunState, Traffic, Vmid, VolumeKind,
+    GuestFacts, GuestKind, HookScript, Interruption, LiveGuest, LocalVolume, MappingUse,
+    ObservedGuest, PassthroughDevice, RunState, Traffic, Vmid, VolumeKind,
 };
 pub use guests::Guests;
 pub use hook::{HookPoint, HookRun};

@@ -55,7 +55,8 @@ use crate::ledger::{Entry, Ledger, known_tasks};
 use crate::reasons::desired::{AnnouncedEnd, end_now};
 use crate::reasons::facts::Facts;
 use crate::reasons::{
-    activity, booking, cheapest, idle, in_use, knock, requests, sending, signal, upkeep,
+    activity, booking, cheapest, idle, in_use, knock, pci_mappings, requests, sending, signal,
+    upkeep,
 };
 
 /// A drained host that has not begun to stop after this time has ignored its power-off request.
@@ -109,6 +110,7 @@ pub fn changes(
         booking::begun(facts),
         with_trusted_clock(cheapest::chosen),
         knock::learned(facts),
+        pci_mappings::learned(facts),
         idle,
         proofs::settings_changed(facts),
         proofs::cards_changed(facts),

@@ -31,6 +31,7 @@ pub mod order;
 pub mod originals;
 pub mod outage;
 pub mod pause;
+pub mod pci_mappings;
 pub mod pve_settings;
 mod reason;
 pub mod requests;

@@ -355,6 +355,14 @@ impl Client {
         }
     }
 
+    /// PVE lists only the mappings on which the token has `Mapping.Audit`, without an error.
+    pub async fn pci_mappings(
+        &self,
+        to: &HostName,
+    ) -> Result<BTreeMap<String, Vec<String>>, ReadError> {
+        self.get(to, "/cluster/mapping/pci".into(), &[], READ_LIMIT, wire::pci_mappings).await
+    }
+
     pub async fn running_machine(
         &self,
         to: &HostName,

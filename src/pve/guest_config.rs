@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use spot_model::{
-    GuestFacts, GuestKind, HookScript, HostName, LocalVolume, Mac, PassthroughDevice, VolumeKind,
+    GuestFacts, GuestKind, HookScript, HostName, LocalVolume, Mac, MappingUse, PassthroughDevice,
+    VolumeKind,
 };
 
 use super::wire::{self, Precondition};
@@ -42,6 +43,7 @@ pub fn facts(
         local,
         devices,
         cards: cards(config),
+        mappings: mappings(config),
         snapshots: config.contains_key("parent") || in_snapshot,
         cpu: effective_cpu_type(config).map(str::to_owned),
         allowed: precondition.allowed.map(|nodes| nodes.iter().map(|node| host(node)).collect()),
@@ -163,22 +165,33 @@ pub fn precondition_of(
     found
 }
 
-/// The PCI devices that a VM has for itself, from lines like `hostpci0:
-/// 0000:01:00.0;0000:01:00.1,pcie=1`, `hostpci1: host=01:00` or `hostpci2: mapping=gpu`. A mediated
-/// device (`mdev=`) is left out, because several guests can share it.
+/// The options of the PCI devices that a VM has for itself. A mediated device (`mdev=`) is left
+/// out, because several guests can share it.
+fn pci_options(config: &BTreeMap<String, String>) -> impl Iterator<Item = &str> {
+    config
+        .iter()
+        .filter(|(key, line)| is_numbered(key, "hostpci") && !line.contains("mdev="))
+        .flat_map(|(_, line)| line.split(','))
+}
+
+/// The addresses in lines like `hostpci0: 0000:01:00.0;0000:01:00.1,pcie=1` or `hostpci1:
+/// host=01:00`.
 fn cards(config: &BTreeMap<String, String>) -> BTreeSet<String> {
-    let names_device = |option: &&str| {
-        !option.contains('=') || option.starts_with("host=") || option.starts_with("mapping=")
-    };
-    let mut cards = BTreeSet::new();
-    for (key, line) in config {
-        if !is_numbered(key, "hostpci") || line.contains("mdev=") {
-            continue;
-        }
-        let Some(devices) = line.split(',').find(names_device) else { continue };
-        cards.extend(devices.trim_start_matches("host=").split(';').map(with_pci_domain));
+    pci_options(config)
+        .map(|option| option.trim_start_matches("host="))
+        .filter(|option| !option.contains('='))
+        .flat_map(|addresses| addresses.split(';'))
+        .map(with_pci_domain)
+        .collect()
+}
+
+/// The mappings in lines like `hostpci0: mapping=gpu`. Each line takes one device.
+fn mappings(config: &BTreeMap<String, String>) -> BTreeMap<String, MappingUse> {
+    let mut mappings: BTreeMap<String, MappingUse> = BTreeMap::new();
+    for name in pci_options(config).filter_map(|option| option.strip_prefix("mapping=")) {
+        mappings.entry(name.to_owned()).or_default().takes += 1;
     }
-    cards
+    mappings
 }
 
 /// `01:00.0` is short for `0000:01:00.0`.
@@ -722,6 +735,20 @@ mod tests {
     }
 
     #[test]
+    fn each_line_with_a_mapping_takes_one_of_its_devices() {
+        let lines = config(&[
+            ("hostpci0", "mapping=nic,pcie=1"),
+            ("hostpci1", "pcie=1,mapping=nic"),
+            ("hostpci2", "mapping=gpu,mdev=nvidia-63"),
+            ("usb0", "mapping=stick"),
+        ]);
+
+        let two = MappingUse { takes: 2, ..MappingUse::default() };
+        assert_eq!(mappings(&lines), [("nic".to_owned(), two)].into());
+        assert!(cards(&lines).is_empty());
+    }
+
+    #[test]
     fn one_pci_card_serves_one_running_guest() {
         let with = |line: &str| GuestFacts {
             cards: cards(&config(&[("hostpci0", line)])),
@@ -732,8 +759,6 @@ mod tests {
             ("0000:01:00", "0000:01:00.1", true),
             ("0000:01:10.1", "0000:01:10.2", false),
             ("0000:01:00.0;0000:01:00.1", "01:00.1", true),
-            ("mapping=gpu,pcie=1", "mapping=gpu", true),
-            ("mapping=gpu", "mapping=gpu2", false),
             ("0000:00:02.0,mdev=i915-GVTg_V5_4", "0000:00:02.0,mdev=i915-GVTg_V5_4", false),
         ] {
             assert_eq!(with(line).shares_card(&with(other)), shares, "{line} and {other}");

@@ -9,6 +9,7 @@
 mod cluster;
 mod guest;
 mod host;
+mod mapping;
 mod qemu;
 mod resources;
 mod task;
@@ -34,6 +35,7 @@ pub use host::{
     node_status, node_time, service_runs, storages_missing, takes_connections, volumes,
     wake_address,
 };
+pub use mapping::pci_mappings;
 pub use qemu::{qemu_machines, running_machine};
 pub use resources::{GuestResource, NodeResource, Resources, StorageResource, resources};
 use serde::de::{Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};

@@ -485,6 +485,7 @@ fn route(mut context: RequestContext) -> Answer {
             Ok(cluster::nodes(&context).into())
         }
         ("GET", ["storage"]) => host_services::storages(&context),
+        ("GET", ["cluster", "mapping", "pci"]) => host_services::pci_mappings(&context),
         ("GET", ["pools"]) => host_services::pools(&context),
         ("GET", ["pools", pool]) => host_services::pool(&context, pool),
         ("GET", ["access", "permissions"]) => cluster::permissions(&context),

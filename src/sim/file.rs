@@ -155,6 +155,9 @@ pub struct HostFile {
     /// The hook scripts on its own storages: `local:snippets/up.sh`.
     #[serde(default)]
     pub snippets: BTreeSet<String>,
+    /// How many devices each PCI resource mapping has there.
+    #[serde(default)]
+    pub pci_mappings: BTreeMap<String, u8>,
     /// Its Ceph daemons: `mon`, `mgr`, `mds`, or the number of an OSD.
     #[serde(default)]
     pub ceph: Vec<String>,

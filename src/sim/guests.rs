@@ -16,6 +16,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 
 use super::file::{DiskFile, GuestFile, GuestState, StartupFile};
 use super::habit::Routine;
+use super::pci::StartedWith;
 use super::power::Host;
 use super::qemu::QemuVersion;
 use super::rhythm::Rhythm;
@@ -94,6 +95,7 @@ pub struct Guest {
     pub(crate) pool: Option<String>,
     pub(crate) hostpci: Vec<String>,
     pub(crate) config: BTreeMap<String, String>,
+    pub(crate) started_with: Option<StartedWith>,
     pub(crate) replicated_to: BTreeSet<HostName>,
     pub(crate) starts_on: Option<BTreeSet<HostName>>,
     pub(crate) needs: BTreeSet<Vmid>,
@@ -320,6 +322,7 @@ impl Guest {
             pool: file.pool.clone(),
             hostpci: file.hostpci.clone(),
             config: file.config.clone(),
+            started_with: None,
             replicated_to: file.replicated_to.clone(),
             starts_on: file.starts_on.clone(),
             needs: file.needs.clone(),
@@ -406,7 +409,7 @@ impl World {
 
     /// PVE's refusal to start a guest that needs a PCI device of another one on its host.
     pub(crate) fn device_in_use(&self, vmid: Vmid) -> Option<String> {
-        let guest = self.guests.get(&vmid).filter(|guest| !guest.hostpci.is_empty())?;
+        let guest = self.guests.get(&vmid)?;
         let starting: BTreeSet<Vmid> = self
             .running_tasks(&guest.host)
             .filter(|task| task.action == TaskAction::Start)
@@ -414,9 +417,21 @@ impl World {
             .collect();
         let holds_its_devices =
             |other: &&Guest| other.run != GuestRunState::Stopped || starting.contains(&other.vmid);
-        let others = self.guests.values().filter(|other| other.host == guest.host);
-        others.filter(|other| other.vmid != vmid).filter(holds_its_devices).find_map(|other| {
-            let device = guest.hostpci.iter().find(|device| other.hostpci.contains(device))?;
+        let others: Vec<&Guest> = self
+            .guests
+            .values()
+            .filter(|other| other.host == guest.host && other.vmid != vmid)
+            .filter(holds_its_devices)
+            .collect();
+
+        if self.lacks_mapped_device(guest, &others) {
+            return Some("could not find a free device for 'hostpci0'".to_owned());
+        }
+        others.iter().find_map(|other| {
+            let device = guest
+                .hostpci
+                .iter()
+                .find(|device| other.hostpci.contains(device) && !self.is_mapped(guest, device))?;
             let device = device.split(',').next()?;
             let holder = other.vmid;
             Some(format!("PCI device '{device}' already in use by VMID '{holder}'"))

@@ -28,6 +28,7 @@
 //!     memory_gib: 32
 //!     cores: 8
 //!     bridges: [vmbr0]             # also `architecture: aarch64`, and `snippets` (hook scripts)
+//!     pci_mappings: { igpu: 7 }    # devices for guests with `hostpci: ["mapping=igpu"]`
 //!     boot_seconds: 75             # from power to membership
 //!     api_seconds: 10              # from membership to an API that answers
 //!     shutdown_seconds: 40         # from the request to power off, without guests
@@ -103,6 +104,7 @@ mod members;
 pub mod memory;
 mod needs;
 mod notations;
+mod pci;
 pub mod power;
 pub mod qemu;
 pub mod random_faults;

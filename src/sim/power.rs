@@ -5,7 +5,7 @@
 //! stops some 3 s before the host leaves the cluster, and power goes off well after that. A wake-up
 //! packet starts a host only if it is completely off.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -192,6 +192,7 @@ pub struct Host {
     pub upkeep: Upkeep,
     /// The hook scripts on its own storages.
     pub(crate) snippets: BTreeSet<String>,
+    pub(crate) pci_mappings: BTreeMap<String, u8>,
     /// Its Ceph daemons: `mon`, `mgr`, `mds`, or the number of an OSD.
     pub(crate) ceph: Vec<String>,
     /// The shares of its processors and memory that the host itself uses.
@@ -282,6 +283,7 @@ impl Host {
             qemu: file.qemu,
             upkeep: Upkeep::default(),
             snippets: file.snippets.clone(),
+            pci_mappings: file.pci_mappings.clone(),
             ceph: file.ceph.clone(),
             cpu: 0.0171471172962227,
             memory: 0.0,

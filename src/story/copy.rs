@@ -20,6 +20,7 @@ use spot_model::{
     Question, Tier, USUAL_ARCHITECTURE, Vmid,
 };
 use spot_planner::ledger::Ledger;
+use spot_planner::reasons::pci_mappings::device_count;
 use spot_policy::{Policy, Serves};
 use spot_sim::{LEAST_BOOT_SECONDS, LEAST_SHUTDOWN_SECONDS};
 
@@ -137,6 +138,7 @@ fn host(
         host["processor"] = processor(model, names);
     }
     add_equipment(&mut host, original, name, names);
+    add_pci_mappings(&mut host, original, name, names);
     host
 }
 
@@ -187,6 +189,28 @@ fn add_equipment(
     let architecture = equipment.architecture();
     if architecture != USUAL_ARCHITECTURE && is_technical(architecture) {
         host["architecture"] = architecture.into();
+    }
+}
+
+/// Adds the PCI mappings that the guests of a host use, with enough devices for those that run.
+fn add_pci_mappings(
+    host: &mut Value,
+    original: &Original<'_>,
+    name: &HostName,
+    names: &mut Names<'_>,
+) {
+    let mut in_use: BTreeMap<&String, u32> = BTreeMap::new();
+    for (vmid, guest) in original.seen.guests_on(name) {
+        let Some(facts) = original.seen.guest_facts(*vmid) else { continue };
+        for (id, mapping) in &facts.mappings {
+            let taken = in_use.entry(id).or_default();
+            if guest.status.may_run() {
+                *taken += mapping.takes;
+            }
+
+            let devices = device_count(original.ledger, name, id, mapping).max(*taken);
+            host["pci_mappings"][names(NameKind::Card, id)] = devices.into();
+        }
     }
 }
 

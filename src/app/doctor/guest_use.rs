@@ -27,10 +27,7 @@ pub(super) async fn guest_use(
     for guest in by_load {
         if let Some(finding) = uncounted_traffic(&with_configs, guest) {
             results.add_block(FindingState::Warning, finding);
-        } else if with_configs
-            .guest_facts(guest.vmid)
-            .is_some_and(|config| !config.cards.is_empty())
-        {
+        } else if with_configs.guest_facts(guest.vmid).is_some_and(|config| config.has_cards()) {
             results.unknown(
                 format!(
                     "if the PCI device of guest {} is a network card, PVE does not count its \

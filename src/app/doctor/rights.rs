@@ -226,7 +226,10 @@ fn needed_scope(doctor: &DoctorContext<'_>, kept_on: &[HostName]) -> RightsScope
 
 /// Privileges that `spot` never uses.
 fn unused(permissions: &Permissions) -> BTreeSet<&str> {
-    let used = |privilege: &str| ROLES.iter().any(|role| role.holds(privilege));
+    // `Mapping.Audit` is optional, and shows how many devices a PCI mapping has.
+    let used = |privilege: &str| {
+        privilege == "Mapping.Audit" || ROLES.iter().any(|role| role.holds(privilege))
+    };
     // On a single storage, this privilege lets `spot` see which hosts have a hook script.
     let all = permissions.by_path.iter().flat_map(|(path, privileges)| {
         privileges

@@ -105,6 +105,7 @@ impl Ledger {
             | Entry::HostLeft { host, .. }
             | Entry::HostProcessor { host, .. }
             | Entry::HostEquipped { host, .. }
+            | Entry::MappingShared { host, .. }
             | Entry::HostAnswered { host, .. }
             | Entry::HostReady { host, .. }
             | Entry::StoragesMissing { host, .. }

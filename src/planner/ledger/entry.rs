@@ -443,6 +443,12 @@ pub enum Entry {
         host: HostName,
         equipment: Equipment,
     },
+    /// Running VMs hold more devices of a PCI mapping together than were seen there before.
+    MappingShared {
+        host: HostName,
+        mapping: String,
+        devices: u32,
+    },
     /// The host has answered with quorum a second time, so it may take guests.
     HostReady {
         host: HostName,

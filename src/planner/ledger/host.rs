@@ -186,6 +186,9 @@ pub struct HostRecord {
     pub shutdowns: VecDeque<u64>,
     /// Seconds from ready until PVE had started the "Start at boot" guests, at its last wake.
     pub startup_seconds: u64,
+    /// The most devices of each PCI mapping that its VMs have held together, if more than one.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub mapped_devices: BTreeMap<String, u32>,
     /// When it left after its latest power-offs by `spot`; the newest last.
     #[serde(skip_serializing_if = "VecDeque::is_empty")]
     pub power_offs: VecDeque<Timestamp>,
@@ -426,6 +429,9 @@ impl HostRecord {
             Entry::DrainReleased { only: Some(command), .. } => self.remove_drain(*command),
             Entry::DrainReleased { only: None, .. } => self.end_drain(),
             Entry::Unfrozen { .. } => self.unfreeze(),
+            Entry::MappingShared { mapping, devices, .. } => {
+                self.mapped_devices.insert(mapping.clone(), *devices);
+            }
             Entry::HostEquipped { equipment, .. } => self.equipment = equipment.clone(),
             Entry::HostProcessor { processor, .. } => self.processor = Some(processor.clone()),
             Entry::HostAnswered { uptime_seconds, processor, memory_bytes, .. } => {

@@ -250,6 +250,9 @@ impl fmt::Display for Entry {
                 format!("{host} is standalone and has these guests: {guests}")
             }
             Entry::HostAnswered { host, .. } => format!("{host} answers"),
+            Entry::MappingShared { host, mapping, devices } => {
+                format!("the PCI mapping {mapping} has at least {devices} devices on {host}")
+            }
             Entry::HostEquipped { host, equipment } => match &equipment.version {
                 Some(version) if !equipment.bridges.is_empty() => {
                     let bridges = list(&equipment.bridges);

@@ -55,6 +55,9 @@ impl ApiJob<'_> {
             // tried.
             let _unread = self.add_replications(&mut facts, guest, &host).await;
         }
+        if !facts.mappings.is_empty() {
+            self.count_mapped_devices(&mut facts, &to).await;
+        }
         if let Some(script) = &mut facts.hook_script {
             script.is_on = self.hosts_with_script(script, guest, &host).await;
         }
@@ -64,6 +67,18 @@ impl ApiJob<'_> {
         facts.on = Some(host);
         facts.was_locked = is_locked;
         Ok(Answer::Guest(facts.into()))
+    }
+
+    /// Adds how many devices the PCI mappings of a guest have. If they cannot be read, they stay
+    /// unknown.
+    async fn count_mapped_devices(&mut self, facts: &mut GuestFacts, to: &HostName) {
+        let listed = self.at(to, self.context.client.pci_mappings(to)).await.unwrap_or_default();
+
+        for (name, mapping) in &mut facts.mappings {
+            for node in listed.get(name).into_iter().flatten() {
+                *mapping.devices.entry(self.context.endpoints().host(node)).or_default() += 1;
+            }
+        }
     }
 
     /// Adds what the replication jobs of a guest on `host` say.

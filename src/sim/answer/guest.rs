@@ -160,7 +160,7 @@ impl World {
 pub(super) fn config_keys(guest: &Guest) -> Vec<(String, Value)> {
     let mut keys = hardware_keys(guest);
     let mut add = |key: &str, value: Value| keys.push((key.to_owned(), value));
-    for (key, line) in &guest.config {
+    for (key, line) in guest.current_config() {
         add(key, json!(line));
     }
     if guest.onboot {

@@ -187,3 +187,17 @@ pub(super) fn safety(context: &RequestContext) -> Answer {
     }
     Ok(Value::Object(data).into())
 }
+
+/// PVE leaves out the mappings that the token may not see.
+pub(super) fn pci_mappings(context: &RequestContext) -> Answer {
+    context.check_parameters(&["check-node"], &[])?;
+
+    let visible: Value = context
+        .world
+        .pci_mappings()
+        .into_iter()
+        .filter(|(name, _)| context.has_privilege(&format!("/mapping/pci/{name}"), "Mapping.Audit"))
+        .map(|(name, entries)| json!({ "id": name, "map": entries }))
+        .collect();
+    Ok(visible.into())
+}

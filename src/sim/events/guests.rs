@@ -24,6 +24,7 @@ impl World {
 
     pub(super) fn configure_guest(&mut self, vmid: Vmid, config: &BTreeMap<String, String>) {
         self.manually(vmid, |guest| {
+            guest.keep_pci_devices_until_stop();
             guest.config.extend(config.clone());
             // These keys have fields of their own.
             let name = guest.config.remove("name");

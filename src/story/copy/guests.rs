@@ -124,11 +124,7 @@ fn add_volumes(
 fn add_devices(guest: &mut Value, kind: GuestKind, facts: &GuestFacts, names: &mut Names<'_>) {
     let blocking = || facts.devices.iter().filter(|device| device.prevents_migration);
     let has_card = blocking().any(|device| device.key.starts_with("hostpci"));
-    let cards: Vec<String> = if has_card {
-        facts.cards.iter().map(|card| names(NameKind::Card, card)).collect()
-    } else {
-        Vec::new()
-    };
+    let cards: Vec<String> = if has_card { pci_lines(facts, names) } else { Vec::new() };
     if cards.is_empty() && blocking().next().is_some() {
         match kind {
             GuestKind::Vm => guest["config"]["usb0"] = "host=0:0".into(),
@@ -142,6 +138,16 @@ fn add_devices(guest: &mut Value, kind: GuestKind, facts: &GuestFacts, names: &m
         let is_known = is_technical(cpu) && !cpu.starts_with("custom-");
         guest["config"]["cpu"] = if is_known { cpu.as_str() } else { "host" }.into();
     }
+}
+
+fn pci_lines(facts: &GuestFacts, names: &mut Names<'_>) -> Vec<String> {
+    let mut lines: Vec<String> =
+        facts.cards.iter().map(|card| names(NameKind::Card, card)).collect();
+    for (name, mapping) in &facts.mappings {
+        let name = names(NameKind::Card, name);
+        lines.extend((0..mapping.takes).map(|_| format!("mapping={name}")));
+    }
+    lines
 }
 
 /// The HA manager shows a disabled guest as stopped.

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use spot_model::{HostName, Question, Vmid};
+use spot_model::{GuestKind, HostName, Question, Vmid};
 
 use crate::plan::context::PlanContext;
 
@@ -17,12 +17,23 @@ const NAMES_CHECKED_EVERY: Duration = Duration::from_secs(2);
 pub fn is_configuration_read(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> bool {
     let ready = ctx.ledger.host(host).ready;
     let last_read = ctx.seen.answers.get(&Question::Guest(vmid));
-    let is_read =
-        last_read.is_some_and(|read| read.answer.is_ok() || Some(read.asked.civil) >= ready);
+    let is_read = last_read
+        .is_some_and(|read| read.answer.is_ok() || Some(read.asked.civil) >= ready)
+        && !may_have_changed_at_stop(ctx, vmid);
     if !is_read {
         ctx.ask_for_configuration(vmid);
     }
     is_read
+}
+
+/// Whether a VM has stopped since its configuration was read. Changes that were pending, such as a
+/// new PCI device, are in effect then.
+pub fn may_have_changed_at_stop(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
+    ctx.guest(vmid)
+        .filter(|guest| guest.kind == GuestKind::Vm && guest.is_plainly_stopped())
+        .filter(|guest| guest.record.runs().is_none())
+        .and_then(|guest| guest.record.last_event_at())
+        .is_some_and(|stopped| !ctx.seen.was_asked_since(&Question::Guest(vmid), stopped))
 }
 
 /// Whether the guests on `host` have their names, and so the rules that say what each one needs

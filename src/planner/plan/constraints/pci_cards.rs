@@ -1,4 +1,4 @@
-//! PCI cards, which only one running guest can have.
+//! PCI cards, which only one running guest can have. A resource mapping may hold several.
 
 use std::collections::BTreeSet;
 
@@ -7,12 +7,14 @@ use spot_model::{GuestFacts, HostName, ObservedTask, REPORTED_WITHIN, TaskKind, 
 use super::inhibit::{DrainPhase, inhibitors};
 use super::known::is_configuration_read;
 use super::shutdown::{is_stoppable_batch_work, may_shut_down};
+use crate::ledger::{AttemptKind, GuestState, StopCause};
 use crate::plan::context::PlanContext;
 use crate::reasons::in_use::may_be_waited_for;
-use crate::reasons::{Guest, GuestScope, Reason};
+use crate::reasons::{Guest, GuestScope, Reason, pci_mappings};
 
 /// The guests on `host`, running or among those `coming`, that have a card which `vmid` needs.
-/// Where a configuration is unknown, PVE decides.
+/// Of the users of a mapping, only as many are returned as would have to stop. Where a
+/// configuration is unknown, PVE decides.
 pub fn holders<'a>(
     ctx: &PlanContext<'a>,
     vmid: Vmid,
@@ -20,12 +22,48 @@ pub fn holders<'a>(
     coming: impl Iterator<Item = Vmid>,
 ) -> Vec<Guest<'a>> {
     let Some(wanting) = facts_if_it_has_cards(ctx, vmid) else { return Vec::new() };
-    let shares_card = |other: &Vmid| {
-        *other != vmid
-            && ctx.seen.guest_facts(*other).is_some_and(|facts| facts.shares_card(wanting))
+    let Some(guest) = ctx.guest(vmid) else { return Vec::new() };
+
+    let others: BTreeSet<Vmid> = occupants(ctx, host).chain(coming).collect();
+    let (mut holders, mut rest): (Vec<_>, Vec<_>) = others
+        .into_iter()
+        .filter(|other| *other != vmid)
+        .filter_map(|other| ctx.guest(other).zip(facts_if_it_has_cards(ctx, other)))
+        .partition(|(_, facts)| facts.shares_card(wanting));
+
+    for (name, mapping) in &wanting.mappings {
+        let devices = pci_mappings::device_count(ctx.ledger, host, name, mapping);
+        let taken_by = |facts: &GuestFacts| facts.mappings.get(name).map_or(0, |used| used.takes);
+
+        let users = rest.iter().filter(|(_, facts)| taken_by(facts) > 0).map(|(user, _)| user.vmid);
+        if mapping.devices.is_empty() && went_down_beside(guest, users) {
+            continue;
+        }
+
+        while mapping.takes + rest.iter().map(|(_, facts)| taken_by(facts)).sum::<u32>() > devices {
+            let first_to_stop = rest
+                .iter()
+                .enumerate()
+                .filter(|(_, (_, facts))| taken_by(facts) > 0)
+                .min_by_key(|(_, (user, _))| !gives_way(ctx, *user, guest));
+            let Some((index, _)) = first_to_stop else { break };
+            holders.push(rest.remove(index));
+        }
+    }
+
+    holders.into_iter().map(|(holder, _)| holder).collect()
+}
+
+/// Whether `guest` ran beside all these `users` until its host went down, and no start has failed
+/// since. Without a drain their devices may never have been counted, so PVE decides.
+fn went_down_beside(guest: Guest<'_>, mut users: impl Iterator<Item = Vmid>) -> bool {
+    let state = guest.record.last.as_ref().map(|last| &last.what);
+    let Some(GuestState::Stopped { how: StopCause::WithHost, beside }) = state else {
+        return false;
     };
-    let others = occupants(ctx, host).chain(coming).filter(shares_card);
-    others.filter_map(|other| ctx.guest(other)).collect()
+
+    !guest.record.failures.contains_key(&AttemptKind::Guest)
+        && users.all(|user| beside.contains(&user))
 }
 
 /// Whether `holder` stops so that `guest` gets its card: it is batch work, or it would be shut down
@@ -73,7 +111,7 @@ pub fn are_holders_known(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> 
 }
 
 fn facts_if_it_has_cards<'a>(ctx: &PlanContext<'a>, vmid: Vmid) -> Option<&'a GuestFacts> {
-    ctx.seen.guest_facts(vmid).filter(|facts| !facts.cards.is_empty())
+    ctx.seen.guest_facts(vmid).filter(|facts| facts.has_cards())
 }
 
 /// The guests that run on `host`, or that anybody is starting or stopping there. A guest has its

@@ -98,12 +98,12 @@ pub fn make_room(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) {
         return;
     }
     let reservations = Reservations::in_flight(ctx);
-    let mut arriving_bytes: BTreeMap<HostName, u64> = BTreeMap::new();
+    let mut arrivals: BTreeMap<HostName, Arrivals> = BTreeMap::new();
     let mut stopping = ctx.in_flight_guests();
     for planned in moves {
         let mut shutdowns = Vec::new();
         planned.requests.retain(|request| {
-            match room_for(ctx, &reservations, &mut arriving_bytes, request) {
+            match room_for(ctx, &reservations, &mut arrivals, request) {
                 Room::Free => true,
                 Room::Unknown => false,
                 Room::TakenBy(guests) => {
@@ -129,18 +129,26 @@ enum Room<'a> {
     TakenBy(Vec<Guest<'a>>),
 }
 
-/// `arriving_bytes` sums up the memory of the guests that this turn brings to each host.
+/// The guests that this turn brings to one host.
+#[derive(Default)]
+struct Arrivals {
+    guests: Vec<Vmid>,
+    memory_bytes: u64,
+}
+
 fn room_for<'a>(
     ctx: &PlanContext<'a>,
     reservations: &Reservations,
-    arriving_bytes: &mut BTreeMap<HostName, u64>,
+    arrivals: &mut BTreeMap<HostName, Arrivals>,
     request: &Request,
 ) -> Room<'a> {
     let Some((vmid, host)) = request.guest_and_destination() else { return Room::Free };
     let Some(arriving) = ctx.guest(vmid).filter(|guest| !guest.preemptible()) else {
         return Room::Free;
     };
-    let mut card_holders = pci_cards::holders(ctx, vmid, host, std::iter::empty());
+    let arrivals = arrivals.entry(host.clone()).or_default();
+    arrivals.guests.push(vmid);
+    let mut card_holders = pci_cards::holders(ctx, vmid, host, arrivals.guests.iter().copied());
     card_holders.retain(|holder| pci_cards::gives_way(ctx, *holder, arriving));
     let batch = other_batch_work(ctx, host, &card_holders);
     if batch.is_empty() && card_holders.is_empty() {
@@ -149,7 +157,7 @@ fn room_for<'a>(
     if !pci_cards::are_holders_known(ctx, vmid, host) {
         return Room::Unknown;
     }
-    let needed_bytes = arriving_bytes.entry(host.clone()).or_default();
+    let needed_bytes = &mut arrivals.memory_bytes;
     *needed_bytes += ctx.memory(arriving).unwrap_or(0);
     let missing_bytes =
         needed_bytes.saturating_sub(free_bytes(ctx, reservations, host).unwrap_or(0));

@@ -10,13 +10,13 @@ use spot_policy::{EvidencePolicy, Host};
 use super::ways;
 use crate::detect::{READY_TWICE_APART, qdevice_witness};
 use crate::ledger::{CountQDevice, Presence, QDevice};
-use crate::plan::constraints::{machines, rights};
+use crate::plan::constraints::{known, machines, rights};
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::plan::placement::pool::VoteOutlook;
 use crate::plan::placement::staying::{possible_disk_users, stuck_guest};
 use crate::plan::reports::missed_backups::missed;
 use crate::plan::state::is_outside;
-use crate::reasons::{Blocked, GuestScope, blocked, cheapest, knock, wake_card};
+use crate::reasons::{Blocked, GuestScope, blocked, cheapest, knock, pci_mappings, wake_card};
 
 /// How often a quorum report is read again if it shows no active QDevice, or nothing: each runs
 /// dozens of commands on the host that writes it.
@@ -59,6 +59,9 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     read_reports_before_drains(ctx);
     read_unreliable_cards(ctx);
     machines::ask(ctx);
+    for guest in pci_mappings::unread(ctx) {
+        ctx.ask_for_configuration(guest);
+    }
     for guest in knock::unread(ctx) {
         ctx.ask_for_configuration(guest);
     }
@@ -206,7 +209,8 @@ fn ask_about_readiness(ctx: &PlanContext<'_>) {
         // is read beforehand.
         for reason in ctx.reasons(host) {
             if let GuestScope::Only(guest) = reason.guests
-                && ctx.seen.last_answer(&Question::Guest(guest)).is_none()
+                && (ctx.seen.last_answer(&Question::Guest(guest)).is_none()
+                    || known::may_have_changed_at_stop(ctx, guest))
             {
                 ctx.ask_for_configuration(guest);
             }

@@ -223,6 +223,6 @@ pub fn uncounted_traffic(seen: &Observation, guest: Guest<'_>) -> Option<Blocked
         return None;
     }
     let config = seen.guest_facts(guest.vmid)?;
-    let is_uncounted = config.macs.is_empty() && !config.cards.is_empty();
+    let is_uncounted = config.macs.is_empty() && config.has_cards();
     is_uncounted.then(|| blocked!("traffic_uncounted", guest = guest.vmid))
 }
