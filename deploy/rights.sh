@@ -6,7 +6,7 @@
 #
 # NODE is each host that spot may put to sleep, by PVE's own name. Leave out the hosts that are always
 # on (tier low): without Sys.PowerMgmt there, PVE itself refuses to power them off. --hibernate adds
-# the rights for hibernation, with STORAGE for the guests' memory. --print only shows the commands.
+# the permissions to hibernate VMs that PVE saves to STORAGE. --print only shows the commands.
 # --read-only grants only the rights to look, for a dry run; a later run with NODE... adds the others.
 #
 # Run it as root on any host of the cluster. It may be run again: roles and grants are set again, and an

@@ -12,6 +12,7 @@ mod door_addresses;
 mod firewall;
 mod guest_use;
 mod here;
+mod hibernation;
 mod hooks;
 mod http_doors;
 mod installation;
@@ -36,6 +37,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
+pub use hibernation::missing_hibernation_permissions;
 use problems::ProblemPattern;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -44,7 +46,7 @@ pub use sleepers::hosts_kept_on;
 use spot_backend::RealClock;
 use spot_messages::phrase;
 use spot_model::{Answer, HostName, Observation, Question, Tier};
-use spot_planner::reasons::Blocked;
+use spot_planner::reasons::{Blocked, state_storage};
 use spot_policy::Policy;
 use spot_pve::{ReportFacts, Survey, TlsTransport};
 use spot_remote::control::{Admin, ControlClient, ControlError};
@@ -307,6 +309,7 @@ async fn examine(config: &Config) -> anyhow::Result<Examination> {
     policy_zone::policy_zone(&doctor, &mut findings).await;
     here::here(&doctor, &mut findings);
     rights::rights(&doctor, &mut findings).await;
+    hibernation::unchecked_vms(&doctor, &mut findings);
     quorum::quorum(&doctor, &mut findings);
     let unreachable = sender::sender(&doctor, &mut findings).await?;
     waking::waking(&doctor, &mut findings).await;
@@ -456,11 +459,16 @@ async fn observe_cluster(config: &Config, policy: Option<&Policy>) -> anyhow::Re
         questions.extend([Question::BackupJobs, Question::Storages]);
     }
     let seen = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
-    let guest_questions = policy.map(|policy| needs::questions(policy, &seen)).unwrap_or_default();
-    if guest_questions.is_empty() {
+    let Some(policy) = policy else { return Ok(seen) };
+
+    let mut further = needs::questions(policy, &seen);
+    further.extend(state_storage::questions(policy, &seen));
+    further.sort();
+    further.dedup();
+    if further.is_empty() {
         return Ok(seen);
     }
-    Ok(backend.observe_once(&guest_questions, ANSWER_TIMEOUT).await)
+    Ok(backend.observe_once(&further, ANSWER_TIMEOUT).await)
 }
 
 /// The answer to `question`, if there is one.

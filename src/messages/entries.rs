@@ -26,6 +26,7 @@ codes! {
         GuestMovedAway "guest_moved_away"
         GuestNotMoved "guest_not_moved"
         GuestParked "guest_parked"
+        GuestStateStorage "guest_state_storage"
         GuestStopRequested "guest_stop_requested"
         HealthSeen "health_seen"
         Held "held"
@@ -112,6 +113,7 @@ impl EntryKind {
         StartupMeasured,
         GuestKnown,
         GuestCards,
+        GuestStateStorage,
         GuestNotMoved,
         InventorySeen,
         StoragesMissing,

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{CowArc, Cpu, HostName, Mac};
+use super::{CowArc, Cpu, HostName, Mac, ObservedStorage};
 
 /// A guest's number, unique in the cluster across VMs and containers.
 #[derive(
@@ -398,6 +398,10 @@ pub struct GuestFacts {
     pub needed: BTreeSet<String>,
     /// The storages without which its backup fails.
     pub needed_for_backup: BTreeSet<String>,
+    /// The storages of its attached disks, without those of CD-ROM drives.
+    pub disk_storages: BTreeSet<String>,
+    /// Its option `vmstatestorage`.
+    pub configured_state_storage: Option<String>,
     /// Whether it has snapshots.
     pub snapshots: bool,
     /// The active CPU type, by PVE's name: `host`, `x86-64-v2-AES`, `custom-lab`; `None` is PVE's
@@ -477,6 +481,31 @@ impl GuestFacts {
         self.devices.iter().find(|device| !is_reattached(device))
     }
 
+    /// The storage to which PVE saves the memory of this VM when it is hibernated (`qemu-server`,
+    /// `QemuConfig.pm#find_vmstate_storage`). `None` if a storage of its disks is not among `known`.
+    pub fn state_storage<'a>(&'a self, known: &'a [ObservedStorage]) -> Option<&'a str> {
+        const FILE_BASED: [&str; 6] = ["dir", "nfs", "cifs", "cephfs", "glusterfs", "btrfs"];
+
+        if let Some(configured) = &self.configured_state_storage {
+            return Some(configured);
+        }
+
+        let mut candidates: Vec<&ObservedStorage> = self
+            .disk_storages
+            .iter()
+            .map(|name| known.iter().find(|storage| storage.name == *name))
+            .collect::<Option<_>>()?;
+        if candidates.iter().any(|storage| storage.shared) {
+            candidates.retain(|storage| storage.shared);
+        }
+
+        let chosen = candidates
+            .iter()
+            .rfind(|storage| storage.kind.as_deref().is_some_and(|kind| FILE_BASED.contains(&kind)))
+            .or(candidates.first());
+        Some(chosen.map_or("local", |storage| &storage.name))
+    }
+
     /// The size of its local volumes by storage, as far as it is known, that a migration to any of
     /// `hosts` would copy. Volumes already replicated to all of these hosts are left out.
     pub fn copied_volumes<'a>(
@@ -497,6 +526,40 @@ impl GuestFacts {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn memory_is_saved_to_a_shared_storage_first_and_then_to_one_with_files() {
+        let known = [
+            ("ceph", "rbd", true),
+            ("hdd", "dir", false),
+            ("lvm", "lvmthin", false),
+            ("nas", "nfs", true),
+            ("ssd", "dir", false),
+            ("zfs", "zfspool", false),
+        ]
+        .map(|(name, kind, shared)| ObservedStorage {
+            host: "host2".into(),
+            name: name.into(),
+            kind: Some(kind.into()),
+            shared,
+            holds_disks: true,
+            available: true,
+            free_bytes: None,
+        });
+
+        for (disks, expected) in [
+            ("", Some("local")),
+            ("lvm zfs", Some("lvm")),
+            ("hdd ssd zfs", Some("ssd")),
+            ("ceph ssd", Some("ceph")),
+            ("ceph nas", Some("nas")),
+            ("hidden ssd", None),
+        ] {
+            let disk_storages = disks.split_whitespace().map(str::to_owned).collect();
+            let facts = GuestFacts { disk_storages, ..GuestFacts::default() };
+            assert_eq!(facts.state_storage(&known), expected, "{disks}");
+        }
+    }
 
     #[test]
     fn a_stale_lock_names_the_unlock_command_and_its_host() {

@@ -146,7 +146,7 @@ pub struct RightsScope {
     /// Node names of hosts that may be powered off, and of those that are always on.
     pub sleepers: Vec<String>,
     pub always_on: Vec<String>,
-    /// Storages for the memory of hibernated guests; `None` if no guest is hibernated.
+    /// The storages to which PVE will save hibernated VMs; `None` if no rule hibernates.
     pub states: Option<Vec<String>>,
 }
 
@@ -193,30 +193,17 @@ impl RightsScope {
                         }
                         continue;
                     }
-                    (GrantScope::Sleepers, _) => {
+                    // Write access to a storage includes seeing it.
+                    (GrantScope::States, "Datastore.Audit") => continue,
+                    (GrantScope::Sleepers | GrantScope::States, _) => {
                         need(path.clone(), role, index);
                         continue;
                     }
-                    // One of the storages is enough, and write access includes seeing it.
-                    (GrantScope::States, _) => continue,
                 };
                 need(top.into(), role, index);
                 for deeper in deeper_paths(permissions, top, privilege) {
                     need(deeper, role, index);
                 }
-            }
-        }
-        if let Some(states) = &self.states {
-            // The role is SpotStore, and its second privilege is Datastore.AllocateSpace.
-            let role = &ROLES[4];
-            let allocate_space = 1;
-            let (privilege, _) = role.privileges[allocate_space];
-            let paths: Vec<String> =
-                states.iter().map(|storage| format!("/storage/{storage}")).collect();
-            if let Some(first) = paths.first()
-                && !paths.iter().any(|path| permissions.allow(path, privilege))
-            {
-                need(first.clone(), role, allocate_space);
             }
         }
         missing.into_values().collect()

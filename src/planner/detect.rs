@@ -56,7 +56,7 @@ use crate::reasons::desired::{AnnouncedEnd, end_now};
 use crate::reasons::facts::Facts;
 use crate::reasons::{
     activity, booking, cheapest, idle, in_use, knock, pci_mappings, requests, sending, signal,
-    upkeep,
+    state_storage, upkeep,
 };
 
 /// A drained host that has not begun to stop after this time has ignored its power-off request.
@@ -111,6 +111,7 @@ pub fn changes(
         with_trusted_clock(cheapest::chosen),
         knock::learned(facts),
         pci_mappings::learned(facts),
+        state_storage::learned(facts),
         idle,
         proofs::settings_changed(facts),
         proofs::cards_changed(facts),

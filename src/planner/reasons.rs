@@ -39,6 +39,7 @@ pub mod schedule;
 pub mod sender;
 pub mod sending;
 pub mod signal;
+pub mod state_storage;
 pub mod storage;
 pub mod time_off;
 pub mod timed;

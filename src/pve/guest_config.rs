@@ -55,6 +55,8 @@ pub fn facts(
         storages: unneeded.map(str::to_owned).chain(needed.clone()).collect(),
         needed,
         needed_for_backup,
+        disk_storages: disk_storages(config).map(str::to_owned).collect(),
+        configured_state_storage: config.get("vmstatestorage").cloned(),
         onboot: flag("onboot"),
         startup_order: startup_number("order"),
         startup_seconds: startup_number("up"),
@@ -375,6 +377,14 @@ fn storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = (&str, &s
         let (storage, _) = volume.split_once(':').filter(|(name, _)| !name.contains('/'))?;
         Some((key.as_str(), storage))
     })
+}
+
+/// The storages of attached disks. PVE counts a cloud-init drive as a CD-ROM.
+fn disk_storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = &str> {
+    storages(config)
+        .filter(|(key, _)| !key.starts_with("unused") && *key != "vmstate")
+        .filter(|(key, _)| !config[*key].contains("media=cdrom"))
+        .map(|(_, storage)| storage)
 }
 
 /// The storages without which a guest does not start, or starts without its data: those of its

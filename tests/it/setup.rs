@@ -1,6 +1,7 @@
 //! `spot setup`: as a person at a terminal in the demo, and as a script on a PVE host whose
 //! `pveum`, `systemctl` and `/etc/pve` are stand-ins in a temporary folder.
 
+mod hibernation;
 mod three_tiers;
 mod token;
 

@@ -13,7 +13,7 @@ use spot_model::rights::{ROLES, RightsScope};
 use spot_model::{Answer, CpuModel, HostName, Mac, Observation, Question, StampedAnswer, Tier};
 use spot_planner::plan::reports::checks::policies_without_job;
 use spot_planner::plan::{missed, plan_without_journal, unknown_ways, voters_without_journal};
-use spot_planner::reasons::Blocked;
+use spot_planner::reasons::{Blocked, state_storage};
 use spot_policy::Policy;
 
 /// The part of a policy that a warning concerns.
@@ -225,13 +225,11 @@ pub fn false_broadcasts(policy: &Policy, seen: &Observation) -> Vec<PolicyWarnin
 }
 
 /// Rights that only hibernation needs and the API token lacks.
-fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
+pub fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let Some(rule_index) = first_hibernating_rule(policy) else { return Vec::new() };
     let Some(permissions) = seen.permissions() else { return Vec::new() };
-    let storages: BTreeSet<String> =
-        seen.storages.iter().map(|storage| storage.name.clone()).collect();
-    let with_hibernation =
-        RightsScope { states: Some(storages.into_iter().collect()), ..RightsScope::default() };
+    let states = plan_without_journal(policy, seen, |ctx| state_storage::needed(ctx));
+    let with_hibernation = RightsScope { states, ..RightsScope::default() };
     let for_hibernation =
         ROLES.iter().filter(|role| role.hibernation).flat_map(|role| role.privileges);
     let for_hibernation: BTreeSet<&str> =
@@ -246,7 +244,7 @@ fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<Policy
         .map(|right| PolicyWarning {
             about: WarningSubject::Guests(rule_index),
             sentence: format!(
-                "guests are hibernated by this rule, and the API token lacks {} on {} ({})",
+                "the policy hibernates VMs, and the API token lacks {} on {} ({})",
                 right.privilege, right.path, right.what_for
             ),
             remedy: right.grant(&permissions.token),

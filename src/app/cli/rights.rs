@@ -25,7 +25,7 @@ pub struct RightsArgs {
     /// Only read permissions, for a dry run: PVE itself refuses everything else
     #[arg(long, conflicts_with_all = ["hosts", "hibernate"])]
     read_only: bool,
-    /// A storage for the memory of hibernated guests; needed only if a rule says `hibernate`
+    /// Allow hibernation to this storage; PVE chooses one for each VM, and `spot doctor` names it
     #[arg(long, value_name = "STORAGE")]
     hibernate: Vec<String>,
     /// The user to create; one that exists keeps its other permissions

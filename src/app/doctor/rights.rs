@@ -10,7 +10,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use spot_messages::{BlockCode, list, row};
 use spot_model::rights::{MissingPrivilege, ROLES, RightsScope, Role, is_read_only};
 use spot_model::{Answer, HostName, Mode, Permissions, Question, Tier};
+use spot_planner::plan::plan_without_journal;
 use spot_planner::plan::reports::token::expiry_warning;
+use spot_planner::reasons::state_storage;
 
 use super::{
     DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState, answer_to, hosts_kept_on,
@@ -213,14 +215,9 @@ fn needed_scope(doctor: &DoctorContext<'_>, kept_on: &[HostName]) -> RightsScope
             scope.always_on.push(observed.node.clone());
         }
     }
-    let hibernates = doctor
-        .policy
-        .into_iter()
-        .flat_map(|policy| policy.guest_rules())
-        .any(|rule| rule.otherwise.hibernates());
-    // Any visible storage may be the one for the memory of hibernated guests.
-    let stores: BTreeSet<&String> = doctor.seen.storages.iter().map(|store| &store.name).collect();
-    scope.states = hibernates.then(|| stores.into_iter().cloned().collect());
+    scope.states = doctor.policy.and_then(|policy| {
+        plan_without_journal(policy, &doctor.seen, |ctx| state_storage::needed(ctx))
+    });
     scope
 }
 

@@ -29,6 +29,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         output::line(&format!("\n{}", console.style(Style::Bold, &title)))?;
         self.print_page(&config)?;
         output::raw(doctor::missing_firewall_rules(&config).await?.as_bytes())?;
+        output::raw(doctor::missing_hibernation_permissions(&config).await?.as_bytes())?;
         if config.mode == Mode::Act {
             say("What happens next:")?;
             let sleepers = status.hosts.iter().filter(|host| host.may_sleep());

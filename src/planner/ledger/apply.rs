@@ -253,6 +253,9 @@ impl Ledger {
                 record.macs = macs.clone();
                 record.addresses = addresses.clone();
             }
+            Entry::GuestStateStorage { guest, storage } => {
+                self.guest_mut(*guest).state_storage.clone_from(storage);
+            }
             Entry::InventorySeen { inventory, .. } => {
                 self.inventory = Some(inventory.clone());
                 // The host is standalone now. Forget the votes, in case it was a cluster of one

@@ -728,6 +728,11 @@ pub enum Entry {
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         addresses: BTreeMap<Ipv4Addr, Mac>,
     },
+    /// Where PVE saves the memory of a VM when it is hibernated; `None` if a device prevents that.
+    GuestStateStorage {
+        guest: Vmid,
+        storage: Option<String>,
+    },
     /// The guests and storages of a standalone host.
     InventorySeen {
         host: HostName,

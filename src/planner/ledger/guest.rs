@@ -128,6 +128,9 @@ pub struct GuestRecord {
     /// The fixed addresses of those cards in PVE's configuration.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub addresses: BTreeMap<std::net::Ipv4Addr, Mac>,
+    /// Where PVE saves its memory, if its rule hibernates it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub state_storage: Option<String>,
     /// `None`: it was never seen to run.
     pub last: Option<LastGuestEvent>,
     /// `spot` began its last run because a person or a door asked for this very guest.

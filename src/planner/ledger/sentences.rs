@@ -60,6 +60,7 @@ impl Entry {
             | Entry::GuestUnlisted { guest }
             | Entry::GuestKnown { guest, .. }
             | Entry::GuestCards { guest, .. }
+            | Entry::GuestStateStorage { guest, .. }
             | Entry::Blocked { guest: Some(guest), .. }
             | Entry::BlockLifted { guest: Some(guest), .. } => format!("guest {guest}"),
             other => {
@@ -470,6 +471,12 @@ impl fmt::Display for Entry {
                 format!("the guest with ID {guest} is called {name}")
             }
             Entry::GuestKnown { guest, name: None, .. } => format!("guest {guest} has no name"),
+            Entry::GuestStateStorage { guest, storage: Some(storage) } => {
+                format!("PVE uses storage {storage} for the saved memory of guest {guest}")
+            }
+            Entry::GuestStateStorage { guest, storage: None } => {
+                format!("guest {guest} has a device that prevents its hibernation")
+            }
             Entry::GuestCards { guest, macs, .. } => {
                 format!("guest {guest} has the MAC address {}", list(macs))
             }

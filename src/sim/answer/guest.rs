@@ -148,6 +148,18 @@ fn default_mac(Vmid(number): Vmid) -> String {
 }
 
 impl World {
+    /// Where the memory of a VM is saved: shared storages come first, then those with files.
+    fn state_storage<'a>(&self, guest: &'a Guest) -> &'a str {
+        let rank = |name: &&'a String| {
+            let kind = self.storages.get(*name).map(|storage| storage.file.kind.as_str());
+            let has_files = matches!(kind, Some("dir" | "nfs" | "cifs" | "cephfs" | "btrfs"));
+            (self.is_shared(name), has_files.then_some(*name), std::cmp::Reverse(*name))
+        };
+
+        let of_disks = guest.disks.iter().map(|disk| &disk.storage).max_by_key(rank);
+        guest.config.get("vmstatestorage").or(of_disks).map_or("local", String::as_str)
+    }
+
     /// The MAC address of a guest's first network card, as configured.
     pub fn mac_of(&self, guest: Vmid) -> Option<Mac> {
         let keys = config_keys(self.guest(guest)?);
@@ -182,7 +194,8 @@ pub(super) fn config_keys(guest: &Guest) -> Vec<(String, Value)> {
         add("lock", json!(lock));
     }
     if guest.hibernated {
-        let storage = guest.disks.first().map_or("local", |disk| disk.storage.as_str());
+        let first_disk = guest.disks.first().map_or("local", |disk| disk.storage.as_str());
+        let storage = guest.config.get("vmstatestorage").map_or(first_disk, String::as_str);
         let vmid = guest.vmid;
         add("vmstate", json!(format!("{storage}:{vmid}/vm-{vmid}-state-suspend.raw")));
         add("runningmachine", json!("pc-i440fx-9.2+pve1"));
@@ -409,8 +422,7 @@ fn suspend(context: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer 
     let guest = local_guest(context, kind, vmid)?.clone();
     if to_disk {
         context.require_privilege(&format!("/vms/{vmid}"), "VM.Config.Disk")?;
-        let default_storage =
-            guest.disks.first().map_or("local", |disk| disk.storage.as_str()).to_owned();
+        let default_storage = context.world.state_storage(&guest).to_owned();
         let storage = context.params.get("statestorage").cloned().unwrap_or(default_storage);
         context.require_privilege(&format!("/storage/{storage}"), "Datastore.AllocateSpace")?;
     }

@@ -10,7 +10,7 @@ use spot_model::rights::{MissingPrivilege, RightsScope, is_read_only};
 use spot_model::{HostName, Question, Tier};
 
 use crate::plan::context::PlanContext;
-use crate::reasons::{Blocked, blocked};
+use crate::reasons::{Blocked, blocked, state_storage};
 
 /// Rights rarely change, and one request a day costs nothing.
 const READ_EVERY: Duration = Duration::from_secs(24 * 3600);
@@ -102,12 +102,6 @@ fn rights_scope(ctx: &PlanContext<'_>) -> RightsScope {
             Some(Tier::Low) | None => scope.always_on.push(observed.node.clone()),
         }
     }
-    if ctx.policy.guest_rules().iter().any(|rule| rule.otherwise.hibernates()) {
-        let names = ctx.seen.storages.iter().map(|storage| storage.name.clone());
-        let mut names: Vec<String> = names.collect();
-        names.sort();
-        names.dedup();
-        scope.states = Some(names);
-    }
+    scope.states = state_storage::needed(ctx);
     scope
 }

@@ -16,7 +16,9 @@ use crate::plan::placement::pool::VoteOutlook;
 use crate::plan::placement::staying::{possible_disk_users, stuck_guest};
 use crate::plan::reports::missed_backups::missed;
 use crate::plan::state::is_outside;
-use crate::reasons::{Blocked, GuestScope, blocked, cheapest, knock, pci_mappings, wake_card};
+use crate::reasons::{
+    Blocked, GuestScope, blocked, cheapest, knock, pci_mappings, state_storage, wake_card,
+};
 
 /// How often a quorum report is read again if it shows no active QDevice, or nothing: each runs
 /// dozens of commands on the host that writes it.
@@ -66,6 +68,11 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
         ctx.ask_for_configuration(guest);
     }
     ctx.with_freshness(Freshness::Cached, || {
+        for guest in state_storage::hibernating_vms(ctx) {
+            if ctx.open_to_guests(&guest.host) {
+                ctx.ask_for_configuration(guest.vmid);
+            }
+        }
         for guest in possible_disk_users(ctx) {
             ctx.ask_for_configuration(guest);
         }
