@@ -87,7 +87,7 @@ pub async fn read(
     let first = backend.observe_once(&[], MEMBERSHIP_TIMEOUT).await;
     let Some(api_host) = longest_on(&first, policy) else { return Err(Box::new(first)) };
     let questions = required_questions(&first);
-    let all = Vec::from_iter(questions.iter().cloned().chain(upkeep_questions(&first)));
+    let all = Vec::from_iter(questions.iter().cloned().chain(optional_questions(&first)));
     let mut seen = backend.observe_once(&all, ANSWER_TIMEOUT).await;
     if seen.members().is_empty() {
         return Err(Box::new(seen));
@@ -144,10 +144,18 @@ fn required_questions(seen: &Observation) -> Vec<Question> {
     questions
 }
 
-/// The questions that only decide whether `upkeep` is proposed, so a missing answer is no gap.
-fn upkeep_questions(seen: &Observation) -> Vec<Question> {
+/// The questions about upkeep and backup defaults, for which a missing answer is no gap.
+fn optional_questions(seen: &Observation) -> Vec<Question> {
     let members = seen.members().into_iter();
-    members.flat_map(|host| [Question::Pools(host.clone()), Question::Certificates(host)]).collect()
+    members
+        .flat_map(|host| {
+            [
+                Question::BackupDefaults(host.clone()),
+                Question::Pools(host.clone()),
+                Question::Certificates(host),
+            ]
+        })
+        .collect()
 }
 
 /// Adds what the reports show of the equipment of their hosts.

@@ -463,6 +463,7 @@ async fn observe_cluster(config: &Config, policy: Option<&Policy>) -> anyhow::Re
 
     let mut further = needs::questions(policy, &seen);
     further.extend(state_storage::questions(policy, &seen));
+    further.extend(seen.members().into_iter().map(Question::BackupDefaults));
     further.sort();
     further.dedup();
     if further.is_empty() {

@@ -805,6 +805,11 @@ pub const ROWS: &[Row] = &[
         "under Datacenter → Backup, give {stopper} the mode Snapshot; or schedule it for a time when that guest runs",
     ),
     (
+        "backup_stops_guest",
+        "backup job {job} ({time}) will close the open work of hibernated guest {guest}. It has mode stop, and PVE resumes that guest when {host} boots",
+        "under Datacenter → Backup, give {job} the mode Snapshot; or turn off \"Start at boot\" for that guest",
+    ),
+    (
         "backup_hibernated/catch_up",
         "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}. PVE repeats the job right after the next boot, before spot can resume the guest",
         "let a policy with `for_backups` wake {host} for this job",
@@ -842,7 +847,7 @@ pub const ROWS: &[Row] = &[
     (
         "backup_missed/disabled",
         "storage {storage} is disabled, so backup job {job} fails unless a hook script enables it",
-        "with such a script in /etc/vzdump.conf, do nothing; otherwise `pvesm set {storage} --disable 0`, or give {job} another storage",
+        "run `pvesm set {storage} --disable 0`, or give {job} another storage",
     ),
     (
         "backup_missed/hours",

@@ -81,6 +81,7 @@ codes! {
         BackupRunning "backup_running"
         BackupSoon "backup_soon"
         BackupStuck "backup_stuck"
+        BackupStopsGuest "backup_stops_guest"
         BackupWake "backup_wake"
         BackupsUnseen "backups_unseen"
         Busy "busy"

@@ -8,6 +8,7 @@ codes! {
     /// The name of a journal entry.
     EntryKind {
         BackupBegan "backup_began"
+        BackupDefaultsSeen "backup_defaults_seen"
         BackupJobs "backup_jobs"
         BackupJudged "backup_judged"
         BackupOver "backup_over"
@@ -121,6 +122,7 @@ impl EntryKind {
         ConfigVersion,
         VotesSeen,
         DeviceSeen,
+        BackupDefaultsSeen,
         BackupJobs,
         BackupJudged,
         UseChanged,

@@ -102,7 +102,7 @@ impl BlockCode {
             BackupFailed | BackupLost => warning(Service, AT_ONCE),
             BackupHeldOff => warning(Service, TRANSIENT_FAULT_GRACE).with(&[Event, Forecast]),
             // The same VM is hibernated again every night, which must not warn every night.
-            BackupHibernated => {
+            BackupHibernated | BackupStopsGuest => {
                 warning(Service, TRANSIENT_FAULT_GRACE).until(QuietWeek).with(&[FullDelay])
             }
             BackupStuck => warning(Service, AT_ONCE),
@@ -177,7 +177,7 @@ impl BlockCode {
             | DoorNotPermitted | DoorUnusable | DoorUnused | DoorWithoutTarget | FrozenUnknown
             | NeedsMismatch | NoBackupJob | NoUrl | ServesBackups | StorageUndeclared
             | UnknownHost => Subject::AnyName,
-            BackupHibernated => Subject::AnyName,
+            BackupHibernated | BackupStopsGuest => Subject::AnyName,
             BackupWake | NoSender | ZfsSuspended | BackupStuck | StartedInDrain | RebootLoop => {
                 Subject::HostOrGuest
             }

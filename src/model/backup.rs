@@ -32,12 +32,23 @@ pub struct BackupJob {
     /// Whether PVE catches up after boot on runs that were missed while the host was off.
     #[serde(default)]
     pub repeats: bool,
-    /// The job names a hook script. A script in `/etc/vzdump.conf` cannot be seen.
+    /// The job itself names a hook script.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_script: bool,
-    /// The job has mode `stop`, so it shuts running guests down. A default mode in
-    /// `/etc/vzdump.conf` cannot be seen.
+    /// The job itself has mode `stop`, so it shuts running guests down.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub stops_guests: bool,
+    /// The job names no mode, so that of each host's [`BackupDefaults`] applies.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub inherits_mode: bool,
+}
+
+/// What a host's `/etc/vzdump.conf` sets for the jobs that do not set it themselves.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BackupDefaults {
+    pub has_script: bool,
+    /// The mode is `stop`.
     pub stops_guests: bool,
 }
 

@@ -39,7 +39,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 pub use activity::{GuestActivity, LoadRecord, LoadSample, LoadStretch};
-pub use backup::{BackupJob, BackupRun, BackupSelection, BackupStage};
+pub use backup::{BackupDefaults, BackupJob, BackupRun, BackupSelection, BackupStage};
 pub use door::{Door, DoorTarget};
 pub use equipment::{Equipment, ObservedEquipment, USUAL_ARCHITECTURE};
 pub use guest::{
@@ -198,6 +198,8 @@ pub enum Question {
     ConfiguredVotes,
     /// PVE's backup jobs with their next runs (`/cluster/backup`).
     BackupJobs,
+    /// The host's `/etc/vzdump.conf` (`/nodes/{n}/vzdump/defaults`).
+    BackupDefaults(HostName),
     /// The address that PVE itself uses to wake a host (`/nodes/{n}/config`).
     WakeAddress(HostName),
     /// Configuration and migration preconditions of a guest.
@@ -251,6 +253,7 @@ pub enum Answer {
     Permissions(Permissions),
     ConfiguredVotes(ConfiguredVotes),
     BackupJobs(Vec<BackupJob>),
+    BackupDefaults(BackupDefaults),
     /// `None`: PVE has no address for this host.
     WakeAddress(Option<Mac>),
     Guest(CowArc<GuestFacts>),
@@ -559,6 +562,16 @@ impl Observation {
             Ok(Answer::Guest(facts)) => Some(facts),
             Ok(_) | Err(_) => None,
         }
+    }
+
+    /// The last known backup defaults of the hosts, whatever their age.
+    pub fn backup_defaults(&self) -> impl Iterator<Item = (HostName, BackupDefaults)> {
+        self.hosts.keys().filter_map(|host| {
+            match self.last_answer(&Question::BackupDefaults(host.clone()))? {
+                Answer::BackupDefaults(defaults) => Some((host.clone(), *defaults)),
+                _ => None,
+            }
+        })
     }
 
     /// The last known rights of the API token, whatever their age.

@@ -416,6 +416,7 @@ pub fn plan_without_journal<T>(
         record.equipment =
             seen.equipment.get(host).map(|observed| observed.equipment.clone()).unwrap_or_default();
     }
+    ledger.backups.defaults = seen.backup_defaults().collect();
     judge(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
 }
 

@@ -12,7 +12,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_backend::{AnyTransport, Call, Method, Reply, Stopwatch, Transport, TransportError};
 use spot_model::request::RequestResult;
-use spot_model::{DeviceLink, HostName, Mac, rights};
+use spot_model::{BackupDefaults, DeviceLink, HostName, Mac, rights};
 
 use super::wire;
 
@@ -255,6 +255,17 @@ impl Client {
 
     pub async fn backup_jobs(&self, to: &HostName) -> Result<Vec<wire::BackupEntry>, ReadError> {
         self.get(to, "/cluster/backup".into(), &[], READ_LIMIT, wire::backup_jobs).await
+    }
+
+    pub async fn backup_defaults(
+        &self,
+        to: &HostName,
+        node: &str,
+        storage: Option<&str>,
+    ) -> Result<BackupDefaults, ReadError> {
+        let path = format!("/nodes/{node}/vzdump/defaults");
+        let storage = storage.map(|name| ("storage", name));
+        self.get(to, path, storage.as_slice(), READ_LIMIT, wire::backup_defaults).await
     }
 
     pub async fn wake_address(&self, to: &HostName, node: &str) -> Result<Option<Mac>, ReadError> {

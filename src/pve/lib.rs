@@ -233,6 +233,7 @@ impl ResultCache {
                 question,
                 Question::Permissions
                     | Question::BackupJobs
+                    | Question::BackupDefaults(_)
                     | Question::Storages
                     | Question::HaStatus
                     | Question::QemuMachines(_)

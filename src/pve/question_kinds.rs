@@ -27,6 +27,7 @@ pub fn is_quick(question: &Question) -> bool {
         | Question::Permissions
         | Question::ConfiguredVotes
         | Question::BackupJobs
+        | Question::BackupDefaults(_)
         | Question::WakeAddress(_)
         | Question::Pools(_)
         | Question::Certificates(_)
@@ -79,6 +80,7 @@ pub fn is_retried(question: &Question) -> bool {
         | Question::Permissions
         | Question::ConfiguredVotes
         | Question::BackupJobs
+        | Question::BackupDefaults(_)
         | Question::WakeAddress(_)
         | Question::Guest(_)
         | Question::Replications
@@ -111,6 +113,7 @@ pub fn name(question: &Question) -> String {
         Question::Permissions => "permissions".into(),
         Question::ConfiguredVotes => "configured votes".into(),
         Question::BackupJobs => "backup jobs".into(),
+        Question::BackupDefaults(host) => format!("backup defaults of {host}"),
         Question::WakeAddress(host) => format!("wake address of {host}"),
         Question::Guest(guest) => format!("configuration of guest {guest}"),
         Question::Replications => "replication jobs".into(),

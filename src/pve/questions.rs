@@ -8,6 +8,7 @@ mod ceph;
 mod guest;
 mod ha;
 mod upkeep;
+mod vzdump;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
@@ -168,6 +169,7 @@ impl<'a> ApiJob<'a> {
             | Question::BackupJobs
             | Question::HaStatus
             | Question::Storages => self.ask_any_host(question).await,
+            Question::BackupDefaults(host) => self.backup_defaults(host).await,
             Question::WakeAddress(host) => self.wake_address(host).await,
             Question::Guest(guest) => self.guest(*guest).await,
             Question::Replications => self.replications().await,
@@ -440,6 +442,7 @@ impl<'a> ApiJob<'a> {
                 repeats: job.repeats,
                 has_script: job.has_script,
                 stops_guests: job.stops_guests,
+                inherits_mode: job.inherits_mode,
             })
         };
         Ok(Answer::BackupJobs(jobs.into_iter().map(job).collect::<Result<_, ReadError>>()?))

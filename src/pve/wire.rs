@@ -14,6 +14,7 @@ mod qemu;
 mod resources;
 mod task;
 mod users;
+mod vzdump;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -43,6 +44,7 @@ use serde::{Deserialize, de};
 use spot_model::outside_time::LONGEST_UPTIME_SECONDS;
 pub use task::{TaskEntry, TaskLog, task_log, task_status, tasks};
 pub use users::token_expiry;
+pub use vzdump::backup_defaults;
 
 /// Any JSON scalar; nested values are skipped. Text is copied only if `T` owns it.
 #[derive(Clone, Debug, Default, PartialEq)]

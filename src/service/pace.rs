@@ -77,7 +77,10 @@ impl<S: Backend> Service<S> {
                 let runs = seen.guests.get(guest).is_some_and(|guest| guest.status.may_run());
                 runs && self.store.ledger().in_flight().next().is_some()
             }
-            Question::Task(_) | Question::TaskProgress(_) | Question::Power(_) => true,
+            Question::Task(_)
+            | Question::TaskProgress(_)
+            | Question::Power(_)
+            | Question::BackupDefaults(_) => true,
             _ => false,
         }
     }

@@ -14,6 +14,7 @@ use spot_model::{GuestKind, HostName, Mac, Vmid};
 use spot_yaml::reader::complaint;
 
 use super::habit::Habit;
+use super::interruptions::BackupMode;
 use super::qemu::QemuVersion;
 use super::rhythm::Spikes;
 use super::script::Scripted;
@@ -158,6 +159,8 @@ pub struct HostFile {
     /// How many devices each PCI resource mapping has there.
     #[serde(default)]
     pub pci_mappings: BTreeMap<String, u8>,
+    #[serde(default)]
+    pub vzdump: VzdumpFile,
     /// Its Ceph daemons: `mon`, `mgr`, `mds`, or the number of an OSD.
     #[serde(default)]
     pub ceph: Vec<String>,
@@ -170,6 +173,14 @@ pub struct HostFile {
     /// The host is behind a switched plug with a meter, and starts when that is switched on.
     #[serde(default)]
     pub plug: bool,
+}
+
+/// A host's `/etc/vzdump.conf`.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct VzdumpFile {
+    pub mode: BackupMode,
+    pub script: Option<String>,
 }
 
 /// Whether a network card wakes its host, and what `ethtool` shows of that.

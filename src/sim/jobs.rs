@@ -71,11 +71,12 @@ impl Job {
         self.entry.get(key).and_then(Value::as_str)
     }
 
-    fn mode(&self) -> BackupMode {
+    fn mode(&self, default: BackupMode) -> BackupMode {
         match self.text("mode") {
             Some("stop") => BackupMode::Stop,
             Some("suspend") => BackupMode::Suspend,
-            Some(_) | None => BackupMode::Snapshot,
+            Some(_) => BackupMode::Snapshot,
+            None => default,
         }
     }
 
@@ -193,6 +194,7 @@ impl World {
 
     fn run_backup_on(&mut self, job: &Job, host: &HostName) {
         let storage = job.text("storage").and_then(|name| self.storages.get(name)).cloned();
+        let mode = job.mode(self.hosts[host].vzdump.mode);
         let guests = self.selected_guests(job, host);
         let guest_count = u32::try_from(guests.len()).expect("a host has few guests");
         // A job for all guests starts a task even where it has none (`PVE/API2/VZDump.pm`).
@@ -200,14 +202,14 @@ impl World {
             return;
         }
         match storage.as_ref().filter(|storage| !self.storage_active(storage, host)) {
-            None if guest_count == 0 => self.back_up(host, guests, job.mode(), Duration::ZERO),
+            None if guest_count == 0 => self.back_up(host, guests, mode, Duration::ZERO),
             None => {
                 let server = storage.as_ref().and_then(|storage| storage.file.served_by.as_ref());
                 if let Some(server) = server {
                     self.begin_machine_task(server, "backup", job.lasts);
                 }
                 self.tally.backups += 1;
-                self.back_up(host, guests, job.mode(), job.lasts / guest_count);
+                self.back_up(host, guests, mode, job.lasts / guest_count);
             }
             Some(storage) => {
                 let name = storage.file.name.clone();

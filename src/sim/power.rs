@@ -12,7 +12,7 @@ use jiff::Timestamp;
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 
 use super::cached_quorum::CachedQuorum;
-use super::file::{CardSetting, HostFile, ProcessorFile};
+use super::file::{CardSetting, HostFile, ProcessorFile, VzdumpFile};
 use super::guests::{Guest, GuestRunState};
 use super::hardware::QuorumChange;
 use super::qemu::QemuVersion;
@@ -193,6 +193,7 @@ pub struct Host {
     /// The hook scripts on its own storages.
     pub(crate) snippets: BTreeSet<String>,
     pub(crate) pci_mappings: BTreeMap<String, u8>,
+    pub(crate) vzdump: VzdumpFile,
     /// Its Ceph daemons: `mon`, `mgr`, `mds`, or the number of an OSD.
     pub(crate) ceph: Vec<String>,
     /// The shares of its processors and memory that the host itself uses.
@@ -284,6 +285,7 @@ impl Host {
             upkeep: Upkeep::default(),
             snippets: file.snippets.clone(),
             pci_mappings: file.pci_mappings.clone(),
+            vzdump: file.vzdump.clone(),
             ceph: file.ceph.clone(),
             cpu: 0.0171471172962227,
             memory: 0.0,

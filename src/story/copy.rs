@@ -137,6 +137,16 @@ fn host(
     if let Some(model) = reported.or(record.processor.as_ref()) {
         host["processor"] = processor(model, names);
     }
+    let defaults = seen
+        .backup_defaults()
+        .find(|(other, _)| other == name)
+        .map_or_else(|| ledger.backups.defaults_of(name), |(_, defaults)| defaults);
+    if defaults.stops_guests {
+        host["vzdump"]["mode"] = "stop".into();
+    }
+    if defaults.has_script {
+        host["vzdump"]["script"] = "/usr/local/bin/hook".into();
+    }
     add_equipment(&mut host, original, name, names);
     add_pci_mappings(&mut host, original, name, names);
     host
@@ -274,6 +284,8 @@ fn backup(original: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Va
     }
     if job.stops_guests {
         entry["mode"] = "stop".into();
+    } else if !job.inherits_mode {
+        entry["mode"] = "snapshot".into();
     }
     if job.has_script {
         entry["script"] = "/usr/local/bin/hook".into();

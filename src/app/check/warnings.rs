@@ -51,6 +51,7 @@ pub fn questions(policy: &Policy, seen: &Observation) -> Vec<Question> {
     let hosts = policy.hosts().keys().filter(|host| members.contains(*host));
     let mut questions: Vec<Question> = hosts.cloned().map(Question::WakeAddress).collect();
     questions.extend([Question::BackupJobs, Question::Storages]);
+    questions.extend(members.iter().cloned().map(Question::BackupDefaults));
     if first_hibernating_rule(policy).is_some() {
         questions.push(Question::Permissions);
     }

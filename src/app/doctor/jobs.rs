@@ -262,6 +262,7 @@ fn doubts_about_jobs(
 ) -> Vec<(String, String)> {
     let seen = &doctor.seen;
     let mut ledger = Ledger::default();
+    ledger.backups.defaults = doctor.seen.backup_defaults().collect();
     ledger.backups.jobs = jobs.to_vec();
     let mut doubts = Vec::new();
     for job in jobs.iter().filter(|job| job.enabled) {

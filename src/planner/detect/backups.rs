@@ -29,7 +29,16 @@ impl ChangeDetector<'_> {
         }
     }
 
+    fn note_backup_defaults(&mut self) {
+        for (host, defaults) in self.seen.backup_defaults() {
+            if defaults != self.ledger.backups.defaults_of(&host) {
+                self.note(Entry::BackupDefaultsSeen { host, defaults });
+            }
+        }
+    }
+
     pub(super) fn note_backups(&mut self) {
+        self.note_backup_defaults();
         if let Some(Answer::BackupJobs(jobs)) = self.seen.last_answer(&Question::BackupJobs) {
             let known = &self.ledger.backups;
             if known.watched.is_none() || known.jobs != *jobs {
@@ -82,9 +91,12 @@ impl ChangeDetector<'_> {
         }
         let stopped = record.earlier_run?.ended;
         let started = self.seen.guests.get(guest)?.up_since(self.at).unwrap_or(self.at);
-        let has_script = self.ledger.backups.jobs.iter().any(|job| {
-            job.enabled && job.has_script && job.node.as_ref().is_none_or(|node| node == host)
-        });
+        let has_script = self
+            .ledger
+            .backups
+            .jobs
+            .iter()
+            .any(|job| job.enabled && self.ledger.backups.has_script_on(job, host));
         let spans_both = |task: &ObservedTask| {
             // A stop is recorded somewhat later than it happened.
             let ended = task.ended_at.unwrap_or(self.at);

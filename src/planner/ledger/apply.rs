@@ -286,6 +286,9 @@ impl Ledger {
                     self.hosts.get(host).filter(|record| record.member)?.since
                 });
             }
+            Entry::BackupDefaultsSeen { host, defaults } => {
+                self.backups.defaults.insert(host.clone(), *defaults);
+            }
             Entry::BackupJobs { jobs } => self.backups.update_jobs(at, jobs),
             Entry::BackupBegan { host, upid, started, storages } => {
                 let backup = RunningBackup {

@@ -13,7 +13,9 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_model::{BackupJob, BackupRun, BackupStage, CLOCK_SKEW, HostName, ObservedTask};
+use spot_model::{
+    BackupDefaults, BackupJob, BackupRun, BackupStage, CLOCK_SKEW, HostName, ObservedTask,
+};
 
 use super::backup_results::JobResult;
 
@@ -34,6 +36,9 @@ const MAX_SLOTS: usize = 2_000;
 #[serde(default)]
 pub struct Backups {
     pub jobs: Vec<BackupJob>,
+    /// Each host's `/etc/vzdump.conf`, which cannot be read while the host is off.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub defaults: BTreeMap<HostName, BackupDefaults>,
     /// Since when this run of the service has watched the jobs and their tasks.
     pub watched: Option<Timestamp>,
     /// Every announced run, until it is long past.
@@ -80,6 +85,26 @@ impl BackupSlot {
 }
 
 impl Backups {
+    pub fn defaults_of(&self, host: &HostName) -> BackupDefaults {
+        self.defaults.get(host).copied().unwrap_or_default()
+    }
+
+    /// Whether `job` runs in mode `stop` on `host`.
+    pub fn stops_guests(&self, job: &BackupJob, host: &HostName) -> bool {
+        if job.inherits_mode { self.defaults_of(host).stops_guests } else { job.stops_guests }
+    }
+
+    /// Whether `job` runs a hook script on `host`.
+    pub fn has_script_on(&self, job: &BackupJob, host: &HostName) -> bool {
+        job.node.as_ref().is_none_or(|node| node == host)
+            && (job.has_script || self.defaults_of(host).has_script)
+    }
+
+    /// Whether `job` runs a hook script on any host.
+    pub fn has_script(&self, job: &BackupJob) -> bool {
+        job.has_script || self.defaults.keys().any(|host| self.has_script_on(job, host))
+    }
+
     /// The service restarted, so nothing was observed in between.
     pub(super) fn stop_watching(&mut self) {
         self.watched = None;
@@ -234,6 +259,7 @@ mod tests {
             repeats: false,
             has_script: false,
             stops_guests: false,
+            inherits_mode: false,
             id: id.into(),
             storage: Some(storage.into()),
             schedule: String::new(),

@@ -14,7 +14,8 @@ use spot_model::door::Caller;
 use spot_model::operation::{OperationEvent, OperationId};
 use spot_model::request::{Move, Request};
 use spot_model::{
-    BackupJob, CpuModel, Equipment, GuestKind, HookPoint, HostName, Hours, Mac, Vmid,
+    BackupDefaults, BackupJob, CpuModel, Equipment, GuestKind, HookPoint, HostName, Hours, Mac,
+    Vmid,
 };
 
 use super::backup_results::JobResult;
@@ -777,6 +778,11 @@ pub enum Entry {
     StartupMeasured {
         host: HostName,
         seconds: u64,
+    },
+    /// The mode or the script in a host's `/etc/vzdump.conf` has changed.
+    BackupDefaultsSeen {
+        host: HostName,
+        defaults: BackupDefaults,
     },
     /// PVE's backup jobs, with the next run of each.
     BackupJobs {

@@ -305,6 +305,15 @@ impl fmt::Display for Entry {
                      expected)"
                 )
             }
+            Entry::BackupDefaultsSeen { host, defaults } => {
+                let settings = match (defaults.stops_guests, defaults.has_script) {
+                    (true, true) => "mode stop and a hook script",
+                    (true, false) => "mode stop",
+                    (false, true) => "a hook script",
+                    (false, false) => "neither mode stop nor a hook script",
+                };
+                format!("/etc/vzdump.conf of {host} sets {settings}")
+            }
             Entry::StartupMeasured { host, seconds } => {
                 format!("PVE took {seconds} s for the \"Start at boot\" guests of {host}")
             }

@@ -103,7 +103,9 @@ fn resumed_for(
     storage: &str,
     hibernated: impl Fn(Guest<'_>) -> bool,
 ) -> Vec<Vmid> {
-    let resumes = |job: &BackupJob| !job.stops_guests && job.storage.as_deref() == Some(storage);
+    let resumes = |job: &BackupJob| {
+        !facts.ledger.backups.stops_guests(job, host) && job.storage.as_deref() == Some(storage)
+    };
     let guests = facts.guests_on(host).filter(|guest| hibernated(*guest));
     guests.filter(|guest| jobs_of(facts, *guest).any(resumes)).map(|guest| guest.vmid).collect()
 }

@@ -80,7 +80,11 @@ pub fn obstacle<'a>(
 ) -> Option<ResumeObstacle<'a>> {
     let host = &guest.host;
     let record = facts.ledger.host(host);
-    let stop_job = if job.stops_guests { Some(job) } else { stop_job_near(facts, guest, at) };
+    let stop_job = if facts.ledger.backups.stops_guests(job, &guest.host) {
+        Some(job)
+    } else {
+        stop_job_near(facts, guest, at)
+    };
     if let Some(stop_job) = stop_job {
         Some(ResumeObstacle::StopMode(stop_job))
     } else if guest.has_schedule() && guest.own_window_open_at(at).is_none() {
@@ -104,12 +108,16 @@ pub fn obstacle<'a>(
 /// A job in mode `stop` that may reach `guest` while it runs for a backup at this time.
 fn stop_job_near<'a>(facts: &Facts<'a>, guest: Guest<'_>, at: Timestamp) -> Option<&'a BackupJob> {
     let resumed_at = at - RESUMED_AHEAD;
-    jobs_of(facts, guest).filter(|job| job.stops_guests).find(|job| {
-        let is_in_progress = resumed_at <= facts.now
-            && facts.ledger.backups.is_in_progress(job, &guest.host, facts.now);
-        is_in_progress
-            || job.next_run.is_some_and(|next| resumed_at <= next && next < at + STOP_JOB_MARGIN)
-    })
+    jobs_of(facts, guest).filter(|job| facts.ledger.backups.stops_guests(job, &guest.host)).find(
+        |job| {
+            let is_in_progress = resumed_at <= facts.now
+                && facts.ledger.backups.is_in_progress(job, &guest.host, facts.now);
+            is_in_progress
+                || job
+                    .next_run
+                    .is_some_and(|next| resumed_at <= next && next < at + STOP_JOB_MARGIN)
+        },
+    )
 }
 
 /// A guest that `user` needs, that does not run, and that cannot simply be started beside it.

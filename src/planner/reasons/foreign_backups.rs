@@ -38,7 +38,7 @@ impl<'a> ForeignBackups<'a> {
         });
         let mut hosts = BTreeSet::from_iter(others.map(|(host, _)| host.clone()));
         // A hook script may need any host.
-        if hosts.is_empty() || job.has_script {
+        if hosts.is_empty() || self.ledger.backups.has_script(job) {
             return BTreeSet::new();
         }
         let dependencies = Dependencies::of(self.policy, self.seen, self.ledger);

@@ -210,6 +210,7 @@ pub struct BackupEntry {
     pub repeats: bool,
     pub has_script: bool,
     pub stops_guests: bool,
+    pub inherits_mode: bool,
 }
 
 pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
@@ -261,6 +262,7 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
             next_run: entry.next_run,
             repeats: entry.repeats == Some(true),
             has_script: entry.script.is_some_and(|path| !path.is_empty()),
+            inherits_mode: entry.mode.is_none(),
             stops_guests: entry.mode.is_some_and(|mode| mode == "stop"),
         })
     };

@@ -79,6 +79,7 @@ fn title_of(code: &BlockCode) -> Title {
         BackupHeldOff | BackupMissed => Whole("A backup will be missed"),
         BackupHibernated => OfGuest("gets no backup while hibernated"),
         BackupStuck => Whole("A backup seems to hang"),
+        BackupStopsGuest => OfGuest("will be shut down by a backup"),
         BackupWake => OfHost("will be woken for a backup"),
         BackupsUnseen => Whole("spot cannot see the backups"),
         AnotherSpot => Whole("A second spot is running"),

@@ -170,6 +170,9 @@ pub(super) fn route(
         ("GET", ["capabilities", "qemu", "machines"]) => {
             forwarded(context, node, &[], machine_types)
         }
+        ("GET", ["vzdump", "defaults"]) => forwarded(context, node, &["storage"], |context| {
+            host_services::backup_defaults(context)
+        }),
         ("GET", ["replication"]) => forwarded(context, node, &["guest"], replications),
         ("GET", ["ceph", what @ ("mon" | "mgr" | "mds" | "osd" | "cmd-safety")]) => {
             ceph(context, node, what)

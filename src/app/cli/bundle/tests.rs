@@ -153,6 +153,7 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
                 repeats: false,
                 has_script: false,
                 stops_guests: false,
+                inherits_mode: false,
                 id: "backup-hunter2".into(),
                 storage: Some("secret-storage".into()),
                 schedule: "sat 02:30".into(),

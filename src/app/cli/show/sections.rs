@@ -88,11 +88,11 @@ pub fn blocks(console: &Console, all: &[BlockView]) -> String {
 }
 
 pub(super) fn title_of(block: &BlockView) -> &'static str {
-    use BlockCode::{BackupHeldOff, BackupHibernated, BackupMissed};
+    use BlockCode::{BackupHeldOff, BackupHibernated, BackupMissed, BackupStopsGuest};
     match &block.code {
         code if code.is_limit() => LIMITS,
         code if code.is_need() => STILL_NEEDED,
-        BackupHeldOff | BackupHibernated | BackupMissed => BACKUPS_AT_RISK,
+        BackupHeldOff | BackupHibernated | BackupMissed | BackupStopsGuest => BACKUPS_AT_RISK,
         _ => BLOCKED,
     }
 }

@@ -47,6 +47,8 @@ const NO_BACKUPS_READ_EVERY: Duration = Duration::from_secs(6 * 3600);
 const DUE_BACKUPS_READ_EVERY: Duration = Duration::from_secs(60);
 /// How soon the backup jobs are read again after a failure, if a policy waits for backups.
 const BACKUPS_RETRIED_AFTER: Duration = Duration::from_secs(120);
+/// How often `/etc/vzdump.conf` of a host is read while it is on. The file rarely changes.
+const BACKUP_DEFAULTS_READ_EVERY: Duration = Duration::from_hours(1);
 /// While a host that is woken for backups is off, a new job is noticed within this time.
 const NEW_JOB_WITHIN: Duration = Duration::from_secs(120);
 /// The reports that a drain begins with are asked for this long before it: they take up to 11 s.
@@ -86,6 +88,7 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     blocked.extend(knock::unknown(ctx).map(|(guest, host)| blocked!("knock_unread", host, guest)));
     blocked.extend(ctx.policy.hosts().keys().flat_map(|host| cheapest::lost(ctx, host)));
     read_backup_jobs(ctx);
+    read_backup_defaults(ctx);
     StageOutput { blocked, ..StageOutput::default() }.and(report_backups(ctx, voters))
 }
 
@@ -294,6 +297,22 @@ fn read_backup_jobs(ctx: &PlanContext<'_>) {
         |host| ctx.seen.is_absent(host) && ctx.policy.backups(host).next().is_some();
     if ctx.policy.hosts().keys().any(is_off_between_backups) {
         ctx.ask_every(Question::BackupJobs, NEW_JOB_WITHIN);
+    }
+}
+
+/// Nothing waits for these responses, and after a failure the last one still counts.
+fn read_backup_defaults(ctx: &PlanContext<'_>) {
+    let Some(Answer::BackupJobs(jobs)) = ctx.seen.last_answer(&Question::BackupJobs) else {
+        return;
+    };
+    if !jobs.iter().any(|job| job.enabled) {
+        return;
+    }
+
+    for host in ctx.seen.members() {
+        if ctx.ledger.host(&host).answering.is_some() && !ctx.ledger.stopping().contains(&host) {
+            ctx.ask_every(Question::BackupDefaults(host), BACKUP_DEFAULTS_READ_EVERY);
+        }
     }
 }
 

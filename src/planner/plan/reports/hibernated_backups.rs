@@ -1,4 +1,5 @@
 //! Backups that will fail, because a VM is hibernated and `spot` will not resume it for them.
+//! And backups that will shut such a VM down, because PVE resumes it at boot.
 
 use jiff::Timestamp;
 use spot_messages::BlockCode;
@@ -72,13 +73,20 @@ impl Backup<'_> {
     fn failure(self, ctx: &PlanContext<'_>, voters: &VoteOutlook) -> Option<Blocked> {
         let Backup { job, at, guest, .. } = self;
         let host = &guest.host;
-        if self.runs_by_then(ctx) {
+        let is_resumed_at_boot = self.is_resumed_at_boot(ctx);
+        let is_stopped_by_job = ctx.ledger.backups.stops_guests(job, host);
+        if self.runs_by_then(ctx) || (is_resumed_at_boot && !is_stopped_by_job) {
             return None;
         }
         let is_asleep = sleeps_through(ctx, voters, host, job);
         // A job that skips the host altogether is reported as missed.
         if is_asleep && !job.repeats {
             return None;
+        }
+        if is_resumed_at_boot {
+            let time = format!("{at:.0}");
+            let guest = guest.vmid;
+            return Some(blocked!("backup_stops_guest", job = job.id, time, guest, host));
         }
         let found = if self.is_hibernated_by_spot {
             obstacle(ctx, guest, job, at)
@@ -96,17 +104,21 @@ impl Backup<'_> {
         }
     }
 
-    /// Whether the VM is resumed for another reason before the job.
+    /// PVE resumes a VM with "Start at boot" itself, and the host boots before the job unless it
+    /// stays on until then.
+    fn is_resumed_at_boot(self, ctx: &PlanContext<'_>) -> bool {
+        let Backup { at, guest, .. } = self;
+        let stays_on = ctx.is_always_on(&guest.host)
+            || (ctx.ledger.host(&guest.host).member && at <= ctx.now + NEAR_HORIZON);
+
+        !stays_on && ctx.seen.guest_facts(guest.vmid).is_some_and(|config| config.onboot)
+    }
+
+    /// Whether `spot` resumes the VM for another reason before the job.
     fn runs_by_then(self, ctx: &PlanContext<'_>) -> bool {
         let Backup { at, guest, .. } = self;
         let host = &guest.host;
         let record = ctx.ledger.host(host);
-        // PVE resumes a VM with "Start at boot" itself, and the host boots before the job unless it
-        // stays on until then.
-        let stays_on = ctx.is_always_on(host) || (record.member && at <= ctx.now + NEAR_HORIZON);
-        if !stays_on && ctx.seen.guest_facts(guest.vmid).is_some_and(|config| config.onboot) {
-            return true;
-        }
         if record.drained().is_some() || record.is_frozen() {
             return false;
         }

@@ -46,7 +46,9 @@ pub fn missed(
     for job in jobs.iter().filter(|job| job.enabled) {
         let storage = job.storage.as_deref().unwrap_or_default();
         // Owners disable a storage so that its server can sleep, and enable it in the job's hook.
-        if !job.has_script && storages.get(storage).is_some_and(|config| config.disabled) {
+        if !ctx.ledger.backups.has_script(job)
+            && storages.get(storage).is_some_and(|config| config.disabled)
+        {
             missed.push(blocked!("backup_missed/disabled", job = job.id, storage));
             continue;
         }
@@ -292,7 +294,7 @@ fn server_drained(
 /// A job that will fail, because a person has stopped a guest that it needs. Its hook script may
 /// start and stop that guest, so nothing is said of a job that has one.
 fn needed_guest_stopped(ctx: &PlanContext<'_>, job: &BackupJob, at: Timestamp) -> Option<Blocked> {
-    if job.has_script || at + BEGINS_WITHIN <= ctx.now {
+    if ctx.ledger.backups.has_script(job) || at + BEGINS_WITHIN <= ctx.now {
         return None;
     }
     let stopped = servers_for(ctx, job).into_iter().filter(|server| server.record.runs().is_none());
@@ -543,6 +545,7 @@ policies:
             repeats: false,
             has_script: false,
             stops_guests: false,
+            inherits_mode: false,
         };
         let night = at("02:00");
         let only_104 = missed_by(&night, true, "", false);

@@ -84,6 +84,7 @@ fn due(guest: u32, storage: &str) -> Answer {
         repeats: false,
         has_script: false,
         stops_guests: false,
+        inherits_mode: false,
         id: "nightly".into(),
         storage: Some(storage.into()),
         schedule: "20:20".into(),
