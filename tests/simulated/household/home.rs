@@ -11,6 +11,7 @@ use fastrand::Rng;
 use serde_json::{Value, json};
 use spot_model::Vmid;
 
+use crate::hibernation::{self, Desktop};
 use crate::periods::{Period, ZONE, hours, local, minutes, seconds};
 use crate::setup;
 
@@ -109,6 +110,7 @@ pub struct Home {
     pub apps: Vec<App>,
     pub windows: Windows,
     pub backup: Option<Backup>,
+    pub desktop: Option<Desktop>,
     /// Guests that move to host1 before a sleep, and so always run.
     pub movers: Vec<Vmid>,
     pub ha_guest: Option<Vmid>,
@@ -171,6 +173,7 @@ impl Home {
         if chance(random, 30) {
             home.add_ups();
         }
+        hibernation::add_desktop(&mut home, &mut random.fork());
         home
     }
 
@@ -309,6 +312,7 @@ impl Home {
             apps: Vec::new(),
             windows: Windows::new(),
             backup: None,
+            desktop: None,
             movers: Vec::new(),
             ha_guest: None,
             is_from_setup: false,

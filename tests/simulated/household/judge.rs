@@ -10,6 +10,7 @@ use spot_model::Vmid;
 
 use crate::diary::{Cause, Diary, Subject, Trouble, Warning, periods_of};
 use crate::exceptions::Count;
+use crate::hibernation::DESKTOP;
 use crate::home::{Access, BACKUP_SERVER, HOSTS, Home, Host, PHOTOS, Shape};
 use crate::periods::{Period, hours, instant, length, local, minutes, widened, without};
 
@@ -119,12 +120,17 @@ impl Judge<'_> {
     fn missed_hours(&self) -> Vec<Harm> {
         let mut harms = Vec::new();
         let mut expect = |subject, host, hours: Vec<Period>, tolerance| {
+            let server = self.storage_host().filter(|_| subject == Subject::Guest(DESKTOP));
             let hours = hours.into_iter().map(|open| open.start..open.end.min(self.whole.end));
             for gap in without(hours, self.diary.times_up(subject)) {
                 let is_edit = self.diary.windows.iter().any(|(since, _)| *since == gap.start);
                 harms.push(Harm {
-                    depends_on: vec![Subject::Host(host)],
-                    tolerance: if is_edit { self.home.boot[host] } else { tolerance },
+                    depends_on: server.into_iter().chain([host]).map(Subject::Host).collect(),
+                    tolerance: if is_edit && server.is_none() {
+                        self.home.boot[host]
+                    } else {
+                        tolerance
+                    },
                     ..Harm::new(Count::UsesFailed, subject, gap, "was off in its hours")
                 });
             }
@@ -135,7 +141,12 @@ impl Judge<'_> {
         let host = self.home.media_host();
         // Guests are not started for half an hour or less.
         let long = self.windows(host).into_iter().filter(|open| length(open) > minutes(45));
-        expect(Subject::Guest(PHOTOS), host, long.collect(), self.home.boot[host]);
+        expect(Subject::Guest(PHOTOS), host, long.clone().collect(), self.home.boot[host]);
+        if self.home.desktop.is_some() {
+            let boots =
+                self.storage_host().into_iter().chain([host]).map(|host| self.home.boot[host]);
+            expect(Subject::Guest(DESKTOP), host, long.collect(), boots.sum());
+        }
         for guest in &self.home.movers {
             let always = vec![self.whole.clone()];
             expect(Subject::Guest(*guest), self.diary.host_of[guest], always, minutes(10));
@@ -145,6 +156,11 @@ impl Judge<'_> {
 
     fn windows(&self, host: Host) -> Vec<Period> {
         self.diary.open_windows(host, 0..self.days)
+    }
+
+    /// The host that serves the disk of the desktop.
+    fn storage_host(&self) -> Option<Host> {
+        self.home.desktop?.storage_host
     }
 
     fn backup_runs(&self) -> impl Iterator<Item = Period> {
@@ -161,7 +177,8 @@ impl Judge<'_> {
         let lost =
             self.backup_runs().filter(|run| self.diary.backups.range(run.clone()).count() == 0);
         lost.map(|run| {
-            let hosts = self.backup_hosts().iter().map(|host| Subject::Host(host));
+            let hosts =
+                self.backup_hosts().iter().copied().chain(self.storage_host()).map(Subject::Host);
             Harm {
                 depends_on: hosts.chain([Subject::Guest(BACKUP_SERVER)]).collect(),
                 // An excuse for any part of the run covers all of it.
@@ -181,6 +198,11 @@ impl Judge<'_> {
         wanted.extend(periods_of(&self.diary.by_hand, host));
         if self.backup_hosts().contains(&host) {
             wanted.extend(without(self.backup_runs(), periods_of(&self.diary.pauses, host)));
+        }
+        if self.storage_host() == Some(host) {
+            // Whether the media host itself is on for nothing is checked separately.
+            wanted.extend(self.wanted(self.home.media_host()));
+            wanted.extend(self.diary.times_up(Subject::Guest(DESKTOP)));
         }
         if self.home.shape == Shape::Stock && host == "host2" {
             // It is the cheaper voter, and is spared only while host3 is on for a window.

@@ -9,7 +9,7 @@ use fastrand::Rng;
 use crate::home::Pastime::{Film, Game, Music};
 use crate::house::House;
 use crate::periods::{local, seconds};
-use crate::{chores, family, hardware, members};
+use crate::{chores, family, hardware, hibernation, members};
 
 /// An episode under way. It ends with `None` if it does not fit the home or the moment.
 pub type Running<'h> = Pin<Box<dyn Future<Output = Option<()>> + 'h>>;
@@ -74,6 +74,7 @@ const KINDS: &[Kind] = kinds! {
     90, 21..24, chores::early_night;
     8, 9..21, hardware::long_repair;
     12, 0..24, hardware::lose_internet;
+    150, 0..24, hibernation::restart_while_hibernated;
 };
 
 #[derive(Clone)]

@@ -12,6 +12,7 @@ mod exceptions;
 mod family;
 mod forecast;
 mod hardware;
+mod hibernation;
 mod home;
 mod house;
 mod inbox;
