@@ -30,6 +30,7 @@ pub use page::*;
 pub use reading::LONGEST_CURRENCY;
 use reading::{ConfigReader, Secrets};
 use redactor::Redactor;
+use spot_io::address::may_have_login;
 use spot_io::checks::{BusyCheck, CheckMethod};
 use spot_io::hooks::HostHook;
 use spot_io::machines::MachinesConfig;
@@ -296,10 +297,11 @@ fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
     }
 }
 
-/// Removes token secrets from a fault's sentence. A fault quotes the text it found, and people
-/// paste the secret beside the token's name or in place of a file name.
+/// Removes logins and token secrets from a fault's sentence. A fault quotes the text it found, and
+/// people paste the secret beside the token's name or in place of a file name.
 fn redacted(sentence: &str) -> String {
-    let mut rest = sentence;
+    let sentence = without_logins(sentence);
+    let mut rest = sentence.as_str();
     let mut rendered = String::new();
     while let Some(at) = (0..rest.len()).find(|at| begins_with_uuid(&rest.as_bytes()[*at..])) {
         rendered += &rest[..at];
@@ -307,6 +309,19 @@ fn redacted(sentence: &str) -> String {
         rest = &rest[at + UUID_LENGTH..];
     }
     rendered + rest
+}
+
+/// `sentence` with only the server of each address that has a login.
+fn without_logins(sentence: &str) -> String {
+    sentence
+        .split_inclusive([' ', '`'])
+        .map(|word| match word.rsplit_once('@') {
+            Some((_, server)) if may_have_login(word) => format!("…@{server}"),
+            // A long value is quoted only in part, and may have lost its `@`.
+            _ if word.ends_with("…`") && word.contains("://") => "…`".to_owned(),
+            Some(_) | None => word.to_owned(),
+        })
+        .collect()
 }
 
 /// `11111111-2222-3333-4444-555555555555`: every secret that PVE generates is a UUID.

@@ -55,6 +55,18 @@ pub fn host_of(place: &str) -> String {
     address.map(|address| address.host).unwrap_or_default()
 }
 
+/// Whether `text` looks like an address with a login, such as `https://token@host` or
+/// `user:password@host`. A URL parser cannot tell, because people do not encode their passwords.
+pub fn may_have_login(text: &str) -> bool {
+    text.rsplit_once('@').is_some_and(|(login, _)| login.contains(':'))
+}
+
+/// Whether `text` is an address, which may contain a secret, where a path is expected.
+pub fn is_address_not_path(text: &str) -> bool {
+    let begins_with_login = text.split('/').next().is_some_and(|first| first.contains(':'));
+    text.contains("://") || (begins_with_login && may_have_login(text))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -8,6 +8,7 @@
 //! bytes.
 
 mod debug_log;
+mod logins;
 
 use std::fs;
 use std::io::{Read, Write};

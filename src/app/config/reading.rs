@@ -24,6 +24,7 @@ use std::time::Duration;
 
 use hosts::ClusterCa;
 use nix::unistd::{Uid, User};
+use spot_io::address::{is_address_not_path, may_have_login};
 use spot_io::policy_source::PolicyOrigin;
 use spot_model::{Here, HostName, Mode, Vmid};
 use spot_policy::scalars;
@@ -133,13 +134,22 @@ impl<'f> ConfigReader<'f> {
         let text = self.text(at)?;
         let found = read(text);
         if found.is_none() {
-            self.read.refuse(&at.place(), format!("`{text}` is not valid here"), form);
+            let shown = if may_have_login(text) {
+                "an address with a login".to_owned()
+            } else {
+                format!("`{text}`")
+            };
+            self.read.refuse(&at.place(), format!("{shown} is not valid here"), form);
         }
         found
     }
 
     fn path(&mut self, at: &Located<'_>) -> Option<PathBuf> {
         let text = self.text(at)?;
+        // Paths appear in the log and on pages that need no login.
+        if is_address_not_path(text) {
+            return self.fault(at, format!("`{}` must be a path, not an address", at.path));
+        }
         Some(self.resolve_path(text))
     }
 
@@ -289,7 +299,7 @@ impl<'f> ConfigReader<'f> {
         let named = self.text(place)?.to_owned();
         let secret = match *kind {
             _ if self.skips_secrets() => Ok(Secret::new(UNREAD)),
-            "file" => secret_of(&self.resolve_path(&named)),
+            "file" => secret_of(&self.path(place)?),
             "env" => match std::env::var(&named) {
                 Ok(text) if !text.trim().is_empty() => Ok(Secret::new(text.trim())),
                 Ok(_) | Err(_) if ConfigReader::looks_like_variable(&named) => {

@@ -25,6 +25,7 @@ use spot_backend::Stopwatch;
 use spot_policy::text::PolicyFile;
 
 use super::{Commit, PolicyRevision, Reachability, SourceUpdate, evaluate};
+use crate::address::{Address, is_address_not_path};
 
 /// The mirror's name in the state folder.
 const MIRROR: &str = "policies.git";
@@ -136,6 +137,9 @@ impl Branch {
     /// Refuses values that git would misinterpret; the error is a sentence with a remedy.
     pub fn new(url: &str, name: &str, path: &str, every: Duration) -> Result<Branch, String> {
         let transport = checked_transport(url)?;
+        if is_address_not_path(name) || is_address_not_path(path) {
+            return Err("an address belongs under `git`, not under `branch` or `path`".into());
+        }
         if !is_branch_name(name) {
             return Err(format!("`{name}` is not a valid branch name, such as main"));
         }
@@ -211,13 +215,13 @@ pub(super) fn log_request(succeeded: bool, took: &Stopwatch) {
 }
 
 /// The transport of a URL, unless git would misread the URL or it contains a secret.
+/// No error quotes it, because a malformed URL can have a secret anywhere.
 fn checked_transport(url: &str) -> Result<GitTransport, String> {
     let transport = if has_blank_or_control(url) { None } else { GitTransport::of(url) };
     let Some(transport) = transport else {
-        return Err(format!(
-            "`{url}` is not a repository address: use https://…, ssh://…, git@HOST:PATH or \
-             a full path; helpers such as ext:: are refused"
-        ));
+        return Err("`git` is not a repository address: use https://…, ssh://…, git@HOST:PATH or \
+                    a full path; helpers such as ext:: are refused"
+            .into());
     };
     let after_scheme = url.split_once("://").map_or(url, |(_, rest)| rest);
     let user = after_scheme.split('/').next().and_then(|host| host.rsplit_once('@'));
@@ -229,10 +233,36 @@ fn checked_transport(url: &str) -> Result<GitTransport, String> {
             "the address contains a password; remove it and use git's credential helper".into()
         );
     }
+    if has_login_with_slash(url) {
+        return Err("the address seems to contain a password; remove it and use git's credential \
+                    helper, or write an @ in the path of a URL as %40"
+            .into());
+    }
     if url.starts_with('-') || user.map_or(after_scheme, |(_, host)| host).starts_with('-') {
-        return Err(format!("`{url}` looks like an option"));
+        return Err("the address looks like an option".into());
     }
     Ok(transport)
+}
+
+/// Whether an `@` in what git takes for the path may end a login instead. It belongs to the path
+/// only if the URL clearly begins with a server.
+fn has_login_with_slash(url: &str) -> bool {
+    let Some((_, rest)) = url.split_once("://") else {
+        let has_ssh_user = url.split_once(':').is_some_and(|(server, _)| server.contains('@'));
+        return is_address_not_path(url) && !has_ssh_user;
+    };
+    let (authority, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
+    if authority.is_empty() || !path.contains('@') {
+        return false;
+    }
+
+    let server = authority.rsplit('@').next().and_then(Address::parse);
+    let is_clearly_server = server.is_some_and(|Address { host, port }| {
+        // In `ada.lovelace:1815/x@host` the start of the password looks like a port.
+        let has_domain = host.contains(['.', ':']) && (port.is_none() || path.contains("/@"));
+        has_domain || authority.contains('@')
+    });
+    !is_clearly_server
 }
 
 fn is_branch_name(name: &str) -> bool {

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use spot_io::address::is_address_not_path;
 use spot_io::policy_source::{Branch, PolicyOrigin, Signers};
 use spot_pve::Secret;
 
@@ -20,7 +21,7 @@ const SHORTEST_HOOK_SECRET: usize = 16;
 impl ConfigReader<'_> {
     pub(super) fn policies(&mut self, at: &Located<'_>) -> Option<(PolicyOrigin, Option<Secret>)> {
         let Value::Map(_) = &at.node.value else {
-            return Some((PolicyOrigin::Folder(self.path(at)?), None));
+            return Some((PolicyOrigin::Folder(self.policy_directory(at)?), None));
         };
         let entries = self.entries(at, &keys::POLICIES)?;
         match (entries.get("folder"), entries.get("git")) {
@@ -29,7 +30,7 @@ impl ConfigReader<'_> {
                     let why = format!("`policies.{key}` is for a `git` repository, not a `folder`");
                     self.fault::<()>(at, why);
                 }
-                Some((PolicyOrigin::Folder(self.path(folder)?), None))
+                Some((PolicyOrigin::Folder(self.policy_directory(folder)?), None))
             }
             (None, Some(git)) => {
                 let hook = match entries.get("hook") {
@@ -44,6 +45,15 @@ impl ConfigReader<'_> {
             }
             (None, None) => self.fault(at, "`policies` needs a `folder` or `git`"),
         }
+    }
+
+    fn policy_directory(&mut self, at: &Located<'_>) -> Option<PathBuf> {
+        if is_address_not_path(self.text(at)?) {
+            let why = "`policies` has an address in place of a directory: write `policies: { git: \
+                       ADDRESS }`, without a password";
+            return self.fault(at, why);
+        }
+        self.path(at)
     }
 
     fn branch(

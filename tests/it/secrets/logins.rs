@@ -1,0 +1,60 @@
+//! Addresses with a login, typed into keys of `spot.yaml` that do not take one.
+
+use crate::fixture::{run, spot};
+
+const VALID: &str = "hosts: { host1: { url: '127.0.0.1:1', certificate_name: pve1.example.org } }
+token: { id: 'spot@pve!spot', env: SPOT_TOKEN }
+wake_only: ['127.0.0.1:9']
+";
+
+/// Checks that `spot check` refuses the fourth `line`, and repeats no part of its password.
+fn assert_refused_unquoted(line: &str) {
+    let directory = tempfile::tempdir().expect("a directory");
+    let file = directory.path().join("spot.yaml");
+    std::fs::write(&file, format!("{VALID}{line}\n")).expect("written");
+
+    let (code, said) = run(spot().arg("check").arg(&file));
+
+    assert!(code != 0 && said.contains("spot.yaml:4"), "{line}: {said}");
+    assert!(!said.contains("hunter"), "{line}: {said}");
+}
+
+#[test]
+fn a_repository_with_a_password_is_refused_however_it_is_written() {
+    for address in [
+        "https://ada:hunter@git.invalid/home.git",
+        "https://ada:hunter/hunter@git.invalid/home.git",
+        "https://ada:hunter/@git.invalid/home.git",
+        "https://ada.lovelace:1815/hunter@git.invalid/home.git",
+        "https://hunter/hunter@git.invalid/home.git",
+        "https://ada:hunter hunter@git.invalid/home.git",
+        "HTTPS://ada:hunter@git.invalid/home.git",
+        "https://git.invalid/home.git?token=hunter",
+        "ssh://ada:hunter/hunter@git.invalid/home.git",
+        "ada:hunter/hunter@git.invalid:home.git",
+    ] {
+        for value in ["'X'", "{ folder: 'X' }", "{ git: 'X' }", "{ git: /srv/git, path: 'X' }"] {
+            assert_refused_unquoted(&format!("policies: {}", value.replace('X', address)));
+        }
+    }
+}
+
+#[test]
+fn no_other_key_repeats_a_login() {
+    for line in [
+        "state: 'X'",
+        "here: 'X'",
+        "mode: 'X'",
+        "dead_man: 'X'",
+        "policies: { git: /srv/git, known_hosts: 'X' }",
+        "policies: { git: /srv/git, branch: 'X' }",
+        "home_assistant: { broker: 'X' }",
+        "page: { listen: '127.0.0.1:8010', url: 'X' }",
+        "signals: { ups: { nut: 'X' } }",
+        "machines: { backup: { pbs: 'X' } }",
+        "notices: [{ mail: { server: 'X', from: a@example.org, to: b@example.org } }]",
+    ] {
+        assert_refused_unquoted(&line.replace('X', "https://ada:hunter/hunter@server.invalid"));
+    }
+    assert_refused_unquoted(&format!("mode: 'https://{}@server.invalid'", "hunter".repeat(20)));
+}
