@@ -48,9 +48,21 @@ jobs:
       - uses: actions/checkout@v7
       - run: tests/run ${{ matrix.part }}
 
+  # Wake-up packets with VLANs, bonds and Open vSwitch. It creates network namespaces.
+  networks:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    permissions: { contents: read }
+    container:
+      image: docker.io/library/rust:1.95-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v7
+      - run: tests/run networks
+
   # It pushes images, so it waits for all checks too.
   build:
-    needs: [test, package, long]
+    needs: [test, package, long, networks]
     strategy:
       matrix:
         include:
