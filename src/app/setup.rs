@@ -17,6 +17,7 @@ mod system;
 mod token;
 mod token_policy;
 mod token_repair;
+mod unreadable_hosts;
 mod waking;
 mod way_out;
 
@@ -290,7 +291,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
         match agree(&config, self.file, &self.args.advice, scope, accepts).await? {
             Agreement::Accepted(advice) => {
-                self.set_sleepers(|host| advice.sleepers.contains(host))?;
+                self.set_sleepers(|host| advice.sleepers.contains(host)).await?;
                 if advice.changed_config {
                     self.control_service(service::ServiceAction::Reload).await?;
                 }
@@ -337,14 +338,26 @@ impl<S: LocalSystem> Setup<'_, S> {
     async fn find_sleepers(&mut self) -> anyhow::Result<PresentPolicy> {
         let present = PresentPolicy::read(&self.config()?).await?;
         let kept_on = present.hosts_kept_on();
-        self.set_sleepers(|host| !kept_on.contains(host))?;
+        self.set_sleepers(|host| !kept_on.contains(host)).await?;
         Ok(present)
     }
 
     /// Sorts the hosts whose tier lets them sleep into `sleepers`, `without_mac` and `kept_on`.
-    fn set_sleepers(&mut self, can_sleep: impl Fn(&HostName) -> bool) -> anyhow::Result<()> {
+    async fn set_sleepers(&mut self, can_sleep: impl Fn(&HostName) -> bool) -> anyhow::Result<()> {
         let config = self.config()?;
         let policy = check::current_policy(&config)?;
+
+        let kept_on = policy
+            .hosts()
+            .iter()
+            .filter(|(name, host)| {
+                host.tier != Tier::Low && !can_sleep(name) && !self.retired.contains(name)
+            })
+            .map(|(name, _)| name.clone())
+            .collect();
+        let presumed = unreadable_hosts::presumed_sleepers(&config, &policy, kept_on).await?;
+        let can_sleep = |host: &HostName| can_sleep(host) || presumed.contains(host);
+
         self.sleepers.clear();
         self.kept_on.clear();
         self.without_mac.clear();

@@ -365,7 +365,7 @@ pub const ROWS: &[Row] = &[
     (
         "not_ready/api",
         "{host} is on, but its API does not answer: {why}",
-        "at the console of {host}, check `systemctl status pveproxy pvedaemon`",
+        "`spot doctor` checks the connection to {host} and its certificate, and says what to fix",
     ),
     (
         "socket_off",

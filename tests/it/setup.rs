@@ -334,6 +334,38 @@ guests: [{ match: { name: router }, otherwise: shutdown }]
     assert!(ran.contains("modify /nodes/host2") && ran.contains("delete /nodes/host3"), "{said}");
 }
 
+#[test]
+#[ignore = "slow; tests/run setup runs it"]
+fn a_host_with_a_new_certificate_keeps_its_permission() {
+    let host = Host::of(&WORLD_WITH_GUESTS.replace("kind: zfspool", "kind: nfs, shared: true"));
+    let answers = ["--yes", "--test-wake=no", "--arm=no"];
+    let (code, said, _) = host.setup(&answers);
+    assert_eq!(code, 0, "{said}");
+
+    // Only the configuration of the desktop shows that it can leave host3.
+    let policy = "timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: low }
+  host3: { tier: medium, mac: 'a8:a1:59:00:00:03' }
+guests: [{ match: { name: desktop }, prefer: [host3, host1], otherwise: keep-awake }]
+";
+    host.home.write("etc/policies/home.yaml", policy);
+    let mut config = host.text("etc/spot.yaml").replace("\nca:", "\n# ca:");
+    let [first, second] = ["host1", "host2"].map(|name| host.home.cluster.fingerprint(name));
+    for (name, pin) in [("host1", first), ("host2", second), ("host3", ["AB"; 32].join(":"))] {
+        let heading = format!("  {name}:\n");
+        config = config.replace(&heading, &format!("{heading}    pins: ['{pin}']\n"));
+    }
+    host.home.write("etc/spot.yaml", &config);
+
+    let (_, said, ran) = host.setup(&answers);
+
+    assert!(!ran.contains("/nodes/"), "{said}");
+    assert!(said.contains("another certificate than the one pinned"), "{said}");
+    assert!(said.contains("keeps its permission to power off host3"), "{said}");
+}
+
 /// The address of a signal that always reads `battery`.
 fn ups_on_battery() -> SocketAddr {
     let server = TcpListener::bind("127.0.0.1:0").expect("a port");

@@ -4,16 +4,20 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_io::address::Address;
 use spot_messages::{BlockCode, about, list};
 use spot_model::{HostName, Question};
 use spot_planner::reasons::blocked;
 use spot_pve::{ApiAddress, Fingerprint, Trust};
+use tokio::net::TcpStream;
 
 use super::{
     CheckRecorder, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState, answer_to,
 };
 use crate::check::Diagnosis;
 
+/// A host on the LAN accepts or refuses a connection within milliseconds.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// PVE renews its own certificates 14 days before their end.
 const RENEWED_DAYS_BEFORE: i64 = 14;
 /// The largest accepted difference between a host's clock and this machine's: half of what the
@@ -69,7 +73,7 @@ async fn check_endpoint(
         None => {
             return results.fault(
                 format!("{host} at {url} did not answer in time"),
-                format!("ssh root@{host} systemctl status pveproxy"),
+                connection_remedy(host, url).await.unwrap_or_else(|| check_daemons(host)),
             );
         }
     };
@@ -86,10 +90,29 @@ async fn check_endpoint(
         *first_refusal = Some(host.clone());
         return results.fault(why.to_string(), "run `spot setup` as root");
     }
-    results.fault(
-        why.to_string(),
-        format!("check `url`, the token's name and its secret, and whether {host} is on"),
-    );
+    let remedy = connection_remedy(host, url).await.unwrap_or_else(|| {
+        format!("check `url`, the token's name and its secret; {}", check_daemons(host))
+    });
+    results.fault(why.to_string(), remedy);
+}
+
+/// What to do if no connection to `url` can be opened; `None` if one can.
+async fn connection_remedy(host: &HostName, url: &str) -> Option<String> {
+    let connect = TcpStream::connect(Address::of_url(url)?.to_string());
+    match tokio::time::timeout(CONNECT_TIMEOUT, connect).await {
+        Ok(Ok(_)) => None,
+        Ok(Err(error)) if error.kind() == std::io::ErrorKind::ConnectionRefused => {
+            Some(format!("check `url` in spot.yaml; {}", check_daemons(host)))
+        }
+        Ok(Err(_)) | Err(_) => Some(format!(
+            "check `url` in spot.yaml, whether {host} is on, and the network and firewall on the \
+             way to it"
+        )),
+    }
+}
+
+fn check_daemons(host: &HostName) -> String {
+    format!("on {host}, check `systemctl status pveproxy pvedaemon`")
 }
 
 /// The fault and its remedy, if the host shows a certificate that is not in spot.yaml. If another

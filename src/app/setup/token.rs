@@ -19,7 +19,7 @@ use crate::{check, connect};
 pub const USER: &str = "spot@pve";
 /// The role for `/vms` as long as the token may only read, and its privilege.
 const LOOK_AT_GUESTS: (&str, &str) = ("SpotLook", "VM.Audit");
-const POWER_OFF: &str = "Sys.PowerMgmt";
+pub const POWER_OFF: &str = "Sys.PowerMgmt";
 const PERMISSIONS_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// `spot@pve!spot`, or a numbered one if that exists: another `spot` may be using it.
