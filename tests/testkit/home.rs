@@ -20,7 +20,7 @@ use spot_policy::{GuestRule, GuestTraits, Policy, SHORT_STAY};
 use spot_pve::PveBackend;
 use spot_service::journal::{HistoryFilter, Journal, JournalStore};
 use spot_service::{
-    Command, Inbox, PolicyUpdate, Service, ServiceSettings, Submission, entry_view,
+    Command, CommandReply, Inbox, PolicyUpdate, Service, ServiceSettings, Submission, entry_view,
 };
 use spot_sim::guests::Guest;
 use spot_sim::{Tally, World};
@@ -649,6 +649,12 @@ impl Hooks for Recorder {
 
     async fn stops(&self) {
         self.stopped.notified().await;
+    }
+
+    fn on_reply(&self, stage: &Simulation, by: &str, ask: &Command, reply: &CommandReply) {
+        if let Some(statements) = &self.statements {
+            statements.on_reply(stage, by, ask, reply);
+        }
     }
 
     fn on_event(&self, stage: &Simulation, event: &play::ScenarioEvent) {

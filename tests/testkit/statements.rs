@@ -1,15 +1,17 @@
 //! Checks what `spot` says against what happens in the simulated cluster: reported successes,
 //! announced times, and the answers of `/ok`.
 //!
-//! The checks read the published status, from which replies, notifications and `/ok` are made. They
-//! are not part of the story player, so an owner's own story cannot fail by them.
+//! The checks read the replies, and the published status from which notifications and `/ok` are
+//! made. They are not part of the story player, so an owner's own story cannot fail by them.
 
 mod announcement;
 mod claims;
 mod counts;
 mod events;
+mod forecasts;
 mod latent;
 mod monitors;
+mod sentences;
 mod starts;
 mod successes;
 mod times;
@@ -18,12 +20,14 @@ use std::cell::RefCell;
 use std::time::Duration;
 
 pub use counts::ClaimCounts;
-use events::{Home, Input};
+use events::{Home, Input, only_changes_use};
+use forecasts::ForecastTimes;
 use monitors::Monitors;
 use spot_model::HostName;
 use spot_model::request::{Request, RequestResult};
 use spot_planner::status::Published;
 use spot_service::journal::StoredEntry;
+use spot_service::{Command, CommandReply};
 use spot_sim::World;
 use spot_story::play::{CompletedTurn, Hooks, Pace, ScenarioEvent, Simulation};
 use spot_story::{STRIDE, Story};
@@ -41,6 +45,7 @@ pub struct Statements {
 struct Checks {
     successes: Successes,
     times: AnnouncedTimes,
+    forecasts: ForecastTimes,
     monitors: Monitors,
     /// The requests of the present turn.
     requests: Vec<Request>,
@@ -116,32 +121,51 @@ impl Hooks for Statements {
         self.checks.borrow_mut().inputs.extend(Input::all_of(event));
     }
 
+    fn on_reply(&self, _stage: &Simulation, _by: &str, ask: &Command, reply: &CommandReply) {
+        self.checks.borrow_mut().forecasts.note_reply(ask, reply);
+    }
+
     fn after_turn(
         &self,
         stage: &Simulation,
         turn: &CompletedTurn<'_>,
         lasts: Duration,
     ) -> Duration {
-        let Checks { successes, times, monitors, requests, inputs, found } =
+        let Checks { successes, times, forecasts, monitors, requests, inputs, found } =
             &mut *self.checks.borrow_mut();
         let mut world = stage.world();
         let published = &turn.report.published;
         let events = world.take_events();
         let home = Home { world: &world, published };
         for input in inputs.drain(..) {
-            times.excuse(&home.concerned_by_input(&input), world.now());
+            let hosts = home.concerned_by_input(&input);
+            times.excuse(&hosts, world.now());
+            if !home.only_shows_use(&input) {
+                forecasts.excuse(&hosts, &mut times.counts);
+            }
+            // The reply to a command already knows that command.
+            if !matches!(input, Input::Host(_) | Input::Guest(_)) {
+                forecasts.note_event(&hosts, world.now());
+            }
         }
         for (at, event) in events {
             times.note_event(&event, at, &home);
             monitors.note_event(&event);
+            if !only_changes_use(&event) {
+                let hosts = home.concerned_by_switching(home.concerned_by(&event));
+                forecasts.excuse(&hosts, &mut times.counts);
+                forecasts.note_event(&hosts, at);
+            }
         }
         let requests = std::mem::take(requests);
-        times.note_requests(&requests, &home);
+        let failing = times.note_requests(&requests, &home);
+        forecasts.excuse(&home.concerned_by_switching(failing), &mut times.counts);
         let entries = &turn.report.entries;
         let checked = Turn { published, entries, requests: &requests, world: &world };
         let wrong = [
             successes.check(&published.status, &world),
             times.check(&checked),
+            forecasts.check(&checked, &mut times.counts),
             monitors.check(&checked),
         ];
         found.extend(wrong.into_iter().flatten().map(|what| (turn.at, what)));

@@ -5,6 +5,7 @@
 //! goes wrong leaves its log in `target/tmp/forecast`.
 
 mod draw;
+mod stated_times;
 
 use std::fs;
 use std::path::Path;

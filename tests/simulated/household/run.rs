@@ -319,7 +319,8 @@ impl Hooks for Run {
         self.statements.on_event(stage, event);
     }
 
-    fn on_reply(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
+    fn on_reply(&self, stage: &Simulation, by: &str, ask: &Command, reply: &CommandReply) {
+        self.statements.on_reply(stage, by, ask, reply);
         if let CommandReply::Refused { sentence, remedy } = reply {
             self.house().refusal.set(Some(remedy.to_string()));
             self.log(self.house().now(), format!("refused: {sentence} → {remedy}"));

@@ -115,8 +115,8 @@ impl Announcement {
 }
 
 /// What keeps a host from going off.
-#[derive(PartialEq, Eq)]
-enum Obstacle {
+#[derive(Clone, PartialEq, Eq)]
+pub(super) enum Obstacle {
     Block(BlockCode, Option<Vmid>),
     /// One of its guests is in use.
     Use,
@@ -128,7 +128,7 @@ enum Obstacle {
     NoRoom,
 }
 
-fn obstacles(host: &HostView, status: &Status) -> Vec<Obstacle> {
+pub(super) fn obstacles(host: &HostView, status: &Status) -> Vec<Obstacle> {
     let is_named = |block: &BlockView| {
         host.kept_on_by().is_some_and(|reason| reason.code.as_str() == block.code.as_str())
     };
@@ -159,7 +159,7 @@ fn obstacles(host: &HostView, status: &Status) -> Vec<Obstacle> {
 }
 
 /// Whether one of these requests takes a guest off `host`.
-fn empties(host: &HostName, requests: &[Request]) -> bool {
+pub(super) fn empties(host: &HostName, requests: &[Request]) -> bool {
     let mut removals =
         requests.iter().filter(|request| request.migrates() || request.stops_guest());
     removals.any(|request| request.hosts().first() == Some(&host))

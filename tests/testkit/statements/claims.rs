@@ -12,7 +12,7 @@ use spot_service::alerts::{self, AlertTopic, announced_power_off};
 /// A time that is corrected this soon, as in the first turns of a service, has misled nobody.
 const READ_WITHIN: Duration = Duration::from_secs(5);
 /// Today and tomorrow, because a window may close just after midnight.
-const OUTLOOK_DAYS: u32 = 2;
+pub(super) const OUTLOOK_DAYS: u32 = 2;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Kind {

@@ -112,9 +112,23 @@ impl Home<'_> {
         })
     }
 
+    /// Whether an input only tells if a guest is in use.
+    pub fn only_shows_use(&self, input: &Input) -> bool {
+        let (Input::Signal(signal), Some(policy)) = (input, &self.published.policy) else {
+            return false;
+        };
+        let reads = |condition: &Condition| condition.signal == *signal;
+        let shows_use = policy
+            .guest_rules()
+            .iter()
+            .filter_map(|rule| rule.use_settings()?.when.as_ref())
+            .any(reads);
+        shows_use && !policy.rules().iter().any(|rule| rule.conditions().any(reads))
+    }
+
     /// An event that may switch hosts also concerns those that share a guest or a storage with
     /// them. It concerns all hosts if the quorum depends on it.
-    fn concerned_by_switching(&self, mut hosts: Hosts) -> Hosts {
+    pub fn concerned_by_switching(&self, mut hosts: Hosts) -> Hosts {
         if hosts.is_empty() {
             return hosts;
         }
@@ -187,6 +201,11 @@ impl Home<'_> {
         let machines = self.world.machines().map(|machine| machine.name.clone());
         self.world.hosts().map(|host| host.name.clone()).chain(machines).collect()
     }
+}
+
+/// Whether an event only begins or ends the use of a guest.
+pub(super) fn only_changes_use(event: &Event) -> bool {
+    matches!(event, Event::Load(Load { guest: Some(_), memory: None, .. }))
 }
 
 fn guest_of(event: &Event) -> Option<Vmid> {

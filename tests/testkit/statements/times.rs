@@ -17,7 +17,7 @@ use super::events::{Home, Hosts};
 use super::latent::LatentFaults;
 
 /// What `spot` says this soon after an event need not take that event into account.
-const NOTICED_WITHIN: Duration = Duration::from_mins(2);
+pub(super) const NOTICED_WITHIN: Duration = Duration::from_mins(2);
 
 #[derive(Default)]
 pub(super) struct AnnouncedTimes {
@@ -43,12 +43,15 @@ impl AnnouncedTimes {
         self.latent_faults.note(event);
     }
 
-    pub fn note_requests(&mut self, requests: &[Request], home: &Home<'_>) {
-        for request in requests {
-            if self.latent_faults.take_for(request) {
-                self.excuse(&request.hosts().into_iter().cloned().collect(), home.world.now());
-            }
-        }
+    /// Returns the hosts whose requests have met a fault that was lying in wait.
+    pub fn note_requests(&mut self, requests: &[Request], home: &Home<'_>) -> Hosts {
+        let hosts = requests
+            .iter()
+            .filter(|request| self.latent_faults.take_for(request))
+            .flat_map(|request| request.hosts().into_iter().cloned())
+            .collect();
+        self.excuse(&hosts, home.world.now());
+        hosts
     }
 
     /// Excuses what was announced so far. What the status repeats after the event must hold again.

@@ -7,6 +7,7 @@ use fastrand::Rng;
 use serde_json::json;
 use spot_model::Vmid;
 
+use super::stated_times;
 use crate::home::Pastime::{Film, Game, Music};
 use crate::home::{Home, Host, Shape, chance, guest, list, pick};
 use crate::house::{House, story_with, written};
@@ -39,7 +40,7 @@ const KINDS: &[Kind] = kinds! {
 /// A household, and the time from which nobody does anything in it.
 pub fn household(seed: u64) -> (Household, Duration) {
     let random = &mut Rng::with_seed(seed);
-    let home = Rc::new(home(&mut random.fork()));
+    let mut home = home(&mut random.fork());
     let left_alone = minutes(random.u64(5 * 60..24 * 60));
     let kinds = KINDS.iter().flat_map(|kind| (0..kind.times_a_year).map(move |_| kind));
     let kinds = Vec::from_iter(kinds);
@@ -48,8 +49,9 @@ pub fn household(seed: u64) -> (Household, Duration) {
         let time = left_alone - minutes(random.u64(10..MINUTES_OF_LIFE));
         episodes.push(Episode { kind: pick(random, &kinds), day: 0, time, seed: random.u64(..) });
     }
+    episodes.extend(stated_times::add(&mut home, left_alone, seed));
     episodes.sort_by_key(Episode::begins);
-    (Household { home, episodes, days: 1 }, left_alone)
+    (Household { home: Rc::new(home), episodes, days: 1 }, left_alone)
 }
 
 /// Equal votes are drawn twice as often as in other households, because hosts then take turns.
