@@ -17,7 +17,7 @@ pub const ROWS: &[Row] = &[
     // How it ended.
     ("reached/serves", "{host} is on and ready", ""),
     ("ended", "the command was cancelled, or its time has run out", ""),
-    ("ended/down", "to end that lease: [spot down {host}]", ""),
+    ("ended/down", "to end that: [spot down {host}]", ""),
     ("ended/see", "spot history --host {host} shows what happened", ""),
     (
         "job/no_service",

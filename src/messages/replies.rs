@@ -4,12 +4,8 @@ use super::Row;
 
 pub const ROWS: &[Row] = &[
     // Done.
-    ("up", "{host} will be on for {length} (a lease until {until}){guests}", ""),
-    (
-        "hour/longer",
-        "{host} stays on until {until}, because a lease or window lasts until then",
-        "",
-    ),
+    ("up", "{host} will be on for {length}{end}{guests}", ""),
+    ("up/anyway", "to keep {host} on longer than that, give a later time with --until", ""),
     ("up/drained", ", drained [until spot undrain {host}]", ""),
     ("down", "{host} will {first}stay off until {until}", ""),
     (
@@ -18,16 +14,17 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("down/drained", "{host} is drained, and will {first}stay off [until spot undrain {host}]", ""),
+    ("down/ends", "your request to keep {host} off ends at {until}", ""),
     ("down/then", "after that, {off}", ""),
     ("down/open", "{host} will {first}stay off until you wake it: [spot up {host}]", ""),
     ("others/end", "this ends {leases}", ""),
-    ("others/stand", "{host} stays on for {leases}", ""),
+    ("others/stand", "{host} stays on because of {leases}", ""),
     ("replaces", "this replaces {earlier}", ""),
-    ("undo/lease", "{host} stays on for {lease}", ""),
+    ("undo/lease", "{host} stays on because of {lease}", ""),
     ("undo/lease_overruled", "{lease} does not come back, because {pause} came later", ""),
     (
         "undo/lease_lost",
-        "{lease} does not come back, because {host} has not stayed on. To take a new one: [spot up {host}]",
+        "{lease} does not come back, because {host} has not stayed on. To ask again: [spot up {host}]",
         "",
     ),
     ("drain", "{host} is drained, and will stay on [until spot undrain {host}]", ""),
@@ -63,6 +60,11 @@ pub const ROWS: &[Row] = &[
     ("guest/resumes", "guest {guest} has suspended itself on {to}, and is resumed", ""),
     ("guest/runs", "guest {guest} runs on {to}", ""),
     ("guest/starts", "guest {guest} starts on {to} when the host is ready", ""),
+    (
+        "guest/stays_behind",
+        "guest {guest} will start on {to}, because it cannot migrate to {preferred} once {to} is off",
+        "",
+    ),
     ("guest/moves", "guest {guest} runs on {from} and moves to {to} when the host is ready", ""),
     (
         "guest/moves_and_starts",
@@ -111,7 +113,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "not_yours",
-        "the drain, pause or test wake of {host} was not begun by {by}",
+        "the drain, time off or test wake of {host} was not begun by {by}",
         "to end it anyway: [spot undo {host} --yes]",
     ),
     (
@@ -121,11 +123,11 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "only_others",
-        "{host} has no lease of yours, only {leases}",
+        "{host} has no request of yours, only {leases}",
         "to end that anyway: [spot undo {host} --yes]",
     ),
-    ("in_use", "{host} is on for {leases}", "[spot undo {host}] first"),
-    ("in_use/others", "{host} is on for {leases}", "[spot undo {host} --yes] first"),
+    ("in_use", "{host} is on because of {leases}", "[spot undo {host}] first"),
+    ("in_use/others", "{host} is on because of {leases}", "[spot undo {host} --yes] first"),
     ("in_use/drained", "{host} is drained", "[spot undrain {host}] first"),
     (
         "job/unchecked",

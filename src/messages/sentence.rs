@@ -336,10 +336,10 @@ mod tests {
     #[test]
     fn a_command_stays_one_inside_another_sentence_and_a_value_never_becomes_one() {
         let guests = text!(REPLIES, "up/drained", host = "nas");
-        let until = "[spot down {host}] spot down nas";
-        let said = text!(REPLIES, "up", host = "nas", length = "1 h", until, guests);
+        let end = ", until [spot down {host}] spot down nas";
+        let said = text!(REPLIES, "up", host = "nas", length = "1 h", end, guests);
         let undrain = SuggestedCommand { verb: Verb::Undrain, host: "nas".into(), until: true };
-        let first = format!("nas will be on for 1 h (a lease until {until}), drained ");
+        let first = format!("nas will be on for 1 h{end}, drained ");
         let pieces = [(&*first, None), ("until spot undrain nas", Some(&undrain)), ("", None)];
         assert_eq!(said.pieces(), pieces);
         assert_eq!(serde_json::json!(said), first + "until spot undrain nas");

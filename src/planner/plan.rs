@@ -34,6 +34,7 @@ pub use main_reason::MainReason;
 use placement::capacity::Reservations;
 pub use placement::evacuation::may_be_moved;
 use placement::pool;
+pub use placement::pool::outlook::USE_KNOWN_WITHIN;
 pub(crate) use placement::pool::outlook::{Ending, ForeseenStay, HostOutlook, Trust};
 pub use placement::pool::{
     Carrier, NeedTimer, PoolState, SHORTEST_VOTE_TURN, VoteOutlook, may_end_early,

@@ -30,6 +30,7 @@ mod numbering;
 mod progress;
 mod release;
 mod stop_guest;
+mod times;
 mod undo;
 
 use std::collections::BTreeSet;
@@ -51,6 +52,7 @@ use spot_planner::plan::reports::upkeep::suspension_warning;
 use spot_planner::reasons::{Facts, active, requests, sender};
 use spot_planner::status::CommandWant;
 use spot_policy::{Host, Policy};
+pub(super) use times::CommandForecast;
 
 use super::{Command, CommandReply, GuestRef};
 
@@ -68,6 +70,8 @@ pub(super) struct CommandContext<'a> {
     pub mode: Mode,
     pub here: &'a Here,
     pub now: Moment,
+    /// What follows from the command's entries. It changes only the sentences of the reply.
+    pub forecast: Option<&'a CommandForecast<'a>>,
 }
 
 /// The user, and whether they confirmed the effect on others.
@@ -86,7 +90,7 @@ pub(super) struct Accepted {
     pub others: Vec<Text>,
     /// What a user at a terminal must agree to first. Without a terminal nobody is asked.
     pub caution: Vec<Text>,
-    /// How to take the command back. A preview leaves this out.
+    /// How to take the command back or to change it. A preview leaves this out.
     pub afterwards: Vec<Text>,
     /// The commands whose end can be waited for.
     pub follow: Vec<String>,

@@ -4,14 +4,20 @@
 
 use spot_backend::Backend;
 use spot_messages::{BlockCode, Text};
-use spot_model::{HostName, Knock, Moment, Observation, Question};
+use spot_model::{HostName, Knock, Mode, Moment, Observation, Question};
 use spot_planner::ledger::{Entry, Ledger, Wants};
 use spot_planner::plan::{Plan, PreviousTurn};
+use spot_planner::reasons::foreign_backups::ForeignBackups;
 use spot_planner::reasons::{Facts, end_now};
-use spot_planner::status::{CommandPreview, PlanView, Status, booking_effects, mode_word};
+use spot_planner::status::{
+    CommandPreview, PlanView, Published, Status, booking_effects, mode_word,
+};
 use spot_planner::{detect, plan};
+use spot_policy::Policy;
 
-use super::commands::{Accepted, CommandContext, Requester, confirmations, questions_to_refresh};
+use super::commands::{
+    Accepted, CommandContext, CommandForecast, Requester, confirmations, questions_to_refresh,
+};
 use super::{Command, CommandReply, Inbox, JobStep, Service, Submission};
 use crate::journal::JournalError;
 
@@ -131,6 +137,7 @@ impl<S: Backend> Service<S> {
             mode: self.settings.mode,
             here: &self.settings.here,
             now,
+            forecast: None,
         }
     }
 
@@ -145,11 +152,9 @@ impl<S: Backend> Service<S> {
         let blank = Observation::blank(now);
         let seen = self.last_observation.as_ref().unwrap_or(&blank);
         self.questions.extend(questions_to_refresh(&submission.command, seen));
-        let Accepted { entries, mut sentences, afterwards, follow, .. } =
+        let (Accepted { entries, mut sentences, afterwards, follow, .. }, forecast) =
             self.judge(submission, seen, now)?;
-        if matches!(submission.command, Command::Down { .. })
-            && let Ok(Some(forecast)) = self.plan_as_if(&entries, seen, now)
-        {
+        if let Some(forecast) = forecast {
             sentences.extend(missed_backups(&forecast.plan, &submission.command));
         }
         sentences.extend(afterwards);
@@ -161,29 +166,43 @@ impl<S: Backend> Service<S> {
         Ok(CommandReply::Accepted { sentences, follow })
     }
 
-    /// Evaluates a command, and adds what only a plan can tell about a booking or the stop of a
-    /// guest.
+    /// Evaluates a command, and adds what only a plan can tell: the times of its reply, and the
+    /// effects of a booking or the stop of a guest. That plan is returned too, if one was needed.
     fn judge(
         &self,
         submission: &Submission,
         seen: &Observation,
         now: Moment,
-    ) -> Result<Accepted, CommandReply> {
+    ) -> Result<(Accepted, Option<Forecast>), CommandReply> {
+        let command = &submission.command;
         let requester = Requester { by: &submission.by, confirmed: submission.confirmed };
-        let mut accepted = self.context(seen, now).evaluate(&submission.command, requester)?;
-        let needs_plan = |entry: &Entry| {
+        let context = self.context(seen, now);
+        let mut accepted = context.evaluate(command, requester)?;
+
+        let has_effects = |entry: &Entry| {
             matches!(entry, Entry::OffBooked { .. } | Entry::GuestStopRequested { .. })
         };
-        if accepted.entries.iter().any(needs_plan)
-            && let Some(policy) = self.policy()
-            && let Some(forecast) = self.plan_as_if(&accepted.entries, seen, now)?
-        {
-            let facts = Facts::new(policy, seen, &forecast.ledger, now.civil);
-            for entry in &accepted.entries {
-                accepted.sentences.extend(forecast_effects(&facts, &forecast.plan, entry)?);
-            }
+        let needs_plan = states_times(command)
+            || matches!(command, Command::Preview { .. })
+            || accepted.entries.iter().any(has_effects);
+        let Some(policy) = self.policy().filter(|_| needs_plan) else {
+            return Ok((accepted, None));
+        };
+        let forecast = self.plan_as_if(policy, &accepted.entries, seen, now)?;
+
+        // In a dry run, the forecast only says what would happen.
+        if states_times(command) && self.settings.mode == Mode::Act && seen.is_complete() {
+            let before = self.published.borrow().clone();
+            let times = CommandForecast::new(&before, &forecast.published);
+            accepted = CommandContext { forecast: times.as_ref(), ..context }
+                .evaluate(command, requester)?;
         }
-        Ok(accepted)
+
+        let facts = Facts::new(policy, seen, &forecast.ledger, now.civil);
+        for entry in &accepted.entries {
+            accepted.sentences.extend(forecast_effects(&facts, &forecast.plan, entry)?);
+        }
+        Ok((accepted, Some(forecast)))
     }
 
     /// A command is refused if the token can only read. The rights may just have been granted, so
@@ -273,18 +292,16 @@ impl<S: Backend> Service<S> {
             return Err(CommandReply::refused(trouble.sentence, trouble.remedy));
         }
         let now = self.backend.now();
-        let Accepted { entries, mut sentences, others, caution, .. } =
+        let (Accepted { entries, mut sentences, others, caution, .. }, forecast) =
             self.judge(submission, seen, now)?;
         let caution = (!caution.is_empty()).then(|| caution.join("; ").into_boxed_str());
         let ends = self.context(seen, now).names_ended_by(&entries);
-        let (Some(policy), Some(forecast)) = (self.policy(), self.plan_as_if(&entries, seen, now)?)
-        else {
+        let (Some(policy), Some(forecast)) = (self.policy(), forecast) else {
             let effects = Vec::new();
             let plan = Box::default();
             return Ok(CommandReply::Preview { sentences, others, caution, effects, plan, ends });
         };
-        let Forecast { ledger, previous_turn, plan } = forecast;
-        let status = Status::of(Some(policy), seen, &ledger, &plan, &self.service_state());
+        let Forecast { ledger, previous_turn, plan, published } = forecast;
         let missed = missed_backups(&plan, &submission.command);
         let effect = |host| {
             let mut effect =
@@ -297,18 +314,18 @@ impl<S: Backend> Service<S> {
         sentences.extend(missed);
         // The missing guest configurations are read in the next turn, for the next preview.
         self.questions.extend(plan.questions.iter().cloned());
-        let plan = Box::new(PlanView::of(&plan, &status));
+        let plan = Box::new(PlanView::of(&plan, &published.status));
         Ok(CommandReply::Preview { sentences, others, caution, effects, plan, ends })
     }
 
-    /// Plans as if `entries` were journaled; `None` without a policy.
+    /// Plans as if `entries` were journaled.
     fn plan_as_if(
         &self,
+        policy: &Policy,
         entries: &[Entry],
         seen: &Observation,
         now: Moment,
-    ) -> Result<Option<Forecast>, CommandReply> {
-        let Some(policy) = self.policy() else { return Ok(None) };
+    ) -> Result<Forecast, CommandReply> {
         let ledger = self.context(seen, now).ledger_after(entries).map_err(|fault| {
             CommandReply::refused(
                 format!("this conflicts with an operation in progress: {fault}"),
@@ -318,7 +335,29 @@ impl<S: Backend> Service<S> {
         let mut previous_turn = self.previous_turn.clone();
         end_now(&mut previous_turn.ends, entries, now.civil);
         let plan = plan::plan(policy, seen, &ledger, now, &previous_turn);
-        Ok(Some(Forecast { ledger, previous_turn, plan }))
+
+        let status = Status::of(Some(policy), seen, &ledger, &plan, &self.service_state());
+        let published = Published {
+            policy: self.policy.as_ref().map(|in_force| in_force.policy.clone()),
+            backups: ForeignBackups { policy, seen, ledger: &ledger }.runs(now.civil),
+            vote_outlook: plan.vote_outlook.clone(),
+            upkeep: plan.upkeep.iter().map(Into::into).collect(),
+            ..Published::unplanned(Status { at: now.civil, ..status })
+        };
+        Ok(Forecast { ledger, previous_turn, plan, published })
+    }
+}
+
+/// Whether the reply to a command says when a host is switched.
+fn states_times(command: &Command) -> bool {
+    match command {
+        Command::Preview { of } => states_times(of),
+        Command::EndOnly { command, .. } => states_times(command),
+        Command::Up { .. }
+        | Command::Down { .. }
+        | Command::AnotherHour { .. }
+        | Command::UseLink { .. } => true,
+        _ => false,
     }
 }
 
@@ -361,6 +400,8 @@ struct Forecast {
     ledger: Ledger,
     previous_turn: PreviousTurn,
     plan: Plan,
+    /// The status, and what the hours of the hosts are worked out from.
+    published: Published,
 }
 
 /// The question for the host's report, if the preview of a test wake has no fresh one. The owner

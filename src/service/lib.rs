@@ -43,6 +43,7 @@ mod return_check;
 mod run_loop;
 mod senders;
 mod signals;
+mod sleep_forecasts;
 mod spans;
 mod task_faults;
 mod timekeeping;
@@ -158,6 +159,7 @@ pub struct Service<S: Backend> {
     plugs: plugs::CutPlugs,
     energy: energy::EnergyCounter,
     on_causes: on_causes::OnCauses,
+    sleep_forecasts: sleep_forecasts::SleepForecasts,
     commands: commands::ProgressTracker,
     never_off_together: Option<turn::NeverOffTogether>,
     /// Replies sent only after this turn is published, so that the status read next already
@@ -226,6 +228,7 @@ impl<S: Backend> Service<S> {
             plugs: plugs::CutPlugs::default(),
             energy: energy::EnergyCounter::default(),
             on_causes: on_causes::OnCauses::default(),
+            sleep_forecasts: sleep_forecasts::SleepForecasts::default(),
             commands: commands::ProgressTracker::default(),
             never_off_together: None,
             pending_replies: Vec::new(),
@@ -362,7 +365,7 @@ impl<S: Backend> Service<S> {
         for stored in &entries {
             self.tally.record(&stored.entry);
         }
-        let published = Arc::new(Published {
+        let mut published = Published {
             status,
             plan: plan_view,
             policy,
@@ -373,7 +376,9 @@ impl<S: Backend> Service<S> {
             links: self.store.ledger().links.clone(),
             vote_outlook: plan.vote_outlook.clone(),
             upkeep: plan.upkeep.iter().map(Into::into).collect(),
-        });
+        };
+        self.sleep_forecasts.add_to(&mut published);
+        let published = Arc::new(published);
         self.log_and_broadcast(&entries);
         self.published.send_replace(published.clone());
         for (reply_to, reply) in self.pending_replies.drain(..) {

@@ -298,8 +298,7 @@ async fn up_is_journaled_answered_and_carried_out_in_one_turn() {
     let mut home = Fixture::started(Mode::Act).await;
     let (asked, report) = home.ask(up("host3")).await;
     assert!(
-        reply_text(asked)
-            .starts_with("taken: host3 will be on for 4 h (a lease until 2026-11-23T10:00")
+        reply_text(asked).starts_with("taken: host3 will be on for 4 h, until 2026-11-23T10:00")
     );
     assert_eq!(report.requests_sent, 1);
     let asked = home.service.backend.asked.borrow().clone();
@@ -354,7 +353,7 @@ async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
         assert!(home.holders().is_empty());
         home.later(10).await;
         let (asked, report) = home.ask(undo()).await;
-        let lease = "bert's lease of host3 until 2026-11-23T08:00:00Z (rendering)";
+        let lease = "bert's request for host3 until 2026-11-23T08:00:00Z (rendering)";
         assert!(reply_text(asked).contains(lease));
         assert_eq!(kept(&home), before);
         assert!(!report.status().commands.iter().flatten().any(|command| command.undoable));

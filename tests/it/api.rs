@@ -157,7 +157,10 @@ fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
     // Another's lease ends only with a confirmation, and comes back with `undo`.
     assert_eq!(post("hosts/host2/up?for=4h", CI, "").status, 200);
     let shown = post("hosts/host2/down?preview", ANNA, "").json();
-    assert!(shown["others"][0].as_str().is_some_and(|text| text.contains("ci's lease")), "{shown}");
+    assert!(
+        shown["others"][0].as_str().is_some_and(|text| text.contains("ci's request")),
+        "{shown}"
+    );
     assert_eq!(post("hosts/host2/down", ANNA, "").status, 428);
     assert_eq!(holders(&api, "host2"), ["ci"]);
     // A guest that cannot leave keeps host2 on, whoever asks.

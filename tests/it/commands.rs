@@ -180,8 +180,7 @@ fn a_lease_that_begins_soon_is_booked_with_a_warning_in_an_outage() {
             rest_when: mains = battery }] } }, \
         { at: 'Mon 09:08', up: [host2, host3], from: 'Mon 09:30', for: 1h, yes: true }]";
     let replies = format!("{:?}", played_with(lines, false).replies.take().pop());
-    for said in ["Accepted", "host2 will use the battery", "host3 is woken for a later lease only"]
-    {
+    for said in ["Accepted", "host2 will use the battery", "host3 is woken for a booking only"] {
         assert!(replies.contains(said), "{replies}");
     }
 }

@@ -97,7 +97,7 @@ impl Said {
 fn the_reply_to_a_booking_names_what_it_affects_and_nothing_else() {
     let effects = [
         "skips the schedule",
-        "a lease still keeps",
+        "an earlier request still keeps",
         "door films is closed",
         "needed by guest 131",
         "miss the backup job morning",
@@ -136,6 +136,21 @@ fn packets_that_cannot_be_sent_are_reported_at_once_and_not_counted() {
         "{commands:?}"
     );
     assert!(said.blocks("wake_failing")[0].sentence.contains(cause));
+}
+
+#[test]
+fn a_reply_names_the_times_and_the_host_of_the_forecast() {
+    for (story, expected) in [
+        ("min-on-outlasts-a-short-request", &["stays on until 2026-01-05T10:0", "`min_on`"][..]),
+        ("quiet-hours-delay-the-wake-after-down", &["off until 2026-01-05T14:00:00Z (schedule"]),
+        ("a-requested-host-stays-on-for-the-quorum", &["40 min, and stays on until 2026-01-05T17"]),
+        ("a-running-backup-leaves-the-power-off-open", &["until 2026-01-05T08:45:00Z or later"]),
+        ("a-restart-does-not-join-two-windows", &["anyway", "T08:30:00Z (schedule", "--until"]),
+        ("a-booking-names-the-host-that-is-woken", &["books host2 to be on", "this overrides"]),
+    ] {
+        let replies = Said::of_story(story).replies.take().join("; ");
+        assert!(expected.iter().all(|words| replies.contains(words)), "{story}: {replies}");
+    }
 }
 
 /// A VM on host3 that is too large for host1.

@@ -27,7 +27,7 @@ pub(super) const BUSY_STARTING_FOR: Duration = Duration::from_mins(5);
 pub const USUAL_QUIET_FOR: Duration = Duration::from_mins(20);
 /// Within this time the service sees a burst of any use that is going on. It is the longest pause
 /// between two bursts, plus the time that it takes to measure a rate.
-pub(super) const WATCHES_FOR: Duration = Duration::from_secs(BURST_RETURNS_WITHIN.as_secs() + 60);
+pub const WATCHES_FOR: Duration = Duration::from_secs(BURST_RETURNS_WITHIN.as_secs() + 60);
 /// A rate is calculated from the counters of two observations, and those are some seconds old. So
 /// it may still contain the traffic of a backup for this long after that backup was seen to end.
 const RATE_LAGS_BY: Duration = Duration::from_secs(40);

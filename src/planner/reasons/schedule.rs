@@ -11,6 +11,7 @@ use spot_policy::{Host, Rule, ScheduledWindow};
 use super::backup_needs;
 use super::facts::Facts;
 use super::order::Wish;
+use super::outage;
 use super::pause::{pause_against, paused};
 use super::reason::{GuestScope, Reason, ReasonSource};
 use crate::ledger::{HostRecord, SHORTEST_SLEEP};
@@ -176,7 +177,21 @@ fn power_cycle_time(record: &HostRecord, settings: &Host) -> Duration {
     Duration::from_secs(stop) + boot_time(record) + settings.min_off
 }
 
-pub(super) fn boot_time(record: &HostRecord) -> Duration {
+/// Until when `min_on` keeps a host on after its last boot. A power-off that a person has commanded
+/// since then does not wait for that, and neither does an outage.
+pub(crate) fn end_of_min_on(
+    facts: &Facts<'_>,
+    host: &HostName,
+    settings: &Host,
+    is_commanded_off: bool,
+) -> Option<Timestamp> {
+    let record = facts.ledger.host(host);
+    let at_once = is_commanded_off || outage::affecting(facts, host, None).is_some();
+    let since = record.booted.max(record.came_up).filter(|_| !at_once)?;
+    Some(since + settings.min_on)
+}
+
+pub(crate) fn boot_time(record: &HostRecord) -> Duration {
     Duration::from_secs(record.boot_seconds().unwrap_or(DEFAULT_BOOT_SECONDS))
 }
 

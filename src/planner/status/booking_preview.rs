@@ -151,7 +151,7 @@ impl Preview<'_> {
     fn leases(&self) -> Vec<String> {
         let host = self.host;
         let sentences = self.times_with_lease().into_iter().map(|Range { start, end }| {
-            format!("a lease still keeps {host} on from {start:.0} until {end:.0}")
+            format!("an earlier request still keeps {host} on from {start:.0} until {end:.0}")
         });
         sentences.collect()
     }

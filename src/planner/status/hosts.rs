@@ -453,7 +453,7 @@ impl StatusInputs<'_> {
     }
 
     /// Refines the sentence of a reason to be off: it says if the program of `spot drain` shut the
-    /// host down, and if a window for upkeep will wake the host in between.
+    /// host down, and if upkeep or a booking will wake the host in between.
     fn explain_pause(&self, host: &HostName, mut reason: ReasonView) -> ReasonView {
         if reason.code == ReasonCode::ShutByHand && self.ledger.host(host).rebooted_by.is_some() {
             reason.sentence = "it shut down for the program of `spot drain`".to_owned();
@@ -468,6 +468,11 @@ impl StatusInputs<'_> {
             windows.find(|window| window.host == *host && within.contains(&window.opens))
         {
             reason.sentence += &format!(", except for {policy} at {opens:.0}");
+        }
+        let bookings =
+            self.ledger.host(host).bookings.iter().filter(|booked| within.contains(&booked.since));
+        if let Some(Lease { by, since, .. }) = bookings.min_by_key(|booked| booked.since) {
+            reason.sentence += &format!(" (but {by} has booked it from {since:.0})");
         }
         reason
     }

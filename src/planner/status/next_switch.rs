@@ -57,6 +57,14 @@ impl Outlook<'_> {
     pub fn add_next_switches(&self, hosts: &mut [HostView], now: Timestamp) {
         for host in hosts.iter_mut().filter(|host| host.switchable()) {
             let hours = self.hours(host);
+            // The vote returns only after the power-off that is due now.
+            let gets_vote_back = hours
+                .periods
+                .first()
+                .is_some_and(|first| first.kind == OnKind::Vote && first.from <= now);
+            if host.should_be_off() && host.main_reason.is_none() && gets_vote_back {
+                continue;
+            }
             host.next_switch = next_switch(&host.state, &hours, now, self.end());
             host.next_reason = next_reason(host, &hours, now);
         }
@@ -80,30 +88,21 @@ fn next_switch(
     end: Timestamp,
 ) -> Option<NextSwitch> {
     let is_up = matches!(state, StateCode::On | StateCode::Starting);
-    let (off_at, _) = hours.next_sleep(now);
-    if off_at == now {
-        let Some(first) = hours.periods.first() else {
+    let off = hours.power_off_after(now);
+    if off.latest == now {
+        let Some(wake) = hours.wake_after(now) else {
             return (*state == StateCode::Off).then_some(NextSwitch::StaysOff);
         };
-        // The time in which a host boots ahead of a window does not say what it is needed for.
-        let cause = hours.periods.iter().find(|period| period.kind != OnKind::Switching);
-        let because = cause.unwrap_or(first).sentence.clone();
-        return Some(NextSwitch::On { at: first.from, certain: !first.open, because });
+        let because = hours.cause_of_wake(wake).to_owned();
+        return Some(NextSwitch::On { at: wake.from, certain: !wake.open, because });
     }
-    // The end of a later window says nothing about a power-off that only waits for a block.
-    let is_blocked =
-        hours.periods.first().is_some_and(|first| first.open && first.kind == OnKind::Blocked);
-    if !is_up || is_blocked {
-        return None;
-    }
-    if off_at < end && hours.next_change(now).is_some() {
-        return Some(NextSwitch::Off { at: off_at, certain: true });
-    }
-    match hours.periods.iter().find(|period| period.open) {
-        Some(open) => {
-            (now < open.from).then_some(NextSwitch::Off { at: open.from, certain: false })
-        }
-        None => Some(NextSwitch::StaysOn),
+
+    if !is_up || off.earliest == now {
+        None
+    } else if off.earliest < end {
+        Some(NextSwitch::Off { at: off.earliest, certain: off.is_certain() })
+    } else {
+        Some(NextSwitch::StaysOn)
     }
 }
 
@@ -150,6 +149,12 @@ mod tests {
         for (state, periods, expected) in [
             (&on, &[(0, 2, false), (2, 6, false)][..], Some(Off { at: at(6), certain: true })),
             (&on, &[(0, 2, false), (2, 6, true)], Some(Off { at: at(2), certain: false })),
+            (
+                &on,
+                &[(0, 2, false), (2, 4, true), (4, 6, false)],
+                Some(Off { at: at(2), certain: false }),
+            ),
+            (&on, &[(0, 4, true), (4, 6, false)], None),
             (&on, &[(0, 6, true)], None),
             (&on, &[(0, 9, false)], Some(StaysOn)),
             (&on, &[], None),

@@ -3,17 +3,19 @@
 
 mod cause;
 mod claims;
+mod hours;
 mod past;
 mod planned;
 
 use std::time::Duration;
 
 pub use cause::on_cause;
+pub use hours::{HostHours, PowerOffTime, time_words};
 use jiff::{SignedDuration, Timestamp};
 use past::OnTime;
 pub use past::OnTimes;
+pub use planned::Outlook;
 pub(super) use planned::is_paused;
-pub use planned::{HostHours, Outlook};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::Text;

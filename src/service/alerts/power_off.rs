@@ -7,7 +7,10 @@ use spot_messages::problems::AT_ONCE;
 use spot_messages::{BlockCode, ReasonCode, StateCode, list};
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::plan::SleepVerdict;
-use spot_planner::plan::hosts::coming_sleeps::{has_use_ceased, is_end_announced};
+use spot_planner::plan::hosts::coming_sleeps::{
+    END_OF_USE_ANNOUNCED, has_use_ceased, is_end_announced,
+};
+use spot_planner::status::week::time_words;
 use spot_planner::status::{
     BlockView, GuestView, HostView, ModeCode, OtherwiseCode, ReasonView, Status,
 };
@@ -59,7 +62,9 @@ pub fn announced_power_off(host: &HostView, status: &Status) -> Option<(Timestam
     let announcement = Announcement::of(host, status)?;
     match announcement.prospect() {
         Prospect::NoLongerNeeded | Prospect::ReasonEnds => {
-            Some((announcement.end, announcement.confirmed_after()))
+            // The end of a use moves only if that use begins again.
+            let is_binding = announcement.is_certain() || announcement.has_use_ceased();
+            is_binding.then(|| (announcement.end, announcement.confirmed_after()))
         }
         Prospect::MayCarryGuests
         | Prospect::MayGetVote
@@ -82,7 +87,10 @@ impl<'s> Announcement<'s> {
         // The limit of a use has a warning of its own.
         let reaches_use_limit =
             announcement.guests().any(|guest| use_limit_alert(guest, status).is_some());
-        if reaches_use_limit || announcement.has_user_finished() {
+        if reaches_use_limit
+            || announcement.has_user_finished()
+            || announcement.is_use_likely_to_go_on()
+        {
             return None;
         }
         Some(announcement)
@@ -94,6 +102,27 @@ impl<'s> Announcement<'s> {
 
     fn has_use_ceased(&self) -> bool {
         has_use_ceased(&self.reason.code, self.reason.since, self.end)
+    }
+
+    /// Whether the power-off waits for this guest for as long as it is in use.
+    fn waits_for(&self, guest: &GuestView) -> bool {
+        let sleep = self.status.coming_sleeps.get(&self.host.name);
+        sleep.is_some_and(|sleep| sleep.awaited_guests.contains(&guest.vmid))
+    }
+
+    /// Whether the host is due to go off only because a use has paused, and it is too early to
+    /// announce the end of that use.
+    fn is_use_likely_to_go_on(&self) -> bool {
+        self.guests()
+            .filter(|guest| self.waits_for(guest))
+            .filter_map(|guest| guest.in_use?.over_at)
+            .any(|over_at| self.status.at + END_OF_USE_ANNOUNCED < over_at && over_at <= self.end)
+    }
+
+    fn is_certain(&self) -> bool {
+        let is_limit_of_use = self.reason.code == ReasonCode::AtWork && !self.has_use_ceased();
+        let sleep = self.status.coming_sleeps.get(&self.host.name);
+        is_limit_of_use || sleep.is_none_or(|sleep| !sleep.may_come_later)
     }
 
     /// Whether the host is on for a guest, and that guest was shut down.
@@ -193,13 +222,14 @@ impl<'s> Announcement<'s> {
     fn wording(&self) -> Wording {
         let name = &self.host.name;
         let until = format!("{:.0}", self.end);
+        let time = time_words(self.end, self.is_certain());
         let to_keep_on = |sentence| Wording { sentence, remedy: self.how_to_keep_it_on() };
         match self.prospect() {
             Prospect::NoLongerNeeded => {
-                to_keep_on(format!("{name} is no longer needed and will be powered off at {until}"))
+                to_keep_on(format!("{name} is no longer needed and will be powered off at {time}"))
             }
             Prospect::ReasonEnds => to_keep_on(format!(
-                "{name} will be powered off at {until}. It is on because {}",
+                "{name} will be powered off at {time}. It is on because {}",
                 self.reason.sentence
             )),
             Prospect::MayCarryGuests => to_keep_on(format!(
@@ -225,7 +255,9 @@ impl<'s> Announcement<'s> {
 
     fn how_to_keep_it_on(&self) -> String {
         let command = format!("to keep it on longer, run spot up {}", self.host.name);
-        let unprotected = self.interrupted_guests().filter(|guest| !rule_has_in_use(guest));
+        let unprotected = self
+            .interrupted_guests()
+            .filter(|guest| !rule_has_in_use(guest) && !self.waits_for(guest));
         let unprotected = Vec::from_iter(unprotected.map(|guest| format!("guest {}", guest.vmid)));
         if self.reason.code == ReasonCode::AtWork || unprotected.is_empty() {
             return command;

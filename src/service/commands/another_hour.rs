@@ -7,7 +7,6 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::text;
 use spot_model::{HostName, Mode};
 use spot_planner::ledger::{Entry, HourLink, LeaseOrigin, PausedBy};
 use spot_planner::reasons::paused;
@@ -74,25 +73,9 @@ impl CommandContext<'_> {
             confirmed: false,
         };
         let mut accepted = self.with_command_number(self.up(host, settings, &lease_request)?);
-        if let Some(until) = self.later_end(host, begins + EXTENSION) {
-            accepted.sentences = vec![text!(REPLIES, "hour/longer", host, until)];
-        }
+        // A link has no options that a hint could name.
+        accepted.afterwards.clear();
         Ok(accepted)
-    }
-
-    /// Until when leases and the schedule keep a host on anyway, if that is after `end`. They may
-    /// have changed since the link was made.
-    fn later_end(&self, host: &HostName, end: Timestamp) -> Option<Timestamp> {
-        let facts = self.facts()?;
-        let lease_ends = self.active_leases(host).into_iter().filter_map(|lease| lease.until);
-        let mut last_end = lease_ends.fold(end, Timestamp::max);
-        if let Some((_, window)) = facts.policy.opening(host, last_end, &facts.backups)
-            && let Some(closes) = window.closes
-            && paused(&facts, host).is_none()
-        {
-            last_end = closes;
-        }
-        (last_end > end).then_some(last_end)
     }
 
     fn ensure_not_dry_run(&self) -> Result<(), CommandReply> {

@@ -4,11 +4,13 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{Text, exactly, list, text};
-use spot_model::{HostName, Mode};
+use spot_model::{HostName, Mode, Vmid};
 use spot_planner::ledger::{Entry, Lease, OffBooking};
+use spot_planner::reasons::pause::down_or_idle;
 use spot_planner::status::{BookingView, settled_end};
 use spot_policy::Policy;
 
+use super::instructions::describe_pause;
 use super::{Accepted, CommandContext, CommandReply, Requester};
 
 /// How many bookings of each kind a host may have.
@@ -27,9 +29,42 @@ impl CommandContext<'_> {
     /// Books a lease that begins later. An earlier booking of the same user for the same time is
     /// replaced.
     pub(super) fn book_on(&self, host: &HostName, lease: Lease) -> Result<Accepted, CommandReply> {
-        let mut accepted = self.book(&BookingView::on(host, &lease))?;
+        let woken = self.host_of_booking(lease.guest, Some(lease.since)).unwrap_or(host);
+        let mut accepted = self.book(&BookingView::on(host, &lease), woken)?;
+        accepted.sentences.extend(self.overridden_times_off(woken, &lease));
         accepted.entries.push(Entry::LeaseBooked { host: host.clone(), lease });
         Ok(accepted)
+    }
+
+    /// The host that the forecast has on for the booking of a guest, if that booking can move.
+    pub(super) fn host_of_booking(
+        &self,
+        guest: Option<Vmid>,
+        from: Option<Timestamp>,
+    ) -> Option<&HostName> {
+        self.forecast?.host_of_booking(guest?, from?)
+    }
+
+    /// One sentence for each request to keep `host` off in the time of a new `booking`.
+    fn overridden_times_off(&self, host: &HostName, booking: &Lease) -> Vec<Text> {
+        let Some(facts) = self.facts() else { return Vec::new() };
+        let record = self.ledger.host(host);
+        let downs = record
+            .downs()
+            .filter(|down| {
+                down_or_idle(&facts, host, down).is_some_and(|down| booking.since < down.end())
+            })
+            .map(|down| describe_pause(host, down, &booking.by).to_string());
+        let booked = record
+            .off_bookings
+            .iter()
+            .filter(|off| booking.since < off.until && Some(off.from) < booking.until)
+            .map(|off| BookingView::off(host, off).describe());
+
+        downs
+            .chain(booked)
+            .map(|off| format!("for that time, this overrides {off}").into())
+            .collect()
     }
 
     pub(super) fn book_off(
@@ -57,7 +92,7 @@ impl CommandContext<'_> {
             let until = self.facts().map_or(until, |facts| settled_end(facts, host, from, until));
             let booking =
                 OffBooking { by: by.to_owned(), from, until, command: Some(self.new_number()) };
-            let mut accepted = self.book(&BookingView::off(host, &booking))?;
+            let mut accepted = self.book(&BookingView::off(host, &booking), host)?;
             accepted.entries.push(Entry::OffBooked { host: host.clone(), booking });
             if self.mode == Mode::DryRun {
                 accepted.sentences.push("in a dry run, spot powers no host off for this".into());
@@ -70,8 +105,9 @@ impl CommandContext<'_> {
         })
     }
 
-    /// The reply to a new booking, and the end of the one that it replaces.
-    fn book(&self, new: &BookingView) -> Result<Accepted, CommandReply> {
+    /// The reply to a new booking, and the end of the one that it replaces. `switched` is the host
+    /// that will hold the booking when it begins.
+    fn book(&self, new: &BookingView, switched: &HostName) -> Result<Accepted, CommandReply> {
         let BookingView { host, from, until, .. } = new;
         let mut same_kind = self.bookings(host, REPLACED);
         same_kind.retain(|booking| booking.view.wants == new.wants);
@@ -83,8 +119,9 @@ impl CommandContext<'_> {
         }
         let state = new.state();
         let length = exactly(until.duration_since(*from).unsigned_abs());
-        let sentence =
-            format!("this books {host} to be {state} from {from:.0} until {until:.0} ({length})");
+        let sentence = format!(
+            "this books {switched} to be {state} from {from:.0} until {until:.0} ({length})"
+        );
         let mut accepted = Accepted::saying(sentence.into());
         for Booking { view: earlier, ending } in same_kind {
             if earlier.from != *from || earlier.key() != new.key() {

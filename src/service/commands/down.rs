@@ -2,25 +2,27 @@
 
 use jiff::Timestamp;
 use spot_messages::{Text, text};
-use spot_model::HostName;
-use spot_planner::ledger::{Lease, Pause, PausedBy, Replaced};
+use spot_model::{HostName, Mode};
+use spot_planner::ledger::{Lease, LeaseOrigin, Pause, PausedBy, Replaced};
 use spot_planner::reasons::pause::window_after;
 use spot_planner::reasons::sender;
 use spot_planner::reasons::time_off::delayed_window;
 use spot_planner::reasons::votes::stand_in;
 use spot_planner::status::CommandWant;
+use spot_planner::status::week::time_words;
 use spot_policy::Host;
 
 use super::instructions::{Term, describe_lease, describe_leases, describe_pause, still_applies};
 use super::progress::host_id;
+use super::times::TimeOff;
 use super::{Accepted, CommandContext, CommandReply, Requester};
 
 /// How long a host stays off after a `spot down`.
 struct EndOfDown {
     /// The sentence of the reply that says so.
     sentence: Text,
-    /// When the next window of the host opens.
-    next_window: Option<Timestamp>,
+    /// The end that this sentence names.
+    time: Option<Timestamp>,
 }
 
 impl CommandContext<'_> {
@@ -58,7 +60,7 @@ impl CommandContext<'_> {
             accepted.entries.push(self.end_lease(name, lease, by));
         }
         let ended = Vec::from_iter(self.active_leases(name).into_iter().filter(is_ended));
-        let EndOfDown { sentence: stays_off, next_window } = self.end_of_down(name, until);
+        let EndOfDown { sentence: stays_off, time } = self.end_of_down(name, until);
         if spares_others {
             accepted.mention_others(text!(
                 REPLIES,
@@ -70,45 +72,75 @@ impl CommandContext<'_> {
         } else {
             accepted.sentences.push(stays_off);
         }
-        for lease in ended.iter().filter(|lease| !others.contains(lease)) {
+        if let Some(until) = until.filter(|until| time != Some(*until)) {
+            accepted.sentences.push(text!(REPLIES, "down/ends", host = name, until));
+        }
+
+        // Nobody has asked for the time that a host gets when it is found running.
+        let was_found =
+            |lease: &Lease| matches!(lease.origin, LeaseOrigin::Found | LeaseOrigin::CameBack);
+        for lease in ended.iter().filter(|lease| !others.contains(lease) && !was_found(lease)) {
             let lease = describe_lease(name, lease, by);
             accepted.sentences.push(text!(REPLIES, "others/end", leases = lease));
         }
         if !others.is_empty() && !spares_others {
             accepted.mention_others(text!(REPLIES, "others/end", leases = descriptions));
         }
+
+        let next_window = self.window_after_down(name);
         accepted.add(self.begin_pause(name, by, until, next_window, ended));
         accepted.sentences.extend(self.consequences_of_down(name, until, next_window));
         Ok(accepted.with_follow_id(host_id(CommandWant::Down, name)))
     }
 
-    fn end_of_down(&self, host: &HostName, until: Option<Timestamp>) -> EndOfDown {
-        let first = self.before_time_off(host);
-        // No window wakes a drained host.
-        if self.ledger.host(host).drained().is_some() {
-            let sentence = text!(REPLIES, "down/drained", host, first);
-            return EndOfDown { sentence, next_window: None };
-        }
-        let next = self.facts().and_then(|facts| window_after(&facts, host, self.now.civil));
-        let sentence = match (until, next) {
-            (Some(until), _) => text!(REPLIES, "down", host, first, until = format!("{until:.0}")),
-            (None, Some((policy, opening))) => {
-                let until = format!("{:.0} (schedule {policy})", opening.opens);
-                text!(REPLIES, "down", host, first, until)
-            }
-            (None, None) => text!(REPLIES, "down/open", host, first),
-        };
-        EndOfDown { sentence, next_window: next.map(|(_, opening)| opening.opens) }
+    /// When the window opens that ends a `spot down` without a time. No window wakes a drained host.
+    fn window_after_down(&self, host: &HostName) -> Option<Timestamp> {
+        let (_, window) = window_after(&self.facts()?, host, self.now.civil)?;
+        self.ledger.host(host).drained().is_none().then_some(window.opens)
     }
 
-    /// The words for what has to happen before `host` can stay off; none if it is off already.
-    fn before_time_off(&self, host: &HostName) -> &'static str {
-        if !self.seen.is_member(host) {
-            ""
-        } else if self.facts().is_some_and(|facts| stand_in(&facts, host).is_some()) {
-            "turn off once another host is on, and "
+    fn end_of_down(&self, host: &HostName, until: Option<Timestamp>) -> EndOfDown {
+        let without_time = |sentence| EndOfDown { sentence, time: None };
+        let when_possible = self.when_power_off_is_possible(host);
+        let time_off = self.forecast.and_then(|forecast| forecast.time_off(host, self.now.civil));
+        let first = match &time_off {
+            Some(TimeOff::Planned { begins: Some(time), .. }) => {
+                format!("turn off at {time}, and ")
+            }
+            Some(_) | None if self.seen.is_member(host) => {
+                format!("turn off {when_possible}, and ")
+            }
+            Some(_) | None => String::new(),
+        };
+        if self.ledger.host(host).drained().is_some() {
+            return without_time(text!(REPLIES, "down/drained", host, first));
+        }
+
+        let (time, words) = match (time_off, until) {
+            (Some(TimeOff::NotInSight), _) => {
+                return without_time(format!("{host} will turn off {when_possible}").into());
+            }
+            (Some(TimeOff::Planned { wake: Some(wake), .. }), _) => (Some(wake.at), wake.words),
+            (Some(_) | None, Some(until)) => {
+                let stays_off_longer =
+                    self.forecast.is_some_and(|forecast| forecast.reaches(until));
+                (Some(until), time_words(until, !stays_off_longer))
+            }
+            (Some(_) | None, None) => {
+                if self.mode == Mode::DryRun || self.window_after_down(host).is_none() {
+                    return without_time(text!(REPLIES, "down/open", host, first));
+                }
+                (None, "its next window".to_owned())
+            }
+        };
+        EndOfDown { sentence: text!(REPLIES, "down", host, first, until = words), time }
+    }
+
+    fn when_power_off_is_possible(&self, host: &HostName) -> &'static str {
+        if self.facts().is_some_and(|facts| stand_in(&facts, host).is_some()) {
+            "once another host is on"
         } else {
-            "turn off as soon as it can, and "
+            "as soon as it can"
         }
     }
 

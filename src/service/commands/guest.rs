@@ -32,7 +32,10 @@ impl CommandContext<'_> {
         lease_request: &LeaseRequest<'_>,
     ) -> Result<Accepted, CommandReply> {
         let mut accepted = self.up_guest(vmid, lease_request)?;
-        let host = self.host_for_guest(vmid)?;
+        let host = match self.host_of_booking(Some(vmid), lease_request.from) {
+            Some(host) => host.clone(),
+            None => self.host_for_guest(vmid)?,
+        };
         let afterwards = self.facts().and_then(|facts| outlasts_lease(&facts, vmid, &host));
         let afterwards = afterwards.or_else(|| self.usual_hours(vmid, &host, lease_request));
         accepted.sentences.extend(afterwards.map(Text::from));
@@ -95,7 +98,12 @@ impl CommandContext<'_> {
                 .sentences
                 .push(format!("guest {vmid} first has to finish its shutdown").into());
         }
-        accepted.sentences.push(describe(vmid, guest, runs, &target));
+        accepted.sentences.push(match self.host_of_booking(Some(vmid), lease_request.from) {
+            Some(to) if to != host => {
+                text!(REPLIES, "guest/stays_behind", guest = vmid, to, preferred = host)
+            }
+            Some(_) | None => describe(vmid, guest, runs, &target),
+        });
         if !runs && let Some(facts) = self.facts() {
             let needed = list(facts.dependencies.needs_of(vmid));
             if !needed.is_empty() {
@@ -409,6 +417,7 @@ guests:
             mode: Mode::Act,
             here: &Here::Host("host1".into()),
             now: seen.at,
+            forecast: None,
         };
         let guest = Some(Vmid(guest));
         let ask = Command::Up {

@@ -44,7 +44,7 @@ impl Instruction {
         }
     }
 
-    /// The instruction in words for the user `reader`: `your lease of host3 until 18:00`.
+    /// The instruction in words for the user `reader`: `your request for host3 until 18:00`.
     pub(super) fn describe(&self, host: &HostName, reader: &str) -> Text {
         match self {
             Instruction::Lease(lease) => describe_lease(host, lease, reader),
@@ -140,28 +140,28 @@ pub(crate) fn standing_names(ledger: &Ledger) -> BTreeSet<String> {
     names
 }
 
-/// A lease as the object of a sentence for `reader`: `anna's lease of host3 until 18:00`.
+/// A lease as the object of a sentence for `reader`: `anna's request for host3 until 18:00`.
 pub(super) fn describe_lease(host: &HostName, lease: &Lease, reader: &str) -> Text {
     let by = &lease.by;
     let until = until_phrase(lease.until);
     match (lease.origin, lease.guest) {
         (LeaseOrigin::Start, Some(guest)) => {
-            format!("the lease of guest {guest} on {host}, which was started manually").into()
+            format!("the time for which the manual start of guest {guest} keeps {host} on").into()
         }
         (LeaseOrigin::Door, _) => format!("the time for which {by} keeps {host} on").into(),
         (
             LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength | LeaseOrigin::Knock,
             guest,
         ) => {
-            let guest = guest.map_or(String::new(), |guest| format!(" for guest {guest}"));
+            let guest = guest.map_or(String::new(), |guest| format!("guest {guest} on "));
             let because = lease.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
-            format!("{} lease of {host}{guest}{until}{because}", whose(by, reader)).into()
+            format!("{} request for {guest}{host}{until}{because}", whose(by, reader)).into()
         }
         (LeaseOrigin::Button | LeaseOrigin::Start, _) => {
-            format!("the lease{until} that {host} got when it was switched on manually").into()
+            format!("the time{until} that {host} got when it was switched on manually").into()
         }
         (LeaseOrigin::Found | LeaseOrigin::CameBack, _) => {
-            format!("the lease{until} that {host} got when spot found it running").into()
+            format!("the time{until} that {host} got when spot found it running").into()
         }
     }
 }
@@ -175,7 +175,9 @@ pub(super) fn describe_leases(host: &HostName, leases: &[Lease], reader: &str) -
     let guests = BTreeSet::from_iter(started.iter().filter_map(|lease| lease.guest));
     if guests.len() > 1 {
         let guests = list(guests.iter().map(|guest| format!("guest {guest}")));
-        descriptions.push(format!("the leases of {guests}, which were started manually").into());
+        descriptions.push(
+            format!("the time for which the manual starts of {guests} keep {host} on").into(),
+        );
     } else if let Some(lease) = started.first() {
         descriptions.push(describe_lease(host, lease, reader));
     }
@@ -193,7 +195,7 @@ pub(super) fn describe_pause(host: &HostName, pause: &Pause, reader: &str) -> Te
             format!("{} request to keep {host} off{until}", whose(by, reader)).into()
         }
         PausedBy::Shutdown => format!("the manual shutdown of {host}").into(),
-        PausedBy::Idleness => format!("the pause that began when {host} was idle").into(),
+        PausedBy::Idleness => format!("the time off that began when {host} was idle").into(),
     }
 }
 

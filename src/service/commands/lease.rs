@@ -12,6 +12,7 @@ use spot_policy::{Host, LONGEST_LEASE};
 
 use super::instructions::until_phrase;
 use super::progress::up_id;
+use super::times::{TimeOff, TimeOn};
 use super::{Accepted, CommandContext, CommandReply, GuestRef, LeaseRequest};
 
 /// During a power outage, a booking that begins within this time needs a confirmation, like a lease
@@ -173,7 +174,7 @@ impl CommandContext<'_> {
             None
         };
         if waits_for_power {
-            let sentence = format!("{name} is woken for a later lease only when the power is back");
+            let sentence = format!("{name} is woken for a booking only when the power is back");
             warning = Some(sentence.into());
         }
         let mut accepted = self.book_on(name, lease)?;
@@ -197,15 +198,15 @@ impl CommandContext<'_> {
         if self.ledger.test_wakes.contains_key(name) {
             accepted.add(self.cancel_test_wake(name, &lease.by));
         }
-        accepted.sentences.push(match host.tier {
-            Tier::Low => format!("{name} is always on").into(),
-            Tier::Medium | Tier::High => self.stays_on_sentence(name, &lease, until),
+        accepted.add(match host.tier {
+            Tier::Low => Accepted::saying(format!("{name} is always on").into()),
+            Tier::Medium | Tier::High => self.describe_time_on(name, &lease, until),
         });
         // A new lease does not shorten an earlier one of the same holder.
         let later_end = self.last_requested_end(name, &lease.by).filter(|end| *end > until);
         if let Some(end) = later_end {
             accepted.sentences.push(Text::from(format!(
-                "your earlier lease keeps {name} on until {end:.0}; to end both sooner: spot \
+                "your earlier request for {name} lasts until {end:.0}; to end both sooner: spot \
                  release {name}"
             )));
         }
@@ -219,8 +220,8 @@ impl CommandContext<'_> {
         Ok(accepted.with_follow_id(id))
     }
 
-    /// How long a new lease keeps its host on, and what it means for guests.
-    fn stays_on_sentence(&self, name: &HostName, lease: &Lease, until: Timestamp) -> Text {
+    /// How long a host is on after a new lease, and what that means for guests.
+    fn describe_time_on(&self, name: &HostName, lease: &Lease, until: Timestamp) -> Accepted {
         let now = self.now.civil;
         let guests = if self.ledger.host(name).drained().is_some() {
             text!(REPLIES, "up/drained", host = name)
@@ -236,7 +237,15 @@ impl CommandContext<'_> {
             Text::from(", and guests that prefer it move there")
         };
         let length = exactly(until.duration_since(now).unsigned_abs());
-        text!(REPLIES, "up", host = name, length, until = format!("{until:.0}"), guests)
+        let TimeOn { end, hint } = self
+            .forecast
+            .and_then(|forecast| forecast.time_on(name, until))
+            .unwrap_or_else(|| TimeOn::until(until, false));
+
+        let mut accepted = Accepted::saying(text!(REPLIES, "up", host = name, length, end, guests));
+        // A request for a guest has its use also on a host that is on anyway.
+        accepted.afterwards.extend(hint.filter(|_| lease.guest.is_none()));
+        accepted
     }
 
     /// Whether a guest on another host prefers this one to that.
@@ -286,14 +295,20 @@ impl CommandContext<'_> {
         if confirmed { Ok(Some(sentence.into())) } else { Err(CommandReply::Confirm { sentence }) }
     }
 
-    /// The sentence about a `spot down` that outlasts a lease which ends at `lease_end`.
+    /// The sentence about a `spot down` that outlasts a lease which ends at `lease_end`, if it
+    /// changes the hours of the host.
     fn pause_after_lease(&self, name: &HostName, lease_end: Timestamp) -> Option<Text> {
-        let facts = self.facts()?;
-        let pause = pauses(&facts, name).into_iter().find(ActivePause::is_command)?;
-        if pause.until.is_some_and(|until| until <= lease_end) {
+        let forecast = self.forecast?;
+        let pause = pauses(&self.facts()?, name).into_iter().find(ActivePause::is_command)?;
+        if pause.end() <= lease_end || !forecast.depends_on_pause(name) {
             return None;
         }
-        let until = until_phrase(pause.until);
+
+        let TimeOff::Planned { wake, .. } = forecast.time_off(name, lease_end)? else {
+            return None;
+        };
+        let until =
+            wake.map_or_else(|| until_phrase(pause.until), |wake| format!(" until {}", wake.words));
         let sentence = format!(
             "after that {name} stays off{until}, because the earlier request to turn it off still \
              applies"

@@ -42,7 +42,7 @@ impl CommandContext<'_> {
         if has_ended_nothing && scope == (ReleaseScope::Own { repeatable: true }) {
             self.known_host(host)?;
             return Ok(Accepted::saying(Text::from(format!(
-                "{by} has no lease of {host} now, and has neither paused nor drained it"
+                "{by} has no request for {host} now, and has not drained it"
             ))));
         }
         let others = self.leases_of_others(host, by);
@@ -166,9 +166,7 @@ impl CommandContext<'_> {
             return CommandReply::Refused { sentence, remedy };
         }
         CommandReply::refused(
-            format!(
-                "{host} has no lease of yours, its schedule is not paused, and it is not drained"
-            ),
+            format!("{host} has no request of yours, and is neither kept off nor drained"),
             format!("spot why {host} shows what keeps it on or off"),
         )
     }

@@ -92,7 +92,7 @@ impl CommandContext<'_> {
             let confirmation = if latest.by == by { "" } else { " --yes" };
             return Err(CommandReply::refused(
                 format!("an earlier undo has brought back {lease}, so this one changes nothing"),
-                format!("to end that lease: spot release {host}{confirmation}"),
+                format!("to end that: spot release {host}{confirmation}"),
             ));
         }
         let undone = self.leases_of_command(host, latest);

@@ -45,7 +45,7 @@ async fn undo_brings_back_the_lease_that_a_longer_one_replaced() {
     home.later(60).await;
     let reply = reply_text(home.ask(up_for(8)).await.0);
     assert!(
-        reply.contains("this replaces your lease of host3 until 2026-11-23T07:00:00Z"),
+        reply.contains("this replaces your request for host3 until 2026-11-23T07:00:00Z"),
         "{reply}"
     );
     home.later(60).await;
@@ -93,7 +93,7 @@ async fn a_refused_undo_names_the_lease_of_another_user_and_no_reason_of_the_hos
     let CommandReply::Refused { sentence, .. } = home.ask(undo()).await.0 else {
         panic!("anna has nothing to undo");
     };
-    assert!(sentence.starts_with("host3 has no lease of yours, only bert's lease"));
+    assert!(sentence.starts_with("host3 has no request of yours, only bert's request"));
 }
 
 #[tokio::test]

@@ -14,7 +14,7 @@ use spot_planner::status::{
     WakeAheadView,
 };
 use spot_policy::text::{PolicyFile, render};
-use spot_service::TurnReport;
+use spot_service::{Command, CommandReply, TurnReport};
 use spot_story::play::{self, CompletedTurn, Hooks, Pace, ScenarioEvent, Simulation};
 use spot_story::{STRIDE, Story, block_on_local, no_bundles};
 use spot_testkit::statements::Statements;
@@ -61,6 +61,7 @@ pub fn trials() -> Vec<Trial> {
     let cases = [commands(), wakes(), power_offs(), next_tries(), monitors()];
     let mut trials = Vec::from_iter(cases.into_iter().flatten().map(trial));
     trials.push(Trial::test("planted/nothing", true_statements_are_counted));
+    trials.push(Trial::test("planted/replies", false_replies_are_caught));
     trials
 }
 
@@ -194,6 +195,8 @@ fn add_block(host: &mut HostView, code: BlockCode, until: Option<Timestamp>) {
 /// Stands between the service and the checks.
 struct Planter {
     plant: Plant,
+    /// A sentence that is added to each reply.
+    planted_reply: Option<&'static str>,
     statements: Statements,
 }
 
@@ -218,6 +221,14 @@ impl Hooks for Planter {
         self.statements.on_event(stage, event);
     }
 
+    fn on_reply(&self, stage: &Simulation, by: &str, ask: &Command, reply: &CommandReply) {
+        let mut reply = reply.clone();
+        if let CommandReply::Accepted { sentences, .. } = &mut reply {
+            sentences.extend(self.planted_reply.map(Into::into));
+        }
+        self.statements.on_reply(stage, by, ask, &reply);
+    }
+
     fn after_turn(
         &self,
         stage: &Simulation,
@@ -231,12 +242,16 @@ impl Hooks for Planter {
 }
 
 fn play(events: &str, plant: Plant) -> Result<Rc<Planter>, Failed> {
+    play_with(events, Planter { plant, planted_reply: None, statements: Statements::default() })
+}
+
+fn play_with(events: &str, planter: Planter) -> Result<Rc<Planter>, Failed> {
     let text = format!("{HOME}policy: {POLICY}\nevents: [{events}]\n");
     let file = PolicyFile { name: "planted.yaml".into(), text };
     let reading = Story::read(&file, &no_bundles);
     let story = if reading.faults.is_empty() { reading.story } else { None };
     let story = story.ok_or_else(|| render(&reading.faults, &[file]))?;
-    let planter = Rc::new(Planter { plant, statements: Statements::default() });
+    let planter = Rc::new(planter);
     block_on_local(play::play(story.home(), &planter));
     Ok(planter)
 }
@@ -248,6 +263,21 @@ fn is_caught(case: &Case) -> Result<(), Failed> {
     }
     if !case.events.is_empty() {
         assert_eq!(play(case.events, |_, _| ())?.statements.take_false(), []);
+    }
+    Ok(())
+}
+
+fn false_replies_are_caught() -> Result<(), Failed> {
+    for (sentence, is_false) in [
+        ("host2 will be on for 10 min, until 2026-01-05T17:15:00Z", true),
+        ("host2 will be on for 10 min, until 2026-01-05T17:15:00Z or later", false),
+        ("host3 will stay off until 2026-01-05T19:00:00Z or later", true),
+    ] {
+        let statements = Statements::default();
+        let planter = Planter { plant: |_, _| (), planted_reply: Some(sentence), statements };
+        let played = play_with("{ at: 'Mon 17:05', up: host2, for: 10m }", planter)?;
+        let found = played.statements.take_false();
+        assert_eq!(found.len(), usize::from(is_false), "{sentence}: {found:?}");
     }
     Ok(())
 }

@@ -17,6 +17,11 @@ const CASES: &[Case] = &[
         never_says: &["no longer needed"],
     },
     Case {
+        story: "the-next-window-overtakes-a-power-off",
+        says: &["host3 will be powered off at", " or later"],
+        never_says: &[],
+    },
+    Case {
         story: "a-pc-switched-on-again-stays-on",
         says: &["stays on until you run spot down studio", "`busy_while`"],
         never_says: &["studio stays on at least until"],

@@ -9,6 +9,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode, Text};
 use spot_model::HostName;
+use spot_planner::ledger::OnKind;
 use spot_planner::status::week::Outlook;
 use spot_planner::status::{HostView, ModeCode, NextSwitch, StateCode, Status};
 use spot_service::alerts::{self, AlertTopic};
@@ -155,9 +156,19 @@ impl ForecastTimes {
         }
 
         let mut shown = [host.clone()];
-        Outlook::of(turn.published, OUTLOOK_DAYS)?.add_next_switches(&mut shown, status.at);
+        let outlook = Outlook::of(turn.published, OUTLOOK_DAYS)?;
+        outlook.add_next_switches(&mut shown, status.at);
         let Some(NextSwitch::Off { at: time, certain }) = shown[0].next_switch else { return None };
         let is_requested = host.reasons.iter().any(|reason| reason.code == ReasonCode::LeaseAwake);
+        // The length of a backup can decide which host gets the vote. The forecast test measures
+        // how often such a turn is foreseen.
+        let periods = outlook.hours(host).periods;
+        let takes_turn =
+            periods.iter().any(|period| period.kind == OnKind::Vote && period.from < time);
+        if takes_turn && !is_requested {
+            return None;
+        }
+
         let is_earliest = !(certain && is_requested);
         Some(StatedTime { host: host.name.clone(), switch: Switch::Off, time, is_earliest })
     }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode};
-use spot_model::HostName;
+use spot_model::{HostName, Vmid};
 
 use super::hourly_limit::below_hourly_limit;
 use super::power_off::{may_go_off, may_try_again};
@@ -16,6 +16,8 @@ use crate::plan::constraints::inhibit::backups::backup_soon_at;
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::VoteOutlook;
+use crate::plan::placement::pool::outlook::awaited_guests;
+use crate::reasons::activity::use_state;
 use crate::reasons::load::SPIKES_DELAY_AT_MOST;
 use crate::reasons::{
     Blocked, Blocker, DesiredState, Facts, PlanResult, Reason, ReasonSource, desires, in_use,
@@ -23,7 +25,7 @@ use crate::reasons::{
 };
 
 /// The power-off after a use is announced this far ahead.
-const END_OF_USE_ANNOUNCED: Duration = Duration::from_mins(10);
+pub const END_OF_USE_ANNOUNCED: Duration = Duration::from_mins(10);
 /// A lease of at least this length gets the full notice. The end of a shorter one is announced when
 /// half of it is over.
 const SHORTEST_WITH_FULL_NOTICE: Duration = Duration::from_hours(1);
@@ -44,6 +46,10 @@ pub struct ComingSleep {
     pub follows_window: bool,
     /// The host is expected to have the vote by then, which would keep it on.
     pub may_get_vote: bool,
+    /// The guests that are in use, and for which the power-off waits if their use goes on.
+    pub awaited_guests: Vec<Vmid>,
+    /// According to the forecast, the host may stay on for longer. The service fills this in.
+    pub may_come_later: bool,
     /// The verdict is reused until this time.
     next_read: Timestamp,
     /// Since when answers have been missing, if any are.
@@ -56,6 +62,8 @@ impl ComingSleep {
             verdict,
             follows_window: false,
             may_get_vote: false,
+            awaited_guests: Vec::new(),
+            may_come_later: false,
             next_read,
             asked_at: None,
         }
@@ -97,7 +105,14 @@ pub(in crate::plan) fn report(
         let voters_then =
             voters_by_end.entry(end).or_insert_with(|| voters.voters_at(ctx.policy, end));
         let may_get_vote = voters_then.contains(&host);
-        sleeps.insert(host.clone(), ComingSleep { follows_window, may_get_vote, ..sleep });
+        let awaited_guests = awaited_guests(ctx, host)
+            .filter(|guest| use_state(ctx, *guest).is_in_use())
+            .map(|guest| guest.vmid)
+            .collect();
+        sleeps.insert(
+            host.clone(),
+            ComingSleep { follows_window, may_get_vote, awaited_guests, ..sleep },
+        );
     }
     sleeps
 }

@@ -36,7 +36,7 @@ use crate::plan::guests::undo::guest_that_may_return;
 use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::guests_to_stop;
 use crate::plan::state::HostState;
-use crate::reasons::schedule::kept_off;
+use crate::reasons::schedule::{end_of_min_on, kept_off};
 use crate::reasons::{
     Blocked, Blocker, DesiredState, Guest, PlanResult, blocked, outage, wake_card,
 };
@@ -443,9 +443,8 @@ pub(in crate::plan) fn may_go_off(
             return obstacle.lasting();
         }
     }
-    let at_once = desired.commanded_off(record) || outage::affecting(ctx, host, None).is_some();
-    if !at_once && let Some(since) = record.booted.max(record.came_up) {
-        ctx.not_before(since + settings.min_on, || blocked!("min_on", host))?;
+    if let Some(end) = end_of_min_on(ctx, host, settings, desired.commanded_off(record)) {
+        ctx.not_before(end, || blocked!("min_on", host))?;
     }
     pause_after_failure(ctx, host)
 }

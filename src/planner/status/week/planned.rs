@@ -6,60 +6,27 @@ use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, ReasonCode, phrase};
-use spot_model::{BackupRun, HostName, Tier};
+use spot_model::{BackupRun, HostName, Tier, Vmid};
 use spot_policy::calendar::Opening;
 use spot_policy::{Policy, Rule, stretches};
 
 use super::claims::{self, OnClaim, Wakes};
+use super::hours::HostHours;
 use super::{WeekPeriod, cause};
 use crate::ledger::{NOTICE_BEFORE_SLEEP, OnKind};
-use crate::plan::{Ending, ForeseenStay, HostOutlook, SHORTEST_VOTE_TURN, Trust, VoteOutlook};
+use crate::plan::{
+    Ending, ForeseenStay, HostOutlook, SHORTEST_VOTE_TURN, SleepVerdict, Trust, VoteOutlook,
+};
 use crate::reasons::schedule::is_remainder_too_short;
 use crate::status::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
-use crate::status::{Agenda, HostView, Published, StateCode, Status, WindowView};
+use crate::status::{Agenda, BlockView, HostView, Published, StateCode, Status, WindowView};
 
 /// The time by which a host is woken ahead of a window is shown only if it is longer than this.
 const SHOWN_LEAD: Duration = Duration::from_mins(10);
 const SHORTEST_BACKUP: Duration = Duration::from_mins(1);
 /// The most backups, or windows that depend on a signal or on prices, that are shown for one rule.
 const STAYS_AT_MOST: usize = 1_000;
-
-/// When one host will be on.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct HostHours {
-    pub host: HostName,
-    /// In order and without overlaps.
-    pub periods: Vec<WeekPeriod>,
-}
-
-impl HostHours {
-    /// The beginning and the end of each time in which it is on without a break.
-    pub fn spans(&self) -> Vec<(Timestamp, Timestamp)> {
-        let unbroken = self.periods.chunk_by(|period, next| period.until == next.from);
-        unbroken.map(|periods| (periods[0].from, periods[periods.len() - 1].until)).collect()
-    }
-
-    /// When the host is next off, but not before `earliest`, and when it is on again after that.
-    pub fn next_sleep(&self, earliest: Timestamp) -> (Timestamp, Option<Timestamp>) {
-        let mut spans = self.spans().into_iter().filter(|(_, until)| earliest < *until).peekable();
-        let present = spans.next_if(|(from, _)| *from <= earliest);
-        (present.map_or(earliest, |(_, until)| until), spans.next().map(|(from, _)| from))
-    }
-
-    /// When the host is next switched, and whether it is on afterwards; `None` if that is
-    /// uncertain.
-    pub fn next_change(&self, now: Timestamp) -> Option<(Timestamp, bool)> {
-        let (off_at, _) = self.next_sleep(now);
-        let mut certain = self.periods.iter().filter(|period| !period.open);
-        if off_at == now {
-            return certain.find(|period| now < period.from).map(|period| (period.from, true));
-        }
-        certain.any(|period| period.until == off_at).then_some((off_at, false))
-    }
-}
 
 /// The forecast of when hosts are on within a range of time, from the policy, the votes and the
 /// present state of the hosts.
@@ -142,8 +109,70 @@ impl<'p> Outlook<'p> {
             }
             outlook.stays.extend(blocked_sleep(host, status.at));
             outlook.stays.extend(blocked_power_offs(host, status));
+            outlook.stays.extend(inhibited_sleep(host, status));
+            outlook.stays.extend(outlook.has_running_backup.then(|| running_backup(status.at)));
         }
-        Some(Outlook::new(policy.as_deref()?, backups, &vote_outlook, status.at, days))
+
+        let policy = policy.as_deref()?;
+        let outlook = Outlook::new(policy, backups, &vote_outlook, status.at, days);
+        let moved = outlook.take_moving_bookings(&mut vote_outlook, status);
+        if moved.is_empty() {
+            return Some(outlook);
+        }
+
+        for (host, booking) in moved {
+            vote_outlook.hosts.entry(host).or_default().stays.push(booking);
+        }
+        Some(Outlook::new(policy, backups, &vote_outlook, status.at, days))
+    }
+
+    /// Removes the bookings that will move to another host, and returns each with that host.
+    fn take_moving_bookings(
+        &self,
+        voters: &mut VoteOutlook,
+        status: &Status,
+    ) -> Vec<(HostName, ForeseenStay)> {
+        let mut moved = Vec::new();
+        for (holder, outlook) in &mut voters.hosts {
+            for stay in std::mem::take(&mut outlook.stays) {
+                match self.next_holder(holder, &stay, status) {
+                    Some(host) => moved.push((host, stay)),
+                    None => outlook.stays.push(stay),
+                }
+            }
+        }
+        moved
+    }
+
+    /// The host that takes a booking over from `holder`, because it goes off with the booked guest
+    /// before the booking begins.
+    fn next_holder(
+        &self,
+        holder: &HostName,
+        booking: &ForeseenStay,
+        status: &Status,
+    ) -> Option<HostName> {
+        let guest = booking.guest_elsewhere.as_ref()?;
+        let hours_of = |name: &HostName| {
+            status.hosts.iter().find(|host| host.name == *name).map(|host| self.hours(host))
+        };
+
+        let goes_off = hours_of(&guest.host)?.power_off_after(status.at).earliest;
+        let migrates_first =
+            guest.runs && hours_of(holder)?.periods.iter().any(|period| period.from < goes_off);
+        (goes_off < booking.from.min(self.end()) && !migrates_first).then(|| guest.host.clone())
+    }
+
+    /// The host that will be on for the booking of a guest `from` that time; `None` if that booking
+    /// cannot move anyway.
+    pub fn host_of_booking(&self, vmid: Vmid, from: Timestamp) -> Option<&HostName> {
+        let is_meant = |stay: &ForeseenStay| {
+            stay.from == from
+                && stay.guest_elsewhere.as_ref().is_some_and(|guest| guest.vmid == vmid)
+        };
+        let (host, _) =
+            self.hosts.iter().find(|(_, outlook)| outlook.stays.iter().any(is_meant))?;
+        Some(host)
     }
 
     /// The time up to which it reaches.
@@ -228,6 +257,15 @@ impl<'p> Outlook<'p> {
             ));
         }
         claims.extend(self.vote_claims(host, outlook, ending, &claims));
+        if let Some(end) = outlook.end_of_min_on {
+            let sentence = "its `min_on` keeps it on";
+            claims.push(OnClaim::new(
+                self.times.start..end,
+                OnKind::Blocked,
+                sentence,
+                Wakes::Never,
+            ));
+        }
         if let Some((kind, why)) = &outlook.obstacle {
             claims.push(throughout(*kind, why, Wakes::Never));
         }
@@ -393,7 +431,7 @@ fn effective_claims(
         Vec::from_iter(parts.into_iter().map(|part| OnClaim::new(part, *kind, sentence, *wakes)));
     if begins_on_time {
         let lead = if lead > SHOWN_LEAD { lead } else { Duration::ZERO };
-        for (before, wakes) in [(lead, *wakes), (outlook.shortest_sleep, Wakes::Never)] {
+        for (before, wakes) in [(lead, *wakes), (outlook.shortest_gap_if(ending), Wakes::Never)] {
             for part in
                 claims::without(times.start - before..times.start, outlook.pauses_if(ending))
             {
@@ -477,6 +515,21 @@ fn blocked_power_offs(host: &HostView, status: &Status) -> Option<ForeseenStay> 
         lead: Some(Duration::ZERO),
         ..stay
     })
+}
+
+/// The uncertain stay of a host whose coming power-off is known to be blocked.
+fn inhibited_sleep(host: &HostView, status: &Status) -> Option<ForeseenStay> {
+    let SleepVerdict::Inhibited(block) = &status.coming_sleeps.get(&host.name)?.verdict else {
+        return None;
+    };
+    let stay = ForeseenStay::open(host.reasons_end()?, OnKind::Blocked, block.sentence.clone());
+    let latest_end = BlockView::from(block).end().unwrap_or(stay.latest_end);
+    Some(ForeseenStay { latest_end, lead: Some(Duration::ZERO), ..stay })
+}
+
+fn running_backup(now: Timestamp) -> ForeseenStay {
+    let stay = ForeseenStay::open(now, OnKind::Blocked, "a backup is running".to_owned());
+    ForeseenStay { latest_end: now + ASSUMED_BACKUP, ..stay }
 }
 
 /// Whether a `spot down` will still apply when the host's reasons to be on have ended.

@@ -7,26 +7,36 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{ReasonCode, phrase};
-use spot_model::HostName;
-use spot_policy::{Host, Policy, WakeAhead};
+use spot_model::request::Move;
+use spot_model::{HostName, Vmid};
+use spot_policy::{Host, Inhibitor, Policy, WakeAhead};
 
 use super::stay::{
     LastingObstacle, SHORTEST_VOTE_TURN, is_independent_of_vote, is_manual, lasting_obstacle,
     may_end_early, was_rebooted_in,
 };
 use crate::ledger::{AttemptKind, Lease, OnKind, Postponement, SHORTEST_SLEEP};
+use crate::plan::constraints::rules::is_backup_running;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::{kept_for_others, only_always_on, stuck_after_its_start};
 use crate::plan::state::HostState;
-use crate::reasons::activity::use_state;
+use crate::reasons::activity::{WATCHES_FOR, use_state};
 use crate::reasons::in_use::{self, USUAL_WAIT_AT_MOST};
-use crate::reasons::load::UseState;
-use crate::reasons::schedule::{shortest_sleep, sleep_before_backups};
+use crate::reasons::load::{SPIKES_DELAY_AT_MOST, UseState};
+use crate::reasons::schedule::{boot_time, end_of_min_on, shortest_sleep, sleep_before_backups};
 use crate::reasons::storage::keeps_server_on;
-use crate::reasons::{Reason, ReasonSource, Wish, backup_needs, pause_against, paused, wake_card};
+use crate::reasons::{
+    DesiredState, Guest, Reason, ReasonSource, Wish, backup_needs, outage, pause_against, paused,
+    requests, wake_card,
+};
 
 /// Anything whose end is not known is assumed to last for this long at most.
 pub const MAX_UNKNOWN_LENGTH: Duration = USUAL_WAIT_AT_MOST;
+/// A guest that has a spike, or has not been measured yet, delays a sleep by this much at most
+/// unless it turns out to be in use.
+pub const USE_KNOWN_WITHIN: Duration = WATCHES_FOR.saturating_add(SPIKES_DELAY_AT_MOST);
+/// The migrations before a sleep are assumed to take this long at most.
+const ASSUMED_DRAIN: Duration = Duration::from_mins(10);
 
 /// What a forecast assumes of everything whose end nobody knows, such as a film, a backup or a
 /// defect: that it ends at once, or that it lasts as long as it may. Hours in which the two
@@ -45,6 +55,10 @@ pub struct HostOutlook {
     pub set_aside: Option<String>,
     /// Why it cannot go off once it is on.
     pub obstacle: Option<(OnKind, String)>,
+    /// Until when `min_on` keeps it on after its present boot.
+    pub end_of_min_on: Option<Timestamp>,
+    /// Its sleep would wait for a backup that runs now.
+    pub has_running_backup: bool,
     /// Its present reasons and its bookings.
     pub stays: Vec<ForeseenStay>,
     /// The times in which its windows do not count.
@@ -61,6 +75,8 @@ pub struct HostOutlook {
     pub users: Vec<HostName>,
     /// The host does not go off if a window opens within this time.
     pub shortest_sleep: Duration,
+    /// How long its guests may take to leave it.
+    pub drain_time: Duration,
     /// How long before a window it is woken.
     pub lead: Duration,
     /// How long before the backups of each policy the host is woken.
@@ -80,6 +96,16 @@ pub struct ForeseenStay {
     pub trust: Trust,
     /// How long before this stay its host is woken. `None` means as early as for a window.
     pub lead: Option<Duration>,
+    pub guest_elsewhere: Option<GuestElsewhere>,
+}
+
+/// A guest that is booked on one host and is still on another. If that one goes off first, the
+/// guest stays there, and the booking moves to it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct GuestElsewhere {
+    pub vmid: Vmid,
+    pub host: HostName,
+    pub runs: bool,
 }
 
 /// How a stay counts when the voters are chosen.
@@ -125,7 +151,10 @@ impl HostOutlook {
             .reasons(host)
             .iter()
             .filter_map(|reason| ForeseenStay::for_reason(ctx, host, reason));
-        let booked = record.bookings.iter().map(ForeseenStay::booked);
+        let booked = record.bookings.iter().map(|booking| ForeseenStay {
+            guest_elsewhere: GuestElsewhere::of(ctx, host, booking),
+            ..ForeseenStay::booked(booking)
+        });
         outlook.add_pauses(ctx, host);
         let may_be_broken = state == HostState::Lost
             || (!record.member && record.failure(AttemptKind::Wake).is_some());
@@ -136,8 +165,17 @@ impl HostOutlook {
         }
         HostOutlook {
             obstacle: obstacle(ctx, host),
+            end_of_min_on: foreseen_end_of_min_on(ctx, host, settings, desired),
+            has_running_backup: is_on
+                && !settings.uninhibited.contains(&Inhibitor::Backups)
+                && is_backup_running(ctx, host),
             stays: present.chain(booked).chain(ForeseenStay::for_use(ctx, host)).collect(),
             may_be_broken,
+            drain_time: if has_migrating_guests(ctx, host) {
+                ASSUMED_DRAIN
+            } else {
+                Duration::ZERO
+            },
             may_be_off_until: signal_ends,
             users: users(ctx, host),
             shortest_sleep: shortest_sleep(record, settings)
@@ -201,6 +239,15 @@ impl HostOutlook {
         self.pauses.iter().cloned().chain(possible.map(|until| Timestamp::MIN..until))
     }
 
+    /// The shortest time between two reasons in which the host goes off. If the second one comes
+    /// close while guests are still migrating, the sleep is called off.
+    pub fn shortest_gap_if(&self, ending: Ending) -> Duration {
+        match ending {
+            Ending::Early => self.shortest_sleep,
+            Ending::Late => self.shortest_sleep + self.drain_time,
+        }
+    }
+
     /// Whether the hours that `policy` has `at` that time may move once there are prices.
     pub fn awaits_prices(&self, policy: &str, at: Timestamp) -> bool {
         self.unpriced.iter().any(|(name, window)| name == policy && window.contains(&at))
@@ -243,6 +290,7 @@ impl ForeseenStay {
             is_routine: false,
             trust: Trust::Ignored,
             lead: None,
+            guest_elsewhere: None,
         }
     }
 
@@ -301,16 +349,68 @@ impl ForeseenStay {
 
     /// The stay for a guest that is in use now, if the next sleep of `host` would wait for it.
     fn for_use(ctx: &PlanContext<'_>, host: &HostName) -> Option<ForeseenStay> {
-        let sleep = Postponement { due: ctx.now, is_saving: ctx.quorum_hosts.keeps_on(host) };
-        let guest = ctx.running_on(host).find(|guest| {
-            in_use::may_be_interrupted(*guest)
-                && use_state(ctx, *guest) != UseState::Unused
-                && in_use::limit(ctx, *guest, sleep).is_some()
-        })?;
+        let guest =
+            awaited_guests(ctx, host).min_by_key(|guest| !use_state(ctx, *guest).is_in_use())?;
         let sentence = phrase!(REASONS, "at_work/guest", guest = guest.vmid);
-        let stay = ForeseenStay::open(beginning(ctx), OnKind::InUse, sentence);
+        let mut stay = ForeseenStay::open(beginning(ctx), OnKind::InUse, sentence);
+        if !use_state(ctx, guest).is_in_use() {
+            stay.latest_end = ctx.now + USE_KNOWN_WITHIN;
+        }
         Some(ForeseenStay { trust: Trust::KeepsVote, ..stay })
     }
+}
+
+impl GuestElsewhere {
+    fn of(ctx: &PlanContext<'_>, holder: &HostName, booking: &Lease) -> Option<GuestElsewhere> {
+        let guest = ctx.guest(booking.guest?)?;
+        let runs = guest.status.may_run();
+        let is_evacuated = !guest.may_sleep_with_host()
+            || guest.preferred_hosts().iter().any(|host| ctx.is_always_on(host));
+        if requests::is_host_certain(ctx, holder, booking) || (runs && is_evacuated) {
+            return None;
+        }
+        Some(GuestElsewhere { vmid: guest.vmid, host: guest.host.clone(), runs })
+    }
+}
+
+/// The guests that are or may be in use, and for which the next sleep of `host` would wait.
+pub(in crate::plan) fn awaited_guests<'a>(
+    ctx: &PlanContext<'a>,
+    host: &HostName,
+) -> impl Iterator<Item = Guest<'a>> {
+    let sleep = Postponement { due: ctx.now, is_saving: ctx.quorum_hosts.keeps_on(host) };
+    ctx.running_on(host).filter(move |guest| {
+        in_use::may_be_interrupted(*guest)
+            && use_state(ctx, *guest) != UseState::Unused
+            && in_use::limit(ctx, *guest, sleep).is_some()
+    })
+}
+
+/// Whether guests may have to migrate before `host` sleeps.
+fn has_migrating_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let is_preferred = ctx.policy.guest_rules().iter().any(|rule| rule.prefer.contains(host));
+    is_preferred || !ctx.runs_no_guest(host)
+}
+
+/// Until when `min_on` keeps a host on that is on, or is woken now.
+fn foreseen_end_of_min_on(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &Host,
+    desired: &DesiredState,
+) -> Option<Timestamp> {
+    let record = ctx.ledger.host(host);
+    if record.member && !ctx.ledger.power_off_progress(host).is_requested() {
+        let afterwards = DesiredState { reasons: Vec::new(), ..desired.clone() };
+        return end_of_min_on(ctx, host, settings, afterwards.commanded_off(record))
+            .filter(|end| ctx.now < *end);
+    }
+    if !desired.wanted() || outage::affecting(ctx, host, None).is_some() {
+        return None;
+    }
+
+    let woken = ctx.ledger.operation(&Move::Wake(host.clone())).map_or(ctx.now, |wake| wake.since);
+    Some(ctx.now.max(woken + boot_time(record)) + settings.min_on)
 }
 
 /// A forecast begins at the time of its status, which may be a moment before that of the plan.

@@ -180,6 +180,14 @@ impl VoteOutlook {
         self
     }
 
+    /// Ends the pauses of `host` that are in force, to show what difference they make.
+    pub fn end_pauses(&mut self, host: &HostName) {
+        if let Some(outlook) = self.hosts.get_mut(host) {
+            outlook.pauses.retain(|pause| self.now < pause.start);
+            outlook.pauses_against_demand.retain(|pause| self.now < pause.start);
+        }
+    }
+
     /// Notes that guests keep `host` on for good, as the `sentence` says.
     pub(crate) fn keep_on(&mut self, host: &HostName, sentence: String) {
         let outlook = self.hosts.entry(host.clone()).or_default();

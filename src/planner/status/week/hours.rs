@@ -1,0 +1,103 @@
+//! The forecast for one host, and the times of its switches that follow from it.
+
+use jiff::Timestamp;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use spot_model::HostName;
+
+use super::WeekPeriod;
+use crate::ledger::OnKind;
+
+/// When one host will be on.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct HostHours {
+    pub host: HostName,
+    /// In order and without overlaps.
+    pub periods: Vec<WeekPeriod>,
+}
+
+impl HostHours {
+    /// The beginning and the end of each time in which it is on without a break.
+    pub fn spans(&self) -> Vec<(Timestamp, Timestamp)> {
+        let unbroken = self.periods.chunk_by(|period, next| period.until == next.from);
+        unbroken.map(|periods| (periods[0].from, periods[periods.len() - 1].until)).collect()
+    }
+
+    /// When the host is next off, but not before `earliest`, and when it is on again after that.
+    pub fn next_sleep(&self, earliest: Timestamp) -> (Timestamp, Option<Timestamp>) {
+        let mut spans = self.spans().into_iter().filter(|(_, until)| earliest < *until).peekable();
+        let present = spans.next_if(|(from, _)| *from <= earliest);
+        (present.map_or(earliest, |(_, until)| until), spans.next().map(|(from, _)| from))
+    }
+
+    /// The first power-off that is not before `from`. An uncertain period may end at any moment, so
+    /// the periods that it leads up to do not count for the earliest time.
+    pub fn power_off_after(&self, from: Timestamp) -> PowerOffTime {
+        let mut earliest = from;
+        for period in self.periods.iter().filter(|period| !period.open) {
+            if (period.from..period.until).contains(&earliest) {
+                earliest = period.until;
+            }
+        }
+        let (latest, _) = self.next_sleep(from);
+        PowerOffTime { earliest, latest }
+    }
+
+    /// The first period for which the host may be woken if it goes off at `off_at`.
+    pub fn wake_after(&self, off_at: Timestamp) -> Option<&WeekPeriod> {
+        let (latest, _) = self.next_sleep(off_at);
+        let only_delays_power_off = |period: &WeekPeriod| {
+            let wakes = matches!(period.kind, OnKind::Schedule | OnKind::Vote);
+            period.open && period.from < latest && !wakes
+        };
+        self.periods.iter().find(|period| off_at < period.from && !only_delays_power_off(period))
+    }
+
+    /// What the host is woken for at the beginning of `wake`. The time in which it boots ahead of a
+    /// window does not say that.
+    pub fn cause_of_wake<'h>(&'h self, wake: &'h WeekPeriod) -> &'h str {
+        let cause = self
+            .periods
+            .iter()
+            .find(|period| wake.from <= period.from && period.kind != OnKind::Switching);
+        &cause.unwrap_or(wake).sentence
+    }
+
+    /// What keeps the host on for the longest part of the time between `from` and `until`.
+    pub fn main_cause(&self, from: Timestamp, until: Timestamp) -> Option<&str> {
+        self.periods
+            .iter()
+            .filter(|period| from <= period.until && period.from < until)
+            .max_by_key(|period| period.until.min(until).duration_since(period.from.max(from)))
+            .map(|period| period.sentence.as_str())
+    }
+
+    /// When the host is next switched, and whether it is on afterwards; `None` if that is
+    /// uncertain.
+    pub fn next_change(&self, now: Timestamp) -> Option<(Timestamp, bool)> {
+        let off = self.power_off_after(now);
+        if off.latest == now {
+            let wake = self.periods.iter().find(|period| !period.open && now < period.from)?;
+            return Some((wake.from, true));
+        }
+        off.is_certain().then_some((off.earliest, false))
+    }
+}
+
+/// When a host goes off, depending on things whose end nobody knows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PowerOffTime {
+    pub earliest: Timestamp,
+    pub latest: Timestamp,
+}
+
+impl PowerOffTime {
+    pub fn is_certain(self) -> bool {
+        self.earliest == self.latest
+    }
+}
+
+/// `18:00`, or `18:00 or later`.
+pub fn time_words(time: Timestamp, is_certain: bool) -> String {
+    if is_certain { format!("{time:.0}") } else { format!("{time:.0} or later") }
+}

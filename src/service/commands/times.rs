@@ -1,0 +1,132 @@
+//! The times in the reply to a command, and in its dialog. They are read from the forecast as it is
+//! after the command, which the status and the week show too.
+//!
+//! Without a forecast, and beyond its seven days, a reply states only the command's own times.
+
+use jiff::Timestamp;
+use spot_messages::{Text, text};
+use spot_model::{HostName, Vmid};
+use spot_planner::status::Published;
+use spot_planner::status::week::{DAYS, HostHours, Outlook, time_words};
+
+/// The forecast after a command, and the state before it to compare with.
+pub(crate) struct CommandForecast<'a> {
+    before: &'a Published,
+    after: &'a Published,
+    outlook: Outlook<'a>,
+}
+
+/// How long a host is on after a request.
+pub(super) struct TimeOn {
+    /// The words that follow the length of the request: `, until 18:00`.
+    pub end: String,
+    /// How to get more time, if the request adds none.
+    pub hint: Option<Text>,
+}
+
+/// The first time off of a host after a `spot down`.
+pub(super) enum TimeOff {
+    /// It cannot go off within the forecast.
+    NotInSight,
+    Planned {
+        /// When it goes off, unless it does so as soon as it can.
+        begins: Option<String>,
+        wake: Option<Wake>,
+    },
+}
+
+pub(super) struct Wake {
+    pub at: Timestamp,
+    /// `18:00 (schedule evenings)`
+    pub words: String,
+}
+
+impl TimeOn {
+    pub(super) fn until(end: Timestamp, is_certain: bool) -> TimeOn {
+        TimeOn { end: format!(", until {}", time_words(end, is_certain)), hint: None }
+    }
+}
+
+impl<'a> CommandForecast<'a> {
+    /// `None` without a policy.
+    pub(crate) fn new(before: &'a Published, after: &'a Published) -> Option<Self> {
+        Some(CommandForecast { before, after, outlook: Outlook::of(after, DAYS)? })
+    }
+
+    /// How long `host` is on after a request that ends at `until`.
+    pub(super) fn time_on(&self, host: &HostName, until: Timestamp) -> Option<TimeOn> {
+        if self.outlook.end() <= until {
+            return Some(TimeOn::until(until, true));
+        }
+        let hours = hours_in(&self.outlook, self.after, host)?;
+        let off = hours.power_off_after(until);
+        let is_on_anyway = hours_of(self.before, host)
+            .is_some_and(|hours| until <= hours.power_off_after(self.now()).earliest);
+        if off.earliest == until && !is_on_anyway {
+            return Some(TimeOn::until(until, off.is_certain()));
+        }
+
+        let why = hours.main_cause(until, off.earliest)?;
+        let anyway = if is_on_anyway { " anyway" } else { "" };
+        if self.outlook.end() <= off.earliest {
+            let end = format!("{anyway}, and stays on after that ({why})");
+            return Some(TimeOn { end, hint: None });
+        }
+
+        let time = time_words(off.earliest, off.is_certain());
+        Some(TimeOn {
+            end: format!("{anyway}, and stays on until {time} ({why})"),
+            hint: is_on_anyway.then(|| text!(REPLIES, "up/anyway", host)),
+        })
+    }
+
+    /// The first time off of `host` that does not begin before `from`.
+    pub(super) fn time_off(&self, host: &HostName, from: Timestamp) -> Option<TimeOff> {
+        let hours = hours_in(&self.outlook, self.after, host)?;
+        let off = hours.power_off_after(from);
+        if self.outlook.end() <= off.earliest {
+            return Some(TimeOff::NotInSight);
+        }
+
+        let begins = (from < off.earliest).then(|| time_words(off.earliest, off.is_certain()));
+        let wake = hours.wake_after(off.earliest).map(|period| {
+            let time = time_words(period.from, !period.open);
+            Wake { at: period.from, words: format!("{time} ({})", hours.cause_of_wake(period)) }
+        });
+        Some(TimeOff::Planned { begins, wake })
+    }
+
+    /// Whether the hours of `host` would be different if nobody kept it off.
+    pub(super) fn depends_on_pause(&self, host: &HostName) -> bool {
+        let mut unpaused = self.after.clone();
+        unpaused.vote_outlook.end_pauses(host);
+        let (Some(with), Some(without)) =
+            (hours_in(&self.outlook, self.after, host), hours_of(&unpaused, host))
+        else {
+            return false;
+        };
+        with.spans() != without.spans()
+    }
+
+    pub(super) fn host_of_booking(&self, guest: Vmid, from: Timestamp) -> Option<&HostName> {
+        self.outlook.host_of_booking(guest, from)
+    }
+
+    /// Whether the forecast says anything about that time.
+    pub(super) fn reaches(&self, time: Timestamp) -> bool {
+        time < self.outlook.end()
+    }
+
+    fn now(&self) -> Timestamp {
+        self.after.status.at
+    }
+}
+
+fn hours_of(published: &Published, host: &HostName) -> Option<HostHours> {
+    hours_in(&Outlook::of(published, DAYS)?, published, host)
+}
+
+fn hours_in(outlook: &Outlook<'_>, published: &Published, name: &HostName) -> Option<HostHours> {
+    let host = published.status.hosts.iter().find(|host| host.name == *name)?;
+    Some(outlook.hours(host))
+}
