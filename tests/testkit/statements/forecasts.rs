@@ -9,7 +9,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode, Text};
 use spot_model::HostName;
-use spot_planner::ledger::OnKind;
+use spot_planner::ledger::{Entry, OnKind};
 use spot_planner::status::week::Outlook;
 use spot_planner::status::{HostView, ModeCode, NextSwitch, StateCode, Status};
 use spot_service::alerts::{self, AlertTopic};
@@ -95,6 +95,10 @@ impl ForecastTimes {
         let knows_cluster = *self.first_turn.get_or_insert(now) + NOTICED_WITHIN <= now;
         if status.mode != ModeCode::Act || !is_clock_right || !knows_cluster {
             return Vec::new();
+        }
+
+        if turn.entries.iter().any(|stored| is_news(&stored.entry)) {
+            self.excuse(&status.hosts.iter().map(|host| host.name.clone()).collect(), counts);
         }
 
         let present = hindrances(status);
@@ -250,6 +254,18 @@ fn warnings(status: &Status) -> Vec<String> {
         .filter(|alert| alert.after.is_zero() || alert.sentence.contains(" or later"))
         .map(|alert| alert.sentence)
         .collect()
+}
+
+/// Whether an entry records something new that comes without an event of the story: a signal has
+/// lasted long enough to count, prices are known, a mounted share calls, or a guest cannot come.
+fn is_news(entry: &Entry) -> bool {
+    matches!(
+        entry,
+        Entry::ConditionChanged { .. }
+            | Entry::HoursChosen { .. }
+            | Entry::DoorCalled { reconnects: true, .. }
+            | Entry::RequestMoved { booked_from: None, .. }
+    )
 }
 
 fn is_in_use(host: &HostView, status: &Status) -> bool {

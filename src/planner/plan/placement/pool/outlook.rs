@@ -25,6 +25,7 @@ use crate::reasons::in_use::{self, USUAL_WAIT_AT_MOST};
 use crate::reasons::load::{SPIKES_DELAY_AT_MOST, UseState};
 use crate::reasons::schedule::{boot_time, end_of_min_on, shortest_sleep, sleep_before_backups};
 use crate::reasons::storage::keeps_server_on;
+use crate::reasons::wake_blocks::may_wake;
 use crate::reasons::{
     DesiredState, Guest, Reason, ReasonSource, Wish, backup_needs, outage, pause_against, paused,
     requests, wake_card,
@@ -140,6 +141,11 @@ impl HostOutlook {
         let Some(desired) = ctx.desired_state(host) else { return outlook };
         if let Some(cause) = desired.left_alone.as_ref().or(desired.drained.as_ref()) {
             let is_sent_off = desired.left_alone.is_none() && record.is_sent_off_after_drain();
+            // The forecast for the reply to `spot up` is made before the wake has begun.
+            let is_woken = desired.left_alone.is_none()
+                && desired.wanted()
+                && may_wake(ctx, host, &desired.reasons).is_ok();
+            let is_on = is_on || is_woken;
             outlook.set_aside = (is_on && !is_sent_off).then(|| cause.sentence.clone());
             outlook.pauses.push(beginning(ctx)..Timestamp::MAX);
             outlook.pauses_against_demand.clone_from(&outlook.pauses);
