@@ -57,6 +57,31 @@ impl Status {
             .filter_map(|forecast| Some((forecast, forecast.remedy.as_deref()?)))
     }
 
+    /// Why guests keep `host` on after all its other reasons, apart from what a block or a problem
+    /// says already.
+    pub fn staying_guests(&self, host: &HostView) -> Vec<CarrierView> {
+        let mut causes: Vec<CarrierView> = self
+            .guests_without_rule(host)
+            .filter(|(forecast, _)| !self.reports_staying(forecast.guest))
+            .map(|(ForecastView { guest, host, why, .. }, remedy)| CarrierView {
+                host: host.clone(),
+                guests: vec![*guest],
+                sentence: format!("guest {guest} keeps {host} on, because it {why}"),
+                remedy: remedy.to_owned(),
+            })
+            .collect();
+
+        let is_named = |guest: &Vmid| {
+            self.reports_staying(*guest) || causes.iter().any(|cause| cause.guests.contains(guest))
+        };
+        let others = self
+            .night
+            .iter()
+            .find(|carrier| carrier.host == host.name && !carrier.guests.iter().all(is_named));
+        causes.extend(others.cloned());
+        causes
+    }
+
     /// Whether a block or a problem says that `guest` keeps its host on. That one has the remedy,
     /// so a screen need not repeat it.
     pub fn reports_staying(&self, guest: Vmid) -> bool {

@@ -83,13 +83,10 @@ impl HostAction {
             HostAction::Release if is_paused(host) => {
                 ("Resume schedule".to_owned(), "The host follows its schedule again.".to_owned())
             }
-            HostAction::Release if was_sent_off(host) => (
-                "Return to schedule".to_owned(),
-                "The requests to keep it on or off end.".to_owned(),
-            ),
             HostAction::Release => (
-                "Stop keeping on".to_owned(),
-                "It turns off when no other reason keeps it on.".to_owned(),
+                "Return to schedule".to_owned(),
+                "It is no longer kept on for anybody, and turns off when nothing needs it."
+                    .to_owned(),
             ),
             HostAction::TestWake => (
                 "Test wake".to_owned(),
@@ -122,10 +119,7 @@ impl HostAction {
             HostAction::Release if is_paused(host) || is_off_without_lease(host) => {
                 format!("resume the schedule of {name}")
             }
-            HostAction::Release if was_sent_off(host) => {
-                format!("return {name} to its schedule")
-            }
-            HostAction::Release => format!("stop keeping {name} on"),
+            HostAction::Release => format!("return {name} to its schedule"),
             HostAction::TestWake => format!("test waking {name}"),
             HostAction::Freeze => format!("freeze {name}"),
             HostAction::Unfreeze => format!("unfreeze {name}"),
@@ -169,11 +163,6 @@ impl HostAction {
 
 fn is_paused(host: &HostView) -> bool {
     host.lease.as_ref().is_some_and(|lease| lease.wants == Wants::Off)
-}
-
-/// Whether a command to turn it off is in force, even if a later request overrules that.
-fn was_sent_off(host: &HostView) -> bool {
-    host.leases.iter().any(|lease| lease.wants == Wants::Off)
 }
 
 fn is_off_without_lease(host: &HostView) -> bool {

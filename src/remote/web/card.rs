@@ -185,9 +185,10 @@ pub(super) fn forecast(ctx: &PageContext<'_>, host: &HostView) -> Option<Markup>
 
 /// The name of the guest for which a host stays on, or `guests` if there are several.
 fn carried_guests(ctx: &PageContext<'_>, host: &HostView) -> String {
-    let carrier = ctx.status().night.iter().find(|carrier| carrier.host == host.name);
-    match carrier.map(|carrier| carrier.guests.as_slice()) {
-        Some([only]) => ctx.guest(*only),
+    let guests: Vec<_> =
+        ctx.status().staying_guests(host).into_iter().flat_map(|cause| cause.guests).collect();
+    match guests[..] {
+        [only] => ctx.guest(only),
         _ => "guests".to_owned(),
     }
 }

@@ -5,11 +5,11 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use maud::{Markup, html};
 use spot_messages::{Text, text, with_capital};
-use spot_model::{HostName, Tier, Vmid};
+use spot_model::{HostName, Tier};
 use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{
-    BlockView, ClusterHistory, HostView, NextSwitch, QuietView, StateCode, Status, Usage, WhyView,
+    BlockView, ClusterHistory, HostView, NextSwitch, QuietView, StateCode, Usage, WhyView,
     WindowView, escaped,
 };
 use spot_service::HistorySearch;
@@ -112,7 +112,7 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
     };
     let open = ctx.status().operations.iter().filter(|operation| operation.host == host.name);
     let open: Vec<_> = open.take(OPERATIONS).collect();
-    let staying = staying_guests(ctx.status(), host);
+    let staying = ctx.status().staying_guests(host);
     html! {
         @if faults.is_empty() && let Some(fault) = ctx.fault(host) {
             p.fault { (ctx.sentence(&fault)) }
@@ -140,8 +140,8 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
             }
         }
         @if !staying.is_empty() {
-            ul.plain { @for (cause, remedy) in &staying {
-                li.hold { p { (ctx.sentence(cause)) } (ctx.remedy(remedy)) }
+            ul.plain { @for cause in &staying {
+                li.hold { p { (ctx.sentence(&cause.sentence)) } (ctx.remedy(&cause.remedy.as_str().into())) }
             } }
         }
         (shell_advice(ctx, host))
@@ -154,31 +154,6 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         (guests(ctx, host))
         (listed(&hints))
     }
-}
-
-/// Why guests keep the host on after all its other reasons, and the remedies. What a block or a
-/// problem on the same page says is left out.
-fn staying_guests(status: &Status, host: &HostView) -> Vec<(String, Text)> {
-    let mut named = Vec::new();
-    let mut causes = Vec::new();
-    for (forecast, remedy) in status.guests_without_rule(host) {
-        let guest = forecast.guest;
-        if !status.reports_staying(guest) {
-            let cause =
-                format!("guest {guest} keeps {} on, because it {}", host.name, forecast.why);
-            causes.push((cause, remedy.into()));
-            named.push(guest);
-        }
-    }
-
-    let is_named = |guest: &Vmid| named.contains(guest) || status.reports_staying(*guest);
-    let others = status
-        .night
-        .iter()
-        .find(|carrier| carrier.host == host.name && !carrier.guests.iter().all(is_named))
-        .map(|carrier| (carrier.sentence.clone(), carrier.remedy.as_str().into()));
-    causes.extend(others);
-    causes
 }
 
 /// Whether the remedy of a reason has a button that the main button of the host does not replace.

@@ -84,9 +84,13 @@ fn length_of_arguments(text: &str, is_host: &dyn Fn(&str) -> bool) -> usize {
     length
 }
 
-/// The full stop that `text` lacks.
+/// The full stop that `text` lacks. A line of YAML gets none, which would be copied with it.
 pub(super) fn full_stop(text: &str) -> &'static str {
-    if text.is_empty() || text.ends_with(['.', '?', '!', '…']) { "" } else { "." }
+    if text.is_empty() || text.ends_with(['.', '?', '!', '…']) || text.ends_with("}`") {
+        ""
+    } else {
+        "."
+    }
 }
 
 #[cfg(test)]

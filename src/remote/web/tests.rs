@@ -849,7 +849,7 @@ fn only_the_commands_that_a_sentence_offers_become_buttons() {
         host.reasons[0].sentence = "lease of anna (do not run spot down host3 today)".into();
         fixture.publications.send_replace(Arc::new(Published::unplanned(status)));
         let page = fixture.get("/host/host3", "").await.body;
-        let button = "href=\"/ask/release/host3\">stop keeping host3 on</a>";
+        let button = "href=\"/ask/release/host3\">return host3 to its schedule</a>";
         assert!(page.contains(button) && !page.contains("--yes"), "{page}");
         assert!(page.contains("(do not run <code>spot down host3</code> today)"), "{page}");
     });

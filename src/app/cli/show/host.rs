@@ -26,19 +26,15 @@ pub fn why(console: &Console, status: &Status, why: &WhyView) -> String {
     };
     let other_blocks =
         Vec::from_iter(host.holds.iter().chain(&why.holds).filter(is_listed).cloned());
-    let is_explained = host.next_reason.as_ref().is_some_and(|next| next.kind == OnKind::Guests);
-    let carrier = why.night.as_ref().filter(|carrier| {
-        !is_explained && !carrier.guests.iter().all(|guest| status.reports_staying(*guest))
-    });
     screen(&[
         console.paragraph("", "", &headline(console, why)),
-        section(console, "REASONS", &reasons(console, why, &problems)),
+        section(console, "REASONS", &reasons(console, status, why, &problems)),
         facts(console, why, &problems),
         in_progress(console, &why.operations, std::slice::from_ref(host)),
         problems_to_accept(console, &why.problems),
         blocks(console, &other_blocks),
         bookings(console, &why.bookings),
-        hosts_kept_on(console, carrier.cloned().as_slice()),
+        hosts_kept_on(console, &status.staying_guests(host)),
         remedies(console, status, why, &problems),
     ])
 }
@@ -94,7 +90,7 @@ pub fn next_switch_sentence(
 }
 
 /// The reasons of a host, the one for its present state first.
-fn reasons(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
+fn reasons(console: &Console, status: &Status, why: &WhyView, problems: &[&Problem]) -> String {
     let host = &why.host;
     let mut lines = Vec::new();
     let opens = why.next_window.as_ref().map(|window| window.opens);
@@ -116,6 +112,7 @@ fn reasons(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
         None => lines.extend(own),
     }
     if let Some(next) = &host.next_reason
+        && (next.kind != OnKind::Guests || status.staying_guests(host).is_empty())
         && !host.reasons.iter().any(|reason| reason.explains(next))
     {
         let sentence = console.localised(&escaped(&next.sentence));
@@ -206,9 +203,9 @@ fn remedies(console: &Console, status: &Status, why: &WhyView, problems: &[&Prob
             remedies
                 .push(format!("{or}let spot turn it off by itself from then on: {test}").into());
         }
-        Some(OnKind::Guests) if let Some(carrier) = &why.night => {
-            // `spot down` would wait for these guests too.
-            remedies = with_first_step(carrier.remedy.as_str().into(), &remedies);
+        _ if is_wanted_on && status.guests_without_rule(host).next().is_some() => {
+            // No command turns it off before these guests, listed with their remedies, can stop.
+            remedies.clear();
         }
         _ => {}
     }
@@ -288,6 +285,10 @@ pub(super) fn why_briefly(
         }
         None => reason(console, host, shown),
     };
+    let later = host
+        .next_reason
+        .as_ref()
+        .and_then(|next| host.reasons.iter().find(|reason| reason.explains(next)));
     let mut main = first.map(brief);
     if let Some(obstacle) = obstacle(console, host, problems) {
         main =
@@ -298,6 +299,9 @@ pub(super) fn why_briefly(
     {
         *main += &match next.kind {
             OnKind::Vote => "; then on for the quorum".to_owned(),
+            _ if let Some(effect) = later.and_then(|reason| host.effect_of(reason)) => {
+                format!("; then {}", console.localised(&escaped(&effect)))
+            }
             _ => format!("; after that, {}", console.localised(&escaped(&next.sentence))),
         };
     }
@@ -312,7 +316,9 @@ pub(super) fn why_briefly(
     parts.extend(next_try.map(|at| format!("next try at {}", console.when(at))));
     let skipped = host.skips_window_at;
     parts.extend(skipped.map(|at| format!("it skips its window at {}", console.when(at))));
-    if *mode == ModeCode::DryRun || !first.is_some_and(|main| host.effect_names_next_switch(main)) {
+    if *mode == ModeCode::DryRun
+        || !first.into_iter().chain(later).any(|shown| host.effect_names_next_switch(shown))
+    {
         parts.extend(next_switch(console, host, mode).map(|(_, words)| words));
     }
     parts.join("; ")
