@@ -143,9 +143,19 @@ fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
             let sentence = &host.why().expect("a reason").sentence;
             let row = table.lines().find(|line| line.trim().starts_with(&format!("{name}  ")));
             let why = show::why(&console, &published.status, &published.why(name).unwrap());
-            for text in [row.expect("a row"), why.lines().nth(3).unwrap(), &card(&page, name)] {
-                assert!(tells(text, sentence), "{now}: `{text}` lacks `{sentence}`");
+            let first_reason = why.lines().nth(3).unwrap();
+            assert!(tells(first_reason, sentence), "{now}: `{first_reason}` lacks `{sentence}`");
+
+            // The brief screens word a request by its effect, and omit a reason that has none.
+            let main = host.kept_on_by().or(host.relevant_reasons().next()).expect("a reason");
+            let brief = match main.code {
+                ReasonCode::FoundOn => "on since before spot started".to_owned(),
+                _ => host.effect_of(main).unwrap_or_else(|| main.sentence.clone()),
+            };
+            for text in [row.expect("a row"), &card(&page, name)] {
+                assert!(tells(text, &brief), "{now}: `{text}` lacks `{brief}`");
             }
+
             let code = match host.main_reason.as_ref().map(|main| &main.code) {
                 Some(ReasonCode::NextVoter) => "votes",
                 code => code.map_or("switching", ReasonCode::as_str),
