@@ -450,7 +450,8 @@ fn with_device(conf: &Conf, algorithm: Algorithm) -> Change {
             };
             format!(
                 "{discouraged}While the QDevice is down, all {hosts} hosts must be on. If it \
-                 reboots while only one host is on, the quorum is lost until all hosts are on."
+                 reboots while a host is off, the quorum is lost until the QDevice is back or all \
+                 hosts are on."
             )
         }
     };
