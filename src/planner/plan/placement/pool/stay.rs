@@ -164,13 +164,11 @@ pub(super) fn is_independent_of_vote(reason: &Reason) -> bool {
 /// Whether `reason` comes from the power button of `host`, or from its use after that. Whoever uses
 /// a host like a PC also switches it off without telling `spot`.
 pub(super) fn is_manual(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> bool {
-    match reason.code {
-        ReasonCode::ByHand | ReasonCode::FoundOn | ReasonCode::CameBack => true,
-        ReasonCode::GuestByHand | ReasonCode::AtWork => {
-            reason.source == ReasonSource::Use && !ctx.ledger.host(host).woken
-        }
-        _ => false,
+    if matches!(reason.code, ReasonCode::GuestByHand | ReasonCode::AtWork) {
+        return reason.source == ReasonSource::Use && !ctx.ledger.host(host).woken;
     }
+
+    matches!(reason.code, ReasonCode::ByHand | ReasonCode::FoundOn | ReasonCode::CameBack)
 }
 
 /// Whether `reason` is a lease during which its host has rebooted. Somebody works on it then, and
