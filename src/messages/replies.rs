@@ -62,7 +62,7 @@ pub const ROWS: &[Row] = &[
     ("guest/starts", "guest {guest} starts on {to} when the host is ready", ""),
     (
         "guest/stays_behind",
-        "guest {guest} will start on {to}, because it cannot migrate to {preferred} once {to} is off",
+        "guest {guest} will start on {to}, because it cannot move to {preferred} once {to} is off",
         "",
     ),
     ("guest/moves", "guest {guest} runs on {from} and moves to {to} when the host is ready", ""),
