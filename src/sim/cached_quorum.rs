@@ -6,14 +6,8 @@
 
 use spot_model::HostName;
 
+use crate::power::CachedQuorum;
 use crate::world::World;
-
-#[derive(Clone, Debug)]
-pub(crate) struct CachedQuorum {
-    members: Vec<HostName>,
-    config_version: u64,
-    quorate: bool,
-}
 
 impl World {
     /// Whether `/cluster/status` of `host` shows a quorum.

@@ -16,7 +16,6 @@ use spot_model::{GuestKind, HostName, Vmid};
 
 use super::file::{DiskFile, GuestFile, GuestState, StartupFile};
 use super::habit::Routine;
-use super::pci::StartedWith;
 use super::power::Host;
 use super::qemu::QemuVersion;
 use super::rhythm::Rhythm;
@@ -125,6 +124,13 @@ pub struct Guest {
     pub(crate) seems_to_run_until: Option<Timestamp>,
     /// What its host last broadcast about it.
     pub(crate) last_report: Option<GuestReport>,
+}
+
+/// The `hostpci` lines of a VM's `config` with which it was started, if they were changed since.
+#[derive(Clone, Debug)]
+pub(crate) struct StartedWith {
+    pub at: Timestamp,
+    pub lines: BTreeMap<String, String>,
 }
 
 /// What pvestatd broadcasts about a guest.

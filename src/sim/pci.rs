@@ -2,17 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use jiff::Timestamp;
-
-use super::guests::{Guest, GuestRunState};
+use super::guests::{Guest, GuestRunState, StartedWith};
 use super::world::World;
-
-/// The `hostpci` lines of a VM's `config` with which it was started, if they were changed since.
-#[derive(Clone, Debug)]
-pub(crate) struct StartedWith {
-    at: Timestamp,
-    lines: BTreeMap<String, String>,
-}
 
 fn is_pci(key: &str) -> bool {
     key.starts_with("hostpci")

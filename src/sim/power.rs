@@ -11,7 +11,6 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 
-use super::cached_quorum::CachedQuorum;
 use super::file::{CardSetting, HostFile, ProcessorFile, VzdumpFile};
 use super::guests::{Guest, GuestRunState};
 use super::hardware::QuorumChange;
@@ -203,6 +202,14 @@ pub struct Host {
     pub(crate) ha_busy_at: Option<Timestamp>,
     /// SHA-256 of its certificate, in PVE's notation.
     pub fingerprint: String,
+}
+
+/// What the API of a host last saw of the quorum, and when that becomes invalid.
+#[derive(Clone, Debug)]
+pub(crate) struct CachedQuorum {
+    pub members: Vec<HostName>,
+    pub config_version: u64,
+    pub quorate: bool,
 }
 
 /// Who requests a shutdown. The safety rules judge only requests over the API.

@@ -31,7 +31,7 @@ impl GuestRecord {
         let beside = match (self.maintenance.take(), last.what) {
             (Some(MaintenanceRun::Running { beside }), _)
             | (_, GuestState::Stopped { beside, .. }) => beside,
-            _ => BTreeSet::new(),
+            (Some(MaintenanceRun::Ended) | None, _) => BTreeSet::new(),
         };
 
         self.set_state(at, &last.host, GuestState::Stopped { how, beside });
