@@ -200,7 +200,7 @@ impl CommandContext<'_> {
         }
         accepted.add(match host.tier {
             Tier::Low => Accepted::saying(format!("{name} is always on").into()),
-            Tier::Medium | Tier::High => self.describe_time_on(name, &lease, until),
+            Tier::Medium | Tier::High => self.describe_time_on(name, host, &lease, until),
         });
         // A new lease does not shorten an earlier one of the same holder.
         let later_end = self.last_requested_end(name, &lease.by).filter(|end| *end > until);
@@ -221,7 +221,13 @@ impl CommandContext<'_> {
     }
 
     /// How long a host is on after a new lease, and what that means for guests.
-    fn describe_time_on(&self, name: &HostName, lease: &Lease, until: Timestamp) -> Accepted {
+    fn describe_time_on(
+        &self,
+        name: &HostName,
+        host: &Host,
+        lease: &Lease,
+        until: Timestamp,
+    ) -> Accepted {
         let now = self.now.civil;
         let guests = if self.ledger.host(name).drained().is_some() {
             text!(REPLIES, "up/drained", host = name)
@@ -237,10 +243,17 @@ impl CommandContext<'_> {
             Text::from(", and guests that prefer it move there")
         };
         let length = exactly(until.duration_since(now).unsigned_abs());
-        let TimeOn { end, hint } = self
-            .forecast
-            .and_then(|forecast| forecast.time_on(name, until))
-            .unwrap_or_else(|| TimeOn::until(until, false));
+
+        // Only the host itself can tell whether a scrub or a renewal is due.
+        let is_upkeep_unknown = host.upkeep && self.ledger.host(name).upkeep.health.zone.is_none();
+        let TimeOn { end, hint } = if host.idle.is_some() && lease.origin.is_open_ended() {
+            TimeOn { end: " (it may turn off sooner if it is idle)".to_owned(), hint: None }
+        } else {
+            self.forecast
+                .filter(|_| !is_upkeep_unknown)
+                .and_then(|forecast| forecast.time_on(name, until))
+                .unwrap_or_else(|| TimeOn::until(until, false))
+        };
 
         let mut accepted = Accepted::saying(text!(REPLIES, "up", host = name, length, end, guests));
         // A request for a guest has its use also on a host that is on anyway.

@@ -318,7 +318,11 @@ impl ForeseenStay {
         let is_foreseen = matches!(reason.code, ReasonCode::Window | ReasonCode::Ahead)
             || reason.source == ReasonSource::Upkeep
             || reason.kind() == OnKind::Vote;
-        if is_foreseen {
+        // The late forecast lets a signal keep the users of a storage off. It must not also assume
+        // that they go on using that storage, or those hours would look certain.
+        let follows_users = reason.code == ReasonCode::Storage
+            && users(ctx, host).iter().any(|user| ctx.pausing_signal(user).is_some());
+        if is_foreseen || follows_users {
             return None;
         }
         let trust = if !is_independent_of_vote(reason) || reason.kind() == OnKind::Guests {
@@ -336,7 +340,9 @@ impl ForeseenStay {
         let is_routine = reason.kind() == OnKind::Schedule;
         let stay = ForeseenStay { from: reason.since.min(open.from), trust, is_routine, ..open };
         Some(if stay.kind == OnKind::Person || reason.source == ReasonSource::Notice {
-            stay.ending_at(reason.until)
+            let stay = stay.ending_at(reason.until);
+            let idle_end = earliest_idle_end(ctx, host, reason).unwrap_or(Timestamp::MAX);
+            ForeseenStay { earliest_end: stay.earliest_end.min(idle_end), ..stay }
         } else if matches!(reason.code, ReasonCode::Knock | ReasonCode::Signal) {
             ForeseenStay { latest_end: reason.until.unwrap_or(stay.latest_end), ..stay }
         } else {
@@ -390,6 +396,13 @@ pub(in crate::plan) fn awaited_guests<'a>(
             && use_state(ctx, *guest) != UseState::Unused
             && in_use::limit(ctx, *guest, sleep).is_some()
     })
+}
+
+/// When `idle:` may end the lease behind `reason`. It never ends one with an explicit end.
+fn earliest_idle_end(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> Option<Timestamp> {
+    let idle = ctx.policy.host(host)?.idle?;
+    let lease = ctx.ledger.host(host).leases.iter().find(|lease| lease.until == reason.until)?;
+    lease.origin.is_open_ended().then(|| ctx.now.max(lease.since + idle.lasts))
 }
 
 /// Whether guests may have to migrate before `host` sleeps.
