@@ -10,8 +10,9 @@ pub fn needs_live_quorum(ledger: &Ledger) -> bool {
     let (Some((_, votes)), Some(device)) = (&ledger.votes, ledger.device) else { return true };
     let may_have_qdevice = device.votes > 0 || Some(device.version) != ledger.config_version;
 
+    // The first poll records the members and the file at the same time, which is no edit.
     let members_changed = votes.keys().filter_map(|host| ledger.host(host).since).max();
-    let was_edited = ledger.config_changed.is_some_and(|at| Some(at) >= members_changed);
+    let was_edited = ledger.config_changed.is_some_and(|at| Some(at) > members_changed);
 
     let present: u32 =
         votes.iter().filter(|(host, _)| ledger.host(host).member).map(|(_, votes)| votes).sum();
