@@ -56,6 +56,11 @@ impl Outlook<'_> {
     /// [`Published::add_forecast`] for a caller that needs the outlook for other things too.
     pub fn add_next_switches(&self, hosts: &mut [HostView], now: Timestamp) {
         for host in hosts.iter_mut().filter(|host| host.switchable()) {
+            // A test wake powers the host off now, whatever its hours are.
+            if host.testing_wake && host.state == StateCode::On {
+                continue;
+            }
+
             let hours = self.hours(host);
             // The vote returns only after the power-off that is due now.
             let gets_vote_back = hours
