@@ -1093,7 +1093,7 @@ async fn an_undo_restores_no_lease_of_a_guest_that_its_owner_has_stopped() {
         home.happened(&[started]);
     }
     let question = reply_text(home.ask(Command::TestWake { host: "host3".into() }).await.0);
-    assert!(question.contains("guest 201 and guest 202, which were started"), "{question}");
+    assert!(question.contains("manual starts of guest 201 and guest 202"), "{question}");
     home.ask_as(down("host3"), true).await;
     home.service.backend.guests[0] = guest(201, Stopped);
     home.later(60).await;
