@@ -244,13 +244,10 @@ impl CommandContext<'_> {
         };
         let length = exactly(until.duration_since(now).unsigned_abs());
 
-        // Only the host itself can tell whether a scrub or a renewal is due.
-        let is_upkeep_unknown = host.upkeep && self.ledger.host(name).upkeep.health.zone.is_none();
         let TimeOn { end, hint } = if host.idle.is_some() && lease.origin.is_open_ended() {
             TimeOn { end: " (it may turn off sooner if it is idle)".to_owned(), hint: None }
         } else {
             self.forecast
-                .filter(|_| !is_upkeep_unknown)
                 .and_then(|forecast| forecast.time_on(name, until))
                 .unwrap_or_else(|| TimeOn::until(until, false))
         };

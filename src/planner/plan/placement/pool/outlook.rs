@@ -342,7 +342,12 @@ impl ForeseenStay {
         Some(if stay.kind == OnKind::Person || reason.source == ReasonSource::Notice {
             let stay = stay.ending_at(reason.until);
             let idle_end = earliest_idle_end(ctx, host, reason).unwrap_or(Timestamp::MAX);
-            ForeseenStay { earliest_end: stay.earliest_end.min(idle_end), ..stay }
+            let delay = unknown_upkeep(ctx, host);
+            ForeseenStay {
+                earliest_end: stay.earliest_end.min(idle_end),
+                latest_end: stay.latest_end.checked_add(delay).unwrap_or(Timestamp::MAX),
+                ..stay
+            }
         } else if matches!(reason.code, ReasonCode::Knock | ReasonCode::Signal) {
             ForeseenStay { latest_end: reason.until.unwrap_or(stay.latest_end), ..stay }
         } else {
@@ -403,6 +408,13 @@ fn earliest_idle_end(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) ->
     let idle = ctx.policy.host(host)?.idle?;
     let lease = ctx.ledger.host(host).leases.iter().find(|lease| lease.until == reason.until)?;
     lease.origin.is_open_ended().then(|| ctx.now.max(lease.since + idle.lasts))
+}
+
+/// How long upkeep may delay the sleep of a host that has never told what is due.
+fn unknown_upkeep(ctx: &PlanContext<'_>, host: &HostName) -> Duration {
+    let has_upkeep = ctx.policy.host(host).is_some_and(|settings| settings.upkeep);
+    let is_unread = ctx.ledger.host(host).upkeep.health.zone.is_none();
+    if has_upkeep && is_unread { MAX_UNKNOWN_LENGTH } else { Duration::ZERO }
 }
 
 /// Whether guests may have to migrate before `host` sleeps.
