@@ -207,11 +207,14 @@ impl Statement {
             // A host is woken as early as its guests need to be there at the stated time.
             let is_woken_for_it = host.ahead.as_ref().is_some_and(|wake| time <= wake.serves_at)
                 && host.reasons.iter().any(|reason| reason.code == ReasonCode::Ahead);
+            // A time off that follows a request does not rule out the wake for that request.
+            let is_still_to_begin = self.words.starts_with("after that ")
+                && host.reasons.iter().any(|reason| reason.code == ReasonCode::LeaseAwake);
             return match switch {
                 Switch::Off if turn.powers_off(name) => {
                     Some(unless(self.news.iter().any(may_hasten)))
                 }
-                Switch::On if turn.wakes(name) && !is_woken_for_it => {
+                Switch::On if turn.wakes(name) && !is_woken_for_it && !is_still_to_begin => {
                     Some(unless(!self.news.is_empty()))
                 }
                 Switch::Off | Switch::On | Switch::Booked => None,
