@@ -27,8 +27,8 @@ use crate::reasons::schedule::{boot_time, end_of_min_on, shortest_sleep, sleep_b
 use crate::reasons::storage::keeps_server_on;
 use crate::reasons::wake_blocks::may_wake;
 use crate::reasons::{
-    DesiredState, Guest, Reason, ReasonSource, Wish, backup_needs, outage, pause_against, paused,
-    requests, wake_card,
+    DesiredState, Guest, GuestScope, Reason, ReasonSource, Wish, backup_needs, outage,
+    pause_against, paused, requests, wake_card,
 };
 
 /// Anything whose end is not known is assumed to last for this long at most.
@@ -342,9 +342,10 @@ impl ForeseenStay {
         Some(if stay.kind == OnKind::Person || reason.source == ReasonSource::Notice {
             let stay = stay.ending_at(reason.until);
             let idle_end = earliest_idle_end(ctx, host, reason).unwrap_or(Timestamp::MAX);
+            let guest_stops = scheduled_stop(ctx, reason).unwrap_or(Timestamp::MAX);
             let delay = unknown_upkeep(ctx, host);
             ForeseenStay {
-                earliest_end: stay.earliest_end.min(idle_end),
+                earliest_end: stay.earliest_end.min(idle_end).min(guest_stops),
                 latest_end: stay.latest_end.checked_add(delay).unwrap_or(Timestamp::MAX),
                 ..stay
             }
@@ -408,6 +409,17 @@ fn earliest_idle_end(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) ->
     let idle = ctx.policy.host(host)?.idle?;
     let lease = ctx.ledger.host(host).leases.iter().find(|lease| lease.until == reason.until)?;
     lease.origin.is_open_ended().then(|| ctx.now.max(lease.since + idle.lasts))
+}
+
+/// When its own schedule stops the manually started guest behind `reason`.
+fn scheduled_stop(ctx: &PlanContext<'_>, reason: &Reason) -> Option<Timestamp> {
+    let (ReasonCode::GuestByHand, GuestScope::Only(vmid)) = (&reason.code, &reason.guests) else {
+        return None;
+    };
+
+    let rule = ctx.guest(*vmid)?.rule?;
+    let (open, next) = rule.window_at(ctx.now);
+    open.or(next)?.closes
 }
 
 /// How long upkeep may delay the sleep of a host that has never told what is due.
