@@ -15,7 +15,7 @@ use super::stay::{
     LastingObstacle, SHORTEST_VOTE_TURN, is_independent_of_vote, is_manual, lasting_obstacle,
     may_end_early, was_rebooted_in,
 };
-use crate::ledger::{AttemptKind, Lease, OnKind, Postponement, SHORTEST_SLEEP};
+use crate::ledger::{AttemptKind, Lease, OnKind, PausedBy, Postponement, SHORTEST_SLEEP};
 use crate::plan::constraints::rules::is_backup_running;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::{kept_for_others, only_always_on, stuck_after_its_start};
@@ -23,12 +23,13 @@ use crate::plan::state::HostState;
 use crate::reasons::activity::{WATCHES_FOR, use_state};
 use crate::reasons::in_use::{self, USUAL_WAIT_AT_MOST};
 use crate::reasons::load::{SPIKES_DELAY_AT_MOST, UseState};
+use crate::reasons::pause::{ActivePause, pauses};
 use crate::reasons::schedule::{boot_time, end_of_min_on, shortest_sleep, sleep_before_backups};
 use crate::reasons::storage::keeps_server_on;
 use crate::reasons::wake_blocks::may_wake;
 use crate::reasons::{
     DesiredState, Guest, GuestScope, Reason, ReasonSource, Wish, backup_needs, outage,
-    pause_against, paused, requests, wake_card,
+    pause_against, requests, wake_card,
 };
 
 /// Anything whose end is not known is assumed to last for this long at most.
@@ -192,11 +193,16 @@ impl HostOutlook {
 
     /// Adds the pause that is in force, and the times off that are booked.
     fn add_pauses(&mut self, ctx: &PlanContext<'_>, host: &HostName) {
-        if let Some(pause) = paused(ctx, host) {
+        // A manual shutdown ends as soon as a request has woken the host.
+        let is_requested =
+            ctx.reasons(host).iter().any(|reason| reason.code == ReasonCode::LeaseAwake);
+        let lasts = |pause: &ActivePause| !(is_requested && pause.by == PausedBy::Shutdown);
+
+        if let Some(pause) = pauses(ctx, host).into_iter().find(lasts) {
             self.pauses.push(beginning(ctx)..pause.end());
         }
         let later_demand = Wish::demand(Timestamp::MAX);
-        if let Some(pause) = pause_against(ctx, host, later_demand) {
+        if let Some(pause) = pause_against(ctx, host, later_demand).filter(lasts) {
             self.pauses_against_demand.push(beginning(ctx)..pause.end());
         }
         for booking in &ctx.ledger.host(host).off_bookings {
