@@ -580,17 +580,17 @@ pub const ROWS: &[Row] = &[
     (
         "lease_suspended",
         "the request by {by} for {host} is suspended while {condition}",
-        "the lease continues afterwards, unless it has expired by then",
+        "the request continues afterwards, unless it has expired by then",
     ),
     (
         "hours_lost",
         "{host} misses the cheapest hours of schedule {policy} while {condition}",
-        "the missed hours are not repeated; use a lease to let {host} do its work later",
+        "the missed hours are not repeated; request {host} later to let it do its work",
     ),
     (
         "hours_lost/down",
         "{host} has missed the cheapest hours of schedule {policy}, because spot was not running",
-        "the missed hours are not repeated; use a lease to let {host} do its work later",
+        "the missed hours are not repeated; request {host} later to let it do its work",
     ),
     (
         "hours_lost/quiet",

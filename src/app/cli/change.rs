@@ -144,7 +144,7 @@ pub(super) async fn execute(
     }
     if submitted.other_leases_remain {
         output::remark(
-            "Not done yet: spot waits until the leases of others have ended. To end them now, \
+            "Not done yet: spot waits until the requests of others have ended. To end them now, \
              repeat the command with --yes.",
         );
         return Ok(Exit::Failure);

@@ -117,7 +117,7 @@ fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Opti
     } else if since + ways::TEST_WAKE_TIMEOUT <= facts.now {
         "it did not start within 3 hours".to_owned()
     } else if outage::suspends(facts, host) {
-        "an outage has begun that overrides leases".to_owned()
+        "an outage has begun that overrides requests".to_owned()
     } else if let Some(obstacle) = sender::against_test(facts, host)
         && ways::test_wants_it_off(facts, host)
         && !facts.ledger.power_off_progress(host).is_requested()

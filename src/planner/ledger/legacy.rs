@@ -259,7 +259,7 @@ pub fn translate(ledger: &Ledger, at: Timestamp, entry: Entry) -> Vec<Entry> {
     match &entry {
         // A host had one lease, and each new one replaced it.
         Entry::LeaseOrPause { host, .. } => {
-            let ended = leases_ended(host, None, "a newer lease replaced it".to_owned());
+            let ended = leases_ended(host, None, "a newer request replaced it".to_owned());
             vec![ended, entry]
         }
         Entry::LeaseFollowed { guest, from, to } => {

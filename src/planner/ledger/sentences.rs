@@ -86,7 +86,7 @@ impl fmt::Display for Entry {
             }
             Entry::LeaseOrPause { wants: Wants::On, .. } => lease_granted(self),
             Entry::LeaseEnded { host, why, by: None, .. } => {
-                format!("all leases for {host} ended: {why}")
+                format!("all requests to keep {host} on ended: {why}")
             }
             Entry::LeaseEnded { host, why, by: Some(by), guest, .. } => match guest {
                 Some(guest) if by == BY_HAND => {
@@ -96,7 +96,7 @@ impl fmt::Display for Entry {
                     format!("the request by {by} for guest {guest} on {host} ended: {why}")
                 }
                 None if by == BY_HAND => {
-                    format!("the lease that {host} got when it was switched on has ended: {why}")
+                    format!("the time that {host} got when it was switched on has ended: {why}")
                 }
                 None => format!("the request by {by} for {host} ended: {why}"),
             },
@@ -154,13 +154,13 @@ impl fmt::Display for Entry {
                 format!("spot no longer expects a program to reboot {host}")
             }
             Entry::LeaseExtended { host, by, until, .. } => {
-                format!("{by} extended its lease of {host} until {until:.0}")
+                format!("{by} extended its request for {host} until {until:.0}")
             }
             Entry::LeaseBooked { host, lease } => {
                 let Lease { by, since, .. } = lease;
                 let until = end(lease.until);
                 let because = prefixed(": ", lease.because.as_ref());
-                format!("{by} booked a lease of {host} from {since:.0} until {until}{because}")
+                format!("{by} booked {host} to be on from {since:.0} until {until}{because}")
             }
             Entry::BookingEnded { host, by, from, why, .. } => {
                 format!("the booking of {by} for {host} from {from:.0} is over: {why}")
@@ -185,16 +185,16 @@ impl fmt::Display for Entry {
                 format!("{by} asked spot to shut down guest {guest}")
             }
             Entry::ScheduleResumed { host, why, only: Some(PausedBy::Command(by)) } => {
-                format!("the pause of {host} by {by} has ended: {why}")
+                format!("the request by {by} to keep {host} off ended: {why}")
             }
             Entry::ScheduleResumed { host, why, only: Some(_) } => {
-                format!("the pause of {host} for its idleness has ended: {why}")
+                format!("{host} is no longer kept off for being idle: {why}")
             }
             Entry::ScheduleResumed { host, why, only: None } => {
-                format!("the schedule of {host} is no longer paused: {why}")
+                format!("{host} is no longer kept off: {why}")
             }
             Entry::LeaseFollowed { guest, from, to } => {
-                format!("the lease of {from} moves with guest {guest} to {to}")
+                format!("guest {guest} now keeps {to} on instead of {from}")
             }
             Entry::GuestAsked { guest, host, until, by, .. } => {
                 format!("{by} needs guest {guest} on {host} until {until:.0}")
@@ -558,7 +558,7 @@ impl fmt::Display for Entry {
                 let length = about(correction.by.unsigned_abs());
                 let direction = if correction.by.is_negative() { "back" } else { "forward" };
                 format!(
-                    "spot has set its time {direction} by {length}; new leases keep their length"
+                    "spot has set its time {direction} by {length}; new requests keep their length"
                 )
             }
             Entry::ClockStepped { seconds: 0, .. } => "the clock is not synchronised".to_owned(),
@@ -627,7 +627,7 @@ fn pause_begun(
     let has_end = until.is_some() || end_as_text.is_some();
     let until = end_as_text.map_or_else(|| end(until), str::to_owned);
     if PausedBy::from(by.to_owned()) == PausedBy::Idleness {
-        format!("{host} is idle; its schedule is paused until {until}")
+        format!("{host} is idle; it skips its schedule until {until}")
     } else if has_end {
         format!("{by} switches {host} off until {until}")
     } else {
@@ -660,15 +660,15 @@ fn lease_granted(granted: &Entry) -> String {
         (origin, _) if origin.is_manual() => match because {
             Some(guest) => format!("guest {guest} is in use; {host} stays on until {until}"),
             None => format!(
-                "{host} gets back the lease that it got when it was switched on, until {until}"
+                "{host} gets back the time that it got when it was switched on, until {until}"
             ),
         },
         (_, _) => {
             let because = prefixed(": ", because.as_ref());
             match longer {
                 Some(longer) => format!(
-                    "{by} needs {host} until {until}{for_guest}{because}; an earlier lease of {by} \
-                     keeps it on until {longer:.0}"
+                    "{by} needs {host} until {until}{for_guest}{because}; an earlier request by \
+                     {by} keeps it on until {longer:.0}"
                 ),
                 None => format!("{by} keeps {host} on until {until}{for_guest}{because}"),
             }
