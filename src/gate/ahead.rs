@@ -23,22 +23,24 @@ use super::{
 /// its guests. `None` means only that this check has no objection; the request's own clauses must
 /// pass too.
 pub(super) fn against_its_power_off(
-    case: &ClauseInput<'_>,
+    input: &ClauseInput<'_>,
     stage: ClauseStage,
 ) -> Option<Objection> {
-    let Move::Drain(host) = case.purpose else { return None };
-    let begun = case
+    let Move::Drain(host) = input.purpose else { return None };
+    let begun = input
         .under_way
         .iter()
-        .any(|operation| operation.open() && operation.purpose == *case.purpose);
+        .any(|operation| operation.open() && operation.purpose == *input.purpose);
+
     // A host that a person drains stays on afterwards, so there is no power-off to check.
-    if case.bounds.drained.contains(host) {
+    if input.bounds.drained.contains(host) {
         return None;
     }
     // Once a drain has begun, only the requests that stop a guest are checked again.
-    if begun && !case.request.stops_guest() {
+    if begun && !input.request.stops_guest() {
         return None;
     }
+
     let applies = |clause: &Clause| {
         // Once a drain has begun, its own migrations are among the running tasks.
         let checks_tasks = !begun && clause.topic == Topic::Tasks;
@@ -46,7 +48,7 @@ pub(super) fn against_its_power_off(
     };
     let purpose = Move::PowerOff(host.clone());
     let request = Request::PowerOff { host: host.clone() };
-    judge(&applies, &ClauseInput { purpose: &purpose, request: &request, ..*case })
+    judge(&applies, &ClauseInput { purpose: &purpose, request: &request, ..*input })
 }
 
 /// The objection to a reboot of `host` by its owner's program, and what must be read to lift it.
@@ -62,9 +64,10 @@ pub fn against_reboot(
     let applies = |clause: &Clause| !["rehearsal", "never_low", "may_rest"].contains(&clause.name);
     let purpose = Move::PowerOff(host.clone());
     let request = Request::PowerOff { host: host.clone() };
-    let case =
+    let input =
         ClauseInput { purpose: &purpose, request: &request, under_way, cleared: &[], seen, bounds };
-    judge(&applies, &case).map(|against| (against.refusal, against.questions))
+
+    judge(&applies, &input).map(|objection| (objection.refusal, objection.questions))
 }
 
 /// The result of the vote clauses for powering several hosts off together.
@@ -85,9 +88,9 @@ pub fn outlook(
     seen: &Observation,
     bounds: &Bounds,
 ) -> Option<QuorumOutlook> {
-    off_together(hosts, under_way, seen, bounds, |case| QuorumOutlook {
-        tally: clauses::what_would_stay(case, clauses::counted(seen).as_ref()),
-        against: judge(&about_votes, case).map(|against| against.refusal),
+    off_together(hosts, under_way, seen, bounds, |input| QuorumOutlook {
+        tally: clauses::what_would_stay(input, clauses::counted(seen).as_ref()),
+        against: judge(&about_votes, input).map(|objection| objection.refusal),
     })
 }
 
@@ -118,8 +121,8 @@ pub fn against_all(
     bounds: &Bounds,
 ) -> Option<Refusal> {
     let alone = BTreeSet::from([any_host.clone()]);
-    off_together(&alone, under_way, seen, bounds, |case| {
-        judge(&about_counting, case).map(|against| against.refusal)
+    off_together(&alone, under_way, seen, bounds, |input| {
+        judge(&about_counting, input).map(|objection| objection.refusal)
     })
     .flatten()
 }
@@ -134,8 +137,8 @@ pub fn remaining_votes<'a>(
 ) -> impl Fn(&BTreeSet<HostName>) -> Option<VoteTally> + 'a {
     let counted = clauses::counted(seen);
     move |hosts| {
-        off_together(hosts, under_way, seen, bounds, |case| {
-            clauses::what_would_stay(case, counted.as_ref())
+        off_together(hosts, under_way, seen, bounds, |input| {
+            clauses::what_would_stay(input, counted.as_ref())
         })
         .flatten()
     }
@@ -154,14 +157,17 @@ fn off_together<R>(
     let host = hosts.next()?;
     let purpose = Move::PowerOff(host.clone());
     let request = Request::PowerOff { host };
-    let others = hosts.map(|host| Cleared {
-        purpose: Move::PowerOff(host.clone()),
-        request: Request::PowerOff { host },
-        by_configured_votes: false,
-        observed_at: seen.at,
-    });
-    let cleared: Vec<Cleared> = others.collect();
-    let case = ClauseInput {
+
+    let cleared: Vec<Cleared> = hosts
+        .map(|host| Cleared {
+            purpose: Move::PowerOff(host.clone()),
+            request: Request::PowerOff { host },
+            by_configured_votes: false,
+            observed_at: seen.at,
+        })
+        .collect();
+
+    let input = ClauseInput {
         purpose: &purpose,
         request: &request,
         under_way,
@@ -169,5 +175,5 @@ fn off_together<R>(
         seen,
         bounds,
     };
-    Some(evaluate(&case))
+    Some(evaluate(&input))
 }

@@ -101,12 +101,18 @@ impl ClauseInput<'_> {
     fn leaving_hosts(&self) -> BTreeSet<HostName> {
         let mut leaving: BTreeSet<HostName> = self.stopping().into_iter().cloned().collect();
         leaving.insert(self.host().clone());
-        let stopall =
-            |task: &&spot_model::ObservedTask| task.kind == TaskKind::StopAll && task.running();
-        leaving.extend(self.seen.tasks.iter().filter(stopall).map(|task| task.host.clone()));
+
+        let stopping_all_guests = self
+            .seen
+            .tasks
+            .iter()
+            .filter(|task| task.kind == TaskKind::StopAll && task.running())
+            .map(|task| task.host.clone());
+        leaving.extend(stopping_all_guests);
         leaving.extend(
             self.seen.hosts.keys().filter(|host| self.seen.is_shutting_down(host)).cloned(),
         );
+
         // The owner may be about to switch off a host that is drained or in HA maintenance.
         leaving.extend(self.seen.in_maintenance.iter().cloned());
         leaving.extend(self.bounds.drained.iter().cloned());
@@ -131,18 +137,19 @@ fn stopped_by(request: &Request) -> Option<&HostName> {
 
 /// `localhost` would power off the host that gets the request; a name unknown to PVE could reach
 /// any host.
-pub(super) fn known_host(case: &ClauseInput<'_>) -> ClauseResult {
-    for host in case.request.hosts() {
-        let Some(observed) = case.seen.hosts.get(host) else {
+pub(super) fn known_host(input: &ClauseInput<'_>) -> ClauseResult {
+    for host in input.request.hosts() {
+        let Some(observed) = input.seen.hosts.get(host) else {
             return refuse!("known_host", host);
         };
         if observed.node.eq_ignore_ascii_case("localhost") || observed.node.is_empty() {
             return refuse!("known_host/localhost", node = observed.node, host);
         }
+
         // PVE lists a sleeping host too. A host that is not in corosync.conf must not be touched.
         // (Rescue wakes hosts even while the listing is missing.)
-        let is_machine = case.seen.is_machine(host) && case.request.guest().is_none();
-        let listing_was_read = case.seen.quorate.is_some();
+        let is_machine = input.seen.is_machine(host) && input.request.guest().is_none();
+        let listing_was_read = input.seen.quorate.is_some();
         let is_known = observed.listed || is_machine;
         if listing_was_read && !is_known {
             return refuse!("known_host/unlisted", host);
@@ -151,48 +158,49 @@ pub(super) fn known_host(case: &ClauseInput<'_>) -> ClauseResult {
     ClauseResult::Pass
 }
 
-pub(super) fn frozen(case: &ClauseInput<'_>) -> ClauseResult {
-    match case.request.hosts().into_iter().find(|host| case.bounds.frozen.contains(*host)) {
+pub(super) fn frozen(input: &ClauseInput<'_>) -> ClauseResult {
+    match input.request.hosts().into_iter().find(|host| input.bounds.frozen.contains(*host)) {
         Some(host) => refuse!("frozen", host),
         None => ClauseResult::Pass,
     }
 }
 
-pub(super) fn rehearsal(case: &ClauseInput<'_>) -> ClauseResult {
-    let rehearse = match case.bounds.mode {
-        Mode::DryRun => !is_commanded(case),
+pub(super) fn rehearsal(input: &ClauseInput<'_>) -> ClauseResult {
+    let rehearse = match input.bounds.mode {
+        Mode::DryRun => !is_commanded(input),
         Mode::Act => false,
     };
-    refuse_if(rehearse, || refuse!("rehearsal", request = case.request))
+    refuse_if(rehearse, || refuse!("rehearsal", request = input.request))
 }
 
 /// Whether a request serves a person's command, and so is sent in a dry run too.
-fn is_commanded(case: &ClauseInput<'_>) -> bool {
+fn is_commanded(input: &ClauseInput<'_>) -> bool {
     // A machine is woken for the host that a command names, but is not switched off for it.
-    if matches!(case.request, Request::Wake { .. })
-        && let Some(uses) = case.bounds.machines.get(case.host())
+    if matches!(input.request, Request::Wake { .. })
+        && let Some(uses) = input.bounds.machines.get(input.host())
     {
         let serves_commanded_host = |storage: &ObservedStorage| {
-            uses.storages.contains(&storage.name) && case.bounds.commanded.contains(&storage.host)
+            uses.storages.contains(&storage.name) && input.bounds.commanded.contains(&storage.host)
         };
-        if case.seen.storages.iter().any(serves_commanded_host) {
+        if input.seen.storages.iter().any(serves_commanded_host) {
             return true;
         }
     }
+
     // The host that the purpose names, not every host involved: otherwise the drain of one host
     // would pass because it supports the command for another.
-    let guest = case.request.guest();
-    case.bounds.commanded.contains(case.purpose.host())
-        || guest.is_some_and(|guest| case.bounds.commanded_guests.contains(&guest))
-        || matches!(case.request, Request::Migrate { guest, to, .. }
-            if case.bounds.left_for_test.get(guest) == Some(to))
+    let guest = input.request.guest();
+    input.bounds.commanded.contains(input.purpose.host())
+        || guest.is_some_and(|guest| input.bounds.commanded_guests.contains(&guest))
+        || matches!(input.request, Request::Migrate { guest, to, .. }
+            if input.bounds.left_for_test.get(guest) == Some(to))
 }
 
-pub(super) fn whole_look(case: &ClauseInput<'_>) -> ClauseResult {
-    let lacks_live_quorum = matches!(case.request, Request::PowerOff { .. })
-        && !case.seen.has_part(ObservationPart::LiveQuorum);
-    refuse_if(!case.seen.is_complete() || lacks_live_quorum, || {
-        let gap = case.seen.gaps.first().map(ToString::to_string);
+pub(super) fn whole_look(input: &ClauseInput<'_>) -> ClauseResult {
+    let lacks_live_quorum = matches!(input.request, Request::PowerOff { .. })
+        && !input.seen.has_part(ObservationPart::LiveQuorum);
+    refuse_if(!input.seen.is_complete() || lacks_live_quorum, || {
+        let gap = input.seen.gaps.first().map(ToString::to_string);
         refuse!(
             "whole_look",
             why = gap.unwrap_or_else(|| "the cluster could not be seen as a whole".into())
@@ -200,37 +208,37 @@ pub(super) fn whole_look(case: &ClauseInput<'_>) -> ClauseResult {
     })
 }
 
-pub(super) fn quorate_now(case: &ClauseInput<'_>) -> ClauseResult {
-    refuse_if(case.seen.quorate == Some(false), || refuse!("quorate_now"))
+pub(super) fn quorate_now(input: &ClauseInput<'_>) -> ClauseResult {
+    refuse_if(input.seen.quorate == Some(false), || refuse!("quorate_now"))
 }
 
-pub(super) fn clock(case: &ClauseInput<'_>) -> ClauseResult {
-    refuse_if(!case.bounds.clock_sound, || refuse!("clock"))
+pub(super) fn clock(input: &ClauseInput<'_>) -> ClauseResult {
+    refuse_if(!input.bounds.clock_sound, || refuse!("clock"))
 }
 
 // ---- Wakes --------------------------------------------------------------------------------------
 
 /// A member is not woken. If it is shutting down, the packet is lost; if it is simply up, the wake
 /// would count as a success that it was not.
-pub(super) fn absent(case: &ClauseInput<'_>) -> ClauseResult {
-    let host = case.host();
-    refuse_if(case.seen.is_member(host), || refuse!("member", host))
+pub(super) fn absent(input: &ClauseInput<'_>) -> ClauseResult {
+    let host = input.host();
+    refuse_if(input.seen.is_member(host), || refuse!("member", host))
 }
 
 // ---- Power-offs: may this host be powered off? --------------------------------------------------
 
-pub(super) fn never_low(case: &ClauseInput<'_>) -> ClauseResult {
-    let host = case.host();
-    refuse_if(case.bounds.never.contains(host), || refuse!("tier_low", host))
+pub(super) fn never_low(input: &ClauseInput<'_>) -> ClauseResult {
+    let host = input.host();
+    refuse_if(input.bounds.never.contains(host), || refuse!("tier_low", host))
 }
 
-pub(super) fn not_here(case: &ClauseInput<'_>) -> ClauseResult {
-    let host = case.host();
-    match &case.bounds.here {
+pub(super) fn not_here(input: &ClauseInput<'_>) -> ClauseResult {
+    let host = input.host();
+    match &input.bounds.here {
         Here::Outside => ClauseResult::Pass,
         Here::Host(here) => refuse_if(here == host, || refuse!("not_here", host)),
         // That guest must be seen on another host. If it is not seen, it may be on this one.
-        Here::Guest(here) => match case.seen.guests.get(here) {
+        Here::Guest(here) => match input.seen.guests.get(here) {
             Some(guest) if guest.host != *host => ClauseResult::Pass,
             Some(_) => refuse!("not_here/guest", here, host),
             None => refuse!("not_here/guest_unseen", here),
@@ -239,15 +247,16 @@ pub(super) fn not_here(case: &ClauseInput<'_>) -> ClauseResult {
     }
 }
 
-pub(super) fn may_rest(case: &ClauseInput<'_>) -> ClauseResult {
-    let host = case.host();
-    refuse_if(!case.bounds.may_power_off.contains(host), || refuse!("may_rest", host))
+pub(super) fn may_rest(input: &ClauseInput<'_>) -> ClauseResult {
+    let host = input.host();
+    refuse_if(!input.bounds.may_power_off.contains(host), || refuse!("may_rest", host))
 }
 
 /// Evidence comes from every member directly; a host without an address could not be asked when it
 /// is up.
-pub(super) fn every_address(case: &ClauseInput<'_>) -> ClauseResult {
-    let missing = case.seen.hosts.iter().find(|(_, observed)| observed.listed && !observed.has_url);
+pub(super) fn every_address(input: &ClauseInput<'_>) -> ClauseResult {
+    let missing =
+        input.seen.hosts.iter().find(|(_, observed)| observed.listed && !observed.has_url);
     match missing {
         Some((host, _)) => refuse!("no_address", host),
         None => ClauseResult::Pass,
@@ -256,8 +265,8 @@ pub(super) fn every_address(case: &ClauseInput<'_>) -> ClauseResult {
 
 /// After a power-off, the membership must settle before the next one is judged: two clean
 /// power-offs at the same moment can cost a full token timeout (8.6 s measured).
-pub(super) fn one_at_a_time(case: &ClauseInput<'_>) -> ClauseResult {
-    match case.stopping().into_iter().next() {
+pub(super) fn one_at_a_time(input: &ClauseInput<'_>) -> ClauseResult {
+    match input.stopping().into_iter().next() {
         Some(other) => refuse!("one_at_a_time", other),
         None => ClauseResult::Pass,
     }
@@ -265,8 +274,8 @@ pub(super) fn one_at_a_time(case: &ClauseInput<'_>) -> ClauseResult {
 
 // ---- Is the host in use? ------------------------------------------------------------------------
 
-pub(super) fn nothing_in_flight(case: &ClauseInput<'_>) -> ClauseResult {
-    let host = case.host();
+pub(super) fn nothing_in_flight(input: &ClauseInput<'_>) -> ClauseResult {
+    let host = input.host();
     let touches = |other: &&Request| match other {
         Request::PowerOff { .. } | Request::Wake { .. } => false,
         Request::Migrate { .. }
@@ -275,48 +284,58 @@ pub(super) fn nothing_in_flight(case: &ClauseInput<'_>) -> ClauseResult {
         | Request::ResumeGuest { .. }
         | Request::StartGuest { .. } => other.hosts().contains(&host),
     };
-    match case.others().find(touches) {
+    match input.others().find(touches) {
         Some(other) => refuse!("under_way", other),
         None => ClauseResult::Pass,
     }
 }
 
 /// A host's shutdown kills a running backup or migration, so every running task is waited for.
-pub(super) fn no_task(case: &ClauseInput<'_>) -> ClauseResult {
-    let host = case.host();
-    let mut running = case.seen.tasks.iter().filter(|task| task.host == *host && task.running());
-    match running.find(|task| !is_ignored(case, task)) {
+pub(super) fn no_task(input: &ClauseInput<'_>) -> ClauseResult {
+    let host = input.host();
+    let blocking = input
+        .seen
+        .tasks
+        .iter()
+        .filter(|task| task.host == *host && task.running())
+        .find(|task| !is_ignored(input, task));
+    match blocking {
         Some(task) => refuse!("no_task", host, label = task.label),
         None => ClauseResult::Pass,
     }
 }
 
 /// Whether [`no_task`] lets the host go off although this task runs on it.
-fn is_ignored(case: &ClauseInput<'_>, task: &spot_model::ObservedTask) -> bool {
-    let host = case.host();
-    if task.forgotten_at().is_some_and(|at| at <= case.seen.at.civil) {
+fn is_ignored(input: &ClauseInput<'_>, task: &spot_model::ObservedTask) -> bool {
+    let host = input.host();
+    if task.forgotten_at().is_some_and(|at| at <= input.seen.at.civil) {
         return true;
     }
+
     // `nothing_in_flight` reports what `spot` itself does for a guest on this host.
-    if let Some(guest) = task.guest {
-        let mut requests_here = case.others().filter(|other| other.hosts().contains(&host));
-        if requests_here.any(|other| other.guest() == Some(guest)) {
-            return true;
-        }
+    if let Some(guest) = task.guest
+        && input
+            .others()
+            .filter(|other| other.hosts().contains(&host))
+            .any(|other| other.guest() == Some(guest))
+    {
+        return true;
     }
+
     if task.kind == TaskKind::Backup {
-        case.bounds.backups_ignored.contains(host)
+        input.bounds.backups_ignored.contains(host)
     } else {
-        case.bounds.tasks_ignored.contains(host)
+        input.bounds.tasks_ignored.contains(host)
     }
 }
 
-pub(super) fn no_lock(case: &ClauseInput<'_>) -> ClauseResult {
-    let host = case.host();
-    if case.bounds.locks_ignored.contains(host) {
+pub(super) fn no_lock(input: &ClauseInput<'_>) -> ClauseResult {
+    let host = input.host();
+    if input.bounds.locks_ignored.contains(host) {
         return ClauseResult::Pass;
     }
-    let locked = case
+
+    let locked = input
         .seen
         .guests_on(host)
         .find_map(|(vmid, guest)| Some((*vmid, guest.kind, guest.busy_lock()?)));
@@ -330,10 +349,10 @@ pub(super) fn no_lock(case: &ClauseInput<'_>) -> ClauseResult {
 
 /// A guest that migrates to this host belongs to its source until the last second, as do its lock
 /// and its task. So any migrating guest may be coming here, unless `spot` moves it elsewhere.
-pub(super) fn nobody_arrives(case: &ClauseInput<'_>) -> ClauseResult {
-    let host = case.host();
+pub(super) fn nobody_arrives(input: &ClauseInput<'_>) -> ClauseResult {
+    let host = input.host();
     let goes_elsewhere = |vmid: &Vmid| {
-        case.others().any(|other| match other {
+        input.others().any(|other| match other {
             Request::Migrate { guest, to, .. } => guest == vmid && to != host,
             Request::Wake { .. }
             | Request::Hibernate { .. }
@@ -343,22 +362,24 @@ pub(super) fn nobody_arrives(case: &ClauseInput<'_>) -> ClauseResult {
             | Request::PowerOff { .. } => false,
         })
     };
+
     // A guest that the HA manager was told to move gets its lock only when the migration begins,
     // some 10 s later.
     let is_moved_by_ha =
         |guest: &ObservedGuest| matches!(guest.ha.as_deref(), Some("migrate" | "relocate"));
     let is_migrating =
         |guest: &ObservedGuest| guest.lock.as_deref() == Some("migrate") || is_moved_by_ha(guest);
-    let arriving = case.seen.guests.iter().find(|(vmid, guest)| {
-        is_migrating(guest) && case.seen.is_member(&guest.host) && !goes_elsewhere(vmid)
+    let arriving = input.seen.guests.iter().find(|(vmid, guest)| {
+        is_migrating(guest) && input.seen.is_member(&guest.host) && !goes_elsewhere(vmid)
     });
+
     match arriving {
         Some((vmid, guest)) => {
             let there = &guest.host;
             let is_its_task = |task: &spot_model::ObservedTask| {
                 task.running() && task.host == *there && task.guest == Some(*vmid)
             };
-            let running = is_moved_by_ha(guest) || case.seen.tasks.iter().any(is_its_task);
+            let running = is_moved_by_ha(guest) || input.seen.tasks.iter().any(is_its_task);
             let unlock = guest.kind.unlock(*vmid, there);
             if running {
                 refuse!("arriving", vmid, there, host)
@@ -366,7 +387,7 @@ pub(super) fn nobody_arrives(case: &ClauseInput<'_>) -> ClauseResult {
                 refuse!("arriving/died", vmid, there, host, unlock)
             }
         }
-        None => no_migration_task(case, goes_elsewhere),
+        None => no_migration_task(input, goes_elsewhere),
     }
 }
 
@@ -374,18 +395,19 @@ pub(super) fn nobody_arrives(case: &ClauseInput<'_>) -> ClauseResult {
 /// and a guest hidden from the API token never shows its lock. In both cases only the task shows
 /// the migration.
 fn no_migration_task(
-    case: &ClauseInput<'_>,
+    input: &ClauseInput<'_>,
     goes_elsewhere: impl Fn(&Vmid) -> bool,
 ) -> ClauseResult {
-    let host = case.host();
+    let host = input.host();
     let may_come = |task: &&spot_model::ObservedTask| {
         let elsewhere = task.guest.is_some_and(|guest| goes_elsewhere(&guest));
         let moves = task.running() && task.moves();
         // The task list of a host that is gone no longer changes; `no_task` checks the tasks of
         // this host.
-        moves && !elsewhere && task.host != *host && case.seen.is_member(&task.host)
+        moves && !elsewhere && task.host != *host && input.seen.is_member(&task.host)
     };
-    match case.seen.tasks.iter().find(may_come) {
+
+    match input.seen.tasks.iter().find(may_come) {
         Some(task) => {
             let guest = task.guest.map_or("a guest".into(), |guest| format!("guest {guest}"));
             refuse!("arriving/task", guest, from = task.host, host)
@@ -394,9 +416,9 @@ fn no_migration_task(
     }
 }
 
-pub(super) fn no_guest_runs(case: &ClauseInput<'_>) -> ClauseResult {
-    let host = case.host();
-    match case.seen.guests_on(host).find(|(_, guest)| guest.status.may_run() && !guest.template) {
+pub(super) fn no_guest_runs(input: &ClauseInput<'_>) -> ClauseResult {
+    let host = input.host();
+    match input.seen.guests_on(host).find(|(_, guest)| guest.status.may_run() && !guest.template) {
         Some((vmid, guest)) => {
             refuse!("no_guest", vmid, host, status = guest.status)
         }
@@ -405,25 +427,27 @@ pub(super) fn no_guest_runs(case: &ClauseInput<'_>) -> ClauseResult {
 }
 
 /// A host that is off during a change of corosync.conf is rejected when it returns.
-pub(super) fn config_settled(case: &ClauseInput<'_>) -> ClauseResult {
-    let settled = case.bounds.config_changed_at.map(|changed| changed + CONFIG_SETTLES_IN);
-    let Some(settled) = settled.filter(|settled| case.seen.at.civil < *settled) else {
+pub(super) fn config_settled(input: &ClauseInput<'_>) -> ClauseResult {
+    let settled = input.bounds.config_changed_at.map(|changed| changed + CONFIG_SETTLES_IN);
+    let Some(settled) = settled.filter(|settled| input.seen.at.civil < *settled) else {
         return ClauseResult::Pass;
     };
+
     let (sentence, remedy) =
-        advice!(REFUSALS, "config_settles", host = case.host(), at = format!("{settled:.0}"));
+        advice!(REFUSALS, "config_settles", host = input.host(), at = format!("{settled:.0}"));
     ClauseResult::Refuse { code: None, until: Some(settled), sentence, remedy: remedy.into() }
 }
 
 /// A host that seems to have no guests may have some that are hidden from the API token.
-pub(super) fn sees_every_guest(case: &ClauseInput<'_>) -> ClauseResult {
+pub(super) fn sees_every_guest(input: &ClauseInput<'_>) -> ClauseResult {
     let question = Question::Permissions;
-    let Some(stamped) = fresh_answer(case.seen, &question) else { return ask([question]) };
+    let Some(stamped) = fresh_answer(input.seen, &question) else { return ask([question]) };
     let permissions = match &stamped.answer {
         Ok(Answer::Permissions(permissions)) => permissions,
         Ok(_) => return ask([question]),
         Err(gap) => return ask_again(question, gap.to_string()),
     };
+
     match permissions.blind_spots().first() {
         Some(path) => refuse!(
             "sees_every_guest",
@@ -435,24 +459,25 @@ pub(super) fn sees_every_guest(case: &ClauseInput<'_>) -> ClauseResult {
 }
 
 /// The question whose answer has the host's own report.
-fn report_question(case: &ClauseInput<'_>) -> Question {
-    match case.seen.standalone {
-        Some(_) => Question::ReportedGuests(case.host().clone()),
-        None => Question::Evidence(case.host().clone()),
+fn report_question(input: &ClauseInput<'_>) -> Question {
+    match input.seen.standalone {
+        Some(_) => Question::ReportedGuests(input.host().clone()),
+        None => Question::Evidence(input.host().clone()),
     }
 }
 
 /// Every guest on a host by its own report, including those hidden from the API token.
 fn guests_in_report<'a>(
-    case: &ClauseInput<'a>,
+    input: &ClauseInput<'a>,
 ) -> Result<&'a BTreeMap<Vmid, RunState>, ClauseResult> {
-    let host = case.host();
-    if case.seen.standalone.is_some() {
-        return standalone::reported_guests(case);
+    let host = input.host();
+    if input.seen.standalone.is_some() {
+        return standalone::reported_guests(input);
     }
+
     // This host is always asked, whatever evidence the policy chose for the votes: only its report
     // lists every guest.
-    let view = match fresh_evidence(case.seen, host) {
+    let view = match fresh_evidence(input.seen, host) {
         EvidenceState::Fresh(view) => view,
         EvidenceState::Missing => return Err(ask([Question::Evidence(host.clone())])),
         EvidenceState::Gap(why) => return Err(ask_again(Question::Evidence(host.clone()), why)),
@@ -464,35 +489,37 @@ fn guests_in_report<'a>(
 }
 
 /// A hidden guest always prevents the power-off.
-pub(super) fn no_hidden_guest(case: &ClauseInput<'_>) -> ClauseResult {
-    let host = case.host();
-    let listed = match guests_in_report(case) {
+pub(super) fn no_hidden_guest(input: &ClauseInput<'_>) -> ClauseResult {
+    let host = input.host();
+    let listed = match guests_in_report(input) {
         Ok(listed) => listed,
         Err(finding) => return finding,
     };
-    match listed.keys().find(|vmid| !case.seen.guests.contains_key(vmid)) {
+
+    match listed.keys().find(|vmid| !input.seen.guests.contains_key(vmid)) {
         Some(vmid) => refuse!("hidden_guest", vmid, host),
         None => ClauseResult::Pass,
     }
 }
 
-fn report_predates_last_departure(case: &ClauseInput<'_>) -> bool {
-    let host = case.host();
-    let asked = case.seen.answers.get(&report_question(case)).map(|stamped| stamped.asked.civil);
-    asked.zip(case.bounds.last_left.get(host)).is_some_and(|(asked, left)| asked <= *left)
+fn report_predates_last_departure(input: &ClauseInput<'_>) -> bool {
+    let host = input.host();
+    let asked = input.seen.answers.get(&report_question(input)).map(|stamped| stamped.asked.civil);
+    asked.zip(input.bounds.last_left.get(host)).is_some_and(|(asked, left)| asked <= *left)
 }
 
 /// A guest that runs according to the host's own report prevents the power-off, whatever the rest
 /// of the cluster shows.
-pub(super) fn no_running_guest(case: &ClauseInput<'_>) -> ClauseResult {
-    let host = case.host();
+pub(super) fn no_running_guest(input: &ClauseInput<'_>) -> ClauseResult {
+    let host = input.host();
     // A list that cannot be read is refused by the previous clause.
-    let Ok(listed) = guests_in_report(case) else { return ClauseResult::Pass };
-    let template = |vmid: &Vmid| case.seen.guests.get(vmid).is_some_and(|guest| guest.template);
-    match listed.iter().find(|(vmid, state)| state.may_run() && !template(vmid)) {
+    let Ok(listed) = guests_in_report(input) else { return ClauseResult::Pass };
+
+    let is_template = |vmid: &Vmid| input.seen.guests.get(vmid).is_some_and(|guest| guest.template);
+    match listed.iter().find(|(vmid, state)| state.may_run() && !is_template(vmid)) {
         // The report is older than the departure of the last guest; only a newer one shows which
         // guests still run.
-        Some(_) if report_predates_last_departure(case) => ask([report_question(case)]),
+        Some(_) if report_predates_last_departure(input) => ask([report_question(input)]),
         Some((vmid, _)) => refuse!("no_guest/reported", vmid, host),
         None => ClauseResult::Pass,
     }
@@ -508,19 +535,20 @@ fn this_turn<'a>(seen: &'a Observation, question: &Question) -> Option<&'a Stamp
 }
 
 /// The host's own live list shows no running and no locked guest.
-pub(super) fn empty_itself(case: &ClauseInput<'_>) -> ClauseResult {
-    let host = case.host();
+pub(super) fn empty_itself(input: &ClauseInput<'_>) -> ClauseResult {
+    let host = input.host();
     let question = Question::LiveGuests(host.clone());
-    let Some(stamped) = this_turn(case.seen, &question) else { return ask([question]) };
+    let Some(stamped) = this_turn(input.seen, &question) else { return ask([question]) };
     let guests = match &stamped.answer {
         Ok(Answer::LiveGuests(guests)) => guests,
         Ok(_) => return ask([question]),
         Err(gap) => return ask_again(question, gap.to_string()),
     };
+
     let locked =
         guests.iter().find_map(|(vmid, guest)| Some((*vmid, guest.kind, guest.busy_lock()?)));
     if let Some((vmid, kind, lock)) = locked
-        && !case.bounds.locks_ignored.contains(host)
+        && !input.bounds.locks_ignored.contains(host)
     {
         return refuse!(
             "no_lock/reported",
@@ -530,6 +558,7 @@ pub(super) fn empty_itself(case: &ClauseInput<'_>) -> ClauseResult {
             remedy = unlock_remedy(kind, vmid, host)
         );
     }
+
     match guests.iter().find(|(_, guest)| guest.status.may_run() && !guest.template) {
         Some((vmid, guest)) => refuse!("no_guest/listed", vmid, host, status = guest.status),
         None => ClauseResult::Pass,

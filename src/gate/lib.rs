@@ -156,6 +156,7 @@ impl Cleared {
         let asleep =
             now.civil.duration_since(self.observed_at.civil).try_into().unwrap_or_default();
         let age = now.since(self.observed_at).max(asleep);
+
         let late = age > CLEARANCE_LASTS && RequestClass::of(&self.request) != RequestClass::Wake;
         late.then(|| {
             let seconds = age.as_secs();
@@ -263,15 +264,15 @@ impl RequestClass {
 
     /// Like [`RequestClass::of`], but tells the three kinds of power-off apart by the observation.
     fn refined(request: &Request, seen: &Observation) -> RequestClass {
-        let kind = RequestClass::of(request);
-        if kind != RequestClass::PowerOff {
-            kind
+        let class = RequestClass::of(request);
+        if class != RequestClass::PowerOff {
+            class
         } else if seen.is_machine(request.hosts()[0]) {
             RequestClass::MachineOff
         } else if seen.standalone.is_some() {
             RequestClass::StandaloneOff
         } else {
-            kind
+            class
         }
     }
 }
@@ -446,14 +447,16 @@ fn check_by(
 ) -> Ruling {
     let mut ruling = Ruling::default();
     for (purpose, request) in requests {
-        let case =
+        let input =
             ClauseInput { purpose, request, under_way, cleared: &ruling.cleared, seen, bounds };
+
         // A request of a drain is also judged by the power-off that it leads to. The costly part of
         // that comes last, so that no evidence is requested for a request that is refused anyway.
-        let against = against_its_power_off(&case, ClauseStage::AtOnce)
-            .or_else(|| judge(applies, &case))
-            .or_else(|| against_its_power_off(&case, ClauseStage::OnEvidence));
-        match against {
+        let objection = against_its_power_off(&input, ClauseStage::AtOnce)
+            .or_else(|| judge(applies, &input))
+            .or_else(|| against_its_power_off(&input, ClauseStage::OnEvidence));
+
+        match objection {
             Some(Objection { refusal, questions }) => {
                 // Every request of a drain gets the same refusal, that of the power-off. It is
                 // recorded once.
@@ -477,6 +480,7 @@ fn check_by(
             }
         }
     }
+
     ruling
 }
 
@@ -494,20 +498,20 @@ struct Objection {
 }
 
 /// Checks the clauses stage by stage, up to the first stage that objects.
-fn judge(applies: &dyn Fn(&Clause) -> bool, case: &ClauseInput<'_>) -> Option<Objection> {
-    STAGES.into_iter().find_map(|stage| judge_stage(stage, applies, case))
+fn judge(applies: &dyn Fn(&Clause) -> bool, input: &ClauseInput<'_>) -> Option<Objection> {
+    STAGES.into_iter().find_map(|stage| judge_stage(stage, applies, input))
 }
 
 /// The first refusal of a stage. Without one, the questions of all its clauses are asked together.
 fn judge_stage(
     stage: ClauseStage,
     applies: &dyn Fn(&Clause) -> bool,
-    case: &ClauseInput<'_>,
+    input: &ClauseInput<'_>,
 ) -> Option<Objection> {
-    let kind = RequestClass::refined(case.request, case.seen);
+    let class = RequestClass::refined(input.request, input.seen);
     let refusal_by = |clause: &Clause, sentence: String, remedy: Text| Refusal {
-        purpose: case.purpose.clone(),
-        request: case.request.clone(),
+        purpose: input.purpose.clone(),
+        request: input.request.clone(),
         clause: clause.name,
         code: clause.name,
         sentence,
@@ -517,13 +521,14 @@ fn judge_stage(
         costly: stage != ClauseStage::AtOnce,
     };
     let concerned = |clause: &&Clause| {
-        clause.stage == stage && clause.concerns.contains(&kind) && applies(clause)
+        clause.stage == stage && clause.concerns.contains(&class) && applies(clause)
     };
+
     let mut questions = BTreeSet::new();
     let mut first_asking: Option<&Clause> = None;
     let mut first_failed: Option<(&Clause, String)> = None;
     for clause in CLAUSES.iter().filter(concerned) {
-        match (clause.judge)(case) {
+        match (clause.judge)(input) {
             ClauseResult::Pass => {}
             ClauseResult::Refuse { code, until, sentence, remedy } => {
                 let code = code.unwrap_or(clause.name);
@@ -539,6 +544,7 @@ fn judge_stage(
             }
         }
     }
+
     let first_asking = first_asking?;
     let remedy = "spot asks again and continues when it has the responses".into();
     // A question that has failed is reported in preference to one whose answer is on its way.

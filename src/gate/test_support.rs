@@ -49,9 +49,11 @@ pub(crate) fn home(request: Request) -> World {
             ObservedHost { uptime_seconds: Some(4000), ..ObservedHost::plain(name, Some(true)) };
         seen.hosts.insert(host(name), observed);
     }
+
     let guest = |on: &str, status| ObservedGuest::plain(GuestKind::Vm, host(on), status);
     seen.guests.insert(Vmid(201), guest("host2", RunState::Running));
     seen.guests.insert(Vmid(203), guest("host3", RunState::Stopped));
+
     let stamp = |answer| StampedAnswer { asked: at(NOW), answer: Ok(answer) };
     for name in names {
         let question = Question::Evidence(host(name));
@@ -62,6 +64,7 @@ pub(crate) fn home(request: Request) -> World {
         let link = Answer::Device(DeviceLink::Connected);
         seen.answers.insert(Question::Device(host(name)), stamp(link));
     }
+
     let everything = BTreeMap::from([("VM.Audit".to_owned(), true)]);
     let permissions = Permissions {
         token: "spot@pve!spot".into(),
@@ -69,6 +72,7 @@ pub(crate) fn home(request: Request) -> World {
         expires: None,
     };
     seen.answers.insert(Question::Permissions, stamp(Answer::Permissions(permissions)));
+
     let stopped = LiveGuest {
         kind: GuestKind::Vm,
         status: RunState::Stopped,
@@ -78,6 +82,7 @@ pub(crate) fn home(request: Request) -> World {
     };
     let live = BTreeMap::from([(Vmid(203), stopped)]);
     seen.answers.insert(Question::LiveGuests(host("host3")), stamp(Answer::LiveGuests(live)));
+
     let all = || BTreeSet::from([host("host2"), host("host3")]);
     let bounds = Bounds {
         mode: Mode::Act,
@@ -108,6 +113,7 @@ pub(crate) fn home(request: Request) -> World {
         clock_sound: true,
         machines: Default::default(),
     };
+
     World { seen, bounds, under_way: vec![], request }
 }
 

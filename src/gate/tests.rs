@@ -63,21 +63,23 @@ fn by_the_device() -> World {
 /// A backup server that is also the iSCSI target of host2 is to go off; nothing uses it.
 fn machine_off() -> World {
     changed(home(Request::PowerOff { host: host("filer") }), |w| {
-        let look = ObservedHost {
+        let observed = ObservedHost {
             listed: false,
             has_url: false,
             ..ObservedHost::plain("filer", Some(true))
         };
-        w.seen.hosts.insert(host("filer"), look);
+        w.seen.hosts.insert(host("filer"), observed);
         let machine =
             MachineInfo { address: "10.0.0.20".into(), lists_tasks: true, stoppable: true };
         w.seen.machines.insert(host("filer"), machine);
+
         w.bounds.may_power_off.insert(host("filer"));
         let storages = ["tank".to_owned()].into();
         let backups = ["pbs".to_owned()].into();
         w.bounds
             .machines
             .insert(host("filer"), MachineUses { storages, backups, checks: vec!["users".into()] });
+
         w.tank("iscsi");
         w.answer(Question::Guest(Vmid(201)), Answer::Guest(GuestFacts::default().into()));
         w.answer(users(), Answer::Check(false));
@@ -119,12 +121,14 @@ fn a_member_that_looks_standalone_is_refused_before_its_guests_stop() {
     let mut world = standalone_off();
     world.answer(other_nodes(), Answer::OtherNodes(["host1".to_owned()].into()));
     assert_eq!(world.verdict(), "in_no_cluster");
+
     let guest = Vmid(203);
     let kind = GuestKind::Vm;
     let host3 = host("host3");
     world.guest(203).status = RunState::Running;
     world.bounds.may_stop_guests.insert(guest);
     let stop = Request::ShutDownGuest { guest, kind, host: host3.clone(), timeout_seconds: 60 };
+
     let ruling = check(&[(Move::Drain(host3), stop)], &[], &world.seen, &world.bounds);
     assert_eq!((ruling.cleared.len(), ruling.refusals[0].clause), (0, "in_no_cluster"));
 }
@@ -136,8 +140,8 @@ fn users() -> Question {
 /// The plug of host3 is to be switched off; its meter has shown the host off for so long.
 fn cut(off_seconds: Option<u64>) -> World {
     changed(wake(), |w| {
-        let by = Some(WakeStep { way: "plug3".into(), cut: true, fingerprint: String::new() });
-        w.request = Request::Wake { host: host("host3"), targets: vec![], step: by };
+        let step = Some(WakeStep { way: "plug3".into(), cut: true, fingerprint: String::new() });
+        w.request = Request::Wake { host: host("host3"), targets: vec![], step };
         w.seen.ways.insert(
             "plug3".into(),
             PowerDeviceInfo {
@@ -161,7 +165,8 @@ fn dangers_beside() -> Vec<(&'static str, World)> {
     };
     let device = |server: &'static str, qnetd_in| {
         changed(machine_off(), |w| {
-            (w.bounds.device_votes, w.bounds.qnetd_in) = (Some(1), qnetd_in);
+            w.bounds.device_votes = Some(1);
+            w.bounds.qnetd_in = qnetd_in;
             let algorithm = DeviceAlgorithm::Lms;
             let server = Some(server.to_owned());
             w.evidence("host1").conf.device =
@@ -169,6 +174,7 @@ fn dangers_beside() -> Vec<(&'static str, World)> {
         })
     };
     let on_tank = GuestFacts { storages: ["tank".to_owned()].into(), ..GuestFacts::default() };
+
     vec![
         ("proven_off", cut(None)),
         ("proven_off", cut(Some(59))),
@@ -220,21 +226,25 @@ fn dangers_beside() -> Vec<(&'static str, World)> {
 }
 
 fn migrate(how: Migration) -> World {
-    let guest = Vmid(201);
-    let kind = GuestKind::Vm;
-    let from = host("host2");
-    let to = host("host3");
-    let bandwidth = None;
-    let timeout_seconds = None;
-    let local_disks = false;
-    home(Request::Migrate { guest, kind, from, to, how, local_disks, bandwidth, timeout_seconds })
+    home(Request::Migrate {
+        guest: Vmid(201),
+        kind: GuestKind::Vm,
+        from: host("host2"),
+        to: host("host3"),
+        how,
+        local_disks: false,
+        bandwidth: None,
+        timeout_seconds: None,
+    })
 }
 
 fn shut_down() -> World {
-    let guest = Vmid(201);
-    let kind = GuestKind::Vm;
-    let host = host("host2");
-    home(Request::ShutDownGuest { guest, kind, host, timeout_seconds: 60 })
+    home(Request::ShutDownGuest {
+        guest: Vmid(201),
+        kind: GuestKind::Vm,
+        host: host("host2"),
+        timeout_seconds: 60,
+    })
 }
 
 fn hibernate() -> World {
@@ -251,6 +261,7 @@ fn start() -> World {
 fn a_clearance_expires_with_its_observation() {
     let mut world = power_off();
     world.seen.at = at(NOW - 14);
+
     let cleared = world.ruling(&|_| true).cleared;
     assert_eq!(cleared[0].expired(at(NOW)), None);
     assert!(cleared[0].expired(at(NOW + 5)).is_some());
@@ -367,6 +378,7 @@ fn a_host_goes_off_with_an_ha_guest_only_if_it_is_not_fenced_for_it() {
         let found = with_ha_guest(state, requested, policy).verdict();
         assert_eq!(found, verdict, "{state} {requested} {policy:?}");
     }
+
     let mut unread = with_ha_guest("stopped", "disabled", None);
     unread.seen.answers.remove(&Question::HaStatus);
     assert_eq!(unread.ruling(&|_| true).questions, [Question::HaStatus].into());
@@ -389,6 +401,7 @@ fn dangers() -> Vec<(&'static str, World)> {
             BTreeMap::from([("VM.Audit".to_owned(), false)]),
         )]),
     };
+
     vec![
         (
             "known_host",
@@ -569,7 +582,9 @@ fn dangers() -> Vec<(&'static str, World)> {
                 w.each_evidence(|view| {
                     let algorithm = DeviceAlgorithm::Lms;
                     view.conf.device = Some(DeviceConf { algorithm, votes: None, server: None });
-                    (view.device_votes, view.expected, view.quorum) = (Some(0), 5, 3);
+                    view.device_votes = Some(0);
+                    view.expected = 5;
+                    view.quorum = 3;
                 });
             }),
         ),
@@ -687,6 +702,7 @@ fn each_clause_prevents_its_own_danger() {
     let mut needed: BTreeSet<&str> = BTreeSet::new();
     for (clause, world) in dangers().into_iter().chain(dangers_beside()).chain(dangers_alone()) {
         assert_eq!(world.verdict(), clause, "{}", world.request);
+
         let without = world.ruling(&|name| name != clause);
         assert_eq!(
             without.cleared.len(),
@@ -696,6 +712,7 @@ fn each_clause_prevents_its_own_danger() {
         );
         needed.insert(clause);
     }
+
     // The last look repeats it; only a drain depends on it alone, which has a test of its own.
     needed.insert("in_no_cluster");
     let all: BTreeSet<&str> = CLAUSES.iter().map(|clause| clause.name).collect();
@@ -708,6 +725,7 @@ fn open_hooks_are_cleared_in_place_of_a_power_off_and_only_if_that_would_be() {
     world.bounds.hooks_open.insert(host("host3"));
     let ruling = world.ruling(&|_| true);
     assert_eq!((ruling.cleared, ruling.hooks_cleared), (vec![], [host("host3")].into()));
+
     world.bounds.spare = 2;
     assert!(world.ruling(&|_| true).hooks_cleared.is_empty());
 }
@@ -722,6 +740,7 @@ fn unknown_facts_are_requested_stage_by_stage() {
         evidence.into_iter().chain([Question::Permissions]).collect();
     assert_eq!(ruling.questions, expected);
     assert!(ruling.refusals[0].waiting);
+
     // With the evidence present, the last look is requested from every remaining member and the
     // host itself.
     let mut world = power_off();
@@ -735,6 +754,7 @@ fn unknown_facts_are_requested_stage_by_stage() {
         Question::Membership(host("host2")),
     ];
     assert_eq!(world.ruling(&|_| true).questions, last.into());
+
     // A request that is refused anyway costs no question.
     world.bounds.clock_sound = false;
     assert!(world.ruling(&|_| true).questions.is_empty());
@@ -754,18 +774,22 @@ fn a_drain_begins_only_if_its_host_may_go_off() {
         let mut ruling = check(&drain, &[], &world.seen, &world.bounds);
         (ruling.refusals.pop(), ruling.questions)
     };
+
     // One of its guests still runs: that is no objection.
     let mut world = power_off();
     world.guest(203).status = RunState::Running;
     world.evidence("host3").guests = Ok([(Vmid(203), RunState::Running)].into());
     assert_eq!(ask(&world), (None, BTreeSet::new()));
+
     // What no drain can change is reported before any guest is stopped.
     world.evidence("host3").guests = Ok([(Vmid(666), RunState::Stopped)].into());
     assert_eq!(ask(&world).0.map(|refusal| refusal.clause), Some("no_hidden_guest"));
+
     let mut world = power_off();
     world.each_evidence(|view| view.quorum = 5);
     let (refusal, _) = ask(&world);
     assert!(refusal.is_some_and(|refusal| refusal.costly && !refusal.waiting));
+
     // Without evidence it is asked for, and nothing else is.
     let mut world = power_off();
     world.seen.answers.retain(|question, _| !matches!(question, Question::Evidence(_)));
@@ -782,6 +806,7 @@ fn a_guest_list_older_than_the_last_departure_is_requested_again() {
     let asked = world.seen.answers[&own].asked.civil;
     world.bounds.last_left.insert(host("host3"), asked);
     assert_eq!(world.ruling(&|_| true).questions, [own.clone()].into());
+
     // A newer list is accepted.
     world.bounds.last_left.insert(host("host3"), asked - Duration::from_secs(1));
     assert_eq!(world.verdict(), "no_running_guest");
@@ -796,6 +821,7 @@ fn a_lock_left_by_a_failed_migration_names_the_unlock_command() {
     assert_eq!(refusal.clause, "nobody_arrives");
     assert!(refusal.remedy.contains("`qm unlock 201` on host2"), "{}", refusal.remedy);
     assert!(refusal.sentence.contains("without a task"), "{}", refusal.sentence);
+
     // While its task runs there is nothing to unlock.
     world.seen.tasks.push(ObservedTask {
         upid: "UPID:host2:7".into(),
@@ -820,6 +846,7 @@ fn evidence_expires_with_any_later_change() {
         let ruling = world.ruling(&|_| true);
         ruling.questions.iter().any(|question| matches!(question, Question::Evidence(_)))
     };
+
     assert!(asked_for_again(|w| w.look("host2").member = Some(false)), "a member left");
     assert!(asked_for_again(|w| w.seen.config_version = Some(5)), "corosync.conf changed");
     assert!(
@@ -851,24 +878,30 @@ fn a_migrating_guest_counts_as_arriving_unless_spot_moves_it_elsewhere() {
     let mut world = power_off();
     world.seen.tasks.push(moves("host2", "999"));
     assert_eq!(world.verdict(), "nobody_arrives", "hidden from our token");
+
     world.look("host2").member = Some(false);
     assert_ne!(
         world.verdict(),
         "nobody_arrives",
         "the list of a host that is gone stays as it was"
     );
+
     let mut world = power_off();
     world.seen.tasks.push(moves("host2", "201"));
     let Request::Migrate { guest, kind, how, .. } = migrate(Migration::Live).request else {
         panic!()
     };
-    let (from, to) = (host("host2"), host("host1"));
-    let local_disks = false;
-    let bandwidth = None;
-    let timeout_seconds = None;
-    let home =
-        Request::Migrate { guest, kind, from, to, how, local_disks, bandwidth, timeout_seconds };
-    world.under_way(Move::Drain(host("host2")), home);
+    let to_host1 = Request::Migrate {
+        guest,
+        kind,
+        from: host("host2"),
+        to: host("host1"),
+        how,
+        local_disks: false,
+        bandwidth: None,
+        timeout_seconds: None,
+    };
+    world.under_way(Move::Drain(host("host2")), to_host1);
     assert_eq!(world.verdict(), "cleared");
 }
 
@@ -882,6 +915,7 @@ fn a_corosync_conf_that_is_not_in_effect_is_reported() {
         newer.conf.config_version = Some(5);
         world.answer(Question::Evidence(host(name)), Answer::Evidence(newer.into()));
     }
+
     let refusal = &world.ruling(&|_| true).refusals[0];
     assert!(!refusal.waiting && refusal.costly);
     assert!(
@@ -895,6 +929,7 @@ fn a_leaving_host_in_maintenance_is_named_in_the_remedy() {
     let mut world = power_off();
     world.bounds.spare = 1;
     world.seen.in_maintenance = [host("host2")].into();
+
     let refusal = &world.ruling(&|_| true).refusals[0];
     assert_eq!(refusal.clause, "votes");
     assert!(refusal.remedy.contains("node-maintenance disable host2"), "{}", refusal.remedy);
@@ -906,6 +941,7 @@ fn missing_evidence_names_its_host() {
     let gap = Gap { what: "evidence of host2".into(), why: "its report stops at `pvecm`".into() };
     let question = Question::Evidence(host("host2"));
     world.seen.answers.insert(question, StampedAnswer { asked: at(NOW), answer: Err(gap) });
+
     let refusal = &world.ruling(&|_| true).refusals[0];
     assert!(!refusal.waiting);
     assert!(refusal.sentence.contains("host2"), "{}", refusal.sentence);
@@ -921,6 +957,7 @@ fn only_one_power_off_is_cleared_per_turn() {
     let live = Answer::LiveGuests(BTreeMap::new());
     let stamped = StampedAnswer { asked: at(NOW), answer: Ok(live) };
     seen.answers.insert(Question::LiveGuests(host("host2")), stamped);
+
     let ruling = check(&requests, &[], &seen, &world.bounds);
     assert_eq!(ruling.cleared.len(), 1);
     assert_eq!(ruling.refusals[0].clause, "one_at_a_time");
@@ -933,9 +970,12 @@ fn a_host_that_is_shut_down_manually_counts_as_off() {
     world.each_evidence(|view| {
         view.members.get_mut(&host("host1")).unwrap().votes = 1;
         view.conf.votes.insert("host1".into(), 1);
-        (view.expected, view.total, view.quorum) = (3, 3, 2);
+        view.expected = 3;
+        view.total = 3;
+        view.quorum = 2;
     });
     assert_eq!(world.verdict(), "cleared");
+
     world.seen.tasks.push(ObservedTask {
         upid: "UPID:host2:1".into(),
         host: host("host2"),
@@ -954,16 +994,19 @@ fn a_host_that_is_shut_down_manually_counts_as_off() {
     let last = world.seen.tasks.len() - 1;
     world.seen.tasks[last].exit_status = Some("OK".into());
     assert_eq!(world.verdict(), "votes");
+
     // Other work proves nothing, but the start of its guests after a boot does.
     for (kind, verdict) in [(TaskKind::Console, "votes"), (TaskKind::StartAll, "cleared")] {
         let mut goes_on = world.clone();
         goes_on.seen.tasks.push(task(kind, "host2", NOW - 2, Some(NOW - 1)));
         assert_eq!(goes_on.verdict(), verdict, "{kind:?}");
     }
+
     // A Bulk Shutdown that has ended leaves the host on.
     let mut bulk = world.clone();
     bulk.seen.tasks[last].starter = TaskStarter::Person;
     assert_eq!(bulk.verdict(), "cleared");
+
     // A shutdown before the last boot, or long ago, does not count.
     for began in [NOW - 4_500, NOW - 1_000] {
         world.seen.tasks[last].started = at(began).civil;
@@ -988,30 +1031,37 @@ fn configured_evidence_uses_the_file_and_credits_no_device() {
         .answers
         .retain(|question, _| !matches!(question, Question::Evidence(of) if *of != host("host3")));
     assert_eq!(world.verdict(), "evidence");
+
     world.answer(Question::ConfiguredVotes, configured(3, 4));
     assert_eq!(world.verdict(), "cleared");
+
     // The votes in use may differ from those in a file that corosync has not applied.
     world.answer(Question::ConfiguredVotes, configured(3, 5));
     assert_eq!(world.verdict(), "evidence");
     world.answer(Question::ConfiguredVotes, configured(3, 4));
+
     // A QDevice that this evidence never includes still counts towards the needed votes.
     world.bounds.device_votes = Some(4);
     assert_eq!(world.verdict(), "votes");
     world.bounds.device_votes = None;
     assert_eq!(world.verdict(), "votes");
+
     world.bounds.device_votes = Some(0);
     let own = world.seen.answers.remove(&Question::Evidence(host("host3"))).unwrap();
     assert_eq!(world.verdict(), "no_hidden_guest");
     world.seen.answers.insert(Question::Evidence(host("host3")), own);
+
     world.look("host2").member = Some(false);
     world.evidence("host3").members.remove(&host("host2"));
     for name in ["host1", "host3"] {
-        let members = [("host1", true), ("host2", false), ("host3", true)];
-        let members = members.map(|(name, up)| (host(name), up)).into();
+        let members = [("host1", true), ("host2", false), ("host3", true)]
+            .map(|(name, up)| (host(name), up))
+            .into();
         let view = Membership { quorate: true, config_version: Some(4), members };
         world.answer(Question::Membership(host(name)), Answer::Membership(view));
     }
     assert_eq!(world.verdict(), "cleared");
+
     world.answer(Question::ConfiguredVotes, configured(1, 4));
     assert_eq!(world.verdict(), "votes");
 }
@@ -1036,12 +1086,12 @@ fn in_a_dry_run_indirect_requests_for_a_commanded_host_wait() {
     assert_eq!(world.verdict(), "cleared");
 }
 
-fn task(what: TaskKind, name: &str, began: u64, ended: Option<u64>) -> ObservedTask {
+fn task(kind: TaskKind, name: &str, began: u64, ended: Option<u64>) -> ObservedTask {
     ObservedTask {
-        upid: format!("UPID:{name}:{what:?}:{began}"),
+        upid: format!("UPID:{name}:{kind:?}:{began}"),
         host: host(name),
         starter: TaskStarter::System,
-        kind: what,
+        kind,
         guest: None,
         ha: false,
         label: String::new(),
@@ -1059,14 +1109,17 @@ fn a_host_whose_shutdown_waits_for_migrations_counts_as_leaving() {
     let mut world = changed(power_off(), |w| w.bounds.spare = 1);
     world.seen.tasks.push(task(TaskKind::StopAll, "host2", NOW - 1500, Some(NOW - 1499)));
     assert_eq!(world.verdict(), "cleared", "hours ago, and it is still there");
+
     world.seen.tasks.push(task(TaskKind::Migrate, "host2", NOW - 1400, Some(NOW - 60)));
     assert_eq!(world.verdict(), "votes");
+
     let mut world = migrate(Migration::Live);
     *world.seen.tasks = vec![
         task(TaskKind::StopAll, "host3", NOW - 20, Some(NOW - 19)),
         task(TaskKind::Migrate, "host3", NOW - 10, Some(NOW - 5)),
     ];
     assert_eq!(world.verdict(), "hosts_up", "no guest is sent there");
+
     world.seen.tasks.push(task(TaskKind::Other, "host3", NOW - 3, None));
     assert_eq!(world.verdict(), "hosts_up", "other work does not end a shutdown");
 }
@@ -1119,6 +1172,7 @@ fn a_hibernated_guest_is_locked_and_its_host_may_power_off() {
     let mut world = power_off();
     world.guest(203).lock = Some("suspended".into());
     assert_eq!(world.verdict(), "cleared");
+
     let mut world = start();
     world.guest(203).lock = Some("suspended".into());
     assert_eq!(world.verdict(), "cleared");
@@ -1133,11 +1187,13 @@ fn only_a_suspended_vm_is_resumed_and_only_for_a_request_or_its_stop() {
     };
     assert_eq!(resume("suspended").verdict(), "cleared");
     assert_ne!(resume("paused").verdict(), "cleared");
+
     let mut world = resume("suspended");
     world.bounds.may_stop_guests.clear();
     world.bounds.may_hibernate_guests.clear();
     world.bounds.may_start_guests.clear();
     assert_ne!(world.verdict(), "cleared");
+
     world.bounds.may_start_guests.insert(Vmid(201));
     assert_eq!(world.verdict(), "cleared");
 }
@@ -1168,7 +1224,8 @@ fn each_problem_with_the_votes_has_its_own_refusal() {
             "waiting_for_all",
             |w| {
                 w.each_evidence(|view| {
-                    (view.quorate, view.flags) = (false, ["WaitForAll".to_owned()].into());
+                    view.quorate = false;
+                    view.flags = ["WaitForAll".to_owned()].into();
                 });
             },
             "quorum.cancel_wait_for_all u8 1` on host1",
@@ -1176,7 +1233,10 @@ fn each_problem_with_the_votes_has_its_own_refusal() {
         (
             "not_quorate",
             |w| {
-                w.each_evidence(|view| (view.quorate, view.quorum) = (false, 6));
+                w.each_evidence(|view| {
+                    view.quorate = false;
+                    view.quorum = 6;
+                });
             },
             "`pvecm status` on host1",
         ),
@@ -1211,6 +1271,7 @@ fn each_problem_with_the_votes_has_its_own_refusal() {
         let world = changed(power_off(), change);
         assert_refused(&world, code, remedy);
     }
+
     let by_device: &[Named] = &[
         ("qdevice_dead", |w| w.mute(&["host1", "host2", "host3"], "A,NV,NMW"), "corosync-qnetd"),
         (
@@ -1240,9 +1301,13 @@ fn each_problem_with_the_votes_has_its_own_refusal() {
         let world = changed(by_the_device(), change);
         assert_refused(&world, code, remedy);
     }
+
     // A dead QDevice does not matter if there are enough votes without it.
     let world = changed(by_the_device(), |w| {
-        w.each_evidence(|view| (view.expected, view.quorum) = (3, 2));
+        w.each_evidence(|view| {
+            view.expected = 3;
+            view.quorum = 2;
+        });
         w.mute(&["host1", "host2", "host3"], "A,NV,NMW");
     });
     assert_eq!(world.verdict(), "cleared");
@@ -1259,23 +1324,27 @@ fn assert_refused(world: &World, code: &str, remedy: &str) {
 /// `spot quorum` promises nothing that a clause about votes would refuse.
 #[test]
 fn no_outlook_is_good_if_a_vote_clause_would_refuse() {
-    let of = |name| CLAUSES.iter().find(|clause| clause.name == name).expect("a clause").topic;
+    let topic_of =
+        |name| CLAUSES.iter().find(|clause| clause.name == name).expect("a clause").topic;
     let mut refusing = BTreeSet::new();
     for (clause, world) in dangers() {
-        let about_votes = matches!(of(clause), Topic::Counting | Topic::Staying);
+        let about_votes = matches!(topic_of(clause), Topic::Counting | Topic::Staying);
         if !about_votes || !matches!(world.request, Request::PowerOff { .. }) {
             continue;
         }
+
         refusing.insert(clause);
         let under_way: Vec<&Operation> = world.under_way.iter().collect();
         let alone = BTreeSet::from([host("host3")]);
         let outlook = super::outlook(&alone, &under_way, &world.seen, &world.bounds);
         let against = outlook.expect("there are hosts").against.map(|refusal| refusal.clause);
         assert_eq!(against, Some(clause));
+
         let all = super::against_all(&host("host3"), &under_way, &world.seen, &world.bounds);
-        let expected = (of(clause) == Topic::Counting).then_some(clause);
+        let expected = (topic_of(clause) == Topic::Counting).then_some(clause);
         assert_eq!(all.map(|refusal| refusal.clause), expected);
     }
+
     let about_votes: BTreeSet<&str> = [
         "quorate_now",
         "evidence",
@@ -1299,28 +1368,35 @@ fn an_outlook_equals_the_result_of_the_vote_clauses() {
         let outlook =
             super::outlook(&hosts, &[], &world.seen, &world.bounds).expect("there are hosts");
         assert_eq!(outlook.tally, remaining_votes);
+
         let first = hosts.first().expect("there are hosts");
         let all = super::against_all(first, &[], &world.seen, &world.bounds);
         let votes_suffice = remaining_votes.is_some_and(|tally| tally.keeps(world.bounds.spare));
         assert_eq!(all.is_none() && votes_suffice, outlook.against.is_none());
+
         (
             outlook.tally.map(|tally| (tally.remaining, tally.credit, tally.needed)),
             outlook.against.map(|refusal| refusal.code),
         )
     };
+
     assert_eq!(outlook(&world, &["host3"]), (Some((4, 0, 3)), None));
     assert_eq!(outlook(&world, &["host2", "host3"]), (Some((3, 0, 3)), None));
     assert_eq!(outlook(&world, &["host1"]), (Some((2, 0, 3)), Some("votes")));
     let all = ["host1", "host2", "host3"];
     assert_eq!(outlook(&world, &all), (Some((0, 0, 3)), Some("votes")));
+
     let lowered = changed(power_off(), |w| w.each_evidence(|view| view.expected = 3));
     assert_eq!(outlook(&lowered, &["host3"]), (Some((4, 0, 3)), Some("expected_lowered")));
+
     let mut silent = power_off();
     silent.seen.answers.remove(&Question::Evidence(host("host2")));
     assert_eq!(outlook(&silent, &["host3"]), (None, Some("evidence")));
+
     silent.bounds.evidence = EvidenceKind::Configured;
     silent.answer(Question::ConfiguredVotes, configured(3, 4));
     silent.bounds.device_votes = Some(4);
     assert_eq!(outlook(&silent, &["host3"]), (Some((4, 0, 5)), Some("votes")));
+
     assert!(super::outlook(&BTreeSet::new(), &[], &world.seen, &world.bounds).is_none());
 }

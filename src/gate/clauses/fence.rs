@@ -7,20 +7,21 @@ use crate::{ClauseInput, ClauseResult};
 
 /// The HA manager fences the host a minute after it has left, even for a stopped guest, and moves
 /// the guest's configuration to another host without its local disks.
-pub(crate) fn no_fence(case: &ClauseInput<'_>) -> ClauseResult {
-    let host = case.host();
+pub(crate) fn no_fence(input: &ClauseInput<'_>) -> ClauseResult {
+    let host = input.host();
     let would_be_recovered = |state: &str| !matches!(state, "error" | "freeze");
-    let managed = case
+    let services: Vec<String> = input
         .seen
         .guests_on(host)
-        .filter(|(_, guest)| guest.ha.as_deref().is_some_and(would_be_recovered));
-    let services: Vec<String> = managed.map(|(vmid, guest)| guest.kind.service_id(*vmid)).collect();
+        .filter(|(_, guest)| guest.ha.as_deref().is_some_and(would_be_recovered))
+        .map(|(vmid, guest)| guest.kind.service_id(*vmid))
+        .collect();
     if services.is_empty() {
         return ClauseResult::Pass;
     }
+
     let question = Question::HaStatus;
-    let stamped = fresh_answer(case.seen, &question);
-    let status = match stamped.map(|stamped| &stamped.answer) {
+    let status = match fresh_answer(input.seen, &question).map(|stamped| &stamped.answer) {
         Some(Ok(Answer::HaStatus(status))) => status,
         Some(Err(gap)) => return ask_again(question, gap.to_string()),
         Some(Ok(_)) | None => return ask([question]),
@@ -28,6 +29,7 @@ pub(crate) fn no_fence(case: &ClauseInput<'_>) -> ClauseResult {
     if status.disarmed.is_some() || status.shutdown_policy.as_deref() == Some("freeze") {
         return ClauseResult::Pass;
     }
+
     let is_disabled =
         |sid: &&String| status.requested.get(*sid).is_some_and(|state| state == "disabled");
     match services.iter().find(|sid| !is_disabled(sid)) {

@@ -12,20 +12,20 @@ use super::{refuse_if, unlock_remedy};
 use crate::{ClauseInput, ClauseResult, QnetdIn};
 
 /// One request at a time for each guest.
-pub(crate) fn guest_free(case: &ClauseInput<'_>) -> ClauseResult {
-    let busy = |other: &&Request| other.guest().is_some() && other.guest() == case.request.guest();
-    match case.others().find(busy) {
+pub(crate) fn guest_free(input: &ClauseInput<'_>) -> ClauseResult {
+    let busy = |other: &&Request| other.guest().is_some() && other.guest() == input.request.guest();
+    match input.others().find(busy) {
         Some(other) => refuse!("guest_busy", other),
         None => ClauseResult::Pass,
     }
 }
 
 /// The guest is on the host and in the state that the request names, and it is not locked.
-pub(crate) fn guest_as_said(case: &ClauseInput<'_>) -> ClauseResult {
-    let (Some(guest), Some(vmid)) = (case.guest(), case.request.guest()) else {
+pub(crate) fn guest_as_said(input: &ClauseInput<'_>) -> ClauseResult {
+    let (Some(guest), Some(vmid)) = (input.guest(), input.request.guest()) else {
         return refuse!("guest/gone");
     };
-    let host = case.host();
+    let host = input.host();
     if guest.host != *host {
         let there = &guest.host;
         return refuse!("guest/elsewhere", vmid, there, host);
@@ -33,7 +33,8 @@ pub(crate) fn guest_as_said(case: &ClauseInput<'_>) -> ClauseResult {
     if guest.template {
         return refuse!("guest/template", vmid);
     }
-    let starts = matches!(case.request, Request::StartGuest { .. });
+
+    let starts = matches!(input.request, Request::StartGuest { .. });
     match guest.lock.as_deref() {
         None => {}
         // Hibernated by `spot`: a start resumes it.
@@ -47,7 +48,8 @@ pub(crate) fn guest_as_said(case: &ClauseInput<'_>) -> ClauseResult {
             );
         }
     }
-    let wanted = match case.request {
+
+    let wanted = match input.request {
         Request::Migrate { how: Migration::Live, .. } if guest.status.moves_live() => {
             return ClauseResult::Pass;
         }
@@ -68,13 +70,13 @@ pub(crate) fn guest_as_said(case: &ClauseInput<'_>) -> ClauseResult {
 
 /// Every host involved is a member and stays one. (PVE accepts a migration to a dead host and fails
 /// it later.)
-pub(crate) fn hosts_up(case: &ClauseInput<'_>) -> ClauseResult {
-    let stopping = case.stopping();
-    for host in case.request.hosts() {
-        if !case.seen.is_member(host) {
+pub(crate) fn hosts_up(input: &ClauseInput<'_>) -> ClauseResult {
+    let stopping = input.stopping();
+    for host in input.request.hosts() {
+        if !input.seen.is_member(host) {
             return refuse!("hosts_up", host);
         }
-        if stopping.contains(host) || case.seen.is_shutting_down(host) {
+        if stopping.contains(host) || input.seen.is_shutting_down(host) {
             return refuse!("hosts_up/leaving", host);
         }
     }
@@ -82,23 +84,24 @@ pub(crate) fn hosts_up(case: &ClauseInput<'_>) -> ClauseResult {
 }
 
 /// A guest is interrupted only if its rule allows it.
-pub(crate) fn may_stop_guest(case: &ClauseInput<'_>) -> ClauseResult {
+pub(crate) fn may_stop_guest(input: &ClauseInput<'_>) -> ClauseResult {
     let allowed =
-        |guests: &BTreeSet<_>| case.request.guest().is_some_and(|guest| guests.contains(&guest));
-    let denied = match case.request {
+        |guests: &BTreeSet<_>| input.request.guest().is_some_and(|guest| guests.contains(&guest));
+    let denied = match input.request {
         Request::Migrate { how: Migration::Restart, .. } => {
-            !allowed(&case.bounds.may_restart_guests)
+            !allowed(&input.bounds.may_restart_guests)
         }
-        Request::Hibernate { .. } => !allowed(&case.bounds.may_hibernate_guests),
-        Request::ShutDownGuest { .. } => !allowed(&case.bounds.may_stop_guests),
+        Request::Hibernate { .. } => !allowed(&input.bounds.may_hibernate_guests),
+        Request::ShutDownGuest { .. } => !allowed(&input.bounds.may_stop_guests),
         Request::Migrate { how: Migration::Live | Migration::Offline, .. }
         | Request::Wake { .. }
         | Request::StartGuest { .. }
         | Request::ResumeGuest { .. }
         | Request::PowerOff { .. } => false,
     };
+
     refuse_if(denied, || {
-        let vmid = case.request.guest().map(|guest| guest.to_string()).unwrap_or_default();
+        let vmid = input.request.guest().map(|guest| guest.to_string()).unwrap_or_default();
         refuse!("may_stop_guest", vmid)
     })
 }
@@ -116,12 +119,13 @@ pub(super) fn interrupts(request: &Request) -> bool {
 
 /// If the guest with the QDevice's server stops, its votes are lost, and with them perhaps the
 /// quorum.
-pub(crate) fn device_guest(case: &ClauseInput<'_>) -> ClauseResult {
-    if !interrupts(case.request) {
+pub(crate) fn device_guest(input: &ClauseInput<'_>) -> ClauseResult {
+    if !interrupts(input.request) {
         return ClauseResult::Pass;
     }
-    match (case.request.guest(), case.bounds.qnetd_in) {
-        (Some(_), QnetdIn::Undeclared) if !case.stopping().is_empty() => {
+
+    match (input.request.guest(), input.bounds.qnetd_in) {
+        (Some(_), QnetdIn::Undeclared) if !input.stopping().is_empty() => {
             refuse!("qnetd/unsaid")
         }
         (Some(guest), QnetdIn::Guest(server)) if guest == server => {
@@ -133,26 +137,26 @@ pub(crate) fn device_guest(case: &ClauseInput<'_>) -> ClauseResult {
 }
 
 /// `spot` must not interrupt the guest in which it runs.
-pub(crate) fn own_guest(case: &ClauseInput<'_>) -> ClauseResult {
-    let is_spots_guest = match &case.bounds.here {
-        Here::Guest(here) => case.request.guest() == Some(*here),
+pub(crate) fn own_guest(input: &ClauseInput<'_>) -> ClauseResult {
+    let is_spots_guest = match &input.bounds.here {
+        Here::Guest(here) => input.request.guest() == Some(*here),
         Here::Host(_) | Here::Outside | Here::Unknown => false,
     };
-    refuse_if(interrupts(case.request) && is_spots_guest, || refuse!("own_guest"))
+    refuse_if(interrupts(input.request) && is_spots_guest, || refuse!("own_guest"))
 }
 
 /// PVE refuses to hibernate an HA guest, and a shutdown would change the state that HA has to
 /// maintain.
-pub(crate) fn no_ha_stop(case: &ClauseInput<'_>) -> ClauseResult {
-    let stops = matches!(case.request, Request::Hibernate { .. } | Request::ShutDownGuest { .. });
-    let managed = case.guest().is_some_and(|guest| guest.ha.is_some());
+pub(crate) fn no_ha_stop(input: &ClauseInput<'_>) -> ClauseResult {
+    let stops = matches!(input.request, Request::Hibernate { .. } | Request::ShutDownGuest { .. });
+    let managed = input.guest().is_some_and(|guest| guest.ha.is_some());
     refuse_if(stops && managed, || refuse!("ha_stop"))
 }
 
 /// A running container cannot migrate without a restart (`pct`: "lxc live migration is currently
 /// not implemented").
-pub(crate) fn live_only_for_vms(case: &ClauseInput<'_>) -> ClauseResult {
-    let live_ct = match case.request {
+pub(crate) fn live_only_for_vms(input: &ClauseInput<'_>) -> ClauseResult {
+    let live_ct = match input.request {
         Request::Migrate { kind: GuestKind::Ct, how: Migration::Live, .. } => true,
         Request::Migrate { .. }
         | Request::Wake { .. }
@@ -167,12 +171,13 @@ pub(crate) fn live_only_for_vms(case: &ClauseInput<'_>) -> ClauseResult {
 
 /// A guest that a person or another program stopped is not started, unless a person has asked for
 /// it since. A suspended VM is also resumed if it may be stopped.
-pub(crate) fn may_start_guest(case: &ClauseInput<'_>) -> ClauseResult {
+pub(crate) fn may_start_guest(input: &ClauseInput<'_>) -> ClauseResult {
     let among =
-        |guests: &BTreeSet<_>| case.request.guest().is_some_and(|guest| guests.contains(&guest));
+        |guests: &BTreeSet<_>| input.request.guest().is_some_and(|guest| guests.contains(&guest));
     let may_be_stopped =
-        among(&case.bounds.may_stop_guests) || among(&case.bounds.may_hibernate_guests);
-    let may_be_resumed = may_be_stopped && matches!(case.request, Request::ResumeGuest { .. });
-    let allowed = among(&case.bounds.may_start_guests) || may_be_resumed;
+        among(&input.bounds.may_stop_guests) || among(&input.bounds.may_hibernate_guests);
+    let may_be_resumed = may_be_stopped && matches!(input.request, Request::ResumeGuest { .. });
+    let allowed = among(&input.bounds.may_start_guests) || may_be_resumed;
+
     refuse_if(!allowed, || refuse!("may_start_guest"))
 }

@@ -34,13 +34,16 @@ impl ClauseInput<'_> {
 /// The evidence of every member, if it is complete and fresh.
 pub(crate) fn counted(seen: &Observation) -> Option<BTreeMap<HostName, &Evidence>> {
     let members = seen.members();
-    let fresh = members.iter().filter_map(|host| match fresh_evidence(seen, host) {
-        EvidenceState::Fresh(evidence) => Some((host.clone(), evidence)),
-        EvidenceState::Missing | EvidenceState::Gap(_) | EvidenceState::ConfNotLoaded { .. } => {
-            None
-        }
-    });
-    let evidence: BTreeMap<_, _> = fresh.collect();
+    let evidence: BTreeMap<_, _> = members
+        .iter()
+        .filter_map(|host| match fresh_evidence(seen, host) {
+            EvidenceState::Fresh(evidence) => Some((host.clone(), evidence)),
+            EvidenceState::Missing
+            | EvidenceState::Gap(_)
+            | EvidenceState::ConfNotLoaded { .. } => None,
+        })
+        .collect();
+
     (evidence.len() == members.len() && !members.is_empty()).then_some(evidence)
 }
 
@@ -78,6 +81,7 @@ pub(super) fn fresh_evidence<'a>(seen: &'a Observation, host: &HostName) -> Evid
         Ok(_) => return EvidenceState::Missing,
         Err(gap) => return EvidenceState::Gap(gap.to_string()),
     };
+
     // The file was read before this observation began, so corosync has had time to apply it.
     if let (Some(file), Some(runs)) = (evidence.conf.config_version, seen.config_version)
         && file > runs
@@ -85,6 +89,7 @@ pub(super) fn fresh_evidence<'a>(seen: &'a Observation, host: &HostName) -> Evid
         let (why, remedy) = conf_not_loaded(&format!("corosync.conf on {host}"), file, runs);
         return EvidenceState::ConfNotLoaded { why, remedy };
     }
+
     let age = seen.turn_began.since(stamped.asked);
     let booted_since = |member: &HostName| {
         let uptime = seen.hosts.get(member).and_then(|observed| observed.uptime_seconds);
@@ -98,16 +103,16 @@ pub(super) fn fresh_evidence<'a>(seen: &'a Observation, host: &HostName) -> Evid
 }
 
 /// Evidence from every member, or configured votes if the policy chose these.
-pub(crate) fn evidence(case: &ClauseInput<'_>) -> ClauseResult {
-    match case.bounds.evidence {
+pub(crate) fn evidence(input: &ClauseInput<'_>) -> ClauseResult {
+    match input.bounds.evidence {
         EvidenceKind::Configured => {
-            configured_votes(case).map_or_else(|finding| finding, |_| ClauseResult::Pass)
+            configured_votes(input).map_or_else(|finding| finding, |_| ClauseResult::Pass)
         }
         EvidenceKind::Runtime => {
             let mut questions = BTreeSet::new();
             let mut objection = None;
-            for host in case.seen.members() {
-                match fresh_evidence(case.seen, &host) {
+            for host in input.seen.members() {
+                match fresh_evidence(input.seen, &host) {
                     EvidenceState::Fresh(_) => {}
                     EvidenceState::Missing => {
                         questions.insert(Question::Evidence(host));
@@ -121,6 +126,7 @@ pub(crate) fn evidence(case: &ClauseInput<'_>) -> ClauseResult {
                     }
                 }
             }
+
             refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers {
                 questions,
                 sentence: objection,
@@ -131,12 +137,12 @@ pub(crate) fn evidence(case: &ClauseInput<'_>) -> ClauseResult {
 
 /// The votes in corosync.conf, if that file is the version in use.
 fn configured_votes<'a>(
-    case: &ClauseInput<'a>,
+    input: &ClauseInput<'a>,
 ) -> Result<&'a BTreeMap<HostName, u32>, ClauseResult> {
     let question = Question::ConfiguredVotes;
-    let Some(stamped) = fresh_answer(case.seen, &question) else { return Err(ask([question])) };
+    let Some(stamped) = fresh_answer(input.seen, &question) else { return Err(ask([question])) };
     match &stamped.answer {
-        Ok(Answer::ConfiguredVotes(file)) => match case.seen.config_version {
+        Ok(Answer::ConfiguredVotes(file)) => match input.seen.config_version {
             Some(runs) if runs == file.config_version => Ok(&file.hosts),
             Some(runs) if runs < file.config_version => {
                 let (why, remedy) = conf_not_loaded("corosync.conf", file.config_version, runs);
@@ -151,18 +157,18 @@ fn configured_votes<'a>(
 
 /// The most serious problem with the votes that concerns `about`.
 fn vote_problem(
-    case: &ClauseInput<'_>,
+    input: &ClauseInput<'_>,
     evidence: &BTreeMap<HostName, &Evidence>,
     about: OpenQuestion,
 ) -> Option<VoteProblem> {
-    let node = |host: &HostName| case.node(host).to_owned();
+    let node = |host: &HostName| input.node(host).to_owned();
     recognise(evidence, &node).into_iter().find(|problem| problem.about() == about)
 }
 
 /// Refuses with the code of that problem, if there is one.
-fn refuse_vote_problem(case: &ClauseInput<'_>, about: OpenQuestion) -> ClauseResult {
-    let Some(evidence) = case.evidence() else { return ClauseResult::Pass };
-    match vote_problem(case, &evidence, about) {
+fn refuse_vote_problem(input: &ClauseInput<'_>, about: OpenQuestion) -> ClauseResult {
+    let Some(evidence) = input.evidence() else { return ClauseResult::Pass };
+    match vote_problem(input, &evidence, about) {
         Some(problem) => refuse_as(&problem, problem.to_string()),
         None => ClauseResult::Pass,
     }
@@ -180,74 +186,77 @@ fn refuse_as(problem: &VoteProblem, sentence: String) -> ClauseResult {
 
 /// All members see the same ring, the same members and the same number of votes. Reading only one
 /// node gives wrong results (measured).
-pub(crate) fn same_view(case: &ClauseInput<'_>) -> ClauseResult {
-    refuse_vote_problem(case, OpenQuestion::Views)
+pub(crate) fn same_view(input: &ClauseInput<'_>) -> ClauseResult {
+    refuse_vote_problem(input, OpenQuestion::Views)
 }
 
-pub(crate) fn every_member_quorate(case: &ClauseInput<'_>) -> ClauseResult {
-    refuse_vote_problem(case, OpenQuestion::Quorate)
+pub(crate) fn every_member_quorate(input: &ClauseInput<'_>) -> ClauseResult {
+    refuse_vote_problem(input, OpenQuestion::Quorate)
 }
 
 /// The file is a second source: if it disagrees with the votes counted now, a change is in
 /// progress.
-pub(crate) fn configured_agrees(case: &ClauseInput<'_>) -> ClauseResult {
-    refuse_vote_problem(case, OpenQuestion::File)
+pub(crate) fn configured_agrees(input: &ClauseInput<'_>) -> ClauseResult {
+    refuse_vote_problem(input, OpenQuestion::File)
 }
 
 /// The central clause: when this host and all others that are shutting down are gone, the remaining
 /// votes must be a majority plus the policy's `spare`.
-pub(crate) fn votes(case: &ClauseInput<'_>) -> ClauseResult {
-    match case.bounds.evidence {
-        EvidenceKind::Runtime => votes_as_counted(case),
-        EvidenceKind::Configured => votes_as_configured(case),
+pub(crate) fn votes(input: &ClauseInput<'_>) -> ClauseResult {
+    match input.bounds.evidence {
+        EvidenceKind::Runtime => votes_as_counted(input),
+        EvidenceKind::Configured => votes_as_configured(input),
     }
 }
 
-fn votes_as_counted(case: &ClauseInput<'_>) -> ClauseResult {
-    let Some(evidence) = case.evidence() else { return ClauseResult::Pass };
-    let result = what_stays(case, &evidence);
-    refuse_if(!result.keeps(case.bounds.spare), || {
-        let sentence = too_few_votes(case, &result);
-        if let Some(problem) = why_device_is_silent(case, &evidence, &result) {
+fn votes_as_counted(input: &ClauseInput<'_>) -> ClauseResult {
+    let Some(evidence) = input.evidence() else { return ClauseResult::Pass };
+
+    let tally = what_stays(input, &evidence);
+    refuse_if(!tally.keeps(input.bounds.spare), || {
+        let sentence = too_few_votes(input, &tally);
+        if let Some(problem) = why_device_is_silent(input, &evidence, &tally) {
             return refuse_as(&problem, format!("{sentence}; {problem}"));
         }
-        let remedy = remedy_for_votes(case, &result);
-        let because = result.no_credit_because.map(|why| format!("; {}", why.sentence));
+
+        let remedy = remedy_for_votes(input, &tally);
+        let because = tally.no_credit_because.map(|why| format!("; {}", why.sentence));
         refuse!("votes", why = sentence + &because.unwrap_or_default(), remedy)
     })
 }
 
-fn what_stays(case: &ClauseInput<'_>, evidence: &BTreeMap<HostName, &Evidence>) -> VoteTally {
-    let stops = case.leaving_hosts();
-    tally(evidence, &stops, server_lost(case, evidence, &stops), others_left_in_order(case))
+fn what_stays(input: &ClauseInput<'_>, evidence: &BTreeMap<HostName, &Evidence>) -> VoteTally {
+    let stops = input.leaving_hosts();
+    tally(evidence, &stops, server_lost(input, evidence, &stops), others_left_in_order(input))
 }
 
 /// The votes that would remain without this host and all other power-offs. The evidence is the
 /// result of [`counted`], passed in because thousands of sets may be checked against one
 /// observation.
 pub(crate) fn what_would_stay(
-    case: &ClauseInput<'_>,
+    input: &ClauseInput<'_>,
     counted: Option<&BTreeMap<HostName, &Evidence>>,
 ) -> Option<VoteTally> {
-    match case.bounds.evidence {
-        EvidenceKind::Runtime => counted.map(|evidence| what_stays(case, evidence)),
-        EvidenceKind::Configured => configured_votes(case)
+    match input.bounds.evidence {
+        EvidenceKind::Runtime => counted.map(|evidence| what_stays(input, evidence)),
+        EvidenceKind::Configured => configured_votes(input)
             .ok()
-            .zip(case.bounds.device_votes)
-            .map(|(votes, device)| what_stays_as_configured(case, votes, device)),
+            .zip(input.bounds.device_votes)
+            .map(|(votes, device)| what_stays_as_configured(input, votes, device)),
     }
 }
 
 /// Members by `/cluster/status`, votes by corosync.conf. The QDevice counts towards the expected
 /// votes, but never towards the remaining ones.
 fn what_stays_as_configured(
-    case: &ClauseInput<'_>,
+    input: &ClauseInput<'_>,
     votes: &BTreeMap<HostName, u32>,
     device: u32,
 ) -> VoteTally {
-    let members = case.seen.members();
-    let stops = case.leaving_hosts();
+    let members = input.seen.members();
+    let stops = input.leaving_hosts();
     let stays = |host: &HostName| members.contains(host) && !stops.contains(host);
+
     VoteTally {
         remaining: votes.iter().filter(|(host, _)| stays(host)).map(|(_, votes)| votes).sum(),
         credit: 0,
@@ -257,85 +266,90 @@ fn what_stays_as_configured(
 }
 
 /// The weaker check, used only if the policy says so.
-fn votes_as_configured(case: &ClauseInput<'_>) -> ClauseResult {
-    let Ok(votes) = configured_votes(case) else { return ClauseResult::Pass };
-    let Some(device) = case.bounds.device_votes else {
+fn votes_as_configured(input: &ClauseInput<'_>) -> ClauseResult {
+    let Ok(votes) = configured_votes(input) else { return ClauseResult::Pass };
+    let Some(device) = input.bounds.device_votes else {
         return refuse!("device_unknown");
     };
-    let result = what_stays_as_configured(case, votes, device);
-    refuse_if(!result.keeps(case.bounds.spare), || {
+
+    let tally = what_stays_as_configured(input, votes, device);
+    refuse_if(!tally.keeps(input.bounds.spare), || {
         refuse!(
             "votes",
-            why = too_few_votes(case, &result),
-            remedy = remedy_for_votes(case, &result)
+            why = too_few_votes(input, &tally),
+            remedy = remedy_for_votes(input, &tally)
         )
     })
 }
 
 /// What would restore the missing votes.
-fn remedy_for_votes(case: &ClauseInput<'_>, result: &VoteTally) -> Text {
-    let vanished = result.no_credit_because.as_ref().is_some_and(|why| why.vanished);
+fn remedy_for_votes(input: &ClauseInput<'_>, tally: &VoteTally) -> Text {
+    let vanished = tally.no_credit_because.as_ref().is_some_and(|why| why.vanished);
     let wake = "wake another host first; `spot quorum` shows who may be off together";
-    let missing = absent(case).find(|host| !case.bounds.known_off.contains(*host));
+    let missing = absent(input).find(|host| !input.bounds.known_off.contains(*host));
     if vanished && let Some(host) = missing {
         return format!(
             "{host} vanished, and stands against the QDevice's votes until it has been up once and \
              was shut down in order, or `pvecm delnode {}` removed it; or {wake}",
-            case.node(host)
+            input.node(host)
         )
         .into();
     }
-    if let Some(host) = case.bounds.drained.iter().find(|host| *host != case.host()) {
+
+    if let Some(host) = input.bounds.drained.iter().find(|host| *host != input.host()) {
         return text!(CAUSES, "remedy/undrain/other", host, other = wake);
     }
-    match case.seen.in_maintenance.iter().find(|host| *host != case.host()) {
+
+    match input.seen.in_maintenance.iter().find(|host| *host != input.host()) {
         // A host in HA maintenance is up, but its votes count as gone.
         Some(host) => format!(
             "`ha-manager crm-command node-maintenance disable {}` lets {host} count again; or {wake}",
-            case.node(host)
+            input.node(host)
         ).into(),
         None => wake.into(),
     }
 }
 
-fn too_few_votes(case: &ClauseInput<'_>, result: &VoteTally) -> String {
-    let stops = case.leaving_hosts();
+fn too_few_votes(input: &ClauseInput<'_>, tally: &VoteTally) -> String {
+    let stops = input.leaving_hosts();
     let names: Vec<&str> = stops.iter().map(HostName::as_str).collect();
-    let spare = match case.bounds.spare {
+    let spare = match input.bounds.spare {
         0 => String::new(),
         votes => format!(" and {votes} to spare"),
     };
+
     format!(
         "without {} the cluster would have {}, but it needs {}{spare}",
         names.join(" and "),
-        spot_model::quorum::votes(result.remaining + result.credit),
-        result.needed
+        spot_model::quorum::votes(tally.remaining + tally.credit),
+        tally.needed
     )
 }
 
 /// Why the QDevice does not vote, if its votes would have been sufficient.
 fn why_device_is_silent(
-    case: &ClauseInput<'_>,
+    input: &ClauseInput<'_>,
     evidence: &BTreeMap<HostName, &Evidence>,
-    result: &VoteTally,
+    tally: &VoteTally,
 ) -> Option<VoteProblem> {
     let conf = &evidence.values().next()?.conf;
-    let with_device = VoteTally { credit: written_device_votes(conf), ..result.clone() };
-    let missed = result.credit == 0 && with_device.keeps(case.bounds.spare);
-    if missed { vote_problem(case, evidence, OpenQuestion::Device) } else { None }
+    let with_device = VoteTally { credit: written_device_votes(conf), ..tally.clone() };
+    let missed = tally.credit == 0 && with_device.keeps(input.bounds.spare);
+    if missed { vote_problem(input, evidence, OpenQuestion::Device) } else { None }
 }
 
 /// Whether the power-offs would stop the QDevice's server, according to the policy or its address.
 fn server_lost(
-    case: &ClauseInput<'_>,
+    input: &ClauseInput<'_>,
     evidence: &BTreeMap<HostName, &Evidence>,
     stops: &BTreeSet<HostName>,
 ) -> bool {
-    if case.bounds.qnetd_on.iter().any(|host| stops.contains(host)) {
+    if input.bounds.qnetd_on.iter().any(|host| stops.contains(host)) {
         return true;
     }
+
     stops.iter().any(|host| {
-        let node = case.node(host);
+        let node = input.node(host);
         evidence.values().any(|view| {
             let Some(server) = view.conf.device.as_ref().and_then(|device| device.server.as_ref())
             else {
@@ -350,35 +364,36 @@ fn server_lost(
 
 /// Whether all absent hosts left in order: a lost host may still be connected to the QDevice's
 /// server.
-fn others_left_in_order(case: &ClauseInput<'_>) -> bool {
-    absent(case).all(|host| case.bounds.known_off.contains(host))
+fn others_left_in_order(input: &ClauseInput<'_>) -> bool {
+    absent(input).all(|host| input.bounds.known_off.contains(host))
 }
 
 /// Hosts of the cluster that are not members now.
-fn absent<'a>(case: &ClauseInput<'a>) -> impl Iterator<Item = &'a HostName> {
-    let absent = case
+fn absent<'a>(input: &ClauseInput<'a>) -> impl Iterator<Item = &'a HostName> {
+    input
         .seen
         .hosts
         .iter()
-        .filter(|(_, observed)| observed.listed && observed.member != Some(true));
-    absent.map(|(host, _)| host)
+        .filter(|(_, observed)| observed.listed && observed.member != Some(true))
+        .map(|(host, _)| host)
 }
 
 /// A host is powered off only if it can rejoin: corosync must be able to start with its device
 /// section.
-pub(crate) fn can_return(case: &ClauseInput<'_>) -> ClauseResult {
-    refuse_vote_problem(case, OpenQuestion::Return)
+pub(crate) fn can_return(input: &ClauseInput<'_>) -> ClauseResult {
+    refuse_vote_problem(input, OpenQuestion::Return)
 }
 
 /// Every remaining member, asked now, sees the same members as this check, and is quorate.
-pub(crate) fn survivors_agree(case: &ClauseInput<'_>) -> ClauseResult {
-    let members = case.seen.members();
-    let stops = case.leaving_hosts();
+pub(crate) fn survivors_agree(input: &ClauseInput<'_>) -> ClauseResult {
+    let members = input.seen.members();
+    let stops = input.leaving_hosts();
+
     let mut questions = BTreeSet::new();
     let mut objection = None;
     for host in members.iter().filter(|host| !stops.contains(*host)) {
         let question = Question::Membership(host.clone());
-        let Some(stamped) = this_turn(case.seen, &question) else {
+        let Some(stamped) = this_turn(input.seen, &question) else {
             questions.insert(question);
             continue;
         };
@@ -394,19 +409,24 @@ pub(crate) fn survivors_agree(case: &ClauseInput<'_>) -> ClauseResult {
                 continue;
             }
         };
-        let online =
-            view.members.iter().filter(|(_, online)| **online).map(|(host, _)| host.clone());
-        let same = online.collect::<BTreeSet<_>>() == members;
-        if let (Some(here), Some(there)) = (case.seen.config_version, view.config_version)
+
+        let online: BTreeSet<_> = view
+            .members
+            .iter()
+            .filter(|(_, online)| **online)
+            .map(|(host, _)| host.clone())
+            .collect();
+        if let (Some(here), Some(there)) = (input.seen.config_version, view.config_version)
             && here != there
         {
-            let from = case.seen.seen_from.as_ref().map_or("another", HostName::as_str);
+            let from = input.seen.seen_from.as_ref().map_or("another", HostName::as_str);
             return refuse!("config_differs", host, there, from, here);
         }
-        if !view.quorate || !same {
+        if !view.quorate || online != members {
             return refuse!("view_changed", host);
         }
     }
+
     refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers {
         questions,
         sentence: objection,
@@ -422,15 +442,16 @@ fn undeclared(qnetd_in: QnetdIn) -> bool {
 
 /// The members' evidence, if the remaining hosts have too few votes without those of the QDevice.
 fn evidence_if_device_is_needed<'c>(
-    case: &'c ClauseInput<'_>,
+    input: &'c ClauseInput<'_>,
 ) -> Option<BTreeMap<HostName, &'c Evidence>> {
-    let evidence = match case.bounds.evidence {
-        EvidenceKind::Runtime => case.evidence()?,
+    let evidence = match input.bounds.evidence {
+        EvidenceKind::Runtime => input.evidence()?,
         // Configured votes never include the QDevice's.
         EvidenceKind::Configured => return None,
     };
-    let without_device = VoteTally { credit: 0, ..what_stays(case, &evidence) };
-    if without_device.keeps(case.bounds.spare) { None } else { Some(evidence) }
+
+    let without_device = VoteTally { credit: 0, ..what_stays(input, &evidence) };
+    if without_device.keeps(input.bounds.spare) { None } else { Some(evidence) }
 }
 
 fn uses_lms(view: &Evidence) -> bool {
@@ -440,25 +461,31 @@ fn uses_lms(view: &Evidence) -> bool {
 /// If the power-off is safe only because of the QDevice's vote, the daemon of every remaining
 /// member is asked now: the loss of the server changes neither members nor quorum until a host
 /// leaves.
-pub(crate) fn device_still_votes(case: &ClauseInput<'_>) -> ClauseResult {
-    let Some(evidence) = evidence_if_device_is_needed(case) else { return ClauseResult::Pass };
+pub(crate) fn device_still_votes(input: &ClauseInput<'_>) -> ClauseResult {
+    let Some(evidence) = evidence_if_device_is_needed(input) else { return ClauseResult::Pass };
+
     // The daemons report a connection until the guest with the server is down.
-    let interrupted = case.others().filter(|other| interrupts(other)).find_map(Request::guest);
-    if undeclared(case.bounds.qnetd_in)
+    let interrupted = input.others().filter(|other| interrupts(other)).find_map(Request::guest);
+    if undeclared(input.bounds.qnetd_in)
         && let Some(guest) = interrupted
     {
-        return refuse!("qnetd/interrupted", host = case.host(), guest);
+        return refuse!("qnetd/interrupted", host = input.host(), guest);
     }
-    let stops = case.leaving_hosts();
+
+    let stops = input.leaving_hosts();
     let mut questions = BTreeSet::new();
     let mut objection = None;
     for (host, view) in evidence.iter().filter(|(host, _)| !stops.contains(*host)) {
         let question = Question::Device(host.clone());
-        match this_turn(case.seen, &question).map(|stamped| &stamped.answer) {
+        match this_turn(input.seen, &question).map(|stamped| &stamped.answer) {
             Some(Ok(Answer::Device(DeviceLink::Connected))) => {}
             Some(Ok(Answer::Device(DeviceLink::NotConnected(state)))) => {
-                let server = view.conf.device.as_ref().and_then(|device| device.server.clone());
-                let server = server.unwrap_or_else(|| "an unnamed place".into());
+                let server = view
+                    .conf
+                    .device
+                    .as_ref()
+                    .and_then(|device| device.server.clone())
+                    .unwrap_or_else(|| "an unnamed place".into());
                 let why = format!("{host} has just lost the QDevice's server ({state})");
                 return refuse_as(&VoteProblem::DeviceServerDead { server }, why);
             }
@@ -475,12 +502,13 @@ pub(crate) fn device_still_votes(case: &ClauseInput<'_>) -> ClauseResult {
             }
         }
     }
+
     // With lms the device votes for the part with the most hosts. A host that is up but not a
     // member may form such a part, and take the vote.
     if evidence.values().any(|view| uses_lms(view)) {
-        for host in absent(case) {
+        for host in absent(input) {
             let question = Question::Up(host.clone());
-            match fresh_answer(case.seen, &question).map(|stamped| &stamped.answer) {
+            match fresh_answer(input.seen, &question).map(|stamped| &stamped.answer) {
                 Some(Ok(Answer::Up(true))) => return refuse!("qnetd/outside", host),
                 // A host that cannot be asked is not known to be up.
                 Some(Ok(_) | Err(_)) => {}
@@ -488,6 +516,7 @@ pub(crate) fn device_still_votes(case: &ClauseInput<'_>) -> ClauseResult {
             }
         }
     }
+
     refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers {
         questions,
         sentence: objection,

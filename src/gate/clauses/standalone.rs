@@ -14,27 +14,27 @@ use super::{ask, ask_again, refuse_if, this_turn};
 use crate::{ClauseInput, ClauseResult};
 
 /// The host's corosync.conf names no other node. Checked before the first guest is stopped.
-pub(crate) fn in_no_cluster(case: &ClauseInput<'_>) -> ClauseResult {
-    let question = Question::OtherNodes(case.host().clone());
-    let stamped = fresh_answer(case.seen, &question);
-    refuse_other_nodes(case, question, stamped)
+pub(crate) fn in_no_cluster(input: &ClauseInput<'_>) -> ClauseResult {
+    let question = Question::OtherNodes(input.host().clone());
+    let stamped = fresh_answer(input.seen, &question);
+    refuse_other_nodes(input, question, stamped)
 }
 
 /// Repeats [`in_no_cluster`] with an answer from the turn of the request.
-pub(crate) fn still_in_no_cluster(case: &ClauseInput<'_>) -> ClauseResult {
-    let question = Question::OtherNodes(case.host().clone());
-    let stamped = this_turn(case.seen, &question);
-    refuse_other_nodes(case, question, stamped)
+pub(crate) fn still_in_no_cluster(input: &ClauseInput<'_>) -> ClauseResult {
+    let question = Question::OtherNodes(input.host().clone());
+    let stamped = this_turn(input.seen, &question);
+    refuse_other_nodes(input, question, stamped)
 }
 
 fn refuse_other_nodes(
-    case: &ClauseInput<'_>,
+    input: &ClauseInput<'_>,
     question: Question,
     stamped: Option<&StampedAnswer>,
 ) -> ClauseResult {
     match stamped.map(|stamped| &stamped.answer) {
         Some(Ok(Answer::OtherNodes(others))) => refuse_if(!others.is_empty(), || {
-            refuse!("in_no_cluster", host = case.host(), others = list(others))
+            refuse!("in_no_cluster", host = input.host(), others = list(others))
         }),
         Some(Err(gap)) => ask_again(question, gap.to_string()),
         Some(Ok(_)) | None => ask([question]),
@@ -43,11 +43,10 @@ fn refuse_other_nodes(
 
 /// Every guest by the host's own report, including those hidden from the API token.
 pub(super) fn reported_guests<'a>(
-    case: &ClauseInput<'a>,
+    input: &ClauseInput<'a>,
 ) -> Result<&'a BTreeMap<Vmid, RunState>, ClauseResult> {
-    let question = Question::ReportedGuests(case.host().clone());
-    let stamped = fresh_answer(case.seen, &question);
-    match stamped.map(|stamped| &stamped.answer) {
+    let question = Question::ReportedGuests(input.host().clone());
+    match fresh_answer(input.seen, &question).map(|stamped| &stamped.answer) {
         Some(Ok(Answer::ReportedGuests(guests, _))) => Ok(guests),
         Some(Err(gap)) => Err(ask_again(question, gap.to_string())),
         Some(Ok(_)) | None => Err(ask([question])),

@@ -14,6 +14,7 @@ fn a_hibernated_guest_is_not_moved() {
     let mut world = migrate(Migration::Offline);
     world.guest(201).status = RunState::Stopped;
     assert_eq!(world.verdict(), "cleared");
+
     world.guest(201).lock = Some("suspended".into());
     assert_eq!(world.verdict(), "guest_as_said");
 }
@@ -48,6 +49,7 @@ fn the_permission_to_stop_a_guest_lets_it_be_resumed_but_not_started() {
     world.guest(201).status = RunState::parse("suspended");
     world.bounds.may_hibernate_guests.clear();
     assert_eq!(world.verdict(), "cleared");
+
     let mut world = start();
     world.bounds.may_start_guests.clear();
     world.bounds.may_stop_guests.insert(Vmid(203));

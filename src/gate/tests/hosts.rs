@@ -27,8 +27,10 @@ fn a_policy_ignores_backups_and_other_tasks_separately() {
         [(TaskKind::Backup, "cleared", "no_task"), (TaskKind::Other, "no_task", "cleared")]
     {
         let busy = changed(power_off(), |w| w.seen.tasks.push(task(kind, "host3", NOW - 60, None)));
+
         let world = changed(busy.clone(), |w| w.bounds.backups_ignored = [host("host3")].into());
         assert_eq!(world.verdict(), ignoring_backups, "{kind:?}");
+
         let world = changed(busy, |w| w.bounds.tasks_ignored = [host("host3")].into());
         assert_eq!(world.verdict(), ignoring_tasks, "{kind:?}");
     }
@@ -40,8 +42,10 @@ fn an_open_console_keeps_its_host_on_until_it_counts_as_forgotten() {
     let console = task(TaskKind::Console, "host3", NOW, None);
     let forgotten = console.forgotten_at().unwrap();
     world.seen.tasks.push(console);
+
     world.seen.at.civil = forgotten - Duration::from_secs(1);
     assert_eq!(world.verdict(), "no_task");
+
     world.seen.at.civil = forgotten;
     assert_eq!(world.verdict(), "cleared");
 }
@@ -53,6 +57,7 @@ fn the_task_of_a_request_in_flight_is_not_taken_for_that_of_a_person() {
         world.under_way(Move::Place(Vmid(203), host("host3")), start().request);
         let starting = task(TaskKind::Start, "host3", NOW - 5, None);
         world.seen.tasks.push(ObservedTask { guest: Some(Vmid(guest)), ..starting });
+
         let ruling = world.ruling(&|clause| clause == "no_task");
         assert_eq!(ruling.refusals.is_empty(), is_cleared, "{guest}");
     }

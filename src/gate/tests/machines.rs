@@ -42,6 +42,7 @@ fn the_power_off_of_a_machine_delays_no_host_and_is_not_sent_twice() {
     let mut world = machine_off();
     world.under_way(Move::PowerOff(host("filer")), machine_off().request);
     assert_eq!(world.verdict(), "one_at_a_time");
+
     world.request = power_off().request;
     assert_eq!(world.verdict(), "cleared");
 }
@@ -60,6 +61,7 @@ fn a_machine_needs_no_evidence_in_a_cluster_without_a_qdevice() {
     let evidence = Question::Evidence(host("host1"));
     world.seen.answers.remove(&evidence);
     assert_eq!(world.verdict(), "cleared");
+
     world.bounds.device_votes = None;
     assert_eq!(world.questions(), [evidence].into());
 }
@@ -87,8 +89,10 @@ fn a_disabled_storage_is_not_mounted() {
 #[test]
 fn a_stopped_guest_uses_its_storage_only_while_it_is_locked_or_being_started() {
     assert_eq!(with_stopped_user().verdict(), "cleared");
+
     let locked = changed(with_stopped_user(), |w| w.guest(201).lock = Some("clone".into()));
     assert_eq!(locked.verdict(), "storage_unused");
+
     let mut starting = with_stopped_user();
     let start = Request::StartGuest { guest: Vmid(201), kind: GuestKind::Vm, host: host("host2") };
     starting.under_way(Move::Place(Vmid(201), host("host2")), start);
@@ -99,8 +103,10 @@ fn a_stopped_guest_uses_its_storage_only_while_it_is_locked_or_being_started() {
 fn an_absent_host_may_use_its_storage_unless_it_is_known_to_stay_off() {
     let mut world = changed(machine_off(), |w| w.look("host2").member = Some(false));
     assert_eq!(world.verdict(), "storage_unused");
+
     world.bounds.known_off.insert(host("host2"));
     assert_eq!(world.verdict(), "cleared");
+
     let wake = Request::Wake { host: host("host2"), targets: vec![], step: None };
     world.under_way(Move::Wake(host("host2")), wake);
     assert_eq!(world.verdict(), "storage_unused");

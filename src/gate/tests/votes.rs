@@ -36,6 +36,7 @@ fn a_busy_host_counts_as_staying_unless_it_is_stopping_all_its_guests() {
     let mut world = changed(power_off(), |w| w.bounds.spare = 1);
     world.seen.tasks.push(task(TaskKind::Other, "host2", NOW - 5, None));
     assert_eq!(world.verdict(), "cleared");
+
     world.seen.tasks.push(task(TaskKind::StopAll, "host2", NOW - 60, None));
     assert_eq!(world.verdict(), "votes");
 }
@@ -68,6 +69,7 @@ fn a_refusal_says_how_many_votes_remain_and_how_many_are_needed() {
     let world = changed(power_off(), |w| w.each_evidence(|view| view.quorum = 5));
     let expected = "without host3 the cluster would have 4 votes, but it needs 5";
     assert_eq!(world.refusal().sentence, expected);
+
     let world = changed(by_the_device(), |w| w.bounds.spare = 2);
     let expected = "without host3 the cluster would have 4 votes, but it needs 3 and 2 to spare";
     assert_eq!(world.refusal().sentence, expected);
@@ -124,8 +126,10 @@ fn an_lms_qdevice_counts_only_if_no_host_is_up_outside_the_cluster() {
     let mut world = changed(without_host2(), |w| w.bounds.known_off = [host("host2")].into());
     let is_up = Question::Up(host("host2"));
     assert_eq!(world.questions(), [is_up.clone()].into());
+
     world.answer(is_up.clone(), Answer::Up(true));
     assert_eq!(world.verdict(), "device_still_votes");
+
     world.answer(is_up, Answer::Up(false));
     assert_eq!(world.verdict(), "cleared");
 }
