@@ -54,6 +54,7 @@ impl BulkActions {
         for host in seen.hosts.keys().filter(|host| is_silent || seen.is_absent(host)) {
             self.last_down.insert(host.clone(), seen.at);
         }
+
         if seen.is_complete() {
             self.stopalls.retain(|upid, _| seen.tasks.iter().any(|task| task.upid == *upid));
         }
@@ -81,6 +82,7 @@ impl BulkActions {
                 self.stopalls.insert(task.upid.clone(), StopAll::HostShutdown);
                 continue;
             }
+
             let checks = match self.stopalls.get(&task.upid) {
                 None => 0,
                 Some(StopAll::Unknown { checks, last_check })
@@ -94,6 +96,7 @@ impl BulkActions {
             self.stopalls.insert(task.upid.clone(), unknown);
             due.push(task.clone());
         }
+
         due
     }
 
@@ -108,6 +111,7 @@ impl BulkActions {
         if by_person.is_empty() {
             return;
         }
+
         for task in seen.tasks.iter_mut().filter(|task| task.starter == TaskStarter::System) {
             let is_for_guest =
                 matches!(task.kind, TaskKind::Start | TaskKind::Stop | TaskKind::Hibernate);
@@ -126,6 +130,7 @@ impl BulkActions {
             return false;
         }
         let Some(booted) = self.boot_time(seen, &task.host) else { return false };
+
         let precedes_it = |other: &ObservedTask| {
             other.host == task.host
                 && other.is_host_boot()
@@ -140,6 +145,7 @@ impl BulkActions {
         let uptime = seen.hosts.get(host)?.uptime_seconds.map(Duration::from_secs);
         let since_down = self.last_down.get(host).map(|at| seen.at.since(*at));
         let up_for = uptime.into_iter().chain(since_down).min()?;
+
         // A host that was not asked lately most likely has the same time as the one that was.
         let ahead = seen.clocks.get(host).or_else(|| seen.clocks.get(seen.seen_from.as_ref()?));
         let now = seen.at.civil.checked_add(ahead.copied().unwrap_or_default()).ok()?;
@@ -159,12 +165,15 @@ async fn read(job: &mut ApiJob<'_>, stopall: &ObservedTask) -> Result<StopAll, R
     let endpoints = context.endpoints();
     let node = endpoints.node(&stopall.host);
     let to = context.entry_host(&stopall.host);
+
     if !job.at(&to, context.client.scheduler_runs(&to, node)).await? {
         return Ok(StopAll::HostShutdown);
     }
+
     // The uptime is read after the scheduler's state, so that a reboot in between shows.
     let uptime = job.at(&to, context.client.node_status(&to, node)).await?.uptime_seconds;
     let now = job.at(&to, context.client.node_time(&to, node)).await?;
+
     let age = u64::try_from(now - stopall.started.as_second());
     let is_same_boot = age.is_ok_and(|age| age < uptime);
     Ok(if is_same_boot { StopAll::BulkShutdown } else { StopAll::HostShutdown })

@@ -97,9 +97,11 @@ impl Client {
         if !tracing::enabled!(tracing::Level::DEBUG) {
             return self.transport.send(call).await;
         }
+
         let request = format!("request to {}: {} {}", call.to, call.method.as_str(), call.path);
         let took = Stopwatch::start();
         let reply = self.transport.send(call).await;
+
         let line = match &reply {
             Ok(reply) => format!("{request}: status {} after {took}", reply.status),
             Err(why) => format!("{request}: failed after {took}: {why}"),
@@ -132,11 +134,12 @@ impl Client {
         parse: impl FnOnce(&[u8]) -> Result<R, String>,
     ) -> Result<R, ReadError> {
         let call = Call { to: to.clone(), method, path: path.clone(), params, limit };
-        let reply = self.send(call).await.map_err(|fault| match fault {
+        let reply = self.send(call).await.map_err(|error| match error {
             TransportError::Unreached(why) => ReadError::Unreached(why),
             TransportError::Untrusted(why) => ReadError::Untrusted(why),
             TransportError::Lost(why) => ReadError::Lost(why),
         })?;
+
         if !is_from_pve(&reply) {
             return Err(ReadError::Unreached(foreign_reply(to, &reply)));
         }
@@ -144,6 +147,7 @@ impl Client {
             let sentence = refusal(to, &self.token, &path, &reply);
             return Err(ReadError::Refused { status: reply.status, sentence });
         }
+
         parse(&reply.body).map_err(|why| ReadError::Unreadable(format!("{to}: {path}: {why}")))
     }
 
@@ -154,8 +158,13 @@ impl Client {
         path: String,
         params: Vec<(String, String)>,
     ) -> RequestResult {
-        let limit = REQUEST_LIMIT;
-        let call = Call { to: to.clone(), method: Method::Post, path: path.clone(), params, limit };
+        let call = Call {
+            to: to.clone(),
+            method: Method::Post,
+            path: path.clone(),
+            params,
+            limit: REQUEST_LIMIT,
+        };
         let reply = match self.send(call).await {
             Ok(reply) => reply,
             Err(TransportError::Unreached(sentence) | TransportError::Untrusted(sentence)) => {
@@ -163,6 +172,7 @@ impl Client {
             }
             Err(TransportError::Lost(sentence)) => return RequestResult::Ambiguous { sentence },
         };
+
         match reply.status {
             200 => match wire::upid(&reply.body) {
                 Ok(task) => RequestResult::Accepted { task },
@@ -541,6 +551,7 @@ impl Client {
         let first = [("limit", "1")];
         let total =
             self.get(to, path.clone(), &first, READ_LIMIT, wire::task_log).await?.total_lines;
+
         let start = total.saturating_sub(LOG_LINES).to_string();
         let limit = LOG_LINES.to_string();
         let last = [("start", start.as_str()), ("limit", limit.as_str())];
@@ -586,6 +597,7 @@ fn foreign_reply(to: &HostName, reply: &Reply) -> String {
 fn refusal(to: &HostName, token: &str, path: &str, reply: &Reply) -> String {
     let text = wire::error_text(&reply.body).unwrap_or_else(|| reply.reason.trim().to_owned());
     let text = if text.is_empty() { format!("status {}", reply.status) } else { text };
+
     match reply.status {
         401 => unauthorised(to, token, &text),
         403 => forbidden(to, token, &text),
@@ -616,11 +628,14 @@ fn unauthorised(to: &HostName, token: &str, text: &str) -> String {
 /// For `Permission check failed (/vms/100, VM.Migrate)`: the missing privilege, its path, and the
 /// command that grants it.
 fn forbidden(to: &HostName, token: &str, text: &str) -> String {
-    let inside = text.split_once('(').and_then(|(_, rest)| rest.split_once(')'));
-    let named = inside.and_then(|(inside, _)| inside.split_once(','));
+    let named = text
+        .split_once('(')
+        .and_then(|(_, rest)| rest.split_once(')'))
+        .and_then(|(inside, _)| inside.split_once(','));
     let Some((path, right)) = named else {
         return format!("{to} does not let the token {token} do this: {text}");
     };
+
     let path = path.trim();
     let right = right.trim();
     // Grant it on all guests; otherwise the next guest would lack it again.
@@ -660,8 +675,10 @@ mod tests {
         assert!(
             sentence.contains("pveum acl modify /vms --roles SpotGuest --tokens 'spot@pve!spot'")
         );
+
         let power = said(403, "Permission check failed (/nodes/pve3, Sys.PowerMgmt)", "");
         assert!(power.contains("acl modify /nodes/pve3 --roles SpotNode"), "{power}");
+
         let root = said(403, "Permission check failed (user != root@pam)", "");
         assert!(root.contains("user != root@pam"));
     }
@@ -698,6 +715,7 @@ mod tests {
             (reply(595, "Connection refused", ""), true),
             (reply(503, "Service Unavailable", r#"{"data":null}"#), true),
         ];
+
         for (reply, is_reached) in cases {
             let client = Client::new(Says(Ok(reply.clone())), "spot@pve!spot".into());
             let error = client.cluster_status(&"host1".into()).await.err();
@@ -725,6 +743,7 @@ mod tests {
             (Err(TransportError::Untrusted("other".into())), "undelivered"),
             (Err(TransportError::Lost("timed out".into())), "ambiguous"),
         ];
+
         for (answer, meant) in cases {
             let client = Client::new(Says(answer.clone()), "spot@pve!spot".into());
             let answered = client.post(&"host1".into(), "/x".into(), Vec::new()).await;

@@ -27,11 +27,12 @@ impl CallCounts {
     fn count(&self, method: &str, path: &str, answer: &Result<Reply, TransportError>) {
         let endpoint = format!("{method} {}", endpoint(path));
         let outcome = outcome(answer);
+
         let mut counts = self.0.lock().expect("nothing panics while it holds this");
         let known = counts.keys().any(|(counted, _)| *counted == endpoint);
         // An endpoint usually has up to three outcomes.
-        let room = counts.len() < ENDPOINTS * 3;
-        let key = if known || room { endpoint } else { OTHER.to_owned() };
+        let has_room = counts.len() < ENDPOINTS * 3;
+        let key = if known || has_room { endpoint } else { OTHER.to_owned() };
         *counts.entry((key, outcome)).or_default() += 1;
     }
 }
@@ -81,6 +82,7 @@ fn outcome(answer: &Result<Reply, TransportError>) -> &'static str {
 /// The path with names replaced by placeholders.
 fn endpoint(path: &str) -> String {
     let path = path.split('?').next().unwrap_or(path);
+
     let mut before = "";
     let mut shown = String::with_capacity(path.len());
     for part in path.split('/').skip(1) {
@@ -130,6 +132,7 @@ mod tests {
         for n in 0..1_000 {
             calls.count("GET", &format!("/x{n}"), &Err(TransportError::Lost("late".into())));
         }
+
         let counts = calls.counts();
         assert_eq!(counts.len(), ENDPOINTS * 3 + 1);
         assert_eq!(counts.values().sum::<u64>(), 1_000);

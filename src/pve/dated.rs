@@ -21,15 +21,17 @@ impl HostClocks {
     /// How far each host's clock is ahead of the local one.
     pub fn ahead(&self, now: Moment) -> BTreeMap<HostName, SignedDuration> {
         let dates = self.0.borrow();
-        let ahead = dates.iter().filter_map(|(host, (read, date))| {
-            let passed = now.monotonic.saturating_sub(*read);
-            if passed >= MAX_READING_AGE {
-                return None;
-            }
-            let theirs = date.checked_add(passed).ok()?;
-            Some((host.clone(), theirs.duration_since(now.civil)))
-        });
-        ahead.collect()
+        dates
+            .iter()
+            .filter_map(|(host, (read, date))| {
+                let passed = now.monotonic.saturating_sub(*read);
+                if passed >= MAX_READING_AGE {
+                    return None;
+                }
+                let theirs = date.checked_add(passed).ok()?;
+                Some((host.clone(), theirs.duration_since(now.civil)))
+            })
+            .collect()
     }
 }
 

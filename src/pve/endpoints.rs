@@ -27,8 +27,10 @@ pub struct Endpoint {
 impl Endpoints {
     /// The owner's name for a node, or the node name itself if the owner gave it none.
     pub fn host(&self, node: &str) -> HostName {
-        let named = self.hosts.iter().find(|(_, endpoint)| endpoint.node == node);
-        named.map_or_else(|| HostName::from(node), |(host, _)| host.clone())
+        self.hosts
+            .iter()
+            .find(|(_, endpoint)| endpoint.node == node)
+            .map_or_else(|| HostName::from(node), |(host, _)| host.clone())
     }
 
     pub fn node<'a>(&'a self, host: &'a HostName) -> &'a str {
@@ -47,6 +49,7 @@ impl Endpoints {
                 (host.clone(), Endpoint { node: node.to_owned(), ..endpoint.clone() })
             })
             .collect();
+
         for (host, node) in nodes {
             let from_policy = Endpoint { node: node.clone(), has_url: false, fixed: false };
             let endpoint = hosts.entry(host.clone()).or_insert(from_policy);
@@ -54,6 +57,7 @@ impl Endpoints {
                 endpoint.node.clone_from(node);
             }
         }
+
         Endpoints { hosts, ..self.clone() }
     }
 

@@ -13,9 +13,10 @@ use super::evidence::{command, section};
 pub fn read(report: &str) -> Equipment {
     let output = |title, name| command(&section(report, title).ok()?, name).ok();
     let versions = output("general system info", "pveversion --verbose").unwrap_or_default();
-    let addresses = output("info about network", "ip -details -statistics address");
-    let addresses = addresses.unwrap_or_default();
+    let addresses =
+        output("info about network", "ip -details -statistics address").unwrap_or_default();
     let bridges = bridges(&addresses, &section(report, "info about network").unwrap_or_default());
+
     Equipment {
         architecture: None,
         version: version(&versions),
@@ -43,18 +44,25 @@ fn bridges(addresses: &str, network: &[&str]) -> BTreeSet<String> {
             bridges.extend(interface);
         }
     }
-    let stanzas = network.iter().filter_map(|line| line.trim_start().strip_prefix("iface "));
-    let configured = BTreeSet::from_iter(stanzas.filter_map(|rest| rest.split_whitespace().next()));
-    // A bridge that PVE has made for a running guest disappears with that guest.
-    let lasting = bridges
+
+    let configured: BTreeSet<_> = network
         .iter()
-        .filter(|name| configured.contains(**name) || !is_made_for_a_guest(name, &bridges));
-    lasting.map(|name| (*name).to_owned()).collect()
+        .filter_map(|line| line.trim_start().strip_prefix("iface "))
+        .filter_map(|rest| rest.split_whitespace().next())
+        .collect();
+
+    // A bridge that PVE has made for a running guest disappears with that guest.
+    bridges
+        .iter()
+        .filter(|name| configured.contains(**name) || !is_made_for_a_guest(name, &bridges))
+        .map(|name| (*name).to_owned())
+        .collect()
 }
 
 /// The Linux bridges that are not VLAN-aware, and to which only guests are connected.
 fn without_vlans(addresses: &str) -> BTreeSet<String> {
     const PORTS_OF_GUESTS: [&str; 3] = ["tap", "veth", "fwpr"];
+
     let mut plain = BTreeSet::new();
     let mut connected = BTreeSet::new();
     let mut interface = "";
@@ -68,6 +76,7 @@ fn without_vlans(addresses: &str) -> BTreeSet<String> {
             plain.insert(interface);
         }
     }
+
     plain.difference(&connected).map(|name| (*name).to_owned()).collect()
 }
 
@@ -122,15 +131,16 @@ pve-manager: 9.2.11 (running version: 9.2.11/14a22df35955d97d)
     fn the_report_shows_the_version_and_the_bridges_that_last() {
         let found = read(REPORT);
         assert_eq!(found.version.as_deref(), Some("9.2.11"));
-        assert_eq!(Vec::from_iter(found.bridges), ["dev10", "vmbr0", "vmbr1"]);
+        assert_eq!(found.bridges.iter().collect::<Vec<_>>(), ["dev10", "vmbr0", "vmbr1"]);
     }
 
     #[test]
     fn only_a_plain_bridge_without_a_port_refuses_vlan_tags() {
         let with_filtering = |flag: u8| {
-            let report = REPORT.replace("forward_delay 0", &format!("vlan_filtering {flag}"));
-            let report = report.replace("6: fwbr", "8: tap100i0: <UP> master dev10\n6: fwbr");
-            Vec::from_iter(read(&report).bridges_without_vlans)
+            let report = REPORT
+                .replace("forward_delay 0", &format!("vlan_filtering {flag}"))
+                .replace("6: fwbr", "8: tap100i0: <UP> master dev10\n6: fwbr");
+            read(&report).bridges_without_vlans.into_iter().collect::<Vec<_>>()
         };
         assert_eq!(with_filtering(0), ["dev10"]);
         assert!(with_filtering(1).is_empty());

@@ -51,11 +51,13 @@ pub fn read(
     let cluster = section(report, "info about cluster")?;
     let conf_text = command(&cluster, "cat /etc/pve/corosync.conf")?;
     let (conf, ids) = corosync_conf(&conf_text)?;
+
     let status = Status::read(&command(&cluster, "pvecm status")?)?;
     if let Some(contradiction) = status.contradiction() {
         return Err(ReportError::Inconsistent(contradiction));
     }
     status.check_against_nodes(&command(&cluster, "pvecm nodes")?)?;
+
     let reporting_node = ids.get(&status.node_id).map(String::as_str);
     if reporting_node != Some(node) {
         return Err(ReportError::Unreadable(format!(
@@ -63,16 +65,19 @@ pub fn read(
             reporting_node.map_or_else(|| format!("node number {}", status.node_id), str::to_owned)
         )));
     }
+
     let members = members_by_host(status.members, &ids, &conf, &host)?;
     if !members.contains_key(&host(node)) {
         return Err(ReportError::Unreadable(format!("{node} is not in its own membership table")));
     }
+
     let mut addresses = conf.addresses.get(node).cloned().unwrap_or_default();
     for address in interface_addresses(report) {
         if !addresses.contains(&address) {
             addresses.push(address);
         }
     }
+
     Ok(Evidence {
         expected: status.expected,
         highest_expected: status.highest_expected,
@@ -102,12 +107,14 @@ fn members_by_host(
         let name = ids.get(&row.id).ok_or_else(|| {
             format!("member number {} is not in corosync.conf's nodelist", row.id)
         })?;
+
         let is_another_node = |(node, addresses): (&String, &Vec<String>)| {
             node != name && (*node == row.name || addresses.contains(&row.name))
         };
         if conf.addresses.iter().any(is_another_node) {
             return Err(format!("the membership table calls number {} {}", row.id, row.name));
         }
+
         if members.insert(host(name), row.votes).is_some() {
             return Err(format!("{name} is listed twice in the membership table"));
         }
@@ -131,8 +138,9 @@ pub(crate) fn section<'a>(report: &'a str, title: &str) -> Result<Vec<&'a str>, 
 /// it.
 pub(crate) fn command(section: &[&str], name: &str) -> Result<String, String> {
     let is_heading = |line: &&str| {
-        let rest = line.strip_prefix("# ").and_then(|line| line.strip_prefix(name));
-        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
+        line.strip_prefix("# ")
+            .and_then(|line| line.strip_prefix(name))
+            .is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
     };
     let mut starts = section.iter().enumerate().filter(|(_, line)| is_heading(line));
     let Some((start, _)) = starts.next() else {
@@ -141,15 +149,16 @@ pub(crate) fn command(section: &[&str], name: &str) -> Result<String, String> {
     if starts.next().is_some() {
         return Err(format!("the report shows `{name}` twice"));
     }
+
     let body = &section[start + 1..];
-    let ends = |line: &&&str| {
+    let is_next_heading = |line: &&str| {
         if name.starts_with("cat /etc/pve/corosync.conf") {
             line.starts_with("# ha-manager ") || line.starts_with("# cat /etc/pve/")
         } else {
             line.starts_with("# ")
         }
     };
-    let end = body.iter().position(|line| ends(&line)).unwrap_or(body.len());
+    let end = body.iter().position(is_next_heading).unwrap_or(body.len());
     Ok(body[..end].join("\n"))
 }
 
@@ -203,11 +212,13 @@ impl Status {
             let word = value(name)?.split_whitespace().next().unwrap_or("");
             count(word, MOST_VOTES_IN_ALL).ok_or_else(|| format!("`{name}` is garbled: `{word}`"))
         };
+
         let quorate = match value("Quorate")? {
             "Yes" => true,
             "No" => false,
             other => return Err(format!("`Quorate` is neither Yes nor No: `{other}`")),
         };
+
         let ring = value("Ring ID")?.to_owned();
         if ring.is_empty() {
             return Err("`Ring ID` is empty".into());
@@ -219,6 +230,7 @@ impl Status {
         if !ring.split_once('.').is_some_and(|(rep, seq)| hexadecimal(rep) && hexadecimal(seq)) {
             return Err(format!("`Ring ID` is garbled: `{ring}`"));
         }
+
         let node_id = value("Node ID")?;
         let nodes = value("Nodes")?;
         let Membership { members, device_votes } = membership(text, "pvecm status")?;
@@ -254,6 +266,7 @@ impl Status {
         let local_rows: Vec<&Row> = self.members.iter().filter(|row| row.local).collect();
         let contradiction =
             |what: String| Some(format!("`pvecm status` contradicts itself: {what}"));
+
         if self.nodes != rows {
             return contradiction(format!("`Nodes` is {}, and {rows} are listed", self.nodes));
         }
@@ -266,6 +279,7 @@ impl Status {
         if total != counted {
             return contradiction(format!("`Total votes` is {total}, and {counted} are listed"));
         }
+
         if expected > highest_expected {
             return contradiction(format!(
                 "`Expected votes` is {expected}, above `Highest expected` {highest_expected}"
@@ -282,6 +296,7 @@ impl Status {
         if self.quorate == self.blocked || self.quorate != self.flags.contains("Quorate") {
             return contradiction("`Quorate`, `Flags` and `Quorum` do not say the same".into());
         }
+
         if self.device_votes.is_some_and(|votes| votes > 0) && !self.flags.contains("Qdevice") {
             return contradiction("the QDevice votes, and `Flags` does not have it".into());
         }
@@ -291,6 +306,7 @@ impl Status {
                 "the QDevice votes, and the host's own line does not show it".into(),
             );
         }
+
         None
     }
 
@@ -328,9 +344,11 @@ struct Membership {
 /// Parses the membership table in `text`, which is the output of `tool`.
 fn membership(text: &str, tool: &str) -> Result<Membership, String> {
     let mut lines = text.lines().skip_while(|line| !line.trim_start().starts_with("Nodeid"));
-    let missing = || format!("`{tool}` shows no membership table{}", tool_message(text));
-    let header = lines.next().ok_or_else(missing)?;
+    let header = lines
+        .next()
+        .ok_or_else(|| format!("`{tool}` shows no membership table{}", tool_message(text)))?;
     let with_device = header.split_whitespace().any(|column| column == "Qdevice");
+
     let mut members: Vec<Row> = Vec::new();
     let mut device_votes = None;
     for line in lines.take_while(|line| !line.trim().is_empty()) {
@@ -339,12 +357,14 @@ fn membership(text: &str, tool: &str) -> Result<Membership, String> {
         let mut words = line.split_whitespace();
         let id = words.next().and_then(number).ok_or_else(garbled)?;
         let votes = vote_count(words.next(), line)?;
+
         if id == 0 {
             if words.next() != Some("Qdevice") || device_votes.replace(votes).is_some() {
                 return Err(garbled());
             }
             continue;
         }
+
         let device = if with_device {
             let state = words.next().ok_or_else(garbled)?;
             let known = |part: &str| matches!(part, "A" | "NA" | "V" | "NV" | "MW" | "NMW" | "NR");
@@ -355,6 +375,7 @@ fn membership(text: &str, tool: &str) -> Result<Membership, String> {
         } else {
             None
         };
+
         // A name or an address must follow; otherwise the line was cut off.
         let name = words.next().ok_or_else(garbled)?.to_owned();
         let local = match (words.next(), words.next()) {
@@ -362,11 +383,13 @@ fn membership(text: &str, tool: &str) -> Result<Membership, String> {
             (Some("(local)"), None) => true,
             (Some(_), _) => return Err(garbled()),
         };
+
         if members.iter().any(|row| row.id == id) {
             return Err(format!("node number {id} is listed twice in the membership table"));
         }
         members.push(Row { id, votes: MemberVotes { votes, device }, name, local });
     }
+
     if members.is_empty() {
         return Err("the membership table is empty".into());
     }
@@ -375,9 +398,9 @@ fn membership(text: &str, tool: &str) -> Result<Membership, String> {
 
 /// The votes in one line. corosync counts in 32 bits and has no such limit.
 fn vote_count(word: Option<&str>, line: &str) -> Result<u32, String> {
-    let word = word.filter(|word| !word.is_empty() && word.bytes().all(|b| b.is_ascii_digit()));
-    let garbled = || format!("a line of the membership table is garbled: `{line}`");
-    let votes = word.ok_or_else(garbled)?;
+    let votes = word
+        .filter(|word| !word.is_empty() && word.bytes().all(|b| b.is_ascii_digit()))
+        .ok_or_else(|| format!("a line of the membership table is garbled: `{line}`"))?;
     count(votes, MOST_VOTES).ok_or_else(|| {
         format!(
             "{votes} votes in `{line}` are more than {MOST_VOTES}, which spot takes for garbled"
@@ -392,16 +415,18 @@ fn number(word: &str) -> Option<u32> {
         None => (word, 10),
     };
     // `from_str_radix` would also accept a sign.
-    digits
-        .bytes()
-        .all(|b| b.is_ascii_hexdigit())
-        .then(|| u32::from_str_radix(digits, radix).ok())?
+    if !digits.bytes().all(|b| b.is_ascii_hexdigit()) {
+        return None;
+    }
+    u32::from_str_radix(digits, radix).ok()
 }
 
 /// A decimal number of at most `most`.
 fn count(word: &str, most: u32) -> Option<u32> {
-    let digits = word.bytes().all(|b| b.is_ascii_digit());
-    digits.then(|| word.parse().ok())?.filter(|votes| *votes <= most)
+    if !word.bytes().all(|b| b.is_ascii_digit()) {
+        return None;
+    }
+    word.parse().ok().filter(|votes| *votes <= most)
 }
 
 /// A section of corosync.conf: keys and nested sections, both ordered and repeatable.
@@ -430,6 +455,7 @@ fn parse_sections(text: &str) -> Result<ConfSection, String> {
         if line.is_empty() || line.starts_with('#') {
             continue;
         }
+
         if let Some(name) = line.strip_suffix('{') {
             if open.len() > DEEPEST_SECTION {
                 return Err(format!("too many nested sections at {}", place()));
@@ -448,6 +474,7 @@ fn parse_sections(text: &str) -> Result<ConfSection, String> {
             return Err(format!("cannot read {}", place()));
         }
     }
+
     match (open.pop(), open.is_empty()) {
         (Some((_, root)), true) => Ok(root),
         (Some((name, _)), false) => Err(format!("corosync.conf ends inside `{name}`")),
@@ -461,6 +488,7 @@ fn corosync_conf(text: &str) -> Result<(CorosyncConf, BTreeMap<u32, String>), St
     if conf.config_version.is_none() {
         return Err("corosync.conf has no `config_version`".into());
     }
+
     let root = parse_sections(text)?;
     // Node IDs break ties, so a missing one is an error.
     for node in root.all("nodelist").flat_map(|list| list.all("node")) {
@@ -468,10 +496,12 @@ fn corosync_conf(text: &str) -> Result<(CorosyncConf, BTreeMap<u32, String>), St
         node.get("nodeid")
             .ok_or_else(|| format!("`nodeid` of {name} in corosync.conf is missing"))?;
     }
+
     // corosync would not start without this section, and a QDevice would be overlooked.
     if root.all("quorum").next().is_none() {
         return Err("corosync.conf has no `quorum` section".into());
     }
+
     Ok((conf, ids))
 }
 
@@ -479,13 +509,19 @@ fn corosync_conf(text: &str) -> Result<(CorosyncConf, BTreeMap<u32, String>), St
 pub fn corosync_file(text: &str) -> Result<(CorosyncConf, BTreeMap<u32, String>), String> {
     let root = parse_sections(text)?;
     let mut conf = CorosyncConf { text: text.to_owned(), ..CorosyncConf::default() };
+
     let mut ids = BTreeMap::new();
     for (node, at) in root.all("nodelist").flat_map(|list| list.all("node")).zip(1..) {
-        let name = node.get("name").or_else(|| node.get("ring0_addr"));
-        let name = name.ok_or("a node of corosync.conf has no name")?.to_owned();
-        let id = node.get("nodeid").map_or(Some(at), number).filter(|id| *id > 0);
-        let id =
-            id.ok_or_else(|| format!("`nodeid` of {name} in corosync.conf is not a number"))?;
+        let name = node
+            .get("name")
+            .or_else(|| node.get("ring0_addr"))
+            .ok_or("a node of corosync.conf has no name")?
+            .to_owned();
+        let id = node
+            .get("nodeid")
+            .map_or(Some(at), number)
+            .filter(|id| *id > 0)
+            .ok_or_else(|| format!("`nodeid` of {name} in corosync.conf is not a number"))?;
         let votes = match node.get("quorum_votes") {
             None => 1,
             Some(given) => count(given, MOST_VOTES).ok_or_else(|| {
@@ -495,8 +531,13 @@ pub fn corosync_file(text: &str) -> Result<(CorosyncConf, BTreeMap<u32, String>)
                 )
             })?,
         };
-        let ring = |(key, _): &&(String, String)| key.starts_with("ring") && key.ends_with("_addr");
-        let addresses = node.keys.iter().filter(ring).map(|(_, value)| value.clone()).collect();
+        let addresses = node
+            .keys
+            .iter()
+            .filter(|(key, _)| key.starts_with("ring") && key.ends_with("_addr"))
+            .map(|(_, value)| value.clone())
+            .collect();
+
         if ids.insert(id, name.clone()).is_some()
             || conf.votes.insert(name.clone(), votes).is_some()
         {
@@ -508,18 +549,21 @@ pub fn corosync_file(text: &str) -> Result<(CorosyncConf, BTreeMap<u32, String>)
     if ids.is_empty() {
         return Err("corosync.conf lists no nodes".into());
     }
+
     for totem in root.all("totem") {
         if let Some(version) = totem.get("config_version") {
             let garbled = |_| format!("`config_version` is garbled: `{version}`");
             conf.config_version = Some(version.parse().map_err(garbled)?);
         }
     }
+
     for quorum in root.all("quorum") {
         conf.quorum.extend(quorum.keys.iter().cloned());
         for device in quorum.all("device") {
             conf.device = Some(device_conf(device)?);
         }
     }
+
     Ok((conf, ids))
 }
 
@@ -531,6 +575,7 @@ fn device_conf(device: &ConfSection) -> Result<DeviceConf, String> {
             Some(count(given, MOST_VOTES).ok_or_else(garbled)?)
         }
     };
+
     let net = |key| device.all("net").filter_map(|net| net.get(key)).last();
     let algorithm = match net("algorithm") {
         // corosync-qdevice's default.
@@ -564,18 +609,24 @@ fn is_guest_warning(line: &str) -> bool {
 /// see.
 pub(crate) fn guests(report: &str) -> Result<BTreeMap<Vmid, RunState>, String> {
     let section = section(report, "info about virtual guests")?;
+
     let mut guests = BTreeMap::new();
     for (name, status_column) in [
         ("qm list", vm_status_column as fn(&[&str]) -> Option<usize>),
         ("pct list", ct_status_column),
     ] {
         let text = command(&section, name)?;
-        let printed = text.lines().map(str::trim).filter(|line| !line.is_empty());
-        let mut lines = printed.filter(|line| !is_storage_warning(line)).peekable();
+        let mut lines = text
+            .lines()
+            .map(str::trim)
+            .filter(|line| !line.is_empty() && !is_storage_warning(line))
+            .peekable();
+
         // Without guests both print nothing.
         let Some(first) = lines.peek().map(|line| shortened(line)) else {
             continue;
         };
+
         // Whatever comes before the header is a warning.
         let is_header = |line: &str| {
             let mut columns = line.split_whitespace();
@@ -585,6 +636,7 @@ pub(crate) fn guests(report: &str) -> Result<BTreeMap<Vmid, RunState>, String> {
         if !lines.any(is_header) {
             return Err(format!("`{name}` of the report cannot be read: `{first}`"));
         }
+
         for line in lines.filter(|line| !is_guest_warning(line)) {
             let garbled = || format!("a line of `{name}` cannot be read: `{}`", shortened(line));
             let words: Vec<&str> = line.split_whitespace().collect();
@@ -598,6 +650,7 @@ pub(crate) fn guests(report: &str) -> Result<BTreeMap<Vmid, RunState>, String> {
             }
         }
     }
+
     Ok(guests)
 }
 
@@ -627,6 +680,7 @@ fn interface_addresses(report: &str) -> Vec<String> {
     let Ok(text) = command(&network, "ip -details -statistics address") else {
         return Vec::new();
     };
+
     let address = |line: &str| {
         let mut words = line.split_whitespace();
         let family = words.next()?;

@@ -72,10 +72,13 @@ impl Firewall {
                 card => card.map(|card| card.name.as_str()),
             },
         };
-        let rules = Vec::from_iter(self.rules.iter().filter(|rule| rule.applies_at(interface)));
+        let rules: Vec<_> = self.rules.iter().filter(|rule| rule.applies_at(interface)).collect();
+
         (ports.first..=ports.last).all(|port| {
-            let first = rules.iter().find(|rule| rule.decides(ports.protocol, port, ingress));
-            first.map_or(self.accepts_by_default, |rule| rule.accepts)
+            rules
+                .iter()
+                .find(|rule| rule.decides(ports.protocol, port, ingress))
+                .map_or(self.accepts_by_default, |rule| rule.accepts)
         })
     }
 }
@@ -134,6 +137,7 @@ impl Rule {
         if !applies {
             return Ok(None);
         }
+
         Ok(Some(Rule {
             accepts: text(entry, "action").as_deref() == Some("ACCEPT"),
             ip_version: text(entry, "ipversion"),
@@ -166,6 +170,7 @@ impl Rule {
         if is_other_version || is_other_protocol || is_other_port {
             return false;
         }
+
         let covers = |addresses: &Option<Addresses>, range| match addresses {
             None => true,
             // The devices that an IP set excepts are the owner's choice too.
@@ -200,12 +205,14 @@ impl Survey {
         if !is_enabled(&datacenter) {
             return Ok(None);
         }
+
         let own = format!("{}/firewall", owner.path());
         let options = self.data(to, format!("{own}/options")).await?;
         let is_host = owner.guest.is_none();
         if !text(&options, "enable").map_or(is_host, |_| is_enabled(&options)) {
             return Ok(None);
         }
+
         let mut book = AddressBook::new(self, to, (!is_host).then_some(own), hosts_subnet);
         let (rules, cards) = if is_host {
             let mut rules = self.rules(to, owner.rules_path(), &mut book).await?;
@@ -218,6 +225,7 @@ impl Survey {
             }
             (self.rules(to, owner.rules_path(), &mut book).await?, Some(cards))
         };
+
         let policy = text(if is_host { &datacenter } else { &options }, "policy_in");
         Ok(Some(Firewall { rules, cards, accepts_by_default: policy.as_deref() == Some("ACCEPT") }))
     }
@@ -235,6 +243,7 @@ impl Survey {
                 rules.extend(Rule::read(entry, book).await?);
                 continue;
             };
+
             let members = self.data(to, format!("{DATACENTER}/groups/{group}")).await?;
             // The rules of a group apply at the interface for which it is inserted.
             for member in entries(&members) {
@@ -302,11 +311,13 @@ mod tests {
         let firewall = Firewall { rules: vec![accept_at_net1], accepts_by_default: false, cards };
         let subnet = AddressRange::parse("192.168.1.0/24").unwrap();
         let ports = PortRange { protocol: Protocol::Tcp, first: 8010, last: 8010 };
+
         let admitted = [0, 1, 2, 9].map(|card| {
             let mac = Some(Mac([0xbc, 0x24, 0x11, 0, 0, card]));
             let ingress = Ingress { subnet, destination: subnet, interface: "eth0".into(), mac };
             firewall.admits(ports, &ingress)
         });
+
         assert_eq!(admitted, [false, true, true, false]);
     }
 }

@@ -21,12 +21,14 @@ pub fn facts(
     let startup_number =
         |key: &str| startup_value(config, key).and_then(|value| value.parse().ok());
     let flag = |key: &str| matches!(config.get(key).map(String::as_str), Some("1" | "yes" | "on"));
+
     let in_snapshot = precondition.local_disks.iter().any(|disk| disk.in_snapshot);
     let (local, devices) = match kind {
         GuestKind::Vm => vm_locals(precondition.local_disks, precondition.devices, config, shared),
         // PVE does not check the storages of containers.
         GuestKind::Ct => container_locals(config, shared),
     };
+
     let mut needed: BTreeSet<String> = needed_storages(config).map(str::to_owned).collect();
     needed.extend(hook_volume(config).map(|(storage, _)| storage.to_owned()));
     let needed_for_backup = match kind {
@@ -37,6 +39,7 @@ pub fn facts(
     let unneeded = storages(config)
         .map(|(_, storage)| storage)
         .chain(optional_mounts(config).filter_map(storage_of));
+
     GuestFacts {
         on: None,
         was_locked: false,
@@ -135,6 +138,7 @@ pub fn precondition_of(
         let option = |name: &str| line.split(',').any(|part| part == name);
         let volume = line.split(',').next().unwrap_or_default().trim_start_matches("file=");
         let is_shared = volume.split_once(':').is_some_and(|(name, _)| shared.contains(name));
+
         match key.trim_end_matches(|c: char| c.is_ascii_digit()) {
             "usb" if option("spice") || option("host=spice") => {}
             "serial" if line == "socket" => {}
@@ -164,6 +168,7 @@ pub fn precondition_of(
             _ => {}
         }
     }
+
     found
 }
 
@@ -211,15 +216,22 @@ fn macs(config: &BTreeMap<String, String>) -> BTreeSet<Mac> {
 }
 
 fn bridges(config: &BTreeMap<String, String>) -> BTreeSet<String> {
-    let named = card_options(config).filter(|(option, _)| *option == "bridge");
-    named.map(|(_, bridge)| bridge.to_owned()).collect()
+    card_options(config)
+        .filter(|(option, _)| *option == "bridge")
+        .map(|(_, bridge)| bridge.to_owned())
+        .collect()
 }
 
 fn tagged_bridges(config: &BTreeMap<String, String>) -> BTreeSet<String> {
-    let cards = config.iter().filter(|(key, _)| is_numbered(key, "net"));
-    let options = cards.map(|(_, line)| line.split(','));
-    let tagged = options.filter(|options| options.clone().any(|option| option.starts_with("tag=")));
-    tagged.flatten().filter_map(|option| option.strip_prefix("bridge=")).map(Into::into).collect()
+    config
+        .iter()
+        .filter(|(key, _)| is_numbered(key, "net"))
+        .map(|(_, line)| line.split(','))
+        .filter(|options| options.clone().any(|option| option.starts_with("tag=")))
+        .flatten()
+        .filter_map(|option| option.strip_prefix("bridge="))
+        .map(Into::into)
+        .collect()
 }
 
 fn vlans(config: &BTreeMap<String, String>) -> BTreeSet<u16> {
@@ -236,8 +248,10 @@ fn processors(config: &BTreeMap<String, String>) -> Option<u32> {
 
 /// The options of all network cards, with their values.
 fn card_options(config: &BTreeMap<String, String>) -> impl Iterator<Item = (&str, &str)> {
-    let lines = config.iter().filter(|(key, _)| is_numbered(key, "net"));
-    lines.flat_map(|(_, line)| line.split(',').filter_map(|option| option.split_once('=')))
+    config
+        .iter()
+        .filter(|(key, _)| is_numbered(key, "net"))
+        .flat_map(|(_, line)| line.split(',').filter_map(|option| option.split_once('=')))
 }
 
 /// Whether `key` is `prefix` with a number: `mp0`.
@@ -262,16 +276,19 @@ fn checksum(config: &BTreeMap<String, String>) -> u32 {
         "runningmachine",
         "running-nets-host-mtu",
     ];
+
     let volumes: BTreeMap<&str, &str> = storages(config).collect();
-    let lines = config.iter().filter(|(key, _)| !IGNORED.contains(&key.as_str()));
-    let parts = lines.flat_map(|(key, line)| match volumes.get(key.as_str()) {
-        Some(storage) => {
-            [key.as_str(), storage, line.split_once(',').map_or("", |(_, options)| options)]
-        }
-        None => [key.as_str(), line.as_str(), ""],
-    });
-    let bytes = parts.flat_map(|part| part.bytes().chain([b'\n']));
-    bytes.fold(0x811c_9dc5, |sum, byte| (sum ^ u32::from(byte)).wrapping_mul(0x0100_0193))
+    config
+        .iter()
+        .filter(|(key, _)| !IGNORED.contains(&key.as_str()))
+        .flat_map(|(key, line)| match volumes.get(key.as_str()) {
+            Some(storage) => {
+                [key.as_str(), storage, line.split_once(',').map_or("", |(_, options)| options)]
+            }
+            None => [key.as_str(), line.as_str(), ""],
+        })
+        .flat_map(|part| part.bytes().chain([b'\n']))
+        .fold(0x811c_9dc5, |sum, byte| (sum ^ u32::from(byte)).wrapping_mul(0x0100_0193))
 }
 
 /// `net0: …,hwaddr=…,ip=192.168.1.60/24` of a container; for a VM, cloud-init has the address of
@@ -289,8 +306,12 @@ fn addresses(config: &BTreeMap<String, String>) -> BTreeMap<std::net::Ipv4Addr, 
 
 fn volume(disk: wire::LocalDisk, config: &BTreeMap<String, String>) -> LocalVolume {
     let is_attached_as = |key: &str| {
-        let mut parts = config.get(key).into_iter().flat_map(|line| line.split(','));
-        !disk.in_snapshot && parts.any(|part| part.trim_start_matches("file=") == disk.volume)
+        !disk.in_snapshot
+            && config
+                .get(key)
+                .into_iter()
+                .flat_map(|line| line.split(','))
+                .any(|part| part.trim_start_matches("file=") == disk.volume)
     };
     let kind = match (disk.cdrom, disk.cloud_init, disk.unused) {
         // A disk of the host, passed through by its path.
@@ -302,6 +323,7 @@ fn volume(disk: wire::LocalDisk, config: &BTreeMap<String, String>) -> LocalVolu
         (false, false, true) => VolumeKind::Unused,
         (false, false, false) => VolumeKind::Disk,
     };
+
     LocalVolume {
         linked: is_linked(&disk.volume),
         // PVE replicates used disks and unused ones (`get_replicatable_volumes`), but none of the
@@ -324,16 +346,17 @@ fn device(found: wire::LocalDevice) -> PassthroughDevice {
 
 /// Accepts `host,flags=+aes`, `cputype=host`, and `flags=+aes` alone, which keeps the default type.
 fn cpu_type(line: &str) -> Option<&str> {
-    let named = |part: &'_ str| part.strip_prefix("cputype=").is_some() || !part.contains('=');
-    let part = line.split(',').map(str::trim).find(|part| named(part))?;
+    let part = line
+        .split(',')
+        .map(str::trim)
+        .find(|part| part.starts_with("cputype=") || !part.contains('='))?;
     Some(part.strip_prefix("cputype=").unwrap_or(part)).filter(|name| !name.is_empty())
 }
 
 /// The CPU type in a VM's `args`. QEMU reads it after PVE's own and uses the last one.
 fn cpu_in_args(args: &str) -> Option<&str> {
-    let mut words = args.split_whitespace().skip_while(|word| *word != "-cpu").skip(1);
-    let named = words.next()?.trim_matches(['\'', '"']).split(',').next();
-    named.filter(|name| !name.is_empty())
+    let value = args.split_whitespace().skip_while(|word| *word != "-cpu").nth(1)?;
+    value.trim_matches(['\'', '"']).split(',').next().filter(|name| !name.is_empty())
 }
 
 /// A host resource in a VM's `args`: a passed-through device, or a file by its path. (Sockets are
@@ -348,6 +371,7 @@ fn device_in_args(args: &str, shared: &BTreeSet<String>) -> Option<PassthroughDe
         let by_path = !word.starts_with("socket,") && word.split(',').any(local);
         by_path || word.starts_with("vfio-") || word.starts_with("usb-host")
     };
+
     let found = args.split_whitespace().any(uses_host_resource);
     found.then(|| PassthroughDevice { key: "args".into(), mapped: false, prevents_migration: true })
 }
@@ -366,11 +390,13 @@ fn storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = (&str, &s
         "ide", "sata", "scsi", "virtio", "efidisk", "tpmstate", "unused", "rootfs", "mp",
         "vmstate", "nvme", "disk",
     ];
+
     config.iter().filter_map(|(key, line)| {
         let plain = key.trim_end_matches(|c: char| c.is_ascii_digit());
         if !KEYS.contains(&plain) {
             return None;
         }
+
         let volume = line.split(',').next().unwrap_or("");
         let volume = volume.strip_prefix("file=").unwrap_or(volume);
         let volume = volume.strip_prefix("volume=").unwrap_or(volume);
@@ -390,14 +416,18 @@ fn disk_storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = &str
 /// The storages without which a guest does not start, or starts without its data: those of its
 /// volumes, and those of the folders and files that it names by their paths.
 fn needed_storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = &str> {
-    let volumes = storages(config).filter(|(key, _)| !key.starts_with("unused"));
-    let mount_points = config.iter().filter(|(key, _)| is_numbered(key, "mp") || *key == "args");
-    let words = mount_points.flat_map(|(_, line)| line.split([',', ' ', '\'', '"']));
-    // `mp=` is the path inside the container.
-    let paths = words.filter(|word| !word.starts_with("mp="));
-    let paths = paths.map(|word| word.split_once('=').map_or(word, |(_, value)| value));
+    let of_volumes =
+        storages(config).filter(|(key, _)| !key.starts_with("unused")).map(|(_, storage)| storage);
+    let paths = config
+        .iter()
+        .filter(|(key, _)| is_numbered(key, "mp") || *key == "args")
+        .flat_map(|(_, line)| line.split([',', ' ', '\'', '"']))
+        // `mp=` is the path inside the container.
+        .filter(|word| !word.starts_with("mp="))
+        .map(|word| word.split_once('=').map_or(word, |(_, value)| value));
     let raw = raw_mounts(config).filter(|mount| !mount.optional).map(|mount| mount.source);
-    volumes.map(|(_, storage)| storage).chain(paths.chain(raw).filter_map(storage_of))
+
+    of_volumes.chain(paths.chain(raw).filter_map(storage_of))
 }
 
 /// The storages that vzdump mounts for a container, which it does not start: those of its root disk
@@ -405,9 +435,9 @@ fn needed_storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = &s
 fn backed_up_storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = &str> {
     let is_included =
         |option: &str| matches!(option.strip_prefix("backup="), Some("1" | "yes" | "on" | "true"));
-    let volumes = storages(config)
-        .filter(move |(key, _)| *key == "rootfs" || config[*key].split(',').any(is_included));
-    volumes.map(|(_, storage)| storage)
+    storages(config)
+        .filter(move |(key, _)| *key == "rootfs" || config[*key].split(',').any(is_included))
+        .map(|(_, storage)| storage)
 }
 
 /// The storage that PVE mounts above `path`.
@@ -436,12 +466,13 @@ fn container_locals(
             let name = line.split(',').next().unwrap_or("");
             let name = name.strip_prefix("volume=").unwrap_or(name);
             let option = |option: &str| line.split(',').any(|part| part == option);
-            let storage = name.split_once(':').map(|(storage, _)| storage);
-            let on_shared = storage.is_some_and(|storage| shared.contains(storage));
+            let on_shared =
+                name.split_once(':').is_some_and(|(storage, _)| shared.contains(storage));
             // PVE heeds `shared=1` only for paths; a volume is shared if its storage is.
             if on_shared || (name.starts_with('/') && option("shared=1")) {
                 continue;
             }
+
             let kind = match (name.starts_with('/'), unused) {
                 (true, _) => VolumeKind::Mount,
                 (false, true) => VolumeKind::Unused,
@@ -463,12 +494,14 @@ fn container_locals(
                 prevents_migration: true,
             });
         } else if key == "lxc.mount.entry" {
-            let needed = raw_mounts(config).filter(|mount| !mount.optional);
             disks.extend(
-                needed.filter(|mount| !on_every_host(mount.source, shared)).map(RawMount::volume),
+                raw_mounts(config)
+                    .filter(|mount| !mount.optional && !on_every_host(mount.source, shared))
+                    .map(RawMount::volume),
             );
         }
     }
+
     (disks, devices)
 }
 
@@ -492,8 +525,7 @@ impl RawMount<'_> {
 }
 
 fn raw_mounts(config: &BTreeMap<String, String>) -> impl Iterator<Item = RawMount<'_>> {
-    let lines = config.get("lxc.mount.entry").into_iter().flat_map(|lines| lines.lines());
-    lines.filter_map(|line| {
+    config.get("lxc.mount.entry").into_iter().flat_map(|lines| lines.lines()).filter_map(|line| {
         // As in fstab(5): source, target, type, options.
         let mut fields = line.split_whitespace();
         let source = fields.next().filter(|source| source.starts_with('/'))?;
@@ -522,6 +554,7 @@ fn on_every_host(path: &str, shared: &BTreeSet<String>) -> bool {
         "/proc",
         "/etc/pve",
     ];
+
     let path = path.split(',').next().unwrap_or_default();
     let below = |top: &str| {
         path.strip_prefix(top).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
@@ -588,7 +621,9 @@ mod tests {
             ("startup", "order=2,up=30,down=90"),
         ]);
         let shared = BTreeSet::from(["nas".to_owned()]);
+
         let facts = facts(GuestKind::Ct, &config, None, &shared, |node| node.into());
+
         let local: Vec<_> =
             facts.local.iter().map(|volume| (volume.name.as_str(), volume.kind)).collect();
         let disk = ("local-lvm:vm-203-disk-1", VolumeKind::Disk);
@@ -623,12 +658,14 @@ mod tests {
                  /dev/ttyUSB0 dev/ttyUSB0 none bind,optional,create=file",
             ),
         ]);
-        assert_eq!(Vec::from_iter(&facts.needed), ["films", "local", "nas"]);
-        assert_eq!(Vec::from_iter(&facts.storages), ["films", "local", "music", "nas"]);
-        assert_eq!(Vec::from_iter(&facts.bridges), ["iot", "vmbr0"]);
+
+        assert_eq!(facts.needed.iter().collect::<Vec<_>>(), ["films", "local", "nas"]);
+        assert_eq!(facts.storages.iter().collect::<Vec<_>>(), ["films", "local", "music", "nas"]);
+        assert_eq!(facts.bridges.iter().collect::<Vec<_>>(), ["iot", "vmbr0"]);
         assert_eq!(facts.optional_mounts, ["/dev/ttyUSB0"]);
         assert_eq!(facts.hook_script.unwrap().storage(), "local");
         assert_eq!(facts.local, []);
+
         let shared_script = of_container(&[("hookscript", "nas:snippets/mount.sh")]);
         assert_eq!((shared_script.hook_script, shared_script.needed.len()), (None, 1));
     }
@@ -642,7 +679,7 @@ mod tests {
             ("mp2", "/mnt/pve/films,mp=/films,backup=1"),
             ("hookscript", "local:snippets/mount.sh"),
         ]);
-        assert_eq!(Vec::from_iter(&facts.needed_for_backup), ["local-zfs", "san"]);
+        assert_eq!(facts.needed_for_backup.iter().collect::<Vec<_>>(), ["local-zfs", "san"]);
     }
 
     #[test]
@@ -651,8 +688,8 @@ mod tests {
             ("mp0", "local-zfs:subvol-201-disk-1,mp=/data,shared=1,size=1.5G"),
             ("unused0", "local-zfs:subvol-201-disk-2"),
         ]);
-        let found =
-            Vec::from_iter(facts.local.iter().map(|volume| (volume.replicated, volume.bytes)));
+        let found: Vec<_> =
+            facts.local.iter().map(|volume| (volume.replicated, volume.bytes)).collect();
         assert_eq!(found, [(true, Some(3 << 29)), (true, None)]);
     }
 
@@ -690,8 +727,10 @@ mod tests {
             ("cpu", "host,flags=+aes"),
             ("parent", "before-upgrade"),
         ]);
+
         let found =
             facts(GuestKind::Vm, &config, Some(precondition), &BTreeSet::new(), |node| node.into());
+
         let kinds: Vec<_> = found.local.iter().map(|volume| volume.kind).collect();
         use VolumeKind::{CloudInit, Disk, Iso, Mount, Unused};
         assert_eq!(kinds, [Disk, Disk, Iso, CloudInit, Unused, Disk, Mount]);
@@ -702,12 +741,14 @@ mod tests {
             found.copied_volumes([&"host9".into()]),
             BTreeMap::from([("local".to_owned(), 1024)])
         );
+
         assert_eq!(found.barred.len(), 2, "allowed nodes stand there with nothing in them");
         assert_eq!(found.barred[&HostName::from("pve3")], "it has no storage fast");
         assert_eq!(
             found.barred[&HostName::from("pve4")],
             "an affinity rule keeps it away from vm:101"
         );
+
         let devices: Vec<_> = found
             .devices
             .iter()
@@ -715,6 +756,7 @@ mod tests {
             .collect();
         assert_eq!(devices[0], ("a PCI device (hostpci0)".into(), true));
         assert_eq!(devices[1], ("a USB device (usb0, mapped)".into(), true));
+
         assert!(found.snapshots);
         assert_eq!(found.cpu.as_deref(), Some("host"));
         let storages: Vec<_> = found.storages.iter().map(String::as_str).collect();
@@ -736,12 +778,15 @@ mod tests {
             ("usb1", "host=1a86:7523"),
         ]);
         let shared = BTreeSet::from(["nas".to_owned()]);
+
         let guessed = Some(precondition_of(&config, &shared));
         let facts = facts(GuestKind::Vm, &config, guessed, &shared, |node| HostName::from(node));
-        let local = Vec::from_iter(facts.local.iter().map(|volume| (volume.kind, volume.bytes)));
+
+        let local: Vec<_> = facts.local.iter().map(|volume| (volume.kind, volume.bytes)).collect();
         let small = (VolumeKind::EfiVariables, Some(4 << 20));
         assert_eq!(local, [small, (VolumeKind::Iso, None), (VolumeKind::Disk, Some(32 << 30))]);
-        assert_eq!(Vec::from_iter(facts.devices.iter().map(|device| &device.key)), ["usb1"]);
+        let devices: Vec<_> = facts.devices.iter().map(|device| &device.key).collect();
+        assert_eq!(devices, ["usb1"]);
     }
 
     #[test]
@@ -791,6 +836,7 @@ mod tests {
             (facts.cpu.unwrap(), facts.devices.len())
         };
         let named = |cpu: &str, devices| (cpu.to_owned(), devices);
+
         assert_eq!(with("-device isa-applesmc,osk=x -smbios type=2"), named("x86-64-v2-AES", 0));
         assert_eq!(with("-cpu 'host,kvm=off' -vga none"), named("host", 0));
         assert_eq!(with("-device vfio-pci,host=01:00.0"), named("x86-64-v2-AES", 1));

@@ -101,6 +101,7 @@ impl Survey {
                 other => other.map_err(|why| why.to_string()),
             }
         };
+
         let mut timeframe = "month";
         let mut averages = rows(timeframe, "AVERAGE").await?;
         let covered: Duration = steps(&averages).map(|(step, ..)| step).sum();
@@ -108,6 +109,7 @@ impl Survey {
             timeframe = "week";
             averages = rows(timeframe, "AVERAGE").await?;
         }
+
         Ok(samples(&averages, &rows(timeframe, "MAX").await?))
     }
 }
@@ -117,9 +119,11 @@ fn steps(rows: &[Row]) -> impl Iterator<Item = (Duration, Timestamp, &Row)> {
     let between = |earlier: &Row, later: &Row| {
         Duration::try_from(later.end()?.duration_since(earlier.end()?)).ok()
     };
+
     let mut ends: Vec<Timestamp> = rows.iter().filter_map(Row::end).collect();
     ends.sort();
     let middle = ends.get(ends.len() / 2).copied();
+
     rows.iter().enumerate().filter_map(move |(at, row)| {
         if row.end()?.duration_since(middle?).unsigned_abs() > FARTHEST_ROW {
             return None;
@@ -134,19 +138,21 @@ fn steps(rows: &[Row]) -> impl Iterator<Item = (Duration, Timestamp, &Row)> {
 fn samples(averages: &[Row], peaks: &[Row]) -> Vec<LoadSample> {
     let peaks: BTreeMap<Timestamp, GuestLoad> =
         peaks.iter().filter_map(|row| row.end().zip(row.load())).collect();
-    let sample = |(step, until, row): (Duration, Timestamp, &Row)| {
-        let state = match row.load() {
-            Some(average) => SampleState::Running {
-                average,
-                peak: peaks.get(&until).copied().unwrap_or(average),
-                memory_bytes: amount(&row.mem).map(|bytes| bytes as u64),
-            },
-            None if amount(&row.maxcpu).is_some() => SampleState::Stopped,
-            None => SampleState::Unknown,
-        };
-        LoadSample { from: until - step, until, state }
-    };
-    steps(averages).map(sample).collect()
+
+    steps(averages)
+        .map(|(step, until, row)| {
+            let state = match row.load() {
+                Some(average) => SampleState::Running {
+                    average,
+                    peak: peaks.get(&until).copied().unwrap_or(average),
+                    memory_bytes: amount(&row.mem).map(|bytes| bytes as u64),
+                },
+                None if amount(&row.maxcpu).is_some() => SampleState::Stopped,
+                None => SampleState::Unknown,
+            };
+            LoadSample { from: until - step, until, state }
+        })
+        .collect()
 }
 
 #[cfg(test)]
@@ -165,13 +171,14 @@ mod tests {
             {"time":91800,"maxcpu":2,"cpu":"0.25","mem":512.5,"netin":10,"diskwrite":5.5}"#,
         );
         let found = samples(&averages, &rows(r#"{"time":91800,"cpu":0.75}"#));
+
         let running = SampleState::Running {
             average: GuestLoad { cpu: 0.25, bytes_per_second: 15.5 },
             peak: GuestLoad { cpu: 0.75, bytes_per_second: 0.0 },
             memory_bytes: Some(512),
         };
-        let states =
-            Vec::from_iter(found.iter().map(|sample| (sample.from.as_second(), sample.state)));
+        let states: Vec<_> =
+            found.iter().map(|sample| (sample.from.as_second(), sample.state)).collect();
         let unknown = SampleState::Unknown;
         let stopped = SampleState::Stopped;
         assert_eq!(states, [(86_400, unknown), (88_200, stopped), (90_000, running)]);

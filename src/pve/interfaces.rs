@@ -32,11 +32,14 @@ const NICS_AT_MOST: usize = 4_096;
 
 /// The interfaces in a report's `ip -details -statistics address`.
 pub(crate) fn nics(report: &str) -> Vec<Nic> {
+    let lines = report
+        .lines()
+        .skip_while(|line| !line.starts_with("# ip -details -statistics a"))
+        .skip(1)
+        .take_while(|line| !line.starts_with("# ") && !line.starts_with("===="));
+
     let mut nics: Vec<Nic> = Vec::new();
-    let lines = report.lines().skip_while(|line| !line.starts_with("# ip -details -statistics a"));
-    for line in
-        lines.skip(1).take_while(|line| !line.starts_with("# ") && !line.starts_with("===="))
-    {
+    for line in lines {
         if let Some(nic) = heading(line) {
             if nics.len() == NICS_AT_MOST {
                 break;
@@ -44,13 +47,16 @@ pub(crate) fn nics(report: &str) -> Vec<Nic> {
             nics.push(nic);
             continue;
         }
+
         let Some(nic) = nics.last_mut() else { continue };
         let mut words = line.split_whitespace();
         match words.next() {
             Some("link/ether") => {
                 nic.mac = words.next().and_then(|word| word.parse().ok());
-                let permanent = words.skip_while(|word| *word != "permaddr").nth(1);
-                nic.own_mac = permanent.and_then(|word| word.parse().ok());
+                nic.own_mac = words
+                    .skip_while(|word| *word != "permaddr")
+                    .nth(1)
+                    .and_then(|word| word.parse().ok());
             }
             Some("inet" | "inet6") => {
                 let address = words.next().and_then(|word| word.split('/').next());
@@ -73,6 +79,7 @@ pub(crate) fn nics(report: &str) -> Vec<Nic> {
             None => {}
         }
     }
+
     nics
 }
 
@@ -84,6 +91,7 @@ fn heading(line: &str) -> Option<Nic> {
     // `eno1.7@eno1` or `vlan7@eno1` is a VLAN on eno1.
     let (name, on) = name.split_once('@').map_or((name, None), |(name, on)| (name, Some(on)));
     let master = rest.split_whitespace().skip_while(|word| *word != "master").nth(1);
+
     Some(Nic {
         name: name.to_owned(),
         master: master.map(str::to_owned),

@@ -144,8 +144,7 @@ impl JobContext {
         if self.endpoints().has_url(host) {
             return host.clone();
         }
-        let first = self.hosts_to_ask(self.clock.now()).into_iter().next();
-        first.unwrap_or_else(|| host.clone())
+        self.hosts_to_ask(self.clock.now()).into_iter().next().unwrap_or_else(|| host.clone())
     }
 }
 
@@ -219,9 +218,11 @@ impl ResultCache {
     /// Whether new answers are ready that a turn waits for. All of them must be in, because most
     /// decisions need every host's answer.
     fn has_new_answers(&self) -> bool {
-        let mut awaited = self.pending.iter().filter(|question| wakes_caller(question));
         self.unshown.iter().any(wakes_caller)
-            && !awaited.any(|question| self.awaits_first_answer(question))
+            && !self
+                .pending
+                .iter()
+                .any(|question| wakes_caller(question) && self.awaits_first_answer(question))
     }
 
     /// Drops the answers that are too old to be shown.
@@ -243,12 +244,14 @@ impl ResultCache {
             if never_expires {
                 return true;
             }
+
             let max_age = match (question, &stamped.answer) {
                 (Question::Guest(vmid), Ok(_)) if guests.contains_key(vmid) => MAX_GUEST_CONFIG_AGE,
                 (_, Ok(_) | Err(_)) => MAX_ANSWER_AGE,
             };
             now.since(stamped.asked) <= max_age
         };
+
         // Checked first, because `retain` on shared answers copies them.
         if !self.answers.iter().all(|(question, stamped)| is_kept(question, stamped)) {
             self.answers.retain(|question, stamped| is_kept(question, stamped));
@@ -295,6 +298,7 @@ impl PveBackend {
             limiter: RefCell::default(),
             cache: RefCell::default(),
         };
+
         let caller_guard = RefCell::new(Some(clock.working()));
         PveBackend {
             context: Rc::new(context),
@@ -332,10 +336,12 @@ impl PveBackend {
             if cache.is_polling || cache.poll.as_ref().is_some_and(is_fresh) {
                 return;
             }
+
             cache.is_polling = true;
             cache.poll = None;
             cache.token_refusals.clear();
         }
+
         let context = self.context.clone();
         let working = self.clock.working();
         // The time is read here and not when the job first runs. On a real clock, the job runs
@@ -343,10 +349,12 @@ impl PveBackend {
         // than the poll.
         let began = self.clock.now();
         let names_generation = context.cache.borrow().names_generation;
+
         self.jobs.get_mut().spawn_local(async move {
             let mut job = ApiJob::new(&context, working);
             let poll = poll::run(&mut job, began, quorum).await;
             let working = job.end();
+
             let mut cache = context.cache.borrow_mut();
             cache.is_polling = false;
             if cache.names_generation == names_generation {
@@ -367,11 +375,13 @@ impl PveBackend {
                 return;
             }
         }
+
         let context = self.context.clone();
         let question = question.clone();
         let working = self.clock.working();
         let asked = self.clock.now();
         let names_generation = context.cache.borrow().names_generation;
+
         self.jobs.get_mut().spawn_local(async move {
             let mut job = ApiJob::new(&context, working);
             let mut found = StampedAnswer { asked, answer: job.answer(&question).await };
@@ -384,6 +394,7 @@ impl PveBackend {
                 found = job.retry(&question).await;
             }
             let working = job.end();
+
             let watch_job = {
                 let mut cache = context.cache.borrow_mut();
                 cache.pending.remove(&question);
@@ -395,6 +406,7 @@ impl PveBackend {
                 cache.notify_caller(working);
                 watch_job
             };
+
             if let Some(watch_job) = watch_job {
                 watch_job.watch(question).await;
             }
@@ -405,11 +417,16 @@ impl PveBackend {
     fn check_stopalls(&mut self, began: Moment) {
         {
             let cache = self.context.cache.borrow();
-            let mut tasks = cache.tasks.iter().flat_map(|list| list.tasks.iter());
-            if !tasks.any(|task| cache.bulk_actions.is_undecided(task)) {
+            let has_undecided = cache
+                .tasks
+                .iter()
+                .flat_map(|list| list.tasks.iter())
+                .any(|task| cache.bulk_actions.is_undecided(task));
+            if !has_undecided {
                 return;
             }
         }
+
         let seen = self.cached_observation(began);
         let due = self.context.cache.borrow_mut().bulk_actions.due_checks(&seen);
         for stopall in due {
@@ -419,6 +436,7 @@ impl PveBackend {
             self.jobs.get_mut().spawn_local(async move {
                 let mut job = ApiJob::new(&context, working);
                 bulk_actions::check(&mut job, &stopall).await;
+
                 let mut cache = context.cache.borrow_mut();
                 cache.stopall_checks -= 1;
                 cache.notify_caller(job.end());
@@ -454,12 +472,14 @@ impl PveBackend {
         let Request::Migrate { guest, to, how: Migration::Live, .. } = request else {
             return false;
         };
+
         let answers = self.context.cache.borrow().answers.clone();
         let known = answers.get(&Question::Guest(*guest)).map(|stamped| &stamped.answer);
         if !matches!(known, Some(Ok(Answer::Guest(facts))) if facts.hands_connections_over) {
             return false;
         }
         drop(answers);
+
         let endpoints = self.context.endpoints();
         let entry = self.context.entry_host(to);
         self.context.client.takes_connections(&entry, endpoints.node(to)).await == Ok(true)
@@ -481,6 +501,7 @@ impl PveBackend {
     pub async fn answered(&self, deadline: Moment) {
         let (listener, mut ends) = mpsc::unbounded_channel();
         self.context.cache.borrow_mut().listener = Some(listener);
+
         let waits = |cache: &ResultCache| cache.is_polling || !cache.pending.is_empty();
         while waits(&self.context.cache.borrow()) {
             tokio::select! {
@@ -489,6 +510,7 @@ impl PveBackend {
                 () = Wait::until(deadline.monotonic, &self.caller_guard, &self.clock) => break,
             }
         }
+
         self.context.cache.borrow_mut().listener = None;
     }
 
@@ -499,19 +521,25 @@ impl PveBackend {
         let with_live_quorum =
             |questions: &[Question]| [questions, &[Question::LiveQuorum]].concat();
         let mut seen = self.observe(&with_live_quorum(questions)).await;
+
         // Some questions can be asked only after the first observation, and need another round.
         for _ in 0..2 {
-            let open = questions.iter().filter(|question| !seen.answers.contains_key(question));
-            let open: Vec<Question> = open.cloned().collect();
+            let open: Vec<Question> = questions
+                .iter()
+                .filter(|question| !seen.answers.contains_key(question))
+                .cloned()
+                .collect();
             let is_silent = seen.standalone.as_ref().is_some_and(|host| host.silent_for.is_some());
             let has_poll_result = seen.quorate.is_some() || is_silent;
             let is_complete = has_poll_result && open.is_empty();
             if is_complete || self.now() >= deadline {
                 break;
             }
+
             self.answered(deadline).await;
             seen = self.observe(&with_live_quorum(&open)).await;
         }
+
         seen
     }
 
@@ -525,10 +553,12 @@ impl PveBackend {
                 late.observation(&self.context.endpoints(), &cache)
             }
         };
+
         seen.turn_began = began;
         seen.clock = self.clock.state();
         seen.clocks = self.context.dates.ahead(self.clock.now());
         seen.answers = cache.answers.clone();
+
         let first_host = self.context.endpoints().in_order().into_iter().next();
         if self.context.client.standalone.get()
             && let Some(host) = first_host
@@ -548,9 +578,11 @@ impl PveBackend {
                 poll.shown = true;
             }
         }
+
         let mut seen = self.cached_observation(began);
         self.context.cache.borrow_mut().bulk_actions.remember(&seen);
         self.context.cache.borrow().bulk_actions.attribute(&mut seen);
+
         for question in late {
             let seconds = OBSERVE_LIMIT.as_secs();
             let why = format!("no response within {seconds} s");
@@ -572,6 +604,7 @@ impl Backend for PveBackend {
     async fn wait_until(&self, at: Moment) {
         let (listener, mut ends) = mpsc::unbounded_channel();
         self.context.cache.borrow_mut().listener = Some(listener);
+
         while !self.context.cache.borrow().has_new_answers() {
             tokio::select! {
                 biased;
@@ -579,6 +612,7 @@ impl Backend for PveBackend {
                 () = Wait::until(at.monotonic, &self.caller_guard, &self.clock) => break,
             }
         }
+
         self.context.cache.borrow_mut().listener = None;
     }
 
@@ -588,6 +622,7 @@ impl Backend for PveBackend {
             return;
         }
         *self.context.endpoints.borrow_mut() = Rc::new(renamed);
+
         // Results under the old names belong to no host now.
         let mut cache = self.context.cache.borrow_mut();
         cache.names_generation += 1;
@@ -607,6 +642,7 @@ impl Backend for PveBackend {
     async fn observe(&mut self, questions: &[Question]) -> Observation {
         self.reap();
         self.context.cache.borrow_mut().watched.retain(|task| questions.contains(task));
+
         let began = self.clock.now();
         // A clock that runs faster than real time does not make the network faster.
         let deadline = began.monotonic + OBSERVE_LIMIT.max(self.clock.real_second());
@@ -616,6 +652,7 @@ impl Backend for PveBackend {
             cache.listener = Some(listener);
             cache.forget_old_answers(began);
         }
+
         let is_cluster_known = self.context.cache.borrow().listed.is_some();
         let waits_for_poll = |question: &&Question| needs_cluster_poll(question, is_cluster_known);
         let needs_live_quorum = questions.contains(&Question::LiveQuorum);
@@ -625,6 +662,7 @@ impl Backend for PveBackend {
                 self.start_question(question);
             }
         }
+
         let mut poll_has_ended = false;
         loop {
             if !poll_has_ended && !self.context.cache.borrow().is_polling {
@@ -634,6 +672,7 @@ impl Backend for PveBackend {
                     self.start_question(question);
                 }
             }
+
             let waits = {
                 let cache = self.context.cache.borrow();
                 cache.is_polling
@@ -645,6 +684,7 @@ impl Backend for PveBackend {
             if !waits {
                 break;
             }
+
             tokio::select! {
                 biased;
                 // The ended job's guard is dropped here, after the caller has taken its own again.
@@ -653,10 +693,12 @@ impl Backend for PveBackend {
             }
         }
         self.context.cache.borrow_mut().listener = None;
+
         let doubtful = self.context.cache.borrow_mut().doubtful_api.take();
         if let Some(host) = doubtful {
             self.start_question(&Question::Membership(host));
         }
+
         let late: Vec<&Question> = {
             let cache = self.context.cache.borrow();
             let is_unanswered = |question: &&Question| {
@@ -671,6 +713,7 @@ impl Backend for PveBackend {
     async fn perform(&self, request: &Request) -> RequestResult {
         // The request changes the cluster, so the next observation must not reuse the last poll.
         self.context.cache.borrow_mut().poll = None;
+
         match request {
             Request::Wake { host, targets, .. } => self.wake(host, targets).await,
             Request::Migrate { .. }

@@ -21,7 +21,7 @@ use spot_model::{
 
 use super::client::{READ_LIMIT, ReadError};
 use super::tasks::TaskList;
-use super::wire::{ClusterStatus, GuestResource, NodeResource, Resources, StorageResource};
+use super::wire::{ClusterStatus, GuestResource, NodeResource, Resources};
 use super::{Endpoints, ResultCache};
 use crate::questions::ApiJob;
 
@@ -105,6 +105,7 @@ async fn read_status(
 ) -> Option<HostName> {
     let context = job.context();
     let client = &context.client;
+
     let mut errors = Vec::new();
     let mut refused = Vec::new();
     let mut quorum_error = None;
@@ -114,6 +115,7 @@ async fn read_status(
         {
             continue;
         }
+
         match job.at(&host, client.cluster_status(&host)).await {
             Ok(mut status) => {
                 context.cache.borrow_mut().is_token_refused = false;
@@ -132,6 +134,7 @@ async fn read_status(
                 let lacks_privilege = matches!(error, ReadError::Refused { status: 403, .. });
                 poll.unanswered = client.standalone.get()
                     && matches!(error, ReadError::Unreached(_) | ReadError::Lost(_));
+
                 let is_about_token = matches!(error, ReadError::Refused { status: 401, .. });
                 // The advice about a refused token is long, so it is given only once.
                 let why = if is_about_token && !refused.is_empty() {
@@ -146,6 +149,7 @@ async fn read_status(
                     cache.is_token_refused = poll.from.is_none();
                     refused.push(host.clone());
                 }
+
                 // The same privilege is missing at every host.
                 if lacks_privilege {
                     break;
@@ -159,6 +163,7 @@ async fn read_status(
             }
         }
     }
+
     if let Some(error) = quorum_error {
         poll.gap(ObservationPart::LiveQuorum, error.to_string());
     }
@@ -173,6 +178,7 @@ async fn read_status(
         poll.gap(ObservationPart::Resources, "no host answered".into());
         poll.gap(ObservationPart::Tasks, "no host answered".into());
     }
+
     poll.from.clone()
 }
 
@@ -180,6 +186,7 @@ async fn read_status(
 pub async fn run(job: &mut ApiJob<'_>, began: Moment, source: QuorumSource) -> PollResult {
     let mut poll = PollResult::blank(began);
     let Some(host) = read_status(job, &mut poll, source).await else { return poll };
+
     let context = job.context();
     let client = &context.client;
     let resources = job.at(&host, client.resources(&host)).await;
@@ -188,6 +195,7 @@ pub async fn run(job: &mut ApiJob<'_>, began: Moment, source: QuorumSource) -> P
         Ok(resources) => poll.add_resources(resources, &endpoints, &context.cache.borrow().guests),
         Err(error) => poll.gap(ObservationPart::Resources, error.to_string()),
     }
+
     let last = context.cache.borrow().tasks.clone();
     let read = |body: &[u8]| TaskList::read(body, last.clone(), &endpoints);
     let due = poll.next_api_to_check(&endpoints, &mut context.cache.borrow_mut());
@@ -200,6 +208,7 @@ pub async fn run(job: &mut ApiJob<'_>, began: Moment, source: QuorumSource) -> P
         }
         context.cache.borrow_mut().doubtful_api = Some(other);
     }
+
     match job.at(&host, client.cluster_tasks(&host, READ_LIMIT, read)).await {
         Ok(tasks) => poll.tasks = Some(tasks),
         Err(error) => poll.gap(ObservationPart::Tasks, error.to_string()),
@@ -235,6 +244,7 @@ impl PollResult {
             }
             refused => (refused.join("; "), "PVE refuses the API token".to_owned()),
         };
+
         poll.gap(ObservationPart::Status, of_status);
         poll.gap(ObservationPart::Resources, of_others.clone());
         poll.gap(ObservationPart::Tasks, of_others);
@@ -248,15 +258,21 @@ impl PollResult {
         endpoints: &Endpoints,
         cache: &mut ResultCache,
     ) -> Option<HostName> {
-        let online = self.status.as_ref()?.nodes.iter().filter(|node| node.online);
-        let others = online
+        let others = self
+            .status
+            .as_ref()?
+            .nodes
+            .iter()
+            .filter(|node| node.online)
             .map(|node| endpoints.host(&node.node))
             .filter(|host| endpoints.has_url(host) && Some(host) != self.from.as_ref());
+
         let before = std::mem::take(&mut cache.api_checked);
         for host in others {
             let checked = before.get(&host).copied().unwrap_or(self.began);
             cache.api_checked.insert(host, checked);
         }
+
         let (host, checked) = cache.api_checked.iter_mut().min_by_key(|(_, at)| at.monotonic)?;
         if self.began.since(*checked) < API_CHECKED_EVERY {
             return None;
@@ -281,16 +297,22 @@ impl PollResult {
                 self.gap(ObservationPart::Resources, format!("guest {vmid} is listed twice"));
             }
         }
-        let storage = |storage: StorageResource| ObservedStorage {
-            host: endpoints.host(&storage.node),
-            name: storage.storage,
-            kind: storage.kind,
-            shared: storage.shared,
-            holds_disks: storage.holds_disks,
-            available: storage.available,
-            free_bytes: storage.free_bytes,
-        };
-        self.storages = resources.storages.into_iter().map(storage).collect::<Vec<_>>().into();
+
+        let storages: Vec<_> = resources
+            .storages
+            .into_iter()
+            .map(|storage| ObservedStorage {
+                host: endpoints.host(&storage.node),
+                name: storage.storage,
+                kind: storage.kind,
+                shared: storage.shared,
+                holds_disks: storage.holds_disks,
+                available: storage.available,
+                free_bytes: storage.free_bytes,
+            })
+            .collect();
+
+        self.storages = storages.into();
         self.guests = Some(Guests::from(guests).into());
         self.nodes = resources.nodes;
     }
@@ -301,6 +323,7 @@ impl PollResult {
             cache.backoff_until.remove(host);
         }
         cache.backoff_until.extend(self.silent.iter().cloned());
+
         if self.unanswered {
             // A standalone host that is off refuses nothing.
             cache.is_token_refused = false;
@@ -309,16 +332,26 @@ impl PollResult {
             // What could not be read while the host was off is asked again at once.
             cache.answers.retain(|_, stamped| stamped.answer.is_ok());
         }
+
         if let Some(status) = &self.status {
             cache.listed = Some(status.nodes.iter().map(|node| node.node.clone()).collect());
-            let online = status.nodes.iter().filter(|node| node.online);
-            cache.online = online.map(|node| endpoints.host(&node.node)).collect();
+            cache.online = status
+                .nodes
+                .iter()
+                .filter(|node| node.online)
+                .map(|node| endpoints.host(&node.node))
+                .collect();
         }
         if let Some(guests) = &self.guests {
             cache.guests = guests.clone();
-            let shared = self.storages.iter().filter(|storage| storage.shared);
-            cache.shared = shared.map(|storage| storage.name.clone()).collect();
+            cache.shared = self
+                .storages
+                .iter()
+                .filter(|storage| storage.shared)
+                .map(|storage| storage.name.clone())
+                .collect();
         }
+
         for node in &self.nodes {
             let Some(uptime) = node.uptime_seconds else { continue };
             if cache.reports.get(&node.node).is_none_or(|(known, _)| *known != uptime) {
@@ -339,13 +372,18 @@ impl PollResult {
             seen.quorate = Some(status.quorate);
             seen.config_version = status.config_version;
             // The host states its own name; spot.yaml may list its address under the wrong one.
-            let local = status.nodes.iter().find(|node| node.local);
-            seen.seen_from =
-                local.map(|node| endpoints.host(&node.node)).or_else(|| self.from.clone());
+            seen.seen_from = status
+                .nodes
+                .iter()
+                .find(|node| node.local)
+                .map(|node| endpoints.host(&node.node))
+                .or_else(|| self.from.clone());
         } else if cache.is_token_refused {
             seen.refused_token = Some(endpoints.token.clone());
         }
+
         self.add_hosts(endpoints, cache, &mut seen);
+
         seen.guests = self.guests.clone().unwrap_or_default();
         for NewerState { vmid, live, age } in self.newer_states(endpoints, cache) {
             let Some(guest) = seen.guests.get_mut(&vmid) else { continue };
@@ -357,6 +395,7 @@ impl PollResult {
             guest.memory_bytes = guest.memory_bytes.or(live.memory_bytes);
             guest.template |= live.template;
         }
+
         seen.storages = self.storages.clone();
         seen.tasks = self.tasks(cache);
         seen
@@ -401,8 +440,10 @@ impl PollResult {
         if !cache.answers.keys().any(|question| matches!(question, Question::LiveGuests(_))) {
             return Vec::new();
         }
-        let guests = self.guests.iter().flat_map(|guests| guests.iter());
-        guests
+
+        self.guests
+            .iter()
+            .flat_map(|guests| guests.iter())
             .filter_map(|(vmid, guest)| self.newer_state(*vmid, guest, endpoints, cache))
             .collect()
     }
@@ -419,6 +460,7 @@ impl PollResult {
         let Ok(Answer::LiveGuests(list)) = &stamped.answer else { return None };
         let live = list.get(&vmid)?;
         let age = self.began.since(stamped.asked);
+
         // If pvestatd hangs, the last broadcast stays older than the list however old that gets.
         let broadcast = cache.reports.get(endpoints.node(&guest.host));
         let no_broadcast_since =
@@ -432,6 +474,7 @@ impl PollResult {
             let broadcast_may_be_older = age < REPORTED_WITHIN || no_broadcast_since;
             broadcast_may_be_older && self.last_power_change(vmid, stamped.asked) != Some(change)
         };
+
         let is_newer = match (&guest.status, &live.status) {
             (RunState::Unknown, _) => age < REPORTED_WITHIN,
             (RunState::Stopped, RunState::Running) => list_wins_against(PowerChange::Stop),
@@ -448,8 +491,10 @@ impl PollResult {
     /// The last start or stop of a guest that has not failed. Tasks that ended well before its host
     /// was `asked` are left out: they cannot explain a state that is newer than the host's answer.
     fn last_power_change(&self, vmid: Vmid, asked: Moment) -> Option<PowerChange> {
-        let tasks = self.tasks.iter().flat_map(|list| list.tasks.iter());
-        let last = tasks
+        let last = self
+            .tasks
+            .iter()
+            .flat_map(|list| list.tasks.iter())
             .filter(|task| task.ended_at.is_none_or(|end| asked.civil <= end + CLOCK_SKEW))
             .filter(|task| {
                 matches!(task.kind, TaskKind::Start | TaskKind::Stop | TaskKind::Hibernate)
@@ -462,20 +507,26 @@ impl PollResult {
     /// Adds every host that `spot.yaml` or PVE names.
     fn add_hosts(&self, endpoints: &Endpoints, cache: &ResultCache, seen: &mut Observation) {
         let nodes = self.status.as_ref().map(|status| &status.nodes);
-        let configured = endpoints.hosts.iter().map(|(host, end)| (host.clone(), end.node.clone()));
-        let found = nodes.into_iter().flatten().map(|node| &node.node);
-        let found = found.map(|node| (endpoints.host(node), node.clone()));
+        let configured =
+            endpoints.hosts.iter().map(|(host, endpoint)| (host.clone(), endpoint.node.clone()));
+        let found = nodes
+            .into_iter()
+            .flatten()
+            .map(|entry| (endpoints.host(&entry.node), entry.node.clone()));
+
         for (host, node) in configured.chain(found) {
             let reported = self.nodes.iter().find(|entry| entry.node == node);
             let member = nodes.and_then(|nodes| nodes.iter().find(|entry| entry.node == node));
             // While no host answers, the last known node list applies.
             let listed = cache.listed.as_ref().is_none_or(|listed| listed.contains(&node));
+
             // A shutdown may leave HA's maintenance mode set until the host is back, although no
             // person asked for it. So the mode is ignored while the host is off.
             let off = member.is_some_and(|entry| !entry.online);
             if !off && reported.is_some_and(|entry| entry.maintenance) {
                 seen.in_maintenance.insert(host.clone());
             }
+
             let entry = ObservedHost {
                 member: member.map(|entry| entry.online),
                 listed: member.is_some() || (nodes.is_none() && listed),
@@ -490,6 +541,7 @@ impl PollResult {
                 cpu: reported.and_then(|entry| entry.cpu),
                 node,
             };
+
             let mut observed = cache.equipment.get(&host).cloned().unwrap_or_default();
             observed.equipment.architecture = reported.and_then(|entry| entry.architecture.clone());
             seen.equipment.insert(host.clone(), observed);
@@ -507,6 +559,7 @@ pub fn as_standalone(seen: &mut Observation, host: HostName, cache: &ResultCache
     {
         seen.tasks = list.tasks.clone();
     }
+
     // The vote of a cluster of one is no reason to stay on.
     seen.config_version = None;
     seen.standalone = Some(StandaloneHost { host, silent_for });
@@ -540,6 +593,7 @@ fn traffic(guest: &GuestResource, before: Option<&ObservedGuest>) -> Option<Traf
             )),
         }
     };
+
     let (bytes_per_second, sent_per_second) = rates().unzip();
     Some(Traffic { bytes, bytes_per_second, sent_bytes, sent_per_second })
 }

@@ -51,6 +51,7 @@ pub async fn presented_certificate(url: &str) -> Result<PresentedCertificate, St
 async fn handshake(url: &str) -> Result<PresentedCertificate, String> {
     let place = url.strip_prefix("https://").unwrap_or(url).trim_end_matches('/');
     let server = server_name(url).ok_or_else(|| format!("{url} names no host and port"))?;
+
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let verifier = Arc::new(RecordingVerifier {
         signatures: SignatureVerifier(provider.clone()),
@@ -62,6 +63,7 @@ async fn handshake(url: &str) -> Result<PresentedCertificate, String> {
         .dangerous()
         .with_custom_certificate_verifier(verifier.clone())
         .with_no_client_auth();
+
     let stream = TcpStream::connect(place).await.map_err(|why| {
         let why = why.to_string();
         format!("{url} cannot be reached: {}", why.split(" (os error").next().unwrap_or(&why))
@@ -70,6 +72,7 @@ async fn handshake(url: &str) -> Result<PresentedCertificate, String> {
         .connect(server, stream)
         .await
         .map_err(|why| format!("{url} does not speak TLS as PVE does: {why}"))?;
+
     let recorded = verifier.recorded.lock().expect("nothing panics while it holds this").take();
     let (certificate, issuers) = recorded.ok_or_else(|| format!("{url} showed no certificate"))?;
     let fingerprint = Fingerprint::of(&certificate);
@@ -102,8 +105,8 @@ impl ServerCertVerifier for RecordingVerifier {
         _now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
         let mut recorded = self.recorded.lock().expect("nothing panics while it holds this");
-        let issuers = intermediates.iter().map(|issuer| issuer.clone().into_owned());
-        *recorded = Some((end_entity.as_ref().to_vec(), issuers.collect()));
+        let issuers = intermediates.iter().map(|issuer| issuer.clone().into_owned()).collect();
+        *recorded = Some((end_entity.as_ref().to_vec(), issuers));
         Ok(ServerCertVerified::assertion())
     }
 
@@ -147,6 +150,7 @@ fn validity(certificate: &[u8]) -> Option<(Timestamp, Timestamp)> {
     for _ in 0..3 {
         fields = element(fields)?.following;
     }
+
     let period = element(fields)?;
     if period.tag != SEQUENCE {
         return None;
@@ -168,6 +172,7 @@ fn element(bytes: &[u8]) -> Option<DerElement<'_>> {
     let tag = *bytes.first()?;
     let length = *bytes.get(1)?;
     let rest = bytes.get(2..)?;
+
     let (length, rest) = match length {
         0..=0x7f => (usize::from(length), rest),
         0x81..=0x84 => {
@@ -206,6 +211,7 @@ mod tests {
         params.not_after = rcgen::date_time_ymd(2055, 3, 2);
         let key = rcgen::KeyPair::generate().unwrap();
         let certificate = params.self_signed(&key).unwrap();
+
         let (from, until) = validity(certificate.der()).unwrap();
         assert_eq!(from.to_string(), "2025-03-01T00:00:00Z");
         assert_eq!(until.to_string(), "2055-03-02T00:00:00Z");

@@ -78,6 +78,7 @@ impl<'a> ApiJob<'a> {
         if self.got_inconsistent_report {
             return true;
         }
+
         let incomplete = match &found.answer {
             Ok(Answer::Replications(all)) => !all.unread.is_empty(),
             Ok(_) => false,
@@ -113,8 +114,10 @@ impl<'a> ApiJob<'a> {
         let (permit, working) =
             read_limiter::enter(&self.context.limiter, &self.context.clock, host, working).await;
         self.working = Some(working);
+
         let answer = call.await;
         drop(permit);
+
         if answer.as_ref().is_err_and(ReadError::is_transient) {
             self.unreached.insert(host.clone());
         }
@@ -127,6 +130,7 @@ impl<'a> ApiJob<'a> {
     pub async fn watch(mut self, task: Question) {
         loop {
             self.sleep(TASK_POLL_INTERVAL).await;
+
             let (asked, names_generation) = {
                 let now = self.now();
                 let cache = self.context.cache.borrow();
@@ -140,10 +144,12 @@ impl<'a> ApiJob<'a> {
                 }
                 (now, cache.names_generation)
             };
+
             let found = StampedAnswer { asked, answer: self.answer(&task).await };
             if found.task_runs() {
                 continue;
             }
+
             let mut cache = self.context.cache.borrow_mut();
             if cache.watched.remove(&task) {
                 cache.store_answer(&task, found, names_generation);
@@ -187,13 +193,12 @@ impl<'a> ApiJob<'a> {
             }
             Question::Task(upid) => self.task(upid).await,
             Question::TaskReason(upid) => {
-                let lines = self.task_log_end(upid).await;
-                lines.map(|lines| Answer::TaskReason(tasks::reason(&lines)))
+                self.task_log_end(upid).await.map(|lines| Answer::TaskReason(tasks::reason(&lines)))
             }
-            Question::TaskProgress(upid) => {
-                let lines = self.task_log_end(upid).await;
-                lines.map(|lines| Answer::TaskProgress(tasks::progress(&lines)))
-            }
+            Question::TaskProgress(upid) => self
+                .task_log_end(upid)
+                .await
+                .map(|lines| Answer::TaskProgress(tasks::progress(&lines))),
             Question::Tasks { host, guest, since } => {
                 self.tasks(host, *guest, since.as_second()).await
             }
@@ -213,11 +218,13 @@ impl<'a> ApiJob<'a> {
         self.require_address(host)?;
         let endpoints = self.context.endpoints();
         let node = endpoints.node(host);
+
         let reported = Some(self.now());
         let report = self.at(host, self.context.client.report(host, node)).await?;
         let evidence = evidence::read(&report, node, |node| endpoints.host(node));
         self.got_inconsistent_report = matches!(evidence, Err(ReportError::Inconsistent(_)));
         let evidence = evidence.map_err(|why| format!("the report of {host}: {why}"))?;
+
         let observed = ObservedEquipment { equipment: equipment::read(&report), reported };
         self.context.cache.borrow_mut().equipment.insert(host.clone(), observed);
         Ok(Answer::Evidence(evidence.into()))
@@ -242,6 +249,7 @@ impl<'a> ApiJob<'a> {
         self.require_address(host)?;
         let endpoints = self.context.endpoints();
         let node = endpoints.node(host);
+
         let mut guests = BTreeMap::new();
         for kind in [GuestKind::Vm, GuestKind::Ct] {
             let call = self.context.client.guests(host, node, api_name(kind));
@@ -279,6 +287,7 @@ impl<'a> ApiJob<'a> {
         self.require_address(host)?;
         let endpoints = self.context.endpoints();
         let status = self.at(host, self.context.client.cluster_status(host)).await?;
+
         let local = status.nodes.iter().find(|node| node.local);
         // Make sure that this host has answered and not another one, whose vote would count twice.
         match local {
@@ -300,11 +309,15 @@ impl<'a> ApiJob<'a> {
             }
             None => return Err(format!("{host} does not say which host it is")),
         }
-        let member = |node: wire::NodeMember| (endpoints.host(&node.node), node.online);
+
         Ok(Membership {
             quorate: status.quorate,
             config_version: status.config_version,
-            members: status.nodes.into_iter().map(member).collect(),
+            members: status
+                .nodes
+                .into_iter()
+                .map(|node| (endpoints.host(&node.node), node.online))
+                .collect(),
         })
     }
 
@@ -338,11 +351,15 @@ impl<'a> ApiJob<'a> {
         let wire::NodeStatus { uptime_seconds: uptime, processor, memory } =
             self.at(host, client.node_status(host, node)).await?;
         let storages_missing = self.at(host, client.storages_missing(host, node)).await?;
+
         let filter = [("typefilter", "startall"), ("limit", "20")];
-        let started = self.at(host, client.node_tasks(host, node, &filter)).await;
-        let started = started.unwrap_or_default().into_iter();
-        let started: Vec<ObservedTask> =
-            started.filter_map(|task| self.observed_task(task).ok()).collect();
+        let started: Vec<ObservedTask> = self
+            .at(host, client.node_tasks(host, node, &filter))
+            .await
+            .unwrap_or_default()
+            .into_iter()
+            .filter_map(|task| self.observed_task(task).ok())
+            .collect();
         let mut startall_done = startall_done(&started, uptime, self.now().civil.as_second());
         // A host that was off for weeks may have started the task with a wrong clock. Its own time
         // then tells which boot the task belongs to.
@@ -352,6 +369,7 @@ impl<'a> ApiJob<'a> {
         {
             startall_done = self::startall_done(&started, uptime, host_time);
         }
+
         Ok(Answer::Readiness(Readiness {
             api: true,
             quorate,
@@ -387,6 +405,7 @@ impl<'a> ApiJob<'a> {
                 Err(why) => errors.push(why.to_string()),
             }
         }
+
         match errors.as_slice() {
             [] => Err("spot.yaml names no host with an address".into()),
             errors => Err(errors.join("; ")),
@@ -415,21 +434,28 @@ impl<'a> ApiJob<'a> {
         // active yet.
         let votes = self.at(host, client.configured_votes(host)).await?;
         let config_version = self.at(host, client.config_version(host)).await?;
-        let named = |(node, votes): (String, u32)| (self.context.endpoints().host(&node), votes);
-        let hosts = votes.into_iter().map(named).collect();
+
+        let hosts = votes
+            .into_iter()
+            .map(|(node, votes)| (self.context.endpoints().host(&node), votes))
+            .collect();
         Ok(Answer::ConfiguredVotes(ConfiguredVotes { hosts, config_version }))
     }
 
     async fn backup_jobs(&mut self, host: &HostName) -> Result<Answer, ReadError> {
         let jobs = self.at(host, self.context.client.backup_jobs(host)).await?;
-        let job = |job: wire::BackupEntry| {
-            let next_run = job.next_run.map(|seconds| {
-                spot_model::outside_time::from_seconds(seconds).ok_or_else(|| {
-                    let why = format!("the next run of backup job {} is garbled", job.id);
-                    ReadError::Unreadable(why)
+
+        let parse = |job: wire::BackupEntry| {
+            let next_run = job
+                .next_run
+                .map(|seconds| {
+                    spot_model::outside_time::from_seconds(seconds).ok_or_else(|| {
+                        let why = format!("the next run of backup job {} is garbled", job.id);
+                        ReadError::Unreadable(why)
+                    })
                 })
-            });
-            let next_run = next_run.transpose()?;
+                .transpose()?;
+
             Ok(BackupJob {
                 storage: job.storage,
                 schedule: job.schedule.unwrap_or_default(),
@@ -445,7 +471,8 @@ impl<'a> ApiJob<'a> {
                 inherits_mode: job.inherits_mode,
             })
         };
-        Ok(Answer::BackupJobs(jobs.into_iter().map(job).collect::<Result<_, ReadError>>()?))
+
+        Ok(Answer::BackupJobs(jobs.into_iter().map(parse).collect::<Result<_, ReadError>>()?))
     }
 
     /// The host's `wakeonlan` option. It is stored in the cluster's files, yet PVE forwards the
@@ -467,9 +494,9 @@ impl<'a> ApiJob<'a> {
 
     async fn storages(&mut self, to: &HostName) -> Result<Answer, ReadError> {
         let entries = self.at(to, self.context.client.storages(to)).await?;
-        let named = |node: &String| self.context.endpoints().host(node);
+        let host_of_node = |node: &String| self.context.endpoints().host(node);
         let parse = |entry: wire::StorageEntry| {
-            let hosts = entry.nodes.map(|nodes| nodes.iter().map(named).collect());
+            let hosts = entry.nodes.map(|nodes| nodes.iter().map(host_of_node).collect());
             (
                 entry.name,
                 StorageConfig {
@@ -509,16 +536,18 @@ impl<'a> ApiJob<'a> {
         let to = self.context.entry_host(host);
         let endpoints = self.context.endpoints();
         let node = endpoints.node(host);
+
         let since = since.max(0).to_string();
         let guest = guest.map(|guest| guest.to_string());
         let mut filter = vec![("since", since.as_str()), ("limit", "500")];
         if let Some(guest) = &guest {
             filter.push(("vmid", guest));
         }
+
         let entries = self.at(&to, self.context.client.node_tasks(&to, node, &filter)).await?;
-        let seen: Result<Vec<ObservedTask>, String> =
-            entries.into_iter().map(|entry| self.observed_task(entry)).collect();
-        Ok(Answer::Tasks(seen?))
+        let tasks =
+            entries.into_iter().map(|entry| self.observed_task(entry)).collect::<Result<_, _>>()?;
+        Ok(Answer::Tasks(tasks))
     }
 
     fn observed_task(&self, entry: wire::TaskEntry) -> Result<ObservedTask, String> {
@@ -531,8 +560,11 @@ impl<'a> ApiJob<'a> {
 /// dated the tasks.
 fn startall_done(started: &[ObservedTask], uptime_seconds: u64, now: i64) -> Option<bool> {
     let boot = now - i64::try_from(uptime_seconds).ok()? - CLOCK_SLACK.as_secs() as i64;
-    let since = started.iter().filter(|task| task.started.as_second() >= boot);
-    match since.max_by_key(|task| task.started) {
+    let last_since_boot = started
+        .iter()
+        .filter(|task| task.started.as_second() >= boot)
+        .max_by_key(|task| task.started);
+    match last_since_boot {
         Some(task) => Some(!task.running()),
         None => (uptime_seconds > STARTALL_LISTED_FOR.as_secs()).then_some(true),
     }

@@ -55,6 +55,7 @@ pub async fn enter<'a, C: Clock>(
             Some(receiver)
         }
     };
+
     let working = match queued {
         None => working,
         Some(receiver) => {
@@ -71,6 +72,7 @@ impl<C: Clock> Drop for ReadPermit<'_, C> {
         let Some(queue) = limiter.by_host.get_mut(&self.host) else {
             return;
         };
+
         // A task that has stopped waiting returns the guard, and the next one is tried.
         let mut working = self.clock.working();
         while let Some(sender) = queue.waiting.pop_front() {
@@ -79,6 +81,7 @@ impl<C: Clock> Drop for ReadPermit<'_, C> {
                 Err(back) => working = back,
             }
         }
+
         queue.permits_in_use -= 1;
     }
 }

@@ -47,6 +47,7 @@ impl Endpoints {
                 let call = self
                     .guest_call(from, *kind, *guest, "migrate")?
                     .with("target", self.plain_node(to)?);
+
                 let call = match (kind, how) {
                     (GuestKind::Vm, Migration::Live) => call
                         .with("online", 1)
@@ -62,6 +63,7 @@ impl Endpoints {
                         return Err(format!("PVE has no migration by restart for vm {guest}"));
                     }
                 };
+
                 // PVE counts in KiB, and 0 would mean no limit.
                 Ok(call.with_optional("bwlimit", bandwidth.map(|bytes| (bytes / 1024).max(1))))
             }

@@ -156,12 +156,14 @@ impl Survey {
                 Some(_) | None => {}
             }
         }
+
         for entry in self.list(to, "/nodes").await? {
             let Some(node) = found.node(text(&entry, "node")) else { continue };
             node.fingerprint = text(&entry, "ssl_fingerprint").and_then(|text| text.parse().ok());
             node.memory_bytes = number(&entry, "maxmem");
             node.cores = number(&entry, "maxcpu");
         }
+
         // A standalone host has no such list.
         for entry in self.list(to, "/cluster/config/nodes").await.unwrap_or_default() {
             let Some(node) = found.node(text(&entry, "node")) else { continue };
@@ -170,6 +172,7 @@ impl Survey {
                 node.address = text(&entry, "ring0_addr");
             }
         }
+
         found.nodes.sort_by_key(|node| node.number);
         Ok(found)
     }
@@ -182,18 +185,19 @@ impl Survey {
     /// The certificate (PEM) of the cluster's CA, from the public list of the host's certificates.
     pub async fn authority(&self, to: &HostName, node: &str) -> SurveyResult<Option<String>> {
         let entries = self.list(to, &format!("/nodes/{node}/certificates/info")).await?;
-        let is_cluster_ca = |entry: &&Value| {
-            text(entry, "filename").is_some_and(|name| name.ends_with("pve-root-ca.pem"))
-        };
-        Ok(entries.iter().find(is_cluster_ca).and_then(|entry| text(entry, "pem")))
+        Ok(entries
+            .iter()
+            .find(|entry| {
+                text(entry, "filename").is_some_and(|name| name.ends_with("pve-root-ca.pem"))
+            })
+            .and_then(|entry| text(entry, "pem")))
     }
 
     /// A user's permissions; PVE shows them only to tokens that may see its accounts.
     pub async fn rights_of(&self, to: &HostName, user: &str) -> SurveyResult<Permissions> {
         let path = "/access/permissions".to_owned();
         let asked = [("userid", user)];
-        let found = self.client.get(to, path, &asked, READ_LIMIT, wire::permissions).await;
-        let by_path = found.map_err(|why| why.to_string())?;
+        let by_path = self.client.get(to, path, &asked, READ_LIMIT, wire::permissions).await?;
         Ok(Permissions { token: user.to_owned(), by_path, expires: None })
     }
 
@@ -252,10 +256,9 @@ impl Survey {
     /// Running services of the host.
     pub async fn services(&self, to: &HostName, node: &str) -> SurveyResult<BTreeSet<String>> {
         let entries = self.list(to, &format!("/nodes/{node}/services")).await?;
-        let runs = |entry: &Value| text(entry, "state").as_deref() == Some("running");
         Ok(entries
             .iter()
-            .filter(|entry| runs(entry))
+            .filter(|entry| text(entry, "state").as_deref() == Some("running"))
             .filter_map(|entry| text(entry, "service"))
             .collect())
     }
@@ -302,11 +305,14 @@ impl Survey {
     /// Hardware addresses of a guest's network cards.
     pub async fn guest_macs(&self, to: &HostName, guest_path: &str) -> SurveyResult<Vec<Mac>> {
         let path = format!("{guest_path}/config");
-        let found = self.client.get(to, path, &[], READ_LIMIT, wire::guest_config).await;
-        let config: BTreeMap<String, String> = found.map_err(|why| why.to_string())?;
-        let nics = config.iter().filter(|(key, _)| key.starts_with("net"));
-        let parts = nics.flat_map(|(_, value)| value.split(','));
-        Ok(parts.filter_map(|part| part.split_once('=')?.1.parse().ok()).collect())
+        let config = self.client.get(to, path, &[], READ_LIMIT, wire::guest_config).await?;
+
+        Ok(config
+            .iter()
+            .filter(|(key, _)| key.starts_with("net"))
+            .flat_map(|(_, value)| value.split(','))
+            .filter_map(|part| part.split_once('=')?.1.parse().ok())
+            .collect())
     }
 
     /// Guests of one node: number, API path (`/nodes/…/qemu/100`), and whether each is running.
@@ -317,8 +323,7 @@ impl Survey {
     ) -> SurveyResult<Vec<(u32, String, bool)>> {
         let mut found = Vec::new();
         for kind in ["qemu", "lxc"] {
-            let entries = self.client.guests(to, node, kind).await;
-            for guest in entries.map_err(|why| why.to_string())? {
+            for guest in self.client.guests(to, node, kind).await? {
                 let path = format!("/nodes/{node}/{kind}/{}", guest.vmid);
                 found.push((guest.vmid, path, guest.status == "running"));
             }
@@ -335,8 +340,7 @@ impl Survey {
         host: impl Fn(&str) -> HostName,
     ) -> SurveyResult<ReportFacts> {
         let path = format!("/nodes/{node}/report");
-        let found = self.client.get(to, path, &[], REPORT_LIMIT, wire::report).await;
-        let report = found.map_err(|why| why.to_string())?;
+        let report = self.client.get(to, path, &[], REPORT_LIMIT, wire::report).await?;
         Ok(ReportFacts::read(&report, node, host))
     }
 }
@@ -359,10 +363,11 @@ fn text(entry: &Value, key: &str) -> Option<String> {
 /// One part of an option. Older versions return the option as its unparsed line.
 fn part(options: &Value, option: &str, key: &str) -> Option<String> {
     match options.get(option)? {
-        Value::String(line) => {
-            let mut parts = line.split(',').filter_map(|part| part.trim().split_once('='));
-            parts.find(|(name, _)| *name == key).map(|(_, value)| value.to_owned())
-        }
+        Value::String(line) => line
+            .split(',')
+            .filter_map(|part| part.trim().split_once('='))
+            .find(|(name, _)| *name == key)
+            .map(|(_, value)| value.to_owned()),
         parts => text(parts, key),
     }
 }
@@ -403,15 +408,17 @@ fn guest_nics(report: &str) -> BTreeMap<Mac, u32> {
     let mut guest = None;
     for line in report.lines() {
         if let Some(command) = line.strip_prefix("# ") {
-            let file = command.strip_prefix("cat /etc/pve/").and_then(|file| {
-                file.strip_prefix("qemu-server/").or_else(|| file.strip_prefix("lxc/"))
-            });
-            guest = file.and_then(|file| file.strip_suffix(".conf")?.parse().ok());
+            guest = command
+                .strip_prefix("cat /etc/pve/")
+                .and_then(|file| {
+                    file.strip_prefix("qemu-server/").or_else(|| file.strip_prefix("lxc/"))
+                })
+                .and_then(|file| file.strip_suffix(".conf")?.parse().ok());
         } else if let (Some(guest), Some((key, value))) = (guest, line.split_once(": "))
             && key.starts_with("net")
         {
-            let parts = value.split(',').filter_map(|part| part.split_once('=')?.1.parse().ok());
-            found.extend(parts.map(|mac: Mac| (mac, guest)));
+            let macs = value.split(',').filter_map(|part| part.split_once('=')?.1.parse().ok());
+            found.extend(macs.map(|mac: Mac| (mac, guest)));
         }
     }
     found
@@ -422,19 +429,22 @@ fn guest_nics(report: &str) -> BTreeMap<Mac, u32> {
 pub fn nics_behind<'a>(nics: &'a [Nic], address: &str) -> Vec<&'a Nic> {
     /// A VLAN on a bridge on a bond of cards.
     const DEEPEST: usize = 4;
+
     // In a routed mesh, several cards have the same address.
     let mut found: Vec<&Nic> = nics
         .iter()
         .filter(|nic| nic.addresses.iter().any(|assigned| assigned == address))
         .collect();
     let Some(&top) = found.first() else { return Vec::new() };
+
     let below = |top: &Nic| -> Vec<&'a Nic> {
         // Linux shows the cards of all bridges of Open vSwitch under one master.
         let master = if top.is_ovs { "ovs-system" } else { &top.name };
-        let part = nics.iter().filter(|nic| nic.master.as_deref() == Some(master));
+        let ports = nics.iter().filter(|nic| nic.master.as_deref() == Some(master));
         let carrier = nics.iter().filter(|nic| top.carrier.as_ref() == Some(&nic.name));
-        part.chain(carrier).collect()
+        ports.chain(carrier).collect()
     };
+
     for _ in 0..DEEPEST {
         found = found
             .into_iter()
@@ -442,6 +452,7 @@ pub fn nics_behind<'a>(nics: &'a [Nic], address: &str) -> Vec<&'a Nic> {
             .collect();
     }
     found.retain(|nic| !nic.made && nic.mac.is_some());
+
     // A virtual interface with nothing below it, such as the veth of a container, stands for the
     // card.
     if found.is_empty() && top.mac.is_some() && !top.is_ovs && below(top).is_empty() {
@@ -483,11 +494,13 @@ mod tests {
     fn wol_uses_the_nic_behind_a_bridge() {
         let nics = nics(REPORT);
         assert_eq!(nics.len(), 5);
+
         let behind = nics_behind(&nics, "192.168.1.12");
         assert_eq!(behind.len(), 1);
         assert_eq!(behind[0].name, "enp1s0");
         assert_eq!(behind[0].mac.unwrap().to_string(), "a8:a1:59:00:00:02");
         assert_eq!(behind[0].own_mac.unwrap().to_string(), "a8:a1:59:00:00:22");
+
         assert!(nics_behind(&nics, "192.168.1.13").is_empty());
         assert!(super::nics("nothing of the kind").is_empty());
     }
@@ -497,7 +510,8 @@ mod tests {
         let report = REPORT.replace("master vmbr0", "master ovs-system");
         let nics = nics(&report.replace("bridge forward_delay", "openvswitch numtxqueues"));
         let behind = nics_behind(&nics, "192.168.1.12");
-        assert_eq!(Vec::from_iter(behind.iter().map(|nic| nic.name.as_str())), ["enp1s0"]);
+        let names: Vec<_> = behind.iter().map(|nic| nic.name.as_str()).collect();
+        assert_eq!(names, ["enp1s0"]);
     }
 
     #[test]
@@ -509,7 +523,8 @@ mod tests {
             );
             let nics = nics(&REPORT.replace("# ip -details -4", &lines));
             let behind = nics_behind(&nics, "10.0.10.12");
-            assert_eq!(Vec::from_iter(behind.iter().map(|nic| nic.name.as_str())), ["enp1s0"]);
+            let names: Vec<_> = behind.iter().map(|nic| nic.name.as_str()).collect();
+            assert_eq!(names, ["enp1s0"]);
         }
     }
 

@@ -42,8 +42,10 @@ impl<'a> Upid<'a> {
         else {
             return Err(garbled());
         };
+
         let seconds = i64::from_str_radix(started, 16).map_err(|_| garbled())?;
         let started = outside_time::from_seconds(seconds).ok_or_else(garbled)?;
+
         // The node becomes part of a path, so only characters that PVE allows in names are
         // accepted. The other parts may contain anything but `/` and spaces (`pve-common`,
         // `UPID.pm`), such as the `#` of an Entra user. The transport percent-encodes them.
@@ -51,6 +53,7 @@ impl<'a> Upid<'a> {
         if node.is_empty() || !node.bytes().all(is_allowed) || text.contains(['/', ' ']) {
             return Err(garbled());
         }
+
         Ok(Upid { node, started, kind, id, user })
     }
 }
@@ -72,11 +75,14 @@ impl TaskList {
         if let Some(last) = last.filter(|last| *last.body == body) {
             return Ok(last);
         }
-        let host = |node: &str| endpoints.host(node);
-        let parse = |entry: TaskEntry| listed_task(entry, host, &endpoints.token);
-        let mut listed = tasks(body)?.into_iter().map(parse).collect::<Result<Vec<_>, _>>()?;
+
+        let mut listed = tasks(body)?
+            .into_iter()
+            .map(|entry| listed_task(entry, |node| endpoints.host(node), &endpoints.token))
+            .collect::<Result<Vec<_>, _>>()?;
         attribute_to_hosts(&mut listed);
         attribute_to_backups(&mut listed);
+
         let tasks: Vec<ObservedTask> = listed.into_iter().map(|listed| listed.task).collect();
         Ok(TaskList { body: body.to_vec().into(), tasks: tasks.into() })
     }
@@ -112,6 +118,7 @@ fn listed_task(
     let is_daily_update = matches!(upid.kind, "aptupdate" | "acmerenew");
     let is_by_root = user == "root@pam";
     let is_vm_shutdown = upid.kind == "qmshutdown";
+
     let task = ObservedTask {
         host: host(upid.node),
         starter: match user {
@@ -193,20 +200,29 @@ fn is_stop_after_stopall(task: &ObservedTask, host_tasks: &[ObservedTask]) -> bo
     if task.kind != TaskKind::Stop || task.ha {
         return false;
     }
-    let is_earlier =
-        |other: &&ObservedTask| other.host == task.host && other.started <= task.started;
-    let last = host_tasks.iter().filter(is_earlier).max_by_key(|other| other.started);
-    last.is_some_and(|last| {
-        last.is_host_shutdown()
-            && last.ended_at.is_some_and(|at| task.started.duration_since(at) <= SHUTDOWN_AT_MOST)
-    })
+
+    host_tasks
+        .iter()
+        .filter(|other| other.host == task.host && other.started <= task.started)
+        .max_by_key(|other| other.started)
+        .is_some_and(|last| {
+            last.is_host_shutdown()
+                && last
+                    .ended_at
+                    .is_some_and(|at| task.started.duration_since(at) <= SHUTDOWN_AT_MOST)
+        })
 }
 
 /// A backup in mode `stop` shuts a VM down as `root@pam`, whoever has started that backup. It stops
 /// a container without a task.
 fn attribute_to_backups(listed: &mut [ListedTask]) {
-    let tasks = listed.iter().map(|listed| &listed.task);
-    let backups = Vec::from_iter(tasks.filter(|task| task.kind == TaskKind::Backup).cloned());
+    let backups: Vec<_> = listed
+        .iter()
+        .map(|listed| &listed.task)
+        .filter(|task| task.kind == TaskKind::Backup)
+        .cloned()
+        .collect();
+
     for ListedTask { task, is_by_root, is_vm_shutdown } in listed {
         if task.starter == TaskStarter::Person
             && *is_by_root
@@ -235,12 +251,13 @@ const REASON_CHARACTERS: usize = 240;
 /// Why a task failed, from the last lines of its log. The first error is the cause; later ones come
 /// from the cleanup.
 pub fn reason(lines: &[String]) -> Option<String> {
-    let error = |line: &String| {
+    lines.iter().find_map(|line| {
         let (before, error) = line.split_once("ERROR: ")?;
         // `TASK ERROR: …` only repeats the task's exit status.
         if before.ends_with("TASK ") {
             return None;
         }
+
         let error = match error.strip_prefix("migration ") {
             // The reason follows `migration aborted (duration 00:00:03): `.
             Some(rest) => rest.split_once("): ").map(|(_, reason)| reason)?,
@@ -248,8 +265,7 @@ pub fn reason(lines: &[String]) -> Option<String> {
         };
         let short: String = error.trim().chars().take(REASON_CHARACTERS).collect();
         (!short.is_empty()).then_some(short)
-    };
-    lines.iter().find_map(error)
+    })
 }
 
 /// The progress of a migration, from the newest log line that shows it. PVE writes one line a
@@ -268,6 +284,7 @@ fn progress_in(line: &str) -> Option<MigrationProgress> {
     };
     let bytes = size(transferred, unit)?;
     let of_bytes = size(whole, whole_unit)?;
+
     let speed = more.windows(2).find_map(|pair| size(pair[0], pair[1].strip_suffix("/s")?));
     let average_speed = || {
         let begins = more.iter().position(|word| *word == "in")?;
@@ -337,6 +354,7 @@ mod tests {
         ]);
         let told = reason(&log).unwrap();
         assert!(told.starts_with("storage migration for 'local:101/vm-101-disk-0.raw'"), "{told}");
+
         let log = lines(&[
             "2026-11-23 04:26:06 ERROR: migration aborted (duration 00:00:00): can't migrate VM \
              which uses local devices: hostpci0",
@@ -351,6 +369,7 @@ mod tests {
         let started =
             "2026-11-23 04:25:36 start migrate command to unix:/run/qemu-server/100.migrate";
         assert_eq!(progress(&lines(&[started])), None);
+
         let memory = lines(&[
             started,
             "2026-11-23 04:25:37 migration active, transferred 357.9 MiB of 4.0 GiB VM-state, \
@@ -365,9 +384,11 @@ mod tests {
             bytes_a_second: Some(418_486_681),
         };
         assert_eq!(progress(&memory), Some(expected));
+
         let disk = lines(&["drive-scsi0: transferred 1.5 GiB of 32.0 GiB (4.69%) in 1m 30s"]);
         let told = progress(&disk).expect("figures");
         assert_eq!((told.of_bytes, told.bytes_a_second), (32 << 30, Some((3 << 29) / 90)));
+
         for odd in [
             "transferred",
             "transferred 1 GiB",
@@ -378,6 +399,7 @@ mod tests {
         ] {
             assert_eq!(progress(&lines(&[odd])), None, "{odd}");
         }
+
         let at_once = progress(&lines(&["transferred 1 B of 2 B (50%) in 0s"])).expect("figures");
         assert_eq!(at_once.bytes_a_second, None);
     }
@@ -392,6 +414,7 @@ mod tests {
         ] {
             assert_eq!(reason(&log), None, "{log:?}");
         }
+
         let long = format!("2026 ERROR: {}", "x".repeat(5_000));
         assert_eq!(reason(&[long]).map(|text| text.len()), Some(REASON_CHARACTERS));
     }

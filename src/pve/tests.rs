@@ -1,4 +1,4 @@
-//! The live site with replies recorded from real servers, on a clock that jumps.
+//! The live backend with replies recorded from real servers, on a clock that jumps.
 
 use jiff::Timestamp;
 use spot_backend::{Call, Method, Reply, SentPackets, TransportError};
@@ -17,7 +17,7 @@ struct Recorded {
     answers: Rc<RefCell<Answers>>,
     calls: Rc<RefCell<Vec<Call>>>,
     /// By host: calls in flight, and their maximum so far.
-    crowd: Rc<RefCell<BTreeMap<HostName, (usize, usize)>>>,
+    in_flight: Rc<RefCell<BTreeMap<HostName, (usize, usize)>>>,
 }
 
 impl Transport for Recorded {
@@ -27,16 +27,19 @@ impl Transport for Recorded {
             let reason = format!("Method '{} {}' not implemented", call.method.as_str(), call.path);
             (Duration::ZERO, Ok(Reply { status: 501, reason, date: None, body: Vec::new() }))
         });
+
         let began = self.clock.now().monotonic;
         self.calls.borrow_mut().push(call.clone());
         {
-            let mut crowd = self.crowd.borrow_mut();
-            let (now, most) = crowd.entry(call.to.clone()).or_default();
+            let mut in_flight = self.in_flight.borrow_mut();
+            let (now, most) = in_flight.entry(call.to.clone()).or_default();
             *now += 1;
             *most = (*now).max(*most);
         }
+
         self.clock.pass_until(began + takes.min(call.limit)).await;
-        self.crowd.borrow_mut().get_mut(&call.to).unwrap().0 -= 1;
+        self.in_flight.borrow_mut().get_mut(&call.to).unwrap().0 -= 1;
+
         if takes > call.limit {
             let seconds = call.limit.as_secs();
             return Err(TransportError::Lost(format!(
@@ -57,8 +60,8 @@ impl Waker for Mute {
         SendErrors::new()
     }
 
-    async fn send_wake_packets(&self, ways: &[WolTarget]) -> Result<SentPackets, String> {
-        Ok(SentPackets { count: ways.len() as u32, interfaces: vec!["vmbr0".into()] })
+    async fn send_wake_packets(&self, targets: &[WolTarget]) -> Result<SentPackets, String> {
+        Ok(SentPackets { count: targets.len() as u32, interfaces: vec!["vmbr0".into()] })
     }
 }
 
@@ -97,12 +100,13 @@ impl Fixture {
             clock: clock.clone(),
             answers: Rc::default(),
             calls: Rc::default(),
-            crowd: Rc::default(),
+            in_flight: Rc::default(),
         };
         let token = "spot@pve!spot".to_owned();
         let endpoints = Endpoints { hosts, prefer: vec!["host1".into(), "host2".into()], token };
         let backend = PveBackend::new(transport.clone(), Mute, clock.clone(), endpoints);
         let fixture = Fixture { clock, transport, backend };
+
         for (host, node) in HOSTS {
             fixture.says(host, "/cluster/status", status_of(node));
             fixture.says(host, LIVE_QUORUM, br#"{"data":{"quorum":{"quorate":"1"}}}"#.to_vec());
@@ -185,6 +189,7 @@ fn the_quiet_look_takes_three_requests_to_one_host() {
     alone(async {
         let mut fixture = Fixture::new();
         let seen = fixture.observe(&[]).await;
+
         let three = ["host1 /cluster/status", "host1 /cluster/resources", "host1 /cluster/tasks"];
         assert_eq!(fixture.asked(), three);
         assert!(seen.is_complete() && seen.gaps.is_empty(), "{:?}", seen.gaps);
@@ -193,9 +198,11 @@ fn the_quiet_look_takes_three_requests_to_one_host() {
         assert_eq!(seen.seen_from, Some("host1".into()));
         assert_eq!(seen.clock, ClockState::Synchronised);
         assert_eq!(seen.members().len(), 3);
+
         let host3 = &seen.hosts[&HostName::from("host3")];
         assert_eq!((host3.node.as_str(), host3.reported), ("pve3", ReportedStatus::Online));
         assert_eq!(host3.uptime_seconds, Some(5841));
+
         let web = &seen.guests[&Vmid(100)];
         assert_eq!((web.host.as_str(), &web.status), ("host1", &RunState::Running));
         assert_eq!(web.tags.iter().collect::<Vec<_>>(), ["prod", "web"]);
@@ -274,15 +281,18 @@ fn a_host_that_is_off_is_skipped_without_later_delay() {
             1,
         );
         fixture.says("host2", "/cluster/status", gone.into_bytes());
+
         let seen = fixture.observe(&[]).await;
         assert_eq!(seen.seen_from, Some("host2".into()));
         assert_eq!(seen.hosts[&HostName::from("host1")].member, Some(false));
         assert_eq!(fixture.asked().len(), 4);
+
         for _ in 0..30 {
             fixture.wait(30).await;
             fixture.observe(&[]).await;
             assert_eq!(fixture.asked().len(), 3, "the host that is off is left alone");
         }
+
         // The host is back: the others see it, and as the preferred host it is asked first again.
         fixture.says("host2", "/cluster/status", status_of("pve2"));
         fixture.says("host1", "/cluster/status", status_of("pve1"));
@@ -292,6 +302,7 @@ fn a_host_that_is_off_is_skipped_without_later_delay() {
             fixture.wait(2).await;
             fixture.observe(&[]).await;
         }
+
         let seen = fixture.observe(&[]).await;
         assert_eq!(seen.seen_from, Some("host1".into()));
         assert_eq!(fixture.asked().len(), 6);
@@ -304,10 +315,12 @@ fn without_an_answer_everything_is_unknown_and_no_host_counts_as_absent() {
         let mut fixture = Fixture::new();
         fixture.observe(&[]).await;
         fixture.wait(2).await;
+
         for (host, _) in HOSTS {
             fixture.cut(host, 1);
         }
         let seen = fixture.observe(&[]).await;
+
         assert!(!seen.is_complete());
         let gaps: Vec<&str> = seen.gaps.iter().map(|gap| gap.what.as_str()).collect();
         assert_eq!(gaps, ["cluster status", "resources", "tasks"]);
@@ -315,6 +328,7 @@ fn without_an_answer_everything_is_unknown_and_no_host_counts_as_absent() {
         assert!(seen.gaps[0].why.contains("host3"));
         assert_eq!(seen.quorate, None);
         assert!(seen.hosts.values().all(|host| host.member.is_none() && host.listed));
+
         for (host, _) in HOSTS {
             fixture.cut(host, 60);
         }
@@ -342,6 +356,7 @@ fn a_burst_of_errors_is_a_gap_and_not_a_smaller_cluster() {
             assert_eq!((seen.quorate, seen.members().len()), (None, 0), "{answer:?}");
             assert!(!seen.has_part(spot_model::ObservationPart::Status));
         }
+
         // The same privilege is missing at every host, so one reply is enough.
         fixture.asked();
         let forbidden = refused(403, "Permission check failed (/, Sys.Audit)");
@@ -364,9 +379,9 @@ fn a_read_counts_as_failed_only_after_a_second_try() {
         let asked = std::slice::from_ref(&question);
         let away = || refused(595, "Connection refused");
         let tried = |fixture: &Fixture| {
-            let asked = fixture.asked();
-            asked.iter().filter(|call| *call == "host2 /cluster/status").count()
+            fixture.asked().iter().filter(|call| *call == "host2 /cluster/status").count()
         };
+
         for back in [true, false] {
             fixture.answers("host2", "/cluster/status", 0, away());
             fixture.wait(30).await;
@@ -374,6 +389,7 @@ fn a_read_counts_as_failed_only_after_a_second_try() {
             let before = seen.answers.get(&question).map(|stamped| stamped.answer.is_ok());
             assert_eq!(before, (!back).then_some(true), "the last answer stands");
             assert!(seen.gaps.is_empty(), "{:?}", seen.gaps);
+
             if back {
                 fixture.says("host2", "/cluster/status", status_of("pve2"));
             }
@@ -413,12 +429,15 @@ fn reports_are_collected_in_the_background() {
         let text = serde_json::json!({ "data": report.unwrap() }).to_string();
         fixture.answers("host1", "/nodes/pve1/report", 9, body(text.into_bytes()));
         let question = Question::Evidence("host1".into());
+
         let asked = fixture.clock.now();
         let first = fixture.observe(std::slice::from_ref(&question)).await;
         assert!(first.answers.is_empty() && first.gaps.is_empty());
         assert_eq!(fixture.clock.now(), asked, "the turn does not wait for a report");
+
         fixture.wait(5).await;
         assert!(fixture.observe(std::slice::from_ref(&question)).await.answers.is_empty());
+
         fixture.wait(5).await;
         // The answer has not been shown yet, so the question is not asked again.
         let later = fixture.observe(std::slice::from_ref(&question)).await;
@@ -426,8 +445,10 @@ fn reports_are_collected_in_the_background() {
         assert_eq!(stamped.asked, asked, "stamped with when its asking began");
         let Ok(Answer::Evidence(evidence)) = &stamped.answer else { panic!("{stamped:?}") };
         assert_eq!(evidence.members[&HostName::from("host1")].votes, 3);
+
         let reports = fixture.asked().iter().filter(|call| call.ends_with("/report")).count();
         assert_eq!(reports, 1, "one job a question");
+
         fixture.wait(601).await;
         assert!(fixture.observe(&[]).await.answers.is_empty(), "answers are forgotten");
     });
@@ -443,6 +464,7 @@ fn cluster_wide_facts_are_read_from_a_host_that_is_up() {
         for question in &questions {
             assert!(seen.answers[question].answer.is_ok(), "{:?}", seen.answers[question]);
         }
+
         // The same privilege is missing at every host.
         fixture.asked();
         fixture.answers("host2", "/access/permissions", 0, refused(403, "Permission check failed"));
@@ -460,14 +482,17 @@ fn a_host_that_answers_counts_as_up() {
         fixture.answers("host2", "/cluster/status", 0, refused(401, "Authentication failed!"));
         fixture.cut("host3", 3);
         let questions = ["host1", "host2", "host3"].map(|host| Question::Up(host.into()));
+
         let began = fixture.clock.now();
         fixture.observe(&questions).await;
         assert!(
             fixture.clock.now().since(began) < Duration::from_secs(3),
             "the turn does not wait for it"
         );
+
         fixture.backend.answered(began.plus(Duration::from_secs(60))).await;
         assert_eq!(fixture.clock.now().since(began), Duration::from_secs(3));
+
         let seen = fixture.observe(&[]).await;
         let up = questions.map(|question| seen.answers[&question].answer.clone().unwrap());
         assert_eq!(up, [true, true, false].map(Answer::Up));
@@ -480,6 +505,7 @@ fn a_late_answer_is_a_gap_now_and_used_later() {
         let mut fixture = Fixture::new();
         fixture.answers("host2", "/nodes/pve2/storage", 8, body(file("9.2-storage.json")));
         let question = Question::Readiness("host2".into());
+
         let seen = fixture.observe(std::slice::from_ref(&question)).await;
         assert!(seen.answers.is_empty());
         assert_eq!(
@@ -487,11 +513,13 @@ fn a_late_answer_is_a_gap_now_and_used_later() {
             "could not see readiness of host2: no response within 5 s"
         );
         assert!(seen.is_complete(), "the look itself was whole");
+
         fixture.wait(4).await;
         let seen = fixture.observe(&[]).await;
         let Ok(Answer::Readiness(ready)) = &seen.answers[&question].answer else { panic!() };
         assert!(ready.ready());
         assert_eq!(ready.uptime_seconds, 5850);
+
         let processor = ready.processor.as_ref().expect("9.2 shows one");
         assert_eq!(processor.vendor.as_deref(), Some("AuthenticAMD"));
         assert_eq!((processor.model.as_str(), processor.flags.len()), ("Example CPU", 6));
@@ -516,9 +544,11 @@ fn no_host_gets_more_than_two_reads_at_once() {
             Question::LiveGuests("host1".into()),
             Question::ConfiguredVotes,
         ];
+
         let seen = fixture.observe(&questions).await;
-        assert_eq!(fixture.transport.crowd.borrow()[&HostName::from("host1")].1, 2);
+        assert_eq!(fixture.transport.in_flight.borrow()[&HostName::from("host1")].1, 2);
         assert!(seen.answers.contains_key(&Question::Permissions), "{:?}", seen.gaps);
+
         fixture.wait(10).await;
         let seen = fixture.observe(&[]).await;
         assert_eq!(seen.answers.len(), 5);
@@ -548,33 +578,43 @@ fn quick_questions_are_answered_in_the_same_look() {
             Question::Task(upid.into()),
             Question::Tasks { host: "host2".into(), guest: Some(Vmid(105)), since },
         ];
+
         let seen = fixture.observe(&questions).await;
         let answer = |index: usize| match &seen.answers[&questions[index]].answer {
             Ok(answer) => answer.clone(),
             Err(gap) => panic!("{gap}"),
         };
+
         let Answer::Membership(members) = answer(0) else { panic!() };
         assert!(members.quorate && members.members[&HostName::from("host3")]);
+
         let Answer::LiveGuests(guests) = answer(1) else { panic!() };
         assert_eq!(guests.len(), 4);
         assert_eq!(guests[&Vmid(101)].status, RunState::Stopped);
+
         let Answer::Permissions(rights) = answer(2) else { panic!() };
         assert!(rights.allow("/vms/100", "VM.Migrate"));
         assert!(!rights.allow("/nodes/pve2", "Sys.PowerMgmt"));
+
         let Answer::ConfiguredVotes(file) = answer(3) else { panic!() };
         assert_eq!((file.hosts[&HostName::from("host3")], file.config_version), (1, 3));
+
         let Answer::Guest(facts) = answer(4) else { panic!() };
         assert!(facts.local.is_empty() && facts.devices.is_empty());
         let allowed = facts.allowed.as_ref().unwrap();
         assert_eq!(allowed.iter().map(HostName::as_str).collect::<Vec<_>>(), ["host2", "host3"]);
+
         let Err(gap) = &seen.answers[&questions[5]].answer else { panic!() };
         assert!(gap.why.contains("not among the guests"), "{gap}");
+
         let Answer::Task(Some(task)) = answer(6) else { panic!() };
         assert!(task.running() && task.host == "host1".into());
+
         let Answer::Tasks(tasks) = answer(7) else { panic!() };
         assert_eq!(tasks.len(), 4);
-        let filter = fixture.transport.calls.borrow();
-        let list = filter.iter().find(|call| call.path == "/nodes/pve2/tasks").unwrap();
+
+        let calls = fixture.transport.calls.borrow();
+        let list = calls.iter().find(|call| call.path == "/nodes/pve2/tasks").unwrap();
         let shown: Vec<String> = list.params.iter().map(|(k, v)| format!("{k}={v}")).collect();
         assert_eq!(shown, ["source=all", "since=1795408000", "limit=500", "vmid=105"]);
     });
@@ -593,10 +633,12 @@ fn unknown_tasks_and_missing_preconditions_of_older_versions_are_tolerated() {
         };
         let path = format!("/nodes/pve1/tasks/{upid}/status");
         fixture.answers("host1", &path, 0, Ok(unknown));
+
         let config = br#"{"data":{"rootfs":"local:200/vm-200-disk-0.raw,size=64M","onboot":1}}"#;
         fixture.says("host3", "/nodes/pve3/lxc/200/config", config.to_vec());
         fixture.says("host3", "/nodes/pve3/replication", br#"{"data":[]}"#.to_vec());
         let questions = [Question::Task(upid.into()), Question::Guest(Vmid(200))];
+
         let seen = fixture.observe(&questions).await;
         assert_eq!(seen.answers[&questions[0]].answer, Ok(Answer::Task(None)));
         let Ok(Answer::Guest(facts)) = &seen.answers[&questions[1]].answer else { panic!() };
@@ -631,6 +673,7 @@ fn the_end_of_startall_shows_that_guests_were_started() {
                 r#"{{"data":[{{"upid":"UPID:pve1:00000001:00000001:{started:08X}:startall::root@pam:"{more}}}]}}"#
             )
         };
+
         for (list, done) in [
             (r#"{"data":[]}"#.to_owned(), None),
             (task(r#","status":"RUNNING""#, started), Some(false)),
@@ -649,13 +692,14 @@ fn the_end_of_startall_shows_that_guests_were_started() {
 #[test]
 fn hosts_without_an_address_and_hosts_unknown_to_pve_are_distinguished() {
     alone(async {
-        let end = |node: &str, has_url| Endpoint { node: node.into(), has_url, fixed: true };
+        let endpoint = |node: &str, has_url| Endpoint { node: node.into(), has_url, fixed: true };
         let mut fixture = Fixture::with(BTreeMap::from([
-            ("host1".into(), end("pve1", true)),
-            ("host2".into(), end("pve2", false)),
-            ("host9".into(), end("pve9", true)),
+            ("host1".into(), endpoint("pve1", true)),
+            ("host2".into(), endpoint("pve2", false)),
+            ("host9".into(), endpoint("pve9", true)),
         ]));
         let question = Question::Evidence("host2".into());
+
         let seen = fixture.observe(std::slice::from_ref(&question)).await;
         let facts: Vec<String> = seen
             .hosts
@@ -671,10 +715,12 @@ fn hosts_without_an_address_and_hosts_unknown_to_pve_are_distinguished() {
                 "pve3 true false Some(true)"
             ]
         );
+
         let seen = fixture.observe(&[]).await;
         let Err(gap) = &seen.answers[&question].answer else { panic!() };
         assert!(gap.why.contains("spot.yaml names no address for host2"));
         assert!(!fixture.asked().iter().any(|call| call.contains("report")));
+
         let off = fixture.backend.perform(&Request::PowerOff { host: "host2".into() }).await;
         assert!(matches!(off, RequestResult::Refused { .. }), "{off:?}");
         let off = fixture.backend.perform(&Request::PowerOff { host: "pve3".into() }).await;
@@ -687,7 +733,7 @@ fn hosts_without_an_address_and_hosts_unknown_to_pve_are_distinguished() {
 #[test]
 fn requests_use_the_parameters_of_pve() {
     let fixture = Fixture::new();
-    let ends = fixture.backend.context.endpoints();
+    let endpoints = fixture.backend.context.endpoints();
     let migrate = |kind, how, local_disks| Request::Migrate {
         guest: Vmid(100),
         kind,
@@ -698,7 +744,7 @@ fn requests_use_the_parameters_of_pve() {
         bandwidth: None,
         timeout_seconds: (how == Migration::Restart).then_some(600),
     };
-    let api_call = |request: &Request| match ends.api_call(request) {
+    let api_call = |request: &Request| match endpoints.api_call(request) {
         Ok(crate::requests::ApiCall { host: to, path, form: params }) => {
             let form: Vec<String> = params.iter().map(|(k, v)| format!("{k}={v}")).collect();
             format!("{to} {path} {}", form.join("&"))
@@ -706,6 +752,7 @@ fn requests_use_the_parameters_of_pve() {
         Err(why) => why,
     };
     let host: HostName = "host3".into();
+
     for (request, expected) in [
         (
             migrate(GuestKind::Vm, Migration::Live, true),
@@ -771,8 +818,8 @@ fn requests_use_the_parameters_of_pve() {
 fn a_power_off_is_never_sent_to_localhost() {
     alone(async {
         for node in ["localhost", "LocalHost", "", "pve3/../pve1", "pve3?x"] {
-            let end = Endpoint { node: node.into(), has_url: true, fixed: true };
-            let fixture = Fixture::with(BTreeMap::from([("host3".into(), end)]));
+            let endpoint = Endpoint { node: node.into(), has_url: true, fixed: true };
+            let fixture = Fixture::with(BTreeMap::from([("host3".into(), endpoint)]));
             let answered =
                 fixture.backend.perform(&Request::PowerOff { host: "host3".into() }).await;
             let RequestResult::Refused { sentence } = answered else {
@@ -792,16 +839,19 @@ fn a_request_bypasses_the_read_limit_and_has_a_timeout_of_ten_seconds() {
         fixture.answers("host3", "/nodes/pve3/storage", 40, body(file("9.2-storage.json")));
         let questions = [Question::Evidence("host3".into()), Question::Readiness("host3".into())];
         fixture.observe(&questions).await;
+
         fixture.answers("host3", "/nodes/pve3/status", 0, body(br#"{"data":null}"#.to_vec()));
         let power_off = Request::PowerOff { host: "host3".into() };
         let began = fixture.clock.now();
         let answered = fixture.backend.perform(&power_off).await;
         assert_eq!(answered, RequestResult::Accepted { task: None });
         assert_eq!(fixture.clock.now(), began);
+
         fixture.answers("host3", "/nodes/pve3/status", 60, body(br#"{"data":null}"#.to_vec()));
         let answered = fixture.backend.perform(&power_off).await;
         assert!(matches!(answered, RequestResult::Ambiguous { .. }), "{answered:?}");
         assert_eq!(fixture.clock.now().since(began), Duration::from_secs(10));
+
         let posts = fixture.transport.calls.borrow();
         let posts = posts.iter().filter(|call| call.method == Method::Post).count();
         assert_eq!(posts, 2, "an ambiguous request is never repeated");
@@ -820,6 +870,7 @@ fn the_recent_load_of_a_host_that_is_off_is_parsed() {
         let seen = status.nodes.iter().filter(|node| node.online).count();
         assert_eq!((status.nodes.len(), seen), (3, online), "{name}");
     }
+
     let seen = wire::resources(&file("9.2-host3-off-6min-resources.json")).unwrap();
     let lost: Vec<&wire::GuestResource> =
         seen.guests.iter().filter(|guest| guest.node == "pve3").collect();

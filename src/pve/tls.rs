@@ -99,6 +99,7 @@ impl TlsTransport {
             format!("the secret of the token {} holds a character no token has", access.token)
         })?;
         authorization.set_sensitive(true);
+
         let connection = |(host, address): (&HostName, &ApiAddress)| {
             let refused = |why: String| format!("{host}: {why}");
             let tls = client_config(&address.trust, offset.clone()).map_err(refused)?;
@@ -111,6 +112,7 @@ impl TlsTransport {
             ))
         };
         let addresses = access.addresses.iter().map(connection).collect::<Result<_, String>>()?;
+
         Ok(TlsTransport { addresses: Arc::new(addresses), authorization })
     }
 }
@@ -149,6 +151,7 @@ impl Transport for TlsTransport {
             let why = format!("spot.yaml names no address for {}", call.to);
             return Err(TransportError::Unreached(why));
         };
+
         let host = &call.to;
         match tokio::time::timeout(call.limit, self.deliver(connection, &call)).await {
             Ok(Ok(reply)) => Ok(reply),
@@ -186,6 +189,7 @@ impl TlsTransport {
         if in_query && !params.is_empty() {
             url = format!("{url}?{params}");
         }
+
         let request = match call.method {
             Method::Get => connection.reads.get(url),
             Method::Post => connection.requests.post(url),
@@ -197,9 +201,12 @@ impl TlsTransport {
             let form = "application/x-www-form-urlencoded";
             // Always sends a length: PVE rejects chunked bodies, and an empty body would have no
             // header.
-            request = request.header(CONTENT_TYPE, form).header(CONTENT_LENGTH, params.len());
-            request = request.body(params);
+            request = request
+                .header(CONTENT_TYPE, form)
+                .header(CONTENT_LENGTH, params.len())
+                .body(params);
         }
+
         let mut response = request.send().await.map_err(Failure::Http)?;
         let status = response.status();
         let phrase = response.extensions().get::<hyper::ext::ReasonPhrase>();
@@ -208,6 +215,7 @@ impl TlsTransport {
             // hyper keeps a reason phrase only if it differs from the standard one.
             None => status.canonical_reason().unwrap_or("").to_owned(),
         };
+
         // PVE's error replies have no length, and end when it closes the connection. Before
         // pve-http-server 5.2.1 it closed without TLS's `close_notify`. That read error is ignored,
         // because the reply is complete by then.
@@ -215,22 +223,27 @@ impl TlsTransport {
         let until_closed = !status.is_success()
             && !headers.contains_key(CONTENT_LENGTH)
             && !headers.contains_key(TRANSFER_ENCODING);
+
         // `Sun, 20 Dec 2026 06:50:14 GMT`
-        let date = headers.get(DATE).and_then(|date| date.to_str().ok());
-        let date = date.and_then(|date| rfc2822::DateTimeParser::new().parse_timestamp(date).ok());
+        let date = headers
+            .get(DATE)
+            .and_then(|date| date.to_str().ok())
+            .and_then(|date| rfc2822::DateTimeParser::new().parse_timestamp(date).ok());
+
         let mut body = Vec::new();
         loop {
             let chunk = match response.chunk().await {
                 Ok(Some(chunk)) => chunk,
                 Ok(None) => break,
                 Err(_) if until_closed => break,
-                Err(fault) => return Err(Failure::Http(fault)),
+                Err(error) => return Err(Failure::Http(error)),
             };
             if body.len() + chunk.len() > BODY_LIMIT_BYTES {
                 return Err(Failure::TooLong);
             }
             body.extend_from_slice(&chunk);
         }
+
         Ok(Reply { status: status.as_u16(), reason, date, body })
     }
 }
@@ -245,6 +258,7 @@ impl Failure {
             }
             Failure::Http(why) => why,
         };
+
         if let Some(mismatch) = find::<Mismatch>(&why) {
             return TransportError::Untrusted(format!(
                 "{host} ({url}) shows another certificate than the one pinned: {mismatch}. If its certificate was renewed, the new one belongs under its `pins` in spot.yaml (spot doctor shows the line); if not, another machine answers in its place"
@@ -278,12 +292,13 @@ impl Failure {
                 "{host} ({url}) shows a certificate that the `ca` file does not vouch for: it {why}. If {host} has got another one, its fingerprint belongs under its `pins` in spot.yaml (spot doctor shows the line); if not, another machine answers in its place"
             ));
         }
-        let messages = innermost_cause(&why);
+
+        let cause = innermost_cause(&why);
         if why.is_connect() || why.is_builder() {
-            TransportError::Unreached(format!("{host} ({url}) cannot be reached: {messages}"))
+            TransportError::Unreached(format!("{host} ({url}) cannot be reached: {cause}"))
         } else {
             TransportError::Lost(format!(
-                "{host} ({url}) was lost before its response was complete: {messages}"
+                "{host} ({url}) was lost before its response was complete: {cause}"
             ))
         }
     }
@@ -302,6 +317,7 @@ fn innermost_cause(error: &reqwest::Error) -> String {
         }
         at = cause.source();
     }
+
     match messages.pop() {
         Some(innermost) => innermost,
         None if error.is_timeout() => "no response in time".into(),
@@ -318,10 +334,13 @@ fn encoded_path(path: &str) -> String {
 }
 
 fn encoded_params(params: &[(String, String)]) -> String {
-    let pair = |(key, value): &(String, String)| {
-        format!("{}={}", utf8_percent_encode(key, ESCAPED), utf8_percent_encode(value, ESCAPED))
-    };
-    params.iter().map(pair).collect::<Vec<_>>().join("&")
+    params
+        .iter()
+        .map(|(key, value)| {
+            format!("{}={}", utf8_percent_encode(key, ESCAPED), utf8_percent_encode(value, ESCAPED))
+        })
+        .collect::<Vec<_>>()
+        .join("&")
 }
 
 #[cfg(test)]

@@ -30,8 +30,10 @@ impl<C: Clock> Future for Wait<'_, C> {
     type Output = ();
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
-        let rested = self.sleep.as_mut().poll(context);
-        rested.map(|working| *self.caller_guard.borrow_mut() = Some(working))
+        self.sleep
+            .as_mut()
+            .poll(context)
+            .map(|working| *self.caller_guard.borrow_mut() = Some(working))
     }
 }
 

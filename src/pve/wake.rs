@@ -22,6 +22,7 @@ impl PveBackend {
             Ok(sent) => (sent.count, sent.interfaces, Vec::new()),
             Err(why) => (0, Vec::new(), vec![why]),
         };
+
         let relays: BTreeSet<&HostName> =
             targets.iter().filter_map(|target| target.relay.as_ref()).collect();
         // With `wake_only`, packets may go only to the named addresses. A relay would send to the
@@ -38,6 +39,7 @@ impl PveBackend {
                 }
             }
         }
+
         match packets {
             0 => RequestResult::Undelivered { sentence: failures.join("; ") },
             1.. => RequestResult::Sent { packets, via, failures },
@@ -60,9 +62,12 @@ impl JobContext {
         if self.cache.borrow().listed.is_some() && !self.cache.borrow().online.contains(relay) {
             return Err("it is not up".into());
         }
+
         let node = self.endpoints().plain_node(host)?.to_owned();
-        let set_command = |mac: &Mac| format!("pvenode config set --wakeonlan {mac}");
-        let remedy = macs.first().map(set_command).unwrap_or_default();
+        let remedy = macs
+            .first()
+            .map(|mac| format!("pvenode config set --wakeonlan {mac}"))
+            .unwrap_or_default();
         let sent_to =
             self.client.wake_by_relay(relay, &node).await.map_err(|why| match why.to_string() {
                 text if text.contains("No wake on LAN MAC") => {
@@ -70,6 +75,7 @@ impl JobContext {
                 }
                 text => text,
             })?;
+
         match sent_to.parse::<Mac>() {
             Ok(mac) if macs.contains(&mac) => Ok(()),
             Ok(_) | Err(_) => Err(format!(

@@ -4,7 +4,7 @@
 
 use spot_model::{WakeCard, WolState};
 
-use super::interfaces::{Nic, nics};
+use super::interfaces::nics;
 
 pub(crate) fn read(report: &str) -> Vec<WakeCard> {
     // The description of a guest, which comes earlier, may imitate any line but a section's title.
@@ -12,16 +12,19 @@ pub(crate) fn read(report: &str) -> Vec<WakeCard> {
         return Vec::new();
     };
     let network = network.split("\n==== ").next().unwrap_or_default();
-    let nics = nics(network);
-    let card = |nic: &Nic| WakeCard {
-        name: nic.name.clone(),
-        macs: nic.mac.into_iter().chain(nic.own_mac).collect(),
-        is_port: nic.master.is_some(),
-        wol: wol_state(network, &nic.name),
-        wakes_on_traffic: letters(network, &nic.name, "Wake-on:")
-            .is_some_and(|letters| letters.contains(['p', 'u', 'm', 'b', 'a'])),
-    };
-    nics.iter().filter(|nic| !nic.made && nic.mac.is_some()).map(card).collect()
+
+    nics(network)
+        .iter()
+        .filter(|nic| !nic.made && nic.mac.is_some())
+        .map(|nic| WakeCard {
+            name: nic.name.clone(),
+            macs: nic.mac.into_iter().chain(nic.own_mac).collect(),
+            is_port: nic.master.is_some(),
+            wol: wol_state(network, &nic.name),
+            wakes_on_traffic: letters(network, &nic.name, "Wake-on:")
+                .is_some_and(|letters| letters.contains(['p', 'u', 'm', 'b', 'a'])),
+        })
+        .collect()
 }
 
 /// What `ethtool` has printed for a card.
@@ -29,8 +32,11 @@ fn ethtool_lines<'a>(network: &'a str, card: &'a str) -> impl Iterator<Item = &'
     let is_heading = move |line: &str| {
         line.strip_prefix("# ethtool ").is_some_and(|name| name.trim().trim_matches('\'') == card)
     };
-    let output = network.lines().skip_while(move |line| !is_heading(line)).skip(1);
-    output.take_while(|line| !line.starts_with("# "))
+    network
+        .lines()
+        .skip_while(move |line| !is_heading(line))
+        .skip(1)
+        .take_while(|line| !line.starts_with("# "))
 }
 
 /// The letters of `Supports Wake-on: pumbg` or `Wake-on: d`, of which `g` is the magic packet.
@@ -49,6 +55,7 @@ fn wol_state(network: &str, card: &str) -> WolState {
     if (has_line("Settings for ") || has_line("No data available")) && !has_line("Wake-on:") {
         return WolState::Unshown;
     }
+
     let has_magic = |key| letters(network, card, key).map(|letters| letters.contains('g'));
     match (has_magic("Supports Wake-on:"), has_magic("Wake-on:")) {
         (_, Some(true)) => WolState::Armed,
@@ -128,6 +135,7 @@ mod tests {
              # ethtool eno2\n\tSupports Wake-on: g\n\tWake-on: d\n\tLink detected: yes\n"
         );
         let macs = [FIRST.parse().unwrap()];
+
         let card = WakeCard::best_for(&read(&report), &macs).unwrap();
         assert_eq!((card.name.as_str(), card.wol), ("eno2", WolState::Disarmed));
         assert_eq!(card.unnamed_mac(&macs), second.parse().ok());

@@ -65,6 +65,7 @@ impl<T: AsRef<str>> Scalar<T> {
             ((0.0..=9_007_199_254_740_992.0).contains(&real) && real.fract() == 0.0)
                 .then_some(real as u64)
         };
+
         match self {
             Scalar::Whole(number) => Some(*number),
             Scalar::Real(real) => whole(*real),
@@ -112,41 +113,53 @@ impl<T: AsRef<str>> Scalar<T> {
 impl<'de, T: From<Cow<'de, str>>> Deserialize<'de> for Scalar<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Scalar<T>, D::Error> {
         struct Any<T>(PhantomData<T>);
+
         impl<'de, T: From<Cow<'de, str>>> Visitor<'de> for Any<T> {
             type Value = Scalar<T>;
+
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("anything")
             }
+
             fn visit_unit<E: de::Error>(self) -> Result<Scalar<T>, E> {
                 Ok(Scalar::Nothing)
             }
+
             fn visit_bool<E: de::Error>(self, value: bool) -> Result<Scalar<T>, E> {
                 Ok(Scalar::Whole(value.into()))
             }
+
             fn visit_u64<E: de::Error>(self, value: u64) -> Result<Scalar<T>, E> {
                 Ok(Scalar::Whole(value))
             }
+
             fn visit_i64<E: de::Error>(self, value: i64) -> Result<Scalar<T>, E> {
                 Ok(u64::try_from(value).map_or(Scalar::Real(value as f64), Scalar::Whole))
             }
+
             fn visit_f64<E: de::Error>(self, value: f64) -> Result<Scalar<T>, E> {
                 Ok(Scalar::Real(value))
             }
+
             fn visit_str<E: de::Error>(self, value: &str) -> Result<Scalar<T>, E> {
                 Ok(Scalar::Text(Cow::<'de, str>::Owned(value.to_owned()).into()))
             }
+
             fn visit_borrowed_str<E: de::Error>(self, value: &'de str) -> Result<Scalar<T>, E> {
                 Ok(Scalar::Text(Cow::Borrowed(value).into()))
             }
+
             fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<Scalar<T>, A::Error> {
                 while seq.next_element::<IgnoredAny>()?.is_some() {}
                 Ok(Scalar::Nested)
             }
+
             fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Scalar<T>, A::Error> {
                 while map.next_entry::<IgnoredAny, IgnoredAny>()?.is_some() {}
                 Ok(Scalar::Nested)
             }
         }
+
         deserializer.deserialize_any(Any(PhantomData))
     }
 }
@@ -189,6 +202,7 @@ pub(crate) fn data<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, String> 
     struct Envelope<T> {
         data: Option<T>,
     }
+
     // Validating UTF-8 once for the whole body is faster than letting serde do so for each string.
     let read = match std::str::from_utf8(body) {
         Ok(text) => serde_json::from_str::<Envelope<T>>(text),
@@ -222,6 +236,7 @@ pub fn upid(body: &[u8]) -> Result<Option<String>, String> {
         #[serde(default)]
         data: Scalar,
     }
+
     let answer: Envelope = serde_json::from_slice(body)
         .map_err(|why| format!("the response cannot be read ({why})"))?;
     Ok(answer.data.text().filter(|text| text.starts_with("UPID:")))
@@ -236,12 +251,14 @@ pub fn error_text(body: &[u8]) -> Option<String> {
         #[serde(default)]
         errors: Option<BTreeMap<String, Scalar>>,
     }
+
     let wire: Wire = serde_json::from_slice(body).ok()?;
     let mut parts: Vec<String> =
         wire.message.map(|message| message.trim().to_owned()).into_iter().collect();
     for (parameter, why) in wire.errors.unwrap_or_default() {
         parts.push(format!("{parameter}: {}", why.text().unwrap_or_default().trim()));
     }
+
     parts.retain(|part| !part.is_empty());
     (!parts.is_empty()).then(|| parts.join("; "))
 }

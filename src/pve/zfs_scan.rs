@@ -29,8 +29,9 @@ pub(crate) fn of_pool(section: impl Fn(&str) -> String, zone: &TimeZone) -> Pool
 }
 
 fn read(scan: &str, zone: &TimeZone) -> PoolScan {
-    let words = Vec::from_iter(scan.split_whitespace().skip_while(|word| *word == "thorough"));
+    let words: Vec<_> = scan.split_whitespace().skip_while(|word| *word == "thorough").collect();
     let running = |kind, rest: &[&str]| PoolScan::Running { kind, since: date(rest, zone) };
+
     match words.as_slice() {
         ["scrub", "in", "progress", "since", rest @ ..] => running(ScanKind::Scrub, rest),
         // A sequential resilver names its vdev.
@@ -66,6 +67,7 @@ mod tests {
         let idle = PoolScan::Idle;
         let until_2_1 = "1.2T scanned at 1G/s, 600G issued at 500M/s, 3T total 0B repaired";
         let since_2_2 = "1.2T / 3T scanned at 1G/s, 600G / 3T issued at 500M/s 0B repaired";
+
         for (wording, expected) in [
             ("scrub in progress since DATE FIGURES, 19.53% done, 01:22:24 to go", scrub),
             ("resilver in progress since DATE FIGURES, no estimated completion time", resilver),

@@ -42,6 +42,7 @@ fn rendered(name: &str, node: &str) -> String {
     let device = e.conf.device.as_ref().map_or("none".to_owned(), |d| {
         format!("{:?}/{:?}@{}", d.algorithm, d.votes, d.server.as_deref().unwrap_or("?"))
     });
+
     format!(
         "E{} H{} V{} Q{} {} [{}] ring {} | {} | device votes {:?} | v{} {} {} {:?}",
         e.expected,
@@ -84,8 +85,10 @@ fn recorded_reports_are_parsed_correctly() {
         ("8.4-qdevice-daemon-stopped", "pve1"),
         ("8.4-qdevice-server-dead", "pve1"),
     ];
+
     let shown: String =
         all.iter().map(|(name, node)| format!("{name}: {}\n", rendered(name, node))).collect();
+
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/recorded/client/evidence.expect");
     if std::env::var_os("SPOT_BLESS").is_some() {
         std::fs::write(path, &shown).unwrap();
@@ -100,6 +103,7 @@ fn a_dead_qdevice_a_stopped_daemon_and_no_device_are_distinguished() {
     assert_eq!(own("8.4-qdevice-server-dead").as_deref(), Some("A,NV,NMW"));
     assert_eq!(own("8.4-qdevice-daemon-stopped").as_deref(), Some("NR"));
     assert_eq!(own("8.4-votes-3-1-1"), None);
+
     assert_eq!(evidence("8.4-qdevice-alive", "pve1").device_votes, Some(2));
     assert_eq!(evidence("8.4-qdevice-server-dead", "pve1").device_votes, Some(0));
     assert_eq!(evidence("8.4-votes-3-1-1", "pve1").device_votes, None);
@@ -149,16 +153,19 @@ fn every_guest_of_both_lists_has_its_state() {
         ["100 Running", "101 Stopped", "102 Other(\"paused\")", "200 Stopped", "201 Running"]
     );
     assert_eq!(guests_of("", "").unwrap().len(), 0, "both lists print nothing without guests");
+
     let warned = format!("vm 101 - unable to parse value of 'args': no such thing\n{QM}");
     assert_eq!(guests_of(&warned, PCT).unwrap(), guests, "PVE warns before the list");
     let late = format!("{QM}\nunable to get memory stat for 100 - can't open 'memory.stat'\n");
     assert_eq!(guests_of(&late, PCT).unwrap(), guests, "a warning can be read after the list");
+
     // Storage plugins print warnings at every call, even without guests and thus without a header.
     let plugin = "Plugin \"PVE::Storage::Custom::LINSTORPlugin\" is implementing an older \
                   storage API, an upgrade is recommended\nfile /etc/pve/storage.cfg line 12 \
                   (section 'old') - unable to parse value of 'type': unsupported type\n";
     assert_eq!(guests_of(&format!("{plugin}{QM}"), &format!("{plugin}{PCT}")).unwrap(), guests);
     assert_eq!(guests_of(plugin, plugin).unwrap().len(), 0);
+
     let read = read(&whole(QM, PCT), "pve1", host).unwrap();
     assert_eq!(read.addresses, ["10.99.0.11", "192.168.7.2"]);
 }
@@ -256,6 +263,7 @@ fn missing_or_garbled_parts_are_named() {
             Some(_) => format!("{}{}", &good[..at], good[at..].replacen(from, to, 1)),
             None => good.replacen(from, to, 1),
         };
+
         match read(&spoiled, "pve1", host) {
             Ok(read) => panic!("{from} → {to}: read as {read:?}"),
             Err(said) => assert!(said.to_string().contains(why), "{from} → {to}: {said}"),
@@ -267,6 +275,7 @@ fn missing_or_garbled_parts_are_named() {
 fn a_report_of_another_host_is_rejected() {
     let said = read(&recorded("9.2-votes-3-1-1"), "pve2", host).unwrap_err();
     assert_eq!(said.to_string(), "the report is pve1's, not pve2's");
+
     // A node name that starts with another one is a different node.
     let longer = recorded("9.2-votes-3-1-1").replace("pve1", "pve10");
     let said = read(&longer, "pve1", host).unwrap_err();
@@ -277,9 +286,10 @@ fn a_report_of_another_host_is_rejected() {
 #[test]
 fn a_stopped_corosync_is_reported_in_its_own_words() {
     let good = recorded("9.2-votes-3-1-1");
-    let (start, end) =
-        (good.find("# pvecm status").unwrap(), good.find("# cat /etc/pve/coro").unwrap());
+    let start = good.find("# pvecm status").unwrap();
+    let end = good.find("# cat /etc/pve/coro").unwrap();
     let text = "# pvecm status\nCannot initialize CMAP service\n\n";
+
     let said =
         read(&format!("{}{text}{}", &good[..start], &good[end..]), "pve1", host).unwrap_err();
     assert!(said.to_string().contains("Cannot initialize CMAP service"), "{said}");
@@ -307,6 +317,7 @@ proptest! {
         let start = place.min(report.len());
         let end = (start + length).min(report.len());
         report.replace_range(start..end, &text);
+
         if let Ok(read) = read(&report, "pve1", host) {
             prop_assert!(read.members.values().all(|member| member.votes <= MOST_VOTES));
             prop_assert!(read.members.contains_key(&host("pve1")));

@@ -72,6 +72,7 @@ impl<'a> AddressBook<'a> {
         if let Some(set) = field.strip_prefix('+') {
             return self.ip_set(set).await.map(Some);
         }
+
         let mut addresses = Addresses::default();
         for item in field.split(',') {
             addresses.included.extend(self.range(item).await?);
@@ -84,13 +85,15 @@ impl<'a> AddressBook<'a> {
         if let Some(range) = AddressRange::parse(item) {
             return Ok(Some(range));
         }
+
         let (scopes, name) = self.scopes(item);
         for scope in scopes {
             if let Some(alias) = self.named(format!("{scope}/aliases"), name).await? {
                 return Ok(text(&alias, "cidr").as_deref().and_then(AddressRange::parse));
             }
         }
-        Ok(self.hosts_subnet.filter(|_| name.eq_ignore_ascii_case(LOCAL_NETWORK)))
+
+        Ok(if name.eq_ignore_ascii_case(LOCAL_NETWORK) { self.hosts_subnet } else { None })
     }
 
     async fn ip_set(&mut self, set: &str) -> Result<Addresses, String> {
@@ -103,6 +106,7 @@ impl<'a> AddressBook<'a> {
             if !is_plain_name(name) || self.named(format!("{scope}/ipset"), name).await?.is_none() {
                 continue;
             }
+
             let members = self.list(format!("{scope}/ipset/{name}")).await?.clone();
             for member in entries(&members).filter(|member| !has_errors(member)) {
                 let range = self.range(&text(member, "cidr").unwrap_or_default()).await?;
@@ -114,13 +118,14 @@ impl<'a> AddressBook<'a> {
             }
             break;
         }
+
         Ok(addresses)
     }
 
     /// The paths of the firewalls that may define a name, in order, and the name without its scope.
     fn scopes<'n>(&self, name: &'n str) -> (Vec<String>, &'n str) {
         let (scope, name) = name.split_once('/').unwrap_or(("", name));
-        let guest = self.guest.clone().filter(|_| matches!(scope, "" | "guest"));
+        let guest = if matches!(scope, "" | "guest") { self.guest.clone() } else { None };
         let datacenter = matches!(scope, "" | "dc").then(|| DATACENTER.to_owned());
         (guest.into_iter().chain(datacenter).collect(), name)
     }

@@ -26,24 +26,29 @@ impl ApiJob<'_> {
         let Some(monitors) = self.at(&to, client.ceph_monitors(&to, &node)).await? else {
             return Ok(Answer::Ceph(ObservedCeph::default()));
         };
+
         let daemons = self.checked_daemons(&to, &node, monitors).await?;
         let managers = self.at(&to, client.ceph_daemons(&to, &node, "mgr")).await?;
         let (local_managers, other_managers): (Vec<_>, Vec<_>) =
             managers.into_iter().partition(|manager| manager.node == node);
+
         let mut ceph = ObservedCeph {
             daemons: daemons.iter().map(CheckedDaemon::name).collect(),
             ..ObservedCeph::default()
         };
         ceph.daemons.extend(local_managers.iter().map(|manager| format!("mgr.{}", manager.name)));
+
         // `cmd-safety` does not know managers, so the last one is recognised here.
         if !self.is_any_online(&other_managers)
             && let Some(last) = local_managers.first()
         {
             ceph.needed = Some((format!("mgr.{}", last.name), "no other manager runs".into()));
         }
+
         if daemons.is_empty() {
             return Ok(Answer::Ceph(ceph));
         }
+
         ceph.noout = self.at(&to, client.ceph_noout(&to)).await?;
         for daemon in &daemons {
             let call = client.ceph_safety(&to, &node, daemon.service, &daemon.id);

@@ -24,6 +24,7 @@ impl ApiJob<'_> {
         let to = self.context.entry_host(&host);
         let path =
             format!("/nodes/{}/{}/{guest}", self.context.endpoints().node(&host), api_name(kind));
+
         let client = &self.context.client;
         let config = self.at(&to, client.guest_config(&to, &path)).await?;
         let is_locked = has_lock_and_is_complete(&config);
@@ -39,6 +40,7 @@ impl ApiJob<'_> {
         };
         let host_of_node = |node: &str| self.context.endpoints().host(node);
         let mut facts = facts(kind, &config, precondition, &shared, host_of_node);
+
         let runs = self
             .context
             .cache
@@ -55,6 +57,7 @@ impl ApiJob<'_> {
             // tried.
             let _unread = self.add_replications(&mut facts, guest, &host).await;
         }
+
         if !facts.mappings.is_empty() {
             self.count_mapped_devices(&mut facts, &to).await;
         }
@@ -64,6 +67,7 @@ impl ApiJob<'_> {
         if migrates_live {
             facts.machine = self.at(&to, client.running_machine(&to, &path)).await.ok().flatten();
         }
+
         facts.on = Some(host);
         facts.was_locked = is_locked;
         Ok(Answer::Guest(facts.into()))
@@ -93,6 +97,7 @@ impl ApiJob<'_> {
         let vmid = guest.to_string();
         let call = self.context.client.replications(&to, endpoints.node(host), Some(&vmid));
         let jobs = self.at(&to, call).await?;
+
         for job in jobs.iter().filter(|job| job.guest == guest.0) {
             let target = endpoints.host(&job.target);
             if job.synced && !job.disabled {
@@ -122,6 +127,7 @@ impl ApiJob<'_> {
             let last = last.filter(|last| last.volume == script.volume);
             (last.map(|last| last.is_on.clone()).unwrap_or_default(), cache.online.clone())
         };
+
         // PVE hides snippets from a token without an error. Unless some host shows the script, an
         // empty list therefore proves nothing.
         let mut has_script = BTreeMap::new();
@@ -134,6 +140,7 @@ impl ApiJob<'_> {
                 has_script.insert(host.clone(), volumes.contains(&script.volume));
             }
         }
+
         if has_script.values().any(|listed| *listed) {
             is_on.extend(has_script);
         }
@@ -156,6 +163,7 @@ impl ApiJob<'_> {
                     continue;
                 }
             };
+
             for job in jobs {
                 all.jobs.push(ObservedReplication {
                     guest: Vmid(job.guest),
@@ -167,6 +175,7 @@ impl ApiJob<'_> {
                 });
             }
         }
+
         Ok(Answer::Replications(all))
     }
 }

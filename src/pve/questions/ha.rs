@@ -13,27 +13,33 @@ impl ApiJob<'_> {
         let client = &self.context.client;
         let manager = self.at(to, client.manager_status(to)).await?;
         let shutdown_policy = self.at(to, client.shutdown_policy(to)).await?;
-        let named = |node: &str| self.context.endpoints().host(node);
+
+        let host_of_node = |node: &str| self.context.endpoints().host(node);
         let by_host = |all: BTreeMap<String, String>| {
-            all.into_iter().map(|(node, state)| (named(&node), state)).collect()
+            all.into_iter().map(|(node, state)| (host_of_node(&node), state)).collect()
         };
+
         // Without HA resources nothing more needs to be read.
         let mut places = BTreeMap::new();
         let mut requested = BTreeMap::new();
         if !manager.services.is_empty() {
             let resources = self.at(to, client.ha_resources(to)).await?;
-            let states = resources
+            requested = resources
                 .iter()
-                .filter_map(|resource| Some((resource.sid.clone(), resource.state.clone()?)));
-            requested = states.collect();
+                .filter_map(|resource| Some((resource.sid.clone(), resource.state.clone()?)))
+                .collect();
             places = self.ha_placements(to, resources, &manager.nodes).await?;
         }
-        let services = manager.services.into_iter();
+
         Ok(Answer::HaStatus(Box::new(HaStatus {
             disarmed: manager.disarmed,
             hosts: by_host(manager.nodes),
             agents: by_host(manager.agents),
-            services: services.map(|(sid, (node, state))| (sid, (named(&node), state))).collect(),
+            services: manager
+                .services
+                .into_iter()
+                .map(|(sid, (node, state))| (sid, (host_of_node(&node), state)))
+                .collect(),
             requested,
             shutdown_policy,
             places,
@@ -54,6 +60,7 @@ impl ApiJob<'_> {
             Some(rules) => rules,
             None => self.at(to, client.ha_groups(to)).await?,
         };
+
         // While a node is still off after an upgrade, PVE 9 shows PVE 8's groups as rules. Their
         // `nofailback` still applies, but only the groups list it.
         let has_old_groups = !by_group && resources.iter().any(|resource| resource.group.is_some());
@@ -65,8 +72,7 @@ impl ApiJob<'_> {
         let group_forbids_failback = |name: Option<&String>| {
             groups.iter().any(|group| Some(&group.name) == name && !group.failback)
         };
-        let named =
-            |(node, priority): &(String, u32)| (self.context.endpoints().host(node), *priority);
+
         let mut places = BTreeMap::new();
         for resource in resources {
             let Some(affinity) = affinity_of(&resource, &affinities, by_group) else { continue };
@@ -75,6 +81,7 @@ impl ApiJob<'_> {
             if affinity.avoids && nodes.is_empty() {
                 continue;
             }
+
             let placement = HaPlacement {
                 name: affinity.name.clone(),
                 by_group,
@@ -82,12 +89,16 @@ impl ApiJob<'_> {
                 failback: affinity.failback
                     && resource.failback
                     && !group_forbids_failback(resource.group.as_ref()),
-                hosts: nodes.iter().map(named).collect(),
+                hosts: nodes
+                    .iter()
+                    .map(|(node, priority)| (self.context.endpoints().host(node), *priority))
+                    .collect(),
                 avoids: affinity.avoids,
                 unknown: affinity.unknown.clone(),
             };
             places.insert(resource.sid, placement);
         }
+
         Ok(places)
     }
 }

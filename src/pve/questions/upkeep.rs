@@ -28,6 +28,7 @@ pub(super) async fn pools(
     if listed.is_empty() {
         return Ok(ObservedPools::Listed(pools));
     }
+
     let zone = TimeZone::get(&zone_name(job, host).await?).unwrap_or(TimeZone::UTC);
     for pool in listed {
         let nameless = || ReadError::Unreadable(format!("{host} lists a ZFS pool without a name"));
@@ -55,8 +56,9 @@ fn read_pool(listed: &Fields, status: &Fields, zone: &TimeZone) -> ZfsPool {
 /// Without the tools of ZFS, PVE says so. Without its kernel module, `zpool list` exits with 1.
 fn has_no_zfs(error: &ReadError) -> bool {
     let ReadError::Refused { status: 500, sentence } = error else { return false };
-    let exit_code = sentence.split_once("exit code ").map(|(_, rest)| rest);
-    let exit_code = exit_code.and_then(|rest| rest.split(|c: char| !c.is_ascii_digit()).next());
+    let exit_code = sentence
+        .split_once("exit code ")
+        .and_then(|(_, rest)| rest.split(|c: char| !c.is_ascii_digit()).next());
     sentence.contains("not installed")
         || (sentence.contains("zpool list") && exit_code == Some("1"))
 }
@@ -70,6 +72,7 @@ pub(super) async fn certificates(
         let file = files.iter().find(|file| text(file, "filename").as_deref() == Some(name))?;
         outside_time::from_seconds(file.get("notafter")?.number()?)
     };
+
     let mut certificates = Vec::new();
     if let Some(ends) = expiry_of("pveproxy-ssl.pem") {
         certificates.push(Certificate {
@@ -81,10 +84,12 @@ pub(super) async fn certificates(
     if let Some(ends) = expiry_of("pve-ssl.pem") {
         certificates.push(Certificate { issuer: CertificateIssuer::Cluster, ends, pinned: false });
     }
+
     // pveproxy serves only the first of these certificates, so only that one can be pinned.
     if let Some(shown) = certificates.first_mut() {
         shown.pinned = !job.context().client.transport().accepts_renewal(host, shown.issuer);
     }
+
     Ok(Answer::Certificates { certificates, zone: zone_name(job, host).await? })
 }
 
@@ -105,8 +110,10 @@ async fn custom_certificate_issuer(
 /// the account (`pve-manager`, `NodeConfig.pm#get_acme_conf`).
 fn has_acme_domain(config: &Fields) -> bool {
     let acme = text(config, "acme").unwrap_or_default();
-    let mut domains = acme.split(',').filter_map(|option| option.strip_prefix("domains="));
-    domains.any(|list| !list.is_empty()) || config.keys().any(|key| key.starts_with("acmedomain"))
+    acme.split(',')
+        .filter_map(|option| option.strip_prefix("domains="))
+        .any(|list| !list.is_empty())
+        || config.keys().any(|key| key.starts_with("acmedomain"))
 }
 
 async fn zone_name(job: &mut ApiJob<'_>, host: &HostName) -> Result<String, ReadError> {

@@ -1,4 +1,4 @@
-//! The live site with the simulated cluster, where requests take effect.
+//! The live backend with the simulated cluster, where requests take effect.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -26,10 +26,11 @@ impl Home {
     /// Every request served is added to `log`.
     fn of(world: World, log: Log) -> Home {
         let clock = LeapClock::new(world.start());
-        let end = |host: &spot_sim::power::Host| {
+        let endpoint = |host: &spot_sim::power::Host| {
             (host.name.clone(), Endpoint { node: host.node.clone(), has_url: true, fixed: true })
         };
-        let hosts = world.hosts().map(end).collect();
+        let hosts = world.hosts().map(endpoint).collect();
+
         let world = world.share(&clock);
         let transport = MemoryTransport::new(world.clone(), clock.clone()).logging(log);
         let waker = MemoryWaker::new(world.clone());
@@ -56,11 +57,11 @@ impl Home {
         panic!("{question:?} is never answered");
     }
 
-    /// Observes every 5 s until `there` holds, for 10 minutes at most.
-    async fn until(&mut self, there: impl Fn(&Observation) -> bool) -> Observation {
+    /// Observes every 5 s until `condition` holds, for 10 minutes at most.
+    async fn until(&mut self, condition: impl Fn(&Observation) -> bool) -> Observation {
         for _ in 0..120 {
             let seen = self.backend.observe(&[]).await;
-            if there(&seen) {
+            if condition(&seen) {
                 return seen;
             }
             self.wait(5).await;
@@ -92,6 +93,7 @@ fn evidence_and_live_lists_match_the_simulated_cluster() {
     alone(async {
         let mut home = Home::new();
         home.backend.observe(&[]).await;
+
         let Answer::Evidence(evidence) = home.answer(Question::Evidence("host1".into())).await
         else {
             panic!("another answer than asked for")
@@ -100,6 +102,7 @@ fn evidence_and_live_lists_match_the_simulated_cluster() {
             evidence.members.iter().map(|(host, m)| format!("{host}={}", m.votes)).collect();
         assert_eq!(votes, ["host1=3", "host2=1"]);
         assert_eq!((evidence.expected, evidence.quorum, evidence.total), (5, 3, 4));
+
         let listed = evidence.guests.as_ref().unwrap();
         let Answer::LiveGuests(live) = home.answer(Question::LiveGuests("host1".into())).await
         else {
@@ -107,6 +110,7 @@ fn evidence_and_live_lists_match_the_simulated_cluster() {
         };
         assert_eq!(listed.keys().collect::<Vec<_>>(), live.keys().collect::<Vec<_>>());
         assert!(live.values().all(|guest| guest.status == RunState::Running));
+
         for question in [
             Question::Readiness("host2".into()),
             Question::Membership("host2".into()),
@@ -117,6 +121,7 @@ fn evidence_and_live_lists_match_the_simulated_cluster() {
         ] {
             home.answer(question).await;
         }
+
         // PVE forwards the question to the guest's host, which is off.
         let asleep = Question::Guest(Vmid(202));
         let seen = home.backend.observe(std::slice::from_ref(&asleep)).await;
@@ -129,19 +134,20 @@ fn evidence_and_live_lists_match_the_simulated_cluster() {
 fn a_host_is_woken_gets_a_guest_is_drained_and_powers_off() {
     alone(async {
         let mut home = Home::new();
-        let way = WolTarget {
+        let target = WolTarget {
             mac: "a8:a1:59:00:00:03".parse().unwrap(),
             broadcast: None,
             interface: None,
             password_credential: None,
             relay: None,
         };
-        let wake = Request::Wake { host: "host3".into(), targets: vec![way], step: None };
+        let wake = Request::Wake { host: "host3".into(), targets: vec![target], step: None };
         assert!(matches!(
             home.backend.perform(&wake).await,
             RequestResult::Sent { packets: 1, .. }
         ));
         home.until(|seen| member(seen, "host3") == Some(true)).await;
+
         let readiness = Question::Readiness("host3".into());
         let mut ready = false;
         for _ in 0..20 {
@@ -154,6 +160,7 @@ fn a_host_is_woken_gets_a_guest_is_drained_and_powers_off() {
             home.wait(5).await;
         }
         assert!(ready, "host3 serves");
+
         for (from, to) in [("host2", "host3"), ("host3", "host2")] {
             let migrate = Request::Migrate {
                 guest: Vmid(201),
@@ -169,6 +176,7 @@ fn a_host_is_woken_gets_a_guest_is_drained_and_powers_off() {
             let RequestResult::Accepted { task: Some(upid) } = answered else {
                 panic!("{answered:?}")
             };
+
             home.until(|seen| {
                 let guest = &seen.guests[&Vmid(201)];
                 guest.host == to.into() && guest.lock.is_none()
@@ -179,12 +187,15 @@ fn a_host_is_woken_gets_a_guest_is_drained_and_powers_off() {
             };
             assert_eq!(task.succeeded(), Some(true));
         }
+
         let off = Request::PowerOff { host: "host3".into() };
         assert_eq!(home.backend.perform(&off).await, RequestResult::Accepted { task: None });
         let seen = home.until(|seen| member(seen, "host3") == Some(false)).await;
         assert_eq!(seen.quorate, Some(true));
+
         let again = home.backend.perform(&off).await;
         assert!(matches!(again, RequestResult::Undelivered { .. }), "{again:?}");
+
         let tally = home.world.lock().unwrap().tally();
         assert_eq!((tally.wakes, tally.power_offs, tally.migrations), (1, 1, 2));
         assert!(tally.promises_broken.is_empty(), "{:?}", tally.promises_broken);
@@ -205,8 +216,12 @@ fn by_relay(relay: &str) -> WolTarget {
 fn a_relay_sends_pves_wake_packet_as_a_second_path() {
     alone(async {
         let mut home = Home::new();
-        let wake =
-            |way: WolTarget| Request::Wake { host: "host3".into(), targets: vec![way], step: None };
+        let wake = |target: WolTarget| Request::Wake {
+            host: "host3".into(),
+            targets: vec![target],
+            step: None,
+        };
+
         // Before the first look the relay is assumed to be up.
         let RequestResult::Sent { packets, via, failures } =
             home.backend.perform(&wake(by_relay("host2"))).await
@@ -215,6 +230,7 @@ fn a_relay_sends_pves_wake_packet_as_a_second_path() {
         };
         assert_eq!((packets, via.as_slice()), (2, &["memory".into(), "host2 as relay".into()][..]));
         assert_eq!(failures, Vec::<String>::new());
+
         home.until(|seen| member(seen, "host3") == Some(true)).await;
         assert_eq!(home.world.lock().unwrap().tally().wakes, 1);
     });
@@ -230,10 +246,11 @@ fn a_failing_relay_is_reported_and_the_wake_continues() {
             ("host3", "a8:a1:59:00:00:03", "it is not up"),
             ("host1", "a8:a1:59:00:00:77", "PVE knows host3 by the address `a8:a1:59:00:00:03`"),
         ];
+
         for (relay, mac, told) in cases {
-            let mut way = by_relay(relay);
-            way.mac = mac.parse().unwrap();
-            let wake = Request::Wake { host: "host3".into(), targets: vec![way], step: None };
+            let mut target = by_relay(relay);
+            target.mac = mac.parse().unwrap();
+            let wake = Request::Wake { host: "host3".into(), targets: vec![target], step: None };
             let RequestResult::Sent { packets: 1, failures, .. } =
                 home.backend.perform(&wake).await
             else {
@@ -255,16 +272,19 @@ fn renamed_hosts_take_effect_at_once() {
         home.world.lock().unwrap().apply_event(&serde_json::from_value(task).unwrap());
         let seen = home.backend.observe(&[]).await;
         assert_eq!((member(&seen, "host2"), &seen.tasks[0].host), (Some(true), &host2));
+
         let mut backend = home.backend;
         // Node names in spot.yaml take precedence over the policies.
         backend.name_nodes(&[("host2".into(), "other".into())].into());
         assert_eq!(member(&backend.observe(&[]).await, "host2"), Some(true));
-        let free = |(host, end): (&HostName, &Endpoint)| {
-            (host.clone(), Endpoint { fixed: false, ..end.clone() })
+
+        let free = |(host, endpoint): (&HostName, &Endpoint)| {
+            (host.clone(), Endpoint { fixed: false, ..endpoint.clone() })
         };
         let hosts = backend.context.endpoints().hosts.iter().map(free).collect();
         let endpoints = Endpoints { hosts, ..(*backend.context.endpoints()).clone() };
         *backend.context.endpoints.borrow_mut() = std::rc::Rc::new(endpoints);
+
         backend
             .name_nodes(&[("big".into(), "host2".into()), ("host2".into(), "other".into())].into());
         let seen = backend.observe(&[Question::Membership("host2".into())]).await;
@@ -285,12 +305,12 @@ fn a_wrong_secret_is_a_gap_with_its_remedy() {
         let clock = LeapClock::new(start);
         let transport =
             MemoryTransport::new(world.clone(), clock.clone()).asking_as("spot@pve!spot", "wrong");
-        let ends =
+        let hosts =
             [("host1".into(), Endpoint { node: "host1".into(), has_url: true, fixed: true })]
                 .into();
-        let endpoints =
-            Endpoints { hosts: ends, prefer: Vec::new(), token: "spot@pve!spot".into() };
+        let endpoints = Endpoints { hosts, prefer: Vec::new(), token: "spot@pve!spot".into() };
         let mut backend = PveBackend::new(transport, MemoryWaker::new(world), clock, endpoints);
+
         let seen = backend.observe(&[]).await;
         assert!(!seen.is_complete());
         assert!(seen.gaps[0].why.contains("does not accept the token spot@pve!spot"), "{seen:?}");
@@ -345,8 +365,10 @@ fn requests_fit_every_pve_release() {
                     ));
                 }),
             );
+
             let seen = home.backend.observe(&[]).await;
             assert!(seen.is_complete(), "{first}, {second}: {:?}", seen.gaps);
+
             let hosts = ["host1", "host2"].map(HostName::from);
             let of_hosts = hosts.iter().flat_map(|host| {
                 [
@@ -371,6 +393,7 @@ fn requests_fit_every_pve_release() {
             for question in of_hosts.chain(of_guests).chain(others) {
                 home.answer(question).await;
             }
+
             let host1 = &hosts[0];
             let host2 = &hosts[1];
             let migrate = |guest: u32, kind, how, local_disks, bandwidth| Request::Migrate {
@@ -392,6 +415,7 @@ fn requests_fit_every_pve_release() {
                 host: host2.clone(),
                 timeout_seconds: 60,
             };
+
             for request in [
                 migrate(101, vm, Migration::Live, false, Some(50 << 20)),
                 migrate(102, vm, Migration::Live, true, None),
@@ -410,11 +434,13 @@ fn requests_fit_every_pve_release() {
                 );
                 home.until(|seen| seen.tasks.iter().all(|task| !task.running())).await;
             }
+
             let mut served = served.lock().unwrap().clone();
             // Both live migrations keep their connections where both hosts can do that.
             let keeping = served.iter().filter(|(_, call)| call.contains("with-conntrack-state"));
             let expected = if first.starts_with('9') && second.starts_with('9') { 2 } else { 0 };
             assert_eq!(keeping.count(), expected, "{first}, {second}");
+
             served.retain(|(status, _)| matches!(status, 400 | 501));
             for (status, call) in &served {
                 let container = call.starts_with("GET ") && call.contains("/lxc/");
@@ -425,6 +451,7 @@ fn requests_fit_every_pve_release() {
                     "{first}, {second}: {status} {call}"
                 );
             }
+
             // The call is used wherever it is available.
             assert_eq!(served.is_empty(), first.starts_with('9') && second.starts_with('9'));
         });
@@ -441,12 +468,14 @@ impl Home {
 
 /// The tasks of host2, oldest first, each as its type and its starter.
 fn starters(seen: &Observation) -> Vec<String> {
-    let mut tasks = Vec::from_iter(seen.tasks.iter().filter(|task| task.host.as_str() == "host2"));
+    let mut tasks: Vec<_> =
+        seen.tasks.iter().filter(|task| task.host.as_str() == "host2").collect();
     tasks.sort_by_key(|task| (task.started, task.upid.clone()));
-    let describe = |task: &spot_model::ObservedTask| {
-        format!("{} {:?}", task.label.split(' ').next().unwrap(), task.starter)
-    };
-    tasks.into_iter().map(describe).collect()
+
+    tasks
+        .into_iter()
+        .map(|task| format!("{} {:?}", task.label.split(' ').next().unwrap(), task.starter))
+        .collect()
 }
 
 fn has_ended(seen: &Observation, kind: TaskKind) -> bool {
@@ -471,6 +500,7 @@ fn bulk_actions_of_root_belong_to_a_person_and_are_checked_once() {
         let mut home =
             Home::of(with_an_ha_guest(), Arc::new(move |_| *counted.lock().unwrap() += 1));
         let host2 = HostName::from("host2");
+
         home.apply(r#"{"bulk_shutdown":{"host":"host2"}}"#);
         home.until(|seen| seen.is_shutting_down(&host2)).await;
         let seen = home.until(|seen| has_ended(seen, TaskKind::StopAll)).await;
@@ -506,6 +536,7 @@ fn a_reboot_belongs_to_pve_although_an_ha_guest_outlasts_its_stopall() {
             home.apply(r#"{"bulk_start":{"host":"host2","guests":[100]}}"#);
             home.wait(30).await;
             let seen = home.backend.observe(&[]).await;
+
             let found = starters(&seen);
             let shutdown = ["stopall System", "qmshutdown System", "qmshutdown System"];
             assert_eq!(found[..3], shutdown, "{found:?}");
@@ -523,8 +554,10 @@ fn a_stopall_counts_as_a_shutdown_until_its_host_says_otherwise() {
         let host2 = HostName::from("host2");
         home.apply(r#"{"answers":{"path":"pvescheduler","times":2,"how":{"status":500}}}"#);
         home.apply(r#"{"bulk_shutdown":{"host":"host2"}}"#);
+
         let doubtful = home.until(|seen| has_ended(seen, TaskKind::StopAll)).await;
         assert!(doubtful.is_complete() && doubtful.is_shutting_down(&host2));
+
         let sure = home.until(|seen| !seen.is_shutting_down(&host2)).await;
         assert!((60..90).contains(&sure.at.since(doubtful.at).as_secs()));
     });

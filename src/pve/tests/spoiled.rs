@@ -37,19 +37,21 @@ struct Spoiling {
 
 impl Transport for Spoiling {
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
-        let report = call.path.ends_with("/report") && call.to == HostName::from("host2");
+        let is_report = call.path.ends_with("/report") && call.to == HostName::from("host2");
         let began = self.clock.now().monotonic;
         let limit = call.limit;
         let mut reply = self.inner.send(call).await?;
-        if !report {
+        if !is_report {
             return Ok(reply);
         }
+
         let body: serde_json::Value = serde_json::from_slice(&reply.body).unwrap();
         let text = body["data"].as_str().unwrap();
         let spoil = self.spoil.get();
         if let Spoil::ReplaceOnce(..) = spoil {
             self.spoil.set(Spoil::Nothing);
         }
+
         let spoiled = match spoil {
             Spoil::Nothing => text.to_owned(),
             Spoil::Replace(from, to) | Spoil::ReplaceOnce(from, to) => {
@@ -66,6 +68,7 @@ impl Transport for Spoiling {
                 )));
             }
         };
+
         reply.body = serde_json::json!({ "data": spoiled }).to_string().into_bytes();
         Ok(reply)
     }
@@ -74,16 +77,17 @@ impl Transport for Spoiling {
 /// The evidence of `host` while host2's reports are corrupted, or the text of the gap.
 async fn evidence(world: World, spoil: Spoil, host: &str) -> Result<CowArc<Evidence>, String> {
     let clock = LeapClock::new(world.start());
-    let end = |host: &spot_sim::power::Host| {
+    let endpoint = |host: &spot_sim::power::Host| {
         (host.name.clone(), Endpoint { node: host.node.clone(), has_url: true, fixed: true })
     };
-    let hosts = world.hosts().map(end).collect();
+    let hosts = world.hosts().map(endpoint).collect();
     let world = world.share(&clock);
     let inner = MemoryTransport::new(world.clone(), clock.clone());
     let transport = Spoiling { inner, clock: clock.clone(), spoil: Rc::new(Cell::new(spoil)) };
     let endpoints =
         Endpoints { hosts, prefer: vec!["host1".into()], token: "spot@pve!spot".into() };
     let mut backend = PveBackend::new(transport, MemoryWaker::new(world), clock, endpoints);
+
     let question = Question::Evidence(host.into());
     // A report may take 45 s; 20 looks of 3 s are enough.
     for _ in 0..20 {
@@ -123,14 +127,17 @@ fn a_damaged_report_is_a_gap_with_host_and_cause() {
         // The report of another host, and of one whose name starts with this one's.
         (Spoil::Replace("name: host2", "name: host20"), "the report is host20's, not host2's"),
     ];
+
     for (spoil, why) in table {
         alone(async {
-            let said = evidence(World::reference(), spoil, "host2").await;
-            let said = said.expect_err("a spoiled report is no evidence");
+            let said = evidence(World::reference(), spoil, "host2")
+                .await
+                .expect_err("a spoiled report is no evidence");
             assert!(said.starts_with("could not see evidence of host2"), "{said}");
             assert!(said.contains(why), "{why}: {said}");
         });
     }
+
     alone(async {
         assert!(evidence(World::reference(), Spoil::Nothing, "host2").await.is_ok());
     });
@@ -147,6 +154,7 @@ fn a_report_that_was_written_while_the_membership_changed_is_read_again() {
             assert_eq!((read.members.len(), read.total), (2, 4));
         });
     }
+
     // Any other damage is reported at once, because it rarely goes away by itself.
     alone(async {
         let garbled = Spoil::ReplaceOnce("Quorate:          Yes", "Quorate:          Ye");
@@ -161,6 +169,7 @@ fn a_cluster_of_32_hosts_with_similar_names_is_parsed() {
         .map(|n| format!("  - {{ name: host{n}, votes: {} }}\n", if n == 1 { 0 } else { 1 }))
         .collect();
     let world = || World::read(&format!("hosts:\n{hosts}")).unwrap();
+
     for host in ["host1", "host10", "host2"] {
         alone(async {
             let read = evidence(world(), Spoil::Nothing, host).await.unwrap();

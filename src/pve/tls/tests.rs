@@ -60,6 +60,7 @@ impl Server {
             .with_no_client_auth()
             .with_single_cert(vec![certificate.der().clone()], key)
             .unwrap();
+
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let requests = Rc::new(RefCell::new(Vec::new()));
@@ -74,6 +75,7 @@ impl Server {
                 }
             }
         });
+
         Server { address, certificate: certificate.der().to_vec(), requests }
     }
 
@@ -99,6 +101,7 @@ async fn serve(
     loop {
         let Some(request) = request(&mut stream).await else { return };
         seen.borrow_mut().push(request);
+
         match habit {
             Habit::Answers(text) => stream.write_all(text.as_bytes()).await.unwrap(),
             Habit::Leaves(text) => {
@@ -142,6 +145,7 @@ async fn serve(
                 return;
             }
         }
+
         let _ = stream.flush().await;
         answered += 1;
     }
@@ -180,15 +184,18 @@ fn odd_head(random: &mut fastrand::Rng) -> (Vec<u8>, bool) {
         b"content-length: 0x1",
         b"transfer-encoding: chunked\r\ncontent-length: 1",
     ];
+
     let status = if random.bool() { 200 } else { random.u16(200..700) };
     let mut head = format!("HTTP/1.{} {status} ", random.u8(0..2)).into_bytes();
     head.extend((0..random.usize(..12)).map(|_| random.u8(0x20..)));
+
     let whole = random.u8(..8) > 0;
     let frame =
         if whole { &b"content-length: 1"[..] } else { FRAMES[random.usize(..FRAMES.len())] };
     let mut lines = vec![frame];
     lines.extend((0..random.usize(..4)).map(|_| LINES[random.usize(..LINES.len())]));
     random.shuffle(&mut lines);
+
     for line in lines {
         head.extend(b"\r\n");
         head.extend(line);
@@ -205,6 +212,7 @@ async fn request(stream: &mut (impl AsyncReadExt + Unpin)) -> Option<String> {
         stream.read_exact(&mut byte).await.ok()?;
         text.push(byte[0] as char);
     }
+
     let length = text.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
     let mut body = vec![0; length.unwrap_or(0)];
     stream.read_exact(&mut body).await.ok()?;
@@ -246,13 +254,16 @@ fn a_pinned_host_gets_the_token_and_the_parameters() {
         let server = Server::start(vec![Habit::Answers(OK)]).await;
         let other = Fingerprint([7; 32]);
         let transport = server.transport(Trust::Pins(vec![other, server.pin()]));
+
         let upid = "/nodes/pve1/tasks/UPID:pve1:0:0:0:a::root@pam!full:/status";
         let read = call(Method::Get, upid, &[("since", "1"), ("x", "a b&c")]);
         let reply = transport.send(read).await.unwrap();
         assert_eq!((reply.status, reply.body.as_slice()), (200, &b"{\"data\":1}\n"[..]));
+
         let post = call(Method::Post, "/nodes/pve3/status", &[("command", "shutdown")]);
         transport.send(post).await.unwrap();
         transport.send(call(Method::Post, "/x", &[])).await.unwrap();
+
         let seen = server.requests();
         assert!(seen[0].starts_with(
             "GET /api2/json/nodes/pve1/tasks/UPID:pve1:0:0:0:a::root%40pam%21full:/status\
@@ -274,6 +285,7 @@ fn a_certificate_mismatch_shows_both_fingerprints_and_sends_nothing() {
         let server = Server::start(vec![Habit::Answers(OK)]).await;
         let expected = Fingerprint([0xAB; 32]);
         let transport = server.transport(Trust::Pins(vec![expected]));
+
         for method in [Method::Get, Method::Post] {
             let Err(TransportError::Untrusted(why)) = transport.send(call(method, "/x", &[])).await
             else {
@@ -294,9 +306,11 @@ fn a_ca_is_trusted_only_for_its_own_certificates() {
         let other = Server::start(vec![Habit::Answers(OK)]).await;
         let trust = Trust::Authority(pem(&server.certificate).into_bytes());
         server.transport(trust.clone()).send(call(Method::Get, "/x", &[])).await.unwrap();
+
         let refused = other.transport(trust.clone()).send(call(Method::Get, "/x", &[])).await;
         let Err(TransportError::Untrusted(why)) = refused else { panic!("{refused:?}") };
         assert!(why.contains("another machine answers in its place"), "{why}");
+
         // The right certificate must not be accepted under another name.
         let url = format!("https://localhost:{}", server.address.port());
         let renamed = transport(&url, trust).send(call(Method::Get, "/x", &[])).await;
@@ -313,12 +327,14 @@ fn pins_and_a_ca_may_be_combined() {
         let stranger = Server::start(vec![Habit::Answers(OK)]).await;
         let authority = pem(&vouched.certificate).into_bytes();
         let trust = Trust::Either(vec![pinned.pin()], authority);
+
         for server in [&vouched, &pinned] {
             let url = format!("https://{}", server.address);
             assert!(trust.trusts(&url, &server.certificate, &[]));
             let reply = server.transport(trust.clone()).send(call(Method::Get, "/x", &[])).await;
             assert_eq!(reply.unwrap().status, 200);
         }
+
         let url = format!("https://{}", stranger.address);
         assert!(!trust.trusts(&url, &stranger.certificate, &[]));
         let refused = stranger.transport(trust).send(call(Method::Get, "/x", &[])).await;
@@ -366,6 +382,7 @@ fn error_messages_are_preserved() {
         let transport = server.transport(Trust::Pins(vec![server.pin()]));
         let reply = transport.send(call(Method::Get, "/x", &[])).await.unwrap();
         assert_eq!((reply.status, reply.reason.as_str()), (500, "VM is locked (backup)"));
+
         let text = "HTTP/1.1 596 Connection timed out\r\ncontent-length: 0\r\n\r\n";
         let server = Server::start(vec![Habit::Answers(text)]).await;
         let transport = server.transport(Trust::Pins(vec![server.pin()]));
@@ -415,9 +432,11 @@ fn a_request_never_uses_an_expired_connection() {
     alone(async {
         let server = Server::start(vec![Habit::DiesIdle(OK), Habit::Answers(OK)]).await;
         let transport = server.transport(Trust::Pins(vec![server.pin()]));
+
         transport.send(call(Method::Get, "/first", &[])).await.unwrap();
         transport.send(call(Method::Post, "/second", &[])).await.unwrap();
         assert_eq!(server.requests().len(), 2);
+
         // The read uses the broken connection and is repeated.
         transport.send(call(Method::Get, "/third", &[])).await.unwrap();
         assert_eq!(server.requests().len(), 4);
@@ -432,6 +451,7 @@ fn silence_and_floods_end_at_their_limits() {
         let mut silent = call(Method::Post, "/x", &[]);
         silent.limit = Duration::from_millis(300);
         assert!(matches!(transport.send(silent).await, Err(TransportError::Lost(_))));
+
         let server = Server::start(vec![Habit::Endless]).await;
         let transport = server.transport(Trust::Pins(vec![server.pin()]));
         let Err(TransportError::Lost(why)) = transport.send(call(Method::Get, "/x", &[])).await
@@ -449,6 +469,7 @@ fn a_closed_port_means_the_request_was_not_sent() {
         let url = format!("https://{}", listener.local_addr().unwrap());
         drop(listener);
         let transport = transport(&url, Trust::Pins(vec![Fingerprint([0; 32])]));
+
         for method in [Method::Get, Method::Post] {
             let Err(TransportError::Unreached(why)) = transport.send(call(method, "/x", &[])).await
             else {
@@ -457,6 +478,7 @@ fn a_closed_port_means_the_request_was_not_sent() {
             assert!(why.starts_with("host1 (https://127.0.0.1:"), "{why}");
             assert!(why.contains("refused") && !why.contains(SECRET), "{why}");
         }
+
         let mut unknown = call(Method::Get, "/x", &[]);
         unknown.to = "host9".into();
         let unknown = transport.send(unknown).await;
@@ -517,6 +539,7 @@ impl Shown {
             .unwrap()
             .with_no_client_auth()
             .with_cert_resolver(Arc::new(rustls::sign::SingleCertAndKey::from(certified)));
+
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("https://{}", listener.local_addr().unwrap());
         let requests = Rc::new(RefCell::new(Vec::new()));
@@ -529,6 +552,7 @@ impl Shown {
                 }
             }
         });
+
         (url, requests)
     }
 }
@@ -549,6 +573,7 @@ fn a_pinned_certificate_may_be_expired_and_one_of_a_ca_may_not() {
         let pinned = transport(&url, Trust::Pins(vec![Fingerprint([7; 32]), shown.pin()]));
         assert_eq!(pinned.send(call(Method::Get, "/x", &[])).await.unwrap().status, 200);
         assert_eq!(requests.borrow().len(), 1);
+
         let pem = pem(&shown.certificate).into_bytes();
         let host = call(Method::Get, "/x", &[]).to;
         assert!(!pinned.accepts_renewal(&host, CertificateIssuer::Cluster));
@@ -572,6 +597,7 @@ async fn read_in(year: i64, url: &str, trust: &Trust) -> Result<u16, String> {
     let transport = TlsTransport::with_clock_offset(access(url, trust.clone()), &offset).unwrap();
     let system = UnixTime::now().as_secs().cast_signed();
     offset.set(jiff::SignedDuration::from_secs(estimate - system));
+
     let reply = transport.send(call(Method::Get, "/x", &[])).await;
     reply.map(|reply| reply.status).map_err(|fault| fault.to_string())
 }
@@ -587,6 +613,7 @@ fn only_a_certificate_that_is_not_valid_yet_is_verified_again_at_the_estimated_t
         let (url, requests) = future.serve(&BOTH).await;
         let (other_url, other_requests) = Shown::valid_in(2200..2202).serve(&BOTH).await;
         let other_name = url.replace("127.0.0.1", "localhost");
+
         for trust in trusts(&future) {
             assert_eq!(read_in(2201, &url, &trust).await, Ok(200));
             let early = read_in(2199, &url, &trust).await.unwrap_err();
@@ -618,6 +645,7 @@ fn a_certificate_without_its_key_is_refused() {
             // A certificate can be copied, so the server must also sign with its key.
             shown.key = signing(&rcgen::KeyPair::generate().unwrap());
             let (url, requests) = shown.serve(&[version]).await;
+
             for method in [Method::Get, Method::Post] {
                 let replayed = transport(&url, Trust::Pins(vec![pin]));
                 let Err(TransportError::Untrusted(why)) =
@@ -657,6 +685,7 @@ fn the_token_is_never_sent_over_http_or_old_tls() {
         aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\x00\x00\x2f\x00";
     let plain: &[u8] = b"HTTP/1.1 200 OK\r\ncontent-length: 11\r\n\r\n{\"data\":1}\n";
     let alert: &[u8] = b"\x15\x03\x03\x00\x02\x02\x46";
+
     alone(async {
         for answer in [older, plain, alert, b"\x00\xff\x00garbage", b""] {
             let (url, came) = bare(answer).await;
@@ -667,6 +696,7 @@ fn the_token_is_never_sent_over_http_or_old_tls() {
                 let fault = transport.send(call).await.unwrap_err();
                 assert!(!fault.to_string().contains(SECRET), "{fault}");
             }
+
             let came = String::from_utf8_lossy(&came.borrow()).into_owned();
             assert!(!came.contains("PVEAPIToken") && !came.contains(SECRET), "{came}");
         }
@@ -695,6 +725,7 @@ fn invalid_data_inside_tls_ends_in_time_with_a_message() {
                 assert!(!fault.to_string().contains(SECRET));
             }
         }
+
         let server = Server::start(vec![Habit::Answers(redirect)]).await;
         let transport = server.transport(Trust::Pins(vec![server.pin()]));
         let reply = transport.send(call(Method::Get, "/x", &[])).await.unwrap();
@@ -709,6 +740,7 @@ fn any_response_head_is_read_or_rejected_with_a_message_and_never_followed() {
     alone(async {
         let server = Server::start(vec![Habit::Odd(1)]).await;
         let transport = server.transport(Trust::Pins(vec![server.pin()]));
+
         let mut read = 0;
         for _ in 0..HEADS {
             match transport.send(call(Method::Get, "/x", &[])).await {
@@ -723,6 +755,7 @@ fn any_response_head_is_read_or_rejected_with_a_message_and_never_followed() {
                 }
             }
         }
+
         let asked = server.requests();
         assert!(asked.iter().all(|request| request.starts_with("GET /api2/json/x HTTP/1.1\r\n")));
         assert!(read > HEADS / 10 && read < HEADS, "{read} of {HEADS} were read");

@@ -67,6 +67,7 @@ fn status(body: &[u8], lone_host: LoneHost) -> Result<ClusterStatus, String> {
         #[serde(default, deserialize_with = "text")]
         ip: Option<String>,
     }
+
     let mut cluster = None;
     let mut nodes = Vec::new();
     for entry in data::<Vec<Entry>>(body)? {
@@ -85,10 +86,12 @@ fn status(body: &[u8], lone_host: LoneHost) -> Result<ClusterStatus, String> {
             None => return Err("an entry of the cluster's status has no `type`".into()),
         }
     }
+
     if let (LoneHost::IsStandalone, None, [only]) = (lone_host, &cluster, nodes.as_slice()) {
         let name = Some(only.node.clone());
         return Ok(ClusterStatus { name, quorate: true, config_version: None, nodes });
     }
+
     let cluster = cluster.ok_or(
         "its response shows no cluster: its cluster file system is not running, or it is standalone \
          and spot.yaml lacks `standalone: true`",
@@ -97,6 +100,7 @@ fn status(body: &[u8], lone_host: LoneHost) -> Result<ClusterStatus, String> {
     if nodes.is_empty() {
         return Err("its response lists no hosts".into());
     }
+
     Ok(ClusterStatus { name: cluster.name, quorate, config_version: cluster.version, nodes })
 }
 
@@ -127,9 +131,14 @@ pub fn joined_nodes(body: &[u8]) -> Result<BTreeSet<String>, String> {
         #[serde(default, deserialize_with = "text")]
         name: Option<String>,
     }
-    let names = data::<Join>(body)?.nodelist.into_iter().map(|node| node.name);
-    let names: Option<BTreeSet<String>> = names.collect();
-    names.filter(|names| !names.is_empty()).ok_or_else(|| "its list of nodes is garbled".into())
+
+    data::<Join>(body)?
+        .nodelist
+        .into_iter()
+        .map(|node| node.name)
+        .collect::<Option<BTreeSet<_>>>()
+        .filter(|names| !names.is_empty())
+        .ok_or_else(|| "its list of nodes is garbled".into())
 }
 
 /// `GET /cluster/config/qdevice`: the queried host's own connection to the QDevice's server. The
@@ -140,6 +149,7 @@ pub fn device_link(body: &[u8]) -> Result<DeviceLink, String> {
         #[serde(rename = "State", default, deserialize_with = "text")]
         state: Option<String>,
     }
+
     Ok(match data::<Status>(body)?.state {
         None => DeviceLink::NoDaemon,
         Some(state) if state == "Connected" => DeviceLink::Connected,
@@ -154,8 +164,11 @@ pub fn config_version(body: &[u8]) -> Result<u64, String> {
         #[serde(default)]
         config_version: Scalar,
     }
-    let version = data::<Totem>(body)?.config_version.number();
-    version.ok_or_else(|| "`config_version` of corosync.conf is missing or garbled".into())
+
+    data::<Totem>(body)?
+        .config_version
+        .number()
+        .ok_or_else(|| "`config_version` of corosync.conf is missing or garbled".into())
 }
 
 /// `GET /cluster/config/nodes`: configured votes by node; a missing key counts as 1.
@@ -169,6 +182,7 @@ pub fn configured_votes(body: &[u8]) -> Result<BTreeMap<String, u32>, String> {
         #[serde(default)]
         quorum_votes: Scalar,
     }
+
     let mut votes = BTreeMap::new();
     for entry in data::<Vec<Entry>>(body)? {
         let node = entry.name.or(entry.node).ok_or("a configured host without a name")?;
@@ -241,6 +255,7 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
         #[serde(default, deserialize_with = "text")]
         pool: Option<String>,
     }
+
     // Entries that are not numbers match no guest.
     let guests = |list: &str| -> BTreeSet<Vmid> {
         list_items(Some(list)).filter_map(|id| id.parse().ok().map(Vmid)).collect()
@@ -250,6 +265,7 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
         (None, Some(pool)) => BackupSelection::Pool(pool.clone()),
         (None, None) => BackupSelection::AllBut(guests(entry.exclude.as_deref().unwrap_or(""))),
     };
+
     let job = |entry: Entry| {
         Ok(BackupEntry {
             whose: whose(&entry),
@@ -266,6 +282,7 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
             stops_guests: entry.mode.is_some_and(|mode| mode == "stop"),
         })
     };
+
     data::<Vec<Entry>>(body)?.into_iter().map(job).collect()
 }
 
@@ -289,11 +306,13 @@ pub fn manager_status(body: &[u8]) -> Result<HighAvailability, String> {
         #[serde(default, deserialize_with = "text")]
         state: Option<String>,
     }
+
     #[derive(Deserialize)]
     struct Disarm {
         #[serde(default, deserialize_with = "text")]
         mode: Option<String>,
     }
+
     #[derive(Default, Deserialize)]
     struct Inner {
         #[serde(default)]
@@ -303,6 +322,7 @@ pub fn manager_status(body: &[u8]) -> Result<HighAvailability, String> {
         #[serde(default)]
         disarm: Option<Disarm>,
     }
+
     #[derive(Default, Deserialize)]
     struct Agent {
         #[serde(default, deserialize_with = "text")]
@@ -310,6 +330,7 @@ pub fn manager_status(body: &[u8]) -> Result<HighAvailability, String> {
         #[serde(default, deserialize_with = "text")]
         mode: Option<String>,
     }
+
     #[derive(Deserialize)]
     struct Wire {
         #[serde(default)]
@@ -317,9 +338,11 @@ pub fn manager_status(body: &[u8]) -> Result<HighAvailability, String> {
         #[serde(default)]
         lrm_status: Option<BTreeMap<String, Agent>>,
     }
+
     let wire = data::<Wire>(body)?;
     let inner = wire.manager_status.unwrap_or_default();
     let disarmed = inner.disarm.map(|disarm| disarm.mode.unwrap_or_else(|| "unknown".into()));
+
     let mut manager = HighAvailability { disarmed, ..HighAvailability::default() };
     for (node, status) in inner.node_status.unwrap_or_default() {
         manager.nodes.insert(node, status.text().unwrap_or_default());
@@ -362,6 +385,7 @@ pub fn ha_resources(body: &[u8]) -> Result<Vec<HaResource>, String> {
         #[serde(default, deserialize_with = "flag")]
         failback: Option<bool>,
     }
+
     let parse = |entry: Entry| {
         Ok(HaResource {
             sid: entry.sid.ok_or("a resource without an id")?,
@@ -412,12 +436,14 @@ pub fn ha_rules(body: &[u8]) -> Result<Vec<HaAffinity>, String> {
         #[serde(default)]
         errors: Option<serde_json::Value>,
     }
+
     let is_active = |entry: &Entry| {
-        let faulty = entry.errors.as_ref().and_then(|errors| errors.as_object());
+        let errors = entry.errors.as_ref().and_then(|errors| errors.as_object());
         entry.kind.as_deref() != Some("resource-affinity")
             && entry.disable != Some(true)
-            && faulty.is_none_or(serde_json::Map::is_empty)
+            && errors.is_none_or(serde_json::Map::is_empty)
     };
+
     let parse = |entry: Entry| {
         let unknown = match (entry.kind.as_deref(), entry.affinity.as_deref()) {
             (Some("node-affinity"), None | Some("positive" | "negative")) => None,
@@ -434,6 +460,7 @@ pub fn ha_rules(body: &[u8]) -> Result<Vec<HaAffinity>, String> {
             unknown,
         })
     };
+
     data::<Vec<Entry>>(body)?.into_iter().filter(is_active).map(parse).collect()
 }
 
@@ -449,6 +476,7 @@ pub fn ha_groups(body: &[u8]) -> Result<Vec<HaAffinity>, String> {
         #[serde(default, deserialize_with = "flag")]
         nofailback: Option<bool>,
     }
+
     let parse = |entry: Entry| {
         Ok(HaAffinity {
             name: entry.group.ok_or("a group without a name")?,
@@ -471,11 +499,12 @@ fn list_items(list: Option<&str>) -> impl Iterator<Item = &str> {
 
 /// Parses `host1:2,host2`; the default priority is 0.
 fn with_priorities(list: Option<&str>) -> Vec<(String, u32)> {
-    let parse = |part: &str| match part.split_once(':') {
-        Some((node, priority)) => (node.to_owned(), priority.parse().unwrap_or(0)),
-        None => (part.to_owned(), 0),
-    };
-    list_items(list).map(parse).collect()
+    list_items(list)
+        .map(|part| match part.split_once(':') {
+            Some((node, priority)) => (node.to_owned(), priority.parse().unwrap_or(0)),
+            None => (part.to_owned(), 0),
+        })
+        .collect()
 }
 
 /// `GET /cluster/options`: `ha.shutdown_policy`, from a parsed or an unparsed option.
@@ -485,6 +514,7 @@ pub fn shutdown_policy(body: &[u8]) -> Result<Option<String>, String> {
         #[serde(default)]
         ha: Option<serde_json::Value>,
     }
+
     Ok(match data::<Options>(body)?.ha {
         Some(serde_json::Value::String(line)) => line
             .split(',')
@@ -521,6 +551,7 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
         #[serde(default, deserialize_with = "text")]
         server: Option<String>,
     }
+
     let parse = |entry: Entry| {
         let nodes = entry.nodes.filter(|nodes| !nodes.is_empty());
         Ok(StorageEntry {

@@ -31,6 +31,7 @@ pub fn guests(body: &[u8]) -> Result<Vec<GuestEntry>, String> {
         #[serde(default, deserialize_with = "flag")]
         template: Option<bool>,
     }
+
     let parse = |entry: Entry| {
         Ok(GuestEntry {
             vmid: vmid(entry.vmid).ok_or("a guest without a VMID")?,
@@ -54,9 +55,11 @@ pub fn guest_config(body: &[u8]) -> Result<BTreeMap<String, String>, String> {
         #[serde(flatten)]
         plain: BTreeMap<String, Scalar>,
     }
+
     let Wire { lxc, plain } = data(body)?;
     let mut lines: BTreeMap<String, String> =
         plain.into_iter().filter_map(|(key, value)| Some((key, value.text()?))).collect();
+
     for pair in lxc.unwrap_or_default() {
         let mut words = pair.iter().filter_map(Scalar::text);
         if let (Some(key), Some(value)) = (words.next(), words.next()) {
@@ -161,6 +164,7 @@ struct Wire {
 
 pub fn precondition(body: &[u8]) -> Result<Precondition, String> {
     let wire = data::<Wire>(body)?;
+
     let mapped = wire.mapped.unwrap_or_default();
     let mapping = wire.mapping.unwrap_or_default();
     let running = wire.running != Some(false);
@@ -173,6 +177,7 @@ pub fn precondition(body: &[u8]) -> Result<Precondition, String> {
         let prevents_migration = !is_mapped || cannot_move_now;
         LocalDevice { key, mapped: is_mapped, prevents_migration }
     };
+
     let mut local_disks = Vec::new();
     for disk in wire.local_disks.unwrap_or_default() {
         if disk.shared == Some(true) {
@@ -191,10 +196,17 @@ pub fn precondition(body: &[u8]) -> Result<Precondition, String> {
             volume,
         });
     }
-    let barred = wire.not_allowed_nodes.unwrap_or_default().into_iter();
+
+    let barred = wire
+        .not_allowed_nodes
+        .unwrap_or_default()
+        .into_iter()
+        .filter_map(|(node, why)| Some((node, why_barred(&why)?)))
+        .collect();
+
     Ok(Precondition {
         allowed: wire.allowed_nodes,
-        barred: barred.filter_map(|(node, why)| Some((node, why_barred(&why)?))).collect(),
+        barred,
         local_disks,
         devices: keys.into_iter().map(device).collect(),
         dependents: wire.dependents.unwrap_or_default(),
@@ -206,14 +218,21 @@ pub fn precondition(body: &[u8]) -> Result<Precondition, String> {
 fn why_barred(why: &serde_json::Value) -> Option<String> {
     let fields = why.as_object().filter(|fields| !fields.is_empty())?;
     let words = |key: &str| -> Vec<String> {
-        let list = fields.get(key).and_then(|list| list.as_array());
-        list.into_iter().flatten().filter_map(obstacle_name).collect()
+        fields
+            .get(key)
+            .and_then(|list| list.as_array())
+            .into_iter()
+            .flatten()
+            .filter_map(obstacle_name)
+            .collect()
     };
     let joined = |keys: [&str; 2]| keys.into_iter().flat_map(words).collect::<Vec<_>>().join(", ");
+
     let storages = joined(["unavailable_storages", "unavailable-storages"]);
     let resources = joined(["unavailable-resources", "unavailable_resources"]);
     let affinity = joined(["blocking-ha-resources", "blocking_ha_resources"]);
     let has_node_affinity = words("blocking-ha-resources").iter().any(String::is_empty);
+
     Some(match (storages.as_str(), resources.as_str(), affinity.as_str()) {
         ("", "", _) if has_node_affinity => {
             "its node affinity rule in the HA manager does not".into()
@@ -232,6 +251,7 @@ fn obstacle_name(entry: &serde_json::Value) -> Option<String> {
     if let Some(name) = entry.as_str() {
         return Some(name.to_owned());
     }
+
     let fields = entry.as_object()?;
     let field = |key: &str| fields.get(key).and_then(serde_json::Value::as_str);
     if field("cause") == Some("node-affinity") {
@@ -271,6 +291,7 @@ pub fn replications(body: &[u8]) -> Result<Vec<Replication>, String> {
         #[serde(default, deserialize_with = "text")]
         error: Option<String>,
     }
+
     let parse = |entry: Entry| {
         Ok(Replication {
             guest: vmid(entry.guest).ok_or("a replication job without a guest")?,

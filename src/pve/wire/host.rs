@@ -25,6 +25,7 @@ pub fn node_status(body: &[u8]) -> Result<NodeStatus, String> {
         #[serde(default)]
         memory: serde_json::Value,
     }
+
     let status = data::<Status>(body)?;
     let text = |key: &str| status.cpuinfo.get(key).and_then(serde_json::Value::as_str);
     let processor = text("model").map(|model| CpuModel {
@@ -32,9 +33,12 @@ pub fn node_status(body: &[u8]) -> Result<NodeStatus, String> {
         vendor: text("vendor").map(str::to_owned),
         flags: text("flags").unwrap_or("").split_whitespace().map(str::to_owned).collect(),
     });
+
     let bytes = |key: &str| status.memory.get(key).and_then(serde_json::Value::as_u64);
-    let memory = bytes("total").zip(bytes("used"));
-    let memory = memory.map(|(total_bytes, used_bytes)| Memory { total_bytes, used_bytes });
+    let memory = bytes("total")
+        .zip(bytes("used"))
+        .map(|(total_bytes, used_bytes)| Memory { total_bytes, used_bytes });
+
     let uptime = status.uptime.ok_or("`uptime` is missing or garbled")?;
     Ok(NodeStatus { uptime_seconds: uptime, processor, memory })
 }
@@ -46,8 +50,11 @@ pub fn node_time(body: &[u8]) -> Result<i64, String> {
         #[serde(default, deserialize_with = "number")]
         time: Option<u64>,
     }
-    let time = data::<Time>(body)?.time.and_then(|time| i64::try_from(time).ok());
-    time.ok_or_else(|| "`time` is missing or garbled".into())
+
+    data::<Time>(body)?
+        .time
+        .and_then(|time| i64::try_from(time).ok())
+        .ok_or_else(|| "`time` is missing or garbled".into())
 }
 
 /// `GET /nodes/{n}/services/{service}/state`. PVE reports `unknown` if it could not ask systemd.
@@ -57,6 +64,7 @@ pub fn service_runs(body: &[u8]) -> Result<bool, String> {
         #[serde(default, deserialize_with = "text")]
         state: Option<String>,
     }
+
     let state = data::<Service>(body)?.state.filter(|state| state != "unknown");
     Ok(state.ok_or("the state of the service is missing")? == "running")
 }
@@ -75,16 +83,20 @@ pub fn storages_missing(body: &[u8]) -> Result<Vec<String>, String> {
         #[serde(default, deserialize_with = "text")]
         content: Option<String>,
     }
+
     let for_disks = |entry: &Entry| {
         entry.content.as_deref().is_none_or(|content| {
             content.split(',').any(|kind| matches!(kind.trim(), "images" | "rootdir"))
         })
     };
-    let missing = |entry: &Entry| {
-        entry.enabled != Some(false) && entry.active != Some(true) && for_disks(entry)
-    };
-    let name = |entry: Entry| entry.storage.ok_or_else(|| "a storage without a name".to_owned());
-    data::<Vec<Entry>>(body)?.into_iter().filter(missing).map(name).collect()
+
+    data::<Vec<Entry>>(body)?
+        .into_iter()
+        .filter(|entry| {
+            entry.enabled != Some(false) && entry.active != Some(true) && for_disks(entry)
+        })
+        .map(|entry| entry.storage.ok_or_else(|| "a storage without a name".to_owned()))
+        .collect()
 }
 
 /// `wakeonlan` of `GET /nodes/{n}/config`: `MAC,bind-interface=…,broadcast-address=…`, also with
@@ -95,15 +107,20 @@ pub fn wake_address(body: &[u8]) -> Result<Option<Mac>, String> {
         #[serde(default, deserialize_with = "text")]
         wakeonlan: Option<String>,
     }
+
     let Some(property) = data::<Config>(body)?.wakeonlan.filter(|text| !text.is_empty()) else {
         return Ok(None);
     };
-    let mac = property.split(',').find_map(|part| match part.split_once('=') {
-        Some((name, value)) => (name == "mac").then_some(value),
-        None => Some(part),
-    });
-    let mac = mac.and_then(|mac| mac.parse().ok());
-    mac.map(Some).ok_or_else(|| format!("`wakeonlan` is `{property}`, which names no address"))
+
+    let mac = property
+        .split(',')
+        .find_map(|part| match part.split_once('=') {
+            Some((name, value)) => (name == "mac").then_some(value),
+            None => Some(part),
+        })
+        .and_then(|mac| mac.parse().ok())
+        .ok_or_else(|| format!("`wakeonlan` is `{property}`, which names no address"))?;
+    Ok(Some(mac))
 }
 
 /// `GET /nodes/{n}/ceph/mon`: every monitor's name and host.
@@ -115,6 +132,7 @@ pub fn ceph_monitors(body: &[u8]) -> Result<Vec<CephDaemon>, String> {
         #[serde(default, deserialize_with = "text")]
         host: Option<String>,
     }
+
     let parse = |entry: Entry| {
         let name = entry.name.ok_or("a Ceph monitor without a name")?;
         // PVE names a monitor after its host.
@@ -141,14 +159,15 @@ pub fn ceph_daemons(body: &[u8]) -> Result<Vec<CephDaemon>, String> {
         #[serde(default, deserialize_with = "text")]
         state: Option<String>,
     }
-    let entries = data::<Vec<Entry>>(body)?.into_iter();
-    let running =
-        entries.filter(|entry| !matches!(entry.state.as_deref(), Some("stopped" | "unknown")));
-    let daemons = running.map(|entry| {
-        let name = entry.name.ok_or("a daemon of Ceph without a name")?;
-        Ok(CephDaemon { node: entry.host.unwrap_or_else(|| name.clone()), name })
-    });
-    daemons.collect()
+
+    data::<Vec<Entry>>(body)?
+        .into_iter()
+        .filter(|entry| !matches!(entry.state.as_deref(), Some("stopped" | "unknown")))
+        .map(|entry| {
+            let name = entry.name.ok_or("a daemon of Ceph without a name")?;
+            Ok(CephDaemon { node: entry.host.unwrap_or_else(|| name.clone()), name })
+        })
+        .collect()
 }
 
 /// `GET /nodes/{n}/storage/{s}/content`: the volumes that the token may see.
@@ -158,8 +177,11 @@ pub fn volumes(body: &[u8]) -> Result<Vec<String>, String> {
         #[serde(default, deserialize_with = "text")]
         volid: Option<String>,
     }
-    let entries = data::<Vec<Entry>>(body)?.into_iter();
-    entries.map(|entry| entry.volid.ok_or_else(|| "a volume without a name".into())).collect()
+
+    data::<Vec<Entry>>(body)?
+        .into_iter()
+        .map(|entry| entry.volid.ok_or_else(|| "a volume without a name".into()))
+        .collect()
 }
 
 /// `GET /nodes/{n}/capabilities/qemu/migration`: whether the host takes over the firewall's state
@@ -170,6 +192,7 @@ pub fn takes_connections(body: &[u8]) -> Result<bool, String> {
         #[serde(default, rename = "has-dbus-vmstate", deserialize_with = "flag")]
         able: Option<bool>,
     }
+
     Ok(data::<Wire>(body)?.able == Some(true))
 }
 
@@ -189,10 +212,12 @@ pub fn ceph_disks(body: &[u8], node: &str) -> Result<Vec<u64>, String> {
             let read = serde_json::from_value::<Scalar>(id).ok().and_then(|id| id.number());
             found.extend(read);
         }
+
         for child in tree.get("children").and_then(|list| list.as_array()).into_iter().flatten() {
             collect_osds(child, node, is_below_host, found);
         }
     }
+
     let tree = data::<serde_json::Value>(body)?;
     let root = tree.get("root").ok_or("the response holds no tree of disks")?;
     let mut found = Vec::new();
@@ -210,9 +235,11 @@ pub fn ceph_noout(body: &[u8]) -> Result<bool, String> {
         #[serde(default, deserialize_with = "flag")]
         value: Option<bool>,
     }
-    let flags = data::<Vec<Entry>>(body)?;
-    let noout = flags.iter().find(|entry| entry.name.as_deref() == Some("noout"));
-    Ok(noout.is_some_and(|entry| entry.value == Some(true)))
+
+    Ok(data::<Vec<Entry>>(body)?
+        .iter()
+        .find(|entry| entry.name.as_deref() == Some("noout"))
+        .is_some_and(|entry| entry.value == Some(true)))
 }
 
 /// `GET /nodes/{n}/ceph/cmd-safety`: `None` if it is safe, else Ceph's reason.
@@ -224,6 +251,7 @@ pub fn ceph_safety(body: &[u8]) -> Result<Option<String>, String> {
         #[serde(default, deserialize_with = "text")]
         status: Option<String>,
     }
+
     let wire = data::<Wire>(body)?;
     let objection =
         || wire.status.map(|text| text.trim().to_owned()).filter(|text| !text.is_empty());

@@ -14,8 +14,11 @@ pub fn running_machine(body: &[u8]) -> Result<Option<String>, String> {
         #[serde(default, deserialize_with = "text", rename = "running-machine")]
         machine: Option<String>,
     }
-    let machine = data::<Status>(body)?.machine.filter(|name| name.starts_with("pc-"));
-    Ok(machine.map(|name| name.trim_end_matches("+pve0").to_owned()))
+
+    Ok(data::<Status>(body)?
+        .machine
+        .filter(|name| name.starts_with("pc-"))
+        .map(|name| name.trim_end_matches("+pve0").to_owned()))
 }
 
 /// `GET /nodes/{n}/capabilities/qemu/machines`
@@ -24,6 +27,7 @@ pub fn qemu_machines(body: &[u8]) -> Result<BTreeSet<String>, String> {
     struct Machine {
         id: String,
     }
+
     let machines = data::<Vec<Machine>>(body)?;
     if machines.is_empty() {
         return Err("it lists no machine version".into());

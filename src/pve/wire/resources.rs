@@ -75,11 +75,14 @@ impl<'de> Deserialize<'de> for Resources {
     /// Takes one entry after the other, because there may be thousands.
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Resources, D::Error> {
         struct Entries;
+
         impl<'de> Visitor<'de> for Entries {
             type Value = Resources;
+
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("a sequence")
             }
+
             fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<Resources, A::Error> {
                 let mut seen = Resources::default();
                 let mut tags = BTreeMap::new();
@@ -89,6 +92,7 @@ impl<'de> Deserialize<'de> for Resources {
                 Ok(seen)
             }
         }
+
         deserializer.deserialize_seq(Entries)
     }
 }
@@ -167,6 +171,7 @@ impl Resources {
         // The entry may be a guest, and an omitted guest would count as gone.
         let kind = entry.kind.take().ok_or("an entry of the resources has no `type`")?;
         let label = entry.id.take().unwrap_or_else(|| format!("an entry of type `{kind}`").into());
+
         match &*kind {
             "node" => self.nodes.push(NodeResource {
                 node: required_node(entry.node, &label)?,
@@ -281,7 +286,7 @@ mod tests {
         let body = br#"{"data":[{"type":"node","node":"a","cgroup-mode":2,"host-arch":"aarch64"},
             {"type":"node","node":"b","cgroup-mode":2},{"type":"node","node":"c"}]}"#;
         let nodes = resources(body).unwrap().nodes;
-        let found = Vec::from_iter(nodes.iter().map(|node| node.architecture.as_deref()));
+        let found: Vec<_> = nodes.iter().map(|node| node.architecture.as_deref()).collect();
         assert_eq!(found, [Some("aarch64"), Some("x86_64"), None]);
     }
 }

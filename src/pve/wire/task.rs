@@ -92,6 +92,7 @@ pub fn task_log(body: &[u8]) -> Result<TaskLog, String> {
         #[serde(default, deserialize_with = "text")]
         t: Option<String>,
     }
+
     // PVE 8 returns a single line instead of a list if the task has no log (recorded).
     #[derive(Deserialize)]
     #[serde(untagged)]
@@ -99,17 +100,23 @@ pub fn task_log(body: &[u8]) -> Result<TaskLog, String> {
         Many(Vec<Line>),
         One(Line),
     }
+
     #[derive(Deserialize)]
     struct Total {
         #[serde(default, deserialize_with = "number")]
         total: Option<u64>,
     }
+
     let lines = match data::<Lines>(body)? {
         Lines::Many(lines) => lines,
         Lines::One(line) => vec![line],
     };
     let lines: Vec<String> = lines.into_iter().filter_map(|line| line.t).collect();
-    let total = serde_json::from_slice::<Total>(body).ok().and_then(|reply| reply.total);
-    let total = total.and_then(|total| usize::try_from(total).ok()).unwrap_or(lines.len());
-    Ok(TaskLog { lines, total_lines: total })
+
+    let total_lines = serde_json::from_slice::<Total>(body)
+        .ok()
+        .and_then(|reply| reply.total)
+        .and_then(|total| usize::try_from(total).ok())
+        .unwrap_or(lines.len());
+    Ok(TaskLog { lines, total_lines })
 }

@@ -28,6 +28,7 @@ fn every_perl_notation_of_numbers_and_booleans_is_parsed() {
 fn a_status_without_a_cluster_is_refused() {
     let alone = br#"{"data":[{"type":"node","name":"pve1","nodeid":0,"online":1,"local":1}]}"#;
     assert!(cluster_status(alone).unwrap_err().contains("no cluster"));
+
     let garbled = br#"{"data":[{"type":"cluster","quorate":1},{"type":"node","name":"pve1"}]}"#;
     assert!(cluster_status(garbled).unwrap_err().contains("`online` of pve1"));
 }
@@ -39,6 +40,7 @@ fn a_token_expires_with_its_own_date_or_that_of_its_user() {
         {"userid":"ada@pve","expire":500,"tokens":[{"tokenid":"spot","expire":900}]},
         {"userid":"spot@pve","expire":0,"tokens":[
             {"tokenid":"spot","expire":"700","privsep":1},{"tokenid":"spot2","expire":0}]}]}"#;
+
     let expiry = |token| token_expiry(body, token).unwrap().map(|at| at.as_second());
     let tokens = ["spot@pve!spot", "spot@pve!spot2", "ada@pve!spot", "root@pam!x", "bob@pve!x"];
     assert_eq!(tokens.map(expiry), [Some(700), None, Some(500), None, None]);
@@ -61,6 +63,7 @@ fn numbers_may_be_strings() {
         {"type":"pool","pool":"x","id":"/pool/x"},
         {"type":"storage","id":"storage/pve1/s","storage":"s","node":"pve1","shared":"1",
          "status":"available"}]}"#;
+
     let seen = resources(body).unwrap();
     assert_eq!(seen.guests[0].vmid, 203);
     assert!(seen.guests[0].container);
@@ -82,6 +85,7 @@ fn a_mapped_device_migrates_only_if_marked_for_live_migration() {
         assert!(devices.len() == 1 && devices[0].mapped && devices[0].key == "hostpci0");
         devices[0].prevents_migration
     };
+
     assert!(prevents_migration(1, ""));
     assert!(!prevents_migration(1, r#","live-migration":1"#));
     assert!(!prevents_migration(0, ""));
@@ -98,6 +102,7 @@ fn raw_lxc_options_are_parsed_beside_those_of_pve() {
     let body = br#"{"data":{"cores":2,"hostname":"media","lxc":[
         ["lxc.mount.entry","/mnt/tank media none rbind"],
         ["lxc.idmap","u 0 100000 1000"],["lxc.mount.entry","/srv srv none bind"]]}}"#;
+
     let config = guest_config(body).unwrap();
     assert_eq!(config["lxc.mount.entry"], "/mnt/tank media none rbind\n/srv srv none bind");
     assert_eq!((config["cores"].as_str(), config["hostname"].as_str()), ("2", "media"));
@@ -125,19 +130,24 @@ fn ha_rules_and_groups_define_where_resources_belong() {
         failback,
         unknown: None,
     };
+
     let found = ha_rules(rules).unwrap();
     assert_eq!(found[0], place("home", &["vm:100", "ct:101"], true, true));
-    let read = |rule: &HaAffinity| (rule.avoids, rule.unknown.clone().unwrap_or_default());
-    let others: Vec<(bool, String)> = found[1..].iter().map(read).collect();
+    let others: Vec<(bool, String)> = found[1..]
+        .iter()
+        .map(|rule| (rule.avoids, rule.unknown.clone().unwrap_or_default()))
+        .collect();
     let odd = |word: &str| (false, word.to_owned());
     assert_eq!(
         others,
         [(true, String::new()), odd("affinity: perhaps"), odd("type: zone-affinity")]
     );
+
     let groups = br#"{"data":[
         {"group":"home","type":"group","nodes":"pve1:2,pve2","restricted":0,"nofailback":1}
     ]}"#;
     assert_eq!(ha_groups(groups).unwrap(), [place("home", &[], false, false)]);
+
     let resources = br#"{"data":[
         {"sid":"vm:100","type":"vm","state":"started","group":"home"},
         {"sid":"ct:101","type":"ct","state":"started","failback":0}
@@ -174,8 +184,11 @@ fn facts(name: &str, body: &[u8]) -> Result<Fact, String> {
     Ok(match name {
         name if name.contains("status") && !name.contains("node") => {
             let status = cluster_status(body)?;
-            let of = |node: &NodeMember| format!("{} online {}", node.node, node.online);
-            let mut facts: Vec<String> = status.nodes.iter().map(of).collect();
+            let mut facts: Vec<String> = status
+                .nodes
+                .iter()
+                .map(|node| format!("{} online {}", node.node, node.online))
+                .collect();
             facts.push(format!("quorate {}", status.quorate));
             lines(facts)
         }
@@ -184,19 +197,15 @@ fn facts(name: &str, body: &[u8]) -> Result<Fact, String> {
             lines(guests.iter().map(|guest| format!("{} on {}", guest.vmid, guest.node)).collect())
         }
         name if name.contains("qemu") => {
-            let of = |guest: &GuestEntry| format!("{}", guest.vmid);
-            lines(guests(body)?.iter().map(of).collect())
+            lines(guests(body)?.iter().map(|guest| format!("{}", guest.vmid)).collect())
         }
         name if name.contains("config-nodes") => {
             lines(configured_votes(body)?.iter().map(|(n, v)| format!("{n} {v}")).collect())
         }
-        name if name.contains("permissions") => {
-            let rights = permissions(body)?;
-            let of = |(path, names): (&String, &BTreeMap<String, bool>)| {
-                names.keys().map(|name| format!("{path} {name}")).collect::<Vec<_>>()
-            };
-            lines(rights.iter().flat_map(of).collect())
-        }
+        name if name.contains("permissions") => permissions(body)?
+            .iter()
+            .flat_map(|(path, names)| names.keys().map(move |name| format!("{path} {name}")))
+            .collect(),
         _ => {
             // The facts of these are not compared, but none of them may panic.
             let _ = (tasks(body), task_status(body), node_status(body), guest_config(body));
@@ -208,26 +217,28 @@ fn facts(name: &str, body: &[u8]) -> Result<Fact, String> {
 }
 
 /// Removes one value or replaces it with garbage; returns its key, if it had one.
-fn spoil(value: &mut serde_json::Value, draw: &mut fastrand::Rng) -> Option<String> {
+fn spoil(value: &mut serde_json::Value, random: &mut fastrand::Rng) -> Option<String> {
     use serde_json::{Value, json};
+
     let nonsense = [json!(null), json!({}), json!([]), json!(-1), json!(1e300), json!([[1]])];
     match value {
         Value::Object(map) if !map.is_empty() => {
-            let nth = draw.usize(..map.len());
+            let nth = random.usize(..map.len());
             let key = map.keys().nth(nth).expect("below its length").clone();
             let inside = map.get_mut(&key).expect("its own key");
-            if (inside.is_object() || inside.is_array()) && draw.u8(..) > 20 {
-                return spoil(inside, draw);
+            if (inside.is_object() || inside.is_array()) && random.u8(..) > 20 {
+                return spoil(inside, random);
             }
-            match draw.usize(..=nonsense.len()) {
+
+            match random.usize(..=nonsense.len()) {
                 0 => drop(map.remove(&key)),
                 nth => *inside = nonsense[nth - 1].clone(),
             }
             Some(key)
         }
         Value::Array(items) if !items.is_empty() => {
-            let nth = draw.usize(..items.len());
-            spoil(&mut items[nth], draw)
+            let nth = random.usize(..items.len());
+            spoil(&mut items[nth], random)
         }
         _ => None,
     }
@@ -242,29 +253,33 @@ fn a_damaged_answer_is_a_gap_and_never_another_fact() {
         std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap()).collect();
     files.retain(|file| file.file_name().to_string_lossy().ends_with(".json"));
     files.sort_by_key(std::fs::DirEntry::file_name);
+
     for (seed, file) in (1..).zip(&files) {
         let name = file.file_name().to_string_lossy().into_owned();
         let body = std::fs::read(file.path()).unwrap();
         let whole: serde_json::Value = serde_json::from_slice(&body).unwrap();
         let honest = facts(&name, &body);
-        let mut draw = fastrand::Rng::with_seed(seed);
+        let mut random = fastrand::Rng::with_seed(seed);
+
         for _ in 0..SPOILT / files.len() / 2 {
             let mut bytes = body.clone();
-            for _ in 0..draw.usize(1..4) {
-                let at = draw.usize(..bytes.len());
-                match draw.u8(..3) {
-                    0 => bytes[at] = draw.u8(..),
+            for _ in 0..random.usize(1..4) {
+                let at = random.usize(..bytes.len());
+                match random.u8(..3) {
+                    0 => bytes[at] = random.u8(..),
                     1 => bytes.truncate(at.max(1)),
-                    _ => bytes.insert(at, b"{}[]\"\\,:\x00\xff"[draw.usize(..10)]),
+                    _ => bytes.insert(at, b"{}[]\"\\,:\x00\xff"[random.usize(..10)]),
                 }
             }
             let _ = facts(&name, &bytes);
+
             let mut spoilt = whole.clone();
-            let key = spoil(&mut spoilt, &mut draw);
+            let key = spoil(&mut spoilt, &mut random);
             let (Ok(honest), Ok(read)) = (&honest, facts(&name, spoilt.to_string().as_bytes()))
             else {
                 continue;
             };
+
             let more: Vec<&String> = read.difference(honest).collect();
             let less = honest.difference(&read).count();
             // An unreadable privilege counts as not granted.

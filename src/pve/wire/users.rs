@@ -33,6 +33,11 @@ pub fn token_expiry(body: &[u8], token: &str) -> Result<Option<Timestamp>, Strin
         return Ok(None);
     };
     let token = user.tokens.iter().flatten().find(|token| token.tokenid.as_deref() == Some(name));
-    let dates = [user.expire, token.and_then(|token| token.expire)].into_iter().flatten();
-    Ok(dates.filter(|seconds| *seconds != 0).min().and_then(from_seconds))
+
+    Ok([user.expire, token.and_then(|token| token.expire)]
+        .into_iter()
+        .flatten()
+        .filter(|seconds| *seconds != 0)
+        .min()
+        .and_then(from_seconds))
 }

@@ -62,12 +62,17 @@ fn well(votes: &[u32]) -> Shown {
 
 /// 1/1/1 with a QDevice of 2 votes (lms, `votes` omitted): E5 Q3.
 fn with_device(columns: [&'static str; 3], cast: u32, flags: &'static str) -> Shown {
-    let mut shown = well(&[1, 1, 1]);
-    (shown.expected, shown.highest, shown.total, shown.quorum) = (5, 5, 3 + cast, 3);
-    (shown.flags, shown.device) = (flags, Some(cast));
-    shown.rows = (1..).zip(columns).map(|(id, column)| (id, 1, column)).collect();
-    shown.conf = conf(&[1, 1, 1], LMS);
-    shown
+    Shown {
+        expected: 5,
+        highest: 5,
+        total: 3 + cast,
+        quorum: 3,
+        flags,
+        device: Some(cast),
+        rows: (1..).zip(columns).map(|(id, column)| (id, 1, column)).collect(),
+        conf: conf(&[1, 1, 1], LMS),
+        ..well(&[1, 1, 1])
+    }
 }
 
 const ALIVE: &str = "A,V,NMW";
@@ -81,18 +86,21 @@ fn report(shown: &Shown, local: u32) -> String {
         );
         let number =
             |id: u32| if hexadecimal { format!("0x{id:08x}") } else { format!("{id:>10}") };
+
         for (id, votes, device) in &shown.rows {
             let device = shown.device.map_or(String::new(), |_| format!(" {device:>10}"));
             let name = if hexadecimal { format!("10.99.0.1{id}") } else { format!("pve{id}") };
             let mark = if *id == local { " (local)" } else { "" };
             out += &format!("{} {votes:>10}{device} {name}{mark}\n", number(*id));
         }
+
         if let Some(cast) = shown.device {
             let note = if cast == 0 { " (votes 2)" } else { "" };
             out += &format!("{} {cast:>10}            Qdevice{note}\n", number(0));
         }
         out
     };
+
     format!(
         "==== info about virtual guests ====\n\n# qm list\n\n# pct list\n\n\
          ==== info about cluster ====\n\n# pvecm nodes\n{}\n# pvecm status\n\
@@ -156,13 +164,16 @@ fn a_healthy_cluster_shows_no_disorder() {
         assert_eq!(recognised(&well(votes), &[]), [], "{votes:?}");
     }
     assert_eq!(recognised(&with_device([ALIVE; 3], 2, "Quorate Qdevice"), &[]), []);
+
     // After a cold boot, `quorum.expected_votes` below the sum is only the starting value and
     // grows.
     let low = changed(&well(&[3, 1, 1]), |s| {
         s.conf = conf(&[3, 1, 1], "  expected_votes: 3\n");
-        (s.expected, s.highest, s.total, s.quorum, s.rows) = (3, 3, 3, 2, vec![(1, 3, "")]);
+        (s.expected, s.highest, s.total, s.quorum) = (3, 3, 3, 2);
+        s.rows = vec![(1, 3, "")];
     });
     assert_eq!(recognised(&low, &[]), []);
+
     // Explicit `votes` of a QDevice are learned at runtime, so after a cold boot fewer are
     // expected.
     let learned = changed(&with_device([ALIVE, "", ""], 2, "Quorate Qdevice"), |s| {
@@ -186,6 +197,7 @@ fn pvecm_expected_is_recognised_while_in_effect() {
         "host1 expects 3 votes and corosync.conf has 5: `pvecm expected` is in force",
         "`pvecm expected 5`",
     );
+
     // After `pvecm expected 5` on 1/1/1 every host needs three votes.
     let raised = changed(&well(&[1; 3]), |s| (s.expected, s.highest, s.quorum) = (5, 5, 3));
     assert_disorders(
@@ -194,6 +206,7 @@ fn pvecm_expected_is_recognised_while_in_effect() {
         "expects 5 votes, corosync.conf says 3",
         "`pvecm expected 3`",
     );
+
     // A rebooted third host keeps the value of its file within the same partition.
     let rebooted = changed(&well(&[1; 3]), |s| s.highest = 5);
     assert_disorders(
@@ -202,6 +215,7 @@ fn pvecm_expected_is_recognised_while_in_effect() {
         "host3 expects 3 votes and host1 expects 5",
         "`pvecm expected 3`",
     );
+
     // 3/1/1: host2 alone had `pvecm expected 1`, then host1 joined: E5 there, E4 here.
     let host1 = changed(&well(&[3, 1, 1]), |s| {
         s.rows.truncate(2);
@@ -214,6 +228,7 @@ fn pvecm_expected_is_recognised_while_in_effect() {
         "host2 expects 4 votes and host1 expects 5",
         "`pvecm expected 5`",
     );
+
     // A report of a real server after this command.
     let read = evidence("9.2-lone-node-expected-1-2", "pve1");
     assert_disorders(
@@ -233,6 +248,7 @@ fn an_edit_that_corosync_did_not_load_is_recognised() {
         "host1 counts 1 vote, corosync.conf says 3",
         "`corosync-cfgtool -R`",
     );
+
     let device_added = changed(&well(&[1; 3]), |s| s.conf = conf(&[1; 3], LMS));
     assert_disorders(
         &recognised(&device_added, &[]),
@@ -240,6 +256,7 @@ fn an_edit_that_corosync_did_not_load_is_recognised() {
         "corosync does not know the QDevice at 10.99.0.9",
         "`corosync-cfgtool -R`",
     );
+
     let device_removed = changed(&with_device([ALIVE; 3], 2, "Quorate Qdevice"), |s| {
         s.conf = conf(&[1; 3], "");
     });
@@ -249,6 +266,7 @@ fn an_edit_that_corosync_did_not_load_is_recognised() {
         "host1 still counts a QDevice",
         "`systemctl stop corosync-qdevice`",
     );
+
     let votes = LMS.replacen("    model", "    votes: 4\n    model", 1);
     let device_votes = changed(&with_device([ALIVE; 3], 2, "Quorate Qdevice"), |s| {
         s.conf = conf(&[1; 3], &votes);
@@ -259,6 +277,7 @@ fn an_edit_that_corosync_did_not_load_is_recognised() {
         "casts 2 votes, corosync.conf says 4",
         "`corosync-cfgtool -R`",
     );
+
     // `corosync-cfgtool -R` does not apply wait_for_all: a real server after such an edit.
     let read = evidence("9.2-wait-for-all", "pve1");
     assert_disorders(
@@ -279,6 +298,7 @@ fn a_qdevice_without_a_vote_is_reported_with_its_cause() {
         "the QDevice's server at 10.99.0.9 does not answer",
         "`systemctl restart corosync-qnetd` on 10.99.0.9",
     );
+
     let read = evidence("8.4-qdevice-server-dead", "pve1");
     assert_disorders(
         &views(&BTreeMap::from([(host("pve1"), read)])),
@@ -286,6 +306,7 @@ fn a_qdevice_without_a_vote_is_reported_with_its_cause() {
         "the QDevice's server at 10.98.0.1",
         "corosync-qnetd",
     );
+
     // corosync-qdevice is stopped on host1 only: V3 there, V5 on the others, all quorate.
     let columns = ["NR", ALIVE, ALIVE];
     let others = with_device(columns, 2, "Quorate Qdevice");
@@ -295,6 +316,7 @@ fn a_qdevice_without_a_vote_is_reported_with_its_cause() {
         "the QDevice's daemon does not run on host1",
         "`systemctl restart corosync-qdevice` on host1",
     );
+
     let read = evidence("8.4-qdevice-daemon-stopped", "pve1");
     assert_disorders(
         &views(&BTreeMap::from([(host("pve1"), read)])),
@@ -302,6 +324,7 @@ fn a_qdevice_without_a_vote_is_reported_with_its_cause() {
         "does not run on host1",
         "`systemctl restart corosync-qdevice` on host1",
     );
+
     // Registered, but the daemon has crashed.
     let columns = [ALIVE, "NA,NV,NMW", ALIVE];
     let others = with_device(columns, 2, "Quorate Qdevice");
@@ -311,6 +334,7 @@ fn a_qdevice_without_a_vote_is_reported_with_its_cause() {
         "does not run on host2",
         "on host2",
     );
+
     // When the server hangs, the nodes lose it one by one: their views differ for up to 17 s.
     let columns = [ALIVE, ALIVE, MUTE];
     let others = with_device(columns, 2, "Quorate Qdevice");
@@ -320,10 +344,12 @@ fn a_qdevice_without_a_vote_is_reported_with_its_cause() {
         "casts no vote for host3",
         "`systemctl restart corosync-qdevice`",
     );
+
     // Configured, but no daemon runs anywhere: its votes still count towards the quorum (V2 Q3).
     let nowhere = changed(&with_device(["NR"; 3], 0, ""), |s| {
         s.rows.truncate(2);
-        (s.total, s.quorate) = (2, false);
+        s.total = 2;
+        s.quorate = false;
     });
     assert_disorders(
         &recognised(&nowhere, &[]),
@@ -348,6 +374,7 @@ fn an_invalid_device_section_is_reported() {
         "ffsplit, which needs `votes: 1` and one vote per host",
         "device section",
     );
+
     // lms without `votes` on uneven votes: the first host that reboots cannot start corosync.
     let shown = changed(&shown, |s| {
         (s.expected, s.highest, s.quorum) = (5, 5, 3);
@@ -372,6 +399,7 @@ fn a_quorum_section_that_prevents_corosync_from_starting_is_reported() {
         "corosync would not start on a host that boots: auto_tie_breaker with last_man_standing",
         "votequorum(5)",
     );
+
     // A QDevice excludes last_man_standing, however valid the rest of the section is.
     let beside = format!("{LMS}  last_man_standing: 1\n");
     let edited = changed(&with_device([ALIVE; 3], 2, "Quorate Qdevice"), |s| {
@@ -391,7 +419,10 @@ fn waiting_for_all_differs_from_missing_votes() {
     // 3/1/1: host1 and host2 have booted, V4 of E5, Q3, and are not quorate.
     let waiting = changed(&well(&[3, 1, 1]), |s| {
         s.rows.truncate(2);
-        (s.total, s.quorate, s.flags, s.conf) = (4, false, "WaitForAll", conf(&[3, 1, 1], wait));
+        s.total = 4;
+        s.quorate = false;
+        s.flags = "WaitForAll";
+        s.conf = conf(&[3, 1, 1], wait);
     });
     assert_disorders(
         &recognised(&waiting, &[]),
@@ -399,10 +430,13 @@ fn waiting_for_all_differs_from_missing_votes() {
         "wait_for_all waits for every host (4 of 5 votes)",
         "`corosync-cmapctl -s quorum.cancel_wait_for_all u8 1` on host1",
     );
+
     let over = changed(&well(&[3, 1, 1]), |s| {
-        (s.flags, s.conf) = ("Quorate WaitForAll", conf(&[3, 1, 1], wait));
+        s.flags = "Quorate WaitForAll";
+        s.conf = conf(&[3, 1, 1], wait);
     });
     assert_eq!(recognised(&over, &[]), []);
+
     let read = evidence("9.2-votes-3-1-1-3", "pve2");
     assert_disorders(
         &views(&BTreeMap::from([(host("pve2"), read)])),
@@ -422,11 +456,13 @@ fn disagreements_between_members_are_distinguished() {
         "host1 and host2 do not see the same cluster (ring 1.51 and 2.55)",
         "`pvecm status` on host1 and on host2",
     );
+
     let fewer = changed(&all, |s| {
         s.rows.truncate(2);
         s.total = 2;
     });
     assert_disorders(&recognised(&all, &[(2, fewer)]), &["rings_differ"], "host1 and host2", "");
+
     // After `corosync-quorumtool -v 0 -n 3`, while the members still disagree.
     let unheard = changed(&all, |s| {
         s.rows[2].1 = 0;
@@ -438,6 +474,7 @@ fn disagreements_between_members_are_distinguished() {
         "host1 counts 1 vote for host3 and host3 counts 0",
         "`systemctl restart corosync` on host3",
     );
+
     let old = changed(&all, |s| s.conf = s.conf.replace("config_version: 7", "config_version: 6"));
     assert_disorders(
         &recognised(&all, &[(3, old)]),

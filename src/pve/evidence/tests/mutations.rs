@@ -25,25 +25,31 @@ const REPORTS: &[(&str, &str)] = &[
 /// What the corrupted report claims beyond the true one, if nothing contradicts it.
 fn false_claim(spoiled: Evidence, truth: &Evidence, node: &str) -> Option<String> {
     let own = host(node);
-    let others = truth.members.keys().filter(|other| **other != own);
-    let mut views: BTreeMap<HostName, Evidence> =
-        others.map(|other| (other.clone(), truth.clone())).collect();
+    let mut views: BTreeMap<HostName, Evidence> = truth
+        .members
+        .keys()
+        .filter(|other| **other != own)
+        .map(|other| (other.clone(), truth.clone()))
+        .collect();
     views.insert(own, spoiled.clone());
     let views: BTreeMap<HostName, &Evidence> =
         views.iter().map(|(host, view)| (host.clone(), view)).collect();
+
     let known = recognise(&views, &|host| host.as_str().replace("host", "pve"));
     if known.iter().any(|problem| {
         matches!(problem.about(), OpenQuestion::Views | OpenQuestion::Quorate | OpenQuestion::File)
     }) {
         return None;
     }
-    let more = |(member, shown): (&HostName, &MemberVotes)| {
+
+    let claims_more_votes = |(member, shown): (&HostName, &MemberVotes)| {
         let true_votes = truth.members.get(member).map(|member| member.votes);
         true_votes.is_none_or(|votes| shown.votes > votes)
     };
-    if let Some(member) = spoiled.members.iter().find(|member| more(*member)) {
+    if let Some(member) = spoiled.members.iter().find(|member| claims_more_votes(*member)) {
         return Some(format!("{member:?}"));
     }
+
     let device = |view: &Evidence| view.device_votes.unwrap_or(0);
     (spoiled.quorate && !truth.quorate
         || spoiled.total > truth.total
@@ -66,9 +72,11 @@ fn a_truncated_report_never_yields_more_votes() {
         let whole = recorded(name);
         let truth = evidence(name, node);
         let lines: Vec<&str> = whole.split_inclusive('\n').collect();
+
         for kept in 0..lines.len() {
             let cut: String = lines[..kept].concat();
             must_not_lie(&cut, name, node, &truth, &format!("the first {kept} lines"));
+
             let half = lines[kept].len() / 2;
             if let Some(half) = lines[kept].get(..half) {
                 must_not_lie(
@@ -90,6 +98,7 @@ fn spoil(lines: &mut Vec<String>, random: &mut fastrand::Rng) {
     if lines.len() <= start + 1 {
         return;
     }
+
     let at = random.usize(start..lines.len());
     match random.u8(0..8) {
         0 => {
@@ -116,12 +125,14 @@ fn spoil(lines: &mut Vec<String>, random: &mut fastrand::Rng) {
             if count == 0 {
                 return;
             }
+
             let chosen = random.usize(0..count);
             let line = lines[start..]
                 .iter_mut()
                 .filter(|line| line.bytes().any(|b| b.is_ascii_digit()))
                 .nth(chosen);
             let Some(line) = line else { return };
+
             let digits = line.matches(|c: char| c.is_ascii_digit()).count();
             let mut left = random.usize(0..digits);
             let other = |c: char| {
@@ -141,17 +152,21 @@ fn a_damaged_report_never_panics_or_claims_too_much() {
     let mut random = fastrand::Rng::with_seed(SEED);
     let truths: Vec<(String, Evidence)> =
         REPORTS.iter().map(|(name, node)| (recorded(name), evidence(name, node))).collect();
+
     let mut still_read = 0;
     for case in 0..CASES {
         let which = random.usize(0..REPORTS.len());
-        let ((name, node), (whole, truth)) = (REPORTS[which], &truths[which]);
+        let (name, node) = REPORTS[which];
+        let (whole, truth) = &truths[which];
         let mut lines: Vec<String> = whole.lines().map(str::to_owned).collect();
         for _ in 0..random.usize(1..=3) {
             spoil(&mut lines, &mut random);
         }
+
         let how = format!("case {case} of seed {SEED:#x}");
         still_read += u64::from(must_not_lie(&lines.join("\n"), name, node, truth, &how));
     }
+
     // Some reports must still parse; otherwise a parser that rejects everything would pass.
     assert!(still_read > CASES / 20 && still_read < CASES, "{still_read} of {CASES} still read");
 }
