@@ -51,8 +51,10 @@ impl fmt::Display for Address {
 
 /// The name or IP address in a URL or in `HOST:PORT`; empty if it is neither.
 pub fn host_of(place: &str) -> String {
-    let address = Address::parse(place).or_else(|| Address::of_url(place));
-    address.map(|address| address.host).unwrap_or_default()
+    Address::parse(place)
+        .or_else(|| Address::of_url(place))
+        .map(|address| address.host)
+        .unwrap_or_default()
 }
 
 /// Whether `text` looks like an address with a login, such as `https://token@host` or
@@ -85,6 +87,7 @@ mod tests {
             assert_eq!(address.to_string(), text.to_lowercase());
             assert_eq!(host_of(&format!("http://me:pw@{text}/a?b=c:1")), host);
         }
+
         for text in ["", ":22", "nas:", "nas:x", "nas:70000", "::1", "a b", "me@nas", "nas/x"] {
             assert_eq!(Address::parse(text), None, "{text}");
         }

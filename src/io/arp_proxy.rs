@@ -60,6 +60,7 @@ pub async fn who_answers(interface: &Interface, sleeper: &Sleeper) -> io::Result
     let socket = FilteredSocket::open(interface, sleeper.address)?;
     for _ in 0..protocol::PROBES_UNTIL_FREE {
         socket.send(&frames::arp_request(interface.mac, interface.address, sleeper.address))?;
+
         let until = now() + protocol::ANSWERS_WITHIN;
         while let Ok(frame) = timeout_at(until, socket.receive()).await {
             match frame? {
@@ -98,6 +99,7 @@ impl<B: Doorbell> Listener<B> {
             Ok(session) => self.session = session,
             Err(report) => return self.report(report),
         }
+
         // Even without actions, this sets the socket's filter and reports the state.
         self.act(Vec::new(), order);
     }
@@ -107,19 +109,22 @@ impl<B: Doorbell> Listener<B> {
         order: &ArpProxyOrder,
         former: Option<Session>,
     ) -> Result<Option<Session>, ArpProxyReport> {
-        let interface = Interface::in_subnet_of(order.sleeper.address).map_err(failure)?;
-        let interface = interface.ok_or(ArpProxyReport::NoInterface)?;
+        let interface = Interface::in_subnet_of(order.sleeper.address)
+            .map_err(failure)?
+            .ok_or(ArpProxyReport::NoInterface)?;
         if let Some(mut session) =
             former.filter(|session| session.protocol.is_for(&interface, order))
         {
             session.protocol.follow(interface, order.clone());
             return Ok(Some(session));
         }
+
         if !matches!(order.duty, Duty::Proxy | Duty::ProxyWhileStarting) {
             // No socket is needed yet, but a missing permission is reported now, before the door is
             // needed.
             return if is_permitted() { Ok(None) } else { Err(ArpProxyReport::NotPermitted) };
         }
+
         let socket = FilteredSocket::open(&interface, order.sleeper.address).map_err(failure)?;
         let protocol = ArpProxy::new(interface, order.clone(), now() - self.began);
         Ok(Some(Session { socket, protocol }))
@@ -134,6 +139,7 @@ impl<B: Doorbell> Listener<B> {
                 frames = 0;
                 counted_since = now();
             }
+
             let protocol_due =
                 self.session.as_ref().map(|session| self.began + session.protocol.next_due());
             let due = protocol_due.into_iter().chain(self.ring_due).fold(until, Instant::min);
@@ -144,11 +150,13 @@ impl<B: Doorbell> Listener<B> {
                 Some(_) => sleep_until(counted_since + FRAME_BATCH_INTERVAL).await,
                 None => sleep_until(due).await,
             };
+
             frames += usize::from(received.is_some());
             match received.transpose() {
                 Ok(frame) => self.step(frame.flatten(), order),
                 Err(why) => self.fail(why),
             }
+
             if self.ring_due.take_if(|due| *due <= now()).is_some() {
                 self.rung = Some(now());
                 self.bell.ring();
@@ -167,12 +175,14 @@ impl<B: Doorbell> Listener<B> {
     fn act(&mut self, actions: Vec<Action>, order: &ArpProxyOrder) {
         self.session.take_if(|session| session.protocol.is_over());
         let Some(session) = &mut self.session else { return self.report(ArpProxyReport::Silent) };
+
         let report = session.protocol.report();
         let hearing = match report {
             ArpProxyReport::Proxying => Hearing::Requests(&order.ports),
             _ => Hearing::ArpOnly,
         };
         let mut outcome = session.socket.hear(hearing);
+
         let mut needs_turn = false;
         for action in actions {
             match action {
@@ -187,6 +197,7 @@ impl<B: Doorbell> Listener<B> {
         if needs_turn {
             self.ring_soon();
         }
+
         match outcome {
             Ok(()) => self.report(report),
             Err(why) => self.fail(why),

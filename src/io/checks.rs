@@ -96,6 +96,7 @@ impl<S: Backend> WithChecks<S> {
             return;
         }
         drop(answers);
+
         let answers = self.answers.clone();
         let question = question.clone();
         let what = format!("check {name} of {host}");
@@ -103,6 +104,7 @@ impl<S: Backend> WithChecks<S> {
         let known = self.hosts.contains(host);
         let name = name.to_owned();
         let host = host.clone();
+
         self.jobs.spawn_local(async move {
             let answer = match check {
                 Some(_) if !known => {
@@ -112,6 +114,7 @@ impl<S: Backend> WithChecks<S> {
                 None => Err(format!("spot.yaml has no check {name}; add it under `checks`")),
             };
             let answer = answer.map(Answer::Check).map_err(|why| Gap { what, why });
+
             let mut answers = answers.borrow_mut();
             answers.pending.remove(&question);
             answers.known.insert(question, StampedAnswer { asked, answer });
@@ -134,6 +137,7 @@ impl<S: Backend> Backend for WithChecks<S> {
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {
         while self.jobs.try_join_next().is_some() {}
+
         let now = self.backend.now();
         let mut others = Vec::new();
         for question in questions {
@@ -142,6 +146,7 @@ impl<S: Backend> Backend for WithChecks<S> {
                 other => others.push(other.clone()),
             }
         }
+
         let mut seen = self.backend.observe(&others).await;
         let mut answers = self.answers.borrow_mut();
         answers.known.retain(|_, stamped| now.since(stamped.asked) <= MAX_ANSWER_AGE);
@@ -185,8 +190,11 @@ async fn run(words: &[String], host: &HostName, limit: Duration) -> Result<bool,
     let words: Vec<String> = words.iter().map(|word| word.replace(HOST, host.as_str())).collect();
     let program = words.first().cloned().unwrap_or_default();
     let environment = vec![("SPOT_HOST", host.to_string())];
-    let ran = process::run(Program { words, environment, limit }).await;
-    match ran.map_err(|fault| fault.to_string())?.code {
+
+    let ran = process::run(Program { words, environment, limit })
+        .await
+        .map_err(|fault| fault.to_string())?;
+    match ran.code {
         Some(0) => Ok(true),
         Some(1) => Ok(false),
         Some(code) => Err(format!("{program} ended with {code}, which is neither 0 nor 1")),
@@ -203,6 +211,7 @@ async fn get(url: &str, within: Duration) -> Result<bool, String> {
             format!("its URL did not respond: {}", http::cause(why))
         }
     };
+
     let client = http::client(Proxy::FromEnvironment).timeout(within).build().map_err(describe)?;
     let status = client.get(url).send().await.map_err(describe)?.status().as_u16();
     match status {
@@ -220,8 +229,8 @@ mod tests {
     use super::*;
 
     fn said(words: &[&str], within_millis: u64) -> Result<bool, String> {
-        let asks = CheckMethod::Run(words.iter().map(|word| (*word).to_owned()).collect());
-        let check = BusyCheck { method: asks, timeout: Duration::from_millis(within_millis) };
+        let method = CheckMethod::Run(words.iter().map(|word| (*word).to_owned()).collect());
+        let check = BusyCheck { method, timeout: Duration::from_millis(within_millis) };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         runtime.block_on(busy(&check, &"host3".into()))
     }
@@ -242,15 +251,16 @@ mod tests {
     fn status_200_is_yes_and_204_is_no_and_a_wrong_url_is_unclear() {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let answered = |status: &'static str| {
-            let door = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-            let url = format!("http://{}/users/{{host}}", door.local_addr().unwrap());
+            let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+            let url = format!("http://{}/users/{{host}}", listener.local_addr().unwrap());
             let server = std::thread::spawn(move || {
-                let (mut peer, _) = door.accept().unwrap();
+                let (mut peer, _) = listener.accept().unwrap();
                 let mut asked = [0; 4_096];
-                let many = peer.read(&mut asked).unwrap();
+                let length = peer.read(&mut asked).unwrap();
                 write!(peer, "HTTP/1.1 {status}\r\ncontent-length: 0\r\n\r\n").unwrap();
-                assert!(asked[..many].starts_with(b"GET /users/host3 "));
+                assert!(asked[..length].starts_with(b"GET /users/host3 "));
             });
+
             let check = BusyCheck {
                 method: CheckMethod::Url(Secret::new(url)),
                 timeout: Duration::from_secs(10),
@@ -259,6 +269,7 @@ mod tests {
             server.join().unwrap();
             said
         };
+
         assert_eq!(answered("200 OK"), Ok(true));
         assert_eq!(answered("204 No Content"), Ok(false));
         assert!(answered("404 Not Found").unwrap_err().contains("nothing at this address"));
@@ -274,6 +285,7 @@ mod tests {
             method: CheckMethod::Url(Secret::new(url)),
             timeout: Duration::from_secs(10),
         };
+
         let why = runtime.block_on(busy(&check, &"host3".into())).unwrap_err();
         assert!(!why.contains("hunter2") && !why.contains("busy"), "{why}");
         assert!(why.contains("Connection refused"), "{why}");
@@ -284,15 +296,16 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let fifo = folder.path().join("held");
         nix::unistd::mkfifo(&fifo, nix::sys::stat::Mode::S_IRWXU).unwrap();
-        let (describe, heard) = std::sync::mpsc::channel();
+        let (sender, receiver) = std::sync::mpsc::channel();
         let read = fifo.clone();
-        std::thread::spawn(move || describe.send(std::fs::read(read).unwrap().len()));
+        std::thread::spawn(move || sender.send(std::fs::read(read).unwrap().len()));
+
         // The `sleep` process keeps the other end open as long as it runs.
         let script = format!("sleep 300 > {} & wait", fifo.display());
         let said = said(&["/bin/sh", "-c", &script], 2_000);
         assert!(said.unwrap_err().contains("did not end"));
         assert_eq!(
-            heard.recv_timeout(Duration::from_secs(10)),
+            receiver.recv_timeout(Duration::from_secs(10)),
             Ok(0),
             "no process holds it any more"
         );
@@ -335,13 +348,14 @@ mod tests {
     fn a_host_missing_in_the_cluster_is_not_checked() {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let answer = tokio::task::LocalSet::new().block_on(&runtime, async {
-            let asks = CheckMethod::Run(vec!["/bin/sh".into(), "-c".into(), "exit 1".into()]);
-            let check = BusyCheck { method: asks, timeout: Duration::from_secs(10) };
+            let method = CheckMethod::Run(vec!["/bin/sh".into(), "-c".into(), "exit 1".into()]);
+            let check = BusyCheck { method, timeout: Duration::from_secs(10) };
             let checks = BTreeMap::from([("users".to_owned(), check)]);
             let known = BTreeSet::from(["host3".into()]);
             let mut backend = WithChecks::new(Named(BTreeMap::new()), checks, known);
             let of = |host: &str| Question::Check { host: host.into(), check: "users".into() };
             let questions = [of("host3"), of("evil.example.org")];
+
             loop {
                 let seen = backend.observe(&questions).await;
                 if let [of_known, of_unknown] =
@@ -353,6 +367,7 @@ mod tests {
                 tokio::task::yield_now().await;
             }
         });
+
         assert_eq!(answer.0, Ok(Answer::Check(false)));
         assert!(answer.1.unwrap_err().why.contains("has no host evil.example.org"));
     }

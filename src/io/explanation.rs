@@ -32,12 +32,15 @@ pub fn in_body(body: &str, sent: &[&str]) -> Option<String> {
     if body.len() > LARGEST_BODY_BYTES {
         return None;
     }
+
     let document: Option<Value> = serde_json::from_str(body).ok();
     let message = match &document {
         Some(document) => MESSAGE_POINTERS.iter().find_map(|at| document.pointer(at)?.as_str())?,
         // An HTML page says no more than its status.
-        None => Some(body).filter(|body| !body.contains('<'))?,
+        None if body.contains('<') => return None,
+        None => body,
     };
+
     // Secrets are hidden before the final cut, because half of one might not be recognised. The
     // first, generous cut only limits the work.
     let message: String = message.trim().chars().take(2 * LONGEST).collect();
@@ -49,13 +52,18 @@ pub fn in_body(body: &str, sent: &[&str]) -> Option<String> {
 pub fn without_secrets(message: &str, sent: &[&str]) -> String {
     let sent: Vec<String> = sent.iter().flat_map(|text| spellings(text)).collect();
     let words: Vec<&str> = message.split_whitespace().collect();
+
     let mut hidden = vec![false; words.len()];
     for decode in [str::to_owned as fn(&str) -> String, decoded] {
         // Each character with the number of its word, because a secret may contain blanks.
-        let numbered = words.iter().enumerate().flat_map(|(nth, word)| {
-            decode(word).chars().chain([' ']).map(|c| (nth, c)).collect::<Vec<_>>()
-        });
-        let line: Vec<(usize, char)> = numbered.collect();
+        let line: Vec<(usize, char)> = words
+            .iter()
+            .enumerate()
+            .flat_map(|(nth, word)| {
+                decode(word).chars().chain([' ']).map(|c| (nth, c)).collect::<Vec<_>>()
+            })
+            .collect();
+
         for length in SHORTEST_SECRET..=STRETCH {
             for window in line.windows(length) {
                 let stretch: String = window.iter().map(|(_, c)| c).collect();
@@ -67,6 +75,7 @@ pub fn without_secrets(message: &str, sent: &[&str]) -> String {
             }
         }
     }
+
     let mut shown: Vec<&str> =
         words.iter().zip(hidden).map(|(word, hidden)| if hidden { "…" } else { word }).collect();
     shown.dedup_by(|word, previous| *word == "…" && word == previous);
@@ -81,9 +90,11 @@ fn is_repeated(stretch: &str, length: usize, sent: &str) -> bool {
 /// A text as it was sent, and as its receiver may have read it.
 fn spellings(text: &str) -> Vec<String> {
     let mut all = vec![text.to_owned(), decoded(text), decoded(&text.replace('+', " "))];
+
     // The value of a field or an option may be too short to be found within the whole.
     let fields = text.split('&').filter_map(|field| field.rsplit_once('='));
     all.extend(fields.map(|(_, value)| decoded(value)));
+
     let mut values: Vec<Value> = serde_json::from_str(text).into_iter().collect();
     while let Some(value) = values.pop() {
         match value {
@@ -93,6 +104,7 @@ fn spellings(text: &str) -> Vec<String> {
             Value::Null | Value::Bool(_) | Value::Number(_) => {}
         }
     }
+
     all
 }
 
@@ -111,6 +123,7 @@ mod tests {
         let revoked = r#"{"error":"invalid_token","error_description":"Token was revoked."}"#;
         let redfish = r#"{"error":{"message":"See ExtendedInfo.",
             "@Message.ExtendedInfo":[{"Message":"A licence is missing."}]}}"#;
+
         for (body, message) in [
             (prometheus, Some("invalid parameter")),
             (revoked, Some("Token was revoked.")),

@@ -90,12 +90,14 @@ impl<S: Backend> WithHooks<S> {
             return;
         }
         self.runs.borrow_mut().insert(run.host.clone(), (run.clone(), None));
+
         let HookRun { host, hook: name, .. } = run;
         let hook = match self.hooks.get(name) {
             Some(_) if !self.hosts.contains(host) => Err(format!("spot.yaml has no host {host}")),
             Some(hook) => Ok(hook.clone()),
             None => Err(format!("spot.yaml has no hook {name}; add it under `hooks`")),
         };
+
         let runs = self.runs.clone();
         let run = run.clone();
         self.jobs.spawn_local(async move {
@@ -103,6 +105,7 @@ impl<S: Backend> WithHooks<S> {
                 Ok(hook) => logged("hook", &run.hook, call(&hook, &run), ok).await,
                 Err(why) => Err(why),
             };
+
             let what = format!("hook {} of {}", run.hook, run.host);
             let answer = end.map(|()| Answer::HookSucceeded).map_err(|why| Gap { what, why });
             let end = Some(StampedAnswer { asked, answer });
@@ -127,6 +130,7 @@ impl<S: Backend> Backend for WithHooks<S> {
     async fn observe(&mut self, questions: &[Question]) -> Observation {
         // Finished jobs have left their results in `runs`, and are only cleared away here.
         while self.jobs.try_join_next().is_some() {}
+
         let now = self.backend.now();
         let mut others = Vec::new();
         for question in questions {
@@ -135,6 +139,7 @@ impl<S: Backend> Backend for WithHooks<S> {
                 other => others.push(other.clone()),
             }
         }
+
         let mut seen = self.backend.observe(&others).await;
         for (run, end) in self.runs.borrow().values() {
             let question = Question::Hook(run.clone());
@@ -164,7 +169,7 @@ async fn call(hook: &HostHook, run: &HookRun) -> Result<(), String> {
     let filled = |text: &str| text.replace(HOST, run.host.as_str());
     match &hook.method {
         CheckMethod::Run(words) => {
-            let arguments = Vec::from_iter(words.iter().skip(1).map(String::as_str));
+            let arguments: Vec<_> = words.iter().skip(1).map(String::as_str).collect();
             execute(words.iter().map(|word| filled(word)).collect(), &arguments, run, hook.limit)
                 .await
         }
@@ -184,13 +189,17 @@ async fn execute(
     let program = words.first().cloned().unwrap_or_default();
     let environment =
         vec![("SPOT_HOST", run.host.to_string()), ("SPOT_HOOK", run.point.to_string())];
-    let attempt = process::attempt(Program { words, environment, limit }).await;
-    let process::Attempt { ran, timeout_message } = attempt.map_err(|fault| fault.to_string())?;
+    let process::Attempt { ran, timeout_message } =
+        process::attempt(Program { words, environment, limit })
+            .await
+            .map_err(|fault| fault.to_string())?;
+
     let end = match ran.code {
         Some(0) => return Ok(()),
         Some(code) => format!("{program} ended with {code}"),
         None => timeout_message.unwrap_or_else(|| format!("{program} was killed")),
     };
+
     let lines: Vec<&str> =
         ran.output.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
     let last_lines = lines[lines.len().saturating_sub(LINES_SHOWN)..].iter().copied();
@@ -217,6 +226,7 @@ async fn post(url: &str, run: &HookRun, limit: Duration) -> Result<(), String> {
             format!("its URL did not respond: {}", http::cause(why))
         }
     };
+
     let client = http::client(Proxy::FromEnvironment).timeout(limit).build().map_err(failed)?;
     let body = serde_json::json!({ "host": run.host, "hook": run.point }).to_string();
     let request = client.post(url).header("content-type", "application/json").body(body);
@@ -250,6 +260,7 @@ mod tests {
         let long = Duration::from_secs(20);
         let shell_test = "test \"$SPOT_HOST $SPOT_HOOK {host}\" = 'host3 before_off host3'";
         assert_eq!(call(&script(shell_test, long), &run).await, Ok(()));
+
         let folder = tempfile::tempdir().unwrap();
         let file = |text: &str, limit| {
             let path = folder.path().join("hook");
@@ -257,10 +268,13 @@ mod tests {
             let words = ["/bin/sh", path.to_str().unwrap(), "--key=hunter2", HOST];
             HostHook { method: CheckMethod::Run(words.map(str::to_owned).to_vec()), limit }
         };
+
         let failed = call(&file("seq 9; echo no pods >&2; exit 3", long), &run).await;
         assert_eq!(failed.unwrap_err(), "/bin/sh ended with 3: 7 | 8 | 9 | no pods");
+
         let failed = call(&file("echo $2 refuses $1; echo bad $1 >&2; exit 3", long), &run).await;
         assert_eq!(failed.unwrap_err(), "/bin/sh ended with 3: host3 refuses … | bad …");
+
         let late = call(&file("echo evicting; sleep 60", Duration::from_secs(1)), &run).await;
         assert_eq!(late.unwrap_err(), "/bin/sh did not end within 1 s: evicting");
     }
@@ -285,8 +299,10 @@ mod tests {
                 method: CheckMethod::Url(spot_backend::Secret::new(url)),
                 limit: Duration::from_secs(20),
             };
+
             let end = call(&hook, &run("host3", "drain")).await;
             let asked = server.join().unwrap();
+
             assert!(asked.starts_with("POST /hunter2/host3 "), "{asked}");
             assert!(asked.contains(r#""hook":"before_off""#), "{asked}");
             assert_eq!(end.is_ok(), succeeds, "{end:?}");
@@ -327,15 +343,18 @@ mod tests {
         let mut backend = WithHooks::new(NoCluster, [("drain".to_owned(), hook)].into(), hosts);
         let runs = [run("host3", "drain"), run("stranger", "drain"), run("host2", "other")];
         let questions = runs.map(Question::Hook);
+
         let tasks = tokio::task::LocalSet::new();
-        let ends = tasks.run_until(async {
-            for _ in 0..2 {
-                backend.observe(&questions).await;
-                while backend.jobs.join_next().await.is_some() {}
-            }
-            backend.observe(&questions).await.answers
-        });
-        let ends = ends.await;
+        let ends = tasks
+            .run_until(async {
+                for _ in 0..2 {
+                    backend.observe(&questions).await;
+                    while backend.jobs.join_next().await.is_some() {}
+                }
+                backend.observe(&questions).await.answers
+            })
+            .await;
+
         assert_eq!(questions.map(|question| ends[&question].answer.is_ok()), [true, false, false]);
         assert_eq!(std::fs::read_to_string(log).unwrap(), "host3\n");
     }

@@ -146,19 +146,24 @@ struct OffStreak {
 impl MachineReadings {
     fn record_reading(&mut self, way: &str, asked: Moment, reading: Result<PowerReading, String>) {
         self.reading.remove(way);
+
         // The streak ends here, unless this reading continues it.
-        let streak = self.off_streaks.remove(way);
-        let streak = streak.filter(|streak| asked.since(streak.last) <= MAX_READING_GAP);
-        let answer = reading.map(|PowerReading { off, milliwatts }| {
-            let mut off_for = None;
-            if off == Some(true) {
-                let first = streak.map_or(asked, |streak| streak.first);
-                self.off_streaks.insert(way.to_owned(), OffStreak { first, last: asked });
-                off_for = Some(asked.since(first));
-            }
-            Answer::Power(ObservedPower { milliwatts, off_for })
-        });
-        let answer = answer.map_err(|why| Gap { what: format!("what {way} shows"), why });
+        let streak = self
+            .off_streaks
+            .remove(way)
+            .filter(|streak| asked.since(streak.last) <= MAX_READING_GAP);
+
+        let answer = reading
+            .map(|PowerReading { off, milliwatts }| {
+                let mut off_for = None;
+                if off == Some(true) {
+                    let first = streak.map_or(asked, |streak| streak.first);
+                    self.off_streaks.insert(way.to_owned(), OffStreak { first, last: asked });
+                    off_for = Some(asked.since(first));
+                }
+                Answer::Power(ObservedPower { milliwatts, off_for })
+            })
+            .map_err(|why| Gap { what: format!("what {way} shows"), why });
         self.answers.insert(Question::Power(way.to_owned()), StampedAnswer { asked, answer });
     }
 }
@@ -195,6 +200,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
             machines.retain(|name, _| probe(&setup, name) == probe(&self.setup, name));
             // Jobs that are under way write to the former cache.
             machines.values_mut().for_each(|known| known.is_probing = false);
+
             let cut = self.cache.borrow().cut.clone();
             let cache = MachineReadings { machines, cut, ..MachineReadings::default() };
             self.cache = Rc::new(RefCell::new(cache));
@@ -213,6 +219,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
             }
             known.asked = Some(now);
             known.is_probing = true;
+
             let jobs = if known.silent_since.is_none() { &mut *awaited } else { &mut self.jobs };
             let name = name.clone();
             let machine = machine.clone();
@@ -230,6 +237,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
         let setup = self.setup.clone();
         let link = self.link.clone();
         let cache = self.cache.clone();
+
         awaited.spawn_local(async move {
             let listed = match setup.machines.get(&name).map(|machine| &machine.probe) {
                 Some(MachineProbe::Pbs(api)) => pbs::tasks(&link, name.as_str(), api).await,
@@ -253,6 +261,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
         if cut || !self.cache.borrow_mut().reading.insert(way.to_owned()) {
             return;
         }
+
         let way = way.to_owned();
         let setup = self.setup.clone();
         let link = self.link.clone();
@@ -267,6 +276,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
     fn add_to(&self, seen: &mut Observation, questions: &[Question], now: Moment) {
         let mut cache = self.cache.borrow_mut();
         self.setup.describe(seen);
+
         for name in seen.machines.keys() {
             let known = cache.machines.get(name).cloned().unwrap_or_default();
             let host = ObservedHost {
@@ -276,6 +286,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
                 ..ObservedHost::plain(name.as_str(), known.serves)
             };
             seen.hosts.insert(name.clone(), host);
+
             let question = Question::Readiness(name.clone());
             if questions.contains(&question) {
                 let answer = Ok(Answer::Readiness(known.readiness(now)));
@@ -283,6 +294,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
             }
             seen.gaps.extend(known.fault.map(|why| Gap { what: format!("machine {name}"), why }));
         }
+
         cache.answers.retain(|_, stamped| now.since(stamped.asked) <= MAX_ANSWER_AGE);
         if !cache.answers.is_empty() {
             seen.answers.extend(cache.answers.clone());
@@ -300,6 +312,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
         if step.cut {
             self.cache.borrow_mut().cut.insert(step.way.clone(), self.backend.now());
         }
+
         let via = vec![step.way.clone()];
         match switched {
             Ok(()) => RequestResult::Sent { packets: 0, via, failures: Vec::new() },
@@ -319,7 +332,7 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
 
     async fn wait_until(&self, at: Moment) {
         // A machine that has just fallen silent is asked again in time to count as off.
-        let since = self
+        let silent_since = self
             .cache
             .borrow()
             .machines
@@ -327,9 +340,10 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
             .filter(|machine| machine.serves == Some(true))
             .filter_map(|machine| machine.silent_since)
             .min();
-        let next_probe =
-            since.map(|since| since.plus(SILENCE_UNTIL_OFF).max(self.now().plus(PROBE_INTERVAL)));
-        let next_probe = next_probe.filter(|next_probe| next_probe.monotonic < at.monotonic);
+        let next_probe = silent_since
+            .map(|since| since.plus(SILENCE_UNTIL_OFF).max(self.now().plus(PROBE_INTERVAL)))
+            .filter(|next_probe| next_probe.monotonic < at.monotonic);
+
         self.backend.wait_until(next_probe.unwrap_or(at)).await;
     }
 
@@ -337,11 +351,14 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
         if self.setup.is_empty() {
             return self.backend.observe(questions).await;
         }
+
         while self.jobs.try_join_next().is_some() {}
+
         let now = self.backend.now();
         let mut awaited = JoinSet::new();
-        let mut others = Vec::new();
         self.probe_machines(now, &mut awaited);
+
+        let mut others = Vec::new();
         let mut listed = Vec::new();
         for question in questions {
             match question {
@@ -351,13 +368,16 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
                 other => others.push(other.clone()),
             }
         }
+
         let mut seen = self.backend.observe(&others).await;
+
         // The tasks of machines are read after the cluster, so that the list is as fresh as
         // possible when a power-off is based on it.
         for host in listed {
             self.list_tasks(host, self.backend.now(), &mut awaited);
         }
         while awaited.join_next().await.is_some() {}
+
         self.add_to(&mut seen, questions, now);
         seen
     }
@@ -413,6 +433,7 @@ pub async fn probe_machine(
             })
         }
     };
+
     found.unwrap_or_else(|fault| match fault {
         TransportError::Unreached(why) | TransportError::Lost(why) => ProbeResult::Silent(why),
         TransportError::Untrusted(why) => ProbeResult::Stranger(why),

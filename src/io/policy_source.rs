@@ -119,6 +119,7 @@ impl PolicyRevision {
         if !whole.refused() {
             return whole;
         }
+
         let lowercase_files: Vec<PolicyFile> =
             self.files.iter().filter(|file| !has_capital_extension(&file.name)).cloned().collect();
         let (capital_faults, faults): (Vec<Diagnostic>, Vec<Diagnostic>) =
@@ -128,22 +129,26 @@ impl PolicyRevision {
         if lowercase_files.is_empty() || has_nothing_to_leave_out {
             return whole;
         }
+
         let mut without_capitals = text::read_despite(&lowercase_files, &faults, from);
         if without_capitals.refused() {
             return whole;
         }
+
         let names = self
             .files
             .iter()
             .map(|file| &file.name)
-            .chain(capital_faults.iter().map(|fault| &fault.file));
-        for name in names.filter(|name| has_capital_extension(name)) {
+            .chain(capital_faults.iter().map(|fault| &fault.file))
+            .filter(|name| has_capital_extension(name));
+        for name in names {
             // The others are valid without this file, so it also causes the faults reported in
             // them.
             let mut errors: Vec<&Diagnostic> =
                 whole.faults.iter().filter(|fault| fault.severity == Severity::Error).collect();
             errors.sort_by_key(|fault| fault.file != *name);
             let why = errors.first().map_or("it cannot be read", |fault| &fault.message);
+
             let message =
                 format!("this file is left out, because it does not fit the others: {why}");
             let help = "fix it, or remove it if it is not a policy";
@@ -151,14 +156,18 @@ impl PolicyRevision {
             without_capitals.faults.push(Diagnostic { severity: Severity::Warning, ..fault });
             without_capitals.left_out.push(name.clone());
         }
+
         without_capitals
     }
 
     /// Every policy file found, including unreadable ones.
     pub fn names(&self) -> Vec<&str> {
-        let unread = self.faults.iter().filter(|fault| fault.severity == Severity::Error);
-        let unread = unread.map(|fault| fault.file.as_str());
-        let unread = unread.filter(|name| is_policy(Path::new(name)));
+        let unread = self
+            .faults
+            .iter()
+            .filter(|fault| fault.severity == Severity::Error)
+            .map(|fault| fault.file.as_str())
+            .filter(|name| is_policy(Path::new(name)));
         let read = self.files.iter().map(|file| file.name.as_str());
         let names: BTreeSet<&str> = read.chain(unread).collect();
         names.into_iter().collect()
@@ -210,6 +219,7 @@ impl PolicySource {
             tracing::warn!("{why}");
             None
         });
+
         PolicySource { cached, origin: origin.clone(), state: state.to_owned(), poller }
     }
 
@@ -221,6 +231,7 @@ impl PolicySource {
         {
             return None;
         }
+
         let cached = self.cached.as_ref()?;
         let policy = text::read(&cached.files).policy?;
         Some(SourceUpdate::Remembered { policy: Box::new(policy), commit: cached.commit.clone() })
@@ -277,10 +288,12 @@ impl PolicySource {
         warnings: &'w [Diagnostic],
         files: &[PolicyFile],
     ) -> Option<&'w Diagnostic> {
-        let read = |name: &str| files.iter().any(|file| file.name == name);
-        let cached = self.cached.iter().flat_map(|cached| &cached.files);
-        let mut gone = cached.filter(|file| has_capital_extension(&file.name) && !read(&file.name));
-        gone.find_map(|file| warnings.iter().find(|fault| fault.file == file.name))
+        let is_read = |name: &str| files.iter().any(|file| file.name == name);
+        self.cached
+            .iter()
+            .flat_map(|cached| &cached.files)
+            .filter(|file| has_capital_extension(&file.name) && !is_read(&file.name))
+            .find_map(|file| warnings.iter().find(|fault| fault.file == file.name))
     }
 
     /// Stores a valid policy for a restart and passes the update on, or refuses the policy if it
@@ -293,6 +306,7 @@ impl PolicySource {
             let faults = vec![Diagnostic { severity: Severity::Error, ..fault.clone() }];
             return SourceUpdate::Refused { sentence, faults, files };
         }
+
         if let SourceUpdate::Valid { commit, .. } = &update {
             let cached = CachedPolicy::new(&self.origin, commit.clone(), files);
             if let Err(why) = cached.write(&self.state) {
@@ -310,6 +324,7 @@ fn evaluate(found: PolicyRevision) -> (SourceUpdate, Vec<PolicyFile>) {
     let ParsedPolicy { policy, faults, left_out, .. } = found.read();
     let PolicyRevision { mut files, commit, .. } = found;
     files.retain(|file| !left_out.contains(&file.name));
+
     let update = match policy {
         Some(policy) => SourceUpdate::Valid { policy: Box::new(policy), commit, warnings: faults },
         None => {
@@ -331,6 +346,7 @@ fn sentence(faults: &[Diagnostic]) -> String {
     let Some((first, others)) = errors.split_first() else {
         return "the policies were refused without a reason".into();
     };
+
     let Diagnostic { file, line, column, message, help, .. } = first;
     let remedy = if help.is_empty() { String::new() } else { format!("; {help}") };
     let more = match others.len() {

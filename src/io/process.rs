@@ -47,6 +47,7 @@ pub async fn attempt(program: Program) -> Result<Attempt, TransportError> {
     let Some((name, arguments)) = program.words.split_first() else {
         return Err(TransportError::Unreached("no program is named".into()));
     };
+
     let inherited =
         INHERITED_VARIABLES.iter().filter_map(|name| Some((name, std::env::var_os(name)?)));
     let mut child = Command::new(name)
@@ -62,6 +63,7 @@ pub async fn attempt(program: Program) -> Result<Attempt, TransportError> {
         .spawn()
         .map_err(|why| TransportError::Unreached(format!("{name} cannot be run: {why}")))?;
     let mut group = ProcessGroup::of(&child);
+
     let mut output = Vec::new();
     let mut errors = Vec::new();
     let ended = {
@@ -79,6 +81,7 @@ pub async fn attempt(program: Program) -> Result<Attempt, TransportError> {
             }
         }
     };
+
     let seconds = program.limit.as_secs();
     let lost = |why| TransportError::Lost(format!("{name} was lost: {why}"));
     let (code, timeout_message) = match ended {
@@ -89,6 +92,7 @@ pub async fn attempt(program: Program) -> Result<Attempt, TransportError> {
         }
         Err(_elapsed) => (None, Some(format!("{name} did not end within {seconds} s"))),
     };
+
     let errors = String::from_utf8_lossy(&errors);
     let last = errors.lines().rfind(|line| !line.trim().is_empty()).unwrap_or_default();
     let ran = ProgramOutput {
@@ -140,9 +144,15 @@ impl ProcessGroup {
 
 /// Without a shell there is no guard, and the program runs all the same.
 fn start_guard(group: i32) -> Option<Child> {
-    let mut shell = Command::new("/bin/sh");
-    shell.args(["-c", GUARD_SCRIPT]).env_clear().process_group(group);
-    shell.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok()
+    Command::new("/bin/sh")
+        .args(["-c", GUARD_SCRIPT])
+        .env_clear()
+        .process_group(group)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .spawn()
+        .ok()
 }
 
 impl Drop for ProcessGroup {
@@ -175,6 +185,7 @@ mod tests {
     async fn a_program_ends_when_spot_is_killed() {
         let mut program = Command::new("/bin/sleep").arg("300").process_group(0).spawn().unwrap();
         let mut group = ProcessGroup::of(&program);
+
         // That is all that the kernel does when it kills this process.
         drop(group.guard.as_mut().unwrap().stdin.take());
         let ended = timeout(Duration::from_secs(60), program.wait()).await.unwrap().unwrap();

@@ -133,21 +133,24 @@ pub fn follow<C: Clock>(
     paused: &watch::Receiver<BTreeSet<String>>,
     note: impl Fn(&str, SignalReading) + Clone + 'static,
 ) {
-    let limits = RateLimiter::default();
+    let limiter = RateLimiter::default();
     for (name, source) in sources.clone() {
         let clock = clock.clone();
         let note = note.clone();
-        let limits = limits.clone();
+        let limiter = limiter.clone();
         let mut paused = paused.clone();
+
         tokio::task::spawn_local(async move {
             let mut failures = 0;
             while paused.wait_for(|names| !names.contains(&name)).await.is_ok() {
                 // Now, or later if the rate limit of a public server requires it.
-                let read_at = limits.reserve(source.request(), clock.now().monotonic);
+                let read_at = limiter.reserve(source.request(), clock.now().monotonic);
                 let _rested = clock.sleep_until(read_at, WorkGuard::untracked()).await;
+
                 let value = logged_read(&name, &source, clock.now().civil).await;
                 failures = if value.is_ok() { 0 } else { failures + 1 };
                 note(&name, SignalReading { at: clock.now().civil, value });
+
                 let next = read_at + source.pause(failures);
                 tokio::select! {
                     _rested = clock.sleep_until(next, WorkGuard::untracked()) => {}
@@ -191,13 +194,15 @@ pub async fn read(source: &SignalSource, now: Timestamp) -> Result<SignalValues,
         };
         checked_value(&value).map(SignalValues::One)
     };
+
     let within = if matches!(source.protocol, SignalProtocol::List(..)) {
         LIST_TIMEOUT
     } else {
         READ_TIMEOUT
     };
-    let late = |_| Err(format!("no response within {} s", within.as_secs()));
-    tokio::time::timeout(within, asked).await.unwrap_or_else(late)
+    tokio::time::timeout(within, asked)
+        .await
+        .unwrap_or_else(|_| Err(format!("no response within {} s", within.as_secs())))
 }
 
 async fn periods(
@@ -211,6 +216,7 @@ async fn periods(
         let post = request.post.as_ref().map(|post| post.replace(DATE, &date));
         SignalRequest { url, post, ..request.clone() }
     };
+
     let body = http::fetch(&request_in(0)).await?;
     let mut answers = vec![json::parse(&body, json::ALL_LEVELS)?];
     if request_in(1) != request_in(0) {
@@ -222,6 +228,7 @@ async fn periods(
                 .ok(),
         );
     }
+
     // GraphQL reports errors with the status 200, so the body may explain a missing list.
     list.periods(&answers).map_err(|why| match http::refusal(request, &body) {
         Some(explanation) => format!("{why}; the source says: {explanation}"),
@@ -255,13 +262,13 @@ mod tests {
 
     use super::*;
 
-    /// Reads `source` from a loopback server that answers `answer`; also returns the request.
+    /// Reads `protocol` from a loopback server that answers `answer`; also returns the request.
     fn from(
         answer: &str,
-        source: impl FnOnce(u16) -> SignalProtocol,
+        protocol: impl FnOnce(u16) -> SignalProtocol,
     ) -> (Result<String, String>, String) {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let source = source(listener.local_addr().unwrap().port());
+        let protocol = protocol(listener.local_addr().unwrap().port());
         let answer = answer.to_owned();
         let server = std::thread::spawn(move || {
             let (mut peer, _) = listener.accept().unwrap();
@@ -275,8 +282,9 @@ mod tests {
             peer.write_all(answer.as_bytes()).unwrap();
             asked
         });
+
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-        let source = SignalSource { protocol: source, every: None };
+        let source = SignalSource { protocol, every: None };
         let value = runtime.block_on(read(&source, Timestamp::UNIX_EPOCH)).map(|read| match read {
             SignalValues::One(value) => value,
             SignalValues::List(list) => panic!("{list:?}"),
@@ -324,6 +332,7 @@ mod tests {
             let (read, asked) = from(&answer, |port| {
                 get(&format!("http://127.0.0.1:{port}/api?key=hunter2"), Some("a-token"), json)
             });
+
             assert!(asked.starts_with("GET /api?key=hunter2 HTTP/1.1"), "{asked}");
             assert!(asked.to_lowercase().contains("authorization: bearer a-token"), "{asked}");
             match value {
@@ -356,6 +365,7 @@ mod tests {
                 };
                 SignalProtocol::Count(request, JsonPath::parse(path).unwrap())
             });
+
             match count {
                 Ok(count) => assert_eq!(read.as_deref(), Ok(count), "{path}"),
                 Err(why) => assert!(read.as_ref().unwrap_err().contains(why), "{read:?}"),
@@ -371,6 +381,7 @@ mod tests {
         let sources = ["a-guest", "b-other"].map(|name| (name.to_owned(), source.clone())).into();
         let paused = watch::Sender::new(BTreeSet::from(["a-guest".to_owned()]));
         let (note, mut noted) = tokio::sync::mpsc::unbounded_channel();
+
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         tokio::task::LocalSet::new().block_on(&runtime, async {
             let clock = spot_backend::RealClock::new(true);
@@ -379,6 +390,7 @@ mod tests {
             });
             assert_eq!(noted.recv().await.unwrap(), "b-other");
             assert!(noted.is_empty());
+
             paused.send_replace(BTreeSet::new());
             while noted.recv().await.unwrap() != "a-guest" {}
         });
@@ -393,6 +405,7 @@ mod tests {
         let hour = Duration::from_secs(3_600);
         let github = "https://api.github.com/repos/a/b";
         let awattar = "https://api.awattar.at/v1/marketdata";
+
         for (source, seconds) in [
             (source("http://192.168.1.5:8123/api", None, None), [10, 5, 10, 10]),
             (source("http://192.168.1.5:8123/api", None, Some(hour)), [3_600, 5, 10, 20]),
@@ -428,6 +441,7 @@ mod tests {
                 ups: "ups".into(),
                 variable: variable.into(),
             });
+
             assert_eq!(asked, format!("GET VAR ups {variable}\n"));
             match value {
                 Ok(value) => assert_eq!(read.as_deref(), Ok(value), "{answer}"),
@@ -448,6 +462,7 @@ mod tests {
             let (read, _) = from(&answer, |port| {
                 get(&format!("http://127.0.0.1:{port}/api?key=hunter2"), Some("a-token"), None)
             });
+
             assert_eq!(
                 read.unwrap_err(),
                 format!("the source responds with 403 Forbidden: {shown}")
@@ -458,10 +473,10 @@ mod tests {
     #[test]
     fn errors_of_a_signal_do_not_contain_its_url() {
         let unused = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-        let asks = get(&format!("http://{unused}/api?key=hunter2"), None, None);
+        let protocol = get(&format!("http://{unused}/api?key=hunter2"), None, None);
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let why = runtime
-            .block_on(read(&SignalSource { protocol: asks, every: None }, Timestamp::UNIX_EPOCH))
+            .block_on(read(&SignalSource { protocol, every: None }, Timestamp::UNIX_EPOCH))
             .unwrap_err();
         assert!(!why.contains("hunter2") && why.contains("refused"), "{why}");
     }

@@ -21,9 +21,11 @@ pub struct Subnet {
 impl Subnet {
     /// The smallest subnet of this machine that has `address`.
     pub fn around(address: IpAddr) -> Option<Subnet> {
-        let subnets = getifaddrs().ok()?.filter_map(|entry| Subnet::of(&entry));
-        let around = subnets.filter(|subnet| subnet.range.contains(address));
-        around.max_by_key(|subnet| subnet.prefix_length)
+        getifaddrs()
+            .ok()?
+            .filter_map(|entry| Subnet::of(&entry))
+            .filter(|subnet| subnet.range.contains(address))
+            .max_by_key(|subnet| subnet.prefix_length)
     }
 
     pub fn range(&self) -> AddressRange {
@@ -32,8 +34,11 @@ impl Subnet {
 
     /// The hardware address of its interface.
     pub fn mac(&self) -> Option<Mac> {
-        let mut entries = getifaddrs().ok()?.filter(|entry| entry.interface_name == self.interface);
-        entries.find_map(|entry| entry.address?.as_link_addr()?.addr()).map(Mac)
+        getifaddrs()
+            .ok()?
+            .filter(|entry| entry.interface_name == self.interface)
+            .find_map(|entry| entry.address?.as_link_addr()?.addr())
+            .map(Mac)
     }
 
     fn of(entry: &InterfaceAddress) -> Option<Subnet> {
@@ -56,6 +61,8 @@ impl fmt::Display for Subnet {
 }
 
 fn ip(address: SockaddrStorage) -> Option<IpAddr> {
-    let four = address.as_sockaddr_in().map(|four| IpAddr::V4(four.ip()));
-    four.or_else(|| address.as_sockaddr_in6().map(|six| IpAddr::V6(six.ip())))
+    address
+        .as_sockaddr_in()
+        .map(|four| IpAddr::V4(four.ip()))
+        .or_else(|| address.as_sockaddr_in6().map(|six| IpAddr::V6(six.ip())))
 }

@@ -107,6 +107,7 @@ fn password(text: &str) -> Option<Vec<u8>> {
     if let Ok(four) = text.parse::<Ipv4Addr>() {
         return Some(four.octets().to_vec());
     }
+
     let pairs: Vec<&str> = text.split([':', '-']).collect();
     let two_hex = |p: &&str| p.len() == 2 && p.bytes().all(|b| b.is_ascii_hexdigit());
     if pairs.len() != 6 || !pairs.iter().all(two_hex) {
@@ -136,6 +137,7 @@ impl Interfaces {
     /// Every interface that is up, supports broadcasts and is not loopback.
     fn list() -> Result<Interfaces, String> {
         let found = getifaddrs().map_err(|why| format!("cannot list network interfaces: {why}"))?;
+
         let mut interfaces = Interfaces::default();
         for interface in found {
             let flags = interface.flags;
@@ -143,15 +145,18 @@ impl Interfaces {
             if !up || flags.contains(InterfaceFlags::IFF_LOOPBACK) {
                 continue;
             }
+
             let name = interface.interface_name;
             if !flags.intersects(InterfaceFlags::IFF_RUNNING | InterfaceFlags::IFF_LOWER_UP) {
                 interfaces.unplugged.insert(name);
                 continue;
             }
+
             let link = interface.address.as_ref().and_then(|address| address.as_link_addr());
             if let Some(link) = link.copied().and_then(EthernetLink::new) {
                 interfaces.links.insert(name.clone(), link);
             }
+
             let ip = |address: Option<nix::sys::socket::SockaddrStorage>| {
                 address.as_ref().and_then(|a| a.as_sockaddr_in()).map(|a| a.ip())
             };
@@ -161,10 +166,13 @@ impl Interfaces {
             let mask = ip(interface.netmask);
             // For an address without its own broadcast address, the kernel reports the address
             // itself; with a 32-bit netmask there is no subnet to broadcast to.
-            let broadcast = [ip(interface.broadcast), mask.map(|mask| directed(address, mask))];
-            let broadcast = broadcast.into_iter().flatten().find(|to| *to != address);
+            let broadcast = [ip(interface.broadcast), mask.map(|mask| directed(address, mask))]
+                .into_iter()
+                .flatten()
+                .find(|to| *to != address);
             interfaces.sources.push(SourceAddress { interface: name, address, broadcast });
         }
+
         Ok(interfaces)
     }
 
@@ -175,15 +183,18 @@ impl Interfaces {
             Some(wanted) => wanted == name,
             None => with_address(name),
         };
-        let links = self.links.iter().map(|(name, link)| (name.as_str(), link));
-        links.filter(|(name, _)| chosen(name)).collect()
+        self.links
+            .iter()
+            .map(|(name, link)| (name.as_str(), link))
+            .filter(|(name, _)| chosen(name))
+            .collect()
     }
 }
 
 /// The interfaces by which packets would be sent.
 pub fn interfaces() -> Result<Vec<String>, String> {
-    let interfaces = Interfaces::list()?.sources.into_iter();
-    let names: BTreeSet<String> = interfaces.map(|source| source.interface).collect();
+    let names: BTreeSet<String> =
+        Interfaces::list()?.sources.into_iter().map(|source| source.interface).collect();
     Ok(names.into_iter().collect())
 }
 
@@ -197,8 +208,10 @@ fn destinations(target: &WolTarget, source: &SourceAddress) -> BTreeSet<SocketAd
         Some(given) => vec![given],
         None => source.broadcast.into_iter().chain([Ipv4Addr::BROADCAST]).collect(),
     };
-    let at = |address: Ipv4Addr| PORTS.map(|port| SocketAddr::from((address, port)));
-    addresses.into_iter().flat_map(at).collect()
+    addresses
+        .into_iter()
+        .flat_map(|address| PORTS.map(|port| SocketAddr::from((address, port))))
+        .collect()
 }
 
 impl Waker for NetworkWaker {
@@ -273,10 +286,12 @@ mod tests {
             shown,
             ["192.168.1.255:7", "192.168.1.255:9", "255.255.255.255:7", "255.255.255.255:9"]
         );
+
         target.broadcast = Some(Ipv4Addr::new(10, 0, 0, 255));
         let shown: Vec<String> =
             destinations(&target, &source).iter().map(|t| t.to_string()).collect();
         assert_eq!(shown, ["10.0.0.255:7", "10.0.0.255:9"]);
+
         assert_eq!(
             directed(Ipv4Addr::new(10, 1, 2, 3), Ipv4Addr::new(255, 255, 254, 0)),
             Ipv4Addr::new(10, 1, 3, 255)
@@ -287,7 +302,7 @@ mod tests {
     async fn packets_are_sent_only_to_wake_only() {
         let here = UdpSocket::bind("127.0.0.1:0").await.unwrap();
         let elsewhere = UdpSocket::bind("127.0.0.1:0").await.unwrap();
-        let sockets = NetworkWaker::new(vec![here.local_addr().unwrap()], |name| {
+        let waker = NetworkWaker::new(vec![here.local_addr().unwrap()], |name| {
             assert_eq!(name, "wol-host3");
             Ok("1.2.3.4".into())
         });
@@ -295,11 +310,13 @@ mod tests {
         second.broadcast = Some(Ipv4Addr::new(127, 255, 255, 255));
         second.password_credential = Some("wol-host3".into());
         let targets = [target("a8:a1:59:00:00:03"), second];
-        let sent = sockets.send_wake_packets(&targets).await.unwrap();
+
+        let sent = waker.send_wake_packets(&targets).await.unwrap();
         assert_eq!(
             (sent.count, sent.interfaces),
             (2, vec![format!("wake_only {}", here.local_addr().unwrap())])
         );
+
         let mut bytes = [0; 200];
         let (first, _) = here.recv_from(&mut bytes).await.unwrap();
         assert_eq!(bytes[..first], magic_packet(targets[0].mac)[..]);
@@ -326,22 +343,24 @@ mod tests {
 
     #[tokio::test]
     async fn packets_that_cannot_be_sent_say_why() {
-        let sockets = NetworkWaker::new(vec!["127.0.0.1:9".parse().unwrap()], |name| {
+        let waker = NetworkWaker::new(vec!["127.0.0.1:9".parse().unwrap()], |name| {
             Err(format!("there is no credential `{name}`"))
         });
-        assert!(sockets.send_wake_packets(&[]).await.unwrap_err().contains("no hardware address"));
+        assert!(waker.send_wake_packets(&[]).await.unwrap_err().contains("no hardware address"));
+
         let mut target = target("a8:a1:59:00:00:03");
         target.password_credential = Some("wol".into());
         assert!(
-            sockets
+            waker
                 .send_wake_packets(&[target.clone()])
                 .await
                 .unwrap_err()
                 .contains("no credential `wol`")
         );
-        let sockets =
+
+        let waker =
             NetworkWaker::new(vec!["127.0.0.1:9".parse().unwrap()], |_| Ok("secret!".into()));
-        let why = sockets.send_wake_packets(&[target]).await.unwrap_err();
+        let why = waker.send_wake_packets(&[target]).await.unwrap_err();
         assert!(why.contains("is not a SecureOn password") && !why.contains("secret!"), "{why}");
     }
 }

@@ -79,12 +79,14 @@ fn request(to_mac: Mac, packet: &[u8]) -> Option<Request> {
     if version != 4 || header_words < 5 || number(packet, 6)? & FRAGMENT_OFFSET != 0 {
         return None;
     }
+
     let payload = packet.get(usize::from(header_words) * 4..)?;
     let protocol = match *packet.get(9)? {
         TCP if payload.get(13)? & CONNECTION_FLAGS == SYN => Protocol::Tcp,
         UDP => Protocol::Udp,
         _ => return None,
     };
+
     let from = bytes::<4>(packet, 12)?.into();
     let to = bytes::<4>(packet, 16)?.into();
     Some(Request { to_mac, from, to, port: Port { protocol, number: number(payload, 2)? } })
@@ -160,11 +162,13 @@ mod tests {
         assert_eq!(port_after(|_| ()).unwrap(), "8096");
         assert_eq!(port_after(|frame| frame[47] = 0xc2).unwrap(), "8096", "with ECN");
         assert_eq!(port_after(|frame| frame[23] = UDP).unwrap(), "8096/udp");
+
         let with_options = |frame: &mut Vec<u8>| {
             frame[14] = 0x46;
             frame.splice(34..34, [1; 4]);
         };
         assert_eq!(port_after(with_options).unwrap(), "8096");
+
         for (what, at, byte) in [
             ("SYN-ACK", 47, 0x12),
             ("ACK", 47, 0x10),
@@ -186,9 +190,12 @@ mod tests {
             for length in 0..=whole.len() {
                 assert_eq!(parse(&whole[..length]).is_some(), length >= needed, "{length} bytes");
             }
+
             let mut damaged = || {
                 let mut frame = whole.clone();
-                (0..3).for_each(|_| frame[random.usize(12..whole.len())] = random.u8(..));
+                for _ in 0..3 {
+                    frame[random.usize(12..whole.len())] = random.u8(..);
+                }
                 parse(&frame[..random.usize(30..=whole.len())])
             };
             let read = (0..50_000).filter_map(|_| damaged()).count();

@@ -34,6 +34,7 @@ impl Interface {
         if own_addresses.contains(&guest) {
             return Ok(None);
         }
+
         let in_subnet = |entry: &InterfaceAddress| {
             let address = ipv4(entry.address)?;
             let mask = ipv4(entry.netmask)?;
@@ -47,6 +48,7 @@ impl Interface {
         };
         let best = all.iter().rev().filter_map(in_subnet).max_by_key(|(mask, ..)| *mask);
         let Some((_, name, mac, address)) = best else { return Ok(None) };
+
         let gateways = gateways(&std::fs::read_to_string(ROUTES)?);
         Ok(Some(Interface { name, mac, address, own_addresses, gateways }))
     }
@@ -76,15 +78,20 @@ fn ipv4(address: Option<SockaddrStorage>) -> Option<Ipv4Addr> {
 }
 
 fn link_among(all: &[InterfaceAddress], name: &str) -> Option<LinkAddr> {
-    let named = all.iter().filter(|entry| entry.interface_name == name);
-    let mut links = named.filter_map(|entry| entry.address?.as_link_addr().copied());
-    links.find(|link| link.hatype() == nix::libc::ARPHRD_ETHER)
+    all.iter()
+        .filter(|entry| entry.interface_name == name)
+        .filter_map(|entry| entry.address?.as_link_addr().copied())
+        .find(|link| link.hatype() == nix::libc::ARPHRD_ETHER)
 }
 
 /// The gateways in the kernel's table of routes. Its third column has them as hexadecimal numbers
 /// in the byte order of this machine.
 fn gateways(routes: &str) -> BTreeSet<Ipv4Addr> {
-    let columns = routes.lines().filter_map(|route| route.split_whitespace().nth(2));
-    let numbers = columns.filter_map(|column| u32::from_str_radix(column, 16).ok());
-    numbers.filter(|number| *number != 0).map(|number| number.to_ne_bytes().into()).collect()
+    routes
+        .lines()
+        .filter_map(|route| route.split_whitespace().nth(2))
+        .filter_map(|column| u32::from_str_radix(column, 16).ok())
+        .filter(|number| *number != 0)
+        .map(|number| number.to_ne_bytes().into())
+        .collect()
 }

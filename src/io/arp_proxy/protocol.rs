@@ -130,6 +130,7 @@ impl ArpProxy {
         if self.is_over() {
             return actions;
         }
+
         if now >= self.next_question {
             if self.stage != Stage::Proxying && self.unanswered >= PROBES_UNTIL_FREE {
                 self.stage = Stage::Proxying;
@@ -139,6 +140,7 @@ impl ArpProxy {
             // answer moves its MAC address back to its own port in the switches.
             actions.push(self.ask(now));
         }
+
         if now >= self.asked + HEAD_START {
             let sleeper = (self.order.sleeper.mac, self.order.sleeper.address);
             for (client, mac) in std::mem::take(&mut self.waiting) {
@@ -146,6 +148,7 @@ impl ArpProxy {
                 actions.push(Action::Send(reply));
             }
         }
+
         actions
     }
 
@@ -170,6 +173,7 @@ impl ArpProxy {
             }
             Frame::Arp(_) | Frame::Request(_) => return Vec::new(),
         };
+
         // Ask again, because the guest may have started or another device may have taken the
         // address without announcing it.
         let question = (now >= self.asked + ANSWERS_WITHIN).then(|| self.ask(now));
@@ -206,6 +210,7 @@ impl ArpProxy {
             Stage::SleeperAnswers(times) => Stage::SleeperAnswers(times.saturating_add(1)),
             Stage::Asking | Stage::Proxying => Stage::SleeperAnswers(1),
         };
+
         self.waiting.clear();
         self.unanswered = 0;
         self.next_question = self.asked + self.interval();

@@ -69,11 +69,13 @@ impl FilteredSocket {
         let all_types = i32::from((libc::ETH_P_ALL as u16).to_be());
         let socket = Socket::new(Domain::PACKET, Type::RAW, Some(all_types.into()))?;
         socket.set_nonblocking(true)?;
+
         attach(&socket, &[DROP])?;
         bind(socket.as_raw_fd(), &link)?;
         // Discard the frames that arrived, at any interface, before the first filter was attached.
         while recv(socket.as_raw_fd(), &mut [0], MsgFlags::empty()).is_ok() {}
         attach(&socket, &filter(address, Hearing::ArpOnly))?;
+
         let socket = UdpSocket::from_std(OwnedFd::from(socket).into())?;
         let interface_index = i32::try_from(link.ifindex()).map_err(io::Error::other)?;
         Ok(FilteredSocket { socket, address, interface_index, is_promiscuous: false })
@@ -84,7 +86,9 @@ impl FilteredSocket {
         if std::mem::replace(&mut self.is_promiscuous, promiscuous) == promiscuous {
             return Ok(());
         }
+
         attach(&SockRef::from(&self.socket), &filter(self.address, hearing))?;
+
         let mode = libc::packet_mreq {
             mr_ifindex: self.interface_index,
             mr_type: libc::PACKET_MR_PROMISC as u16,
@@ -130,10 +134,13 @@ pub fn is_refusal(why: &io::Error) -> bool {
 }
 
 fn attach(socket: &Socket, program: &[Instruction]) -> io::Result<()> {
-    let encoded = |&(code, if_true, if_false, value): &Instruction| {
-        SockFilter::new(code as u16, if_true, if_false, value)
-    };
-    socket.attach_filter(&program.iter().map(encoded).collect::<Vec<_>>())
+    let encoded: Vec<_> = program
+        .iter()
+        .map(|&(code, if_true, if_false, value)| {
+            SockFilter::new(code as u16, if_true, if_false, value)
+        })
+        .collect();
+    socket.attach_filter(&encoded)
 }
 
 /// Classic BPF: an operation, how far it jumps if its test holds and if not, and its operand.
@@ -179,6 +186,7 @@ fn filter(address: Ipv4Addr, hearing: Hearing<'_>) -> Vec<Instruction> {
         Hearing::ArpOnly => Vec::new(),
         Hearing::Requests(ports) => request_filter(address, ports),
     };
+
     [
         vec![load(BPF_W, VLAN_TAG_PRESENT)],
         unless(BPF_JEQ, 0, &[DROP]),
@@ -204,6 +212,7 @@ fn request_filter(address: u32, ports: &[PortRange]) -> Vec<Instruction> {
         block.push(DROP);
         block
     };
+
     [
         unless(BPF_JEQ, frames::IPV4.into(), &[DROP]),
         vec![load(BPF_W, PAYLOAD + 16)],

@@ -48,8 +48,10 @@ impl<L: MachineLink> IpmiBmc<'_, L> {
     /// Many BMCs have no DCMI, and so no watts.
     async fn milliwatts(&self) -> Option<u64> {
         let report = self.run("dcmi power reading").await.ok()?;
-        let mut lines = report.lines().map(str::trim);
-        let line = lines.find_map(|line| line.strip_prefix("Instantaneous power reading:"))?;
+        let line = report
+            .lines()
+            .map(str::trim)
+            .find_map(|line| line.strip_prefix("Instantaneous power reading:"))?;
         let watts = line.split_whitespace().next()?;
         if report.contains("deactivated") {
             return None;
@@ -60,7 +62,11 @@ impl<L: MachineLink> IpmiBmc<'_, L> {
     /// The BMC's IPv4 address from the resolver, which remembers it while DNS is down and
     /// `ipmitool` could not resolve the name. Most BMCs speak IPMI only over IPv4.
     async fn known_address(&self) -> Option<String> {
-        let resolver = Some(Resolver::shared()).filter(|resolver| resolver.knows(self.address))?;
+        let resolver = Resolver::shared();
+        if !resolver.knows(self.address) {
+            return None;
+        }
+
         let addresses = resolver.addresses(self.address).await.ok()?;
         addresses.iter().find(|address| address.is_ipv4()).map(ToString::to_string)
     }
@@ -71,12 +77,21 @@ impl<L: MachineLink> IpmiBmc<'_, L> {
         let login =
             ["-H", address.as_deref().unwrap_or(self.address), "-p", &port, "-U", self.user, "-E"];
         let owners_options = self.options.iter().map(String::as_str);
-        let words = ["ipmitool"].into_iter().chain(OPTIONS).chain(login).chain(owners_options);
-        let words = words.chain(command.split(' ')).map(str::to_owned).collect();
+        let words = ["ipmitool"]
+            .into_iter()
+            .chain(OPTIONS)
+            .chain(login)
+            .chain(owners_options)
+            .chain(command.split(' '))
+            .map(str::to_owned)
+            .collect();
         let environment = vec![("IPMI_PASSWORD", self.password.reveal().to_owned())];
-        let ran = self.link.run(Program { words, environment, limit: LIMIT });
-        let ran = logged("device", self.name, ran, |ran| format!("{command}, {}", exit_code(ran)));
-        let ran = ran.await.map_err(|fault| fault.to_string())?;
+
+        let running = self.link.run(Program { words, environment, limit: LIMIT });
+        let ran =
+            logged("device", self.name, running, |ran| format!("{command}, {}", exit_code(ran)))
+                .await
+                .map_err(|fault| fault.to_string())?;
         match ran.code {
             Some(0) => Ok(ran.output),
             _ => Err(shutdown::failure("ipmitool", self.options, &ran)),

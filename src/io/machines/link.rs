@@ -85,6 +85,7 @@ impl DeviceClient {
                 "{to} shows a certificate that is not under its `pins`: {shown}"
             ));
         }
+
         let why = describe(&error);
         match find::<rustls::Error>(&error) {
             // The pin has matched, and then the proof that the server has the key has failed.
@@ -119,10 +120,11 @@ impl DeviceClient {
 
 impl MachineLink for RealLink {
     async fn connect(&self, address: &str, limit: Duration) -> Result<(), TransportError> {
-        let parts =
-            address.rsplit_once(':').and_then(|(name, port)| Some((name, port.parse().ok()?)));
-        let (name, port) =
-            parts.ok_or_else(|| TransportError::Unreached(format!("{address} has no port")))?;
+        let (name, port) = address
+            .rsplit_once(':')
+            .and_then(|(name, port)| Some((name, port.parse().ok()?)))
+            .ok_or_else(|| TransportError::Unreached(format!("{address} has no port")))?;
+
         match timeout(limit, Resolver::shared().connect(name, port)).await {
             Ok(Ok(_)) => Ok(()),
             Ok(Err(why)) => {
@@ -134,9 +136,11 @@ impl MachineLink for RealLink {
 
     async fn fetch(&self, call: WebCall) -> Result<WebReply, TransportError> {
         let to = call.to.as_str();
-        let unknown = || TransportError::Unreached(format!("spot.yaml names no address for {to}"));
-        let device = self.clients.get(to).ok_or_else(unknown)?;
+        let device = self.clients.get(to).ok_or_else(|| {
+            TransportError::Unreached(format!("spot.yaml names no address for {to}"))
+        })?;
         let client = &device.client;
+
         let mut request = match call.method {
             Method::Get => client.get(&call.url),
             Method::Post => client.post(&call.url),
@@ -144,9 +148,9 @@ impl MachineLink for RealLink {
             Method::Delete => client.delete(&call.url),
         };
         if let Some(text) = &call.authorization {
-            let unfit =
-                || TransportError::Unreached(format!("the credential of {to} has a line break"));
-            let mut value = HeaderValue::from_str(text).map_err(|_| unfit())?;
+            let mut value = HeaderValue::from_str(text).map_err(|_| {
+                TransportError::Unreached(format!("the credential of {to} has a line break"))
+            })?;
             value.set_sensitive(true);
             request = request.header(AUTHORIZATION, value);
         }
@@ -163,11 +167,16 @@ impl MachineLink for RealLink {
             None if call.method == Method::Get => request,
             None => request.header(CONTENT_LENGTH, 0),
         };
-        let answered = async {
+
+        let exchange = async {
             let mut reply = request.timeout(call.limit).send().await?;
-            let location = reply.headers().get(LOCATION).and_then(|value| value.to_str().ok());
+            let location = reply
+                .headers()
+                .get(LOCATION)
+                .and_then(|value| value.to_str().ok())
+                .map(str::to_owned);
             let status = reply.status().as_u16();
-            let location = location.map(str::to_owned);
+
             let mut body = Vec::new();
             while !call.status_only
                 && body.len() <= LARGEST_BYTES
@@ -178,11 +187,12 @@ impl MachineLink for RealLink {
             Ok(WebReply { status, location, body: String::from_utf8_lossy(&body).into() })
         };
         let answered = async {
-            match answered.await {
+            match exchange.await {
                 Ok(reply) => Ok(reply),
                 Err(error) => Err(device.fault(&call, error).await),
             }
         };
+
         let describe =
             |reply: &WebReply| format!("{}, status {}", call.method.as_str(), reply.status);
         logged("device", to, answered, describe).await

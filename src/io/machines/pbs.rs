@@ -36,6 +36,7 @@ pub async fn uptime(
     if (502..=504).contains(&reply.status) {
         return Err(TransportError::Unreached(format!("{name} responds with {}", reply.status)));
     }
+
     let status: Option<Value> = serde_json::from_str(&reply.body).ok();
     Ok(status.and_then(|status| status["data"]["uptime"].as_u64()))
 }
@@ -53,6 +54,7 @@ pub async fn tasks(
         read("/api2/json/nodes/localhost/tasks?running=1&limit=0"),
         read("/api2/json/nodes/localhost/time"),
     );
+
     // Without this right the list shows only the token's own tasks, and no error.
     if !may_audit_tasks? {
         return Err(format!(
@@ -62,6 +64,7 @@ pub async fn tasks(
     }
     let status = status?;
     let tasks = tasks?;
+
     let unknown = || format!("the response of {name} is not that of a Proxmox Backup Server");
     let label = |task: &Value| {
         let kind = task["worker_type"].as_str().unwrap_or("a task").replace('_', " ");
@@ -72,6 +75,7 @@ pub async fn tasks(
     if status["data"]["uptime"].as_u64().ok_or_else(unknown)? < SCHEDULED_AFTER_SECONDS {
         running.push("its first look for overdue jobs".into());
     }
+
     // Read after the running ones, so that a task that ends in between is in one of the lists.
     // `since=` would drop the tasks that began before it.
     let newest = read("/api2/json/nodes/localhost/tasks?limit=50").await?;
@@ -88,6 +92,7 @@ pub async fn tasks(
     {
         running.push("a client's job, which may go on with its next snapshot".into());
     }
+
     Ok(running)
 }
 

@@ -53,6 +53,7 @@ impl SmartPlug {
     ) -> Result<Option<bool>, String> {
         let outlets = self.outlets(link, name).await?;
         let outlet = &outlets[&self.chosen_outlet(name, &outlets)?];
+
         let on = is_on(outlet.get("output").unwrap_or(outlet));
         if on == Some(true)
             && outlet["timer_duration"].as_f64() == Some(PLUG_OFF_DURATION.as_secs_f64())
@@ -91,6 +92,7 @@ impl SmartPlug {
                 }
             }
         };
+
         let unfit = || format!("the meter of {name} shows no usable figure");
         watts.map(|watts| web::milliwatts(&watts).ok_or_else(unfit)).transpose()
     }
@@ -101,8 +103,12 @@ impl SmartPlug {
         name: &str,
         target: SwitchTo,
     ) -> Result<(), RequestResult> {
-        let outlet = self.outlets(link, name).await.and_then(|all| self.chosen_outlet(name, &all));
-        let outlet = outlet.map_err(|sentence| RequestResult::Undelivered { sentence })?;
+        let outlet = self
+            .outlets(link, name)
+            .await
+            .and_then(|all| self.chosen_outlet(name, &all))
+            .map_err(|sentence| RequestResult::Undelivered { sentence })?;
+
         let seconds = PLUG_OFF_DURATION.as_secs();
         let path = match (self.firmware, target) {
             (PlugFirmware::Shelly, SwitchTo::On) => format!("/rpc/Switch.Set?id={outlet}&on=true"),
@@ -116,6 +122,7 @@ impl SmartPlug {
                 format!("/cm?cmnd=Backlog%20{}", utf8_percent_encode(&steps, NON_ALPHANUMERIC))
             }
         };
+
         web::request(link, self.call(name, &path)).await
     }
 
@@ -125,6 +132,7 @@ impl SmartPlug {
             PlugFirmware::Shelly => ("/rpc/Shelly.GetStatus", "switch:"),
         };
         let status = self.get(link, name, path).await?;
+
         let numbered = |(key, value): (&String, &Value)| {
             let number = key.strip_prefix(prefix)?;
             // Tasmota gives a single outlet no number.
@@ -176,6 +184,7 @@ impl SmartPlug {
             }
             (Err(fault), _) => return Err(fault.to_string()),
         };
+
         let answer = web::document(&call, &reply)?;
         // Older versions of Tasmota refuse with the status 200.
         match answer["WARNING"].as_str() {

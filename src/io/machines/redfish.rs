@@ -57,8 +57,9 @@ impl<L: MachineLink> RedfishBmc<'_, L> {
     }
 
     fn shows_off(&self, system: &Value) -> Result<bool, String> {
-        let state = system["PowerState"].as_str();
-        let state = state.ok_or_else(|| format!("{} shows no power state", self.name))?;
+        let state = system["PowerState"]
+            .as_str()
+            .ok_or_else(|| format!("{} shows no power state", self.name))?;
         Ok(state == "Off")
     }
 
@@ -70,10 +71,12 @@ impl<L: MachineLink> RedfishBmc<'_, L> {
         if matches!(system["PowerState"].as_str(), Some("On" | "PoweringOn")) {
             return Ok(());
         }
+
         let Some(target) = system["Actions"]["#ComputerSystem.Reset"]["target"].as_str() else {
             let sentence = format!("{} offers no action to switch on", self.name);
             return Err(RequestResult::Refused { sentence });
         };
+
         let reset = self.url.at(target).post(r#"{"ResetType":"On"}"#);
         let (call, reply) = self.send(&reset).await.map_err(web::unanswered)?;
         web::accepted(&call, &reply)
@@ -110,6 +113,7 @@ impl<L: MachineLink> RedfishBmc<'_, L> {
             None => self.find_system().await?,
         };
         let found = self.get(&path).await;
+
         let mut paths = self.paths.0.borrow_mut();
         // After a failure everything is looked up again: new firmware may have moved it.
         let watts = paths.remove(self.name).and_then(|known| known.watts);
@@ -124,9 +128,14 @@ impl<L: MachineLink> RedfishBmc<'_, L> {
         if named.trim_end_matches('/').len() > SYSTEMS.len() {
             return Ok(named);
         }
+
         let (systems, _) = self.get(SYSTEMS).await?;
-        let members = systems["Members"].as_array().into_iter().flatten();
-        let paths: Vec<&str> = members.filter_map(|member| member["@odata.id"].as_str()).collect();
+        let paths: Vec<&str> = systems["Members"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(|member| member["@odata.id"].as_str())
+            .collect();
         match paths.as_slice() {
             [only] => Ok((*only).to_owned()),
             [] => Err(format!("{name} lists no system")),
@@ -143,8 +152,10 @@ impl<L: MachineLink> RedfishBmc<'_, L> {
         {
             return found.pointer(pointer).and_then(web::milliwatts);
         }
+
         let chassis = system["Links"]["Chassis"][0]["@odata.id"].as_str()?;
         let (chassis, _) = self.get(chassis).await.ok()?;
+
         // Newer BMCs have `EnvironmentMetrics`, older ones only `Power`.
         for (resource, pointer) in [
             ("EnvironmentMetrics", "/PowerWatts/Reading"),
@@ -169,6 +180,7 @@ fn same_origin_redirect(call: &WebCall, reply: &WebReply) -> Option<String> {
     if !matches!(reply.status, 301 | 302 | 307 | 308) {
         return None;
     }
+
     let location = reply.location.as_ref()?;
     let from = Url::parse(&call.url).ok()?;
     let target = from.join(location).ok()?;

@@ -144,6 +144,7 @@ impl MachinesConfig {
     /// machine, because the power-off of a machine skips the checks of quorum and guests.
     pub fn describe(&self, seen: &mut Observation) {
         seen.ways = self.ways.iter().map(|(name, way)| (name.clone(), way.seen())).collect();
+
         for (name, machine) in &self.machines {
             let address = Some(machine.seen().address);
             let same = |host: &&ObservedHost| host.node == name.as_str() || host.address == address;
@@ -169,6 +170,7 @@ impl MachinesConfig {
                 all.push((name.as_str(), url.address()));
             }
         }
+
         for (name, way) in &self.ways {
             let addresses = match way {
                 PowerDevice::Redfish(url) => vec![url.address()],
@@ -177,13 +179,18 @@ impl MachinesConfig {
                     SwitchControl::Plug(plug) => vec![plug.url.address()],
                     SwitchControl::Urls(urls) => {
                         let read = urls.state.iter().chain(&urls.meter).map(|value| &value.url);
-                        let all = urls.on_url().into_iter().chain(&urls.off).chain(read);
-                        all.map(HttpEndpoint::address).collect()
+                        urls.on_url()
+                            .into_iter()
+                            .chain(&urls.off)
+                            .chain(read)
+                            .map(HttpEndpoint::address)
+                            .collect()
                     }
                 },
             };
             all.extend(addresses.into_iter().map(|address| (name.as_str(), address)));
         }
+
         all
     }
 }
@@ -208,6 +215,7 @@ impl PowerDevice {
             }
             PowerDevice::Urls(switch) => switch,
         };
+
         let (kind, measures) = match &switch.control {
             SwitchControl::Plug(_) => (PowerDeviceKind::Plug, true),
             SwitchControl::Urls(urls) => {
@@ -219,6 +227,7 @@ impl PowerDevice {
                 (kind, urls.meter.is_some())
             }
         };
+
         let asks_bmc = switch.bmc.is_some();
         let sees_off = asks_bmc || switch.off_below_milliwatts.is_some();
         PowerDeviceInfo { kind, sees_off, measures, asks_bmc }
@@ -257,13 +266,16 @@ impl SwitchUrls {
         if self.state.is_some() {
             return self.state.clone();
         }
+
         // Only a plug that can also be switched off is asked for its state.
         self.off.as_ref()?;
+
         let on = self.on_url()?;
         let path = on.path();
         let (root, service) = path.split_once("/api/services/")?;
         let body: Value = serde_json::from_str(on.body.as_deref()?).ok()?;
         let entity = body["entity_id"].as_str().or(body["entity_id"][0].as_str())?;
+
         // A script or a scene has a state too, but not that of a plug.
         let switches = service.ends_with("/turn_on") && entity.starts_with("switch.");
         let url = on.at(&format!("{root}/api/states/{entity}"));
@@ -305,6 +317,7 @@ impl HttpEndpoint {
             }
             HttpAuth::PbsToken(id, secret) => Some(format!("PBSAPIToken {id}:{}", secret.reveal())),
         };
+
         WebCall {
             to: to.to_owned(),
             method: self.method,

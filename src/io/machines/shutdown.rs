@@ -56,6 +56,7 @@ pub(super) async fn shut_down(
             Err(RequestResult::Refused { sentence: format!("spot.yaml names no `off` for {name}") })
         }
     };
+
     result.map_err(|result| match result {
         RequestResult::Undelivered { sentence } => RequestResult::Refused { sentence },
         other => other,
@@ -68,10 +69,11 @@ pub(super) async fn by_program(
     words: &[String],
     environment: Vec<(&'static str, String)>,
 ) -> Result<(), RequestResult> {
-    let ran = link.run(Program { words: words.to_vec(), environment, limit: REQUEST_LIMIT });
+    let running = link.run(Program { words: words.to_vec(), environment, limit: REQUEST_LIMIT });
     let (program, arguments) =
         words.split_first().map_or(("", words), |(first, rest)| (first, rest));
-    let ran = logged("device", name, ran, exit_code).await.map_err(web::unanswered)?;
+    let ran = logged("device", name, running, exit_code).await.map_err(web::unanswered)?;
+
     let sentence = failure(program, arguments, &ran);
     let never_began = SSH_NEVER_BEGAN.iter().any(|words| ran.complaint.contains(words));
     match ran.code {
@@ -84,7 +86,7 @@ pub(super) async fn by_program(
 /// How a program failed. Its `arguments` may contain a secret, which it may repeat.
 pub(super) fn failure(program: &str, arguments: &[String], ran: &ProgramOutput) -> String {
     let end = ran.code.map_or("was killed".to_owned(), |code| format!("ended with {code}"));
-    let arguments = Vec::from_iter(arguments.iter().map(String::as_str));
+    let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
     let complaint = explanation::without_secrets(&ran.complaint, &arguments);
     let colon = if complaint.is_empty() { "" } else { ": " };
     format!("{program} {end}{colon}{complaint}")
@@ -95,6 +97,7 @@ pub fn ssh_login(words: &[String]) -> Option<&[String]> {
     if Path::new(words.first()?).file_name()? != "ssh" {
         return None;
     }
+
     let mut end = 1;
     let mut has_destination = false;
     while let Some(word) = words.get(end) {
@@ -108,6 +111,7 @@ pub fn ssh_login(words: &[String]) -> Option<&[String]> {
             }
         };
     }
+
     if has_destination { words.get(..end) } else { None }
 }
 
@@ -126,17 +130,23 @@ pub async fn try_login(
     login: &[String],
 ) -> Result<(), String> {
     let Some((ssh, arguments)) = login.split_first() else { return Ok(()) };
+
     // `ssh` runs its local command right after the login, as a child of its own.
     let end = format!("-oLocalCommand=echo {LOGGED_IN}; kill $PPID");
     let ssh_command =
         [ssh, "-N", "-oBatchMode=yes", "-oControlPath=none", "-oPermitLocalCommand=yes", &end];
-    let words =
-        as_user.iter().cloned().chain(ssh_command.map(str::to_owned)).chain(arguments.to_vec());
+    let words = as_user
+        .iter()
+        .cloned()
+        .chain(ssh_command.map(str::to_owned))
+        .chain(arguments.to_vec())
+        .collect();
     // The service has no agent, whatever the user who runs this has.
     let environment = vec![("SSH_AUTH_SOCK", String::new())];
-    let ran = link.run(Program { words: words.collect(), environment, limit: REQUEST_LIMIT });
+
+    let running = link.run(Program { words, environment, limit: REQUEST_LIMIT });
     let logged_in = async {
-        let ran = ran.await.map_err(|fault| fault.to_string())?;
+        let ran = running.await.map_err(|fault| fault.to_string())?;
         if ran.output.contains(LOGGED_IN) { Ok(()) } else { Err(failure(ssh, arguments, &ran)) }
     };
     logged("device", name, logged_in, |()| "logged in".to_owned()).await

@@ -24,12 +24,15 @@ impl SwitchControl {
             SwitchControl::Plug(plug) => return plug.milliwatts(link, name).await,
             SwitchControl::Urls(urls) => urls,
         };
+
         // The state is read only to find out whether the device answers.
         self.is_on(link, name).await?;
+
         let Some(meter) = &urls.meter else { return Ok(None) };
         let pointer = meter.json.as_deref().unwrap_or_default();
-        let watts = web::milliwatts(&value(link, name, meter).await?);
-        watts.map(Some).ok_or_else(|| format!("the response of {name} has no watts at `{pointer}`"))
+        let milliwatts = web::milliwatts(&value(link, name, meter).await?)
+            .ok_or_else(|| format!("the response of {name} has no watts at `{pointer}`"))?;
+        Ok(Some(milliwatts))
     }
 
     /// `None` if it has no state that can be read.
@@ -39,6 +42,7 @@ impl SwitchControl {
             SwitchControl::Urls(urls) => urls.state(),
         };
         let Some(state) = state else { return Ok(None) };
+
         let state = value(link, name, &state).await?;
         is_on(&state).map(Some).ok_or_else(|| match state.as_str() {
             Some(word @ ("unavailable" | "unknown")) => format!("the state of {name} is {word}"),
@@ -52,6 +56,7 @@ impl SwitchControl {
         name: &str,
     ) -> Result<(), RequestResult> {
         self.switch(link, name, SwitchTo::On).await?;
+
         match self.is_on(link, name).await {
             Ok(Some(true) | None) => Ok(()),
             Ok(Some(false)) => Err(format!("{name} accepted the request and is still off")),
@@ -94,6 +99,7 @@ impl SwitchControl {
             let sentence = format!("spot.yaml names no `{key}` for {name}");
             return Err(RequestResult::Undelivered { sentence });
         };
+
         web::request(link, url.call(name, PLUG_LIMIT)).await
     }
 }

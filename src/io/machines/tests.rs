@@ -30,14 +30,17 @@ fn a_machine_is_off_only_after_half_a_minute_of_silence() {
 fn only_an_unbroken_row_of_readings_proves_a_machine_off() {
     let reading = |off| Ok(PowerReading { off, milliwatts: None });
     let proves = |between: Vec<Result<PowerReading, String>>| {
-        let mut board = MachineReadings::default();
+        let mut readings = MachineReadings::default();
         let apart = 60 / (between.len() as u64 + 1);
         let all = [reading(Some(true))].into_iter().chain(between).chain([reading(Some(true))]);
-        all.zip(0..)
-            .for_each(|(reading, nth)| board.record_reading("plug", at(nth * apart), reading));
-        let answer = &board.answers[&Question::Power("plug".into())].answer;
+        for (reading, nth) in all.zip(0..) {
+            readings.record_reading("plug", at(nth * apart), reading);
+        }
+
+        let answer = &readings.answers[&Question::Power("plug".into())].answer;
         matches!(answer, Ok(Answer::Power(power)) if power.proves_off())
     };
+
     assert!(proves(vec![reading(Some(true))]));
     assert!(!proves(vec![]), "nobody looked in between");
     for middle in [reading(Some(false)), reading(None), Err("no response".into())] {

@@ -46,27 +46,16 @@ enum Device<'a, L> {
 impl<'a, L: MachineLink> Ways<'a, L> {
     fn device(&self, name: &'a str) -> Result<Device<'a, L>, String> {
         let Ways { link, setup, paths } = *self;
-        Ok(
-            match setup
-                .ways
-                .get(name)
-                .ok_or_else(|| format!("spot.yaml names no wake method {name}"))?
-            {
-                PowerDevice::Redfish(url) => Device::Redfish(RedfishBmc { link, name, url, paths }),
-                PowerDevice::Ipmi { address, port, user, password, options } => {
-                    Device::Ipmi(IpmiBmc {
-                        link,
-                        name,
-                        address,
-                        port: *port,
-                        user,
-                        password,
-                        options,
-                    })
-                }
-                PowerDevice::Urls(switch) => Device::Switch(switch),
-            },
-        )
+        let way =
+            setup.ways.get(name).ok_or_else(|| format!("spot.yaml names no wake method {name}"))?;
+
+        Ok(match way {
+            PowerDevice::Redfish(url) => Device::Redfish(RedfishBmc { link, name, url, paths }),
+            PowerDevice::Ipmi { address, port, user, password, options } => {
+                Device::Ipmi(IpmiBmc { link, name, address, port: *port, user, password, options })
+            }
+            PowerDevice::Urls(switch) => Device::Switch(switch),
+        })
     }
 
     pub async fn read(&self, name: &'a str) -> Result<PowerReading, String> {
@@ -94,6 +83,7 @@ impl<'a, L: MachineLink> Ways<'a, L> {
             (None, Some(_)) => return Err(format!("{name} has no meter; remove its `off_below`")),
             (None, None) => None,
         };
+
         let off = match &switch.bmc {
             Some(bmc) if off_by_meter != Some(false) => match self.bmc_shows_off(bmc).await {
                 Ok(off) => Some(off),
@@ -132,6 +122,7 @@ impl<'a, L: MachineLink> Ways<'a, L> {
                 return Err(refused(format!("{name} is not a smart plug")));
             }
         };
+
         if self.read_switch(name, switch).await.map_err(refused)?.off != Some(true) {
             return Err(refused(format!("{name} no longer shows its machine off")));
         }

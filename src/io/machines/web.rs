@@ -63,13 +63,18 @@ pub fn refusal(call: &WebCall, reply: &WebReply) -> String {
         }
         _ => format!("{to} responds with {status}"),
     };
+
     let credential =
         call.authorization.as_deref().and_then(|header| Some(header.split_once(' ')?.1));
     let login =
         credential.and_then(|encoded| String::from_utf8(STANDARD.decode(encoded).ok()?).ok());
     let password = login.as_deref().and_then(|login| Some(login.split_once(':')?.1));
-    let sent = [Some(call.url.as_str()), call.body.as_deref(), credential, password];
-    match explanation::in_body(&reply.body, &Vec::from_iter(sent.into_iter().flatten())) {
+    let sent: Vec<_> = [Some(call.url.as_str()), call.body.as_deref(), credential, password]
+        .into_iter()
+        .flatten()
+        .collect();
+
+    match explanation::in_body(&reply.body, &sent) {
         Some(explanation) => format!("{meaning}; it says: {explanation}"),
         None => meaning,
     }

@@ -143,11 +143,13 @@ impl Branch {
         if !is_branch_name(name) {
             return Err(format!("`{name}` is not a valid branch name, such as main"));
         }
+
         let path = path.trim_matches('/');
         let path = if path == "." { "" } else { path };
         if path.split('/').any(|part| part == "..") || path.chars().any(char::is_control) {
             return Err(format!("`{path}` is not a path inside the repository, such as policies/"));
         }
+
         Ok(Branch {
             url: url.to_owned(),
             transport,
@@ -200,6 +202,7 @@ impl Branch {
             ssh.push(" -oStrictHostKeyChecking=yes -oUserKnownHostsFile=");
             ssh.push(quoted(known));
         }
+
         vec![
             ("GIT_ALLOW_PROTOCOL", self.transport.allowed().into()),
             ("GIT_SSH_COMMAND", ssh),
@@ -223,6 +226,7 @@ fn checked_transport(url: &str) -> Result<GitTransport, String> {
                     a full path; helpers such as ext:: are refused"
             .into());
     };
+
     let after_scheme = url.split_once("://").map_or(url, |(_, rest)| rest);
     let user = after_scheme.split('/').next().and_then(|host| host.rsplit_once('@'));
     // The user name or the query may contain a token, and the URL is shown in many places.
@@ -238,6 +242,7 @@ fn checked_transport(url: &str) -> Result<GitTransport, String> {
                     helper, or write an @ in the path of a URL as %40"
             .into());
     }
+
     if url.starts_with('-') || user.map_or(after_scheme, |(_, host)| host).starts_with('-') {
         return Err("the address looks like an option".into());
     }
@@ -339,32 +344,36 @@ impl BranchPoller {
         let fetched = async {
             mirror.fetch().await?;
             has_fetched.set(true);
+
             let signers = self.branch.signers.as_ref().and_then(Signers::fingerprint);
             let checked = CheckedCommit { id: mirror.newest().await?, signers_hash: signers };
             if self.last_reported.as_ref() == Some(&checked) {
                 return Ok(None);
             }
+
             let commit = mirror.commit(in_force).await?;
             let update = self.judge(&mirror, commit, in_force).await?;
-            Ok(Some((checked, update)))
+            Ok::<_, MirrorError>(Some((checked, update)))
         };
+
         match fetched.await {
             Ok(found) => {
                 self.too_large = false;
                 let successes = self.reach.successes + 1;
                 self.reach = Reachability { successes, ..Reachability::default() };
+
                 let (checked, update) = found?;
                 self.last_reported = Some(checked);
                 Some(update)
             }
-            Err(trouble) => {
-                let trouble: MirrorError = trouble;
-                self.too_large = trouble.too_large;
-                let message = format!("{} cannot be followed: {}", self.branch, trouble.describe());
+            Err(error) => {
+                self.too_large = error.too_large;
+                let message = format!("{} cannot be followed: {}", self.branch, error.describe());
                 if self.reach.trouble.as_ref() != Some(&message) {
-                    let stays = in_force.map_or("", |_| "; the policy in force stays");
+                    let stays = if in_force.is_some() { "; the policy in force stays" } else { "" };
                     tracing::warn!("{message}{stays}");
                 }
+
                 self.reach.failures = self.reach.failures.saturating_add(1);
                 // Fetching works but reading keeps failing, so the mirror is damaged. Git does not
                 // notice a file that a power cut has emptied, so the mirror is deleted and fetched
@@ -393,6 +402,7 @@ impl BranchPoller {
                      --amend -S) and push it, or add its signer's key",
                 ));
             }
+
             let older = in_force.is_some_and(|before| commit.committed <= before.committed);
             if commit.rewritten && older {
                 return Ok(refused(
@@ -403,6 +413,7 @@ impl BranchPoller {
                 ));
             }
         }
+
         Ok(evaluate(mirror.files(commit).await?))
     }
 }

@@ -70,29 +70,33 @@ impl CachedPolicy {
         File::open(place(state)).ok()?.take(LARGEST_BYTES).read_to_end(&mut bytes).ok()?;
         let CacheDocument { version, origin: stored_origin, verified, commit, files } =
             serde_json::from_slice(&bytes).ok()?;
-        let files = files.into_iter().map(|CachedFile { name, text }| PolicyFile { name, text });
-        let cached =
-            CachedPolicy { origin: stored_origin, verified, commit, files: files.collect() };
+
+        let files =
+            files.into_iter().map(|CachedFile { name, text }| PolicyFile { name, text }).collect();
+        let cached = CachedPolicy { origin: stored_origin, verified, commit, files };
         (version == VERSION && cached.origin == origin.to_string()).then_some(cached)
     }
 
     /// Replaces the stored policies.
     pub fn write(&self, state: &Path) -> std::io::Result<()> {
-        let files = self.files.iter();
         let document = CacheDocument {
             version: VERSION,
             origin: self.origin.clone(),
             verified: self.verified,
             commit: self.commit.clone(),
-            files: files
+            files: self
+                .files
+                .iter()
                 .map(|f| CachedFile { name: f.name.clone(), text: f.text.clone() })
                 .collect(),
         };
         let text = serde_json::to_vec(&document).expect("text is always JSON");
+
         let place = place(state);
         if fs::read(&place).is_ok_and(|before| before == text) {
             return Ok(());
         }
+
         fs::create_dir_all(state)?;
         let temporary = place.with_extension("json.new");
         let mut file = File::create(&temporary)?;
@@ -116,10 +120,12 @@ mod tests {
         let origin = |name: &str| PolicyOrigin::Folder(name.into());
         let files = vec![PolicyFile { name: "a.yaml".into(), text: "hosts: {}\n".into() }];
         assert_eq!(CachedPolicy::read(state.path(), &origin("/here")), Ok(None));
+
         let cached = CachedPolicy::new(&origin("/here"), "abc".into(), files);
         cached.write(state.path()).unwrap();
         assert_eq!(CachedPolicy::read(state.path(), &origin("/here")), Ok(Some(cached.clone())));
         assert_eq!(CachedPolicy::read(state.path(), &origin("/there")), Ok(None));
+
         let torn = fs::read(place(state.path())).unwrap();
         fs::write(place(state.path()), &torn[..torn.len() / 2]).unwrap();
         assert_eq!(
@@ -127,6 +133,7 @@ mod tests {
             Ok(None),
             "torn by a bad disk"
         );
+
         cached.write(state.path()).unwrap();
         assert_eq!(CachedPolicy::read(state.path(), &origin("/here")), Ok(Some(cached)));
     }

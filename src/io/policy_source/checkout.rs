@@ -23,16 +23,18 @@ pub async fn read_at_revision(path: &Path, revision: &str) -> Result<Vec<PolicyF
     let path = path.canonicalize().map_err(|why| why.to_string())?;
     let only_file = if path.is_dir() { None } else { path.file_name() };
     let folder = only_file.and(path.parent()).unwrap_or(&path);
+
     let commit = format!("{revision}^{{commit}}");
-    let id =
-        git_in(folder, &["rev-parse", "--verify", "--quiet", "--end-of-options", &commit]).await;
-    let id = id.map_err(|fault| match fault {
-        GitError::Exited { code: Some(1), .. } => {
-            "git knows no such commit; check the name, or fetch it first".to_owned()
-        }
-        other => describe(other),
-    })?;
+    let id = git_in(folder, &["rev-parse", "--verify", "--quiet", "--end-of-options", &commit])
+        .await
+        .map_err(|fault| match fault {
+            GitError::Exited { code: Some(1), .. } => {
+                "git knows no such commit; check the name, or fetch it first".to_owned()
+            }
+            other => describe(other),
+        })?;
     let id = String::from_utf8_lossy(&id).trim().to_owned();
+
     let names = git_in(folder, &["ls-tree", "-z", "--name-only", &id]).await.map_err(describe)?;
     let mut files = Vec::new();
     for name in String::from_utf8_lossy(&names).split('\0') {
@@ -48,17 +50,21 @@ pub async fn read_at_revision(path: &Path, revision: &str) -> Result<Vec<PolicyF
 async fn read_file(folder: &Path, id: &str, name: &str) -> Result<Vec<u8>, String> {
     let root = git_in(folder, &["rev-parse", "--show-toplevel"]).await.map_err(describe)?;
     let root = Path::new(OsStr::from_bytes(root.trim_ascii_end()));
+
     let mut path = folder.join(name);
     for _ in 0..MOST_LINKS {
         let Ok(inside) = path.strip_prefix(root).map(Path::to_string_lossy) else {
             return read_unversioned(&path).map_err(|why| format!("{}: {why}", path.display()));
         };
-        let blob = git_in(root, &["cat-file", "blob", &format!("{id}:./{inside}")]).await;
-        let blob = blob.map_err(describe)?;
+
+        let blob = git_in(root, &["cat-file", "blob", &format!("{id}:./{inside}")])
+            .await
+            .map_err(describe)?;
         let listed = git_in(root, &["ls-tree", id, "--", &inside]).await.map_err(describe)?;
         if !listed.starts_with(LINK_MODE) {
             return Ok(blob);
         }
+
         path.set_file_name(OsStr::from_bytes(&blob));
         if let (Some(Ok(parent)), Some(file)) =
             (path.parent().map(Path::canonicalize), path.file_name())
@@ -66,6 +72,7 @@ async fn read_file(folder: &Path, id: &str, name: &str) -> Result<Vec<u8>, Strin
             path = parent.join(file);
         }
     }
+
     Err(format!("{name} leads through more than {MOST_LINKS} symbolic links"))
 }
 

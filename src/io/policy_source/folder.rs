@@ -39,6 +39,7 @@ fn ignored_file_warnings(folder: &Path) -> Vec<Diagnostic> {
             .map(|entry| entry.path())
             .collect();
         paths.sort();
+
         for path in paths {
             let Ok(below) = path.strip_prefix(folder) else { continue };
             let Ok(metadata) = fs::metadata(&path) else { continue };
@@ -60,6 +61,7 @@ fn ignored_file_warnings(folder: &Path) -> Vec<Diagnostic> {
             }
         }
     }
+
     ignored_files::warnings(found)
 }
 
@@ -71,6 +73,7 @@ fn read_with_fingerprint(path: &Path) -> (PolicyRevision, String) {
         Ok(_) => reader.add_file(path),
         Err(error) => reader.fault(path, &error.to_string()),
     }
+
     let digest = reader.fingerprint.finish();
     let hex: String = digest.as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
     let commit = hex[..SHORT_DIGITS].into();
@@ -96,6 +99,7 @@ impl FolderReader {
             Ok(entries) => entries,
             Err(error) => return self.fault(folder, &error.to_string()),
         };
+
         let mut paths: Vec<PathBuf> = Vec::new();
         for entry in entries {
             match entry {
@@ -105,10 +109,12 @@ impl FolderReader {
             }
         }
         paths.sort();
+
         if paths.len() > MOST_FILES {
             self.add_to_hash(folder, "too many");
             return self.faults.push(too_many(&shown(folder)));
         }
+
         for path in &paths {
             self.add_file(path);
         }
@@ -133,9 +139,11 @@ impl FolderReader {
             Ok(bytes) => bytes,
             Err(error) => return self.fault(path, &error.to_string()),
         };
+
         self.add_to_hash(path, "contents");
         self.fingerprint.update(&(bytes.len() as u64).to_be_bytes());
         self.fingerprint.update(&bytes);
+
         match text_of(&shown(path), bytes) {
             Ok(file) => self.files.push(file),
             Err(fault) => self.faults.push(*fault),
@@ -204,11 +212,13 @@ impl FolderPoller {
         if is_up_to_date && !may_have_changed {
             return None;
         }
+
         let (revision, hash) = read_with_fingerprint(&self.folder);
         if self.last_reported.as_ref() == Some(&hash) {
             self.pending = None;
             return None;
         }
+
         let settled = self.last_reported.is_none() || self.pending.as_ref() == Some(&hash);
         if settled {
             return Some(self.report(revision, hash));
@@ -258,6 +268,7 @@ mod tests {
         write(folder.path(), "C.YAML", b"timezone: UTC\n");
         write(folder.path(), "README.md", b"no: [");
         fs::create_dir(folder.path().join("deeper")).unwrap();
+
         let read = read_folder(folder.path());
         let names: Vec<&str> =
             read.files.iter().map(|f| f.name.rsplit('/').next().unwrap()).collect();
@@ -274,6 +285,7 @@ mod tests {
         write(folder.path(), "compose.yaml.txt", b"services: {}\n");
         fs::create_dir(folder.path().join("deeper")).unwrap();
         write(&folder.path().join("deeper"), "c.yml", b"\xff\xfep\0o\0l\0i\0c\0i\0e\0s\0:\0");
+
         let read = read_folder(folder.path());
         let mut said: Vec<&str> = read.faults.iter().map(|fault| fault.message.as_str()).collect();
         said.sort_unstable();
@@ -295,6 +307,7 @@ mod tests {
         let read = read_folder(folder.path()).read();
         assert!(read.policy.is_some() && read.left_out.len() == 1, "{read:?}");
         assert!(read.faults[0].message.contains("host1 is described twice"), "{read:?}");
+
         write(folder.path(), "a.yaml", b"hosts: [");
         assert!(read_folder(folder.path()).read().refused());
     }
@@ -309,17 +322,22 @@ mod tests {
             let said: Vec<String> = reading.faults.iter().map(|f| f.message.clone()).collect();
             assert!(said.iter().any(|said| said.contains(expected)), "{expected}: {said:?}");
         };
+
         says("no policy file in this directory");
+
         write(folder.path(), "a.yaml", GOOD.as_bytes());
         write(folder.path(), "b.yaml", b"hosts:\n  h\xff: {}\n");
         says("line 2 is not UTF-8");
         let odd = read_folder(folder.path()).faults.remove(0);
         assert_eq!((odd.line, odd.column), (2, 4));
+
         write(folder.path(), "b.yaml", &vec![b'#'; LARGEST_FILE_BYTES + 1]);
         says("was not read");
+
         fs::remove_file(folder.path().join("b.yaml")).unwrap();
         fs::create_dir(folder.path().join("b.yaml")).unwrap();
         says("not a file");
+
         let gone = read_folder(&folder.path().join("nowhere"));
         assert!(gone.faults[0].message.contains("cannot be read"), "{gone:?}");
     }
@@ -328,23 +346,26 @@ mod tests {
     fn a_change_is_accepted_once_two_reads_agree() {
         let folder = tempfile::tempdir().unwrap();
         write(folder.path(), "a.yaml", GOOD.as_bytes());
-        let mut source = FolderPoller::new(folder.path());
-        let first = source.poll().expect("the first is told");
+        let mut poller = FolderPoller::new(folder.path());
+        let first = poller.poll().expect("the first is told");
         assert_eq!((first.commit.id.len(), first.read().refused()), (SHORT_DIGITS, false));
-        assert_eq!(source.poll(), None);
+        assert_eq!(poller.poll(), None);
+
         write(folder.path(), "a.yaml", b"hosts: { host1: { tier: ");
-        assert_eq!(source.poll(), None, "it may be half written");
+        assert_eq!(poller.poll(), None, "it may be half written");
         write(folder.path(), "a.yaml", b"hosts: { host1: { tier: lwo } }\n");
-        assert_eq!(source.poll(), None, "it changed again");
-        let sentence = refused(source.poll());
+        assert_eq!(poller.poll(), None, "it changed again");
+        let sentence = refused(poller.poll());
         assert!(sentence.contains("a.yaml:1:25: `lwo` is not known here; "), "{sentence}");
-        assert_eq!(source.poll(), None, "told once");
+        assert_eq!(poller.poll(), None, "told once");
+
         write(folder.path(), "a.yaml", GOOD.as_bytes());
-        assert_eq!(source.poll(), None);
-        let again = source.poll().expect("valid again");
+        assert_eq!(poller.poll(), None);
+        let again = poller.poll().expect("valid again");
         assert_eq!(first, again, "the same contents have the same name");
+
         write(folder.path(), "a.yaml", b"hosts: [");
-        assert!(source.reload().read().refused(), "at once when asked");
+        assert!(poller.reload().read().refused(), "at once when asked");
     }
 
     #[test]

@@ -68,12 +68,14 @@ fn id(folder: &Path) -> Option<(u64, u64)> {
 /// `None` if the kernel cannot report changes there.
 fn listen(folder: &Path) -> Option<InotifyWatch> {
     let id = id(folder)?;
-    let entries = fs::read_dir(folder).ok()?;
-    let mut entries = entries.map(|entry| entry.and_then(|entry| entry.file_type()));
-    let linked = entries.any(|kind| kind.is_ok_and(|kind| kind.is_symlink()));
-    if linked || !LOCAL_FILE_SYSTEMS.contains(&statfs(folder).ok()?.filesystem_type()) {
+    let has_links = fs::read_dir(folder)
+        .ok()?
+        .map(|entry| entry.and_then(|entry| entry.file_type()))
+        .any(|kind| kind.is_ok_and(|kind| kind.is_symlink()));
+    if has_links || !LOCAL_FILE_SYSTEMS.contains(&statfs(folder).ok()?.filesystem_type()) {
         return None;
     }
+
     let events = Inotify::init(InitFlags::IN_CLOEXEC | InitFlags::IN_NONBLOCK).ok()?;
     let changes = AddWatchFlags::IN_MODIFY
         | AddWatchFlags::IN_ATTRIB
@@ -96,14 +98,17 @@ mod tests {
         fs::create_dir(&folder).unwrap();
         let file = folder.join("a.yaml");
         fs::write(&file, "one").unwrap();
+
         let mut folder_watch = FolderWatch::new(&folder);
         assert!(folder_watch.changed(), "the first time nothing is known");
         if folder_watch.watch.is_none() {
             return; // The kernel does not watch this file system, so the folder is read each time.
         }
+
         assert!(!folder_watch.changed());
         fs::read(&file).unwrap();
         assert!(!folder_watch.changed(), "reading changes nothing");
+
         let ways: [&dyn Fn(); 4] = [
             &|| fs::write(&file, "two").unwrap(),
             &|| {
@@ -121,6 +126,7 @@ mod tests {
             assert!(folder_watch.changed(), "way {number}");
             assert!(!folder_watch.changed(), "way {number} is told once");
         }
+
         std::os::unix::fs::symlink(top.path().join("old"), folder.join("b.yaml")).unwrap();
         assert!(
             folder_watch.changed() && folder_watch.changed(),

@@ -39,30 +39,43 @@ pub(super) fn warnings(found: Vec<(PathBuf, PolicyFile)>) -> Vec<Diagnostic> {
         let folder = path.parent().unwrap_or(Path::new("")).to_owned();
         folders.entry(folder).or_default().push((path, file));
     }
+
     let is_another_home = |folder: &Path, files: &[(PathBuf, PolicyFile)]| {
-        let policies =
-            files.iter().filter(|(path, _)| is_policy(path)).map(|(_, file)| file.clone());
-        let policy = text::read(&policies.collect::<Vec<_>>()).policy;
+        let policies: Vec<_> = files
+            .iter()
+            .filter(|(path, _)| is_policy(path))
+            .map(|(_, file)| file.clone())
+            .collect();
+        let policy = text::read(&policies).policy;
         folder != Path::new("") && policy.is_some_and(|policy| !policy.rules().is_empty())
     };
-    let parts = folders.into_iter().filter(|(folder, files)| !is_another_home(folder, files));
-    let files = parts.flat_map(|(_, files)| files);
-    files.filter_map(|(path, file)| warning(&path, &file.name, &file.text)).collect()
+
+    folders
+        .into_iter()
+        .filter(|(folder, files)| !is_another_home(folder, files))
+        .flat_map(|(_, files)| files)
+        .filter_map(|(path, file)| warning(&path, &file.name, &file.text))
+        .collect()
 }
 
 /// The warning about such a file, if its first line is one of a policy.
 fn warning(path: &Path, shown: &str, text: &str) -> Option<Diagnostic> {
-    let mut lines = text.lines().map(str::trim_end).filter(|line| {
-        !(line.trim().is_empty() || line.starts_with(['#', '%']) || line.starts_with("---"))
-    });
-    let first = lines.next()?.trim_start_matches(['{', ' ', '"']);
+    let first = text
+        .lines()
+        .map(str::trim_end)
+        .find(|line| {
+            !(line.trim().is_empty() || line.starts_with(['#', '%']) || line.starts_with("---"))
+        })?
+        .trim_start_matches(['{', ' ', '"']);
     let starts_with_section = SECTIONS.iter().any(|key| {
-        let rest = first.strip_prefix(key).map(|rest| rest.trim_start_matches(['"', ' ']));
-        rest.is_some_and(|rest| rest.starts_with(':'))
+        first
+            .strip_prefix(key)
+            .is_some_and(|rest| rest.trim_start_matches(['"', ' ']).starts_with(':'))
     });
     if !starts_with_section {
         return None;
     }
+
     let name = path.file_name()?.to_string_lossy();
     let stem = name.trim_start_matches('.').split('.').next().unwrap_or_default();
     let (why, help) = if path.components().count() > 1 {
@@ -72,6 +85,7 @@ fn warning(path: &Path, shown: &str, text: &str) -> Option<Diagnostic> {
     } else {
         ("its name does not end in .yaml", format!("rename it to `{stem}.yaml`"))
     };
+
     let message = format!("{} is not read: {why}", path.display());
     let help = format!("{help}, or remove it if it is not meant");
     Some(Diagnostic { severity: Severity::Warning, ..Diagnostic::of_file(shown, message, help) })
@@ -98,6 +112,7 @@ mod tests {
             assert_eq!(warning(path, "there", "stages: [build]\n"), None);
         }
         assert!(warning(Path::new("a.json"), "", "{ \"hosts\" : {} }").is_some());
+
         for path in [
             "home.yaml",
             "HOME.YML",

@@ -100,6 +100,7 @@ pub async fn git(
         command.args(["-c", option]);
     }
     command.args(arguments).env_clear();
+
     for name in INHERITED_VARIABLES {
         if let Some(value) = std::env::var_os(name) {
             command.env(name, value);
@@ -112,6 +113,7 @@ pub async fn git(
     for (name, value) in environment {
         command.env(name, value);
     }
+
     run_to_end(command, limits).await
 }
 
@@ -121,6 +123,7 @@ pub async fn gpg_import(home: &Path, keys: &Path, within: Duration) -> Result<()
     command.args(["--batch", "--quiet", "--no-autostart", "--import", "--"]).arg(keys);
     command.env_clear().env("LC_ALL", "C").env("GNUPGHOME", home);
     command.envs(std::env::var_os("PATH").map(|path| ("PATH", path)));
+
     let limits = GitLimits { within, output_bytes: 1 << 20, folder: None };
     run_to_end(command, limits).await.map(|_| ()).map_err(|failed| match failed {
         GitError::Absent(why) => why,
@@ -137,8 +140,10 @@ async fn run_to_end(mut command: Command, limits: GitLimits<'_>) -> Result<Vec<u
         .spawn()
         .map_err(|why| GitError::Absent(why.to_string()))?;
     let mut running = RunningProgram { group: ProcessGroup::of(&child), child };
-    let ended = tokio::time::timeout(limits.within, running.finish(limits)).await;
-    ended.unwrap_or(Err(GitError::TimedOut(limits.within)))
+
+    tokio::time::timeout(limits.within, running.finish(limits))
+        .await
+        .unwrap_or(Err(GitError::TimedOut(limits.within)))
 }
 
 struct RunningProgram {
@@ -152,6 +157,7 @@ impl RunningProgram {
         let mut output = self.child.stdout.take().expect("it was piped");
         let mut complaints = self.child.stderr.take().expect("it was piped");
         let mut stderr_bytes = Vec::new();
+
         let ended = {
             let child = &mut self.child;
             let work = async {
@@ -169,10 +175,12 @@ impl RunningProgram {
                 never = drain => match never {},
             }
         };
+
         // The program ended by itself, so there is nothing to kill.
         self.group.disarm();
         let rest = collect_stderr(&mut complaints, &mut stderr_bytes);
         let _timed_out = tokio::time::timeout(STDERR_GRACE, rest).await;
+
         let (printed, status) = ended;
         if status.success() {
             Ok(printed)
@@ -184,8 +192,10 @@ impl RunningProgram {
 
 async fn read_limited(from: &mut (impl AsyncRead + Unpin), most: u64) -> Result<Vec<u8>, GitError> {
     let mut bytes = Vec::new();
-    let read = from.take(most + 1).read_to_end(&mut bytes).await;
-    read.map_err(|why| GitError::Absent(why.to_string()))?;
+    from.take(most + 1)
+        .read_to_end(&mut bytes)
+        .await
+        .map_err(|why| GitError::Absent(why.to_string()))?;
     if bytes.len() as u64 > most { Err(GitError::TooLarge(most)) } else { Ok(bytes) }
 }
 
@@ -234,6 +244,7 @@ fn main_line(stderr_bytes: &[u8]) -> String {
     let marked = |mark: &str| {
         lines.iter().find(|line| line.starts_with(mark)).map(|line| line[mark.len()..].trim())
     };
+
     // For ssh errors, git itself only reports that it "could not read from remote repository".
     let line = match marked("fatal:") {
         Some(vague) if vague.starts_with("Could not read from remote") => {
@@ -243,8 +254,7 @@ fn main_line(stderr_bytes: &[u8]) -> String {
         Some(clear) => Some(clear),
         None => marked("error:").or(lines.last().copied()),
     };
-    let line = line.unwrap_or("it did not say why");
-    line.chars().take(SENTENCE_CHARACTERS).collect()
+    line.unwrap_or("it did not say why").chars().take(SENTENCE_CHARACTERS).collect()
 }
 
 #[cfg(test)]
@@ -263,12 +273,14 @@ mod tests {
     #[test]
     fn output_and_errors_of_a_program_are_returned() {
         assert!(run(&["version"], LIMITS).unwrap().starts_with(b"git version"));
+
         let Err(GitError::Exited { code, complaint }) = run(&["cat-file", "blob", "abc"], LIMITS)
         else {
             panic!("there is no such blob")
         };
         assert_eq!(code, Some(128));
         assert!(!complaint.is_empty() && !complaint.starts_with("fatal"), "{complaint}");
+
         assert_eq!(
             run(&["version"], GitLimits { output_bytes: 3, ..LIMITS }),
             Err(GitError::TooLarge(3)),
@@ -281,6 +293,7 @@ mod tests {
         let limits = GitLimits { within: STDERR_GRACE, ..LIMITS };
         // On a busy machine, a single call may take this long by itself.
         assert!((0..20).any(|_| run(&["version"], limits).is_ok()), "each call waited");
+
         let lingering = "alias.x=!echo 'fatal: no' >&2; sleep 5 >/dev/null & exit 3";
         let limits = GitLimits { within: Duration::from_secs(4), ..LIMITS };
         let failed = GitError::Exited { code: Some(3), complaint: "no".into() };
@@ -293,24 +306,27 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let fifo = folder.path().join("fifo");
         nix::unistd::mkfifo(&fifo, nix::sys::stat::Mode::S_IRWXU).unwrap();
+
         // Every process that has the pipe open for writing is still alive.
         let alias = format!("alias.x=!exec 7<>{}; cat <&7 & cat <&7", fifo.display());
         let limits = GitLimits { within: Duration::from_millis(1500), ..LIMITS };
         assert_eq!(run(&["-c", &alias, "x"], limits), Err(GitError::TimedOut(limits.within)));
-        let (told, heard) = std::sync::mpsc::channel();
+
+        let (sender, receiver) = std::sync::mpsc::channel();
         let read = fifo.clone();
         std::thread::spawn(move || {
             let mut read = std::fs::File::open(read).unwrap();
-            told.send(None).unwrap();
-            told.send(Some(std::io::Read::read(&mut read, &mut [0]).unwrap()))
+            sender.send(None).unwrap();
+            sender.send(Some(std::io::Read::read(&mut read, &mut [0]).unwrap()))
         });
+
         // Opening for reading blocks until there is a writer. Ours stays open until the reader has
         // started, because the killed processes may close theirs too early.
         let writer = std::fs::OpenOptions::new().write(true).open(fifo).unwrap();
         let within = Duration::from_secs(10);
-        assert_eq!(heard.recv_timeout(within), Ok(None), "it reads");
+        assert_eq!(receiver.recv_timeout(within), Ok(None), "it reads");
         drop(writer);
-        assert_eq!(heard.recv_timeout(within), Ok(Some(0)), "the end: every writer is gone");
+        assert_eq!(receiver.recv_timeout(within), Ok(Some(0)), "the end: every writer is gone");
     }
 
     #[test]
@@ -326,7 +342,7 @@ mod tests {
 
     #[test]
     fn the_most_informative_line_of_an_error_is_shown() {
-        for (stderr_bytes, gist_of_it) in [
+        for (stderr_bytes, expected) in [
             ("warning: x\nfatal: couldn't find remote ref main\n", "couldn't find remote ref main"),
             (
                 "git@h: Permission denied (publickey).\nfatal: Could not read from remote repository.\n",
@@ -335,7 +351,7 @@ mod tests {
             ("error: a\nlast\n", "a"),
             ("", "it did not say why"),
         ] {
-            assert_eq!(main_line(stderr_bytes.as_bytes()), gist_of_it);
+            assert_eq!(main_line(stderr_bytes.as_bytes()), expected);
         }
     }
 }

@@ -30,6 +30,7 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
     if let Some(token) = &request.token {
         builder = builder.bearer_auth(token.reveal());
     }
+
     let mut owners_headers = HeaderMap::new();
     for (name, value) in &request.headers {
         let unfit = || format!("its header `{name}` cannot be sent");
@@ -37,8 +38,10 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
         value.set_sensitive(true);
         owners_headers.insert(HeaderName::try_from(name).map_err(|_| unfit())?, value);
     }
+
     // The owner's headers replace the usual ones of the same name.
     let mut answer = builder.headers(owners_headers).send().await.map_err(why_unsent)?;
+
     let mut body = Vec::new();
     while let Some(part) = answer.chunk().await.map_err(cause)? {
         if body.len() + part.len() > LARGEST_BYTES {
@@ -46,6 +49,7 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
         }
         body.extend_from_slice(&part);
     }
+
     let status = answer.status();
     if status.is_success() {
         return String::from_utf8(body).map_err(|_| "the response is not text".to_owned());
@@ -107,6 +111,7 @@ pub(super) fn value(body: &str, pointer: Option<&str>) -> Result<String, String>
         let list: Result<Vec<IgnoredAny>, _> = serde_json::from_str(body);
         return Ok(list.map_or_else(|_| body.to_owned(), |items| items.len().to_string()));
     };
+
     match json::parse(body, pointer.split('/').count())?.pointer(pointer) {
         Some(Value::String(text)) => Ok(text.clone()),
         Some(Value::Array(items)) => Ok(items.len().to_string()),
@@ -136,6 +141,7 @@ mod tests {
         ] {
             assert_eq!(encoded(&format!("{PROMETHEUS}{query}")), format!("{PROMETHEUS}{sent}"));
         }
+
         let search = "https://api.github.com/search/issues?q=repo:ada/app+is:open";
         assert_eq!(encoded(search), search);
     }
@@ -145,6 +151,7 @@ mod tests {
         let prometheus = r#"{"status":"success","data":{"resultType":"vector","result":
             [{"metric":{},"value":[1767600000.1,"3"]}]}}"#;
         assert_eq!(value(r#"[{"id": 7}, {"id": 8}]"#, None).as_deref(), Ok("2"));
+
         for (body, pointer, value) in [
             (prometheus, "/data/result/0/value/1", Ok("3")),
             (r#"{"jobs": [1, 2, 3]}"#, "/jobs", Ok("3")),

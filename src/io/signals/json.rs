@@ -52,6 +52,7 @@ fn upper_levels(json: &str, levels: usize) -> Option<Vec<u8>> {
     let mut depth = 0;
     let mut in_string = false;
     let mut is_escaped = false;
+
     for byte in json.bytes() {
         let mut level = depth;
         let mut cost = 1;
@@ -73,6 +74,7 @@ fn upper_levels(json: &str, levels: usize) -> Option<Vec<u8>> {
             b',' | b':' => cost = ITEM_BYTES,
             _ => {}
         }
+
         if level <= levels {
             kept.push(byte);
             tree_bytes += cost;
@@ -81,6 +83,7 @@ fn upper_levels(json: &str, levels: usize) -> Option<Vec<u8>> {
             return None;
         }
     }
+
     Some(kept)
 }
 
@@ -96,6 +99,7 @@ mod tests {
         let paths = "$ $.* $.*.*.* $[*].a.b[1].c $[0]['a']['b'][:] $..c $..* $[?@.s] $[?!@.a.b[0]] \
                      $[?@.a.b[1].c[0][0]==2] $[?@['a']['b'][0]>0] $[?@.a==@.d] $[?@==$[0]] \
                      $[?@[?@.b[0]]] $[?@[0][0][0]==1]";
+
         for text in paths.split(' ') {
             let path = JsonPath::parse(text).unwrap();
             assert_eq!(count(body, &path), Ok(path.query(&whole).len()), "{text} as {path}");
@@ -108,6 +112,7 @@ mod tests {
         let count = |body: &str, path| count(body, &JsonPath::parse(path).unwrap());
         assert!(count(&items, "$[?@.a]").unwrap_err().contains("too many items"));
         assert_eq!(count(&items, "$[*]"), Ok(100_000));
+
         let sessions = format!(r#"[{{"NowPlayingItem": {{}}, "NowPlayingQueue": {items}}}, {{}}]"#);
         assert_eq!(count(&sessions, "$[?@.NowPlayingItem]"), Ok(1));
     }

@@ -43,8 +43,10 @@ const LIMITS: [RateLimit; 6] = [
 ];
 
 pub(super) fn limit_for(request: &SignalRequest) -> Option<&'static RateLimit> {
-    let limit = LIMITS.iter().find(|limit| request.url.reveal().starts_with(limit.server));
-    limit.filter(|limit| limit.server != GITHUB || request.token.is_none())
+    LIMITS
+        .iter()
+        .find(|limit| request.url.reveal().starts_with(limit.server))
+        .filter(|limit| limit.server != GITHUB || request.token.is_none())
 }
 
 /// For each server, the monotonic time until which its limit is used up.
@@ -55,6 +57,7 @@ impl RateLimiter {
     /// Counts a read, and returns when it may begin.
     pub(super) fn reserve(&self, request: Option<&SignalRequest>, now: Duration) -> Duration {
         let Some(limit) = request.and_then(limit_for) else { return now };
+
         let mut used = self.0.borrow_mut();
         let used = used.entry(limit.server).or_default();
         let begins = now.max(used.saturating_sub(limit.min_interval * BURST));
@@ -87,15 +90,17 @@ mod tests {
                 post: None,
                 pins: Vec::new(),
             };
-            let limits = RateLimiter::default();
+            let limiter = RateLimiter::default();
             let start = Duration::from_secs(7);
+
             // Two signals, each of which asks again as soon as it has read.
             let mut next = [start; 2];
             let mut reads = Vec::new();
             for turn in 0..1_000 {
-                next[turn % 2] = limits.clone().reserve(Some(&request), next[turn % 2]);
+                next[turn % 2] = limiter.clone().reserve(Some(&request), next[turn % 2]);
                 reads.push(next[turn % 2]);
             }
+
             assert_eq!(reads[..3], [start; 3], "the first reads wait for nothing");
             let shortest = reads.windows(permitted).map(|all| all[permitted - 1] - all[0]).min();
             assert!(shortest.unwrap().as_secs() > seconds, "{url}: {shortest:?}");

@@ -65,6 +65,7 @@ impl ListFormat {
         if !found {
             return Err(format!("there is nothing at `{}` in the response", self.at.join("`, `")));
         }
+
         let periods = to_periods(&entries);
         if periods.is_empty() {
             return Err("the list in the response is empty".into());
@@ -83,6 +84,7 @@ impl ListFormat {
                 ));
             }
         };
+
         let Some(start) = &self.start else {
             return Ok(fields.iter().map(|(key, row)| (Some(key.as_str()), row.clone())).collect());
         };
@@ -99,9 +101,11 @@ impl ListFormat {
         entries: &mut Entries,
     ) -> Result<(), String> {
         let field = |name: &str| {
-            let found = row.get(name).or_else(|| row.pointer(&format!("/{name}")));
-            found.ok_or_else(|| format!("an entry of the list has no `{name}`{}", field_hint(row)))
+            row.get(name)
+                .or_else(|| row.pointer(&format!("/{name}")))
+                .ok_or_else(|| format!("an entry of the list has no `{name}`{}", field_hint(row)))
         };
+
         let from = match (&self.start, key) {
             (Some(start), _) => time(field(start)?)?,
             (None, Some(key)) => time(&key.into())?,
@@ -112,14 +116,17 @@ impl ListFormat {
                 ));
             }
         };
+
         let end = self.end.as_deref().map(field).transpose()?.filter(|end| !end.is_null());
         let until = end.map(time).transpose()?;
         if until.is_some_and(|until| until <= from) {
             return Err(format!("the entry of {from} does not end after its start"));
         }
-        let value = number(self.value.as_deref().map_or(Ok(row), field)?)?;
-        let value =
-            value.map(|value| rounded(value * self.factor)).filter(|value| value.is_finite());
+
+        let value = number(self.value.as_deref().map_or(Ok(row), field)?)?
+            .map(|value| rounded(value * self.factor))
+            .filter(|value| value.is_finite());
+
         // Of several entries with the same start, the first with a value counts.
         let entry = Entry { until, value };
         let known = entries.entry(from).or_insert(entry);
@@ -150,12 +157,19 @@ fn to_periods(entries: &Entries) -> Vec<Period> {
         [.., previous_start, last_start] => last_start.duration_since(previous_start),
         _ => SINGLE_ENTRY_LENGTH,
     };
-    let period = |(index, (from, entry)): (usize, (&Timestamp, &Entry))| {
-        let until = [entry.until, starts.get(index + 1).copied()].into_iter().flatten().min();
-        let until = until.or_else(|| from.checked_add(last_entry_length).ok())?;
-        Some(Period { from: *from, until, value: entry.value? })
-    };
-    entries.iter().enumerate().filter_map(period).collect()
+
+    entries
+        .iter()
+        .enumerate()
+        .filter_map(|(index, (from, entry))| {
+            let until = [entry.until, starts.get(index + 1).copied()]
+                .into_iter()
+                .flatten()
+                .min()
+                .or_else(|| from.checked_add(last_entry_length).ok())?;
+            Some(Period { from: *from, until, value: entry.value? })
+        })
+        .collect()
 }
 
 /// RFC 3339, or Unix time in seconds or milliseconds.
@@ -177,6 +191,7 @@ fn time(written: &Value) -> Result<Timestamp, String> {
             Err(_) => None,
         },
     };
+
     time.filter(spot_model::outside_time::is_plausible)
         .ok_or_else(|| format!("`{}` in the list is neither RFC 3339 nor Unix time", brief(&text)))
 }
@@ -206,8 +221,13 @@ fn rounded(value: f64) -> f64 {
 
 /// The fields of an object, as the end of an error.
 fn field_hint(object: &Value) -> String {
-    let keys = object.as_object().into_iter().flat_map(|fields| fields.keys());
-    let keys: Vec<String> = keys.take(FIELDS_NAMED).map(|key| brief(key)).collect();
+    let keys: Vec<String> = object
+        .as_object()
+        .into_iter()
+        .flat_map(|fields| fields.keys())
+        .take(FIELDS_NAMED)
+        .map(|key| brief(key))
+        .collect();
     if keys.is_empty() { String::new() } else { format!("; it has `{}`", keys.join("`, `")) }
 }
 
@@ -225,6 +245,7 @@ mod tests {
         let at = at.iter().map(|at| (*at).to_owned()).collect();
         let list = ListFormat { at, start, end, value, factor };
         let periods = list.periods(&[serde_json::from_str(body).unwrap()])?;
+
         let hour = |at: Timestamp| (at.as_second() - 1_799_020_800) as f64 / 3_600.0;
         let shown = |period: &Period| {
             format!("{}-{}={}", hour(period.from), hour(period.until), period.value)

@@ -19,9 +19,11 @@ pub(super) async fn read(
     let lost = |why: std::io::Error| format!("{server}:{port} does not respond: {why}");
     let mut stream = Resolver::shared().connect(server, port).await.map_err(lost)?;
     stream.write_all(format!("GET VAR {ups} {variable}\n").as_bytes()).await.map_err(lost)?;
+
     let mut line = String::new();
     let mut answer = BufReader::new(&mut stream).take(LONGEST_LINE);
     answer.read_line(&mut line).await.map_err(lost)?;
+
     let value = value(&line, ups, variable)?;
     if variable == STATUS { status(&value) } else { Ok(value) }
 }
@@ -40,6 +42,7 @@ fn value(line: &str, ups: &str, variable: &str) -> Result<String, String> {
             other => format!("the NUT server responds with {other}"),
         });
     }
+
     let quoted = line.strip_prefix(&format!("VAR {ups} {variable} \""));
     match quoted.and_then(|rest| rest.strip_suffix('"')) {
         Some(value) => Ok(value.replace("\\\"", "\"").replace("\\\\", "\\")),

@@ -13,8 +13,11 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Only a name that cannot be resolved is a failure: a port that does not answer is closed.
 pub(super) async fn read(server: &str, port: u16) -> Result<String, String> {
-    let addresses = Resolver::shared().addresses(server).await;
-    let addresses = addresses.map_err(|why| format!("{server} cannot be resolved: {why}"))?;
+    let addresses = Resolver::shared()
+        .addresses(server)
+        .await
+        .map_err(|why| format!("{server} cannot be resolved: {why}"))?;
+
     // A name may have an IPv6 and an IPv4 address, of which only one is served.
     for address in addresses.into_iter().take(2).map(|ip| (ip, port)) {
         if let Ok(Ok(_connection)) = timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await {
@@ -38,6 +41,7 @@ mod tests {
             socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
             let port = socket.local_addr().unwrap().port();
             assert_eq!(read("127.0.0.1", port).await.as_deref(), Ok(CLOSED));
+
             let _listener = socket.listen(1).unwrap();
             assert_eq!(read("127.0.0.1", port).await.as_deref(), Ok(OPEN));
         });

@@ -63,17 +63,22 @@ impl KnockListener {
 
     /// The ports at which datagrams are received.
     pub fn ports(&self) -> Vec<u16> {
-        let all = HEARD_AT.into_iter().zip(&self.datagrams);
-        all.filter_map(|(port, socket)| socket.is_ok().then_some(port)).collect()
+        HEARD_AT
+            .into_iter()
+            .zip(&self.datagrams)
+            .filter_map(|(port, socket)| socket.is_ok().then_some(port))
+            .collect()
     }
 
     /// Why datagrams cannot be received; almost all senders use them.
     pub fn faults(&self) -> Vec<String> {
-        let all = HEARD_AT.iter().zip(&self.datagrams);
-        all.filter_map(|(port, socket)| {
-            Some(format!("UDP port {port}: {}", socket.as_ref().err()?))
-        })
-        .collect()
+        HEARD_AT
+            .iter()
+            .zip(&self.datagrams)
+            .filter_map(|(port, socket)| {
+                Some(format!("UDP port {port}: {}", socket.as_ref().err()?))
+            })
+            .collect()
     }
 
     /// Reports every packet for a card that is `waited_for`; never returns.
@@ -95,6 +100,7 @@ impl KnockListener {
                 pass_on(Knock { mac, from, from_here, at: now.civil });
             }
         };
+
         let [nine, seven, other] = &self.datagrams;
         tokio::join!(
             hear_datagrams(nine.as_ref().ok(), &hear),
@@ -160,9 +166,7 @@ fn target_mac(bytes: &[u8]) -> Option<Mac> {
 
 /// Whether an IP or MAC address belongs to this machine.
 fn is_here(from: &str) -> bool {
-    let mut addresses =
-        getifaddrs().into_iter().flatten().filter_map(|interface| interface.address);
-    addresses.any(|address| {
+    getifaddrs().into_iter().flatten().filter_map(|interface| interface.address).any(|address| {
         let ip = address.as_sockaddr_in().map(|ip| ip.ip().to_string());
         let card = address.as_link_addr().and_then(|link| link.addr());
         ip.or(card.map(|card| Mac(card).to_string())).is_some_and(|text| text == from)
@@ -180,6 +184,7 @@ mod tests {
         let packet = magic_packet(mac);
         assert_eq!(target_mac(&packet), Some(mac));
         assert_eq!(target_mac(&[&[0xff; 9][..], &packet, &[1, 2, 3, 4, 5, 6]].concat()), Some(mac));
+
         let mut broken = packet.clone();
         broken[60] ^= 1;
         for other in [&broken[..], &packet[..101], &[0xff; 5], &[]] {

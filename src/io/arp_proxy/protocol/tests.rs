@@ -58,6 +58,7 @@ impl Network {
             ignored: Ignored { clients, ..Ignored::default() },
             reconnecting: Default::default(),
         };
+
         let door = ArpProxy::new(interface, order, Duration::ZERO);
         Network { door, now: Duration::ZERO, holder: None, log: Vec::new() }
     }
@@ -89,6 +90,7 @@ impl Network {
                 Action::Call(caller) => format!("call {}", caller.port.unwrap()),
             };
             self.log.push(format!("{} {what}", self.now.as_secs_f32()));
+
             if action == own_question
                 && let Some(holder) = self.holder
             {
@@ -109,6 +111,7 @@ impl Network {
             let actions = self.door.tick(self.now);
             self.carry_out(actions);
         }
+
         self.now = Duration::from_secs(second);
         std::mem::take(&mut self.log).join(", ")
     }
@@ -127,6 +130,7 @@ fn a_question_is_answered_and_only_a_request_to_a_port_of_the_door_is_a_call() {
     let mut network = Network::standing_in();
     network.hear(question(card(TV), TV));
     assert_eq!(network.until(11), "10 asks, 10.1 answers 40");
+
     for port in ["8096", "8096/udp", "27015", "27015/udp", "80"] {
         network.hear(request(TV, port));
     }
@@ -149,11 +153,14 @@ fn probes_and_ignored_clients_get_nothing_and_the_router_only_an_answer() {
         network.hear(frame);
     }
     assert_eq!(network.until(11), "");
+
     network.hear(question(card(ROUTER), ROUTER));
     assert_eq!(network.until(12), "11 asks, 11.1 answers 1");
+
     network.order(|order| order.gateway = Gateway::Wakes);
     network.hear(request(ROUTER, "8096"));
     assert_eq!(network.until(13), "12 call 8096, 12 asks");
+
     network.order(|order| order.gateway = Gateway::IgnoredAt(ip(MONITOR)));
     network.hear(question(card(MONITOR), MONITOR));
     network.hear(request(MONITOR, "8096"));
@@ -165,9 +172,11 @@ fn it_answers_until_the_guest_does_and_not_only_until_it_runs() {
     let mut network = Network::standing_in();
     network.order(|order| order.duty = Duty::ProxyWhileStarting);
     assert_eq!(network.until(13), "10 asks, 12 asks");
+
     network.order(|order| order.duty = Duty::Finish);
     network.hear(question(card(TV), TV));
     assert_eq!(network.until(14), "13 asks, 13.1 answers 40");
+
     network.holder = Some(card(61));
     assert_eq!(network.until(100), "15 asks");
     assert!(network.door.is_over());
@@ -179,6 +188,7 @@ fn it_gives_up_on_a_guest_that_runs_at_another_address() {
     network.order(|order| order.duty = Duty::Finish);
     network.until(590);
     assert!(!network.door.is_over());
+
     network.until(620);
     assert!(network.door.is_over());
 }
@@ -189,6 +199,7 @@ fn it_never_begins_for_a_guest_that_may_run_and_stops_at_once_when_told() {
     network.until(2);
     network.order(|order| order.duty = Duty::Finish);
     assert_eq!(network.until(60), "");
+
     let mut network = Network::standing_in();
     network.hear(question(card(TV), TV));
     network.order(|order| order.duty = Duty::Silent);
@@ -204,6 +215,7 @@ fn a_device_that_has_come_silently_loses_no_client_and_is_reported_until_it_leav
     network.hear(question(card(98), ADDRESS));
     assert_eq!(network.until(45), "10 asks, 40 asks");
     assert_eq!(network.door.report(), ArpProxyReport::Taken(card(99)));
+
     network.holder = None;
     assert_eq!(network.until(75), "70 asks, 71 asks, 72 asks, 73 rarp, 73 asks");
 }
@@ -214,6 +226,7 @@ fn it_waits_until_a_machine_that_shuts_down_no_longer_answers() {
     network.holder = Some(GUEST);
     assert_eq!(network.until(5), "0 asks, 2 asks, 4 asks");
     assert_eq!(network.door.report(), ArpProxyReport::SleeperAnswers);
+
     network.holder = None;
     assert_eq!(network.until(10), "6 asks, 7 asks, 8 asks, 9 rarp, 9 asks");
 }

@@ -130,6 +130,7 @@ impl Mirror<'_> {
         if !self.folder.as_os_str().is_empty() {
             words.insert(0, &git_dir);
         }
+
         let mut environment = self.branch.environment();
         environment.extend_from_slice(more);
         git(&words, &environment, limits).await
@@ -166,6 +167,7 @@ impl Mirror<'_> {
         let arguments = self.with_remote(&["ls-remote", "--exit-code"], &reference);
         let limits =
             GitLimits { within: LOCAL_GIT_TIMEOUT, output_bytes: LISTING_BYTES, folder: None };
+
         match self.git(&arguments, limits).await {
             Ok(printed) => Ok(printed.iter().take_while(|b| b.is_ascii_hexdigit()).count()),
             Err(GitError::Exited { code: Some(2), .. }) => Err(MirrorError {
@@ -191,16 +193,18 @@ impl Mirror<'_> {
         if self.folder.join("HEAD").exists() {
             return Ok(());
         }
+
         let format = match self.remote_id_length().await? {
             64 => "--object-format=sha256",
             _ => "--object-format=sha1",
         };
-        let trouble = |why: std::io::Error| MirrorError {
+
+        fs::create_dir_all(&self.folder).map_err(|why| MirrorError {
             sentence: format!("{} cannot be made: {why}", self.folder.display()),
             remedy: Some("check the disk and the permissions of `state` in spot.yaml"),
             too_large: false,
-        };
-        fs::create_dir_all(&self.folder).map_err(trouble)?;
+        })?;
+
         // Without a template there are no hooks, not even disabled ones.
         self.run_local(&["init", "--quiet", "--bare", "--template=", format], LISTING_BYTES)
             .await?;
@@ -214,6 +218,7 @@ impl Mirror<'_> {
             self.delete();
             self.prepare().await?;
         }
+
         let refspec = format!("+refs/heads/{}:{NEWEST}", self.branch.name);
         let command = [
             "fetch",
@@ -231,8 +236,8 @@ impl Mirror<'_> {
             output_bytes: LISTING_BYTES,
             folder: Some((&self.folder, LARGEST_MIRROR_BYTES)),
         };
-        let fetched = self.git(&arguments, limits).await;
-        let failed = match fetched {
+
+        let failed = match self.git(&arguments, limits).await {
             // The fetch may have ended between two measurements.
             Ok(_) if bytes_in(&self.folder) > LARGEST_MIRROR_BYTES => {
                 GitError::TooLarge(LARGEST_MIRROR_BYTES)
@@ -240,22 +245,24 @@ impl Mirror<'_> {
             Ok(_) => return Ok(()),
             Err(failed) => failed,
         };
+
         let timed_out = matches!(failed, GitError::TimedOut(_));
-        let trouble = self.remote_error(failed);
-        if trouble.too_large {
+        let error = self.remote_error(failed);
+        if error.too_large {
             self.delete();
         }
         if timed_out {
             self.delete_partial_packs();
         }
         // After a timeout the mirror is kept, because only the connection was slow.
-        if trouble.too_large || timed_out {
-            return Err(trouble);
+        if error.too_large || timed_out {
+            return Err(error);
         }
+
         // The mirror may have been damaged by a power cut, so it is recreated; but not if the
         // remote does not answer, which explains the failure.
         if self.remote_id_length().await.is_err() {
-            return Err(trouble);
+            return Err(error);
         }
         self.delete();
         self.prepare().await?;
@@ -272,9 +279,12 @@ impl Mirror<'_> {
 
     /// Deletes partial downloads of a cancelled fetch, which git cannot use.
     fn delete_partial_packs(&self) {
-        let packs = fs::read_dir(self.folder.join("objects/pack")).into_iter().flatten().flatten();
-        for partial in packs.filter(|entry| entry.file_name().to_string_lossy().starts_with("tmp_"))
-        {
+        let partial_packs = fs::read_dir(self.folder.join("objects/pack"))
+            .into_iter()
+            .flatten()
+            .flatten()
+            .filter(|entry| entry.file_name().to_string_lossy().starts_with("tmp_"));
+        for partial in partial_packs {
             let _ = fs::remove_file(partial.path());
         }
     }
@@ -289,12 +299,16 @@ impl Mirror<'_> {
         let format = "--format=%an%x00%ct%x00%s";
         let arguments = ["log", "-1", "--no-notes", "--encoding=UTF-8", format, &id];
         let description = self.local_line(&arguments).await?;
-        let words = |text: &str| text.chars().take(WORDS_CHARACTERS).collect::<String>();
+
+        let shortened = |text: &str| text.chars().take(WORDS_CHARACTERS).collect::<String>();
         let mut parts = description.splitn(3, '\0');
-        let author = parts.next().map(words);
-        let committed = parts.next().and_then(|seconds| seconds.parse::<i64>().ok());
-        let committed = committed.and_then(spot_model::outside_time::from_seconds);
-        let subject = parts.next().map(words);
+        let author = parts.next().map(shortened);
+        let committed = parts
+            .next()
+            .and_then(|seconds| seconds.parse::<i64>().ok())
+            .and_then(spot_model::outside_time::from_seconds);
+        let subject = parts.next().map(shortened);
+
         let rewritten = match in_force {
             Some(before) => !self.descends(&id, &before.id).await?,
             None => false,
@@ -321,6 +335,7 @@ impl Mirror<'_> {
         signers: &Signers,
     ) -> Result<bool, MirrorError> {
         let home = self.folder.with_extension("gnupg");
+
         // Each kind of signature needs its own list; signatures of the other kind are never
         // accepted.
         let (ssh, gpg, allowed) = match signers {
@@ -339,6 +354,7 @@ impl Mirror<'_> {
         for option in &options {
             arguments.extend(["-c", option]);
         }
+
         let mut keyring = Vec::new();
         if let Signers::Gpg(keys) = signers {
             // `gpg` reads keys only from its home directory, so it gets one that contains exactly
@@ -346,11 +362,13 @@ impl Mirror<'_> {
             self.import(keys, &home).await?;
             keyring.push(("GNUPGHOME", home.clone().into_os_string()));
         }
+
         arguments.extend(["verify-commit", &commit.id]);
         let limits =
             GitLimits { within: LOCAL_GIT_TIMEOUT, output_bytes: LISTING_BYTES, folder: None };
         let verdict = self.git_with(&arguments, &keyring, limits).await;
         let _ = fs::remove_dir_all(&home);
+
         match verdict {
             Ok(_) => Ok(true),
             Err(GitError::Exited { complaint, .. }) if !complaint.contains("cannot run") => {
@@ -370,8 +388,8 @@ impl Mirror<'_> {
             remedy: Some("write them with gpg --export, and install gpg: apt install gpg"),
             too_large: false,
         };
+
         fs::DirBuilder::new().mode(0o700).create(home).map_err(|why| trouble(why.to_string()))?;
-        let import = program::gpg_import(home, keys, LOCAL_GIT_TIMEOUT).await;
-        import.map_err(trouble)
+        program::gpg_import(home, keys, LOCAL_GIT_TIMEOUT).await.map_err(trouble)
     }
 }

@@ -102,13 +102,13 @@ impl Home {
     }
 }
 
-fn now<T>(work: impl Future<Output = T>) -> T {
+fn block_on<T>(work: impl Future<Output = T>) -> T {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     runtime.block_on(work)
 }
 
 fn poll(source: &mut PolicySource) -> Option<SourceUpdate> {
-    let news = now(source.poll());
+    let news = block_on(source.poll());
     let reach = source.reach().unwrap();
     assert_eq!(reach.trouble, None, "it was reached");
     news
@@ -144,12 +144,14 @@ fn each_commit_is_reported_once_with_its_author() {
     let id = home.commit("first of all", GOOD);
     let mut source = home.source();
     assert_eq!(remembered(&source), None);
+
     let (commit, spare) = taken(&mut source);
     assert_eq!((commit.id.as_str(), spare, commit.rewritten), (id.as_str(), 0, false));
     assert_eq!(commit.author.as_deref(), Some("Ada"));
     assert_eq!(commit.subject.as_deref(), Some("first of all"));
     assert_eq!(commit.committed.unwrap().as_second(), home.clock);
     assert_eq!(poll(&mut source), None);
+
     home.commit("one to spare", OTHER);
     assert_eq!(taken(&mut source).1, 1);
     assert_eq!(source.reach().unwrap().successes, 3);
@@ -161,6 +163,7 @@ fn after_a_bad_commit_the_last_good_one_stays_in_force() {
     let good = home.commit("good", OTHER);
     let mut source = home.source();
     taken(&mut source);
+
     let bad = home.commit("typo", BAD);
     let told = refused(&mut source);
     let short = &bad[..12];
@@ -179,10 +182,11 @@ fn after_a_bad_commit_the_last_good_one_stays_in_force() {
     fs::rename(home.work(), home.folder.path().join("away")).unwrap();
     let mut source = home.source();
     assert_eq!(remembered(&source), Some((good.clone(), 1)), "and with the remote gone");
-    assert_eq!(now(source.poll()), None);
+    assert_eq!(block_on(source.poll()), None);
     let trouble = source.reach().unwrap().trouble.clone().unwrap();
     assert!(trouble.contains("cannot be followed"), "{trouble}");
     assert!(trouble.contains("the service cannot see /root"), "{trouble}");
+
     fs::rename(home.folder.path().join("away"), home.work()).unwrap();
     home.commit("mended", GOOD);
     let (commit, _) = taken(&mut source);
@@ -195,9 +199,11 @@ fn the_last_good_policy_survives_a_lost_mirror() {
     let mut home = Home::new();
     let good = home.commit("good", OTHER);
     taken(&mut home.source());
+
     let mirror = home.state().join(MIRROR);
     fs::write(mirror.join("HEAD"), "torn").unwrap();
     fs::remove_dir_all(mirror.join("objects")).unwrap();
+
     let mut source = home.source();
     assert_eq!(remembered(&source), Some((good.clone(), 1)));
     assert_eq!(taken(&mut source).0.id, good, "it is made anew");
@@ -208,6 +214,7 @@ fn a_stale_lock_of_git_is_removed() {
     let mut home = Home::new();
     home.commit("good", GOOD);
     taken(&mut home.source());
+
     fs::write(home.state().join(MIRROR).join(format!("{NEWEST}.lock")), "").unwrap();
     home.commit("better", OTHER);
     assert_eq!(taken(&mut home.source()).1, 1);
@@ -218,9 +225,10 @@ fn after_failures_the_remote_is_polled_less_often() {
     let home = Home::new();
     let mut source = home.source();
     assert_eq!(source.pause().as_secs(), 120);
+
     let mut pauses = Vec::new();
     for _ in 0..7 {
-        assert_eq!(now(source.poll()), None);
+        assert_eq!(block_on(source.poll()), None);
         pauses.push(source.pause().as_secs());
     }
     assert_eq!(pauses, [240, 480, 960, 1800, 1800, 1800, 1800]);
@@ -236,12 +244,15 @@ fn a_rewritten_branch_is_followed() {
     home.commit("second", OTHER);
     let mut source = home.source();
     taken(&mut source);
+
     home.git(&["reset", "--quiet", "--hard", &before]);
     let (commit, spare) = taken(&mut source);
     assert!(commit.rewritten, "an older one");
     assert_eq!((commit.id, spare), (before, 0));
+
     home.commit_with("amended", &["--amend"]);
     assert!(taken(&mut source).0.rewritten, "another history");
+
     home.commit("on top", OTHER);
     assert!(!taken(&mut source).0.rewritten);
 }
@@ -306,6 +317,7 @@ fn a_missing_or_empty_folder_is_refused() {
         told.contains("policies:1:1: the commit has no such directory; look at `path`"),
         "{told}"
     );
+
     home.write("policies/README.md", "# Mine");
     home.commit_with("no policy yet", &[]);
     let told = refused(&mut home.source());
@@ -317,6 +329,7 @@ fn the_path_may_be_the_root_or_a_single_file() {
     let mut home = Home::new();
     home.write("home.yaml", OTHER);
     home.commit("both", GOOD);
+
     let url = home.work().display().to_string();
     for (path, spare) in [(".", 1), ("policies/home.yaml", 0), ("/policies/", 0)] {
         let branch = Branch::new(&url, "main", path, Duration::from_secs(60)).unwrap();
@@ -342,9 +355,11 @@ fn a_shallow_clone_is_followed() {
     let origin = format!("file://{}", home.work().display());
     let clone = home.folder.path().join("shallow").display().to_string();
     home.git(&["clone", "--quiet", "--depth=1", &origin, &clone]);
+
     let branch = Branch::new(&clone, "main", "policies", Duration::from_secs(60)).unwrap();
     let mut source = home.source_of(branch);
     assert_eq!(taken(&mut source).0.id, id);
+
     home.commit("third", OTHER);
     home.git(&["-C", &clone, "pull", "--quiet", "--ff-only"]);
     let (commit, spare) = taken(&mut source);
@@ -356,6 +371,7 @@ fn hooks_of_the_mirror_do_not_run() {
     let mut home = Home::new();
     home.commit("good", GOOD);
     taken(&mut home.source());
+
     let hooks = home.state().join(MIRROR).join("hooks");
     assert!(!hooks.exists(), "not even the sleeping ones of a template");
     fs::create_dir(&hooks).unwrap();
@@ -366,6 +382,7 @@ fn hooks_of_the_mirror_do_not_run() {
         let mode = std::os::unix::fs::PermissionsExt::from_mode(0o755);
         fs::set_permissions(hooks.join(name), mode).unwrap();
     }
+
     home.commit("more", OTHER);
     taken(&mut home.source());
     assert!(!trace.exists());
@@ -391,6 +408,7 @@ fn addresses_that_git_would_misinterpret_are_refused() {
     ] {
         assert_eq!(fits(url).unwrap().transport(), transport, "{url}");
     }
+
     for url in [
         "",
         "ext::sh -c touch% /tmp/x",
@@ -409,8 +427,10 @@ fn addresses_that_git_would_misinterpret_are_refused() {
     ] {
         assert!(fits(url).is_err(), "{url}");
     }
+
     let told = fits("https://ada:secret@git.lan/x").unwrap_err();
     assert!(told.contains("contains a password") && !told.contains("secret"), "{told}");
+
     for name in ["", "-d", "a..b", "a b", "refs/heads/*", "a:b", "a^", "x.lock", "/a", "a@{1}"] {
         assert!(Branch::new("/srv/x", name, "p", every).is_err(), "{name}");
     }
@@ -423,10 +443,11 @@ fn addresses_that_git_would_misinterpret_are_refused() {
 fn only_the_transport_of_the_address_is_allowed() {
     let mut home = Home::new();
     home.commit("good", GOOD);
+
     // As if the owner's git configuration replaced an ssh URL by a local path.
     let branch = Branch { transport: GitTransport::Ssh, ..home.branch() };
     let mut source = home.source_of(branch);
-    assert_eq!(now(source.poll()), None);
+    assert_eq!(block_on(source.poll()), None);
     let trouble = source.reach().unwrap().trouble.clone().unwrap();
     assert!(trouble.contains("'file' not allowed"), "{trouble}");
 }
@@ -441,8 +462,9 @@ fn a_repository_that_is_too_large_is_refused() {
     fs::write(home.work().join("film"), noise).unwrap();
     home.git(&["config", "core.compression", "0"]);
     home.commit("a film beside it", GOOD);
+
     let mut source = home.source();
-    assert_eq!(now(source.poll()), None);
+    assert_eq!(block_on(source.poll()), None);
     let trouble = source.reach().unwrap().trouble.clone().unwrap();
     assert!(trouble.contains("it is larger than 64 MiB; keep the policies in a"), "{trouble}");
     assert!(!home.state().join(MIRROR).exists(), "and nothing of it stays");
@@ -457,6 +479,7 @@ fn ssh_key(home: &Home, name: &str) -> (PathBuf, PathBuf) {
         .arg(&key)
         .status();
     assert!(made.unwrap().success());
+
     let public = fs::read_to_string(key.with_extension("pub")).unwrap();
     let list = home.folder.path().join(format!("{name}.signers"));
     fs::write(&list, format!("ada@example.org {public}")).unwrap();
@@ -479,9 +502,11 @@ fn with_verify_signed_only_signed_commits_are_accepted() {
     home.commit("unsigned", GOOD);
     let told = refused(&mut source);
     assert!(told.contains("it is not signed by any of the signers"), "{told}");
+
     sign(&home, &key);
     home.commit_with("signed", &["-S"]);
     taken(&mut source);
+
     sign(&home, &stranger);
     home.commit_with("signed by another", &["-S"]);
     let told = refused(&mut source);
@@ -495,6 +520,7 @@ fn a_refused_signature_is_checked_again_when_the_signers_change() {
     let (_, signers) = ssh_key(&home, "bob");
     let branch = Branch { signers: Some(Signers::Ssh(signers.clone())), ..home.branch() };
     let mut source = home.source_of(branch);
+
     sign(&home, &key);
     home.write("policies/home.yaml", GOOD);
     let id = home.commit_with("signed with a new key", &["-S"]);
@@ -536,12 +562,15 @@ fn an_older_signed_commit_is_refused() {
     let old = home.commit_with("old", &["-S"]);
     home.write("policies/home.yaml", OTHER);
     home.commit_with("new", &["-S"]);
+
     let branch = Branch { signers: Some(Signers::Ssh(signers)), ..home.branch() };
     let mut source = home.source_of(branch);
     assert_eq!(taken(&mut source).1, 1);
+
     home.git(&["reset", "--quiet", "--hard", &old]);
     let told = refused(&mut source);
     assert!(told.contains("the branch was rewritten, and this commit is not younger"), "{told}");
+
     home.write("policies/home.yaml", "hosts: { host1: { tier: low } }\nquorum: { spare: 2 }\n");
     home.clock += 3600;
     home.commit_with("younger, on the old one", &["-S"]);
@@ -557,24 +586,28 @@ fn a_gpg_keyring_accepts_no_ssh_signatures() {
     let mode = std::os::unix::fs::PermissionsExt::from_mode(0o700);
     fs::set_permissions(&gnupg, mode).unwrap();
     let gpg = |arguments: &[&str]| {
-        let output = home.command("gpg").env("GNUPGHOME", &gnupg).args(arguments).output();
-        let output = output.unwrap();
+        let output = home.command("gpg").env("GNUPGHOME", &gnupg).args(arguments).output().unwrap();
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         output.stdout
     };
+
     gpg(&["--batch", "--quiet", "--passphrase", "", "--quick-gen-key", "ada@example.org"]);
     let keys = home.folder.path().join("keys.asc");
     fs::write(&keys, gpg(&["--armor", "--export"])).unwrap();
+
     home.write("policies/home.yaml", GOOD);
     home.git(&["add", "--all"]);
     let commit = |home: &Home, subject: &str| {
-        let mut command = home.command("git");
-        command.env("GNUPGHOME", &gnupg);
-        let made = command.args(["commit", "--quiet", "--allow-empty", "-S", "-m", subject]);
-        assert!(made.status().unwrap().success());
+        let status = home
+            .command("git")
+            .env("GNUPGHOME", &gnupg)
+            .args(["commit", "--quiet", "--allow-empty", "-S", "-m", subject])
+            .status();
+        assert!(status.unwrap().success());
     };
     home.git(&["config", "user.signingKey", "ada@example.org"]);
     commit(&home, "by gpg");
+
     let branch = Branch { signers: Some(Signers::Gpg(keys)), ..home.branch() };
     let mut source = home.source_of(branch);
     taken(&mut source);
@@ -599,21 +632,25 @@ fn a_gpg_keyring_accepts_no_ssh_signatures() {
 fn the_last_fetched_commit_can_be_inspected_even_if_invalid() {
     let mut home = Home::new();
     let branch = home.branch();
-    let nothing = now(branch.newest(&home.state()));
+    let nothing = block_on(branch.newest(&home.state()));
     assert!(nothing.faults[0].message.starts_with("nothing was fetched of branch main of /"));
+
     home.commit("good", GOOD);
     taken(&mut home.source());
     home.commit("typo", BAD);
     refused(&mut home.source());
-    let newest = now(branch.newest(&home.state()));
+
+    let newest = block_on(branch.newest(&home.state()));
     assert_eq!(newest.commit.subject.as_deref(), Some("typo"));
     assert!(newest.read().refused());
+
     let origin = PolicyOrigin::Branch(Box::new(branch.clone()));
     assert_eq!(origin.in_force(&home.state()).commit.subject.as_deref(), Some("good"));
-    now(branch.check_remote()).unwrap();
+
+    block_on(branch.check_remote()).unwrap();
     let gone =
         Branch::new(&home.work().display().to_string(), "gone", ".", Duration::from_secs(60));
-    let told = now(gone.unwrap().check_remote()).unwrap_err();
+    let told = block_on(gone.unwrap().check_remote()).unwrap_err();
     assert!(told.cause().contains("the repository has no branch `gone`"), "{told:?}");
 }
 

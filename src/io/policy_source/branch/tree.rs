@@ -28,6 +28,7 @@ impl Mirror<'_> {
                 .await?
                 .pop(),
         };
+
         let shown = self.branch.path();
         let mut revision = PolicyRevision { files: Vec::new(), faults: Vec::new(), commit };
         let entries = match top {
@@ -37,11 +38,10 @@ impl Mirror<'_> {
                 let (policies, others): (Vec<TreeEntry>, Vec<TreeEntry>) =
                     entries.into_iter().partition(|entry| is_policy(Path::new(&entry.name)));
                 revision.faults = self.ignored_file_warnings(others).await?;
-                let in_policy_folder = |entry: TreeEntry| TreeEntry {
-                    name: self.in_policy_folder(&entry.name),
-                    ..entry
-                };
-                policies.into_iter().map(in_policy_folder).collect()
+                policies
+                    .into_iter()
+                    .map(|entry| TreeEntry { name: self.in_policy_folder(&entry.name), ..entry })
+                    .collect()
             }
             Some(file) => vec![file],
             None => {
@@ -53,6 +53,7 @@ impl Mirror<'_> {
                 return Ok(revision);
             }
         };
+
         if entries.is_empty() {
             revision.faults.push(none_there(shown));
         }
@@ -69,6 +70,7 @@ impl Mirror<'_> {
             ));
             return Ok(revision);
         }
+
         for entry in entries {
             match self.read(entry).await? {
                 Ok(file) => revision.files.push(file),
@@ -91,15 +93,18 @@ impl Mirror<'_> {
         {
             let entries =
                 self.list(&["ls-tree", "-z", "--long", "--full-tree", &folder.id]).await?;
-            let deeper = |entry: TreeEntry| TreeEntry {
+            files.extend(entries.into_iter().map(|entry| TreeEntry {
                 name: format!("{}/{}", folder.name, entry.name),
                 ..entry
-            };
-            files.extend(entries.into_iter().map(deeper));
+            }));
         }
+
+        let candidates = files
+            .into_iter()
+            .filter(|entry| ignored_files::may_be_meant(Path::new(&entry.name)))
+            .take(ignored_files::LOOKED_INTO);
         let mut found = Vec::new();
-        let meant = |entry: &TreeEntry| ignored_files::may_be_meant(Path::new(&entry.name));
-        for entry in files.into_iter().filter(meant).take(ignored_files::LOOKED_INTO) {
+        for entry in candidates {
             let path = PathBuf::from(&entry.name);
             let entry = TreeEntry { name: self.in_policy_folder(&entry.name), ..entry };
             found.extend(self.read(entry).await?.ok().map(|file| (path, file)));
@@ -116,8 +121,11 @@ impl Mirror<'_> {
 
     async fn list(&self, arguments: &[&str]) -> Result<Vec<TreeEntry>, GitError> {
         let printed = self.run_local(arguments, LISTING_BYTES).await?;
-        let records = printed.split(|byte| *byte == 0).filter(|entry| !entry.is_empty());
-        Ok(records.filter_map(TreeEntry::read).collect())
+        Ok(printed
+            .split(|byte| *byte == 0)
+            .filter(|entry| !entry.is_empty())
+            .filter_map(TreeEntry::read)
+            .collect())
     }
 
     async fn read(&self, entry: TreeEntry) -> Result<Result<PolicyFile, Diagnostic>, GitError> {
@@ -126,6 +134,7 @@ impl Mirror<'_> {
             let help = "replace it by a plain file, or rename it";
             Ok(Err(Diagnostic::of_file(&name, what, help)))
         };
+
         match (mode.as_str(), kind.as_str(), bytes) {
             ("120000", _, _) => not_a_file("this is a symbolic link, and no link is followed"),
             (_, "commit", _) => not_a_file("this is a submodule, and none is fetched"),
