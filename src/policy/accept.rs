@@ -39,6 +39,7 @@ impl AcceptedProblem {
     pub(super) fn why_useless(&self, hosts: &[&str]) -> Option<(String, String)> {
         let code = &self.code;
         let is_known = |name: &str| hosts.contains(&name) || name.parse::<u32>().is_ok();
+
         let (why, help) = match (BlockCode::from(code.as_str()).subject(), &self.subject) {
             (Subject::Cluster, Some(_)) => {
                 (format!("`{code}` is about no particular host or guest"), "remove `of`".to_owned())
@@ -59,6 +60,7 @@ impl AcceptedProblem {
                 return None;
             }
         };
+
         Some((format!("this silences nothing, because {why}"), help))
     }
 }
@@ -102,12 +104,12 @@ pub(super) fn schema() -> Value {
 pub(super) fn read(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
-    frame: &mut ParseContext,
+    ctx: &mut ParseContext,
 ) -> Vec<(AcceptedProblem, Position)> {
     let items = reader.list(at, "write a list such as `[{ problem: stays_on, of: host2 }]`");
     items
         .iter()
         .flatten()
-        .filter_map(|item| Some((nested(reader, item, frame)?, item.place())))
+        .filter_map(|item| Some((nested(reader, item, ctx)?, item.place())))
         .collect()
 }

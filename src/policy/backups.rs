@@ -33,9 +33,13 @@ impl ForBackups {
     /// The periods in which runs need the host, in order, as known at `now`; overlapping or
     /// adjacent ones are combined.
     fn periods(&self, runs: &[BackupRun], now: Timestamp) -> Vec<BackupPeriod> {
-        let ours = runs.iter().filter(|run| run.storage == self.storage);
-        let mut all: Vec<BackupPeriod> = ours.filter_map(|run| self.period_of(run, now)).collect();
+        let mut all: Vec<BackupPeriod> = runs
+            .iter()
+            .filter(|run| run.storage == self.storage)
+            .filter_map(|run| self.period_of(run, now))
+            .collect();
         all.sort_by_key(|period| period.opens);
+
         let mut joined: Vec<BackupPeriod> = Vec::new();
         for period in all {
             match joined.last_mut().filter(|last| period.opens <= last.until) {
@@ -47,6 +51,7 @@ impl ForBackups {
                 None => joined.push(period),
             }
         }
+
         joined
     }
 
@@ -59,6 +64,7 @@ impl ForBackups {
             }
             BackupStage::Ended { since, at } => (since, at, Some(at)),
         };
+
         let opens = begins.checked_sub(self.before).ok()?;
         // A job that ended immediately needs no window.
         (opens < until).then_some(BackupPeriod { opens, until, closes })
@@ -189,11 +195,13 @@ mod tests {
         fn the_result_equals_a_search_minute_by_minute(
             runs in prop::collection::vec(drawn_run(), 0..6), before in 0i64..20, now in 0i64..250,
         ) {
-            let (before, now) = (before * 2, now * 2);
+            let before = before * 2;
+            let now = now * 2;
             let nightly = ForBackups {
                 storage: "pbs".into(),
                 before: Duration::from_secs(before.unsigned_abs() * 60),
             };
+
             let open = |at: i64| runs.iter().any(|run| wanted(run, before, now, at).is_some());
             let first = (-100..=now).rev().take_while(|at| open(*at)).last();
             let last = (now..1_000).take_while(|at| open(*at)).last();
@@ -203,6 +211,7 @@ mod tests {
                 Opening { opens: minute(first), closes: known.then(|| minute(last + 1)) }
             });
             prop_assert_eq!(nightly.open_at(&runs, minute(now)), expected);
+
             let rise = (now + 1..1_000).find(|at| open(*at) && !open(at - 1));
             let next = nightly.next_after(&runs, minute(now)).map(|next| next.opens);
             prop_assert_eq!(next, rise.map(minute));

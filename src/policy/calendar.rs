@@ -137,11 +137,13 @@ impl Window {
                 help,
             })
         };
+
         let from = cron(spec.from, WindowPart::From)?;
         let close = match spec.until {
             Until::For(length) => Close::lasting(length, &from)?,
             Until::To(text) => Close::To(cron(text, WindowPart::To)?),
         };
+
         let window = Window { from, close, except: spec.except, zone: spec.zone, needs: None };
         window.check(&spec.until)?;
         Ok(window)
@@ -200,6 +202,7 @@ impl Window {
             Some((_, run)) => self.latest_civil_time(run.closes?),
             None => self.latest_civil_time(now),
         };
+
         // Repeats only if an opening lies entirely within a spring gap.
         for _ in 0..JOINS_AT_MOST {
             let from = self.next_from(after.checked_add(1.second()).ok()?, limit)?;
@@ -223,6 +226,7 @@ impl Close {
                 help: "write a duration such as `10h`".into(),
             });
         }
+
         let widest = Duration::from_secs(from.widest_gap_in_day_seconds().into());
         let length = SignedDuration::try_from(length).expect("at most 366 days");
         Ok(Close::For {

@@ -25,6 +25,7 @@ fn draw(faults: &[Diagnostic], files: &[PolicyFile], renderer: &Renderer) -> Str
         text += &renderer.render(&[group(&escaped(fault), file)]);
         text += "\n\n";
     }
+
     if !faults.is_empty() {
         text += &count(faults);
         text.push('\n');
@@ -35,7 +36,7 @@ fn draw(faults: &[Diagnostic], files: &[PolicyFile], renderer: &Renderer) -> Str
 /// Replaces characters that could control the reader's terminal, because file and host names may
 /// contain anything. (The renderer itself does not filter C1 controls.)
 fn without_controls(text: &str) -> String {
-    let without_controls = |c: char| match c {
+    let printable = |c: char| match c {
         '\t' => c,
         // These characters change the text direction.
         '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => {
@@ -44,7 +45,7 @@ fn without_controls(text: &str) -> String {
         c if c.is_control() => char::REPLACEMENT_CHARACTER,
         c => c,
     };
-    text.chars().map(without_controls).collect()
+    text.chars().map(printable).collect()
 }
 
 fn escaped(fault: &Diagnostic) -> Diagnostic {
@@ -63,12 +64,14 @@ fn group<'a>(fault: &'a Diagnostic, file: Option<&'a PolicyFile>) -> Group<'a> {
         Severity::Warning => Level::WARNING,
     };
     let group = level.primary_title(fault.message.as_str());
+
     let group = match file.and_then(|file| line_of(fault, &file.text)) {
         Some((line, span)) => {
             let [before, at, after] =
                 [&line[..span.start], &line[span.clone()], &line[span.end..]].map(without_controls);
             let span = before.len()..before.len() + at.len();
             let line = before + &at + &after;
+
             // Only the line itself is passed on, so that long files cost no time.
             let label = (!fault.path.is_empty()).then_some(fault.path.as_str());
             let carets = AnnotationKind::Primary.span(span).label(label);
@@ -83,6 +86,7 @@ fn group<'a>(fault: &'a Diagnostic, file: Option<&'a PolicyFile>) -> Group<'a> {
             group.element(origin.line(fault.line).char_column(fault.column))
         }
     };
+
     if fault.help.is_empty() {
         group
     } else {
@@ -96,6 +100,7 @@ fn line_of<'t>(fault: &Diagnostic, text: &'t str) -> Option<(&'t str, std::ops::
     let start = before.rfind(['\n', '\r']).map_or(0, |end| end + 1);
     let rest = &text[start..];
     let line = &rest[..rest.find(['\n', '\r']).unwrap_or(rest.len())];
+
     // A byte order mark is not part of the text.
     let mark = if line.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
     let line = &line[mark..];
@@ -103,6 +108,7 @@ fn line_of<'t>(fault: &Diagnostic, text: &'t str) -> Option<(&'t str, std::ops::
     if line.is_empty() || line.len() > LONGEST_LINE {
         return None;
     }
+
     let from = fault.span.start.saturating_sub(start).min(line.len());
     let to = fault.span.end.saturating_sub(start).clamp(from, line.len());
     Some((line, from..to))
@@ -116,6 +122,7 @@ fn count(faults: &[Diagnostic]) -> String {
         1 => Some(format!("1 {word}")),
         _ => Some(format!("{count} {word}s")),
     };
+
     let parts = [some(of(Severity::Error), "error"), some(of(Severity::Warning), "warning")];
     parts.into_iter().flatten().collect::<Vec<_>>().join(" and ")
 }
@@ -129,8 +136,10 @@ mod tests {
     fn file_contents_cannot_control_the_terminal() {
         let text = "hosts:\n  host1: { tier: low, \u{9b}31m: 1 } # \u{9b}2J\n";
         let file = PolicyFile { name: "m\u{1b}[31mX\n.yaml".into(), text: text.into() };
+
         let faults = read(std::slice::from_ref(&file)).faults;
         assert!(!faults.is_empty());
+
         let drawn = render(&faults, &[file]);
         let wild = drawn.chars().find(|c| c.is_control() && *c != '\n');
         assert_eq!(wild, None, "{drawn:?}");

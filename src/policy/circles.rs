@@ -14,9 +14,10 @@ pub(super) fn first_circle<'a>(rules: &[&'a GuestRule]) -> Option<(usize, Vec<&'
             rule_numbers.entry(guest).or_insert(number);
         }
     }
+
     let needed: BTreeSet<&NeededGuest> = rules.iter().flat_map(|rule| &rule.needs).collect();
-    // A search in depth. Each level of `untried` has the guests that may follow at that depth.
-    let mut untried = vec![Vec::from_iter(needed).into_iter()];
+    // A depth-first search. Each level of `untried` has the guests that may follow at that depth.
+    let mut untried = vec![needed.into_iter().collect::<Vec<_>>().into_iter()];
     let mut path: Vec<&NeededGuest> = Vec::new();
     let mut depths: BTreeMap<&NeededGuest, usize> = BTreeMap::new();
     loop {
@@ -25,6 +26,7 @@ pub(super) fn first_circle<'a>(rules: &[&'a GuestRule]) -> Option<(usize, Vec<&'
             path.pop();
             continue;
         };
+
         let Some(&number) = rule_numbers.get(guest) else { continue };
         match depths.get(guest) {
             Some(&depth) if path.get(depth) == Some(&guest) => {
@@ -61,7 +63,7 @@ fn named_guests(matches: &Match) -> Vec<NeededGuest> {
 /// `a needs b needs a`. The middle of a long circle is left out.
 pub(super) fn describe(circle: &[&NeededGuest]) -> String {
     const NAMED_AT_EACH_END: usize = 3;
-    let mut names = Vec::from_iter(circle.iter().map(ToString::to_string));
+    let mut names: Vec<_> = circle.iter().map(ToString::to_string).collect();
     if names.len() > 2 * NAMED_AT_EACH_END + 1 {
         names.splice(NAMED_AT_EACH_END..names.len() - NAMED_AT_EACH_END, ["…".to_owned()]);
     }
@@ -87,7 +89,8 @@ mod tests {
         }
         let mut rules = must_read(&text).guest_rules().to_vec();
         rules[256].needs = vec![NeededGuest::Number(Vmid(100))];
-        let (rule, circle) = first_circle(&Vec::from_iter(&rules)).unwrap();
+
+        let (rule, circle) = first_circle(&rules.iter().collect::<Vec<_>>()).unwrap();
         assert_eq!((rule, circle.len()), (0, 258));
         let shown = "100 needs 101 needs 102 needs … needs 355 needs 356 needs 100";
         assert_eq!(describe(&circle), shown);

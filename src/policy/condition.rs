@@ -112,6 +112,7 @@ impl Condition {
                 return fault(format!("`{}` is not a condition on a signal", brief(text)), FORM);
             }
         };
+
         let value = value.trim();
         let several = [" and ", " or ", "&&", "||"].iter().any(|word| value.contains(word));
         if several || value.contains(['<', '>', '=']) {
@@ -131,6 +132,7 @@ impl Condition {
                 format!("`{}` is not a number, and `{sign}` compares numbers", brief(value));
             return fault(message, help);
         }
+
         Ok(Condition {
             signal: signal.to_owned(),
             comparison,
@@ -143,14 +145,17 @@ impl Condition {
     fn warning(&self) -> Option<ValueError> {
         let left = format!("{} {}", self.signal, self.comparison.sign());
         let value = brief(&self.value);
+
         let bare = value.trim_matches(['"', '\'']);
         if bare != value {
             let message = format!("the quotes in `{value}` are compared, too");
             return Some(ValueError { message, help: format!("write `{left} {bare}`") });
         }
+
         if number(&self.value).is_some() {
             return None;
         }
+
         let help = number_meant(&left, &value)?;
         let message = format!("`{value}` is not a number, so it is compared as a text");
         Some(ValueError { message, help })
@@ -164,6 +169,7 @@ impl Condition {
             // Sources may display a value in a different case than they send it.
             (_, _) => reading.to_lowercase().cmp(&self.value.to_lowercase()),
         };
+
         Some(match self.comparison {
             Comparison::AtLeast => order.is_ge(),
             Comparison::AtMost => order.is_le(),
@@ -179,6 +185,7 @@ impl Condition {
         if self.signal != other.signal {
             return false;
         }
+
         // Each condition compares with one value, so it is enough to test both values, one between
         // them and one beyond each.
         let mut samples = vec![self.value.clone(), other.value.clone()];
@@ -190,6 +197,7 @@ impl Condition {
             }
             (_, _) => samples.push("neither of them".into()),
         }
+
         samples
             .iter()
             .all(|sample| self.holds(sample) != Some(true) || other.holds(sample) == Some(true))
@@ -204,6 +212,7 @@ fn number_meant(left: &str, value: &str) -> Option<String> {
     if unit.contains(|c: char| c.is_ascii_digit()) {
         return None;
     }
+
     let meant = match decimal(digits) {
         Some(plain) => vec![plain],
         // In `1.500,5` the comma is the decimal sign.
@@ -212,8 +221,12 @@ fn number_meant(left: &str, value: &str) -> Option<String> {
         }
         None => vec![digits.replace(',', ""), digits.replace(',', ".")],
     };
-    let meant = meant.iter().filter(|candidate| number(candidate).is_some());
-    let meant: Vec<String> = meant.map(|candidate| format!("`{left} {candidate}`")).collect();
+
+    let meant: Vec<String> = meant
+        .iter()
+        .filter(|candidate| number(candidate).is_some())
+        .map(|candidate| format!("`{left} {candidate}`"))
+        .collect();
     let unit =
         if unit.is_empty() { "" } else { ": the number as the source sends it, without a unit" };
     (!meant.is_empty()).then(|| format!("write {}{unit}", meant.join(" or ")))

@@ -60,6 +60,7 @@ impl FromStr for Crontab {
         if let Some(cron) = dialects::pve_event(text) {
             return parse_crontab(&cron);
         }
+
         let valid = |text: &str| {
             date::read(text).map_or_else(|| parse_crontab(text).is_ok(), |date| date.is_ok())
         };
@@ -82,6 +83,7 @@ fn parse_crontab(text: &str) -> Result<Crontab, CronError> {
     let every = if weekly.is_empty() { "*".to_owned() } else { weekly.join(",") };
     let fields = [seconds, minutes, hours, days, months, &every];
     let crontab = Crontab::parsed_by_crate(fields).ok_or_else(|| explain_refusal(fields))?;
+
     if !is_any(days) && !is_any(weekdays) {
         return fault(
             format!(
@@ -95,21 +97,22 @@ fn parse_crontab(text: &str) -> Result<Crontab, CronError> {
             },
         );
     }
+
     let weekdays = if weekly.is_empty() { 0 } else { crontab.weekdays };
     Ok(Crontab { weekdays, nth, ..crontab })
 }
 
 /// Why the crate refuses these fields.
 fn explain_refusal(fields: [&str; 6]) -> CronError {
-    let parts = FIELDS
+    FIELDS
         .iter()
         .zip(fields)
-        .flat_map(|(field, text)| text.split(',').map(move |part| field.check_part(part)));
-    let fault = parts.filter_map(Result::err).next();
-    fault.unwrap_or_else(|| CronError {
-        message: "not a cron expression".into(),
-        help: FORMS.into(),
-    })
+        .flat_map(|(field, text)| text.split(',').map(move |part| field.check_part(part)))
+        .find_map(Result::err)
+        .unwrap_or_else(|| CronError {
+            message: "not a cron expression".into(),
+            help: FORMS.into(),
+        })
 }
 
 /// A warning if a valid expression may be meant differently: `?` comes from Quartz, where the days
@@ -123,9 +126,11 @@ pub fn ambiguity_warning(text: &str) -> Option<CronError> {
     if !counted {
         return None;
     }
+
     let read = parse_crontab(text).ok().map(|read| read.weekdays | read.nth.weekdays())?;
     // Sunday is 1 in Quartz, so an expression with 0 is not meant for it.
     let quartz = days.split(|c: char| !c.is_ascii_digit()).all(|digits| digits != "0");
+
     // In Quartz each number means the day before, so the set of days is rotated by one.
     let meant = (read >> 1 | read << 6) & 0x7f;
     let read = day_names(read);
@@ -237,6 +242,7 @@ impl Field {
                 }
             }
         }
+
         match step {
             Some(step) if !self.is_valid_step(step) => fault(
                 format!("`{step}` is not a step for the {}", self.name),
@@ -258,6 +264,7 @@ impl Field {
         if self.is_weekday() && to == 0 && from > 0 {
             to = 7;
         }
+
         if from > to {
             let low = self.first;
             let high = if self.is_weekday() { 6 } else { self.last };
@@ -291,6 +298,7 @@ impl Field {
         } else if let Some(number) = self.named(text) {
             return Ok(number);
         }
+
         if self.is_weekday()
             && let Some(day) = dialects::weekday(text)
         {
@@ -299,6 +307,7 @@ impl Field {
                 format!("write `{day}`"),
             );
         }
+
         let names = match self.names {
             [] => String::new(),
             [first, .., last] => {
@@ -337,6 +346,7 @@ fn numbered(field: &Field, text: &str) -> Option<String> {
         let last = if field.is_weekday() && last == 0 && first > 0 { 7 } else { last };
         field.is_valid_step(step).then(|| format!("{first}-{last}/{step}"))
     };
+
     text.split(',').map(part).collect::<Option<Vec<_>>>().map(|parts| parts.join(","))
 }
 
@@ -357,6 +367,7 @@ impl Crontab {
         if !fields.iter().flat_map(|field| field.split(',')).all(whole) {
             return None;
         }
+
         let [seconds, minutes, hours, days, months, weekdays] = fields;
         // With the year given, no field can be read as two.
         let months = numbered(&FIELDS[4], months)?;
@@ -365,6 +376,7 @@ impl Crontab {
         let week = format!("* * {} * * * *", numbered(&WEEKDAY, weekdays)?);
         let times = Schedule::from_str(&times).ok()?;
         let week = Schedule::from_str(&week).ok()?;
+
         let set = |unit: &dyn Fn() -> Vec<u32>| unit().into_iter().fold(0, |set, n| set | 1 << n);
         let week: u64 = set(&|| week.hours().iter().collect());
         (week < 1 << 8).then(|| Crontab {
@@ -422,6 +434,7 @@ impl Crontab {
         {
             return Some(date.to_datetime(time));
         }
+
         while date < limit {
             date = date.checked_add(1.day()).ok()?;
             if self.names_day(date) {
@@ -440,6 +453,7 @@ impl Crontab {
         {
             return Some(date.to_datetime(time));
         }
+
         while date > limit {
             date = date.checked_sub(1.day()).ok()?;
             if self.names_day(date) {
@@ -494,6 +508,7 @@ impl Crontab {
         let second = from.second();
         // With a fraction of a second, this second has already passed.
         let second = second + i8::from(from.subsec_nanosecond() > 0);
+
         if has(self.hours, hour) {
             if has(self.minutes, minute)
                 && let Some(second) = at_least(self.seconds, second)
@@ -504,6 +519,7 @@ impl Crontab {
                 return Some(time(hour, minute, lowest(self.seconds)));
             }
         }
+
         let hour = at_least(self.hours, hour + 1)?;
         Some(time(hour, lowest(self.minutes), lowest(self.seconds)))
     }
@@ -512,6 +528,7 @@ impl Crontab {
         let hour = until.hour();
         let minute = until.minute();
         let second = until.second();
+
         if has(self.hours, hour) {
             if has(self.minutes, minute)
                 && let Some(second) = below(self.seconds, second + 1)
@@ -522,6 +539,7 @@ impl Crontab {
                 return Some(time(hour, minute, highest(self.seconds)));
             }
         }
+
         let hour = below(self.hours, hour)?;
         Some(time(hour, highest(self.minutes), highest(self.seconds)))
     }
@@ -744,9 +762,14 @@ mod tests {
             let weekday = jiff::civil::Weekday::from_sunday_zero_offset(day).unwrap();
             for (place, nth) in [("1", 1), ("2", 2), ("3", 3), ("4", 4), ("5", 5), ("L", -1)] {
                 let set = Nth::extract(&format!("{day}#{place}")).unwrap().0;
-                let days = month.series(1.day()).take_while(|date| date.month() == month.month());
-                let named: Vec<Date> = days.filter(|date| set.names(*date)).collect();
-                assert_eq!(named, Vec::from_iter(month.nth_weekday_of_month(nth, weekday)));
+                let named: Vec<Date> = month
+                    .series(1.day())
+                    .take_while(|date| date.month() == month.month())
+                    .filter(|date| set.names(*date))
+                    .collect();
+                let expected: Vec<Date> =
+                    month.nth_weekday_of_month(nth, weekday).into_iter().collect();
+                assert_eq!(named, expected);
             }
         }
     }
@@ -773,6 +796,7 @@ mod tests {
         ] {
             let cron = read(text);
             let day = date(2026, 1, 1);
+
             let mut walked = 0;
             let mut shortest = None;
             let mut at = day.to_datetime(cron.first_in_day());
@@ -785,6 +809,7 @@ mod tests {
                     break;
                 }
             }
+
             assert_eq!(i64::from(cron.widest_gap_in_day_seconds()), walked, "{text}");
             assert_eq!(cron.narrowest_gap_in_day_seconds().map(i64::from), shortest, "{text}");
         }
@@ -803,6 +828,7 @@ mod tests {
             u32::try_from(from.minute()).unwrap(),
             u32::try_from(from.second()).unwrap(),
         );
+
         let schedule = cron::Schedule::from_str(text).unwrap();
         let civil = |t: chrono::DateTime<chrono::Utc>| {
             let small = |n: u32| i8::try_from(n).unwrap();
@@ -816,6 +842,7 @@ mod tests {
                 0,
             )
         };
+
         schedule.after(&at.unwrap().and_utc()).take(20).map(civil).collect()
     }
 
@@ -836,12 +863,14 @@ mod tests {
             let from = datetime(2026, 1, 1, 0, 0, 0, 0) + day.days() + at.seconds();
             let cron = read(&text);
             let limit = from.date() + 4000.days();
+
             let mut ours = Vec::new();
             let mut at = from;
             while ours.len() < 20 {
                 at = cron.next(at + 1.second(), limit).unwrap();
                 ours.push(at);
             }
+
             prop_assert_eq!(&ours, &crate_walk(&text, from));
             // Searching backwards must find the same times.
             for pair in ours.windows(2) {

@@ -34,6 +34,7 @@ pub(super) fn together(
     // A file of which nothing was read may describe any host.
     let is_any_unread =
         files_missing || files.iter().any(|file| file.known == Completeness::Nothing);
+
     let hosts = hosts_of_all(files);
     names_are_unique(files);
     if !is_incomplete {
@@ -49,6 +50,7 @@ pub(super) fn together(
     needs_form_no_circle(files);
     helpers_take_guests(files);
     some_condition_wakes(files);
+
     let quorum = single_section(files, "quorum", |draft| draft.quorum.as_ref());
     let migrations = single_section(files, "migrations", |draft| draft.migrations.as_ref());
     let drafts = || files.iter().map(|file| &file.draft);
@@ -73,15 +75,20 @@ pub(super) fn together(
         zone: zone(files),
         hosts,
     };
+
     if let Some(now) = look_ahead_from {
         // A faulty or unread part may contain the window that wakes a host.
-        let mut faults = files.iter().flat_map(|file| &file.reader.faults);
-        let is_incomplete = is_incomplete || faults.any(|fault| fault.severity == Severity::Error);
+        let is_incomplete = is_incomplete
+            || files
+                .iter()
+                .flat_map(|file| &file.reader.faults)
+                .any(|fault| fault.severity == Severity::Error);
         let woken = outlook::check_windows(files, &policy, now);
         if !is_incomplete {
             outlook::preferred_hosts_wake_some_day(files, &policy, &woken);
         }
     }
+
     policy
 }
 
@@ -98,6 +105,7 @@ fn hosts_of_all(files: &mut [ParsedFile<'_>]) -> BTreeMap<HostName, Host> {
     let mut nodes: BTreeMap<String, HostName> = BTreeMap::new();
     let mut macs: BTreeMap<Mac, HostName> = BTreeMap::new();
     let mut defined_in: BTreeMap<HostName, String> = BTreeMap::new();
+
     for ParsedFile { reader, draft, .. } in files {
         for HostDraft { name, place, host, node_place, macs: host_macs, .. } in &draft.hosts {
             if let Some(file) = defined_in.get(name) {
@@ -113,6 +121,7 @@ fn hosts_of_all(files: &mut [ParsedFile<'_>]) -> BTreeMap<HostName, Host> {
                 );
                 return hosts;
             }
+
             if let Some(other) = nodes.insert(host.node.clone(), name.clone()) {
                 let message = format!("{other} is the node `{}` already", host.node);
                 reader.error(node_place, message, "write this host's own name in PVE under `node`");
@@ -127,10 +136,12 @@ fn hosts_of_all(files: &mut [ParsedFile<'_>]) -> BTreeMap<HostName, Host> {
                     );
                 }
             }
+
             defined_in.insert(name.clone(), reader.file().to_owned());
             hosts.insert(name.clone(), host.clone());
         }
     }
+
     hosts
 }
 
@@ -165,9 +176,13 @@ fn some_host_exists(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Hos
 /// Every host that a rule, a guest, a relay or `voters` refers to must be described in some file.
 fn names_are_known(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
     // An invalid file may describe further hosts after the point where parsing stopped.
-    let broken = files.iter().filter(|file| file.known == Completeness::Part);
-    let possible_hosts: BTreeSet<String> =
-        broken.flat_map(|file| keys_in(file.reader.text())).map(str::to_owned).collect();
+    let possible_hosts: BTreeSet<String> = files
+        .iter()
+        .filter(|file| file.known == Completeness::Part)
+        .flat_map(|file| keys_in(file.reader.text()))
+        .map(str::to_owned)
+        .collect();
+
     for ParsedFile { reader, draft, .. } in files {
         let preferred = draft.guests.iter().flat_map(|guest| &guest.prefer);
         let wanted = draft.rules.iter().flat_map(|rule| rule.hosts.iter().chain(&rule.full));
@@ -176,12 +191,13 @@ fn names_are_known(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host
             if hosts.contains_key(name) || possible_hosts.contains(name.as_str()) || reader.full() {
                 continue;
             }
+
             let near = nearest(name.as_str(), hosts.keys().map(HostName::as_str));
             let help = match near {
                 _ if name.as_str().contains([',', ' ']) => {
-                    let names: Vec<&str> = name.as_str().split([',', ' ']).collect();
-                    let names = names.into_iter().filter(|name| !name.is_empty());
-                    format!("write a list: `[{}]`", names.collect::<Vec<_>>().join(", "))
+                    let names: Vec<&str> =
+                        name.as_str().split([',', ' ']).filter(|name| !name.is_empty()).collect();
+                    format!("write a list: `[{}]`", names.join(", "))
                 }
                 Some(near) => format!("did you mean `{near}`?"),
                 None => {
@@ -195,7 +211,7 @@ fn names_are_known(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host
 }
 
 fn accepted_problems_can_occur(files: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
-    let hosts = Vec::from_iter(hosts.keys().map(HostName::as_str));
+    let hosts: Vec<_> = hosts.keys().map(HostName::as_str).collect();
     for ParsedFile { reader, draft, .. } in files {
         for (item, place) in &draft.accepted {
             if let Some((message, help)) = item.why_useless(&hosts) {
@@ -265,11 +281,14 @@ fn nothing_follows_any(files: &mut [ParsedFile<'_>]) {
 
 /// Guests that need each other could never be started or stopped.
 fn needs_form_no_circle(files: &mut [ParsedFile<'_>]) {
-    let drafts: Vec<(usize, &GuestDraft)> = (files.iter().enumerate())
+    let drafts: Vec<(usize, &GuestDraft)> = files
+        .iter()
+        .enumerate()
         .flat_map(|(number, file)| file.draft.guests.iter().map(move |draft| (number, draft)))
         .collect();
     let rules: Vec<&GuestRule> = drafts.iter().map(|(_, draft)| &draft.rule).collect();
     let Some((rule_number, circle)) = first_circle(&rules) else { return };
+
     let circle = circles::describe(&circle);
     let (file_number, draft) = drafts[rule_number];
     let place = draft.needs.as_ref().unwrap_or(&draft.place).clone();
@@ -279,10 +298,11 @@ fn needs_form_no_circle(files: &mut [ParsedFile<'_>]) {
 
 /// Warns about hosts that are on while others are full but may not run any of their guests.
 fn helpers_take_guests(files: &mut [ParsedFile<'_>]) {
-    let drafts = files.iter().flat_map(|file| &file.draft.guests);
-    let rules: Vec<GuestRule> = drafts.map(|draft| draft.rule.clone()).collect();
+    let rules: Vec<GuestRule> =
+        files.iter().flat_map(|file| &file.draft.guests).map(|draft| draft.rule.clone()).collect();
     // A guest without a rule may go anywhere.
     let Some(last) = rules.iter().position(|rule| rule.matches.any) else { return };
+
     for ParsedFile { reader, draft, .. } in files {
         for RuleDraft { hosts, .. } in
             draft.rules.iter().filter(|draft| draft.rule.when_full.is_some())
@@ -300,21 +320,25 @@ fn helpers_take_guests(files: &mut [ParsedFile<'_>]) {
 /// Warns about a `when` that never wakes a host, because a `rest_when` pauses its schedule whenever
 /// it holds.
 fn some_condition_wakes(files: &mut [ParsedFile<'_>]) {
-    let rules = files.iter().flat_map(|file| &file.draft.rules);
-    let pauses =
-        rules.filter_map(|draft| Some((draft.rule.rest_when.clone()?.is, draft.rule.clone())));
     // Real homes have a few; each is compared with every condition.
-    let pauses: Vec<(Condition, Rule)> = pauses.take(100).collect();
+    let pauses: Vec<(Condition, Rule)> = files
+        .iter()
+        .flat_map(|file| &file.draft.rules)
+        .filter_map(|draft| Some((draft.rule.rest_when.clone()?.is, draft.rule.clone())))
+        .take(100)
+        .collect();
+
     for ParsedFile { reader, draft, .. } in files {
         for RuleDraft { rule, when: place, .. } in &draft.rules {
             let Some((when, place)) = rule.when.as_ref().zip(place.as_ref()) else { continue };
             let shared_host =
                 |other: &Rule| rule.hosts.iter().find(|host| other.hosts.contains(host));
             // A pause with a longer `for` begins only after the host was woken.
-            let mut implied =
-                pauses.iter().filter(|(pause, _)| when.implies(pause) && pause.lasts <= when.lasts);
-            let paused =
-                implied.find_map(|(pause, other)| Some((pause, other, shared_host(other)?)));
+            let paused = pauses
+                .iter()
+                .filter(|(pause, _)| when.implies(pause) && pause.lasts <= when.lasts)
+                .find_map(|(pause, other)| Some((pause, other, shared_host(other)?)));
+
             if let Some((pause, other, host)) = paused {
                 let message = format!(
                     "whenever `{when}` holds, `{pause}` pauses it, so it never wakes {host}"

@@ -29,8 +29,10 @@ impl<T: Describe> Describe for Option<T> {
 
 impl<T: Keyword> Describe for T {
     fn describe(&self) -> String {
-        let word = T::WORDS.iter().find(|(_, value)| value == self);
-        word.map_or_else(String::new, |(word, _)| (*word).to_owned())
+        T::WORDS
+            .iter()
+            .find(|(_, value)| value == self)
+            .map_or_else(String::new, |(word, _)| (*word).to_owned())
     }
 }
 

@@ -22,6 +22,7 @@ pub(super) fn readings(text: &str) -> Vec<Suggestion> {
     let meant = |message: String, cron: Option<String>| Some(Suggestion { message, cron: cron? });
     let quoted = text.trim();
     let shown = brief(quoted);
+
     [
         meant("a field has a space in it".into(), without_inner_spaces(quoted)),
         meant("this is a time zone, which belongs under `timezone`".into(), without_zone(&words)),
@@ -77,11 +78,14 @@ pub(super) fn pve_event(text: &str) -> Option<String> {
     let text = converted.as_deref().unwrap_or(text);
     let words: Vec<&str> = text.split_whitespace().collect();
     let (time, before) = words.split_last()?;
+
     let english = |days: &str| {
-        let mut names = days.split(|c: char| !c.is_alphabetic()).filter(|name| name.len() > 1);
         let begins = |day: &str, name: &str| name.to_lowercase().starts_with(&day.to_lowercase());
         named_days(days).is_some()
-            && names.all(|name| weekday(name).is_some_and(|day| begins(day, name)))
+            && days
+                .split(|c: char| !c.is_alphabetic())
+                .filter(|name| name.len() > 1)
+                .all(|name| weekday(name).is_some_and(|day| begins(day, name)))
     };
     let every_year = |date: &str| date.starts_with("*-");
     let fits = match before {
@@ -90,6 +94,7 @@ pub(super) fn pve_event(text: &str) -> Option<String> {
         [days, date] => english(days) && every_year(date),
         _ => false,
     };
+
     let has_colons = (1..=2).contains(&time.matches(':').count());
     if fits && has_colons { calendar_event(&words) } else { None }
 }
@@ -137,6 +142,7 @@ fn without_user(words: &[&str]) -> Option<String> {
     let [_, _, _, _, _, user] = words else { return None };
     let named = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '-' | '_');
     let plain = user.starts_with(|c: char| c.is_ascii_lowercase()) && user.chars().all(named);
+
     // `mno` is a misspelt day.
     let days = DAYS.iter().flat_map(|(_, names)| names.iter().copied());
     let day = user.split('-').any(|part| nearest(part, days.clone()).is_some());
@@ -171,11 +177,13 @@ fn shorthand(text: &str) -> Option<String> {
 /// `mon..fri 08:00`, `Sat *-*-1..7 02:30:00`, `8..17:0/15`, `*/15`.
 fn calendar_event(words: &[&str]) -> Option<String> {
     words.first()?;
+
     let mut weekdays = "*".to_owned();
     let mut month = "*".to_owned();
     let mut day = "*".to_owned();
     let mut hour = "0".to_owned();
     let mut minute = "0".to_owned();
+
     // A part that is given twice, or a year, would be lost in the translation.
     let count = |is: fn(&str) -> bool| words.iter().filter(|word| is(word)).count();
     if count(|word| named_days(word).is_some()) > 1
@@ -184,6 +192,7 @@ fn calendar_event(words: &[&str]) -> Option<String> {
     {
         return None;
     }
+
     for word in words {
         if let Some(named) = named_days(word) {
             weekdays = named;
@@ -202,6 +211,7 @@ fn calendar_event(words: &[&str]) -> Option<String> {
             return None;
         }
     }
+
     Some(format!("{minute} {hour} {day} {month} {weekdays}"))
 }
 

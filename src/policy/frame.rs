@@ -57,11 +57,13 @@ pub(super) fn zone(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<TimeZone
             ValueError { message: format!("`{}` is not a time zone", brief(name)), help }
         })
     })?;
+
     if let Some((message, help)) =
         reader.word(at, HELP).and_then(|name| zones::fixed_offset_warning(&zone, name))
     {
         reader.warning(&at.place(), message, help);
     }
+
     reader.zones.push((zone.clone(), at.place()));
     Some(zone)
 }

@@ -96,6 +96,7 @@ mod tests {
             let faults = read(&[PolicyFile { name: "a.yaml".into(), text }]).faults;
             let fault = faults.iter().find(|fault| fault.help.contains("off from 01:00 to 07:00"));
             let line = fault.expect(guessed).help.split('`').nth(1).unwrap();
+
             let policy = must_read(&SOUND.replace(window, line));
             let is_on = |time: &str| {
                 let at = format!("2026-11-24T{time}:00+01:00").parse().unwrap();

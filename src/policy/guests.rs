@@ -186,18 +186,19 @@ pub(crate) struct GuestDraft {
 pub(crate) fn read(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
-    frame: &mut ParseContext,
+    ctx: &mut ParseContext,
 ) -> Vec<GuestDraft> {
     let help = "write a list: each rule begins with `- match: …`";
     let items = reader.list(at, help).unwrap_or_default();
-    items.iter().filter_map(|item| rule(reader, item, frame)).collect()
+    items.iter().filter_map(|item| rule(reader, item, ctx)).collect()
 }
 
-fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> Option<GuestDraft> {
+fn rule(reader: &mut Reader<'_>, at: &Located<'_>, ctx: &mut ParseContext) -> Option<GuestDraft> {
     let fields = reader.fields(at, GuestRule::KEYS)?;
-    frame.placed = Default::default();
-    let mut rule = GuestRule::take(reader, &fields, frame);
+    ctx.placed = Default::default();
+    let mut rule = GuestRule::take(reader, &fields, ctx);
     report_contradictions(reader, &fields, &rule);
+
     if !fields.has("otherwise") {
         rule.otherwise = match (rule.preemptible, rule.pinned) {
             (true, _) => Otherwise::ShutDown,
@@ -205,9 +206,10 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> 
             (false, false) => Otherwise::Migrate,
         };
     }
+
     let place = fields.given("match").map_or_else(|| fields.place(), |at| at.key_place());
     let needs = fields.given("needs").map(|at| at.place());
-    Some(GuestDraft { rule, place, needs, prefer: std::mem::take(&mut frame.placed.hosts) })
+    Some(GuestDraft { rule, place, needs, prefer: std::mem::take(&mut ctx.placed.hosts) })
 }
 
 /// Reports keys that contradict each other, or have no effect together.
@@ -218,15 +220,18 @@ fn report_contradictions(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &Gu
         let message = "a pinned guest is never moved, so `prefer` has no effect";
         reader.warning(&at.key_place(), message, "remove `prefer`, or `pinned`");
     }
+
     if rule.restart && rule.matches.kind == Some(GuestKind::Vm) {
         let message = "VMs move without a restart, so `restart` has no effect";
         reader.warning(&fields.place(), message, "remove `restart`, or write `type: ct`");
     }
+
     let waits_in_vain = rule.preemptible && rule.use_settings().is_some();
     if waits_in_vain && let Some(at) = fields.given("in_use") {
         let message = "a preemptible guest is stopped even while it is in use";
         reader.error(&at.key_place(), message, "remove `in_use`, or `preemptible`");
     }
+
     let otherwise = fields.given("otherwise").filter(|at| !reader.refused(at));
     let moves =
         matches!(rule.otherwise, Otherwise::Migrate | Otherwise::Hibernate { or: OrElse::Migrate });
@@ -246,6 +251,7 @@ fn report_contradictions(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &Gu
             );
         }
     }
+
     if rule.preemptible
         && let Some(at) = fields.given("preemptible")
     {
@@ -274,12 +280,12 @@ const GROUP: Notation<String> = Notation {
 
 pub(super) const MATCH: Notation<Match> = Notation {
     schema: || with(Match::schema(), "minProperties", json!(1)),
-    read: |reader, at, frame| {
+    read: |reader, at, ctx| {
         let fields = reader.fields(at, Match::KEYS)?;
         if fields.is_empty() {
             reader.error(&at.place(), "this `match` has no condition", MATCH_HELP);
         }
-        Some(Match::take(reader, &fields, frame))
+        Some(Match::take(reader, &fields, ctx))
     },
 };
 
@@ -324,6 +330,7 @@ const VMIDS: Notation<BTreeSet<Vmid>> = Notation {
         if items.is_empty() && matches!(at.node.value, Value::List(_)) {
             reader.error(&at.place(), "no VMID is named", HELP);
         }
+
         let number = |text: &str| match scalars::vmid(text) {
             Err(fault) if text.contains([',', '-']) => {
                 Err(scalars::ValueError { help: HELP.into(), ..fault })
@@ -351,6 +358,7 @@ const OTHERWISE: Notation<Otherwise> = Notation {
 fn otherwise(reader: &mut Reader<'_>, at: &Located<'_>, _: &mut ParseContext) -> Option<Otherwise> {
     const WITH_ELSE: &str =
         "write `{ hibernate: { else: keep-awake } }`: what happens where PVE refuses to hibernate";
+
     match &at.node.value {
         Value::Scalar { .. } => {
             let words = [

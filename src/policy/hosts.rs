@@ -91,21 +91,21 @@ section! {
 impl Host {
     /// Where the host's magic packets go, as used in requests.
     pub fn wol_targets(&self) -> Vec<WolTarget> {
-        let way = |mac: &Mac| WolTarget {
+        let target = |mac: &Mac| WolTarget {
             mac: *mac,
             broadcast: self.wake.broadcast,
             interface: self.wake.interface.clone(),
             password_credential: self.wake.password.clone(),
             relay: self.wake.relay.clone(),
         };
-        self.macs.iter().map(way).collect()
+        self.macs.iter().map(target).collect()
     }
 
     /// Identifies all settings that a test wake depends on; if this value changes, a new test wake
     /// is needed.
     pub fn wake_fingerprint(&self) -> String {
-        let by = self.wake.by.iter().map(|way| format!("{way};"));
-        WolTarget::fingerprint(&self.wol_targets()) + &by.collect::<String>()
+        let methods: String = self.wake.by.iter().map(|way| format!("{way};")).collect();
+        WolTarget::fingerprint(&self.wol_targets()) + &methods
     }
 
     /// Whether Wake-on-LAN is one of its wake methods.
@@ -248,8 +248,12 @@ impl Describe for MemoryReserve {
 
 impl Describe for BTreeSet<Inhibitor> {
     fn describe(&self) -> String {
-        let keys = Inhibitor::ALL.iter().filter(|(_, inhibitor)| self.contains(inhibitor));
-        keys.map(|(key, _)| (*key).to_owned()).collect::<Vec<_>>().describe()
+        Inhibitor::ALL
+            .iter()
+            .filter(|(_, inhibitor)| self.contains(inhibitor))
+            .map(|(key, _)| (*key).to_owned())
+            .collect::<Vec<_>>()
+            .describe()
     }
 }
 
@@ -267,17 +271,17 @@ pub(crate) struct HostDraft {
 pub(crate) fn read(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
-    frame: &mut ParseContext,
+    ctx: &mut ParseContext,
 ) -> Vec<HostDraft> {
     let Some(names) = reader.open_fields(at) else { return Vec::new() };
-    names.all().map(|(name, at)| host(reader, name, &at, frame)).collect()
+    names.all().map(|(name, at)| host(reader, name, &at, ctx)).collect()
 }
 
 fn host(
     reader: &mut Reader<'_>,
     name: &str,
     at: &Located<'_>,
-    frame: &mut ParseContext,
+    ctx: &mut ParseContext,
 ) -> HostDraft {
     if !is_plain_name(name) {
         reader.refuse(
@@ -286,10 +290,11 @@ fn host(
             "use letters, digits, `-`, `_` and `.`, at most 63 of them",
         );
     }
+
     let name = HostName::new(brief(name));
     let mut host = Host::default();
     let mut node_place = at.key_place();
-    frame.placed = Default::default();
+    ctx.placed = Default::default();
     if at.node.is_nothing() {
         reader.error(
             &at.key_place(),
@@ -297,19 +302,21 @@ fn host(
             "write at least its tier: `{ tier: high }`",
         );
     } else if let Some(fields) = reader.fields(at, Host::KEYS) {
-        host = Host::take(reader, &fields, frame);
+        host = Host::take(reader, &fields, ctx);
         node_place = fields.given("node").map_or(node_place, |at| at.place());
         add_warnings(reader, &fields, &name, &host);
     }
     if host.node.is_empty() {
         host.node = name.to_string();
     }
-    let placed = std::mem::take(&mut frame.placed);
+
+    let placed = std::mem::take(&mut ctx.placed);
     let relay = placed.hosts.into_iter().next();
     if let Some((_, place)) = relay.as_ref().filter(|(relay, _)| *relay == name) {
         reader.error(place, "a host cannot wake itself", "name another host");
     }
     let relay = relay.filter(|(relay, _)| *relay != name);
+
     HostDraft { name, place: at.key_place(), host, node_place, macs: placed.macs, relay }
 }
 
@@ -321,6 +328,7 @@ fn add_warnings(reader: &mut Reader<'_>, fields: &Fields<'_>, name: &HostName, h
         let help = "write `mac: \"…\"`, or remove `packet` from `wake.by`";
         reader.warning(&fields.place(), format!("{name} has no `mac` to send a packet to"), help);
     }
+
     if !fields.has("mac") && by.is_empty() && matches!(tier, Some(Tier::Medium | Tier::High)) {
         reader.warning(
             &fields.place(),
@@ -328,6 +336,7 @@ fn add_warnings(reader: &mut Reader<'_>, fields: &Fields<'_>, name: &HostName, h
             "write `mac: \"…\"` with the address of the NIC that listens for magic packets",
         );
     }
+
     for key in ["knock", "idle", "upkeep"] {
         if tier == Some(Tier::Low)
             && let Some(at) = fields.given(key)
@@ -356,13 +365,14 @@ const NODE: Notation<String> = value!(defined("node"), NODE_HELP, |text| {
 
 const MACS: Notation<Vec<Mac>> = Notation { schema: || one_or_more(defined("mac")), read: macs };
 
-fn macs(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> Option<Vec<Mac>> {
+fn macs(reader: &mut Reader<'_>, at: &Located<'_>, ctx: &mut ParseContext) -> Option<Vec<Mac>> {
     const HELP: &str = "write it as the NIC's label or `ip link` shows it, such as \
                         \"a8:a1:59:00:00:03\"";
     let items = reader.list_or_one(at, HELP)?;
     if items.is_empty() {
         reader.error(&at.place(), "an empty list of MAC addresses", HELP);
     }
+
     let mut macs = Vec::new();
     for item in items {
         let read = |text: &str| {
@@ -378,18 +388,20 @@ fn macs(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> 
                 reader.warning(&item.place(), format!("{mac} is given twice"), "keep one of them");
             } else {
                 macs.push(mac);
-                frame.placed.macs.push((mac, item.place()));
+                ctx.placed.macs.push((mac, item.place()));
             }
         }
     }
+
     Some(macs)
 }
 
 const WAKE: Notation<WakeHints> = Notation {
     schema: WakeHints::schema,
-    read: |reader, at, frame| {
+    read: |reader, at, ctx| {
         let fields = reader.fields(at, WakeHints::KEYS)?;
-        let wake = WakeHints::take(reader, &fields, frame);
+        let wake = WakeHints::take(reader, &fields, ctx);
+
         if let Some(at) = fields.given("password")
             && wake.password.is_some()
             && wake.broadcast.is_some_and(|to| !is_private(to))
@@ -434,10 +446,10 @@ const INTERFACE: Notation<String> = value!(
 
 const RELAY: Notation<HostName> = Notation {
     schema: || defined("host"),
-    read: |reader, at, frame| {
+    read: |reader, at, ctx| {
         let relay = reader.word(at, "write the name of a host that is always on")?;
         let relay = HostName::from(relay);
-        frame.placed.hosts.push((relay.clone(), at.place()));
+        ctx.placed.hosts.push((relay.clone(), at.place()));
         Some(relay)
     },
 };
@@ -453,12 +465,12 @@ fn is_private(to: Ipv4Addr) -> bool {
 /// The name of a credential. The password itself would end up in the owner's git repository.
 const PASSWORD: Notation<String> = Notation {
     schema: Password::schema,
-    read: |reader, at, frame| {
+    read: |reader, at, ctx| {
         if !matches!(at.node.value, Value::Map(_)) {
             reader.error(&at.place(), "a password must not be written in a policy", PASSWORD_HELP);
             return None;
         }
-        nested::<Password>(reader, at, frame).map(|password| password.credential)
+        nested::<Password>(reader, at, ctx).map(|password| password.credential)
     },
 };
 
@@ -502,12 +514,12 @@ const AHEAD: Notation<WakeAhead> = value!(
 
 const IDLE: Notation<Idle> = Notation {
     schema: Idle::schema,
-    read: |reader, at, frame| {
+    read: |reader, at, ctx| {
         if let Value::Scalar { .. } = &at.node.value {
             reader.error(&at.place(), "`idle` needs `below` and `for`", IDLE_HELP);
             return None;
         }
-        nested(reader, at, frame)
+        nested(reader, at, ctx)
     },
 };
 
@@ -552,8 +564,7 @@ const CHECKS: Notation<Vec<String>> = Notation {
     read: |reader, at, _| {
         let help = "write the names of checks that spot.yaml defines, such as `[ssh-sessions]`";
         let items = reader.list_or_one(at, help)?;
-        let words = items.iter().filter_map(|item| reader.word(item, help));
-        Some(words.map(str::to_owned).collect())
+        Some(items.iter().filter_map(|item| reader.word(item, help)).map(str::to_owned).collect())
     },
 };
 
@@ -569,6 +580,7 @@ const HOOKS: Notation<Vec<String>> = Notation {
                 scalars::fault(format!("`{}` cannot be the name of a hook", brief(text)), help)
             }
         };
+
         let mut hooks: Vec<String> = Vec::new();
         for item in reader.list_or_one(at, help)? {
             match reader.value(&item, help, name) {
@@ -587,17 +599,18 @@ const SERVES: Notation<Vec<Serves>> = Notation {
         let either = json!([{"required": ["storage", "busy_when"]}, {"required": ["qnetd"]}]);
         json!({"type": "array", "items": with(WrittenServes::schema(), "oneOf", either)})
     },
-    read: |reader, at, frame| {
+    read: |reader, at, ctx| {
         let help = "write a list such as `[{ storage: pbs, busy_when: backups }]`";
         let items = reader.list(at, help)?;
-        Some(items.iter().filter_map(|item| serves(reader, item, frame)).collect())
+        Some(items.iter().filter_map(|item| serves(reader, item, ctx)).collect())
     },
 };
 
-fn serves(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> Option<Serves> {
+fn serves(reader: &mut Reader<'_>, at: &Located<'_>, ctx: &mut ParseContext) -> Option<Serves> {
     const HELP: &str = "write `{ storage: NAME, busy_when: guests }`, or `{ qnetd: true }`";
     let fields = reader.fields(at, WrittenServes::KEYS)?;
-    let served = WrittenServes::take(reader, &fields, frame);
+    let served = WrittenServes::take(reader, &fields, ctx);
+
     match (fields.given("storage"), fields.given("qnetd")) {
         (Some(_), None) => {
             if !fields.has_or_misspells("busy_when") {
@@ -627,8 +640,8 @@ fn serves(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -
 
 const INHIBIT: Notation<BTreeSet<Inhibitor>> = Notation {
     schema: || {
-        let flags = Inhibitor::ALL.iter().map(|(key, _)| ((*key).to_owned(), (FLAG.schema)()));
-        let flags: Map<_, _> = flags.collect();
+        let flags: Map<_, _> =
+            Inhibitor::ALL.iter().map(|(key, _)| ((*key).to_owned(), (FLAG.schema)())).collect();
         json!({"type": "object", "additionalProperties": false, "properties": flags})
     },
     read: |reader, at, _| {
@@ -638,6 +651,7 @@ const INHIBIT: Notation<BTreeSet<Inhibitor>> = Notation {
             let help = format!("write `false` for one of {}", either(&known));
             reader.warning(&at.key_place(), "no inhibitor is named", help);
         }
+
         let mut disabled = BTreeSet::new();
         for (key, inhibitor) in Inhibitor::ALL {
             if let Some(at) = fields.get(reader, key)
@@ -674,17 +688,19 @@ const WATTS: Notation<PowerModel> = Notation {
         let or_one = with(some, "type", json!(["object", "number"]));
         with(with(or_one, "minimum", json!(0)), "dependentRequired", together)
     },
-    read: |reader, at, frame| {
+    read: |reader, at, ctx| {
         if let Value::Scalar { .. } = at.node.value {
-            let on = (POWER.read)(reader, at, frame)?;
+            let on = (POWER.read)(reader, at, ctx)?;
             return Some(PowerModel {
                 figures: Some(Watts { off: 0.0, idle: on, busy: on }),
                 from: None,
             });
         }
+
         let before = reader.errors();
         let fields = reader.fields(at, WrittenWatts::KEYS)?;
-        let WrittenWatts { off, idle, busy, from } = WrittenWatts::take(reader, &fields, frame);
+        let WrittenWatts { off, idle, busy, from } = WrittenWatts::take(reader, &fields, ctx);
+
         let keys = ["off", "idle", "busy"];
         if fields.has("from") && !keys.iter().any(|key| fields.has(key)) {
             return Some(PowerModel { figures: None, from });
@@ -692,6 +708,7 @@ const WATTS: Notation<PowerModel> = Notation {
         for key in keys.into_iter().filter(|key| !fields.has(key)) {
             fields.need(reader, key, WATTS_HELP);
         }
+
         let watts = Watts { off: off?, idle: idle?, busy: busy? };
         for (key, less, other) in
             [("idle", watts.idle < watts.off, "off"), ("busy", watts.busy < watts.idle, "idle")]
@@ -704,6 +721,7 @@ const WATTS: Notation<PowerModel> = Notation {
                 reader.error(&at.place(), message, "look at the two figures again");
             }
         }
+
         Some(PowerModel { figures: Some(watts), from })
     },
 };
@@ -717,6 +735,7 @@ const WAYS: Notation<Vec<String>> = Notation {
         if items.is_empty() {
             reader.error(&at.place(), "an empty list of wake methods", help);
         }
+
         let mut ways: Vec<String> = Vec::new();
         for item in items {
             let Some(way) = reader.word(&item, help) else { continue };
@@ -726,6 +745,7 @@ const WAYS: Notation<Vec<String>> = Notation {
                 ways.push(way.to_owned());
             }
         }
+
         // Packets alone are the default, and a test wake made without `by` stays valid.
         Some(if ways == [PACKET] { Vec::new() } else { ways })
     },

@@ -21,6 +21,7 @@ impl Policy {
         if self.rules.iter().all(|rule| rule.hours == hours_of(rule)) {
             return None;
         }
+
         let mut policy = self.clone();
         for rule in policy.rules.iter_mut() {
             rule.hours = hours_of(rule);
@@ -46,9 +47,14 @@ impl Rule {
     /// How much of a window it needs, if not all. A change of the clocks may shorten the window.
     pub fn needs(&self, window: Opening) -> Option<Duration> {
         self.cheapest.as_ref()?;
-        let open = self.run.iter().filter(|run| run.open_at(window.opens).is_some());
         let whole = window.closes?.duration_since(window.opens).unsigned_abs();
-        Some(open.filter_map(|run| run.needs()).max()?.min(whole))
+        let needed = self
+            .run
+            .iter()
+            .filter(|run| run.open_at(window.opens).is_some())
+            .filter_map(|run| run.needs())
+            .max()?;
+        Some(needed.min(whole))
     }
 
     /// The hours that were chosen in a window, if they still fit it.

@@ -111,9 +111,9 @@ const CPU: Notation<u32> = value!(json!({"type": "string", "pattern": SOME_SHARE
 const TRAFFIC: Notation<BytesPerSecond> =
     value!(json!({"type": "string", "pattern": BANDWIDTH}), TRAFFIC_HELP, traffic);
 
-fn read(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> Option<InUse> {
+fn read(reader: &mut Reader<'_>, at: &Located<'_>, ctx: &mut ParseContext) -> Option<InUse> {
     if matches!(at.node.value, Value::Map(_)) {
-        return nested(reader, at, frame).map(InUse::Wait);
+        return nested(reader, at, ctx).map(InUse::Wait);
     }
     let waits = reader.one_of(at, &[("wait", true), ("ignore", false)])?;
     Some(if waits { InUse::Wait(UseSettings::default()) } else { InUse::Ignore })

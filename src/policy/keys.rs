@@ -25,7 +25,7 @@ pub(super) trait Section: Default {
 
     /// A faulty or missing value is replaced by its default, so that the checks that follow find
     /// only faults of their own. The fault itself prevents a policy.
-    fn take(reader: &mut Reader<'_>, fields: &Fields<'_>, frame: &mut ParseContext) -> Self;
+    fn take(reader: &mut Reader<'_>, fields: &Fields<'_>, ctx: &mut ParseContext) -> Self;
 
     fn changes(&self, after: &Self) -> Vec<KeyChange>;
 }
@@ -59,6 +59,7 @@ pub(super) fn mapping(rows: impl IntoIterator<Item = KeyInfo>) -> Value {
         }
         keys.insert(key.to_owned(), schema);
     }
+
     json!({
         "type": "object", "required": needed, "additionalProperties": false, "properties": keys,
     })
@@ -81,11 +82,11 @@ pub(super) fn find<'n>(
 pub(super) fn nested<S: Section>(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
-    frame: &mut ParseContext,
+    ctx: &mut ParseContext,
 ) -> Option<S> {
     let before = reader.errors();
     let fields = reader.fields(at, S::KEYS)?;
-    let section = S::take(reader, &fields, frame);
+    let section = S::take(reader, &fields, ctx);
     (reader.errors() == before).then_some(section)
 }
 
@@ -142,12 +143,12 @@ macro_rules! section {
             fn take(
                 reader: &mut spot_yaml::reader::Reader<'_>,
                 fields: &spot_yaml::reader::Fields<'_>,
-                frame: &mut $crate::frame::ParseContext,
+                ctx: &mut $crate::frame::ParseContext,
             ) -> $name {
                 $(
                     let $field: $type =
                         $crate::keys::find(reader, fields, $key, &[$($needs)?])
-                            .and_then(|at| ($notation.read)(reader, &at, frame))
+                            .and_then(|at| ($notation.read)(reader, &at, ctx))
                             .map_or_else(|| $default, Into::into);
                 )+
                 $name { $($field,)+ $($other: Default::default(),)* }

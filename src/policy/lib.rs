@@ -202,8 +202,8 @@ impl Policy {
 
     /// The `for_backups` settings of all rules for `host`.
     pub fn backups(&self, host: &HostName) -> impl Iterator<Item = (&str, &ForBackups)> {
-        let rules = self.rules_for(host);
-        rules.filter_map(|rule| Some((rule.name.as_str(), rule.for_backups.as_ref()?)))
+        self.rules_for(host)
+            .filter_map(|rule| Some((rule.name.as_str(), rule.for_backups.as_ref()?)))
     }
 
     /// Whether a rule has `host` on for the backups that go to `storage`.
@@ -218,8 +218,7 @@ impl Policy {
         host: &HostName,
         now: Timestamp,
     ) -> impl Iterator<Item = SignalRule<'_>> {
-        let rules = self.rules_for(host);
-        rules.filter_map(move |rule| {
+        self.rules_for(host).filter_map(move |rule| {
             let condition = rule.when.as_ref()?;
             let closes = match rule.run.as_slice() {
                 [] => None,
@@ -231,8 +230,7 @@ impl Policy {
 
     /// The `rest_when` conditions of all rules for `host`.
     pub fn rest_conditions(&self, host: &HostName) -> impl Iterator<Item = (&Rule, &RestWhen)> {
-        let rules = self.rules_for(host);
-        rules.filter_map(|rule| Some((rule, rule.rest_when.as_ref()?)))
+        self.rules_for(host).filter_map(|rule| Some((rule, rule.rest_when.as_ref()?)))
     }
 
     /// The `rest_when` conditions of all rules for a guest.
@@ -240,10 +238,9 @@ impl Policy {
         &self,
         guest: GuestTraits<'_>,
     ) -> impl Iterator<Item = (&Rule, &RestWhen)> {
-        let all = self.rules.iter().filter_map(|rule| Some((rule, rule.rest_when.as_ref()?)));
-        all.filter(move |(_, rest)| {
-            rest.guests.as_ref().is_some_and(|matcher| matcher.applies(&guest))
-        })
+        self.rules.iter().filter_map(|rule| Some((rule, rule.rest_when.as_ref()?))).filter(
+            move |(_, rest)| rest.guests.as_ref().is_some_and(|matcher| matcher.applies(&guest)),
+        )
     }
 
     pub fn conditions(&self) -> impl Iterator<Item = &Condition> {
@@ -258,14 +255,15 @@ impl Policy {
 
     /// The `when_full` settings of all rules for `host`.
     pub fn when_full_rules(&self, host: &HostName) -> impl Iterator<Item = &WhenFull> {
-        let rules = self.rules_for(host);
-        rules.filter_map(|rule| rule.when_full.as_ref())
+        self.rules_for(host).filter_map(|rule| rule.when_full.as_ref())
     }
 
     /// The `when_full` settings by which `host` counts as full.
     pub fn limits(&self, host: &HostName) -> impl Iterator<Item = &WhenFull> {
-        let all = self.rules.iter().filter_map(|rule| rule.when_full.as_ref());
-        all.filter(move |when| when.hosts.contains(host))
+        self.rules
+            .iter()
+            .filter_map(|rule| rule.when_full.as_ref())
+            .filter(move |when| when.hosts.contains(host))
     }
 
     /// The quiet hours of `host` that apply now; policies do not wake it during that time.
@@ -428,6 +426,7 @@ impl Match {
             .is_none_or(|pattern| guest.name.is_some_and(|name| matches_pattern(pattern, name)));
         let pool = self.pool.as_deref().is_none_or(|pool| guest.pool == Some(pool));
         let kind = self.kind.is_none_or(|kind| guest.kind == kind);
+
         vmid && tag && name && pool && kind
     }
 }
@@ -438,6 +437,7 @@ impl Match {
 pub fn matches_pattern(pattern: &str, name: &str) -> bool {
     let pattern = pattern.as_bytes();
     let name = name.as_bytes();
+
     let mut p = 0;
     let mut n = 0;
     let mut star: Option<(usize, usize)> = None;
@@ -456,6 +456,7 @@ pub fn matches_pattern(pattern: &str, name: &str) -> bool {
             return false;
         }
     }
+
     pattern[p..].iter().all(|byte| *byte == b'*')
 }
 
@@ -558,10 +559,13 @@ policies:
         );
         let at = |time: &str| format!("2026-11-2{time}:00Z").parse::<Timestamp>().unwrap();
         let host = HostName::from("host3");
+
         let quiet = Opening { opens: at("3T20:00"), closes: Some(at("4T06:00")) };
         assert_eq!(policy.quiet_now(&host, at("3T22:00")), Some(quiet));
+
         let shifts = Opening { opens: at("4T08:00"), closes: Some(at("4T16:00")) };
         assert_eq!(policy.opening(&host, at("4T09:00"), &[]), Some(("shifts", shifts)));
+
         // A window that only continues the open one is not the next one.
         let next = policy.next_opening(&host, at("4T09:00"), &[]).unwrap().1;
         assert_eq!(next.opens, at("5T08:00"));

@@ -46,10 +46,15 @@ impl<'a> Matcher<'a> {
     /// The first rule that matches a guest.
     pub fn rule(&self, guest: &GuestTraits<'_>) -> Option<&'a GuestRule> {
         let name = guest.name.unwrap_or_default();
-        let ends = name.char_indices().map(|(at, _)| at).chain([name.len()]);
-        let names = ends.take_while(|end| *end <= self.longest).map(|end| Key::Name(&name[..end]));
+        let names = name
+            .char_indices()
+            .map(|(at, _)| at)
+            .chain([name.len()])
+            .take_while(|end| *end <= self.longest)
+            .map(|end| Key::Name(&name[..end]));
         let tags = guest.tags.iter().map(|tag| Key::Tag(tag.to_ascii_lowercase().into()));
         let others = guest.pool.map(Key::Pool).into_iter().chain([Key::Vmid(guest.vmid)]);
+
         let applies = |number: &usize| self.rules[*number].matches.applies(guest);
         let first = |key: Key<'_>| self.filed.get(&key)?.iter().copied().find(applies);
         names.chain(tags).chain(others).filter_map(first).min().map(|number| &self.rules[number])
@@ -83,6 +88,7 @@ mod tests {
         let mut rng = Rng::with_seed(1);
         let mut drawn = |all: &[&str]| all[rng.usize(..all.len())].to_owned();
         let names = ["'*'", "web", "'web*'", "'*b'", "'w*1'", "'wéb*'"];
+
         for _ in 0..300 {
             let mut text = "timezone: UTC\nhosts:\n  host1: { tier: low }\nguests:\n".to_owned();
             for _ in 0..5 {
@@ -99,6 +105,7 @@ mod tests {
             }
             let policy = must_read(&text);
             let matcher = policy.matcher();
+
             for _ in 0..10 {
                 let tags: BTreeSet<String> = [drawn(&["A", "b", "x"]), drawn(&["c", "y"])].into();
                 let name = drawn(&["web", "web1", "wéb", "db", ""]);
@@ -110,6 +117,7 @@ mod tests {
                     tags: &tags,
                     pool: Some(pool.as_str()).filter(|pool| *pool != "x"),
                 };
+
                 let first =
                     policy.guest_rules().iter().position(|rule| rule.matches.applies(&guest));
                 let found = matcher.rule(&guest).map(|rule| policy.rule_number(rule));

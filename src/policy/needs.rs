@@ -45,25 +45,25 @@ impl fmt::Display for NeededGuest {
 
 impl Describe for Vec<NeededGuest> {
     fn describe(&self) -> String {
-        Vec::from_iter(self.iter().map(NeededGuest::to_string)).describe()
+        self.iter().map(NeededGuest::to_string).collect::<Vec<_>>().describe()
     }
 }
 
 pub(super) const NEEDED_GUESTS: Notation<Vec<NeededGuest>> = Notation {
     schema: || one_or_more(json!({"anyOf": [vmid(), defined("guest")]})),
-    read: |reader, at, frame| distinct_items(reader, at, frame, NEEDS_HELP, needed_guest),
+    read: |reader, at, ctx| distinct_items(reader, at, ctx, NEEDS_HELP, needed_guest),
 };
 
 pub(super) const SERVED_STORAGES: Notation<Vec<String>> = Notation {
     schema: || one_or_more((STORAGE.schema)()),
-    read: |reader, at, frame| distinct_items(reader, at, frame, SERVES_HELP, STORAGE.read),
+    read: |reader, at, ctx| distinct_items(reader, at, ctx, SERVES_HELP, STORAGE.read),
 };
 
 /// One value, or a list of values that is not empty.
 fn distinct_items<T: PartialEq + fmt::Display>(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
-    frame: &mut ParseContext,
+    ctx: &mut ParseContext,
     help: &str,
     read_item: fn(&mut Reader<'_>, &Located<'_>, &mut ParseContext) -> Option<T>,
 ) -> Option<Vec<T>> {
@@ -76,9 +76,10 @@ fn distinct_items<T: PartialEq + fmt::Display>(
         reader.error(&at.place(), message, "name only what is really needed");
         return None;
     }
+
     let mut values = Vec::new();
     for item in &items {
-        let Some(value) = read_item(reader, item, frame) else { continue };
+        let Some(value) = read_item(reader, item, ctx) else { continue };
         if values.contains(&value) {
             let message = format!("{} is given twice", brief(&value.to_string()));
             reader.warning(&item.place(), message, "keep one of them");
@@ -86,6 +87,7 @@ fn distinct_items<T: PartialEq + fmt::Display>(
             values.push(value);
         }
     }
+
     Some(values)
 }
 

@@ -69,13 +69,14 @@ pub(super) fn vmid() -> Value {
 fn hosts(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
-    frame: &mut ParseContext,
+    ctx: &mut ParseContext,
 ) -> Option<Vec<HostName>> {
     const HELP: &str = "write a list of hosts such as `[host3, host2]`";
     let items = reader.list_or_one(at, HELP)?;
     if items.is_empty() && matches!(at.node.value, yaml::Value::List(_)) {
         reader.error(&at.place(), "no host is named", HELP);
     }
+
     let mut names: Vec<HostName> = Vec::new();
     for item in items {
         let Some(name) = reader.word(&item, HELP).map(|name| HostName::new(brief(name))) else {
@@ -86,9 +87,10 @@ fn hosts(
         if names.iter().take(300).any(|earlier| *earlier == name) {
             reader.warning(&item.place(), format!("{name} is given twice"), "keep one of them");
         } else {
-            frame.placed.hosts.push((name.clone(), item.place()));
+            ctx.placed.hosts.push((name.clone(), item.place()));
             names.push(name);
         }
     }
+
     Some(names)
 }

@@ -46,6 +46,7 @@ pub(super) fn check_windows(
             if rule.for_backups.is_some() || rule.when.is_some() || rule.when_full.is_some() {
                 woken.extend(rule.hosts.iter().cloned());
             }
+
             for (window, place) in windows {
                 let mut report = |severity: Severity, message: String, help: &str| match severity {
                     Severity::Error => reader.error(place, message, help),
@@ -55,6 +56,7 @@ pub(super) fn check_windows(
                     never_opens(window, now, &mut report);
                     continue;
                 }
+
                 clocks_change(window, now, &mut report);
                 if let Some(host) = host_on_too_briefly(window, hosts, policy, now) {
                     let message = format!(
@@ -64,6 +66,7 @@ pub(super) fn check_windows(
                     let help = "make it longer, unless only the host itself is needed";
                     report(Severity::Warning, message, help);
                 }
+
                 for (name, _) in hosts {
                     let effect = policy
                         .host(name)
@@ -80,6 +83,7 @@ pub(super) fn check_windows(
             }
         }
     }
+
     woken
 }
 
@@ -102,6 +106,7 @@ fn host_on_too_briefly<'h>(
 /// The effect of the spring clock change on a window.
 fn clocks_change(window: &Window, now: Timestamp, report: &mut impl FnMut(Severity, String, &str)) {
     let shown = |at: Timestamp| at.to_zoned(window.zone().clone());
+
     // A window that overlaps itself every day has already been reported.
     if !window.overlaps_itself()
         && let Some(overlap) = window.clock_overlap(now, end(now))
@@ -116,6 +121,7 @@ fn clocks_change(window: &Window, now: Timestamp, report: &mut impl FnMut(Severi
                     it: the two windows then merge";
         report(Severity::Warning, message, help);
     }
+
     if let Some(skipped) = window.clock_skips(now, end(now)) {
         let day = skipped.strftime("%Y-%m-%d");
         let time = skipped.strftime("%H:%M");
@@ -135,6 +141,7 @@ fn never_opens(window: &Window, now: Timestamp, report: &mut impl FnMut(Severity
     };
     let from = date(now);
     let once = window.once().map(|once| once.opens);
+
     if let Some(opens) = once
         && window.is_excepted_from(now)
     {
@@ -187,6 +194,7 @@ impl QuietEffect {
             }
             *budget -= 1;
             effect.openings += 1;
+
             // A host that is on when quiet hours begin stays on, so only the start of the opening
             // matters.
             if host.quiet.iter().any(|quiet| quiet.open_at(opens).is_some()) {
@@ -201,8 +209,10 @@ impl QuietEffect {
                     }
                 }
             }
+
             opening = window.next_after(opens);
         }
+
         effect
     }
 
@@ -220,6 +230,7 @@ impl QuietEffect {
                 "move the window, or shorten the host's `quiet`".to_owned(),
             )];
         }
+
         let mut reported = Vec::new();
         if let Some(first) = self.first_missed {
             let day = shown(first).strftime("%a %Y-%m-%d");
@@ -231,6 +242,7 @@ impl QuietEffect {
                 "move the window, or shorten the host's `quiet`".to_owned(),
             ));
         }
+
         if let Some((opens, woken)) = self.first_late {
             let opens = shown(opens);
             let woken = shown(woken);
@@ -250,6 +262,7 @@ impl QuietEffect {
                 "move the window, or shorten the host's `quiet`".to_owned(),
             ));
         }
+
         reported
     }
 }
@@ -266,11 +279,12 @@ pub(super) fn preferred_hosts_wake_some_day(
             let asleep: Vec<&(HostName, Position)> = prefer
                 .iter()
                 .filter(|(name, _)| {
-                    let sleeps = policy.host(name);
-                    let sleeps = sleeps.is_some_and(|host| host.tier != Tier::Low && !host.knock);
+                    let sleeps =
+                        policy.host(name).is_some_and(|host| host.tier != Tier::Low && !host.knock);
                     sleeps && !woken.contains(name)
                 })
                 .collect();
+
             for (host, place) in &asleep {
                 let all = asleep.len() == prefer.len() && prefer.len() > 1;
                 let message = if all {

@@ -107,6 +107,7 @@ fn cron() -> Value {
     };
     let months = names(&MONTHS);
     let weekdays = names(&WEEKDAYS);
+
     // `or` is what else may follow a number.
     let field_with = |number: &str, or: &str| {
         let part = format!(r"(\*(/[0-9]{{1,2}})?|({number})(-({number})(/[0-9]{{1,2}})?{or})?)");
@@ -119,9 +120,11 @@ fn cron() -> Value {
     let month = field(&format!("0?[1-9]|1[0-2]|{months}"));
     let weekday = field_with(&format!("0?[0-7]|{weekdays}"), "|#[1-5Ll]");
     let any = r"[*?]";
+
     let clock = r"([01]?[0-9]|2[0-3])(:[0-5]?[0-9]){1,2}|24:00(:00)?";
     let half = r"(0?[1-9]|1[0-2])(:[0-5]?[0-9]){0,2}\s*[AaPp][Mm]";
     let once = format!(r"^\s*(19|2[0-9])[0-9]{{2}}-{DAY}(T|,? +)({clock}|{half})\s*$");
+
     let days = format!(r"({weekdays})((-|\.\.)({weekdays})|#[1-5Ll])?");
     let event_field = |number: &str| {
         let part = format!(r"((\*|{number})(/[0-9]{{1,2}})?|({number})\.\.({number}))");
@@ -134,6 +137,7 @@ fn cron() -> Value {
     let time = format!("{}:{}", event_field("[01]?[0-9]|2[0-3]"), event_field("[0-5]?[0-9]"));
     let half_to_the_minute = r"(0?[1-9]|1[0-2])(:[0-5]?[0-9](:00)?)?\s*[AaPp][Mm]";
     let event = format!(r"^\s*(({date})\s+)?({time}(:00)?|{half_to_the_minute})\s*$");
+
     let whole = |day: &str, weekday: &str| {
         json!({"pattern":
             format!(r"^\s*({minute}\s+)?{minute}\s+{hour}\s+{day}\s+{month}\s+{weekday}\s*$")})

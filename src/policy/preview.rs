@@ -35,10 +35,12 @@ pub fn preview(before: &Policy, after: &Policy, now: Timestamp) -> Vec<String> {
     guests(before.guest_rules(), after.guest_rules(), &mut changes);
     changes.extend(described("quorum", "", before.quorum().changes(after.quorum())));
     changes.extend(described("migrations", "", before.migrations().changes(after.migrations())));
+
     let accepted = after.accepted.iter().filter(|item| !before.accepted.contains(item));
     changes.extend(accepted.map(|item| format!("no notification is sent any more for {item}")));
     let withdrawn = before.accepted.iter().filter(|item| !after.accepted.contains(item));
     changes.extend(withdrawn.map(|item| format!("notifications are sent again for {item}")));
+
     if changes.is_empty() {
         changes.push(NOTHING.into());
     }
@@ -70,6 +72,7 @@ fn hosts(before: &Policy, after: &Policy, changes: &mut Vec<String>) {
             }
         }
     }
+
     let new = after.hosts().iter().filter(|(name, _)| before.host(name).is_none());
     changes.extend(new.map(|(name, host)| format!("{name} is new, tier {}", host.tier)));
 }
@@ -79,6 +82,7 @@ fn settings(name: &HostName, before: &Host, after: &Host, changes: &mut Vec<Stri
     // `mac` and `wake` are compared together below, by their fingerprint.
     settings.retain(|change| !["mac", "wake"].contains(&change.key));
     changes.extend(described("host", name.as_str(), settings));
+
     if before.wake_fingerprint() != after.wake_fingerprint() {
         changes.push(format!("{name}: its wake settings change; test its wake again"));
     }
@@ -93,16 +97,19 @@ fn rules(before: &Policy, after: &Policy, changes: &mut Vec<String>) {
     };
     let was = by_name(before);
     let is = by_name(after);
+
     for (name, rule) in &was {
         let Some(now) = is.get(name) else {
             changes.push(format!("policy {name} is removed"));
             continue;
         };
+
         let mut settings = rule.changes(now);
         // Windows are compared by when they open.
         settings.retain(|change| change.key != "run");
         changes.extend(described("policy", name, settings));
     }
+
     let new = is.keys().filter(|name| !was.contains_key(*name));
     changes.extend(new.map(|name| format!("policy {name} is new")));
 }
@@ -164,6 +171,7 @@ quorum"
         let with = |window: &str| HOME.replace("for: 10h }", &format!("for: 10h }}, {window}"));
         let party = with(r#"{ from: "2026-12-24 19:00", for: 5h }"#);
         let described = |was: &str, is: &str| preview(&must_read(was), &must_read(is), monday());
+
         assert_eq!(
             described(HOME, &party),
             ["the schedule office starts once, at 2026-12-24T18:00:00Z, for 5 h"]
@@ -173,6 +181,7 @@ quorum"
             ["policy office no longer has its window of 2026-12-24T18:00:00Z"]
         );
         assert_eq!(described(&party.replace("2026-12", "2025-12"), HOME), [NOTHING]);
+
         // One Saturday of a month is no new day of the week.
         let monthly = described(HOME, &with(r#"{ from: "0 9 * * Sat#L", for: 2h }"#));
         assert_eq!(monthly[0], "host2 has an additional window on 2026-11-28");
@@ -229,6 +238,7 @@ quorum"
             "host2 has no window on 2026-11-26, 2026-11-27 and 2026-11-30; \
              host2 is scheduled for 28 h of the next 7 days, not 50 h"
         );
+
         let opens = "0 8 * * Mon-Fri\", for: 10h }, { from: \"0 9 28 11 *\", for: 2h }";
         assert_eq!(
             changed("0 8 * * Mon-Fri\", for: 10h }", opens).join("; "),
@@ -249,6 +259,7 @@ quorum"
             ),
             [later]
         );
+
         let past = "hosts: [host2]\n    except: [\"2026-10-01\"]";
         assert_eq!(changed("hosts: [host2]", past), [NOTHING]);
     }
@@ -313,6 +324,7 @@ quorum"
             must_read(&HOME.replace("guests:\n", &rules))
         };
         let before = with(["201, 301", "401, 402"]);
+
         for (after, described) in [
             (["201, 202, 301", "401, 402"], "guest 202: a new rule, otherwise shutdown"),
             (["201", "401, 402"], "guest 301: its rule is removed"),
@@ -341,6 +353,7 @@ quorum"
                 "guests with tag gpu: their rule is removed",
             ]
         );
+
         let described = preview(&must_read(small), &must_read(HOME), monday());
         assert!(described.contains(&"host3 is new, tier high".to_owned()), "{described:?}");
     }

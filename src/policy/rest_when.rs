@@ -41,8 +41,11 @@ impl Describe for RestWhen {
     const NONE: &'static str = "nothing";
 
     fn describe(&self) -> String {
-        let guests = self.guests.as_ref().map(super::preview::guests_matching);
-        let guests = guests.map_or(String::new(), |guests| format!(" for {guests}"));
+        let guests = self
+            .guests
+            .as_ref()
+            .map(super::preview::guests_matching)
+            .map_or(String::new(), |guests| format!(" for {guests}"));
         format!(
             "{}{guests}{}",
             self.is.describe(),
@@ -53,12 +56,13 @@ impl Describe for RestWhen {
 
 pub(super) const REST_WHEN: Notation<RestWhen> = Notation {
     schema: || json!({"anyOf": [(CONDITION.schema)(), Written::schema()]}),
-    read: |reader, at, frame| {
+    read: |reader, at, ctx| {
         if !matches!(at.node.value, Value::Map(_)) {
-            let is = (CONDITION.read)(reader, at, frame)?;
+            let is = (CONDITION.read)(reader, at, ctx)?;
             return Some(RestWhen { is, over_leases: false, guests: None });
         }
-        let Written { is, lasts, over_leases, guests } = nested(reader, at, frame)?;
+
+        let Written { is, lasts, over_leases, guests } = nested(reader, at, ctx)?;
         if lasts > Some(LONGEST_DELAY) {
             reader.error(&at.place(), "`for` is longer than 12 h", "write a shorter time");
         }

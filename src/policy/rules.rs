@@ -108,6 +108,7 @@ pub(super) fn schema() -> Value {
     if let Some(keys) = keys["properties"].as_object_mut() {
         keys.extend(times["properties"].as_object_mut().map(std::mem::take).unwrap_or_default());
     }
+
     let any = SAYS_WHEN.map(|key| json!({"required": [key]}));
     let keys = with(keys, "anyOf", json!(any));
     let keys = with(keys, "not", json!({"required": ["for_backups", "when"]}));
@@ -120,34 +121,36 @@ pub(super) fn schema() -> Value {
 pub(crate) fn read(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
-    frame: &mut ParseContext,
+    ctx: &mut ParseContext,
 ) -> Vec<RuleDraft> {
     let help = "write a list: each policy begins with `- name: …`";
     let items = reader.list(at, help).unwrap_or_default();
-    items.iter().filter_map(|item| rule(reader, item, frame)).collect()
+    items.iter().filter_map(|item| rule(reader, item, ctx)).collect()
 }
 
-fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> Option<RuleDraft> {
+fn rule(reader: &mut Reader<'_>, at: &Located<'_>, ctx: &mut ParseContext) -> Option<RuleDraft> {
     let fields = reader.fields(at, &keys())?;
-    let times = Times::take(reader, &fields, frame);
+    let times = Times::take(reader, &fields, ctx);
     if fields.has("run") && !fields.has("timezone") {
-        frame.ask_for_zone(reader, &fields.place());
+        ctx.ask_for_zone(reader, &fields.place());
     }
+
     // The policy's own zone and exceptions apply while its keys are read; those of the file are
     // restored afterwards.
     let file_zone = if fields.has("timezone") {
         // UTC stands in for a faulty zone, so that it is not also reported as missing.
-        frame.zone.replace(times.zone.unwrap_or(TimeZone::UTC))
+        ctx.zone.replace(times.zone.unwrap_or(TimeZone::UTC))
     } else {
-        frame.zone.clone()
+        ctx.zone.clone()
     };
-    let file_exceptions = frame.except.len();
-    frame.except.extend(times.except);
-    frame.placed = Default::default();
-    let rule = Rule::take(reader, &fields, frame);
-    frame.zone = file_zone;
-    frame.except.truncate(file_exceptions);
-    let placed = std::mem::take(&mut frame.placed);
+    let file_exceptions = ctx.except.len();
+    ctx.except.extend(times.except);
+    ctx.placed = Default::default();
+    let rule = Rule::take(reader, &fields, ctx);
+    ctx.zone = file_zone;
+    ctx.except.truncate(file_exceptions);
+
+    let placed = std::mem::take(&mut ctx.placed);
     let mut hosts = placed.hosts;
     // `hosts` is read before `when_full`, so the places of its hosts come first.
     let full = hosts.split_off(rule.hosts.len());
@@ -155,6 +158,7 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> 
         let help = "name the hosts that fill up here, and those that help before";
         reader.error(place, format!("{name} cannot help itself"), help);
     }
+
     let when = if rule.when.is_some() { fields.given("when") } else { None };
     if let Some(at) = &when
         && fields.has("for_backups")
@@ -163,12 +167,14 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> 
         reader.error(&at.key_place(), message, "write a policy for each of them");
     }
     let when = when.map(|at| at.place());
+
     if !SAYS_WHEN.into_iter().any(|key| fields.has_or_misspells(key)) {
         let help = "write `run: [{ from: \"0 8 * * Mon-Fri\", for: 10h }]`";
         reader.error(&fields.place(), "this policy does not say when its hosts are on", help);
     }
     hosts_or_guests(reader, &fields, &rule);
     cheapest_has_hours(reader, &fields, &placed.windows);
+
     let name_place = fields.given("name").map_or_else(|| fields.place(), |at| at.place());
     Some(RuleDraft { rule, name_place, hosts, full, when, windows: placed.windows })
 }
@@ -186,8 +192,13 @@ fn hosts_or_guests(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &Rule) {
         fields.need(reader, "hosts", HOSTS_HELP);
         return;
     }
-    let others = ["hosts"].into_iter().chain(SAYS_WHEN).filter(|key| *key != "rest_when");
-    if let Some((key, at)) = others.filter_map(|key| Some((key, fields.given(key)?))).next() {
+
+    let other_key = ["hosts"]
+        .into_iter()
+        .chain(SAYS_WHEN)
+        .filter(|key| *key != "rest_when")
+        .find_map(|key| Some((key, fields.given(key)?)));
+    if let Some((key, at)) = other_key {
         let message = format!("`rest_when` names guests, so `{key}` cannot be used in this policy");
         reader.error(
             &at.key_place(),
@@ -211,6 +222,7 @@ fn cheapest_has_hours(
         }
         return;
     };
+
     if fields.has("when") {
         let message =
             "`cheapest` takes its hours at any price, so it cannot be combined with `when`";
@@ -218,6 +230,7 @@ fn cheapest_has_hours(
     } else if !fields.has("run") {
         reader.error(&at.key_place(), "there is no window to take the cheapest hours of", HOURS);
     }
+
     for (_, place) in windows.iter().filter(|(window, _)| window.needs().is_none()) {
         let message = "with `cheapest` a window needs `to`, and `for`: how much of it is taken";
         reader.error(place, message, HOURS);
@@ -262,7 +275,13 @@ pub(super) const EXCEPT: Notation<Vec<Except>> = Notation {
                 "write ranges of dates",
             );
         }
-        let dates = items.iter().take(MOST);
-        Some(dates.filter_map(|item| reader.value(item, HELP, scalars::except)).collect())
+
+        Some(
+            items
+                .iter()
+                .take(MOST)
+                .filter_map(|item| reader.value(item, HELP, scalars::except))
+                .collect(),
+        )
     },
 };

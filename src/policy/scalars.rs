@@ -24,6 +24,7 @@ pub fn except(text: &str) -> Result<Except, ValueError> {
         help: written_otherwise(text)
             .map_or_else(|| DATE_FORM.into(), |date| format!("write `{date}`")),
     };
+
     let (first, last) = text.split_once("..").unwrap_or((text, text));
     match (first.trim().len(), last.trim().len()) {
         (10, 10) => {
@@ -70,6 +71,7 @@ pub(super) fn written_otherwise(text: &str) -> Option<String> {
         };
         return Some(format!("{}..{}", date(first)?, date(last)?));
     }
+
     let sign = text.chars().find(|c| !c.is_ascii_digit())?;
     let parts: Vec<&str> = text.trim().trim_end_matches('.').split(sign).collect();
     let (year, month, day) = match (sign, parts.as_slice()) {
@@ -86,6 +88,7 @@ pub(super) fn written_otherwise(text: &str) -> Option<String> {
         }
         _ => return None,
     };
+
     let date = format!("{}-{month:0>2}-{day:0>2}", year.unwrap_or("2028")).parse::<Date>().ok()?;
     Some(date.strftime(if year.is_some() { "%Y-%m-%d" } else { "%m-%d" }).to_string())
 }
@@ -112,6 +115,7 @@ mod tests {
         ] {
             assert!(except(text).is_err(), "{text}");
         }
+
         for (text, date) in [
             ("24.12.2026", "`2026-12-24`"),
             ("24.12.", "`12-24`"),

@@ -115,6 +115,7 @@ mod tests {
                 .collect();
             assert!(faults.is_empty(), "{faults:#?}\n{text}");
         };
+
         accepts(SOUND);
         accepts(EVERY_KEY);
         accepts(include_str!("../../policies/homelab.yaml"));
@@ -133,6 +134,7 @@ mod tests {
             let beyond = BEYOND_A_SCHEMA.contains(new);
             assert_eq!(validator.is_valid(&found), beyond, "{new}");
         }
+
         for beyond in BEYOND_A_SCHEMA {
             assert!(WRONG.iter().any(|(_, new, _, _)| new == beyond), "{beyond} is no case");
         }
@@ -204,14 +206,18 @@ mod tests {
         let mut rows = String::new();
         for key in keys {
             let said = &schema["properties"][key];
-            let long = said["anyOf"].as_array().and_then(|forms| forms.last());
-            let long = long.filter(|long| long["properties"]["is"].is_object() || *key == "in_use");
+            let long = said["anyOf"]
+                .as_array()
+                .and_then(|forms| forms.last())
+                .filter(|long| long["properties"]["is"].is_object() || *key == "in_use");
             let mapping = long.or(said.get("items")).unwrap_or(said);
             // Deeper keys have a table of their own.
             let inner = if path == "rest_when." { None } else { mapping["properties"].as_object() };
-            let inner = inner.into_iter().flatten();
-            let (documented, plain): (Vec<_>, Vec<_>) =
-                inner.partition(|(_, property)| property["description"].is_string());
+            let (documented, plain): (Vec<_>, Vec<_>) = inner
+                .into_iter()
+                .flatten()
+                .partition(|(_, property)| property["description"].is_string());
+
             let mut help = said["description"].as_str().expect("each key is explained").to_owned();
             if !plain.is_empty() {
                 let names: Vec<String> = plain.iter().map(|(key, _)| format!("`{key}`")).collect();
@@ -224,6 +230,7 @@ mod tests {
                 Value::String(word) => format!("`{word}`"),
                 value => format!("`{value}`"),
             };
+
             rows += &format!("| `{path}{key}` | {help} | {default} |\n").replace("|  |", "| |");
             for (inner, _) in documented {
                 rows += &self::rows(&[inner.as_str()], mapping, &format!("{path}{key}."));
@@ -245,6 +252,7 @@ mod tests {
         let of = |section: &str| &schema["properties"][section];
         let guests = &of("guests")["items"];
         let policies = &of("policies")["items"];
+
         let place = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/policy.md");
         let known = std::fs::read_to_string(place).expect("docs/reference/policy.md");
         let mut manual = known.clone();
@@ -265,6 +273,7 @@ mod tests {
                 .sum();
             manual = format!("{before}{head}{}{}", rows(keys, schema, ""), &after[old..]);
         }
+
         if std::env::var_os("SPOT_BLESS").is_some() {
             std::fs::write(place, &manual).expect("it can be written");
         } else {

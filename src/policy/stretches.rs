@@ -48,6 +48,7 @@ fn began(windows: &[Window], at: Timestamp) -> Option<Timestamp> {
         windows.iter().filter_map(|window| window.open_at(at)).map(|opening| opening.opens).min()
     };
     let mut start = earliest(at)?;
+
     // A window that never closes has no start. The search stops at a date that stays the same all
     // year, so that the result does not change.
     let year = at.to_zoned(TimeZone::UTC).year().saturating_sub(1);
@@ -62,6 +63,7 @@ fn began(windows: &[Window], at: Timestamp) -> Option<Timestamp> {
             Some(_) | None => break,
         }
     }
+
     Some(start)
 }
 
@@ -76,6 +78,7 @@ pub fn closes(windows: &[Window], start: Timestamp) -> Option<Timestamp> {
         if open.is_empty() {
             return Some(reached);
         }
+
         // If one end is unknown, so is the end of the whole period.
         let closes: Option<Vec<Timestamp>> = open.iter().map(|opening| opening.closes).collect();
         reached = closes?.into_iter().max()?;

@@ -97,10 +97,12 @@ pub fn read_despite(
     let files_missing = missing.iter().any(|fault| fault.severity == Severity::Error);
     let mut files: Vec<&PolicyFile> = files.iter().collect();
     files.sort_by(|left, right| left.name.cmp(&right.name));
+
     let mut parsed_files: Vec<ParsedFile<'_>> =
         files.iter().map(|file| ParsedFile::read(file)).collect();
     let policy = together(&mut parsed_files, files_missing, from);
     let marks = marks(&parsed_files);
+
     let mut faults: Vec<Diagnostic> = missing.to_vec();
     if parsed_files.is_empty() && !files_missing {
         faults.push(Diagnostic::of_file(
@@ -109,6 +111,7 @@ pub fn read_despite(
             "write one, such as policies/homelab.yaml; its name ends in .yaml",
         ));
     }
+
     for parsed in parsed_files {
         let mut found = parsed.reader.faults;
         found.sort_by_key(|fault| fault.span.start);
@@ -120,6 +123,7 @@ pub fn read_despite(
         }
         faults.extend(found);
     }
+
     let refused = faults.iter().any(|fault| fault.severity == Severity::Error);
     ParsedPolicy { policy: (!refused).then_some(policy), faults, marks, left_out: Vec::new() }
 }
@@ -135,8 +139,10 @@ fn marks(parsed_files: &[ParsedFile<'_>]) -> SourceMarks {
         }
         marks.guests.extend(draft.guests.iter().map(|guest| reader.mark(&guest.place)));
         for rule in &draft.rules {
-            let mark = || reader.mark(&rule.name_place);
-            marks.rules.entry(rule.rule.name.clone()).or_insert_with(mark);
+            marks
+                .rules
+                .entry(rule.rule.name.clone())
+                .or_insert_with(|| reader.mark(&rule.name_place));
         }
         let zones = reader.zones.iter().map(|(zone, place)| (zone.clone(), reader.mark(place)));
         marks.zones.extend(zones);
@@ -192,6 +198,7 @@ impl<'f> ParsedFile<'f> {
             parsed.reader.faults.push(too_large(&file.name, file.text.len() as u64));
             return parsed;
         }
+
         let mut reader = Reader::new(&file.name, &file.text);
         let Tree { root, broken, cut } = yaml::tree(reader.text());
         reader.broken(broken);
@@ -202,6 +209,7 @@ impl<'f> ParsedFile<'f> {
             (Some(_), true) => Completeness::Part,
             (None, true) => Completeness::Nothing,
         };
+
         let mut draft = FileDraft::default();
         match &root {
             Some(root) if !root.is_nothing() && (!cut || matches!(root.value, Value::Map(_))) => {
@@ -214,6 +222,7 @@ impl<'f> ParsedFile<'f> {
                 }
             }
         }
+
         if cut {
             // A warning, such as a missing time zone, may be resolved by the part that was not
             // parsed.
@@ -252,38 +261,43 @@ pub fn too_large(file: &str, bytes: u64) -> Diagnostic {
 impl FileDraft {
     fn read(reader: &mut Reader<'_>, at: &Located<'_>) -> FileDraft {
         let Some(fields) = reader.fields(at, SECTIONS) else { return FileDraft::default() };
-        let mut frame = ParseContext::default();
+        let mut ctx = ParseContext::default();
         if let Some(at) = fields.get(reader, "timezone") {
             // UTC stands in for a faulty zone, so that it is not also reported as missing.
-            frame.zone = Some(frame::zone(reader, &at).unwrap_or(TimeZone::UTC));
+            ctx.zone = Some(frame::zone(reader, &at).unwrap_or(TimeZone::UTC));
         }
+
         let hosts = fields.get(reader, "hosts");
         let guests = fields.get(reader, "guests");
         let rules = fields.get(reader, "policies");
         let quorum = fields.get(reader, "quorum");
         let migrations = fields.get(reader, "migrations");
         let accepted = fields.get(reader, "accept");
-        let hosts = hosts.map(|at| hosts::read(reader, &at, &mut frame)).unwrap_or_default();
+
+        let hosts = hosts.map(|at| hosts::read(reader, &at, &mut ctx)).unwrap_or_default();
+
         // Quiet hours also apply on holidays, so the hosts are read without the exceptions.
         let except = fields.get(reader, "except");
-        let dates = except.as_ref().and_then(|at| (rules::EXCEPT.read)(reader, at, &mut frame));
-        frame.except = dates.unwrap_or_default();
-        let quiet_windows = frame.windows;
+        let dates = except.as_ref().and_then(|at| (rules::EXCEPT.read)(reader, at, &mut ctx));
+        ctx.except = dates.unwrap_or_default();
+
+        let quiet_windows = ctx.windows;
         let draft = FileDraft {
             hosts,
-            guests: guests.map(|at| guests::read(reader, &at, &mut frame)).unwrap_or_default(),
-            rules: rules.map(|at| rules::read(reader, &at, &mut frame)).unwrap_or_default(),
+            guests: guests.map(|at| guests::read(reader, &at, &mut ctx)).unwrap_or_default(),
+            rules: rules.map(|at| rules::read(reader, &at, &mut ctx)).unwrap_or_default(),
             quorum: {
-                frame.placed.hosts.clear();
-                quorum.map(|at| cluster_section(reader, &at, &mut frame))
+                ctx.placed.hosts.clear();
+                quorum.map(|at| cluster_section(reader, &at, &mut ctx))
             },
             // Reading `quorum` has just left the places of its `voters` there.
-            voters: std::mem::take(&mut frame.placed.hosts),
-            accepted: accepted.map(|at| accept::read(reader, &at, &mut frame)).unwrap_or_default(),
-            migrations: migrations.map(|at| cluster_section(reader, &at, &mut frame)),
+            voters: std::mem::take(&mut ctx.placed.hosts),
+            accepted: accepted.map(|at| accept::read(reader, &at, &mut ctx)).unwrap_or_default(),
+            migrations: migrations.map(|at| cluster_section(reader, &at, &mut ctx)),
         };
+
         if let Some(at) = except
-            && frame.windows == quiet_windows
+            && ctx.windows == quiet_windows
         {
             let message = "this file has no windows of policies or guests, so `except` has no \
                            effect"
@@ -291,6 +305,7 @@ impl FileDraft {
             let help = "write it at the top of each file whose windows it is meant for".to_owned();
             reader.warning(&at.key_place(), message, help);
         }
+
         draft
     }
 }
@@ -299,7 +314,7 @@ impl FileDraft {
 fn cluster_section<S: Section>(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
-    frame: &mut ParseContext,
+    ctx: &mut ParseContext,
 ) -> (S, Position) {
-    (nested(reader, at, frame).unwrap_or_default(), at.key_place())
+    (nested(reader, at, ctx).unwrap_or_default(), at.key_place())
 }

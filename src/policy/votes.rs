@@ -78,6 +78,7 @@ pub fn never_off(policy: &Policy, votes: &Votes, now: Timestamp) -> Vec<NeverOff
         let gone = hosts.iter().filter_map(|host| votes.hosts.get(*host)).sum::<u32>();
         all.saturating_sub(gone)
     };
+
     let mut found: Vec<BTreeSet<&HostName>> = Vec::new();
     for asleep in off_together(policy, now) {
         let mut has_small_set = false;
@@ -91,10 +92,12 @@ pub fn never_off(policy: &Policy, votes: &Votes, now: Timestamp) -> Vec<NeverOff
                 }
             }
         }
+
         if !has_small_set && votes_without(&asleep) < needed && !found.contains(&asleep) {
             found.push(asleep);
         }
     }
+
     found
         .sort_by_key(|set| (set.len(), set.iter().map(|host| (*host).clone()).collect::<Vec<_>>()));
     let describe = |set: BTreeSet<&HostName>| NeverOff {
@@ -119,6 +122,7 @@ pub fn off_together(policy: &Policy, now: Timestamp) -> Vec<BTreeSet<&HostName>>
         .filter(|(name, host)| may_sleep(host) && !policy.quorum().voters.contains(name))
         .map(|(name, _)| (name, 0))
         .collect();
+
     let mut found: BTreeSet<BTreeSet<&HostName>> = BTreeSet::new();
     let mut edges = edges(policy, now).into_iter().peekable();
     let mut at = now;
@@ -132,10 +136,12 @@ pub fn off_together(policy: &Policy, now: Timestamp) -> Vec<BTreeSet<&HostName>>
                 }
             }
         }
+
         found.insert(open.iter().filter(|(_, open)| **open == 0).map(|(host, _)| *host).collect());
         let Some(next) = edges.peek() else { break };
         at = next.at;
     }
+
     let mut found: Vec<BTreeSet<&HostName>> = found.into_iter().collect();
     found.sort_by_key(|set| std::cmp::Reverse(set.len()));
     found
@@ -159,6 +165,7 @@ fn edges(policy: &Policy, now: Timestamp) -> Vec<Edge<'_>> {
         .filter(|rule| rule.when.is_none())
         .flat_map(|rule| rule.run.iter().map(|window| (window, rule.hosts.as_slice())))
         .collect();
+
     let most_per_window = OPENINGS_AT_MOST / windows.len().max(1);
     for (window, hosts) in windows {
         let mut opening = window.open_at(now).or_else(|| window.next_after(now));
@@ -175,6 +182,7 @@ fn edges(policy: &Policy, now: Timestamp) -> Vec<Edge<'_>> {
             opening = window.next_after(opens);
         }
     }
+
     edges.retain(|edge| edge.at < end);
     edges.sort_by_key(|edge| edge.at);
     edges
@@ -293,6 +301,7 @@ hosts:
         }
         let votes: Vec<(&str, u32)> =
             votes.iter().map(|(host, votes)| (host.as_str(), *votes)).collect();
+
         assert!(
             describe(&hosts, &votes, 0)
                 .contains("host9 can never be off together: 1 vote would remain")

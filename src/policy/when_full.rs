@@ -56,9 +56,9 @@ pub(super) const WHEN_FULL: Notation<WhenFull> = Notation {
         let either = json!([{"required": ["memory"]}, {"required": ["cpu"]}]);
         with(WhenFull::schema(), "anyOf", either)
     },
-    read: |reader, at, frame| {
+    read: |reader, at, ctx| {
         let fields = reader.fields(at, WhenFull::KEYS)?;
-        let full = WhenFull::take(reader, &fields, frame);
+        let full = WhenFull::take(reader, &fields, ctx);
         if !fields.has_or_misspells("memory") && !fields.has_or_misspells("cpu") {
             reader.error(&fields.place(), "no limit says when the hosts are full", HELP);
         }
@@ -70,11 +70,11 @@ const PERCENT: Notation<u32> =
     value!(json!({"type": "string", "pattern": FULL_SHARE}), HELP, percent);
 
 fn percent(text: &str) -> Result<u32, ValueError> {
-    let number = text.trim().strip_suffix('%').map(str::trim);
-    let percent =
-        number.and_then(|number| scalars::whole(number, LEAST_PERCENT, MOST_PERCENT).ok());
-    percent.ok_or_else(|| ValueError {
-        message: format!("`{}` is not a share at which a host is full", brief(text)),
-        help: format!("write {LEAST_PERCENT} to {MOST_PERCENT} percent, such as `85%`"),
-    })
+    text.trim()
+        .strip_suffix('%')
+        .and_then(|number| scalars::whole(number.trim(), LEAST_PERCENT, MOST_PERCENT).ok())
+        .ok_or_else(|| ValueError {
+            message: format!("`{}` is not a share at which a host is full", brief(text)),
+            help: format!("write {LEAST_PERCENT} to {MOST_PERCENT} percent, such as `85%`"),
+        })
 }

@@ -48,12 +48,13 @@ impl WindowCache {
         if let Some(known) = kept.iter().find(covers_now) {
             return (known.open, known.next);
         }
+
         let open = stretches::open_at(windows, now);
         let next = stretches::next_after(windows, now);
         let closes = open.and_then(|open| open.closes);
         let edge = closes.into_iter().chain(next.map(|next| next.opens)).min();
-        let without = || now.checked_add(WITHOUT_EDGE).unwrap_or(Timestamp::MAX);
-        let until = edge.unwrap_or_else(without);
+        let until = edge.unwrap_or_else(|| now.checked_add(WITHOUT_EDGE).unwrap_or(Timestamp::MAX));
+
         kept.insert(0, CachedPeriod { from: now, until, open, next });
         kept.truncate(KEPT);
         (open, next)
@@ -75,6 +76,7 @@ mod tests {
             vec![window("0 0 1 1 *", "1h")],
             vec![],
         ];
+
         // Covers the spring clock change, with times going back and forth as in a real turn.
         let start: Timestamp = "2026-03-27T12:00:00Z".parse().unwrap();
         for windows in &rules {

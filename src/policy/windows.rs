@@ -28,6 +28,7 @@ const CRON: Notation<String> = Notation {
         if let Some(CronError { message, help }) = crontab::ambiguity_warning(&text) {
             reader.warning(&at.place(), message, help);
         }
+
         if let Some(place) = place_in_comment(reader, at) {
             let message = format!("`{place}` after a blank is a comment, so this means every week");
             let help = format!(
@@ -71,13 +72,13 @@ pub(super) fn schema() -> Value {
 /// Windows with one end each.
 pub(super) const WINDOWS: Notation<Vec<Window>> = Notation {
     schema: || list_of(with(defined("window"), "not", json!({"required": ["for", "to"]}))),
-    read: |reader, at, frame| windows(reader, at, frame, ForWithTo::Refused),
+    read: |reader, at, ctx| windows(reader, at, ctx, ForWithTo::Refused),
 };
 
 /// The windows of a policy, which may need only a part of each.
 pub(super) const RUN: Notation<Vec<Window>> = Notation {
     schema: || list_of(defined("window")),
-    read: |reader, at, frame| windows(reader, at, frame, ForWithTo::NeededPart),
+    read: |reader, at, ctx| windows(reader, at, ctx, ForWithTo::NeededPart),
 };
 
 /// What `for` beside `to` means.
@@ -95,38 +96,41 @@ fn list_of(window: Value) -> Value {
 fn windows(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
-    frame: &mut ParseContext,
+    ctx: &mut ParseContext,
     both: ForWithTo,
 ) -> Option<Vec<Window>> {
     let items = reader.list(at, "write a list, also of one: `[{ from: …, for: … }]`")?;
     if items.is_empty() {
         reader.error(&at.place(), "an empty list of windows", HELP);
     }
-    frame.ask_for_zone(reader, &at.key_place());
+    ctx.ask_for_zone(reader, &at.key_place());
+
     let mut windows = Vec::new();
     for item in items {
-        frame.windows += 1;
-        if frame.windows > MOST_WINDOWS {
+        ctx.windows += 1;
+        if ctx.windows > MOST_WINDOWS {
             let message = format!("more than {MOST_WINDOWS} windows in one file");
             reader.error(&item.place(), message, "split the file, or write windows that recur");
             break;
         }
-        if let Some(window) = window(reader, &item, frame, both) {
-            frame.placed.windows.push((window.clone(), item.place()));
+        if let Some(window) = window(reader, &item, ctx, both) {
+            ctx.placed.windows.push((window.clone(), item.place()));
             windows.push(window);
         }
     }
+
     Some(windows)
 }
 
 fn window(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
-    frame: &mut ParseContext,
+    ctx: &mut ParseContext,
     both: ForWithTo,
 ) -> Option<Window> {
     let fields = reader.fields(at, Written::KEYS)?;
-    let Written { from, lasts, to } = Written::take(reader, &fields, frame);
+    let Written { from, lasts, to } = Written::take(reader, &fields, ctx);
+
     let until = match (lasts, &to) {
         (Some(length), None) => Until::For(length),
         (None, Some(to)) => Until::To(to),
@@ -147,12 +151,14 @@ fn window(
     if from.is_empty() {
         return None;
     }
-    let zone = frame.zone.clone().unwrap_or(TimeZone::UTC);
-    let spec = WindowSpec { from: &from, until, except: frame.except.clone(), zone };
+
+    let zone = ctx.zone.clone().unwrap_or(TimeZone::UTC);
+    let spec = WindowSpec { from: &from, until, except: ctx.except.clone(), zone };
     let window = Window::new(spec).and_then(|window| match lasts {
         Some(length) if to.is_some() => window.needing(length),
         Some(_) | None => Ok(window),
     });
+
     match window {
         Ok(window) => {
             check_length(reader, at, &window);

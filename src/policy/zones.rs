@@ -124,10 +124,12 @@ const COUNTRIES: &[(&str, &str)] = &[
 /// The zone that an abbreviation, a Windows name, a country or a city most likely means.
 pub fn likely_zone(name: &str) -> Option<String> {
     let name = name.trim();
-    let mut known = MEANT.iter().chain(COUNTRIES);
-    if let Some((_, zone)) = known.find(|(short, _)| short.eq_ignore_ascii_case(name)) {
+    if let Some((_, zone)) =
+        MEANT.iter().chain(COUNTRIES).find(|(short, _)| short.eq_ignore_ascii_case(name))
+    {
         return Some((*zone).to_owned());
     }
+
     // A city may be given without its continent.
     let city = name.replace(' ', "_");
     let of_city = |zone: &String| {
@@ -144,6 +146,7 @@ pub fn nearest_to(name: &str) -> Option<String> {
     if name.trim().len() < SHORTEST_MISSPELT {
         return None;
     }
+
     let alike = |zone: &String| {
         let parts = name.split('/');
         let zones = zone.split('/');
@@ -172,6 +175,7 @@ pub fn fixed_offset_warning(zone: &TimeZone, name: &str) -> Option<(String, Stri
                 .into(),
         ));
     }
+
     let (_, local) = MEANT.iter().find(|(short, _)| short.eq_ignore_ascii_case(name))?;
     let year = Timestamp::UNIX_EPOCH + jiff::SignedDuration::from_hours(56 * 365 * 24);
     let later = year + jiff::SignedDuration::from_hours(366 * 24);
@@ -195,9 +199,13 @@ pub fn first_difference(
     until: Timestamp,
 ) -> Option<Timestamp> {
     let changes = |zone: &TimeZone| {
-        let changes = zone.following(from).map(|change| change.timestamp());
-        changes.take_while(|at| *at < until).take(CHANGES_AT_MOST).collect::<Vec<_>>()
+        zone.following(from)
+            .map(|change| change.timestamp())
+            .take_while(|at| *at < until)
+            .take(CHANGES_AT_MOST)
+            .collect::<Vec<_>>()
     };
+
     let mut instants = vec![from];
     instants.extend(changes(first));
     instants.extend(changes(second));

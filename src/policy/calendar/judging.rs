@@ -47,11 +47,13 @@ impl Window {
         let fault = |part, message: &str, help: &str| {
             Err(WindowError { part, message: message.into(), help: help.into() })
         };
+
         let (first, last) = self.every_kind_of_day();
         let never = "this never happens: no month named has such a day";
         if self.from.next(first.into(), last).is_none() {
             return fault(WindowPart::From, never, "write a date that exists");
         }
+
         if let (Close::To(to), Until::To(_)) = (&self.close, until) {
             let is_too_long = |from: DateTime, to: DateTime| {
                 Duration::try_from(to.duration_since(from))
@@ -83,11 +85,13 @@ impl Window {
                 }
                 (Some(_), Some(_)) | (_, None) => {}
             }
+
             if *to == self.from {
                 let help = "write a later `to`, or `for: 24h` for a whole day";
                 return fault(WindowPart::To, "the window would close when it opens", help);
             }
         }
+
         // An excepted date is reported by the look ahead, which knows whether it is past.
         if self.from.once().is_none() && self.in_any_year().next_from(first.into(), last).is_none()
         {
@@ -105,11 +109,15 @@ impl Window {
         let Close::To(to) = &self.close else { return Vec::new() };
         let window = self.in_any_year();
         let (first, last) = self.every_kind_of_day();
+
         let after = |opens: &DateTime| window.next_from(*opens + 1.second(), last);
         let openings = std::iter::successors(window.next_from(first.into(), last), after);
         let lasts = |from: DateTime| Some(to.next(from + 1.second(), last)?.duration_since(from));
-        let lengths = openings.take(OPENINGS_OF_A_DAY as usize).filter_map(lasts);
-        lengths.map(|length| length.unsigned_abs()).collect()
+        openings
+            .take(OPENINGS_OF_A_DAY as usize)
+            .filter_map(lasts)
+            .map(|length| length.unsigned_abs())
+            .collect()
     }
 
     /// The longest opening, if the window stays open for weeks in some months only. That happens
@@ -119,6 +127,7 @@ impl Window {
         if !matches!(&self.close, Close::To(to) if to.counts_weeks()) {
             return None;
         }
+
         let lengths = self.lengths();
         let shortest = *lengths.iter().min()?;
         let longest = *lengths.iter().max()?;
@@ -160,6 +169,7 @@ impl Window {
         let window = self.in_any_year();
         let (first, last) = self.every_kind_of_day();
         let Some(mut from) = window.next_from(first.into(), last) else { return false };
+
         // Days differ in two ways: whether `to` matches them, and how far off the next opening is.
         let mut walked = [false; 2];
         loop {
@@ -167,11 +177,13 @@ impl Window {
                 Close::For { .. } => 0,
                 Close::To(to) => usize::from(to.names_day(from.date())),
             };
+
             // One day of each kind is enough to find an overlap within a day.
             if !walked[kind] && window.overlaps_within_day(from) {
                 return true;
             }
             walked[kind] = true;
+
             let latest = from.date().to_datetime(window.from.last_in_day());
             let Some(next) = window.next_from(latest + 1.second(), last) else { return false };
             if window.is_open_still(latest, next) {
@@ -187,6 +199,7 @@ impl Window {
             let narrowest = self.from.narrowest_gap_in_day_seconds();
             return narrowest.is_some_and(|gap| i64::from(gap) < length.as_secs());
         }
+
         let mut opening = first;
         for _ in 0..OPENINGS_OF_A_DAY {
             let Some(next) = self.from.next(opening + 1.second(), first.date()) else {
@@ -227,13 +240,20 @@ impl Window {
     /// overlap makes no difference.
     pub fn clock_overlap(&self, from: Timestamp, until: Timestamp) -> Option<ClockOverlap> {
         let Close::For { length, .. } = &self.close else { return None };
-        let changes = self.zone.following(from).map(|change| change.timestamp());
-        for change in changes.take_while(|at| *at < until).take(CHANGES_AT_MOST) {
+
+        let changes = self
+            .zone
+            .following(from)
+            .map(|change| change.timestamp())
+            .take_while(|at| *at < until)
+            .take(CHANGES_AT_MOST);
+        for change in changes {
             let Ok(earliest) = change.checked_sub(*length) else { continue };
             let limit = self.latest_civil_time(change).date().saturating_add(HORIZON_DAYS.days());
             let Some(mut opening) = self.next_from(self.latest_civil_time(earliest), limit) else {
                 continue;
             };
+
             for _ in 0..OPENINGS_OF_A_NIGHT {
                 let opened = self.instant(opening);
                 let Some(next) = self.next_from(opening + 1.second(), limit) else { break };
@@ -263,6 +283,7 @@ impl Window {
             // The last time that the clock shows before the change, and the first one after it.
             let before = self.latest_civil_time(change.checked_sub(1.second()).ok()?);
             let after = self.latest_civil_time(change);
+
             let mut opening = before;
             for _ in 0..OPENINGS_OF_A_NIGHT {
                 opening = self.next_from(opening.checked_add(1.second()).ok()?, after.date())?;
@@ -295,6 +316,7 @@ impl Window {
         const STRETCHES: i64 = 12;
         let step = jiff::SignedDuration::from_hours(24 * i64::from(HORIZON_DAYS - 1));
         let mut at = now;
+
         for _ in 0..STRETCHES {
             if let Some(next) = self.next_after(at) {
                 return Some(next.opens);

@@ -30,6 +30,7 @@ impl Window {
                 self.next_from(last_close, reached.date()).filter(|from| *from <= reached)?
             }
         };
+
         let run = self.run_from(from, self.instant(from));
         run.closes.is_none_or(|closes| closes > now).then_some((from, run))
     }
@@ -50,6 +51,7 @@ impl Window {
                 }
             };
             let Some(closes) = closes else { return RunEnd { closes: None } };
+
             // Openings that are adjacent by civil time are also joined on the night that is an hour
             // longer.
             let reached = match &self.close {
@@ -58,6 +60,7 @@ impl Window {
                 }
                 Close::To(_) => self.latest_civil_time(closes),
             };
+
             // The latest opening within the run extends it furthest.
             let Some(joined) = self.previous_from(reached, from.date()) else {
                 return RunEnd { closes: Some(closes) };
@@ -65,6 +68,7 @@ impl Window {
             if joined <= from {
                 return RunEnd { closes: Some(closes) };
             }
+
             let at = self.instant(joined);
             let extends_run = match &self.close {
                 Close::For { .. } => true,
@@ -77,6 +81,7 @@ impl Window {
             if !extends_run {
                 return RunEnd { closes: Some(closes) };
             }
+
             if joined.date() >= limit {
                 break;
             }
@@ -93,17 +98,20 @@ impl Window {
         let year = from.year().saturating_sub(1);
         let limit = Date::new(year, 1, 1).unwrap_or(Date::MIN);
         let mut opens = self.instant(from);
+
         for _ in 0..JOINS_AT_MOST {
             if let Close::For { dense: true, .. } = self.close
                 && let Some(first) = self.first_opening_of_day(from)
             {
                 (from, opens) = first;
             }
+
             let Ok(before) = from.checked_sub(1.second()) else { break };
             let Some((earlier, closed)) = self.opening_before(before, limit) else { break };
             if closed < opens {
                 break;
             }
+
             from = earlier;
             opens = self.instant(earlier);
         }

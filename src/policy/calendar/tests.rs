@@ -25,6 +25,7 @@ fn a_window_is_in_the_future_until_its_first_second() {
     let zone = "Europe/Berlin";
     let window = window("0 10 * * *", "0 12 * * *", zone);
     let opens = at("2026-01-05T10:00:00", zone);
+
     for millis in [1, 400, 999] {
         let before = opens - Duration::from_millis(millis);
         assert_eq!(window.next_after(before).map(|next| next.opens), Some(opens), "{millis}");
@@ -55,6 +56,7 @@ fn office_hours_open_on_working_days() {
          Mon 30 Nov 08:00+01 - Mon 30 Nov 18:00+01\n\
          Tue 01 Dec 08:00+01 - Tue 01 Dec 18:00+01"
     );
+
     let opening = office.open_at(at("2026-11-26T17:59:59", "Europe/Berlin")).unwrap();
     assert_eq!(show(opening.opens, "Europe/Berlin"), "Thu 26 Nov 08:00+01");
     assert_eq!(office.open_at(at("2026-11-26T18:00", "Europe/Berlin")), None);
@@ -85,17 +87,20 @@ fn an_edge_in_the_skipped_hour_moves_to_the_next_valid_time() {
         "Sun 29 Mar 03:00+02 - Sun 29 Mar 04:00+02\n\
          Mon 30 Mar 02:30+02 - Mon 30 Mar 03:30+02"
     );
+
     let closes = window("0 1 * * *", "30 2 * * *", "Europe/Berlin");
     assert_eq!(
         agenda(&closes, "2026-03-28T12:00", "Europe/Berlin", 1),
         "Sun 29 Mar 01:00+01 - Sun 29 Mar 03:00+02"
     );
+
     // Elapsed and civil time differ by an hour on the same evening.
     let elapsed = window("0 22 * * *", "8h", "Europe/Berlin");
     assert_eq!(
         agenda(&elapsed, "2026-03-28T12:00", "Europe/Berlin", 1),
         "Sat 28 Mar 22:00+01 - Sun 29 Mar 07:00+02"
     );
+
     let civil = window("0 22 * * *", "0 6 * * *", "Europe/Berlin");
     assert_eq!(
         agenda(&civil, "2026-03-28T12:00", "Europe/Berlin", 1),
@@ -121,6 +126,7 @@ fn an_edge_in_the_repeated_hour_counts_at_its_first_pass() {
         "Sun 25 Oct 02:30+02 - Sun 25 Oct 02:45+02\n\
          Mon 26 Oct 02:30+01 - Mon 26 Oct 02:45+01"
     );
+
     // 02:35 in the second pass of the repeated hour.
     let second: Timestamp = "2026-10-25T01:35:00Z".parse().unwrap();
     assert_eq!(opens.open_at(second), None);
@@ -128,6 +134,7 @@ fn an_edge_in_the_repeated_hour_counts_at_its_first_pass() {
         show(opens.next_after(second).unwrap().opens, "Europe/Berlin"),
         "Mon 26 Oct 02:30+01"
     );
+
     let closes = window("0 22 * * *", "30 2 * * *", "Europe/Berlin");
     assert_eq!(
         agenda(&closes, "2026-10-24T12:00", "Europe/Berlin", 1),
@@ -144,6 +151,7 @@ fn no_day_is_lost_if_its_midnight_is_skipped() {
         let first = agenda(&window("0 0 * * *", "2h", zone), day, zone, 1);
         assert!(first.contains("01:00"), "{zone}: {first}");
     }
+
     let half = window("15 2 * * *", "1h", "Australia/Lord_Howe");
     let first = agenda(&half, "2026-10-03T12:00", "Australia/Lord_Howe", 1);
     assert!(first.starts_with("Sun 04 Oct 02:30"), "{first}");
@@ -159,11 +167,13 @@ fn overlapping_openings_are_joined() {
     );
     assert!(hourly.overlaps_itself());
     assert!(!window("0 8 * * *", "24h", "UTC").overlaps_itself());
+
     // Adjacent openings are joined too.
     let always = window("0 0 * * *", "24h", "UTC");
     let now = at("2026-11-26T12:00", "UTC");
     assert_eq!(always.open_at(now).unwrap().closes, None);
     assert_eq!(always.next_after(now), None);
+
     // Berlin has one day of 25 hours, but these windows are clearly meant to be open without a
     // break.
     for (from, length) in [("0 0 * * *", "24h"), ("0 0,12 * * *", "12h"), ("* * * * *", "1m")] {
@@ -172,6 +182,7 @@ fn overlapping_openings_are_joined() {
         assert_eq!(run.closes, None, "{from}");
         assert!(run.opens < at("2026-10-20T12:00", "Europe/Berlin"), "{from}");
     }
+
     let civil = window("0 8 * * *", "0 7,8 * * *", "Europe/Berlin");
     assert_eq!(
         agenda(&civil, "2026-11-26T00:00", "Europe/Berlin", 1),
@@ -204,6 +215,7 @@ fn no_window_opens_on_an_excepted_date() {
         except,
         zone: berlin.clone(),
     };
+
     let holidays = Window::new(spec(vec![
         Except::Dates { first: date("2026-12-24"), last: date("2027-01-02") },
         Except::Yearly { first: (5, 1), last: (5, 1) },
@@ -217,9 +229,11 @@ fn no_window_opens_on_an_excepted_date() {
     // A window that opened the evening before stays open on the excepted date.
     assert!(holidays.open_at(at("2026-12-24T03:00", "Europe/Berlin")).is_some());
     assert_eq!(holidays.open_at(at("2030-05-01T23:00", "Europe/Berlin")), None);
+
     let over_new_year = Except::Yearly { first: (12, 24), last: (1, 2) };
     assert!(over_new_year.holds(date("2031-12-31")) && over_new_year.holds(date("2031-01-02")));
     assert!(!over_new_year.holds(date("2031-01-03")));
+
     let never = Window::new(spec(vec![Except::Yearly { first: (1, 1), last: (12, 31) }]));
     assert_eq!(never.unwrap_err().part, WindowPart::Whole);
 }
@@ -308,6 +322,7 @@ fn overlaps_of_a_window_with_itself_are_found_on_any_day() {
     ] {
         assert_eq!(window(from, until, "UTC").overlaps_itself(), overlaps, "{from} {until}");
     }
+
     // Exceptions with a year only hide the overlap until they have passed.
     let years = Except::Dates { first: Date::new(2026, 1, 1).unwrap(), last: Date::MAX };
     let spec = WindowSpec {
@@ -330,6 +345,7 @@ fn a_clock_change_may_push_an_opening_into_the_previous_one() {
             show(overlap.opens, zone_name)
         })
     };
+
     for (zone, from, until, opens) in [
         ("Europe/Berlin", "0 22 * * *", "23h30m", Some("Sun 28 Mar 22:00+02")),
         ("America/New_York", "0 22 * * *", "23h30m", Some("Sun 14 Mar 22:00-04")),
@@ -350,6 +366,7 @@ fn a_clock_change_may_push_an_opening_into_the_previous_one() {
         let found = found(zone, from, until, "2026-11-28T12:00:00Z", "2028-01-02T12:00:00Z");
         assert_eq!(found.as_deref(), opens, "{zone} {from} {until}");
     }
+
     // In autumn the night is longer, so nothing overlaps.
     for (zone, first, last) in [
         ("Europe/Berlin", "2026-10-20T00:00:00Z", "2026-11-20T00:00:00Z"),
@@ -375,7 +392,8 @@ fn a_window_inside_the_skipped_hour_does_not_open_that_night() {
         ("Europe/Berlin", "15 2 * * *", "30m", None),
         ("Asia/Kolkata", "15 2 * * *", "45 2 * * *", None),
     ] {
-        let (first, last) = ("2026-11-28T12:00:00Z", "2028-01-02T12:00:00Z");
+        let first = "2026-11-28T12:00:00Z";
+        let last = "2028-01-02T12:00:00Z";
         let window = window(from, to, zone);
         let skipped = window.clock_skips(first.parse().unwrap(), last.parse().unwrap());
         assert_eq!(skipped, never_shown.map(|at| at.parse().unwrap()), "{zone} {from} {to}");

@@ -28,6 +28,7 @@ fn civil(text: &str, day: &str, time: &str) -> Result<DateTime, CronError> {
         let help = meant.map_or_else(|| FORM.into(), |date| format!("write `{date} {time}`"));
         return fault(format!("`{}` is not a date", brief(day)), help);
     };
+
     match time_of_day(time) {
         Some(time_read) if time_read == Time::midnight() && time.starts_with("24") => {
             Ok(date.tomorrow().expect("within the years").into())

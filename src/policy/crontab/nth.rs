@@ -29,6 +29,7 @@ impl Nth {
                 others.push(part);
                 continue;
             };
+
             if day.is_empty() || day.contains(['-', '*', '/']) {
                 let help = "write one day before each `#`: `Sat#1,Sun#1`";
                 return fault(format!("`{part}` does not name one day of the week"), help);
@@ -45,15 +46,20 @@ impl Nth {
             };
             nth.0[place] |= 1 << number;
         }
+
         // `Sat#1,3` would add every Wednesday.
-        let after = field.split(',').zip(field.split(',').skip(1));
-        let mut bare = after.filter_map(|(part, next)| Some((part.split_once('#')?.0, next)));
-        if let Some((day, place)) = bare.find(|(_, next)| PLACES.contains(next)) {
+        let bare_place = field
+            .split(',')
+            .zip(field.split(',').skip(1))
+            .filter_map(|(part, next)| Some((part.split_once('#')?.0, next)))
+            .find(|(_, next)| PLACES.contains(next));
+        if let Some((day, place)) = bare_place {
             return fault(
                 format!("`{place}` in `{field}` may be a day of the week or a week of the month"),
                 format!("write `{day}#{place}`, or the name of the day"),
             );
         }
+
         Ok((nth, others))
     }
 

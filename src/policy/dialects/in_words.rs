@@ -50,8 +50,9 @@ pub(super) fn date(text: &str) -> Option<String> {
 /// The words that matter, in lower case, and the time of day at their end.
 fn words_and_time(text: &str) -> (Vec<String>, Time) {
     let text = text.to_lowercase().replace(',', " ");
-    let words = text.split_whitespace().filter(|word| !FILLERS.contains(word));
-    let mut words: Vec<String> = words.map(str::to_owned).collect();
+    let mut words: Vec<String> =
+        text.split_whitespace().filter(|word| !FILLERS.contains(word)).map(str::to_owned).collect();
+
     // `8 pm` has two words.
     let timed = [2, 1].into_iter().find_map(|length| {
         let begins = words.len().checked_sub(length)?;

@@ -12,6 +12,7 @@ use crate::keys::Section;
 use crate::{GuestRule, Match};
 
 pub(super) fn guests(before: &[GuestRule], after: &[GuestRule], changes: &mut Vec<String>) {
+    // Both calls need the lists before they are split.
     let (before, after) = (split_along(before, after), split_along(after, before));
     let labels = |rules: &[GuestRule]| -> Vec<String> {
         rules.iter().map(|rule| subject(&rule.matches)).collect()
@@ -19,6 +20,7 @@ pub(super) fn guests(before: &[GuestRule], after: &[GuestRule], changes: &mut Ve
     let was = labels(&before);
     let is = labels(&after);
     let new_place = |label: &String| is.iter().position(|other| other == label);
+
     for (label, rule) in was.iter().zip(&before) {
         match new_place(label).and_then(|place| after.get(place)) {
             Some(now) if now == rule => {}
@@ -31,15 +33,21 @@ pub(super) fn guests(before: &[GuestRule], after: &[GuestRule], changes: &mut Ve
             None => changes.push(format!("{label}: their rule is removed")),
         }
     }
+
     for (label, rule) in is.iter().zip(&after).filter(|(label, _)| !was.contains(label)) {
         changes.push(format!("{label}: a new rule, {}", describe(rule)));
     }
+
     let kept = |labels: &[String], others: &[String]| -> Vec<String> {
         labels.iter().filter(|label| others.contains(label)).cloned().collect()
     };
-    let places = was.iter().zip(&before);
-    let places = places.filter_map(|(label, rule)| Some((new_place(label)?, &rule.matches)));
-    if kept(&was, &is) != kept(&is, &was) && swaps_overlapping_rules(&Vec::from_iter(places)) {
+    let places = || -> Vec<_> {
+        was.iter()
+            .zip(&before)
+            .filter_map(|(label, rule)| Some((new_place(label)?, &rule.matches)))
+            .collect()
+    };
+    if kept(&was, &is) != kept(&is, &was) && swaps_overlapping_rules(&places()) {
         changes.push(
             "the order of the guest rules changes; the first that matches applies".to_owned(),
         );
@@ -65,18 +73,21 @@ fn split_along(rules: &[GuestRule], others: &[GuestRule]) -> Vec<GuestRule> {
             split.push(rule.clone());
             continue;
         };
+
         let mut parts = BTreeMap::<Option<usize>, BTreeSet<Vmid>>::new();
         for &vmid in vmids {
             if first_listing(rules, vmid, &rule.matches) == Some(place) {
                 parts.entry(first_listing(others, vmid, &rule.matches)).or_default().insert(vmid);
             }
         }
+
         for vmids in parts.into_values() {
             let mut part = rule.clone();
             part.matches.vmids = Some(vmids);
             split.push(part);
         }
     }
+
     split
 }
 
@@ -109,6 +120,7 @@ pub fn guests_matching(matches: &Match) -> String {
     if *any && has_no_other_key {
         return "all other guests".into();
     }
+
     let mut label = match kind {
         Some(GuestKind::Vm) => "VMs".to_owned(),
         Some(GuestKind::Ct) => "containers".to_owned(),

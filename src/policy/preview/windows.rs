@@ -37,12 +37,14 @@ pub(super) fn windows(before: &Policy, after: &Policy, now: Timestamp, changes: 
                 weekdays(&all.unwrap_or_default(), &zone)
             };
             let changed_weekdays = &later(before) ^ &later(after);
+
             // The last day counts as a whole: its window may only open later than now.
             let whole = end.to_zoned(zone.clone()).end_of_day().map_or(end, |day| day.timestamp());
             // So does today: a window that was shortened may have closed already.
             let today =
                 now.to_zoned(zone.clone()).start_of_day().map_or(now, |day| day.timestamp());
             let days = |policy| dates(&periods(policy, name, today, whole), &zone);
+
             describe_week(
                 name,
                 (&was, &is),
@@ -61,14 +63,17 @@ pub(super) fn later(before: &Policy, after: &Policy, now: Timestamp, changes: &m
     let differ = |host: &HostName, from, end| {
         periods(before, host, from, end) != periods(after, host, from, end)
     };
+
     for rule in before.rules() {
         let Some(is) = after.rules().iter().find(|is| is.name == rule.name) else { continue };
         changes.extend(describe_needed_length(rule, is));
+
         // `dated` describes the windows that open only once.
         let recurs = |window: &&Window| window.once().is_none();
         if is.run.iter().filter(recurs).eq(rule.run.iter().filter(recurs)) {
             continue;
         }
+
         let mut both = rule.hosts.iter().filter(|host| is.hosts.contains(host));
         if both.clone().any(|host| differ(host, now, week)) {
             continue;
@@ -85,17 +90,18 @@ pub(super) fn later(before: &Policy, after: &Policy, now: Timestamp, changes: &m
 /// Windows with a date that come or go, however far ahead. Those that are over change nothing.
 pub(super) fn dated(before: &Policy, after: &Policy, now: Timestamp, changes: &mut Vec<String>) {
     fn coming(policy: &Policy, now: Timestamp) -> BTreeSet<(&String, Opening)> {
-        let windows = policy
+        policy
             .rules()
             .iter()
-            .flat_map(|rule| rule.run.iter().map(move |window| (rule, window)));
-        let once = windows.filter_map(|(rule, window)| {
-            let once = window.once()?;
-            let comes = once.closes.is_none_or(|closes| closes > now);
-            (comes && window.open_at(once.opens).is_some()).then_some((&rule.name, once))
-        });
-        once.collect()
+            .flat_map(|rule| rule.run.iter().map(move |window| (rule, window)))
+            .filter_map(|(rule, window)| {
+                let once = window.once()?;
+                let comes = once.closes.is_none_or(|closes| closes > now);
+                (comes && window.open_at(once.opens).is_some()).then_some((&rule.name, once))
+            })
+            .collect()
     }
+
     let was = coming(before, now);
     let is = coming(after, now);
     for (policy, Opening { opens, .. }) in &was {
@@ -103,6 +109,7 @@ pub(super) fn dated(before: &Policy, after: &Policy, now: Timestamp, changes: &m
             changes.push(format!("policy {policy} no longer has its window of {opens}"));
         }
     }
+
     for (policy, Opening { opens, closes }) in is.difference(&was) {
         let length = length(closes.map_or(HORIZON, |at| at.duration_since(*opens)).unsigned_abs());
         changes.push(format!("the schedule {policy} starts once, at {opens}, for {length}"));
@@ -144,13 +151,18 @@ fn periods(policy: &Policy, host: &HostName, from: Timestamp, end: Timestamp) ->
             break;
         }
     }
+
     found
 }
 
 /// The time zone of a host's windows.
 fn zone(policy: &Policy, host: &HostName) -> Option<TimeZone> {
-    let rule = policy.rules().iter().find(|rule| rule.hosts.contains(host));
-    rule.and_then(|rule| rule.run.first()).map(|window| window.zone().clone())
+    policy
+        .rules()
+        .iter()
+        .find(|rule| rule.hosts.contains(host))
+        .and_then(|rule| rule.run.first())
+        .map(|window| window.zone().clone())
 }
 
 /// Describes the days and the total hours that change in the coming week. `changed_weekdays` are
@@ -177,6 +189,7 @@ fn describe_week(
         }
         (false, false) => {}
     }
+
     let ChangedDays { weekly: lost_days, single: lost_dates } =
         days_only_in(before, after, changed_weekdays);
     if !lost_days.is_empty() {
@@ -185,6 +198,7 @@ fn describe_week(
     if !lost_dates.is_empty() {
         changes.push(format!("{name} has no window on {lost_dates}"));
     }
+
     let ChangedDays { weekly: new_days, single: new_dates } =
         days_only_in(after, before, changed_weekdays);
     if !new_days.is_empty() {
@@ -193,6 +207,7 @@ fn describe_week(
     if !new_dates.is_empty() {
         changes.push(format!("{name} has an additional window on {new_dates}"));
     }
+
     if hours != hours_before {
         let hours = length(hours);
         let before = length(hours_before);
@@ -234,6 +249,7 @@ fn describe_next_window(
     let open = |stretch: Option<WindowPeriod>| stretch.is_some_and(|(opens, _)| opens <= now);
     let before = first(was);
     let after = first(is);
+
     match (open(before), open(after), after) {
         (true, false, _) => {
             return changes.push(format!(
@@ -246,6 +262,7 @@ fn describe_next_window(
         (false, true, _) => return changes.push(format!("{name} has an open window now")),
         (true, true, _) | (false, false, _) => {}
     }
+
     let (Some((opened, closed)), Some((opens, closes))) = (before, after) else { return };
     let shift = |from: Timestamp, to: Timestamp| {
         let by = to.duration_since(from);
@@ -256,6 +273,7 @@ fn describe_next_window(
         let shift = shift(opened, opens);
         changes.push(format!("the next window of {name} opens {shift}"));
     }
+
     // Changes beyond the week are unknown here.
     if closed != closes && closed < end && closes < end {
         let shift = shift(closed, closes);
@@ -264,8 +282,7 @@ fn describe_next_window(
 }
 
 fn total(periods: &[WindowPeriod]) -> Duration {
-    let of = |(opens, closes): &WindowPeriod| closes.duration_since(*opens).unsigned_abs();
-    periods.iter().map(of).sum()
+    periods.iter().map(|(opens, closes)| closes.duration_since(*opens).unsigned_abs()).sum()
 }
 
 /// The dates on which a host is on.

@@ -36,15 +36,18 @@ fn the_reference_policies_have_no_errors() {
     let files = [file("policies/homelab.yaml", text)];
     let ParsedPolicy { policy, faults, .. } = read_from(&files, now());
     assert_eq!(render(&faults, &files), "");
+
     let policy = policy.unwrap();
     let host3 = policy.host(&"host3".into()).unwrap();
     assert_eq!((host3.tier, host3.lease), (Tier::High, Duration::from_secs(2 * 3600)));
     assert_eq!(host3.macs, ["a8:a1:59:00:00:03".parse().unwrap()]);
+
     assert_eq!(policy.guest_rules().len(), 5);
     assert!(policy.guest_rules()[0].pinned);
     assert_eq!(policy.guest_rules()[0].otherwise, Otherwise::KeepAwake);
     let hibernate = Otherwise::Hibernate { or: OrElse::KeepAwake };
     assert_eq!(policy.guest_rules()[2].otherwise, hibernate);
+
     let monday: Timestamp = "2026-11-23T09:00:00Z".parse().unwrap();
     let (name, opening) = policy.opening(&"host2".into(), monday, &[]).unwrap();
     assert_eq!(name, "office-hours");
@@ -53,6 +56,7 @@ fn the_reference_policies_have_no_errors() {
     assert_eq!(name, "night-render");
     assert_eq!(next.opens, "2026-11-23T23:00:00Z".parse().unwrap());
     assert_eq!(policy.opening(&"host3".into(), monday, &[]), None);
+
     let night: Timestamp = "2026-11-23T02:00:00Z".parse().unwrap();
     assert!(policy.quiet_now(&"host2".into(), night).is_some());
     assert!(policy.quiet_now(&"host2".into(), monday).is_none());
@@ -64,6 +68,7 @@ fn every_key_is_parsed() {
     let ParsedPolicy { policy, faults, .. } = read_from(&files, now());
     let policy = policy.unwrap_or_else(|| panic!("{}", render(&faults, &files)));
     assert!(faults.is_empty(), "{}", render(&faults, &files));
+
     let host3 = policy.host(&"host3".into()).unwrap();
     assert_eq!((host3.node.as_str(), host3.enforce), ("pve3", true));
     assert_eq!(host3.ahead, WakeAhead::By(Duration::from_secs(600)));
@@ -71,8 +76,10 @@ fn every_key_is_parsed() {
     assert_eq!(host3.uninhibited, BTreeSet::from([Inhibitor::Backups]));
     assert_eq!(host3.wake.password.as_deref(), Some("wol-host3"));
     assert!(host3.wake.proven);
+
     let host2 = policy.host(&"host2".into()).unwrap();
     assert_eq!((host2.macs.len(), &host2.serves[1]), (2, &Serves::Qnetd));
+
     assert_eq!(policy.quorum().spare, 1);
     assert_eq!(policy.migrations().bandwidth, Some(110 << 20));
     let friday: Timestamp = "2026-11-27T20:00:00Z".parse().unwrap();
@@ -99,6 +106,7 @@ fn one_mistake_is_one_error_at_its_place() {
         assert!(SOUND.contains(old), "{old}");
         let text = SOUND.replacen(old, new, 1);
         let reading = read(&[file("a.yaml", &text)]);
+
         let errors: Vec<&Diagnostic> =
             reading.faults.iter().filter(|fault| fault.severity == Severity::Error).collect();
         let [fault] = errors[..] else { panic!("{new}: {}", describe(&[file("a.yaml", &text)])) };
@@ -121,6 +129,7 @@ fn a_warning_does_not_reject_the_policy() {
                 "  host4: { tier: high, mac: \"a8:a1:59:00:00:04\" }\n  host3:",
             );
         }
+
         let reading = read_from(&[file("a.yaml", &text)], now());
         let said = describe(&[file("a.yaml", &text)]);
         assert_eq!(reading.faults.len(), 1, "{new}: {said}");
@@ -141,6 +150,7 @@ quorum: {}
 "#;
     let file_c = "quorum: { spare: 1 }\n";
     let files = [file("c.yaml", file_c), file("a.yaml", &file_a), file("b.yaml", file_b)];
+
     let all = describe(&files);
     let message = |line: &str| line.split_once("; ").unwrap().0.to_owned() + "\n";
     let without_help: String = all.lines().map(message).collect();
@@ -180,11 +190,13 @@ fn errors_are_marked_below_the_line() {
 fn unusual_notations_are_accepted_or_refused_but_never_misread() {
     let marked = format!("\u{feff}{}", SOUND.replace('\n', "\r\n"));
     assert_eq!(describe(&[file("a.yaml", &marked)]), "");
+
     let wrong = format!("\u{feff}{}", SOUND.replace("low", "lwo").replace('\n', "\r\n"));
     assert!(describe(&[file("a.yaml", &wrong)]).starts_with("Error a.yaml:3:18 "));
     assert!(
         render(&read(&[file("a.yaml", &wrong)]).faults, &[file("a.yaml", &wrong)]).contains("^^^")
     );
+
     for (text, says) in [
         ("", "this file is empty"),
         ("# nothing\n", "no host is described"),
@@ -199,6 +211,7 @@ fn unusual_notations_are_accepted_or_refused_but_never_misread() {
         let said = describe(&[file("a.yaml", text)]);
         assert!(said.contains(says), "{text:?}: {said}");
     }
+
     assert!(describe(&[]).contains("there is no policy file here"));
     let large = "#".repeat(LARGEST_FILE_BYTES + 1);
     assert!(describe(&[file("a.yaml", &large)]).contains("was not read"));
@@ -217,10 +230,12 @@ fn any_number_of_warnings_leaves_a_policy_valid() {
     let rule = |n| format!("  - {{ match: {{ tag: t{n} }}, prefer: [host3, host3, host1] }}\n");
     let guests: String = (0..300).map(rule).collect();
     let files = [file("a.yaml", &format!("{SOUND}guests:\n{guests}"))];
+
     let reading = read_from(&files, now());
     assert!(reading.policy.is_some());
     assert_eq!(reading.faults.len(), 201);
     assert_eq!(reading.faults[200].message, "more warnings than are shown");
+
     // An error after them is still found.
     let wrong = [file("a.yaml", &format!("{SOUND}guests:\n{guests}quorum: {{ spare: many }}\n"))];
     assert!(read_from(&wrong, now()).refused());
@@ -240,6 +255,7 @@ fn a_broken_file_hides_no_error_in_others() {
     run: [{ from: 0 8 * * *, for: 1h }]
 quorum: 3
 "#;
+
     let said = describe(&[file("a.yaml", broken), file("b.yaml", other)]);
     for expected in [
         "a.yaml:3:12 hosts.host1.teir: unknown key `teir`",
@@ -266,9 +282,11 @@ fn names_defined_in_a_broken_file_are_not_reported_as_missing() {
         let said = told_beside(broken);
         assert_eq!(said.matches("Error").count(), 1, "{said}");
     }
+
     // A file that was not read may describe any host.
     let large = "#".repeat(LARGEST_FILE_BYTES + 1);
     assert_eq!(told_beside(&large).matches("Error").count(), 1);
+
     let missing = [Diagnostic::of_file("c.yaml", "this cannot be read", "look")];
     let reading = read_despite(&[file("b.yaml", WANTS_HOST3)], &missing, None);
     let errors = reading.faults.iter().filter(|fault| fault.severity == Severity::Error);
@@ -292,6 +310,7 @@ fn warnings_about_windows_depend_on_the_date_and_reject_nothing() {
         let faults = read_from(&files, now.parse().unwrap()).faults;
         faults.iter().map(|fault| fault.message.clone()).collect::<Vec<_>>().join("; ")
     };
+
     let years = excepted("2027-01-01..2028-12-31");
     assert_eq!(
         judged(&years, "2027-01-01T12:00:00Z"),
@@ -321,6 +340,7 @@ fn a_preferred_host_that_never_wakes_is_reported() {
         };
         said.lines().map(path).collect::<Vec<_>>().join(" ")
     };
+
     assert_eq!(prefer("[host3, host1]", ""), "");
     assert_eq!(prefer("[host3, host2, host1]", ""), "guests[0].prefer[1]");
     assert_eq!(prefer("host2", ""), "guests[0].prefer");
@@ -342,10 +362,12 @@ policies: [{ name: a, hosts: [host3], run: [{ from: 0 8 * * *, for: 1h }] }]
 "#;
     let files = [file("b.yaml", hosts), file("a.yaml", rules)];
     assert_eq!(describe(&files), "");
+
     let policy = read(&files).policy.unwrap();
     let tags: Vec<_> =
         policy.guest_rules().iter().map(|rule| rule.matches.tag.clone().unwrap()).collect();
     assert_eq!(tags, ["a", "b"]);
+
     let opens = policy.next_opening(&"host3".into(), "2026-11-23T12:00:00Z".parse().unwrap(), &[]);
     assert_eq!(opens.unwrap().1.opens, "2026-11-24T08:00:00Z".parse().unwrap());
 }
@@ -367,6 +389,7 @@ fn hostile_files_are_parsed_within_time_limits() {
         format!("hosts: {{ a: {{ mac: [{}] }} }}\n", many("z,", 90_000)),
         format!("guests:\n{}", many("- { match: { any: true } }\n", 20_000)),
     ];
+
     for text in texts {
         let files = [file("a.yaml", &text)];
         let reading = read(&files);
@@ -375,6 +398,7 @@ fn hostile_files_are_parsed_within_time_limits() {
         assert!(render(&reading.faults, &files).len() < 1 << 20);
     }
 }
+
 const MOST_REPORTED: usize = 402;
 
 proptest::proptest! {
@@ -393,6 +417,7 @@ proptest::proptest! {
         let rest = rest.max(cut);
         let mutated = format!("{}{put}{}", &text[..cut], &text[rest..]);
         let files = [file("a.yaml", &mutated)];
+
         let reading = read(&files);
         render(&reading.faults, &files);
         for fault in &reading.faults {

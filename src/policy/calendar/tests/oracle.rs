@@ -29,9 +29,11 @@ impl Pattern {
             let words: Vec<String> = set.iter().map(i8::to_string).collect();
             if words.is_empty() { "*".to_owned() } else { words.join(",") }
         };
+
         if let Some(once) = self.once {
             return once.strftime("%Y-%m-%d %H:%M").to_string();
         }
+
         let weekdays = match self.nth {
             Some(nth) => {
                 let place = if nth < 0 { "L".to_owned() } else { nth.to_string() };
@@ -46,6 +48,7 @@ impl Pattern {
         if let Some(once) = self.once {
             return civil == once;
         }
+
         let is_nth =
             |nth| civil.nth_weekday_of_month(nth, civil.weekday()).is_ok_and(|date| date == civil);
         let weekday = civil.date().weekday().to_sunday_zero_offset();
@@ -100,6 +103,7 @@ fn by_the_minute(
     let mut open_until = i64::MIN;
     let mut open_now = false;
     let mut last: Option<DateTime> = None;
+
     for minute in 0..minutes {
         let minute = i64::try_from(minute).unwrap();
         let now = begin + SignedDuration::from_mins(minute);
@@ -114,17 +118,20 @@ fn by_the_minute(
                         let hole = usize::try_from(open_until.max(0)).unwrap();
                         open.iter_mut().skip(hole).for_each(|open| *open = true);
                     }
-                    (last, open_until) = (Some(highest), minute + length);
+                    last = Some(highest);
+                    open_until = minute + length;
                 }
                 End::Minutes(_) => {}
                 End::At(to) => open_now = opens || open_now && !to.names(highest),
             }
         }
+
         open.push(match end {
             End::Minutes(_) => minute < open_until,
             End::At(_) => open_now,
         });
     }
+
     open
 }
 
@@ -134,19 +141,18 @@ const SETTLED: usize = 8 * 1440;
 
 /// The window of a generated rule, if it is valid.
 fn window_of(from: &Pattern, end: &End, except: Date, zone: &TimeZone) -> Option<Window> {
-    let (from_text, to_text) = (
-        from.text(),
-        match end {
-            End::Minutes(_) => String::new(),
-            End::At(to) => to.text(),
-        },
-    );
+    let from_text = from.text();
+    let to_text = match end {
+        End::Minutes(_) => String::new(),
+        End::At(to) => to.text(),
+    };
     let until = match end {
         End::Minutes(length) => {
             Until::For(Duration::from_secs(u64::try_from(length * 60).unwrap()))
         }
         End::At(_) => Until::To(&to_text),
     };
+
     let excepts = vec![Except::Dates { first: except, last: except }];
     let spec = WindowSpec { from: &from_text, until, except: excepts, zone: zone.clone() };
     // Equal edges are rejected, so there is nothing to compare.
@@ -162,6 +168,7 @@ fn compare(
     let zone = zone(zone_name).unwrap();
     let begin = middle - SignedDuration::from_hours(24 * 14);
     let except = zone.to_datetime(middle).date().saturating_add(except_in.days());
+
     let mut windows = Vec::new();
     let mut open = vec![false; DAYS * 1440];
     for (from, end) in drawn {
@@ -170,6 +177,7 @@ fn compare(
         open.iter_mut().zip(in_window).for_each(|(open, is_inside)| *open |= is_inside);
         windows.push(window);
     }
+
     let instant = |minute: usize| begin + SignedDuration::from_mins(i64::try_from(minute).unwrap());
     for minute in (SETTLED..open.len() - 1).step_by(71) {
         let now = instant(minute);
@@ -180,6 +188,7 @@ fn compare(
             [window] => Some((window.open_at(now), window.next_after(now))),
             _ => None,
         };
+
         for (ours, next) in alone.into_iter().chain([together]) {
             prop_assert_eq!(ours.is_some(), open[minute], "open at {}", now);
             if let Some(run) = ours {
@@ -195,6 +204,7 @@ fn compare(
                     );
                 }
             }
+
             // The next opening is the next change from closed to open.
             let rise = (minute..open.len() - 1).find(|m| !open[*m] && open[*m + 1]);
             if let Some(rise) = rise {
@@ -204,6 +214,7 @@ fn compare(
             prop_assert!(next.is_none_or(|next| next.opens > now), "next is later than now");
         }
     }
+
     Ok(())
 }
 
@@ -235,8 +246,11 @@ fn interesting(zone_name: &str, day: i64) -> Timestamp {
     let start: Timestamp = "2026-01-01T00:00:00Z".parse().unwrap();
     let some = start + SignedDuration::from_hours(24 * day);
     let zone = zone(zone_name).unwrap();
-    let change = zone.following(some).next().map(|change| change.timestamp());
-    change.filter(|change| change.duration_since(some).as_hours() < 24 * 400).unwrap_or(some)
+    zone.following(some)
+        .next()
+        .map(|change| change.timestamp())
+        .filter(|change| change.duration_since(some).as_hours() < 24 * 400)
+        .unwrap_or(some)
 }
 
 /// A clock change or another day, in whole minutes: some zones' old offsets had seconds, and no
