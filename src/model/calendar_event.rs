@@ -34,11 +34,13 @@ impl CalendarEvent {
         let text = text.trim().to_lowercase();
         let without_zone = text.strip_suffix(" utc");
         let text = written_out(without_zone.unwrap_or(&text).trim_end());
+
         let mut words = text.split_whitespace().peekable();
         words.peek()?;
         let weekdays = words.next_if(|word| word.starts_with(char::is_alphabetic));
         let date = words.next_if(|word| word.contains('-')).unwrap_or("*-*");
         let time = words.next().unwrap_or("0:0");
+
         let (year, month, day) = match date.split('-').collect::<Vec<_>>()[..] {
             [month, day] => ("*", month, day),
             [year, month, day] => (year, month, day),
@@ -55,6 +57,7 @@ impl CalendarEvent {
         }
         // The seconds must be valid, but are not kept.
         numbers(second, 0..=59)?;
+
         Some(CalendarEvent {
             weekdays: parse_weekdays(weekdays.unwrap_or("mon..sun"))?,
             years: if year == "*" { None } else { Some(numbers(year, 1970..=2200)?) },
@@ -79,17 +82,22 @@ impl CalendarEvent {
     pub fn next_after(&self, after: Timestamp, zone: &TimeZone) -> Option<Timestamp> {
         let zone = if self.is_in_utc { TimeZone::UTC } else { zone.clone() };
         let now = zone.to_datetime(after);
-        let dates = now.date().series(1.day()).take(DAYS_AHEAD).filter(|date| self.runs_on(*date));
-        let runs = dates.flat_map(|date| {
-            self.times().map(move |(hour, minute)| date.at(hour as i8, minute as i8, 0, 0))
-        });
+
         // PVE skips a run whose time does not exist, because daylight saving time begins.
         let exists = |at: &DateTime| {
             !matches!(zone.to_ambiguous_timestamp(*at).offset(), AmbiguousOffset::Gap { .. })
         };
-        let runs = runs.filter(|at| *at > now && exists(at));
-        let mut later = runs.filter_map(|at| zone.to_timestamp(at).ok());
-        later.find(|at| *at > after)
+
+        now.date()
+            .series(1.day())
+            .take(DAYS_AHEAD)
+            .filter(|date| self.runs_on(*date))
+            .flat_map(|date| {
+                self.times().map(move |(hour, minute)| date.at(hour as i8, minute as i8, 0, 0))
+            })
+            .filter(|at| *at > now && exists(at))
+            .filter_map(|at| zone.to_timestamp(at).ok())
+            .find(|at| *at > after)
     }
 
     /// The first of `zones` in which it has a run at `run`. PVE does not report the time zone of a
@@ -142,8 +150,11 @@ pub fn parse_weekdays(text: &str) -> Option<BTreeSet<i16>> {
 }
 
 fn weekday(name: &str) -> Option<i16> {
-    let found = WEEKDAYS.iter().zip(0..).find(|(day, _)| name.len() >= 3 && day.starts_with(name));
-    found.map(|(_, number)| number)
+    WEEKDAYS
+        .iter()
+        .zip(0..)
+        .find(|(day, _)| name.len() >= 3 && day.starts_with(name))
+        .map(|(_, number)| number)
 }
 
 /// `*`, `8`, `8..17,22`, `0/15` or `*/2`.
@@ -162,6 +173,7 @@ fn numbers(text: &str, allowed: RangeInclusive<i16>) -> Option<BTreeSet<i16>> {
             None if step.is_some() => (range.parse().ok()?, *allowed.end()),
             None => (range.parse().ok()?, range.parse().ok()?),
         };
+
         if !allowed.contains(&first) || !allowed.contains(&last) {
             return None;
         }
@@ -179,8 +191,12 @@ mod tests {
         let now: Timestamp = "2026-01-05T05:10:30Z".parse().unwrap();
         let event = CalendarEvent::parse(schedule).expect(schedule);
         let zone = TimeZone::UTC;
-        let runs = event.runs_after(now, &zone).take(2);
-        Vec::from_iter(runs.map(|at| at.strftime("%y-%m-%d %H:%M").to_string())).join(", ")
+        event
+            .runs_after(now, &zone)
+            .take(2)
+            .map(|at| at.strftime("%y-%m-%d %H:%M").to_string())
+            .collect::<Vec<_>>()
+            .join(", ")
     }
 
     #[test]
@@ -224,6 +240,7 @@ mod tests {
         ] {
             assert_eq!(next_two(schedule), runs, "{schedule}");
         }
+
         for odd in ["", "25:00", "moon 02:00", "monsoon", "2:60", "0/0", "02:30 mon", "*-13-01"] {
             assert_eq!(CalendarEvent::parse(odd), None, "{odd}");
         }

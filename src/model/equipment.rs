@@ -64,6 +64,7 @@ mod tests {
             bridges_without_vlans: ["vmbr0".to_owned()].into(),
         };
         assert_eq!(known.updated_by(&Equipment::default()), known);
+
         let usual = Equipment { architecture: Some("x86_64".into()), ..Equipment::default() };
         assert_eq!(known.updated_by(&usual).architecture(), "x86_64");
         assert_eq!(Equipment::default().updated_by(&usual), Equipment::default(), "it is no news");

@@ -23,15 +23,20 @@ impl Guests {
         &'a self,
         host: &HostName,
     ) -> impl Iterator<Item = (&'a Vmid, &'a ObservedGuest)> + use<'a> {
-        let sorted = || {
+        let by_host = || {
             let mut on: BTreeMap<HostName, Vec<Vmid>> = BTreeMap::new();
             for (vmid, guest) in &self.by_vmid {
                 on.entry(guest.host.clone()).or_default().push(*vmid);
             }
             on
         };
-        let here = self.on.get_or_init(sorted).get(host);
-        here.into_iter().flatten().filter_map(|vmid| self.by_vmid.get_key_value(vmid))
+
+        self.on
+            .get_or_init(by_host)
+            .get(host)
+            .into_iter()
+            .flatten()
+            .filter_map(|vmid| self.by_vmid.get_key_value(vmid))
     }
 }
 

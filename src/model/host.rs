@@ -98,10 +98,12 @@ impl FromStr for Mac {
                 "`{text}` is not a MAC address: six pairs of hexadecimal digits such as a8:a1:59:00:00:03"
             ));
         }
+
         let mut bytes = [0u8; 6];
         for (at, byte) in bytes.iter_mut().enumerate() {
             *byte = u8::from_str_radix(&digits[2 * at..2 * at + 2], 16).expect("two digits");
         }
+
         if bytes == [0; 6] {
             return Err(format!("`{text}` is all zeroes, which no network card has"));
         }
@@ -110,6 +112,7 @@ impl FromStr for Mac {
                 "`{text}` is a group (multicast) address, which no network card has"
             ));
         }
+
         Ok(Mac(bytes))
     }
 }
@@ -168,9 +171,9 @@ pub struct WolTarget {
 
 impl WolTarget {
     /// Identifies all ways of a host. A test wake remains valid while this value stays the same.
-    pub fn fingerprint(ways: &[WolTarget]) -> String {
+    pub fn fingerprint(targets: &[WolTarget]) -> String {
         let mut fingerprint = String::new();
-        for WolTarget { mac, broadcast, interface, password_credential, relay } in ways {
+        for WolTarget { mac, broadcast, interface, password_credential, relay } in targets {
             let broadcast = broadcast.map(|address| address.to_string()).unwrap_or_default();
             let interface = interface.as_deref().unwrap_or_default();
             let password = password_credential.as_deref().unwrap_or_default();
@@ -300,6 +303,7 @@ mod tests {
         ] {
             assert_eq!(other.parse(), Ok(Mac([0xa8, 0xa1, 0x59, 0, 0, 3])), "{other}");
         }
+
         for bad in [
             "",
             "a8:a1:59:00:00",

@@ -132,6 +132,7 @@ impl HaStatus {
         if self.ignores() {
             return None;
         }
+
         // Unlisted hosts come last, or are not allowed.
         let priority = |host: &HostName| match place.hosts.get(host) {
             Some(priority) => Some(i64::from(*priority)),
@@ -142,10 +143,14 @@ impl HaStatus {
             return Some(move_back(None));
         }
         let Some(here) = priority(host) else { return Some(move_back(None)) };
-        let online = self.hosts.iter().filter(|(_, state)| *state == "online");
-        let better = online.filter_map(|(other, _)| Some((priority(other)?, other)));
-        let better = better.filter(|(priority, _)| place.failback && *priority > here).max();
-        better.map(|(_, other)| move_back(Some(other.clone())))
+
+        self.hosts
+            .iter()
+            .filter(|(_, state)| *state == "online")
+            .filter_map(|(other, _)| Some((priority(other)?, other)))
+            .filter(|(priority, _)| place.failback && *priority > here)
+            .max()
+            .map(|(_, other)| move_back(Some(other.clone())))
     }
 
     /// Whether the agent holds its watchdog. It does so until ten minutes after its last service
@@ -208,11 +213,13 @@ mod tests {
             places: BTreeMap::from([("vm:120".to_owned(), place)]),
             ..HaStatus::default()
         };
+
         assert_eq!(
             status.moved_back_by_ha(GuestKind::Vm, Vmid(121), &"host1".into()),
             None,
             "it belongs nowhere"
         );
+
         let from =
             |host: &&str| match status.moved_back_by_ha(GuestKind::Vm, Vmid(120), &name(host)) {
                 None => "stays".to_owned(),
@@ -230,6 +237,7 @@ mod tests {
             disarmed: mode.map(str::to_owned),
             ..HaStatus::default()
         };
+
         for (mode, state, cared, stuck) in [
             (None, "started", 1, 0),
             (None, "freeze", 0, 0),

@@ -395,6 +395,7 @@ impl Permissions {
         if let Some(privileges) = self.by_path.get(path) {
             return privileges.contains_key(privilege);
         }
+
         let mut at = path;
         while at != "/" {
             at = match at.rfind('/') {
@@ -410,15 +411,14 @@ impl Permissions {
 
     /// Paths with guests where `VM.Audit` is missing, so that guests may be hidden.
     pub fn blind_spots(&self) -> Vec<String> {
-        let deeper = self.by_path.keys().filter(|path| path.starts_with("/vms/"));
-        let blind = |path: &&str| !self.allow(path, "VM.Audit");
+        let deeper = self
+            .by_path
+            .keys()
+            .map(String::as_str)
+            .filter(|path| path.starts_with("/vms/") && !self.allow(path, "VM.Audit"));
         // A grant on /vms that does not propagate shows no guest at all.
         let below = if self.allow("/vms/0", "VM.Audit") { None } else { Some("/vms") };
-        below
-            .into_iter()
-            .chain(deeper.map(String::as_str).filter(blind))
-            .map(str::to_owned)
-            .collect()
+        below.into_iter().chain(deeper).map(str::to_owned).collect()
     }
 }
 
@@ -593,8 +593,11 @@ impl Observation {
 
     /// The names of the shared storages that can hold the disks of guests.
     pub fn shared_disk_storages(&self) -> BTreeSet<&str> {
-        let storages = self.storages.iter().filter(|storage| storage.shared && storage.holds_disks);
-        storages.map(|storage| storage.name.as_str()).collect()
+        self.storages
+            .iter()
+            .filter(|storage| storage.shared && storage.holds_disks)
+            .map(|storage| storage.name.as_str())
+            .collect()
     }
 
     /// Whether the HA manager is in charge of any guest.
@@ -627,13 +630,11 @@ impl Observation {
 
     /// The last task that starts a guest or has started it, if it began after `since`.
     pub fn start_of(&self, guest: Vmid, since: Option<Timestamp>) -> Option<&ObservedTask> {
-        let starts = self
-            .tasks
+        self.tasks
             .iter()
-            .filter(|task| task.guest == Some(guest) && task.kind == TaskKind::Start);
-        let starts =
-            starts.filter(|task| Some(task.started) > since && task.succeeded() != Some(false));
-        starts.max_by_key(|task| task.started)
+            .filter(|task| task.guest == Some(guest) && task.kind == TaskKind::Start)
+            .filter(|task| Some(task.started) > since && task.succeeded() != Some(false))
+            .max_by_key(|task| task.started)
     }
 
     /// Whether `host` is known not to be a member.
@@ -651,6 +652,7 @@ impl Observation {
         if host.is_some_and(|observed| observed.reported == ReportedStatus::Online) {
             return false;
         }
+
         let is_missing = self.is_member(&storage.host)
             && self
                 .readiness(&storage.host, None)
@@ -660,10 +662,11 @@ impl Observation {
 
     /// Members of the cluster in this view. Machines beside the cluster are not included.
     pub fn members(&self) -> BTreeSet<HostName> {
-        let present = |(name, seen): (&HostName, &ObservedHost)| {
-            (seen.member == Some(true) && !self.is_machine(name)).then(|| name.clone())
-        };
-        self.hosts.iter().filter_map(present).collect()
+        self.hosts
+            .iter()
+            .filter(|(name, host)| host.member == Some(true) && !self.is_machine(name))
+            .map(|(name, _)| name.clone())
+            .collect()
     }
 
     /// The answer to `question`, if there is one and its request began at most `age` ago.

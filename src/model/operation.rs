@@ -152,7 +152,7 @@ pub struct WakeAttempt {
 }
 
 impl WakeAttempt {
-    fn intend(ways: &mut Vec<WakeAttempt>, step: &WakeStep, at: Timestamp) {
+    fn intend(attempts: &mut Vec<WakeAttempt>, step: &WakeStep, at: Timestamp) {
         let first = WakeAttempt {
             way: step.way.clone(),
             since: at,
@@ -161,13 +161,14 @@ impl WakeAttempt {
             accepted_at: None,
             cut: None,
         };
-        let mut tried = ways.pop_if(|last| last.way == step.way).unwrap_or(first);
-        tried.rounds += 1;
+        let mut attempt = attempts.pop_if(|last| last.way == step.way).unwrap_or(first);
+
+        attempt.rounds += 1;
         if step.cut {
-            tried.cut = Some(at);
-            tried.accepted_at = None;
+            attempt.cut = Some(at);
+            attempt.accepted_at = None;
         }
-        ways.push(tried);
+        attempts.push(attempt);
     }
 
     fn answer(&mut self, step: &WakeStep, asked: Timestamp, answer: &RequestResult) {
@@ -228,6 +229,7 @@ impl Operation {
                 if self.stage != OperationStage::Open || self.in_flight.contains_key(request_id) {
                     return out_of_order("intended");
                 }
+
                 // Packets have no outcome of their own: the host is seen, or it is not.
                 if let Request::Wake { step, .. } = request {
                     if let Some(step) = step {
@@ -236,6 +238,7 @@ impl Operation {
                     self.wake_rounds += 1;
                     self.last_wake_round = Some(*at);
                 }
+
                 let asked = InFlight { request: request.clone(), requested_at: *at, result: None };
                 self.in_flight.insert(*request_id, asked);
             }
@@ -250,6 +253,7 @@ impl Operation {
                         if let Some((step, tried)) = step.as_ref().zip(self.ways.last_mut()) {
                             tried.answer(step, *asked, answer);
                         }
+
                         let fingerprint = match step {
                             Some(step) => step.fingerprint.clone(),
                             None => WolTarget::fingerprint(targets),
@@ -277,6 +281,7 @@ impl Operation {
                 }
             },
         }
+
         Ok(self)
     }
 
@@ -394,6 +399,7 @@ mod tests {
                         InFlight { request: power_off(), requested_at: at(), result: answered },
                     );
                 }
+
                 let taken: Vec<&str> = events()
                     .iter()
                     .filter(|(_, event)| before.clone().after(event).is_ok())
@@ -402,6 +408,7 @@ mod tests {
                 table += &format!("{stage:?} {state}: {}\n", taken.join(" "));
             }
         }
+
         assert_eq!(
             table,
             "Open nothing: intended ended\nOpen asked: answered settled ended\n\
@@ -431,14 +438,14 @@ mod tests {
         let send = |wake: Operation, request_id, mac: &str| {
             let mac = mac.parse().unwrap();
             let relay = None;
-            let way = WolTarget {
+            let target = WolTarget {
                 mac,
                 broadcast: None,
                 interface: None,
                 password_credential: None,
                 relay,
             };
-            let request = Request::Wake { host: "host3".into(), targets: vec![way], step: None };
+            let request = Request::Wake { host: "host3".into(), targets: vec![target], step: None };
             let at = at();
             let by_configured_votes = false;
             let answer = RequestResult::Sent { packets: 1, via: vec![], failures: vec![] };
@@ -446,6 +453,7 @@ mod tests {
             let sent = OperationEvent::Answered { request_id, answer };
             wake.after(&asked).unwrap().after(&sent).unwrap()
         };
+
         let wake = Operation::begun(1, Move::Wake("host3".into()), at());
         let wake = send(send(wake, 1, "a8:a1:59:00:00:03"), 2, "a8:a1:59:00:00:03");
         assert!(!wake.settings_changed);

@@ -69,6 +69,7 @@ mod tests {
             (processor(Some("HygonGenuine"), "Hygon C86"), None),
             (processor(None, "Example CPU"), None),
         ];
+
         for (processor, maker) in makers {
             assert_eq!(processor.maker(), maker, "{}", processor.model);
         }

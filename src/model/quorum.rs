@@ -162,20 +162,28 @@ pub fn tally(
     let survivors: BTreeSet<&HostName> =
         evidence.keys().filter(|host| !stops.contains(*host)).collect();
     let views = || survivors.iter().filter_map(|host| evidence.get(*host));
+
     // Use the lowest count of any remaining member.
     let remaining = views()
         .map(|view| {
-            let stays = |(host, _): &(&HostName, &MemberVotes)| survivors.contains(*host);
-            view.members.iter().filter(stays).map(|(_, m)| m.votes).sum::<u32>()
+            view.members
+                .iter()
+                .filter(|(host, _)| survivors.contains(*host))
+                .map(|(_, member)| member.votes)
+                .sum::<u32>()
         })
         .min()
         .unwrap_or(0);
+
     let quorum_of = |view: &Evidence| view.quorum.max(quorum_despite_options(view));
     // If no host remains, use the quorum that the stopping hosts report, at least 1, so that 0
     // votes never suffice.
-    let highest = views().map(|view| quorum_of(view)).max();
-    let needed = highest.or_else(|| evidence.values().map(|view| quorum_of(view).max(1)).max());
-    let needed = needed.unwrap_or(u32::MAX);
+    let needed = views()
+        .map(|view| quorum_of(view))
+        .max()
+        .or_else(|| evidence.values().map(|view| quorum_of(view).max(1)).max())
+        .unwrap_or(u32::MAX);
+
     let (credit, no_credit_because) =
         match device_credit(evidence, &survivors, server_lost, others_left_in_order) {
             Ok(votes) => (votes, None),
@@ -226,6 +234,7 @@ fn device_credit(
     if server_lost {
         return Err(no_credit("the QDevice's server runs on a host that would go off".to_owned()));
     }
+
     let mut credit = u32::MAX;
     for host in survivors {
         let view = &evidence[*host];
@@ -234,6 +243,7 @@ fn device_credit(
                 "{host} has another device section in its corosync.conf"
             )));
         }
+
         // Only each host's own row is reliable: it must say alive and voting, and the vote must be
         // cast for that host.
         let flags = view.members.get(*host).and_then(|m| m.device.as_deref()).unwrap_or("");
@@ -251,6 +261,7 @@ fn device_credit(
             }
         }
     }
+
     check_algorithm(device, &any.conf, evidence, survivors, others_left_in_order)?;
     Ok(credit)
 }
@@ -266,6 +277,7 @@ fn check_algorithm(
     let configured = &conf.votes;
     let all_one = configured.values().all(|votes| *votes == 1);
     let hosts = configured.len();
+
     match &device.algorithm {
         // ffsplit works only with one vote per host and an explicit `votes: 1`; then half the hosts
         // are enough.
@@ -287,6 +299,7 @@ fn check_algorithm(
             if device.votes.is_none() && !all_one {
                 return Err(no_credit("lms without `votes` needs one vote per host".to_owned()));
             }
+
             // With wait_for_all the daemons keep voting after their server has died, and only the
             // next membership change removes the vote (measured; `man corosync-qdevice` does not
             // mention it). So "alive and voting" proves nothing here.
@@ -358,11 +371,13 @@ mod tally_tests {
             }),
             ..CorosyncConf::default()
         };
+
         let alive = device.as_ref().is_some_and(|(_, _, alive)| *alive);
         let column = device.as_ref().map(|_| if alive { "A,V,NMW" } else { "A,NV,NMW" }.to_owned());
         let members: BTreeMap<_, _> = (0..votes.len())
             .map(|i| (name(i), MemberVotes { votes: votes[i], device: column.clone() }))
             .collect();
+
         let view = Evidence {
             expected,
             highest_expected: expected,
@@ -378,6 +393,7 @@ mod tally_tests {
             addresses: vec![],
             cards: vec![],
         };
+
         (0..votes.len()).map(|i| (name(i), view.clone())).collect()
     }
 
@@ -407,6 +423,7 @@ mod tally_tests {
                 }
             }
         }
+
         assert_eq!(judged, 10_330);
     }
 
@@ -415,10 +432,12 @@ mod tally_tests {
         let ffsplit = |alive| cluster(&[1, 1], Some((DeviceAlgorithm::Ffsplit, 1, alive)));
         assert!(safe(&ffsplit(true), &[2]));
         assert!(!safe(&ffsplit(false), &[2]));
+
         // Four hosts: half are enough with the QDevice, which never votes for a single one.
         let four = cluster(&[1; 4], Some((DeviceAlgorithm::Ffsplit, 1, true)));
         assert!(safe(&four, &[3, 4]));
         assert!(!safe(&four, &[2, 3, 4]));
+
         // lms 1/1/1: one host is enough with the server alive, all three are needed with it dead.
         assert!(safe(&cluster(&[1; 3], Some((DeviceAlgorithm::Lms, 2, true))), &[2, 3]));
         assert!(!safe(&cluster(&[1; 3], Some((DeviceAlgorithm::Lms, 2, false))), &[3]));
@@ -431,6 +450,7 @@ mod tally_tests {
         let mut views = cluster(&[1, 1, 1], Some((DeviceAlgorithm::Lms, 2, true)));
         views.get_mut(&HostName::from("h2")).unwrap().device_votes = Some(0);
         assert!(!safe(&views, &[3]), "h2 is not voted for");
+
         let mut views = cluster(&[1, 1], Some((DeviceAlgorithm::Ffsplit, 1, true)));
         views.get_mut(&HostName::from("h1")).unwrap().conf.device = None;
         assert!(!safe(&views, &[2]), "h1 reads another file");
@@ -443,6 +463,7 @@ mod tally_tests {
         let stops = BTreeSet::from([HostName::from("h2")]);
         assert!(tally(&views, &stops, false, false).keeps(0));
         assert!(!tally(&views, &stops, true, true).keeps(0));
+
         let views = cluster(&[1; 3], Some((DeviceAlgorithm::Lms, 2, true)));
         let views: BTreeMap<_, _> = views.iter().map(|(h, v)| (h.clone(), v)).collect();
         let stops = BTreeSet::from([HostName::from("h2"), HostName::from("h3")]);
@@ -456,6 +477,7 @@ mod tally_tests {
     fn with_wait_for_all_a_device_vote_of_lms_proves_nothing() {
         let mut views = cluster(&[3, 1, 1], Some((DeviceAlgorithm::Lms, 4, true)));
         assert!(safe(&views, &[2]));
+
         for view in views.values_mut() {
             view.flags.insert("WaitForAll".into());
         }

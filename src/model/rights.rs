@@ -115,9 +115,14 @@ impl Role {
             Some("storage") if privilege == "Datastore.AllocateSpace" => GrantScope::States,
             Some(_) | None => GrantScope::Everything,
         };
+
         let holds = |role: &&Role| role.holds(privilege);
-        let fits = ROLES.iter().filter(holds).find(|role| role.on == on);
-        fits.or_else(|| ROLES.iter().find(holds)).unwrap_or(&ROLES[0])
+        ROLES
+            .iter()
+            .filter(holds)
+            .find(|role| role.on == on)
+            .or_else(|| ROLES.iter().find(holds))
+            .unwrap_or(&ROLES[0])
     }
 }
 
@@ -154,7 +159,7 @@ impl RightsScope {
     /// The roles to grant, by path.
     pub fn grants(&self) -> Vec<(String, &'static Role)> {
         let roles = ROLES.iter().filter(|role| !role.hibernation || self.states.is_some());
-        let each = |role: &'static Role| -> Vec<String> {
+        let paths_of = |role: &'static Role| -> Vec<String> {
             match role.on {
                 GrantScope::Everything => vec!["/".into()],
                 GrantScope::Guests => vec!["/vms".into()],
@@ -166,7 +171,8 @@ impl RightsScope {
                 }
             }
         };
-        roles.flat_map(|role| each(role).into_iter().map(move |path| (path, role))).collect()
+
+        roles.flat_map(|role| paths_of(role).into_iter().map(move |path| (path, role))).collect()
     }
 
     /// Every missing privilege, by path.
@@ -180,6 +186,7 @@ impl RightsScope {
                 missing.entry((path, privilege)).or_insert(entry);
             }
         };
+
         for (path, role) in self.grants() {
             for (index, (privilege, _)) in role.privileges.iter().enumerate() {
                 let top = match (role.on, *privilege) {
@@ -200,12 +207,14 @@ impl RightsScope {
                         continue;
                     }
                 };
+
                 need(top.into(), role, index);
                 for deeper in deeper_paths(permissions, top, privilege) {
                     need(deeper, role, index);
                 }
             }
         }
+
         missing.into_values().collect()
     }
 }
@@ -282,6 +291,7 @@ mod tests {
                 }
             }
         }
+
         // PVE always lists these paths.
         for path in ["/nodes", "/pool", "/storage"] {
             let inherited = permissions.by_path["/"].clone();
@@ -355,13 +365,16 @@ mod tests {
         let mut permissions = shown(&home(), None);
         permissions.by_path.insert("/vms/301".into(), [("VM.Audit".into(), true)].into());
         let paths = |permissions: &Permissions| -> Vec<String> {
-            let missing = home().missing(permissions).into_iter();
-            missing
+            home()
+                .missing(permissions)
+                .into_iter()
                 .filter(|missing| missing.privilege == "VM.Migrate")
                 .map(|missing| missing.path)
                 .collect()
         };
+
         assert_eq!(paths(&permissions), ["/vms/301"], "an entry of its own takes it away");
+
         permissions.by_path.get_mut("/vms").unwrap().remove("VM.Migrate");
         assert_eq!(paths(&permissions), ["/vms"]);
     }

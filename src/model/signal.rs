@@ -24,7 +24,7 @@ const BATTERY_TIMES_KEPT: usize = 20;
 /// from Home Assistant. The latter also names the battery while the mains are there.
 pub fn on_battery(reading: &str) -> bool {
     let reading = reading.to_lowercase();
-    let words = Vec::from_iter(reading.split(|c: char| !c.is_alphanumeric()));
+    let words: Vec<_> = reading.split(|c: char| !c.is_alphanumeric()).collect();
     let has_mains =
         ["online", "charging", "charged", "replaced"].iter().any(|word| words.contains(word));
     reading.contains("on battery") || (reading.contains("battery") && !has_mains)
@@ -95,6 +95,7 @@ impl Signal {
         // First apply the old list up to now, so that its last value is recorded before the reading
         // replaces it. The second call, below, applies the new list.
         self.advance(at);
+
         match (reading.value.map(Into::into), &mut self.listed) {
             (Ok(SignalValues::One(value)), _) => {
                 self.list = Vec::new();
@@ -113,6 +114,7 @@ impl Signal {
             (Err(why), Some((_, failed))) => *failed = Some(why),
             (Err(why), None) => self.fail(why, at),
         }
+
         self.advance(at);
     }
 
@@ -140,9 +142,10 @@ impl Signal {
 
     fn set(&mut self, value: String, read: Timestamp, since: Timestamp) {
         self.note_battery(on_battery(&value), since);
+
         // The value before the first reading is unknown.
-        let last = self.last.replace((value.clone(), read));
-        let last = last.map_or_else(String::new, |(last, _)| last);
+        let last =
+            self.last.replace((value.clone(), read)).map_or_else(String::new, |(last, _)| last);
         if last != value {
             self.before.insert(last, since);
         }
@@ -205,10 +208,12 @@ mod tests {
         signal.take(list(10, &[(0, 60, 0.3), (60, 120, 0.1)]));
         assert_eq!(signal.last, Some(("0.3".to_owned(), at(10))));
         assert_eq!(signal.next_edge(at(10)), Some(at(60)));
+
         signal.take(SignalReading::<SignalValues> { at: at(30), value: Err("refused".into()) });
         signal.advance(at(62));
         assert_eq!((&signal.last, &signal.fault), (&Some(("0.1".to_owned(), at(10))), &None));
         assert_eq!(signal.before, BTreeMap::from([("0.3".to_owned(), at(60))]));
+
         signal.advance(at(125));
         assert_eq!(signal.last, Some(("0.1".to_owned(), at(10))));
         assert_eq!(signal.fault, Some(("refused".to_owned(), at(120))));
@@ -220,9 +225,11 @@ mod tests {
         let mut signal = Signal::default();
         signal.take(list(10, &[(0, 60, 1.0), (60, 120, 2.0), (120, 180, 3.0)]));
         signal.take(list(100, &[(90, 150, 4.0)]));
+
         let whole = list(0, &[(0, 60, 1.0), (60, 90, 2.0), (90, 150, 4.0)]).value;
         assert_eq!(Ok(SignalValues::List(signal.list.clone())), whole);
         assert_eq!(signal.before.get("2"), Some(&at(100)));
+
         signal.take(list(5_000, &[(5_000, 5_060, 5.0)]));
         assert_eq!((signal.list.len(), signal.fault), (1, None));
     }
@@ -247,6 +254,7 @@ mod tests {
                 _ => {}
             }
         }
+
         signal.take(SignalReading { at: at(56), value: Ok("0".to_owned()) });
         assert_eq!(signal.before, BTreeMap::new());
     }

@@ -151,10 +151,12 @@ pub fn shutdown_began(
         .filter(|task| up_since.is_none_or(|since| task.started >= since))
         .map(|task| task.started)
         .max()?;
-    let mut since = Vec::from_iter(on_host().filter(|task| task.started >= began));
-    since.sort_by_key(|task| task.started);
+
+    let mut later_tasks: Vec<_> = on_host().filter(|task| task.started >= began).collect();
+    later_tasks.sort_by_key(|task| task.started);
+
     let mut last_sign = began;
-    for task in since {
+    for task in later_tasks {
         // Other work proves nothing, because the API accepts it until late in a shutdown.
         let has_booted = task.is_host_boot() && task.started > began;
         let has_stayed_on = task.started.duration_since(last_sign) > SHUTDOWN_AT_MOST;
@@ -166,6 +168,7 @@ pub fn shutdown_began(
             last_sign = last_sign.max(ended);
         }
     }
+
     (now.duration_since(last_sign) <= age).then_some(began)
 }
 

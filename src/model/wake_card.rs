@@ -45,8 +45,12 @@ impl WakeCard {
         if cards.is_empty() || macs.is_empty() {
             return None;
         }
-        let addressed = cards.iter().filter(|card| card.macs.iter().any(|mac| macs.contains(mac)));
-        let best = addressed.rev().max_by_key(|card| (card.wol, card.unnamed_mac(macs).is_none()));
+
+        let best = cards
+            .iter()
+            .filter(|card| card.macs.iter().any(|mac| macs.contains(mac)))
+            .rev()
+            .max_by_key(|card| (card.wol, card.unnamed_mac(macs).is_none()));
         Some(best.cloned().unwrap_or(WakeCard { wol: WolState::Missing, ..WakeCard::default() }))
     }
 

@@ -115,6 +115,7 @@ mod tests {
             let has = |address: &str| parsed.contains(address.parse().unwrap());
             assert_eq!((inside.map(has), outside.map(has)), ([true; 2], [false; 2]), "{range}");
         }
+
         for text in
             ["", "kuma", "192.0.2.0/33", "192.0.2.9-192.0.2.5", "192.0.2.5-9", "1.1.1.1-::1"]
         {

@@ -37,11 +37,13 @@ pub fn ignored(reader: &mut Reader<'_>, at: &Located<'_>, takes_http: bool) -> O
         Value::Map(_) => vec![at.clone()],
         _ => reader.list_or_one(at, IGNORE_HELP)?,
     };
+
     let mut ignored = Ignored::default();
     let errors = reader.errors();
     for item in &items {
         add_ignored(reader, item, &mut ignored);
     }
+
     if !takes_http && (!ignored.paths.is_empty() || !ignored.agents.is_empty()) {
         let message = "this door takes no HTTP requests, so it sees no path and no user agent";
         reader.error(&at.key_place(), message, "write the addresses of the clients");
@@ -80,6 +82,7 @@ pub fn own_address<'n>(
         reader.error(&at.key_place(), format!("a door with `{key}` needs `ports`"), PORTS_HELP);
         return None;
     };
+
     let errors = reader.errors();
     let ports = ports(reader, &ports_at).unwrap_or_default();
     let address = get("address").and_then(|at| {
@@ -90,10 +93,17 @@ pub fn own_address<'n>(
             text.parse().ok()
         })
     });
-    let gateway = get("gateway").and_then(|at| {
-        parsed(reader, &at, "write `ignore`, `wakes` or the IPv4 address of the router", gateway)
-    });
-    let gateway = gateway.unwrap_or_default();
+    let gateway = get("gateway")
+        .and_then(|at| {
+            parsed(
+                reader,
+                &at,
+                "write `ignore`, `wakes` or the IPv4 address of the router",
+                gateway,
+            )
+        })
+        .unwrap_or_default();
+
     let settings = OwnAddress { address, mac, ports, gateway, api_addresses: Vec::new() };
     (reader.errors() == errors).then_some(Some(settings))
 }

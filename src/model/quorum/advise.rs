@@ -95,15 +95,18 @@ pub fn change_steps(from: &Conf, to: &Conf) -> Vec<ChangeStep> {
     if from.device == to.device || to.device.is_none() {
         return vec![manually(to)];
     }
+
     let mut change_steps = Vec::new();
     let mut now = from.clone();
     if now.device.take().is_some() {
         change_steps.push(ChangeStep { how: ConfEdit::Remove, conf: now.clone() });
     }
+
     let without = Conf { device: None, ..to.clone() };
     if now != without {
         change_steps.push(manually(&without));
     }
+
     let forced = !to.nodes.len().is_multiple_of(2);
     let written = if forced {
         DeviceSection { algorithm: Algorithm::Lms, votes: None }
@@ -116,6 +119,7 @@ pub fn change_steps(from: &Conf, to: &Conf) -> Vec<ChangeStep> {
     if !complete {
         change_steps.push(manually(to));
     }
+
     change_steps
 }
 
@@ -187,6 +191,7 @@ pub fn advise(given: &AdviceInput) -> Advice {
     let failing = |spare| -> Vec<_> {
         awake.iter().filter(|set| !keeps_quorum(&input.conf, set, spare)).cloned().collect()
     };
+
     let remedy = |spare| match more_robust(input, &awake, spare, remedy(input, &awake, spare)) {
         Remedy::Nothing if stray_two_node(&given.conf) => {
             Remedy::Change(removal_of_two_node(input.conf.clone()).into())
@@ -200,6 +205,7 @@ pub fn advise(given: &AdviceInput) -> Advice {
     };
     let other = other_way(input, &awake, &with_spare);
     let repair = repair(given);
+
     let risks = warnings(&given.conf, input);
     let mut warnings = risks.clone();
     if let Remedy::Change(change) = &with_spare {
@@ -209,20 +215,24 @@ pub fn advise(given: &AdviceInput) -> Advice {
             }
         }
     }
+
     if input.needs_even_votes() && input.conf.device.is_none() && !failing(input.spare).is_empty() {
-        let needed = u32::try_from(input.conf.nodes.len() / 2 + 1).unwrap_or(u32::MAX);
-        let needed = needed.saturating_add(input.spare);
+        let needed = u32::try_from(input.conf.nodes.len() / 2 + 1)
+            .unwrap_or(u32::MAX)
+            .saturating_add(input.spare);
         warnings.push(Warning::new(if input.has_ha {
             row!(QUORUM, "even-votes-only/ha", needed)
         } else {
             row!(QUORUM, "even-votes-only", needed)
         }));
     }
+
     let has_advice = with_spare != Remedy::Nothing || other.is_some() || repair.is_some();
     let discourages_remedies = input.has_ha && has_advice;
     if discourages_remedies {
         warnings.push(Warning::new(row!(QUORUM, "ha-watchdog")));
     }
+
     Advice {
         failing: failing(0),
         failing_with_spare: failing(input.spare),
@@ -270,14 +280,17 @@ fn repair(given: &AdviceInput) -> Option<Change> {
     if risk_of_votes_in(&conf, given).is_none() {
         return (given.has_ha && stray_two_node(&given.conf)).then(|| removal_of_two_node(conf));
     }
+
     let sentence = "one vote for every host".to_owned();
     if let Some(device) = conf.device {
         return Some(Change { sentence, ..with_device(&conf, device.algorithm) });
     }
+
     conf.quorum.expected_votes = None;
     for node in conf.nodes.values_mut() {
         node.votes = 1;
     }
+
     let hosts = conf.nodes.len();
     let cost = format!("The quorum then needs {} of the {hosts} hosts.", hosts / 2 + 1);
     let votes = differing(&given.conf, &conf);
@@ -295,9 +308,11 @@ fn keeps_quorum(conf: &Conf, awake: &BTreeSet<HostName>, spare: u32) -> bool {
     let ids = |hosts: &dyn Fn(&HostName) -> bool| -> BTreeSet<NodeId> {
         conf.nodes.iter().filter(|(_, node)| hosts(&node.name)).map(|(id, _)| *id).collect()
     };
+
     let mut model = Model::new(conf.clone());
     model.set_up(&ids(&|_| true));
     model.set_up(&ids(&|host| awake.contains(host)));
+
     let views = model.views();
     !views.is_empty()
         && views.values().all(|view| {
@@ -318,17 +333,21 @@ fn remedy(input: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Reme
                 .to_owned(),
         );
     }
+
     let ffsplit = with_device(conf, Algorithm::Ffsplit);
     if conf.nodes.len().is_multiple_of(2) && is_enough(&ffsplit.conf) {
         return Remedy::Change(ffsplit.into());
     }
+
     if let Some(change) = by_votes(input, awake, spare).filter(|change| is_enough(&change.conf)) {
         return Remedy::Change(change.into());
     }
+
     let lms = with_device(conf, Algorithm::Lms);
     if is_enough(&lms.conf) {
         return Remedy::Change(lms.into());
     }
+
     Remedy::Impossible(format!(
         "no choice of votes or QDevice always leaves {} to spare. Keep more hosts on, or \
          lower `quorum.spare`",
@@ -353,6 +372,7 @@ fn more_robust(
     if conf.device.is_some() || input.needs_even_votes() || fatal.is_empty() {
         return found;
     }
+
     let sleeps = |id: &&NodeId| !awake.iter().all(|set| set.contains(&conf.nodes[*id].name));
     let sleepers: Vec<NodeId> = conf.nodes.keys().filter(sleeps).copied().collect();
     let singly = if conf.nodes.len() <= SMALL_CLUSTER { sleepers.as_slice() } else { &[] };
@@ -364,12 +384,14 @@ fn more_robust(
                 node.votes = 0;
             }
         }
+
         let left = fatal_failures(&changed, input);
         let better = left.is_subset(&fatal) && left != fatal;
         let keeps = better && awake.iter().all(|set| keeps_quorum(&changed, set, spare));
         keeps.then_some((left.len(), changed))
     });
     let Some((left, changed)) = tried.min_by_key(|(left, _)| *left) else { return found };
+
     let votes = differing(conf, &changed);
     let hosts = list(votes.keys());
     let counts: Vec<String> = changed.nodes.values().map(|node| node.votes.to_string()).collect();
@@ -397,6 +419,7 @@ fn fatal_failures(conf: &Conf, input: &AdviceInput) -> BTreeSet<(BTreeSet<HostNa
     let ids = |set: &BTreeSet<HostName>| -> BTreeSet<NodeId> {
         conf.nodes.iter().filter(|(_, node)| set.contains(&node.name)).map(|(id, _)| *id).collect()
     };
+
     let mut fatal = BTreeSet::new();
     for set in input.awake.iter().chain([&all]) {
         for id in ids(set) {
@@ -409,6 +432,7 @@ fn fatal_failures(conf: &Conf, input: &AdviceInput) -> BTreeSet<(BTreeSet<HostNa
             }
         }
     }
+
     fatal
 }
 
@@ -419,6 +443,7 @@ fn with_device(conf: &Conf, algorithm: Algorithm) -> Change {
         Algorithm::Ffsplit => 1,
         Algorithm::Lms => hosts.saturating_sub(1).max(1),
     };
+
     let mut changed = conf.clone();
     for node in changed.nodes.values_mut() {
         node.votes = 1;
@@ -431,6 +456,7 @@ fn with_device(conf: &Conf, algorithm: Algorithm) -> Change {
     changed.quorum.last_man_standing = None;
     changed.quorum.auto_tie_breaker = None;
     changed.quorum.allow_downscale = None;
+
     let name = match algorithm {
         Algorithm::Ffsplit => "ffsplit",
         Algorithm::Lms => "lms",
@@ -455,6 +481,7 @@ fn with_device(conf: &Conf, algorithm: Algorithm) -> Change {
             )
         }
     };
+
     let votes = votes(votes_of_device);
     Change {
         votes: differing(conf, &changed),
@@ -468,8 +495,11 @@ fn with_device(conf: &Conf, algorithm: Algorithm) -> Change {
 }
 
 fn differing(from: &Conf, to: &Conf) -> BTreeMap<HostName, u32> {
-    let changed = to.nodes.iter().filter(|(id, node)| from.votes_of(**id) != Some(node.votes));
-    changed.map(|(_, node)| (node.name.clone(), node.votes)).collect()
+    to.nodes
+        .iter()
+        .filter(|(id, node)| from.votes_of(**id) != Some(node.votes))
+        .map(|(_, node)| (node.name.clone(), node.votes))
+        .collect()
 }
 
 /// The votes of each host, in the order of `conf.nodes`, with which every set of `awake` keeps the
@@ -488,8 +518,13 @@ fn search_votes(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Option
             u64::from(awake_votes) >= u64::from(all / 2 + 1) + u64::from(spare)
         })
     };
-    let most = base.iter().sum::<u32>().saturating_add(2).saturating_add(spare.saturating_mul(2));
-    let most = most.min(MOST_TRIED);
+    let most = base
+        .iter()
+        .sum::<u32>()
+        .saturating_add(2)
+        .saturating_add(spare.saturating_mul(2))
+        .min(MOST_TRIED);
+
     let mut best: Option<(u32, Vec<u32>)> = None;
     let consider = |votes: &[u32], best: &mut Option<(u32, Vec<u32>)>| {
         let sum: u32 = votes.iter().sum();
@@ -497,6 +532,7 @@ fn search_votes(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Option
             *best = Some((sum, votes.to_vec()));
         }
     };
+
     for at in 0..base.len() {
         let mut tried = base.clone();
         for votes in 1..=most {
@@ -504,6 +540,7 @@ fn search_votes(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Option
             consider(&tried, &mut best);
         }
     }
+
     if best.is_none() && base.len() <= SMALL_CLUSTER {
         for first in 0..base.len() {
             for second in first + 1..base.len() {
@@ -518,6 +555,7 @@ fn search_votes(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Option
             }
         }
     }
+
     // Otherwise start over: one vote for each host, and as many as needed for one of them.
     if best.is_none() {
         for at in 0..base.len() {
@@ -528,6 +566,7 @@ fn search_votes(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Option
             }
         }
     }
+
     best.map(|(_, votes)| votes)
 }
 
@@ -537,11 +576,13 @@ fn by_votes(input: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Op
     if conf.device.is_some() || input.needs_even_votes() {
         return None;
     }
+
     let found = search_votes(conf, awake, spare)?;
     let mut changed = ready_for_uneven_votes(conf);
     for (node, votes) in changed.nodes.values_mut().zip(&found) {
         node.votes = *votes;
     }
+
     let differing = differing(conf, &changed);
     let descriptions: Vec<String> =
         differing.iter().map(|(host, count)| format!("{} for {host}", votes(*count))).collect();
@@ -572,6 +613,7 @@ fn other_way(input: &AdviceInput, awake: &[BTreeSet<HostName>], chosen: &Remedy)
             if conf.nodes.len().is_multiple_of(2) { Algorithm::Ffsplit } else { Algorithm::Lms };
         Some(with_device(conf, algorithm)).filter(is_enough)
     };
+
     match chosen {
         Remedy::Nothing if conf.device.is_none() && uneven(conf) => device(),
         Remedy::Change(change) if change.device.is_none() => device(),
@@ -586,9 +628,11 @@ fn warnings(conf: &Conf, input: &AdviceInput) -> Vec<Warning> {
     let mut warn = |row: FilledRow| found.push(Warning::new(row));
     let uneven = conf.nodes.values().any(|node| node.votes != 1);
     let hosts = conf.nodes.len();
+
     if let Some(risk) = risk_of_votes_in(conf, input) {
         warn(risk);
     }
+
     if let Some(device) = &conf.device {
         match device.algorithm {
             Algorithm::Lms if hosts % 2 == 1 || uneven => warn(row!(QUORUM, "odd-lms")),
@@ -604,6 +648,7 @@ fn warnings(conf: &Conf, input: &AdviceInput) -> Vec<Warning> {
             warn(row!(QUORUM, "qnetd-unseen", server));
         }
     }
+
     let quorum = &conf.quorum;
     if quorum.two_node() {
         warn(if hosts == 2 {
@@ -621,5 +666,6 @@ fn warnings(conf: &Conf, input: &AdviceInput) -> Vec<Warning> {
     if quorum.last_man_standing() && uneven {
         warn(row!(QUORUM, "last-man-standing"));
     }
+
     found
 }

@@ -86,7 +86,6 @@ impl QuorumConf {
 
     /// This section, overridden by the keys that `newer` contains.
     pub fn with(&self, newer: &QuorumConf) -> QuorumConf {
-        let tie = || self.auto_tie_breaker_node.clone();
         QuorumConf {
             two_node: newer.two_node.or(self.two_node),
             wait_for_all: newer.wait_for_all.or(self.wait_for_all),
@@ -95,7 +94,10 @@ impl QuorumConf {
                 .last_man_standing_window
                 .or(self.last_man_standing_window),
             auto_tie_breaker: newer.auto_tie_breaker.or(self.auto_tie_breaker),
-            auto_tie_breaker_node: newer.auto_tie_breaker_node.clone().or_else(tie),
+            auto_tie_breaker_node: newer
+                .auto_tie_breaker_node
+                .clone()
+                .or_else(|| self.auto_tie_breaker_node.clone()),
             expected_votes: newer.expected_votes.or(self.expected_votes),
             allow_downscale: newer.allow_downscale.or(self.allow_downscale),
         }
@@ -154,6 +156,7 @@ impl Conf {
         let leaves_too_few = |device_votes: u32| {
             device_votes > 0 && i64::from(expected) - i64::from(device_votes) < LEAST_WITHOUT_DEVICE
         };
+
         let text = if in_force.last_man_standing {
             "a quorum device does not go with last_man_standing"
         } else if in_force.tie_breaker {

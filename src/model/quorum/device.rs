@@ -37,6 +37,7 @@ impl Server {
     pub fn connected(&mut self, rings: &BTreeMap<NodeId, BTreeSet<NodeId>>) -> BTreeSet<NodeId> {
         let gone = self.clients.keys().rfind(|id| !rings.contains_key(id)).copied();
         self.clients.retain(|id, _| rings.contains_key(id));
+
         let mut changed = BTreeSet::new();
         for (id, client) in &mut self.clients {
             if client.ring != rings[id] {
@@ -48,6 +49,7 @@ impl Server {
             self.clients.insert(*id, Client { ring: ring.clone(), last: None });
             changed.insert(*id);
         }
+
         if gone.is_some() || !changed.is_empty() {
             self.stale = true;
             self.gone = if changed.is_empty() { gone } else { None };
@@ -80,8 +82,10 @@ impl Server {
                     self.chosen = self.ffsplit_winner(nodes);
                 }
                 let chosen = self.chosen.as_ref();
-                let votes = |id: &NodeId| (*id, chosen.is_some_and(|ring| ring.contains(id)));
-                self.clients.keys().map(votes).collect()
+                self.clients
+                    .keys()
+                    .map(|id| (*id, chosen.is_some_and(|ring| ring.contains(id))))
+                    .collect()
             }
             Algorithm::Lms => {
                 let mut answers = BTreeMap::new();
@@ -101,6 +105,7 @@ impl Server {
         let counts = |id: &&NodeId| self.clients.contains_key(id) || self.gone == Some(**id);
         let connected = |ring: &BTreeSet<NodeId>| ring.iter().filter(counts).count();
         let preferred = nodes.first()?;
+
         let mut best: Option<&BTreeSet<NodeId>> = None;
         for ring in self.clients.values().map(|client| &client.ring) {
             let better = match (2 * ring.len()).cmp(&nodes.len()) {
@@ -127,6 +132,7 @@ impl Server {
         for client in self.clients.values() {
             *sizes.entry(&client.ring).or_default() += 1;
         }
+
         let vote = if sizes.len() == 1 {
             true
         } else {
@@ -141,6 +147,7 @@ impl Server {
                 _ => self.clients.first_key_value().is_some_and(|(_, low)| low.ring == us.ring),
             }
         };
+
         self.clients.get_mut(&id).expect("it was found above").last = Some(vote);
         Some(vote)
     }

@@ -39,6 +39,7 @@ fn lines(text: &str, from: &Conf, to: &Conf) -> Result<Vec<Line>, String> {
     let lines: Vec<&str> = text.lines().collect();
     let mut edit = Edit { lines: &lines, replaced: BTreeMap::new(), after: BTreeMap::new() };
     let sections = sections(&lines)?;
+
     edit.version(&sections)?;
     for (_, node) in to.nodes.iter().filter(|(id, node)| from.votes_of(**id) != Some(node.votes)) {
         edit.votes(&sections, &node.name, node.votes)?;
@@ -53,6 +54,7 @@ fn lines(text: &str, from: &Conf, to: &Conf) -> Result<Vec<Line>, String> {
             edit.remove(&sections, key)?;
         }
     }
+
     Ok(edit.into_lines())
 }
 
@@ -81,6 +83,7 @@ fn sections(lines: &[&str]) -> Result<Vec<Section>, String> {
             found.push(Section { path, from, to: at });
         }
     }
+
     match open.last() {
         None => Ok(found),
         Some((path, from)) => Err(format!("line {}: `{path}` is not closed", from + 1)),
@@ -135,20 +138,28 @@ impl Edit<'_> {
     }
 
     fn version(&mut self, sections: &[Section]) -> Result<(), String> {
-        let totem = sections.iter().find(|section| section.path == "totem");
-        let totem = totem.ok_or("corosync.conf has no `totem` section")?;
-        let version = self.key(totem, "config_version").and_then(|(_, v)| v.parse::<u64>().ok());
-        let version = version.ok_or("corosync.conf has no `config_version`")?;
+        let totem = sections
+            .iter()
+            .find(|section| section.path == "totem")
+            .ok_or("corosync.conf has no `totem` section")?;
+        let version = self
+            .key(totem, "config_version")
+            .and_then(|(_, value)| value.parse::<u64>().ok())
+            .ok_or("corosync.conf has no `config_version`")?;
+
         self.set(totem, "config_version", &(version + 1).to_string());
         Ok(())
     }
 
     fn votes(&mut self, sections: &[Section], host: &HostName, votes: u32) -> Result<(), String> {
-        let node = sections.iter().find(|section| {
-            section.path == "nodelist.node"
-                && self.key(section, "name").is_some_and(|(_, name)| name == host.as_str())
-        });
-        let node = node.ok_or_else(|| format!("corosync.conf has no node {host}"))?;
+        let node = sections
+            .iter()
+            .find(|section| {
+                section.path == "nodelist.node"
+                    && self.key(section, "name").is_some_and(|(_, name)| name == host.as_str())
+            })
+            .ok_or_else(|| format!("corosync.conf has no node {host}"))?;
+
         self.set(node, "quorum_votes", &votes.to_string());
         Ok(())
     }
@@ -158,17 +169,23 @@ impl Edit<'_> {
             Algorithm::Ffsplit => "ffsplit",
             Algorithm::Lms => "lms",
         };
+
         if let Some(old) = sections.iter().find(|section| section.path == "quorum.device") {
             if let Some(votes) = device.votes {
                 self.set(old, "votes", &votes.to_string());
             }
-            let net = sections.iter().find(|section| section.path == "quorum.device.net");
-            let net = net.ok_or("the QDevice of corosync.conf has no `net` section")?;
+            let net = sections
+                .iter()
+                .find(|section| section.path == "quorum.device.net")
+                .ok_or("the QDevice of corosync.conf has no `net` section")?;
             self.set(net, "algorithm", algorithm);
             return Ok(());
         }
-        let quorum = sections.iter().find(|section| section.path == "quorum");
-        let quorum = quorum.ok_or("corosync.conf has no `quorum` section")?;
+
+        let quorum = sections
+            .iter()
+            .find(|section| section.path == "quorum")
+            .ok_or("corosync.conf has no `quorum` section")?;
         let indent = self.indent(quorum.from);
         let mut lines = vec!["  device {".to_owned(), "    model: net".into()];
         lines.extend(device.votes.map(|votes| format!("    votes: {votes}")));
@@ -180,6 +197,7 @@ impl Edit<'_> {
             "    }".into(),
             "  }".into(),
         ]);
+
         let lines = lines.iter().map(|line| format!("{indent}{line}"));
         self.after.entry(quorum.from).or_default().extend(lines);
         Ok(())
@@ -194,8 +212,10 @@ impl Edit<'_> {
 
     /// Removes a key of the quorum section.
     fn remove(&mut self, sections: &[Section], key: &str) -> Result<(), String> {
-        let quorum = sections.iter().find(|section| section.path == "quorum");
-        let quorum = quorum.ok_or("corosync.conf has no `quorum` section")?;
+        let quorum = sections
+            .iter()
+            .find(|section| section.path == "quorum")
+            .ok_or("corosync.conf has no `quorum` section")?;
         if let Some((at, _)) = self.key(quorum, key) {
             self.replaced.insert(at, None);
         }
@@ -226,6 +246,7 @@ fn unified(lines: &[Line]) -> String {
         let from = at.saturating_sub(CONTEXT);
         lines[from..lines.len().min(at + CONTEXT + 1)].iter().any(|line| !kept(line))
     };
+
     let mut out = String::from("--- /etc/pve/corosync.conf\n+++ /etc/pve/corosync.conf.new\n");
     let mut old_line = 1;
     let mut new_line = 1;
@@ -237,6 +258,7 @@ fn unified(lines: &[Line]) -> String {
             new_line += 1;
             continue;
         }
+
         let end = (at..lines.len()).find(|end| !near(*end)).unwrap_or(lines.len());
         let hunk = &lines[at..end];
         let old_length = hunk.iter().filter(|line| !matches!(line, Line::New(_))).count();
@@ -250,10 +272,12 @@ fn unified(lines: &[Line]) -> String {
             };
             out += &format!("{mark}{text}\n");
         }
+
         old_line += old_length;
         new_line += new_length;
         at = end;
     }
+
     out
 }
 
@@ -267,11 +291,13 @@ pub fn sketch(conf: &Conf) -> String {
             "  node {{\n    name: {name}\n    nodeid: {id}\n    quorum_votes: {votes}\n  }}\n"
         );
     }
+
     out += "}\n\nquorum {\n  provider: corosync_votequorum\n";
     let keys = conf.quorum.numbers();
     for (key, value) in keys.iter().filter_map(|(key, value)| Some((key, (*value)?))) {
         out += &format!("  {key}: {value}\n");
     }
+
     if let Some(device) = &conf.device {
         let algorithm = match device.algorithm {
             Algorithm::Ffsplit => "ffsplit",

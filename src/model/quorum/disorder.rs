@@ -255,6 +255,7 @@ pub fn recognise(
     let mut found = Vec::new();
     found.extend(differing(views));
     found.extend(views.iter().find_map(|(host, view)| not_quorate(host, view)));
+
     // The file is the same for the whole cluster; a difference is reported above.
     if let Some(conf) = views.values().next().map(|view| &view.conf) {
         found.extend(members_unlike_the_file(views, conf, node));
@@ -265,11 +266,13 @@ pub fn recognise(
         found.extend(of_device.or_else(of_all));
         found.extend(device_silent(views, conf));
         found.extend(flags_pending(views, conf));
+
         let hosts = conf.votes.len();
         if hosts > 2 && is_enabled(conf, "two_node") {
             found.push(VoteProblem::TwoNodeAmongMore { hosts });
         }
     }
+
     found
 }
 
@@ -286,6 +289,7 @@ fn differing(views: &BTreeMap<HostName, &Evidence>) -> Option<VoteProblem> {
                 other_ring: view.ring.clone(),
             });
         }
+
         for (of, member) in &view.members {
             let votes = first.members.get(of)?.votes;
             if votes != member.votes {
@@ -299,6 +303,7 @@ fn differing(views: &BTreeMap<HostName, &Evidence>) -> Option<VoteProblem> {
             }
         }
     }
+
     let by_expected = |(_, view): &(&HostName, &&Evidence)| view.expected;
     let (low, least) = views.iter().min_by_key(by_expected)?;
     let (high, most) = views.iter().rev().max_by_key(by_expected)?;
@@ -312,6 +317,7 @@ fn differing(views: &BTreeMap<HostName, &Evidence>) -> Option<VoteProblem> {
             written: most.expected.clamp(at_least, at_most),
         });
     }
+
     let (other, _) = views.iter().find(|(_, view)| view.conf != first.conf)?;
     Some(VoteProblem::ConfDiffers { host: first_host.clone(), other: other.clone() })
 }
@@ -320,6 +326,7 @@ fn not_quorate(host: &HostName, view: &Evidence) -> Option<VoteProblem> {
     if view.quorate {
         return None;
     }
+
     let host = host.clone();
     let &Evidence { total, quorum, expected, .. } = view;
     let waits = view.flags.contains("WaitForAll") || is_enabled(&view.conf, "wait_for_all");
@@ -335,8 +342,7 @@ fn members_unlike_the_file(
     conf: &CorosyncConf,
     node: &dyn Fn(&HostName) -> String,
 ) -> Option<VoteProblem> {
-    let counted = views.values().flat_map(|view| &view.members);
-    counted.into_iter().find_map(|(member, counted)| {
+    views.values().flat_map(|view| &view.members).find_map(|(member, counted)| {
         let member = member.clone();
         let counted = counted.votes;
         match conf.votes.get(&node(&member)) {
@@ -378,10 +384,13 @@ fn device_unlike_the_file(
         let server = server(device);
         return (!counts_device(views, conf)).then_some(VoteProblem::DeviceNotReloaded { server });
     }
+
     let written = written_device_votes(conf);
-    let cast = views.values().filter_map(|view| view.device_votes);
-    let other = cast.into_iter().find(|cast| *cast > 0 && *cast != written);
-    other.map(|cast| VoteProblem::DeviceVotesNotReloaded { cast, written })
+    views
+        .values()
+        .filter_map(|view| view.device_votes)
+        .find(|cast| *cast > 0 && *cast != written)
+        .map(|cast| VoteProblem::DeviceVotesNotReloaded { cast, written })
 }
 
 /// Whether more votes are expected than the hosts have. Corosync then counts the QDevice, even if
@@ -427,6 +436,7 @@ fn expected_unlike_the_file(
 /// stale.
 fn device_silent(views: &BTreeMap<HostName, &Evidence>, conf: &CorosyncConf) -> Vec<VoteProblem> {
     let Some(device) = &conf.device else { return Vec::new() };
+
     let mut found = Vec::new();
     let mut daemon_off = Vec::new();
     let mut without_vote = Vec::new();
@@ -445,6 +455,7 @@ fn device_silent(views: &BTreeMap<HostName, &Evidence>, conf: &CorosyncConf) -> 
             Some(_) | None => daemon_off.push(host.clone()),
         }
     }
+
     if !daemon_off.is_empty() {
         found.push(VoteProblem::DeviceDaemonOff { hosts: daemon_off });
     }
@@ -465,8 +476,12 @@ fn flags_pending(
     if !is_enabled(conf, "wait_for_all") {
         return None;
     }
-    let lacks = |(_, view): &(&HostName, &&Evidence)| !view.flags.contains("WaitForAll");
-    let hosts: Vec<HostName> = views.iter().filter(lacks).map(|(host, _)| host.clone()).collect();
+
+    let hosts: Vec<HostName> = views
+        .iter()
+        .filter(|(_, view)| !view.flags.contains("WaitForAll"))
+        .map(|(host, _)| host.clone())
+        .collect();
     (!hosts.is_empty()).then_some(VoteProblem::FlagNotInForce { flag: "wait_for_all", hosts })
 }
 

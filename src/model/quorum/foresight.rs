@@ -42,6 +42,7 @@ impl CalibratedModel {
         let up: BTreeSet<NodeId> =
             evidence.keys().map(|host| ids.get(host).copied()).collect::<Option<_>>()?;
         let voting = evidence.values().any(|view| view.device_votes.is_some_and(|votes| votes > 0));
+
         let matches_evidence = |model: &Model| {
             let views = model.views();
             ids.iter().filter(|(_, id)| up.contains(id)).all(|(host, id)| {
@@ -52,6 +53,7 @@ impl CalibratedModel {
                 })
             })
         };
+
         // Either all hosts were up at some time, or never since the members booted.
         for first in [&all, &up] {
             let mut model = Model::new(conf.clone());
@@ -78,8 +80,9 @@ impl CalibratedModel {
             .model
             .up()
             .into_iter()
-            .filter(|id| !stops.iter().any(|host| self.ids.get(host) == Some(id)));
-        let stay = stay.collect();
+            .filter(|id| !stops.iter().any(|host| self.ids.get(host) == Some(id)))
+            .collect();
+
         if !self.server_hosts.is_disjoint(stops) {
             after.model.set_server(false);
         }
@@ -107,6 +110,7 @@ impl CalibratedModel {
                 lost.push(NextFailure::Host(host.clone()));
             }
         }
+
         if self.model.conf().device.is_some() {
             let mut after = self.clone();
             after.model.set_server(false);
@@ -125,11 +129,13 @@ pub fn conf(shown: &CorosyncConf) -> Option<Conf> {
         None => Some(None),
         Some(text) => text.trim().parse::<u32>().ok().map(Some),
     };
+
     let node = |(name, votes): (&String, &u32)| {
         let id = *shown.ids.get(name)?;
         Some((id, NodeConf { name: HostName::new(name), votes: *votes }))
     };
     let nodes: BTreeMap<NodeId, NodeConf> = shown.votes.iter().map(node).collect::<Option<_>>()?;
+
     let device = match &shown.device {
         None => None,
         Some(device) => Some(DeviceSection {
@@ -141,6 +147,7 @@ pub fn conf(shown: &CorosyncConf) -> Option<Conf> {
             votes: device.votes,
         }),
     };
+
     Some(Conf {
         nodes,
         quorum: QuorumConf {

@@ -124,6 +124,7 @@ impl Member {
         if conf.votes_of(id).is_none() {
             return Err("its corosync.conf does not name it among the nodes".into());
         }
+
         let quorum = &conf.quorum;
         let us = Peer {
             state: PeerState::Member,
@@ -161,6 +162,7 @@ impl Member {
             quorum_notified: false,
             expected_notified: false,
         };
+
         member.load_conf(conf, Load::AtStart)?;
         member.recount(MayLower::Nothing);
         Ok(member)
@@ -172,6 +174,7 @@ impl Member {
         // A running host that was removed from the list ignores the rest of the file as well.
         let sum = if own_votes.is_some() { conf.votes_sum() } else { 0 };
         let expected = conf.quorum.expected_votes.unwrap_or(0);
+
         if !starting {
             self.two_node = conf.quorum.two_node();
             self.tie_breaker = self.tie_breaker_read.clone();
@@ -183,6 +186,7 @@ impl Member {
             // Without any information about votes it keeps the current values.
             return Ok(());
         }
+
         self.reconcile_two_node(conf, starting)?;
         if self.tie_breaker.is_some() && sum % 2 == 1 && !self.wait_for_all {
             if self.last_man_standing {
@@ -197,6 +201,7 @@ impl Member {
             }
             self.tie_breaker = None;
         }
+
         let in_force = ActiveOptions {
             last_man_standing: self.last_man_standing,
             tie_breaker: self.tie_breaker.is_some(),
@@ -208,8 +213,10 @@ impl Member {
             }
             self.device_can_operate = false;
         }
+
         self.load_votes(conf, own_votes, sum);
         self.barrier = self.us().expected;
+
         if self.wait_for_all {
             if starting {
                 self.wait(true);
@@ -217,6 +224,7 @@ impl Member {
         } else if self.wait_for_all_follows && self.waiting {
             self.wait(false);
         }
+
         Ok(())
     }
 
@@ -232,6 +240,7 @@ impl Member {
                 self.device_can_operate = false;
             }
         }
+
         if self.wait_for_all_follows {
             self.wait_for_all = self.two_node;
         }
@@ -254,6 +263,7 @@ impl Member {
         if self.allow_downscale {
             expected = self.highest_tracked;
         }
+
         self.us_mut().votes = own_votes.unwrap_or(1);
         if own_votes.is_some() {
             self.us_mut().expected = nodes_expected;
@@ -261,6 +271,7 @@ impl Member {
         if expected > 0 {
             self.us_mut().expected = expected;
         }
+
         match device_votes {
             None => self.device_votes = 0,
             Some(Some(votes)) => self.device_votes = votes,
@@ -274,6 +285,7 @@ impl Member {
         let expected = self.us().expected;
         self.load_conf(conf, Load::AtReload)
             .expect("nothing in the file ends a corosync that runs");
+
         let mut messages = self.ring_messages();
         if self.us().votes != votes {
             messages.push(RingMessage::Votes { of: self.id, votes: self.us().votes });
@@ -322,12 +334,14 @@ impl Member {
         if ring.len() > 1 {
             self.us_mut().flags.first = false;
         }
+
         let left: Vec<NodeId> = self.ring.difference(ring).copied().collect();
         for id in &left {
             if let Some(peer) = self.peers.get_mut(id) {
                 peer.state = PeerState::Dead;
             }
         }
+
         if self.last_man_standing {
             let quorum = usize::from(self.quorum);
             let fewer = ring.len() >= quorum && !left.is_empty();
@@ -338,6 +352,7 @@ impl Member {
                 self.due = Some(now + self.window);
             }
         }
+
         self.ring_before = std::mem::replace(&mut self.ring, ring.clone());
     }
 
@@ -400,6 +415,7 @@ impl Member {
         peer.flags = flags;
         peer.votes = votes;
         peer.state = if flags.leaving { PeerState::Leaving } else { PeerState::Member };
+
         // A member without quorum adopts the expected votes of one that has it.
         let adopts_expected = !self.quorate && flags.quorate;
         if adopts_expected {
@@ -408,11 +424,13 @@ impl Member {
         let ours = self.us().expected;
         let believed = if flags.quorate || self.allow_downscale { expected } else { ours };
         self.peers.get_mut(&of).expect("put there above").expected = believed;
+
         if self.last_man_standing && votes > 1 {
             // last_man_standing works only with one vote per host.
             self.last_man_standing = false;
             self.due = None;
         }
+
         let now = self.peers[&of];
         let changed = before.is_none_or(|before| {
             before.votes != now.votes
@@ -430,6 +448,7 @@ impl Member {
             };
             self.recount(may_lower);
         }
+
         // Read again, because its own message may have changed its flags meanwhile.
         let flags = self.peers[&of].flags;
         if self.wait_for_all && !flags.waiting && flags.quorate {
@@ -466,6 +485,7 @@ impl Member {
             self.members().fold(self.device_votes, |sum, (_, p)| sum.saturating_add(p.votes));
         let present = u32::try_from(nodes).unwrap_or(u32::MAX) + u32::from(self.device_votes > 0);
         let expect = if by_members { present } else { 0 };
+
         if most > self.us().expected {
             self.us_mut().expected = most;
             self.expected_notified = true;
@@ -473,12 +493,14 @@ impl Member {
         if self.allow_downscale {
             self.highest_tracked = self.highest_tracked.max(self.us().expected);
         }
+
         let asked =
             if expect > 0 && self.allow_downscale { expect.max(self.barrier) } else { expect };
         // Corosync stores it in eight bits.
         #[expect(clippy::cast_possible_truncation, reason = "as corosync itself wraps it")]
         let kept = self.majority(may_lower, asked) as u8;
         self.quorum = kept;
+
         self.expect(expect);
         self.update_quorate();
     }
@@ -490,11 +512,13 @@ impl Member {
             0 => self.members().map(|(_, peer)| peer.expected).max().unwrap_or(0),
             asked => asked,
         };
+
         let half = |votes: u32| u32::try_from((u64::from(votes) + 2) / 2).unwrap_or(u32::MAX);
         let mut quorum = half(highest).max(half(total));
         if may_lower == MayLower::Nothing {
             quorum = quorum.max(self.quorum.into());
         }
+
         let voters = self.members().count() + usize::from(self.us().flags.cast);
         if self.two_node && voters <= 2 { 1 } else { quorum }
     }
@@ -508,6 +532,7 @@ impl Member {
             }
             self.wait(false);
         }
+
         let mut quorate = u32::from(self.quorum) <= total;
         if quorate {
             // Includes itself, even after it has announced that it leaves.
@@ -515,11 +540,13 @@ impl Member {
             self.lowest_id = ids.iter().min().copied();
             self.highest_id = ids.iter().max().copied();
         }
+
         let split_off = i64::try_from(self.ring_before.len()).unwrap_or(i64::MAX)
             - i64::try_from(self.ring.len()).unwrap_or(0);
         if total == expected / 2 && split_off < i64::from(self.quorum) && self.wins_tie() {
             quorate = true;
         }
+
         let changed = self.quorate != quorate;
         self.quorate = quorate;
         self.us_mut().flags.quorate = quorate;

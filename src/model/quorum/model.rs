@@ -142,10 +142,12 @@ impl Model {
         if leaving.is_empty() {
             return;
         }
+
         for id in leaving {
             self.end_daemon(*id);
         }
         self.query_server();
+
         for id in leaving {
             if let Some(message) = self.member_mut(*id).and_then(Member::leave_message) {
                 self.broadcast(*id, &[message]);
@@ -179,6 +181,7 @@ impl Model {
                         member.receive(*id, &message);
                     }
                     member.settle();
+
                     let host = self.hosts.entry(*id).or_default();
                     host.member = Some(member);
                     host.side = 0;
@@ -189,6 +192,7 @@ impl Model {
                 }
             }
         }
+
         // systemd starts the QDevice's daemon right after corosync, seconds before the host meets
         // others.
         for id in &booted {
@@ -223,10 +227,15 @@ impl Model {
 
     /// Starts or stops `corosync-qdevice` on one host.
     pub fn set_daemon(&mut self, id: NodeId, on: bool) {
-        let host = self.hosts.get(&id);
-        let Some(running) = host.filter(|h| h.member.is_some()).map(|h| h.daemon.running) else {
+        let Some(running) = self
+            .hosts
+            .get(&id)
+            .filter(|host| host.member.is_some())
+            .map(|host| host.daemon.running)
+        else {
             return;
         };
+
         match (running, on) {
             (false, true) => self.start_daemon(id),
             (true, false) => self.end_daemon(id),
@@ -260,6 +269,7 @@ impl Model {
         for id in self.conf.nodes.keys() {
             self.hosts.entry(*id).or_default();
         }
+
         let rings: BTreeSet<_> = self.members().map(|(_, member)| member.ring().clone()).collect();
         let mut late = Vec::new();
         for ring in rings {
@@ -268,6 +278,7 @@ impl Model {
                 let member = self.hosts.get_mut(id).and_then(|host| host.member.as_mut());
                 outgoing.push((*id, member.expect("it is in a ring").reload(&self.conf)));
             }
+
             outgoing.rotate_left(1);
             let lost = outgoing.iter().position(|(id, _)| !self.listed(*id));
             late.append(&mut outgoing.split_off(lost.unwrap_or(outgoing.len())));
@@ -275,6 +286,7 @@ impl Model {
                 self.broadcast(id, &messages);
             }
         }
+
         self.regroup();
         for (id, messages) in late {
             self.broadcast(id, &messages);
@@ -293,6 +305,7 @@ impl Model {
         else {
             return;
         };
+
         let reached: Vec<NodeId> =
             ring.into_iter().filter(|id| *id == from || self.listed(*id)).collect();
         for message in messages {
@@ -316,11 +329,13 @@ impl Model {
             .into_values()
             .filter(|ring| self.members().any(|(id, m)| ring.contains(&id) && m.ring() != ring))
             .collect();
+
         for ring in &changed {
             let now = self.now;
             for id in ring {
                 self.member_mut(*id).expect("it lives").form_ring(ring, now);
             }
+
             // Every member composes its messages before it receives the first.
             let mut outgoing: Vec<(NodeId, Vec<RingMessage>)> = self
                 .members()
@@ -333,6 +348,7 @@ impl Model {
                 self.broadcast(id, &messages);
             }
         }
+
         // A ring settles only after the QDevice has voted. Settling notifies the daemons, so they
         // query the server once more.
         self.query_server();
@@ -348,12 +364,14 @@ impl Model {
         if !member.device_can_operate {
             return;
         }
+
         let fit = match device.algorithm {
             Algorithm::Ffsplit => device.votes == Some(1) && member.all_have_one_vote(),
             Algorithm::Lms => true,
         };
         member.poll(DaemonState { registered: true, alive: false, cast: false });
         let messages: Vec<RingMessage> = member.ring_messages().into_iter().rev().collect();
+
         let keeps = self.conf.quorum.wait_for_all.is_some_and(|on| on > 0)
             && device.algorithm == Algorithm::Lms;
         let daemon = Daemon { running: true, fit, keeps, ..Daemon::default() };
@@ -397,6 +415,7 @@ impl Model {
                 }
                 Algorithm::Ffsplit | Algorithm::Lms => {}
             }
+
             if std::mem::take(&mut member.quorum_notified) {
                 asking.insert(*id);
                 if !host.daemon.connected {
@@ -422,6 +441,7 @@ impl Model {
                 rings.insert(*id, member.ring().clone());
             }
         }
+
         let Some(server) = &mut self.server else {
             return ServerRound { answers: BTreeMap::new(), all_connected: true };
         };
@@ -441,12 +461,14 @@ impl Model {
             if let Some(vote) = answers.get(id) {
                 host.daemon.casts = *vote;
             }
+
             let alive = host.daemon.fit && member.device_can_operate;
             let cast = alive && host.daemon.casts;
             if member.poll(DaemonState { registered: true, alive, cast }) {
                 news.push((*id, member.state_message()));
             }
         }
+
         // In an idle ring the lowest member holds the token. It passes the token on first, and so
         // speaks last.
         news.sort_by_key(|(id, _)| {
@@ -456,6 +478,7 @@ impl Model {
         for (id, message) in &news {
             self.broadcast(*id, &[*message]);
         }
+
         !news.is_empty() || self.members().any(|(_, m)| m.quorum_notified || m.expected_notified)
     }
 }

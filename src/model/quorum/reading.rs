@@ -33,6 +33,7 @@ pub(super) fn what_if(text: &str) -> Result<WhatIf, String> {
     if text.len() > MOST_BYTES {
         return Err("it is larger than 1 MiB; cut the history into several files".into());
     }
+
     // JSON may be indented by tabs, which YAML does not allow.
     let untabbed = text.trim_start().starts_with(['{', '[']).then(|| text.replace('\t', " "));
     let mut reader = Reader::new("", untabbed.as_deref().unwrap_or(text));
@@ -48,6 +49,7 @@ fn read_file(reader: &mut Reader<'_>) -> Option<WhatIf> {
     let root = reader.root("write `nodes: [{name: n1, votes: 1}]` and a `history`")?;
     let root = Located { node: &root, path: String::new(), key: 0..0 };
     let keys = reader.fields(&root, &["nodes", "quorum", "qdevice", "history"])?;
+
     let nodes = keys.need(reader, "nodes", "write nodes: [{name: n1, votes: 1}, …]")?;
     let nodes = read_nodes(reader, &nodes)?;
     let mut known: BTreeSet<HostName> = nodes.iter().map(|node| node.name.clone()).collect();
@@ -58,6 +60,7 @@ fn read_file(reader: &mut Reader<'_>) -> Option<WhatIf> {
         quorum: quorum.unwrap_or_else(|| Some(QuorumConf::default()))?,
         device: device.map_or(Some(None), |read| read.map(Some))?,
     };
+
     let mut history = Vec::new();
     if let Some(at) = keys.given("history") {
         let steps = reader.list(&at, "write [{up: [n1]}, …]")?;
@@ -74,6 +77,7 @@ fn read_file(reader: &mut Reader<'_>) -> Option<WhatIf> {
             history.push(step);
         }
     }
+
     Some(WhatIf { conf, history })
 }
 
@@ -99,9 +103,13 @@ fn duration(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<Duration> {
     reader.value(at, "write a duration such as 2s", |text| {
         let seconds = text.parse().ok().and_then(|s| Duration::try_from_secs_f64(s).ok());
         let length = seconds.map_or_else(|| scalars::duration(text), Ok)?;
-        let help = "write at most 366 days".to_owned();
-        let too_long = || ValueError { message: format!("`{text}` is too long"), help };
-        Some(length).filter(|length| *length <= LONGEST).ok_or_else(too_long)
+        if length > LONGEST {
+            return Err(ValueError {
+                message: format!("`{text}` is too long"),
+                help: "write at most 366 days".to_owned(),
+            });
+        }
+        Ok(length)
     })
 }
 
@@ -142,12 +150,14 @@ fn read_nodes(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<Vec<NodeConf>
             let message = format!("a second host is named {name}");
             return refuse(reader, &name_at, message, "give each its own name");
         }
+
         let votes = match keys.given("votes") {
             Some(votes) => number(reader, &votes, MOST_VOTES)?,
             None => 1,
         };
         nodes.push(NodeConf { name, votes });
     }
+
     if nodes.is_empty() || nodes.len() > MOST_NODES {
         let message = format!("there are {} hosts here", nodes.len());
         return refuse(reader, at, message, &format!("name 1 to {MOST_NODES} hosts"));
@@ -161,6 +171,7 @@ fn read_quorum(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<QuorumConf> 
     let others = ["last_man_standing_window", "auto_tie_breaker_node", "expected_votes"];
     let known: Vec<&str> = SWITCHES.into_iter().chain(others).collect();
     let keys = reader.fields(at, &known)?;
+
     let mut switches = [None; SWITCHES.len()];
     for (key, value) in SWITCHES.into_iter().zip(&mut switches) {
         if let Some(at) = keys.given(key) {
@@ -168,6 +179,7 @@ fn read_quorum(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<QuorumConf> 
         }
     }
     let [two_node, wait_for_all, last_man_standing, auto_tie_breaker, allow_downscale] = switches;
+
     let mut numbered = |key, most| match keys.given(key) {
         Some(at) => number(reader, &at, most).map(Some),
         None => Some(None),
@@ -178,6 +190,7 @@ fn read_quorum(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<QuorumConf> 
         Some(at) => Some(read_tie_breaker(reader, &at)?),
         None => None,
     };
+
     Some(QuorumConf {
         two_node,
         wait_for_all,
@@ -223,9 +236,12 @@ fn read_step(
         Some(at) => Some(duration(reader, &at)?),
         None => None,
     };
-    let actions = STEPS.into_iter().filter(|key| !["after", "on"].contains(key));
-    let actions: Vec<(&str, Located<'_>)> =
-        actions.filter_map(|key| Some((key, keys.given(key)?))).collect();
+
+    let actions: Vec<(&str, Located<'_>)> = STEPS
+        .into_iter()
+        .filter(|key| !["after", "on"].contains(key))
+        .filter_map(|key| Some((key, keys.given(key)?)))
+        .collect();
     let [(key, action)] = &actions[..] else {
         return refuse(reader, at, "a step does one thing".into(), ONE_STEP);
     };
@@ -238,6 +254,7 @@ fn read_step(
         let help = "write a `qdevice` section beside `nodes`";
         return refuse(reader, action, "there is no QDevice".into(), help);
     }
+
     let act = match *key {
         "up" => StepAction::Up(hosts(reader, action, known)?),
         "crash" => StepAction::Crash(hosts(reader, action, known)?),
@@ -298,6 +315,7 @@ fn read_parts(
         }
         parts.push(hosts);
     }
+
     if parts.len() < 2 {
         let help = "name two parts or more, such as [[n1], [n2, n3]]";
         return refuse(reader, at, "this separates no hosts".into(), help);

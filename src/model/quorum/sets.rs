@@ -23,9 +23,14 @@ pub fn every(hosts: &[HostName]) -> Option<Vec<Set>> {
     if hosts.len() > MOST_LISTED {
         return None;
     }
+
     let of = |mask: u32| -> Set {
-        let chosen = hosts.iter().enumerate().filter(|(at, _)| mask >> at & 1 == 1);
-        chosen.map(|(_, host)| host.clone()).collect()
+        hosts
+            .iter()
+            .enumerate()
+            .filter(|(at, _)| mask >> at & 1 == 1)
+            .map(|(_, host)| host.clone())
+            .collect()
     };
     let mut sets: Vec<Set> = (1..1u32 << hosts.len()).map(of).collect();
     sets.sort_by_key(|set| (set.len(), set.iter().cloned().collect::<Vec<_>>()));
@@ -42,6 +47,7 @@ pub fn smallest_forbidden(
     // from them.
     let mut allowed: Vec<(usize, Set)> = vec![(0, Set::new())];
     let mut judged = 0;
+
     while !allowed.is_empty() {
         let mut larger = Vec::new();
         for (from, set) in &allowed {
@@ -51,6 +57,7 @@ pub fn smallest_forbidden(
                 if forbidden.iter().any(|small| small.is_subset(&set)) {
                     continue;
                 }
+
                 judged += 1;
                 if judged > MOST_JUDGED || forbidden.len() >= MOST_FORBIDDEN {
                     return (forbidden, false);
@@ -64,6 +71,7 @@ pub fn smallest_forbidden(
         }
         allowed = larger;
     }
+
     (forbidden, true)
 }
 
@@ -85,12 +93,13 @@ mod tests {
 
     #[test]
     fn the_smallest_forbidden_sets_imply_the_larger_ones() {
-        let three = hosts(5);
+        let five = hosts(5);
         let mut may = |set: &BTreeSet<HostName>| set.len() < 3;
-        let (forbidden, all) = smallest_forbidden(&three, &mut may);
+
+        let (forbidden, all) = smallest_forbidden(&five, &mut may);
         assert!(all);
         assert_eq!(forbidden.len(), 10);
-        for set in every(&three).unwrap() {
+        for set in every(&five).unwrap() {
             let held = forbidden.iter().any(|small| small.is_subset(&set));
             assert_eq!(!held, may(&set), "{set:?}");
         }
@@ -100,8 +109,10 @@ mod tests {
     fn the_search_over_many_equal_hosts_is_cut_off_and_says_so() {
         let (forbidden, all) = smallest_forbidden(&hosts(32), &mut |set| set.len() < 16);
         assert!(!all && forbidden.len() <= MOST_FORBIDDEN);
+
         let (forbidden, all) = smallest_forbidden(&hosts(32), &mut |set| set.len() < 2);
         assert!(!all && forbidden.len() == MOST_FORBIDDEN);
+
         let (forbidden, all) =
             smallest_forbidden(&hosts(32), &mut |set| !set.contains(&HostName::from("h01")));
         assert!(forbidden.len() <= 1, "{all}");

@@ -14,6 +14,7 @@ fn file(cluster: &str, history: &str) -> String {
     let votes = words.next().expect("votes come first").split('/');
     let nodes: Vec<String> =
         (1..).zip(votes).map(|(n, votes)| format!("{{name: n{n}, votes: {votes}}}")).collect();
+
     let mut quorum = Vec::new();
     let mut device = String::new();
     for word in words {
@@ -28,6 +29,7 @@ fn file(cluster: &str, history: &str) -> String {
             None => panic!("`{word}` is no key=value"),
         }
     }
+
     let nodes = nodes.join(", ");
     let quorum = quorum.join(", ");
     format!("nodes: [{nodes}]\nquorum: {{{quorum}}}\n{device}history:\n{history}")
@@ -44,6 +46,7 @@ fn step(line: &str) -> String {
         Some((line, after)) => (line, format!(", after: {after}")),
         None => (line, String::new()),
     };
+
     let words: Vec<&str> = line.split_whitespace().collect();
     let act = match words.as_slice() {
         ["up"] => "up: []".into(),
@@ -71,6 +74,7 @@ fn step(line: &str) -> String {
         }
         _ => panic!("`{line}` is no step"),
     };
+
     format!("  - {{{act}{after}}}\n")
 }
 
@@ -86,6 +90,7 @@ fn differences(story: &str) -> Vec<String> {
     let pairs: Vec<(&str, &str)> = lines.map(|l| l.split_once('|').unwrap_or((l, ""))).collect();
     let steps: Vec<&str> = pairs.iter().map(|(step, _)| step.trim()).collect();
     let answers = play(cluster, &steps);
+
     let mut wrong = Vec::new();
     for ((step, shown), answer) in pairs.iter().zip(&answers) {
         for who in shown.split(',').map(str::trim).filter(|who| !who.is_empty()) {
@@ -110,6 +115,7 @@ fn unlike(answer: &StepAnswer, host: &str, figures: &[&str]) -> Option<String> {
     let Some((_, view)) = answer.views.iter().find(|(name, _)| name.as_str() == host) else {
         return Some(format!("{host} shows nothing"));
     };
+
     let quorate = if view.quorate { "Y" } else { "N" };
     let has = BTreeMap::from([
         ('E', format!("E{}", view.expected)),
@@ -118,6 +124,7 @@ fn unlike(answer: &StepAnswer, host: &str, figures: &[&str]) -> Option<String> {
         ('Y', quorate.to_owned()),
         ('N', quorate.to_owned()),
     ]);
+
     let differs =
         |figure: &&str| figure.chars().next().map(|key| &has[&key]) != Some(&(**figure).to_owned());
     figures.iter().any(differs).then(|| {
@@ -148,9 +155,11 @@ fn without_options_quorum_is_a_majority() {
                 (1..=votes.len()).partition(|n| mask >> (n - 1) & 1 == 1);
             let digits = |of: &[usize]| of.iter().map(ToString::to_string).collect::<String>();
             let mine: u32 = stay.iter().map(|n| votes[n - 1]).sum();
-            let (stay, go) = (digits(&stay), digits(&go));
+            let stay = digits(&stay);
+            let go = digits(&go);
             let quorate = if 2 * mine > all { "Y" } else { "N" };
             let shown = format!("{stay} E{all} V{mine} Q{} {quorate}", all / 2 + 1);
+
             let mut stories = vec![
                 format!("{cluster}\nup {stay} | {shown}"),
                 format!("{cluster}\nup {every}\nup {stay} | {shown}"),
@@ -364,6 +373,7 @@ fn a_qdevice_with_lms() {
             daemon 3 off | 123 E5 V3 Q3 Y
             up 12",
     ]);
+
     let refused = play("3/1/1 lms=", &["up 123"]);
     assert_eq!(refused[0].refused.len(), 3, "{refused:?}");
     assert!(refused[0].views.is_empty());
@@ -489,6 +499,7 @@ fn a_host_removed_from_the_file() {
             up 123      | 123 E3 V3 Q2 Y
             up 3        | 3 E3 V1 Q2 N",
     ]);
+
     let file = "nodes: [{name: n1, votes: 3}, {name: n2}, {name: n3}]
 history:
   - {up: [n1, n2, n3]}
@@ -508,6 +519,7 @@ quorum: {wait_for_all: 1, two_node: 0}
 history: [{up: [n1]}, {up: [n1, 10], after: 2s}, {heal: true}]
 ";
     let expected = WhatIf::read(plain).expect("it reads well");
+
     for (from, to) in [
         ("wait_for_all: 1, two_node: 0", "wait_for_all: true, two_node: false"),
         ("quorum: ", "qdevice: null\nquorum: "),
@@ -534,6 +546,7 @@ quorum: {two_node: 1}
 history: [{up: [n1]}, {expected: 2, on: n1}]
 ";
     assert!(WhatIf::read(good).is_ok());
+
     for (from, to, said) in [
         ("votes: 1", "votes: -1", "line 1: nodes[0].votes: `-1` is not a whole number from 0 to"),
         ("votes: 1", "votes: 1.5", "`1.5` is not a whole number"),

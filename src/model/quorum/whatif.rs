@@ -69,6 +69,7 @@ impl Step {
                 hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ")
             }
         };
+
         let action = match &self.act {
             StepAction::Up(hosts) => format!("up: {}", names(hosts)),
             StepAction::Crash(hosts) => format!("crash: {}", names(hosts)),
@@ -91,6 +92,7 @@ impl Step {
             StepAction::Expected { votes, on } => format!("expected {votes} on {on}"),
             StepAction::Reload { .. } => "reload of a new corosync.conf".into(),
         };
+
         match self.after {
             Some(after) => format!("{action} (after {} s)", after.as_secs_f32()),
             None => action,
@@ -128,6 +130,7 @@ pub fn answer(what_if: &WhatIf) -> Vec<StepAnswer> {
         ids: what_if.conf.nodes.iter().map(|(id, node)| (node.name.clone(), *id)).collect(),
         at: Duration::ZERO,
     };
+
     let mut answers = Vec::new();
     for (index, step) in what_if.history.iter().enumerate() {
         let refused = run.apply(&step.act);
@@ -193,8 +196,12 @@ impl WhatIfRun {
     }
 
     fn name(&self, id: NodeId) -> HostName {
-        let named = self.ids.iter().find(|(_, known_id)| **known_id == id);
-        named.expect("every id was given to a name").0.clone()
+        let (name, _) = self
+            .ids
+            .iter()
+            .find(|(_, known_id)| **known_id == id)
+            .expect("every id was given to a name");
+        name.clone()
     }
 
     fn views(&self) -> BTreeMap<HostName, MemberReport> {

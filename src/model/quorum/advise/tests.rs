@@ -33,8 +33,7 @@ fn change(remedy: &Remedy) -> &Change {
 }
 
 fn shape(change: &Change) -> String {
-    let votes = change.conf.nodes.values().map(|node| node.votes.to_string());
-    votes.collect::<Vec<_>>().join("/")
+    change.conf.nodes.values().map(|node| node.votes.to_string()).collect::<Vec<_>>().join("/")
 }
 
 fn codes(advice: &Advice) -> Vec<&'static str> {
@@ -48,10 +47,12 @@ fn the_reference_home_needs_votes_three_one_one() {
     assert_eq!(advice.failing, [set("1")]);
     let chosen = change(&advice.with_spare);
     assert_eq!((shape(chosen).as_str(), chosen.votes.len()), ("3/1/1", 1));
+
     // The alternative is a QDevice, with its cost.
     let other = advice.other.expect("an odd cluster can have lms");
     assert_eq!(other.device, Some(DeviceSection { algorithm: Algorithm::Lms, votes: Some(2) }));
     assert!(other.cost.expect("told").contains("all 3 hosts"));
+
     // The current votes need no change.
     assert_eq!(advise(&home("3/1/1", &["1"], 0)).with_spare, Remedy::Nothing);
 }
@@ -69,6 +70,7 @@ fn shared_storage_never_gets_uneven_votes() {
             assert_eq!((shape(change).as_str(), change.cost.is_some()), (votes, true));
         }
     }
+
     let three = advise(&AdviceInput { shared_storage: true, ..home("1/1/1", &["1"], 0) });
     assert!(
         three.warnings.iter().any(|warning| warning.sentence.contains("2 hosts on")),
@@ -82,6 +84,7 @@ fn with_ha_guests_the_watchdog_is_named_and_the_votes_stay_even() {
     assert_eq!(codes(&advice), ["odd-lms", "even-votes-only", "ha-watchdog"]);
     assert!(advice.discourages_remedies && advice.risks.is_empty() && advice.repair.is_none());
     assert_eq!((shape(change(&advice.with_spare)).as_str(), advice.other), ("1/1/1", None));
+
     let all_on = advise(&AdviceInput { has_ha: true, ..home("1/1/1", &["123"], 0) });
     assert!(all_on.warnings.is_empty() && !all_on.discourages_remedies, "{all_on:?}");
 }
@@ -90,6 +93,7 @@ fn with_ha_guests_the_watchdog_is_named_and_the_votes_stay_even() {
 fn uneven_votes_are_taken_back_with_ha_or_shared_storage() {
     let uneven = home("3/1/1", &["1"], 0);
     assert_eq!(advise(&uneven).repair, None);
+
     let with_ha = advise(&AdviceInput { has_ha: true, ..uneven.clone() });
     assert_eq!(codes(&with_ha), ["uneven-votes-shared-storage", "ha-watchdog"]);
     assert!(with_ha.risks[0].sentence.contains("a reboot of host1"), "{with_ha:?}");
@@ -97,6 +101,7 @@ fn uneven_votes_are_taken_back_with_ha_or_shared_storage() {
         let repair = advice.repair.expect("the votes are a risk");
         assert_eq!((shape(&repair).as_str(), repair.conf.device), ("1/1/1", None));
     }
+
     let voteless = AdviceInput { has_ha: true, ..home("1/1/1/0", &["123"], 0) };
     assert_eq!(advise(&voteless).repair, None);
 }
@@ -105,6 +110,7 @@ fn uneven_votes_are_taken_back_with_ha_or_shared_storage() {
 fn uneven_votes_come_without_last_man_standing() {
     let mut input = home("1/1/1", &["1"], 0);
     input.conf.quorum.last_man_standing = Some(1);
+
     let advice = advise(&input);
     let chosen = change(&advice.with_spare);
     assert_eq!((shape(chosen).as_str(), chosen.conf.quorum.last_man_standing), ("3/1/1", None));
@@ -135,6 +141,7 @@ fn two_hosts_get_an_ffsplit_qdevice() {
 fn two_of_four_hosts_need_a_qdevice_and_a_single_one_needs_votes() {
     let half = advise(&home("1/1/1/1", &["12", "34"], 0));
     assert_eq!(change(&half.with_spare).device.map(|device| device.votes), Some(Some(1)));
+
     let single = advise(&home("1/1/1/1", &["1"], 0));
     assert_eq!(shape(change(&single.with_spare)), "4/1/1/1");
 }
@@ -144,6 +151,7 @@ fn votes_cannot_help_hosts_that_alternate() {
     let advice = advise(&home("1/1/1", &["1", "2"], 0));
     let chosen = change(&advice.with_spare);
     assert_eq!(chosen.device.map(|device| device.algorithm), Some(Algorithm::Lms));
+
     let empty = advise(&home("1/1", &[""], 0));
     assert!(matches!(empty.with_spare, Remedy::Impossible(_)));
 }
@@ -154,8 +162,10 @@ fn a_host_without_a_vote_can_be_off_and_leave_a_spare_vote() {
     let one_off = advise(&home("1/1/1/1", &["123", "1234"], 0));
     assert!(one_off.failing.is_empty());
     assert_eq!(shape(change(&one_off.with_spare)), "1/1/1/0");
+
     let two_off = advise(&home("1/1/1/1/1", &["123", "1234", "12345"], 0));
     assert_eq!(shape(change(&two_off.with_spare)), "1/1/1/0/0");
+
     // Two hosts can never lose one; three that always stay on need no change.
     for (votes, awake) in [("1/1/1", "12"), ("1/1/1", "123"), ("1/1/1/0", "123")] {
         let advice = advise(&home(votes, &[awake], 0));
@@ -171,14 +181,17 @@ fn two_node_counts_for_nothing_and_is_removed_where_it_does_not_belong() {
         home.conf.quorum.two_node = Some(1);
         advise(&home)
     };
+
     let stray = asked("1/1/2", &["123"]);
     assert!(stray.failing.is_empty());
     let without = change(&stray.with_spare);
     assert_eq!((shape(without).as_str(), without.conf.quorum.two_node), ("1/1/2", None));
     assert_eq!(stray.warnings[0].code, "two-node");
+
     let alone = asked("1/1/2", &["1"]);
     assert_eq!(alone.failing, [set("1")]);
     assert_eq!(change(&alone.with_spare).conf.quorum.two_node, None);
+
     // Two hosts may keep it if both always stay on. The safety check never relies on it.
     assert_eq!(asked("1/1", &["12"]).with_spare, Remedy::Nothing);
     let pair = asked("1/1", &["1"]);
@@ -214,6 +227,7 @@ fn every_recommendation_keeps_quorum_for_each_planned_set() {
             }
         }
     }
+
     assert!(advised > 1000, "{advised}");
 }
 
@@ -222,16 +236,20 @@ fn every_pitfall_is_reported() {
     let codes = |home: &AdviceInput| codes(&advise(home));
     let mut trap = home("3/1/1", &["1"], 0);
     assert!(codes(&trap).is_empty());
+
     trap.shared_storage = true;
     assert_eq!(codes(&trap), ["uneven-votes-shared-storage"]);
+
     trap.conf.device = Some(DeviceSection { algorithm: Algorithm::Lms, votes: None });
     trap.server_inside = Some("host2".into());
     assert_eq!(
         codes(&trap),
         ["uneven-votes-shared-storage", "odd-lms", "device-votes-unset", "qnetd-inside"]
     );
+
     trap.conf.device = Some(DeviceSection { algorithm: Algorithm::Ffsplit, votes: Some(1) });
     assert!(codes(&trap).contains(&"uneven-ffsplit"));
+
     trap.conf = Conf {
         quorum: QuorumConf { wait_for_all: Some(1), ..QuorumConf::default() },
         ..home("1/1/1", &["1"], 0).conf
@@ -321,6 +339,7 @@ fn a_diff_changes_only_what_is_needed_and_raises_the_version() {
    }
 ";
     assert_eq!(told, expected);
+
     let told = diff(FILE, &said(), &with_device(&said(), Algorithm::Ffsplit).conf);
     assert!(told.contains("+  device {\n+    model: net\n+    votes: 1\n"), "{told}");
     assert!(told.contains("-  two_node: 1\n"), "{told}");
@@ -335,6 +354,7 @@ fn a_diff_removes_options_that_contradict_the_recommendation() {
     let asked = AdviceInput { conf: from.clone(), ..home("1/1", &["1"], 0) };
     let votes = advise(&asked).other.expect("votes are the other way");
     assert_eq!((votes.device, votes.conf.quorum.expected_votes), (None, None));
+
     let told = diff(&file, &from, &votes.conf);
     assert!(told.contains("-  expected_votes: 2\n"), "{told}");
     assert!(told.contains("+    quorum_votes: 2\n"), "{told}");
@@ -350,15 +370,19 @@ fn pvecm_sets_up_a_qdevice_and_only_the_rest_is_edited_manually() {
         assert_eq!(change_steps.last().map(|change_step| &change_step.conf), Some(&to));
         change_steps.iter().map(|change_step| change_step.how).collect()
     };
-    let (ffsplit, lms) = (Algorithm::Ffsplit, Algorithm::Lms);
+    let ffsplit = Algorithm::Ffsplit;
+    let lms = Algorithm::Lms;
     let set_up = |forced| ConfEdit::SetUp { forced };
+
     assert_eq!(steps("1/1", None, ffsplit), [set_up(false)]);
     assert_eq!(steps("2/1", None, ffsplit), [ConfEdit::ByHand, set_up(false)]);
     // PVE omits the votes for lms.
     assert_eq!(steps("3/1/1", None, lms), [ConfEdit::ByHand, set_up(true), ConfEdit::ByHand]);
+
     let old = Some(DeviceSection { algorithm: ffsplit, votes: None });
     assert_eq!(steps("1/1", old, ffsplit), [ConfEdit::Remove, set_up(false)]);
     assert_eq!(steps("3/1", old, ffsplit), [ConfEdit::Remove, ConfEdit::ByHand, set_up(false)]);
+
     let votes = home("1/1/1", &["1"], 0);
     let to = change(&advise(&votes).with_spare).conf.clone();
     assert_eq!(
@@ -388,6 +412,7 @@ fn every_step_keeps_the_quorum_while_all_hosts_are_up() {
             let mut model = Model::new(from.clone());
             model.set_up(&all);
             model.set_server(false);
+
             for change_step in change_steps(&from, &with_device(&from, algorithm).conf) {
                 let told = format!("{shape} {device:?} {algorithm:?}: {change_step:?}");
                 // With a dead server the device may have cost the quorum before the first step.
@@ -395,12 +420,14 @@ fn every_step_keeps_the_quorum_while_all_hosts_are_up() {
                 model.reload(change_step.conf.clone());
                 let kept = model.views().values().all(|view| view.quorate);
                 assert!(kept || !before, "{told}: {:?}", model.views());
+
                 let mut booted = Model::new(change_step.conf);
                 assert!(booted.set_up(&all).is_empty(), "{told}");
                 walked += 1;
             }
         }
     }
+
     assert!(walked > 80, "{walked}");
 }
 
@@ -409,12 +436,14 @@ fn every_step_keeps_the_quorum_while_all_hosts_are_up() {
 fn the_diffs_of_all_steps_result_in_the_recommended_file() {
     let old = Some(DeviceSection { algorithm: Algorithm::Lms, votes: Some(1) });
     let from = Conf { device: old, ..home("3/1", &["1"], 0).conf };
+
     let mut text = diff::sketch(&from);
     let mut now = from.clone();
     for change_step in change_steps(&from, &with_device(&from, Algorithm::Ffsplit).conf) {
         text = diff::change(&text, &now, &change_step.conf).expect("it is sound").text;
         now = change_step.conf;
     }
+
     assert!(text.contains("config_version: 4"), "one higher with each step: {text}");
     assert_eq!(text.matches("quorum_votes: 1").count(), 2, "{text}");
     assert!(text.contains("votes: 1\n    net {") && text.contains("algorithm: ffsplit"), "{text}");
@@ -427,6 +456,7 @@ fn an_incomplete_file_is_reported() {
     from.nodes.get_mut(&2).expect("there are two").name = HostName::from("host9");
     let mut to = from.clone();
     to.nodes.get_mut(&2).expect("there are two").votes = 3;
+
     let fault = |text: &str| diff::change(text, &from, &to).unwrap_err();
     assert!(fault(FILE).contains("host9"));
     assert!(fault("quorum {\n}\n").contains("totem"));
