@@ -36,13 +36,16 @@ impl Home {
                 home.set_tier(host, tier, answers);
             }
         }
+
         if let Some(place) = answers.qnetd_place(self) {
             home.set_qnetd(place);
         }
+
         let text = home.draft.text();
         if text == self.draft.text() {
             return Ok(home);
         }
+
         home.notes.extend(self.draft.notes_on_comments_missing_in(&text));
         home.policy = home.draft.policy()?;
         let needs_always_on = home.findings.seen.standalone.is_none();
@@ -50,6 +53,7 @@ impl Home {
             let hosts = list(self.always_on());
             return Err(format!("one host must always be on; keep that for one of {hosts}"));
         }
+
         home.update_forecasts();
         Ok(home)
     }
@@ -59,8 +63,10 @@ impl Home {
         let was_always_on = self.always_on().contains(&host);
         let can_wake = self.policy.host(host).is_some_and(|settings| settings.can_wake());
         let macs = if can_wake { None } else { macs_of(&self.findings, host) };
+
         let Some(DraftEntry { keys, assumed_keys, .. }) = self.draft.host(host) else { return };
         keys.insert("tier".into(), tier.to_string().into());
+
         // The assumed watts follow from the tier.
         if assumes_watts && assumed_keys.remove("watts") {
             keys.shift_remove("watts");
@@ -70,17 +76,22 @@ impl Home {
             keys.insert("watts".into(), MEDIUM_WATTS.into());
             assumed_keys.insert("watts".to_owned());
         }
+
         if was_always_on {
             keys.extend(macs.map(|macs| ("mac".into(), macs)));
             self.settled_hosts.remove(host);
         } else if tier == Tier::Low {
-            let removed = KEYS_OF_SLEEPERS.into_iter().filter_map(|key| {
-                keys.shift_remove(key).map(|value| format!("`{key}: {}`", flow(&value)))
-            });
-            let removed = list(Vec::from_iter(removed));
+            let removed: Vec<_> = KEYS_OF_SLEEPERS
+                .into_iter()
+                .filter_map(|key| {
+                    keys.shift_remove(key).map(|value| format!("`{key}: {}`", flow(&value)))
+                })
+                .collect();
+            let removed = list(removed);
             if !removed.is_empty() {
                 self.notes.push(format!("{host} is always on, so it no longer has {removed}."));
             }
+
             let policies = self.draft.remove_from_policies(host, |_| true);
             let names = list(policies.iter().map(|policy| format!("`{}`", policy.name())));
             if !names.is_empty() {
@@ -107,6 +118,7 @@ impl Home {
                 return;
             }
         };
+
         settings.entry("quorum".into()).or_insert(Value::Null)["qnetd"] = value;
     }
 
@@ -118,12 +130,17 @@ impl Home {
     /// The host or guest that is known to have this IP address.
     pub fn at_address(&self, address: &str) -> Option<QnetdPlace> {
         let seen = &self.findings.seen;
-        let mut nodes = self.findings.cluster.nodes.iter();
-        let node = nodes.find(|node| node.address.as_deref() == Some(address));
-        let host = node.and_then(|node| seen.hosts.iter().find(|(_, host)| host.node == node.node));
+        let host = self
+            .findings
+            .cluster
+            .nodes
+            .iter()
+            .find(|node| node.address.as_deref() == Some(address))
+            .and_then(|node| seen.hosts.iter().find(|(_, host)| host.node == node.node));
         if let Some((host, _)) = host {
             return Some(QnetdPlace::Host(host.clone()));
         }
+
         let address = address.parse().ok()?;
         let has_address = |vmid: &Vmid| {
             seen.guest_facts(*vmid).is_some_and(|facts| facts.addresses.contains_key(&address))
@@ -167,8 +184,10 @@ impl Home {
     /// Whether the owner has told an earlier advice that `host` is off until it is requested.
     pub(super) fn is_by_request(&self, host: &HostName) -> bool {
         let comment = phrase!(ADVISE, "host/by_request", host);
-        let mut hosts = self.draft.hosts.iter();
-        hosts.any(|(name, entry)| name == host.as_str() && entry.comment == comment)
+        self.draft
+            .hosts
+            .iter()
+            .any(|(name, entry)| name == host.as_str() && entry.comment == comment)
     }
 
     /// Whether an earlier advice has left a guest in place only because of the votes.

@@ -117,9 +117,11 @@ impl FromStr for ChoiceKind {
         if text.eq_ignore_ascii_case("stop") {
             return Ok(ChoiceKind::Stop);
         }
-        let found = ChoiceKind::WORDS.iter().find(|(word, _)| text.eq_ignore_ascii_case(word));
+
         let known = ChoiceKind::WORDS.map(|(word, _)| word).join(", ");
-        found
+        ChoiceKind::WORDS
+            .iter()
+            .find(|(word, _)| text.eq_ignore_ascii_case(word))
             .map(|(_, kind)| *kind)
             .ok_or_else(|| format!("`{text}` is not a choice; write one of {known}"))
     }
@@ -200,8 +202,8 @@ impl FromStr for HostHours {
 
         let first_digit = times.find(|c: char| c.is_ascii_digit()).unwrap_or_default();
         let (days, times) = times.split_at(first_digit);
-        let days = Weekdays::read(days.trim().trim_end_matches("from"));
-        let days = days.ok_or_else(|| phrase!(ADVISE, "hours/odd", text))?;
+        let days = Weekdays::read(days.trim().trim_end_matches("from"))
+            .ok_or_else(|| phrase!(ADVISE, "hours/odd", text))?;
         let ends = times.split_once(['-', '–']).or_else(|| times.split_once(" to "));
         let (from, until) = ends
             .and_then(|(from, until)| clock_time(from).zip(clock_time(until)))
@@ -251,12 +253,17 @@ impl FromStr for DoorAnswer {
             Some((address, ports)) => (Some(address.trim().parse().map_err(|_| invalid())?), ports),
             None => (None, text),
         };
-        let ports = ports.split(',').map(|port| {
-            let port = port.trim().trim_end_matches("/tcp");
-            let number = port.strip_suffix("/udp").unwrap_or(port).parse::<std::num::NonZeroU16>();
-            number.map(|_| port.to_owned()).map_err(|_| invalid())
-        });
-        Ok(DoorAnswer { address, ports: ports.collect::<Result<_, _>>()? })
+
+        let ports = ports
+            .split(',')
+            .map(|port| {
+                let port = port.trim().trim_end_matches("/tcp");
+                let number =
+                    port.strip_suffix("/udp").unwrap_or(port).parse::<std::num::NonZeroU16>();
+                number.map(|_| port.to_owned()).map_err(|_| invalid())
+            })
+            .collect::<Result<_, _>>()?;
+        Ok(DoorAnswer { address, ports })
     }
 }
 

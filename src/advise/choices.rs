@@ -88,9 +88,9 @@ impl StuckGuest {
 /// The guests of `hosts`, each with what the present policy does as its choice. `servers` are those
 /// that others need.
 pub(super) fn stuck(home: &Home, hosts: &[HostName], servers: &BTreeSet<Vmid>) -> Vec<StuckGuest> {
-    let guests =
-        home.uses.keys().filter(|vmid| hosts.contains(&home.findings.seen.guests[vmid].host));
-    guests
+    home.uses
+        .keys()
+        .filter(|vmid| hosts.contains(&home.findings.seen.guests[vmid].host))
         .map(|vmid| under_present_policy(home, *vmid, StopRisk::of(home, *vmid, servers)))
         .collect()
 }
@@ -103,6 +103,7 @@ fn under_present_policy(home: &Home, vmid: Vmid, care: Option<StopRisk>) -> Stuc
         None => "may be unable to move: PVE shows its disks only while its host is on".to_owned(),
     });
     let is_open = is_undecided(home, vmid, present, care);
+
     StuckGuest {
         vmid,
         host: home.findings.seen.guests[&vmid].host.clone(),
@@ -121,7 +122,7 @@ fn under_present_policy(home: &Home, vmid: Vmid, care: Option<StopRisk>) -> Stuc
 
 /// Whether what the present policy does with a guest is only a default, and not the owner's
 /// decision.
-fn is_undecided(home: &Home, vmid: Vmid, present: ChoiceKind, care: Option<StopRisk>) -> bool {
+fn is_undecided(home: &Home, vmid: Vmid, present: ChoiceKind, risk: Option<StopRisk>) -> bool {
     let rule = home.rule(vmid);
     match present {
         _ if home.leaves_alone(&home.findings.seen.guests[&vmid].host) => false,
@@ -129,7 +130,7 @@ fn is_undecided(home: &Home, vmid: Vmid, present: ChoiceKind, care: Option<StopR
         ChoiceKind::Stop if home.is_usually_stopped(vmid) => false,
         // Before the first advice, a rule for all guests is the guess of `spot init`.
         ChoiceKind::Stop => {
-            care.is_some() && !home.was_advised && rule.is_some_and(|rule| rule.matches.any)
+            risk.is_some() && !home.was_advised && rule.is_some_and(|rule| rule.matches.any)
         }
         // No room is planned for a stopped guest, so it might keep its host on once it runs.
         ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart | ChoiceKind::MoveOnce => {
@@ -191,9 +192,11 @@ pub(super) fn applies(home: &Home, guest: &StuckGuest) -> bool {
     let is_zfs = |name: &String| {
         on_target(name).is_some_and(|storage| storage.kind.as_deref() == Some("zfspool"))
     };
-    let memory = target(home).and_then(|host| seen.hosts[host].memory);
-    let has_memory = memory
+
+    let has_memory = target(home)
+        .and_then(|host| seen.hosts[host].memory)
         .is_some_and(|memory| memory.used_bytes + home.memory_of(guest.vmid) <= memory.total_bytes);
+
     match guest.chosen {
         ChoiceKind::Keep => true,
         ChoiceKind::Stop => home.setting.here != Here::Guest(guest.vmid),
@@ -206,10 +209,10 @@ pub(super) fn applies(home: &Home, guest: &StuckGuest) -> bool {
 }
 
 /// A warning if the guests that are moved for good do not fit their new host together.
-pub(super) fn overfull(home: &Home, all: &[StuckGuest]) -> Option<String> {
+pub(super) fn overfull(home: &Home, guests: &[StuckGuest]) -> Option<String> {
     let target = target(home)?;
     let memory = home.findings.seen.hosts[target].memory?;
-    let needed: u64 = moved(all).into_iter().map(|vmid| home.memory_of(vmid)).sum();
+    let needed: u64 = moved(guests).into_iter().map(|vmid| home.memory_of(vmid)).sum();
     let lacking = (memory.used_bytes + needed).saturating_sub(memory.total_bytes);
     (lacking > 0).then(|| {
         format!(
@@ -225,8 +228,8 @@ pub(super) fn target(home: &Home) -> Option<&HostName> {
 }
 
 /// Changes `seen` as if the guests for which `replicate` is chosen had their replica already.
-pub(super) fn replicate(home: &Home, all: &[StuckGuest], seen: &mut Observation) {
-    for guest in all.iter().filter(|guest| guest.chosen == ChoiceKind::Replicate) {
+pub(super) fn replicate(home: &Home, guests: &[StuckGuest], seen: &mut Observation) {
+    for guest in guests.iter().filter(|guest| guest.chosen == ChoiceKind::Replicate) {
         let Some(mut facts) = seen.guest_facts(guest.vmid).cloned() else { continue };
         facts.replicated_to.extend(target(home).cloned());
         facts.replication_targets.extend(target(home).cloned());
@@ -235,9 +238,9 @@ pub(super) fn replicate(home: &Home, all: &[StuckGuest], seen: &mut Observation)
 }
 
 /// Changes `seen` as if the owner had run the commands of these choices.
-pub(super) fn carry_out(home: &Home, all: &[StuckGuest], seen: &mut Observation) {
-    replicate(home, all, seen);
-    for vmid in moved(all) {
+pub(super) fn carry_out(home: &Home, guests: &[StuckGuest], seen: &mut Observation) {
+    replicate(home, guests, seen);
+    for vmid in moved(guests) {
         if let (Some(observed), Some(host)) = (seen.guests.get_mut(&vmid), target(home)) {
             observed.host = host.clone();
         }
@@ -245,8 +248,9 @@ pub(super) fn carry_out(home: &Home, all: &[StuckGuest], seen: &mut Observation)
 }
 
 /// The guests that leave their host for good.
-pub fn moved(all: &[StuckGuest]) -> BTreeSet<Vmid> {
-    all.iter()
+pub fn moved(guests: &[StuckGuest]) -> BTreeSet<Vmid> {
+    guests
+        .iter()
         .filter(|guest| guest.chosen == ChoiceKind::MoveOnce)
         .map(|guest| guest.vmid)
         .collect()

@@ -24,11 +24,15 @@ const FILLS_AT_MOST: f64 = 0.9;
 
 /// Sets the `possible` choices of every guest. Each kind of choice is tried for all guests at once:
 /// its rules are put in front of the present ones, and the planner forecasts the result.
-pub(super) fn find_possible(home: &Home, all: &mut [StuckGuest]) {
+pub(super) fn find_possible(home: &Home, guests: &mut [StuckGuest]) {
     let awake = home.awake();
     for (_, kind) in ChoiceKind::WORDS {
-        let tried = all.iter().map(|guest| StuckGuest { chosen: kind, ..guest.clone() });
-        let tried = Vec::from_iter(tried.filter(|guest| choices::applies(home, guest)));
+        let tried: Vec<_> = guests
+            .iter()
+            .map(|guest| StuckGuest { chosen: kind, ..guest.clone() })
+            .filter(|guest| choices::applies(home, guest))
+            .collect();
+
         let mut draft = home.draft.clone();
         let trial_rules = tried.iter().map(|guest| {
             let mut keys = home.rule_keys(guest.vmid);
@@ -39,10 +43,12 @@ pub(super) fn find_possible(home: &Home, all: &mut [StuckGuest]) {
             rules::matching(&[guest.vmid], keys)
         });
         draft.guests.splice(0..0, trial_rules);
+
         let mut seen = awake.clone();
         choices::replicate(home, &tried, &mut seen);
         let after = draft.policy().ok().map(|policy| forecasts(&policy, &seen));
-        for guest in all.iter_mut() {
+
+        for guest in guests.iter_mut() {
             let is_batch_work = home.rule(guest.vmid).is_some_and(|rule| rule.preemptible);
             let was_tried = !is_batch_work && tried.iter().any(|other| other.vmid == guest.vmid);
             let works =
@@ -87,6 +93,7 @@ impl Deciding<'_> {
         if !self.answers.takes_proposal {
             return Ok(());
         }
+
         for guest in running.iter_mut().chain(&mut *stopped) {
             // What the owner says now takes priority over an earlier choice to keep the host on.
             // Typed hours say nothing about guests, even if they leave no window.
@@ -94,6 +101,7 @@ impl Deciding<'_> {
                 && !self.home.is_by_request(&guest.host);
             guest.is_open |= is_new && guest.present == ChoiceKind::Keep;
         }
+
         for guest in
             stopped.iter_mut().filter(|guest| guest.is_open && !answered.contains(&guest.vmid))
         {
@@ -103,23 +111,27 @@ impl Deciding<'_> {
                 guest.is_confirmed = true;
             }
         }
+
         let mut room = RoomOnTarget::of(self.home);
         for vmid in choices::moved(running) {
             room.reserve(self.home, vmid);
         }
+
         // A host that is on for its vote comes last, because it sleeps only in place of another.
         let voters = votes::usual_voters(self.home);
-        let mut hosts = Vec::from_iter(&self.votes.may_sleep);
+        let mut hosts: Vec<_> = self.votes.may_sleep.iter().collect();
         hosts.sort_by_key(|host| voters.contains(host));
         let mut freed = 0;
         for host in hosts {
-            let mut guests = Vec::from_iter(running.iter_mut().filter(|guest| guest.host == *host));
+            let mut guests: Vec<_> =
+                running.iter_mut().filter(|guest| guest.host == *host).collect();
             // A change of the votes that is only planned does not count: it may never be made.
             let may_move_for_good = freed < self.votes.off_together;
             if self.free_host(&mut guests, &answered, &mut room, may_move_for_good) {
                 freed += 1;
             }
         }
+
         Ok(())
     }
 
@@ -140,6 +152,7 @@ impl Deciding<'_> {
                 return Err(format!("{why}; {remedy}"));
             }
         }
+
         for guest in all {
             let named = self.answers.choices.get(&guest.vmid).copied();
             let Some(choice) = named.or_else(|| self.choice_for_all(guest)) else { continue };
@@ -198,10 +211,12 @@ impl Deciding<'_> {
                 guest.chosen = self.proposed(guest, may_move_for_good);
             }
         }
+
         if guests.iter().all(|guest| guest.chosen != ChoiceKind::Keep) {
             *room = room_after;
             return true;
         }
+
         for guest in guests.iter_mut().filter(|guest| open.contains(&guest.vmid)) {
             guest.is_left_alone = guest.chosen != ChoiceKind::Keep;
             guest.is_confirmed = !guest.is_left_alone;
@@ -217,6 +232,7 @@ impl Deciding<'_> {
         let has_hours = needs.is_some_and(HostNeeds::has_hours);
         let is_irregular = needs.is_some_and(|needs| needs.irregular.contains(&guest.vmid));
         let wakes_on_use = is_irregular && doors::wakes_on_use(self.home, self.answers, guest.vmid);
+
         let by_preference: &[ChoiceKind] = match guest.care {
             // Its cables, or its disks, are on this host.
             Some(StopRisk::Essential(
@@ -235,14 +251,18 @@ impl Deciding<'_> {
             None if has_hours => &[MoveOnce, Stop],
             None => &[MoveOnce],
         };
-        let mut allowed =
-            by_preference.iter().filter(|kind| may_move_for_good || **kind != MoveOnce);
-        allowed.find(|kind| guest.frees_host_by(**kind)).copied().unwrap_or(Keep)
+
+        by_preference
+            .iter()
+            .filter(|kind| may_move_for_good || **kind != MoveOnce)
+            .find(|kind| guest.frees_host_by(**kind))
+            .copied()
+            .unwrap_or(Keep)
     }
 }
 
 fn choice_words(choices: &[ChoiceKind]) -> String {
-    Vec::from_iter(choices.iter().map(ToString::to_string)).join(", ")
+    choices.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }
 
 /// The bytes that the always-on host can still take.
@@ -257,11 +277,13 @@ impl RoomOnTarget {
         let seen = &home.findings.seen;
         let target = choices::target(home);
         let memory = target.and_then(|host| seen.hosts[host].memory);
-        let storages = seen.storages.iter().filter(|storage| Some(&storage.host) == target);
         RoomOnTarget {
             memory: memory
                 .map_or(0, |memory| usable(memory.total_bytes).saturating_sub(memory.used_bytes)),
-            storages: storages
+            storages: seen
+                .storages
+                .iter()
+                .filter(|storage| Some(&storage.host) == target)
                 .filter_map(|storage| Some((storage.name.clone(), usable(storage.free_bytes?))))
                 .collect(),
         }
@@ -269,15 +291,19 @@ impl RoomOnTarget {
 
     /// Reserves the memory and the disk space of a guest, and returns whether it fits.
     fn reserve(&mut self, home: &Home, vmid: Vmid) -> bool {
-        let facts = home.findings.seen.guest_facts(vmid);
-        let volumes =
-            facts.map(|facts| facts.copied_volumes(choices::target(home))).unwrap_or_default();
+        let volumes = home
+            .findings
+            .seen
+            .guest_facts(vmid)
+            .map(|facts| facts.copied_volumes(choices::target(home)))
+            .unwrap_or_default();
         let has_space = volumes
             .iter()
             .all(|(name, bytes)| self.storages.get(name).is_none_or(|free| free >= bytes));
         if !has_space || self.memory < home.memory_of(vmid) {
             return false;
         }
+
         self.memory -= home.memory_of(vmid);
         for (name, bytes) in volumes {
             self.storages.entry(name).and_modify(|free| *free -= bytes);

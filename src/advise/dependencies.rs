@@ -25,10 +25,11 @@ pub struct DeclaredNeeds {
 
 /// The remote storages that a guest may serve, because no host of the policy serves them.
 pub fn storages(home: &Home) -> Vec<&RemoteStorage> {
-    let served = Vec::from_iter(home.policy.hosts().values().flat_map(|host| &host.serves));
+    let served: Vec<_> = home.policy.hosts().values().flat_map(|host| &host.serves).collect();
     let is_served_by_host = |storage: &RemoteStorage| {
-        let mut served = served.iter();
-        served.any(|served| matches!(served, Serves::Storage { name, .. } if *name == storage.name))
+        served
+            .iter()
+            .any(|served| matches!(served, Serves::Storage { name, .. } if *name == storage.name))
     };
     home.findings.remote_storages.iter().filter(|storage| !is_served_by_host(storage)).collect()
 }
@@ -36,8 +37,7 @@ pub fn storages(home: &Home) -> Vec<&RemoteStorage> {
 /// The guest whose configuration has the address of a storage's server.
 pub fn certain_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
     let address = storage.server.parse().ok()?;
-    let mut guests = home.uses.keys().copied();
-    guests.find(|vmid| {
+    home.uses.keys().copied().find(|vmid| {
         home.findings
             .seen
             .guest_facts(*vmid)
@@ -49,13 +49,19 @@ pub fn certain_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
 fn likely_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
     let role = if storage.kind == "pbs" { EssentialRole::BackupServer } else { EssentialRole::Nas };
     let seen = &home.findings.seen;
-    let candidates = Vec::from_iter(home.uses.keys().copied().filter(|vmid| {
-        // One with another fixed address, or with its own disk there, is not the server.
-        let may_serve = seen.guest_facts(*vmid).is_none_or(|facts| {
-            facts.addresses.is_empty() && !facts.needed.contains(&storage.name)
-        });
-        may_serve && EssentialRole::of(&seen.guests[vmid]) == Some(role)
-    }));
+    let candidates: Vec<_> = home
+        .uses
+        .keys()
+        .copied()
+        .filter(|vmid| {
+            // One with another fixed address, or with its own disk there, is not the server.
+            let may_serve = seen.guest_facts(*vmid).is_none_or(|facts| {
+                facts.addresses.is_empty() && !facts.needed.contains(&storage.name)
+            });
+            may_serve && EssentialRole::of(&seen.guests[vmid]) == Some(role)
+        })
+        .collect();
+
     let only_candidate = if candidates.len() == 1 { Some(candidates[0]) } else { None };
     certain_server(home, storage).or(only_candidate)
 }
@@ -66,9 +72,15 @@ impl DeclaredNeeds {
         let mut found = DeclaredNeeds::default();
         for (vmid, rule) in home.uses.keys().filter_map(|vmid| Some((*vmid, home.rule(*vmid)?))) {
             found.servers.extend(rule.serves.iter().map(|storage| (storage.clone(), vmid)));
-            let needed = rule.needs.iter().flat_map(|need| home.guests_called(&need.to_string()));
-            found.needs.insert(vmid, needed.filter(|other| *other != vmid).collect());
+            let needed = rule
+                .needs
+                .iter()
+                .flat_map(|need| home.guests_called(&need.to_string()))
+                .filter(|other| *other != vmid)
+                .collect();
+            found.needs.insert(vmid, needed);
         }
+
         // Only the first advice guesses. Later, a server that is missing in the policy was
         // declined.
         let may_guess = answers.takes_proposal && !home.was_advised;
@@ -83,6 +95,7 @@ impl DeclaredNeeds {
             };
             found.set_server(&storage.name, server);
         }
+
         for (server, users) in &answers.users {
             found.set_users(home, *server, users);
         }
@@ -106,10 +119,13 @@ impl DeclaredNeeds {
                 answers.users.contains_key(&nas.vmid) || !self.named_users(nas.vmid).is_empty();
             let is_newly_stopped = nas.present != ChoiceKind::Stop || nas.is_open;
             if is_newly_stopped && !is_known {
-                let beside = stopped().filter(|guest| {
-                    guest.host == nas.host && guest.care.and_then(StopRisk::role).is_none()
-                });
-                self.set_users(home, nas.vmid, &beside.map(|guest| guest.vmid).collect());
+                let users = stopped()
+                    .filter(|guest| {
+                        guest.host == nas.host && guest.care.and_then(StopRisk::role).is_none()
+                    })
+                    .map(|guest| guest.vmid)
+                    .collect();
+                self.set_users(home, nas.vmid, &users);
             }
         }
     }
@@ -166,11 +182,19 @@ impl DeclaredNeeds {
 
     /// Sets `needs_guest_that_stops` by the choices that have been made so far.
     pub(super) fn mark_users_of_stopped_guests(&self, guests: &mut [StuckGuest]) {
-        let stopped = guests.iter().filter(|guest| guest.chosen == ChoiceKind::Stop);
-        let hosts = BTreeMap::from_iter(stopped.map(|guest| (guest.vmid, guest.host.clone())));
+        let hosts_of_stopped: BTreeMap<_, _> = guests
+            .iter()
+            .filter(|guest| guest.chosen == ChoiceKind::Stop)
+            .map(|guest| (guest.vmid, guest.host.clone()))
+            .collect();
+
         for guest in guests {
-            let mut needed = self.needs.get(&guest.vmid).into_iter().flatten();
-            guest.needs_guest_that_stops = needed.any(|vmid| hosts.get(vmid) == Some(&guest.host));
+            guest.needs_guest_that_stops = self
+                .needs
+                .get(&guest.vmid)
+                .into_iter()
+                .flatten()
+                .any(|vmid| hosts_of_stopped.get(vmid) == Some(&guest.host));
         }
     }
 
@@ -181,17 +205,23 @@ impl DeclaredNeeds {
         home: &'a Home,
         guests: &'a [StuckGuest],
     ) -> Vec<(&'a str, &'a HostName)> {
-        let mounted = home.findings.remote_storages.iter().filter(|storage| storage.kind != "pbs");
-        let found = mounted.filter_map(|storage| {
-            let server = self.server_of(&storage.name)?;
-            let server = guests
-                .iter()
-                .find(|guest| guest.vmid == server && guest.chosen == ChoiceKind::Stop)?;
-            let mut listed = home.findings.seen.storages.iter();
-            let is_elsewhere =
-                listed.any(|other| other.name == storage.name && other.host != server.host);
-            is_elsewhere.then_some((storage.name.as_str(), &server.host))
-        });
-        found.collect()
+        home.findings
+            .remote_storages
+            .iter()
+            .filter(|storage| storage.kind != "pbs")
+            .filter_map(|storage| {
+                let server = self.server_of(&storage.name)?;
+                let server = guests
+                    .iter()
+                    .find(|guest| guest.vmid == server && guest.chosen == ChoiceKind::Stop)?;
+                let is_elsewhere = home
+                    .findings
+                    .seen
+                    .storages
+                    .iter()
+                    .any(|other| other.name == storage.name && other.host != server.host);
+                is_elsewhere.then_some((storage.name.as_str(), &server.host))
+            })
+            .collect()
     }
 }

@@ -67,6 +67,7 @@ pub fn possible(home: &Home, answers: &Answers, vmid: Vmid) -> Option<ProposedDo
         None => DoorAnswer { address: None, ports: vec![usual_port(observed)?.into()] },
     };
     let address = address.or_else(|| known_address(home, vmid))?;
+
     let is_usable = |name: &String| {
         let is_word = name.starts_with(char::is_alphabetic)
             && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
@@ -83,14 +84,15 @@ pub(super) fn proposed(
     needs: &[HostNeeds],
     guests: &[StuckGuest],
 ) -> Result<Vec<ProposedDoor>, String> {
-    let asked_for = answers.doors.iter().filter(|(_, door)| door.is_some());
-    let mut wanted = Vec::from_iter(asked_for.map(|(vmid, _)| *vmid));
+    let mut wanted: Vec<_> =
+        answers.doors.iter().filter(|(_, door)| door.is_some()).map(|(vmid, _)| *vmid).collect();
     if let Some(vmid) = wanted.iter().find(|vmid| possible(home, answers, **vmid).is_none()) {
         return Err(format!(
             "PVE does not know the address of {}; write `--door {vmid}=ADDRESS:PORTS`",
             home.label(*vmid)
         ));
     }
+
     if answers.takes_proposal {
         for guest in guests {
             let stops = guest.chosen == ChoiceKind::Stop && !home.leaves_alone(&guest.host);
@@ -101,6 +103,7 @@ pub(super) fn proposed(
             }
         }
     }
+
     wanted.retain(|vmid| !has_door_or_knock(home, *vmid));
     Ok(wanted.into_iter().filter_map(|vmid| possible(home, answers, vmid)).collect())
 }

@@ -76,6 +76,7 @@ impl DraftEntry {
         let keys = value.as_mapping().cloned().unwrap_or_default();
         let mut entry_comments =
             comments.remove(&CommentedPart::Entry(section.into(), number)).unwrap_or_default();
+
         let mut key_comments = BTreeMap::new();
         let mut assumed_keys = BTreeSet::new();
         for key in keys.keys().map(name) {
@@ -90,6 +91,7 @@ impl DraftEntry {
                 key_comments.insert(key, found);
             }
         }
+
         let comment = entry_comments.take_generated(place).unwrap_or_default();
         DraftEntry { keys, comment, assumed_keys, entry_comments, key_comments }
     }
@@ -120,8 +122,10 @@ fn list_entries(
     place: fn(&Value) -> Place,
     comments: &mut BTreeMap<CommentedPart, Comments>,
 ) -> Vec<DraftEntry> {
-    let values = top[section].as_sequence().into_iter().flatten();
-    values
+    top[section]
+        .as_sequence()
+        .into_iter()
+        .flatten()
         .enumerate()
         .map(|(at, value)| DraftEntry::of((section, at), &place(value), value, comments))
         .collect()
@@ -133,7 +137,7 @@ fn place_of_policy(policy: &Value) -> Place {
 
 /// A mapping with one key.
 pub(super) fn single(key: &str, value: impl Into<Value>) -> Value {
-    Value::Mapping(Mapping::from_iter([(key.into(), value.into())]))
+    Value::Mapping([(key.into(), value.into())].into_iter().collect())
 }
 
 impl Draft {
@@ -141,6 +145,7 @@ impl Draft {
     pub fn of(files: &[PolicyFile]) -> Draft {
         let mut files: Vec<&PolicyFile> = files.iter().collect();
         files.sort_by_key(|file| &file.name);
+
         let mut draft = Draft::default();
         for file in &files {
             let text = file.text.trim_start_matches('\u{feff}');
@@ -151,22 +156,26 @@ impl Draft {
                 end.above.extend(lines.map(str::to_owned));
                 continue;
             };
+
             let top = values::as_written(&root);
             let mut comments = comments::by_part(text, &root);
             let guests = list_entries(&top, "guests", |_| Place::GuestRule, &mut comments);
             let policies = list_entries(&top, "policies", place_of_policy, &mut comments);
+
             draft.add_settings(&top, files.len() == 1);
             for ((host, keys), at) in top["hosts"].as_mapping().into_iter().flatten().zip(0..) {
                 let place = Place::Host(name(host));
                 let entry = DraftEntry::of(("hosts", at), &place, keys, &mut comments);
                 draft.hosts.push((name(host), entry));
             }
+
             // The entries have taken their comments out, so those outside the entries are left.
             for (part, mut found) in comments {
                 // The title is written anew.
                 found.take_generated(&Place::TopLevel);
                 draft.comments.entry(part).or_default().append(found);
             }
+
             draft.guests.extend(guests);
             for mut policy in policies {
                 draft.inherit_time_zone(&mut policy, &top);
@@ -176,6 +185,7 @@ impl Draft {
                 draft.policies.push(policy);
             }
         }
+
         draft
     }
 
@@ -200,6 +210,7 @@ impl Draft {
                 self.settings.insert(key.into(), top[key].clone());
             }
         }
+
         if let Some(added) = top["accept"].as_sequence() {
             let known = self.settings.get("accept").and_then(|list| list.as_sequence());
             let all = known.into_iter().flatten().chain(added).cloned().collect();
@@ -218,6 +229,7 @@ impl Draft {
             let has_signal = SIGNAL_KEYS.iter().any(|key| entry.keys.contains_key(*key));
             entry.keys.contains_key("run") && (windows == Windows::All || !has_signal)
         });
+
         for old in &replaced {
             let mut others = old.keys.clone();
             for key in ["name", "hosts"].into_iter().chain(WINDOW_KEYS).chain(SIGNAL_KEYS) {
@@ -231,6 +243,7 @@ impl Draft {
                 self.policies.push(rest);
             }
         }
+
         replaced
     }
 
@@ -244,8 +257,13 @@ impl Draft {
         let mut changed = Vec::new();
         self.policies.retain_mut(|entry| {
             let mut hosts = entry.keys.get("hosts").map(items).unwrap_or_default();
-            let at = hosts.iter().position(|listed| name(listed) == host.as_str());
-            let Some(at) = at.filter(|_| is_affected(entry)) else { return true };
+            let Some(at) = hosts.iter().position(|listed| name(listed) == host.as_str()) else {
+                return true;
+            };
+            if !is_affected(entry) {
+                return true;
+            }
+
             hosts.remove(at);
             changed.push(entry.clone());
             entry.keys.insert("hosts".into(), hosts.clone().into());
@@ -266,17 +284,21 @@ impl Draft {
     fn comments_missing_in(&self, text: &str) -> Vec<&String> {
         let hosts = self.hosts.iter().map(|(_, entry)| entry);
         let entries = hosts.chain(&self.guests).chain(&self.policies);
-        let lines = self.comments.values().flat_map(Comments::lines);
-        let lines = lines.chain(entries.flat_map(DraftEntry::comment_lines));
-        lines.filter(|comment| !text.lines().any(|line| line.ends_with(*comment))).collect()
+        self.comments
+            .values()
+            .flat_map(Comments::lines)
+            .chain(entries.flat_map(DraftEntry::comment_lines))
+            .filter(|comment| !text.lines().any(|line| line.ends_with(*comment)))
+            .collect()
     }
 
     /// `wanted`, with a number after it if a policy has that name.
     pub fn free_name(&self, wanted: &str) -> String {
         let is_taken = |name: &str| self.policies.iter().any(|policy| policy.name() == name);
-        let mut names =
-            std::iter::once(wanted.to_owned()).chain((2..).map(|at| format!("{wanted}-{at}")));
-        names.find(|name| !is_taken(name)).expect("some number is free")
+        std::iter::once(wanted.to_owned())
+            .chain((2..).map(|at| format!("{wanted}-{at}")))
+            .find(|name| !is_taken(name))
+            .expect("some number is free")
     }
 
     pub fn text(&self) -> String {
@@ -285,11 +307,13 @@ impl Draft {
             let value = self.settings.get(section);
             self.write_section(&mut out, section, value.map(|value| format!(" {}", flow(value))));
         }
+
         out.push('\n');
         self.write_section(&mut out, "hosts", Some(String::new()));
         for (host, entry) in &self.hosts {
             write_entry(&mut out, &format!("{}:", flow(&host.as_str().into())), entry);
         }
+
         for (section, entries) in [("guests", &self.guests), ("policies", &self.policies)] {
             if entries.is_empty() {
                 self.write_section(&mut out, section, None);
@@ -301,16 +325,18 @@ impl Draft {
                 write_entry(&mut out, "-", entry);
             }
         }
-        let last = self.comments.get(&CommentedPart::EndOfFile).into_iter();
-        out.extend(last.flat_map(Comments::lines).map(|line| format!("{line}\n")));
+
+        if let Some(comments) = self.comments.get(&CommentedPart::EndOfFile) {
+            out.extend(comments.lines().map(|line| format!("{line}\n")));
+        }
         out
     }
 
     /// Writes the first line of a section, with `value` after the colon. For `None` the section is
     /// left out, and only its comments are written.
     fn write_section(&self, out: &mut String, section: &str, value: Option<String>) {
-        let comments = self.comments.get(&CommentedPart::Section(section.into()));
-        let comments = comments.cloned().unwrap_or_default();
+        let comments =
+            self.comments.get(&CommentedPart::Section(section.into())).cloned().unwrap_or_default();
         match value {
             Some(value) => write_line(out, "", &format!("{section}:{value}"), &comments),
             None => out.extend(comments.lines().map(|line| format!("{line}\n"))),
@@ -343,11 +369,13 @@ fn write_line(out: &mut String, indent: &str, line: &str, comments: &Comments) {
 fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
     let mut comments = entry.entry_comments.clone();
     comments.above.extend(wrapped_comment(&entry.comment));
+
     let whole = format!("{lead} {}", flow(&entry.keys.clone().into()));
     let fits_one_line = ENTRY_INDENT.len() + whole.len() <= WIDTH;
     if fits_one_line && entry.key_comments.is_empty() && entry.assumed_keys.is_empty() {
         return write_line(out, ENTRY_INDENT, &whole, &comments);
     }
+
     let is_list_item = lead == "-";
     if !is_list_item {
         write_line(out, ENTRY_INDENT, lead, &comments);
@@ -357,6 +385,7 @@ fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
         if entry.assumed_keys.contains(&name(key)) {
             key_comments.beside.get_or_insert_with(assumed_comment);
         }
+
         let rows = value.as_sequence().filter(|all| all.len() > 1 && all[0].is_mapping());
         let line = match rows {
             Some(_) => format!("{}:", flow(key)),
@@ -394,12 +423,17 @@ mod tests {
     #[test]
     fn every_example_policy_means_the_same_after_it_was_written_again() {
         let examples = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../policies");
-        let folders = std::fs::read_dir(&examples).unwrap().map(|entry| entry.unwrap().path());
-        let folders = folders.filter(|path| path.is_dir() && !path.ends_with("worlds"));
-        for folder in folders.chain([examples.clone()]) {
+        let folders = std::fs::read_dir(&examples)
+            .unwrap()
+            .map(|entry| entry.unwrap().path())
+            .filter(|path| path.is_dir() && !path.ends_with("worlds"))
+            .chain([examples.clone()]);
+
+        for folder in folders {
             let revision = spot_io::policy_source::read_folder(&folder);
             let draft = Draft::of(&revision.files);
             assert_eq!(draft.policy(), Ok(revision.read().policy.unwrap()), "{}", folder.display());
+
             let text = draft.text();
             let lines = revision.files.iter().flat_map(|file| file.text.lines());
             for (_, comment) in lines.filter_map(|line| line.split_once("# ")) {
@@ -445,6 +479,7 @@ policies:
 # The end.
 "#;
         assert_eq!(draft(text).text(), text);
+
         let mut without = draft(text);
         without.remove_windows(&"b".into(), Windows::Fixed);
         let lost = ["# Ask first. b is always on.", "# or is it", "# patch day"];
@@ -486,9 +521,11 @@ policies:
   - { name: own, hosts: [b], run: [{ from: '10:00', for: 1h }] }
   - { name: sun, hosts: [b], run: [{ from: '12:00', for: 1h }], when: 'solar > 5' }
 ";
+
         let mut draft = draft(text);
         let removed = draft.remove_windows(&"b".into(), Windows::Fixed);
-        assert_eq!(Vec::from_iter(removed.iter().map(DraftEntry::name)), ["both", "own"]);
+        assert_eq!(removed.iter().map(DraftEntry::name).collect::<Vec<_>>(), ["both", "own"]);
+
         let text = draft.text();
         assert!(text.contains("name: both, hosts: [c]") && text.contains("name: sun"), "{text}");
         assert_eq!(
@@ -506,11 +543,17 @@ policies:
   - { name: sun, hosts: [b], run: [{ from: '12:00', for: 1h }], when: 'solar > 5' }
   - { name: builds, hosts: [b], when: 'builds > 0' }
 ";
+
         let mut draft = draft(text);
         draft.remove_windows(&"b".into(), Windows::All);
+
         let policy = draft.policy().unwrap();
-        let of_b = policy.rules().iter().filter(|rule| rule.hosts.contains(&"b".into()));
-        let of_b = of_b.map(|rule| (rule.name.as_str(), rule.run.len(), rule.rest_when.is_some()));
-        assert_eq!(Vec::from_iter(of_b), [("builds", 0, false), ("day-2", 0, true)]);
+        let of_b: Vec<_> = policy
+            .rules()
+            .iter()
+            .filter(|rule| rule.hosts.contains(&"b".into()))
+            .map(|rule| (rule.name.as_str(), rule.run.len(), rule.rest_when.is_some()))
+            .collect();
+        assert_eq!(of_b, [("builds", 0, false), ("day-2", 0, true)]);
     }
 }

@@ -80,6 +80,7 @@ impl Home {
             observed.equipment =
                 setting.ledger.host(host).equipment.updated_by(&observed.equipment);
         }
+
         let mut draft = Draft::of(files);
         let present = text::read(files).policy;
         let is_draft_faithful = files.is_empty() || draft.policy().ok() == present;
@@ -88,10 +89,12 @@ impl Home {
         }
         let zone = setting.zone.iana_name().unwrap_or("UTC");
         draft.settings.entry("timezone".into()).or_insert(zone.into());
+
         let policy = present.map_or_else(|| draft.policy(), Ok)?;
         let zone = policy.zone().cloned().unwrap_or_else(|| setting.zone.clone());
         let uses = guest_uses(&findings, &policy, &setting.ledger, &zone);
         let was_advised = has_rule_for_tag(&policy, STOP_TAG);
+
         let mut home = Home {
             findings,
             policy,
@@ -154,6 +157,7 @@ impl Home {
                 Some(_) | None => {}
             }
         }
+
         self.policy = self.draft.policy()?;
         self.update_forecasts();
         Ok(())
@@ -190,15 +194,24 @@ impl Home {
                 ("in_use", "wait".into()),
             ],
         );
+
         let mut missing = vec![(STOP_TAG, stop)];
-        missing.extend(self.findings.seen.standalone.is_none().then_some((MOVE_TAG, moves)));
+        if self.findings.seen.standalone.is_none() {
+            missing.push((MOVE_TAG, moves));
+        }
         missing.retain(|(tag, _)| !has_rule_for_tag(&self.policy, tag));
-        let for_single_guests = self.policy.guests.iter().take_while(|rule| {
-            rule.matches.vmids.is_some()
-                || rule.matches.name.as_ref().is_some_and(|name| !name.contains('*'))
-        });
-        let at = for_single_guests.count();
+
+        let at = self
+            .policy
+            .guests
+            .iter()
+            .take_while(|rule| {
+                rule.matches.vmids.is_some()
+                    || rule.matches.name.as_ref().is_some_and(|name| !name.contains('*'))
+            })
+            .count();
         self.draft.guests.splice(at..at, missing.into_iter().map(|(_, rule)| rule));
+
         self.policy = self.draft.policy()?;
         self.immobile = forecasts(&self.policy, &self.awake());
         Ok(self)
@@ -209,6 +222,7 @@ impl Home {
         if self.is_draft_faithful {
             return Ok(());
         }
+
         let why = "the proposal cannot be saved: merging your policy files would change their \
                    meaning";
         let remedy = "give all its files the same `timezone` and `except`, or copy what you want \
@@ -222,8 +236,13 @@ impl Home {
 
     /// The end of the newest history. PVE's clock may differ from this machine's.
     pub(super) fn history_end(&self) -> Timestamp {
-        let ends = self.findings.histories.values().filter_map(|samples| samples.last());
-        ends.map(|last| last.until).max().unwrap_or(self.now())
+        self.findings
+            .histories
+            .values()
+            .filter_map(|samples| samples.last())
+            .map(|last| last.until)
+            .max()
+            .unwrap_or(self.now())
     }
 
     pub fn has_qdevice(&self) -> bool {
@@ -245,8 +264,9 @@ impl Home {
         let listed = |host: &HostName| {
             self.findings.seen.hosts.get(host).is_some_and(|observed| observed.listed)
         };
-        let hosts = self.policy.hosts().iter();
-        hosts
+        self.policy
+            .hosts()
+            .iter()
             .filter(|(host, settings)| fits(settings.tier) && listed(host))
             .map(|(host, _)| host)
             .collect()
@@ -270,8 +290,9 @@ impl Home {
 
     /// Whether the rule of a guest prefers a host that is always on.
     pub(super) fn is_bound_for_always_on(&self, vmid: Vmid) -> bool {
-        let first = self.rule(vmid).and_then(|rule| rule.prefer.first());
-        first.is_some_and(|host| self.always_on().contains(&host))
+        self.rule(vmid)
+            .and_then(|rule| rule.prefer.first())
+            .is_some_and(|host| self.always_on().contains(&host))
     }
 
     /// Whether a guest runs only when somebody starts it.
@@ -290,16 +311,25 @@ impl Home {
 
     /// The size of a guest's local disks.
     pub(super) fn disk_bytes(&self, vmid: Vmid) -> u64 {
-        let volumes =
-            self.findings.seen.guest_facts(vmid).into_iter().flat_map(|facts| &facts.local);
-        volumes.filter_map(|volume| volume.bytes).sum()
+        self.findings
+            .seen
+            .guest_facts(vmid)
+            .into_iter()
+            .flat_map(|facts| &facts.local)
+            .filter_map(|volume| volume.bytes)
+            .sum()
     }
 
     /// A sentence that names the devices of its host which a guest loses when it moves.
     pub(super) fn devices_left_behind(&self, vmid: Vmid) -> Option<String> {
         let facts = self.findings.seen.guest_facts(vmid)?;
-        let devices = facts.devices.iter().map(|device| device.described());
-        let devices = list(devices.chain(facts.optional_mounts.iter().cloned()));
+        let devices = list(
+            facts
+                .devices
+                .iter()
+                .map(|device| device.described())
+                .chain(facts.optional_mounts.iter().cloned()),
+        );
         (!devices.is_empty()).then(|| {
             format!(
                 "{} loses {devices} when it moves, unless the other host has the same.",
@@ -310,17 +340,23 @@ impl Home {
 
     /// What the owner types for a guest: its name if that is unique, or else its number.
     pub fn short_name(&self, vmid: Vmid) -> String {
-        let name = self.findings.seen.guests[&vmid].name.clone();
-        name.filter(|name| self.guests_called(name) == [vmid]).unwrap_or_else(|| vmid.to_string())
+        self.findings.seen.guests[&vmid]
+            .name
+            .clone()
+            .filter(|name| self.guests_called(name) == [vmid])
+            .unwrap_or_else(|| vmid.to_string())
     }
 
     /// The guests with this number or name.
     pub fn guests_called(&self, name: &str) -> Vec<Vmid> {
-        let all = self.uses.keys().copied().filter(|vmid| {
-            vmid.to_string() == name
-                || self.findings.seen.guests[vmid].name.as_deref() == Some(name)
-        });
-        all.collect()
+        self.uses
+            .keys()
+            .copied()
+            .filter(|vmid| {
+                vmid.to_string() == name
+                    || self.findings.seen.guests[vmid].name.as_deref() == Some(name)
+            })
+            .collect()
     }
 
     /// The host that a guest is meant to be used on: the first that it prefers, or the one that a
@@ -331,6 +367,7 @@ impl Home {
         let preferred = rule.and_then(|rule| rule.prefer.first());
         let meant =
             preferred.or(record.and_then(|record| record.home.as_ref()).map(|home| &home.host));
+
         // A move for good that is still to come does not count, because the owner may take it back.
         let counts_where_it_is = self.is_bound_for_always_on(vmid)
             || rule.is_some_and(|rule| rule.pinned)
@@ -356,6 +393,7 @@ impl Home {
         for host in seen.hosts.values_mut().filter(|host| host.listed) {
             host.member = Some(true);
         }
+
         for (vmid, usage) in &self.uses {
             let Some(observed) = seen.guests.get_mut(vmid) else { continue };
             let runs = usage.runs == RunPattern::WithItsHost;
@@ -363,6 +401,7 @@ impl Home {
             observed.lock = None;
             observed.memory_bytes =
                 observed.memory_bytes.filter(|bytes| *bytes > 0).or(usage.memory_bytes);
+
             if seen.guest_facts(*vmid).is_none() {
                 let unknown = LocalVolume {
                     name: String::new(),
@@ -378,6 +417,7 @@ impl Home {
                 );
             }
         }
+
         seen
     }
 }
@@ -392,6 +432,7 @@ fn guest_uses(
     let mut uses = BTreeMap::new();
     for (vmid, observed) in findings.seen.guests.iter().filter(|(_, observed)| !observed.template) {
         let history = findings.histories.get(vmid).map_or(&[][..], Vec::as_slice);
+
         // "Start at boot" starts a stopped guest with the first wake of its host.
         let starts_at_boot = findings.seen.guest_facts(*vmid).is_some_and(|facts| facts.onboot)
             && policy.host(&observed.host).is_some_and(|host| host.tier != Tier::Low);
@@ -405,12 +446,14 @@ fn guest_uses(
         } else {
             PresentState::OffWithHost
         };
+
         let known = history.first().zip(history.last()).map(|(first, last)| first.from..last.until);
         let jobs = known.map(|known| jobs::times_of_load(findings, *vmid, &known, zone));
         let rule = policy.guest_rule(&GuestTraits::of(*vmid, observed, || None));
         let thresholds = rule.and_then(stated_thresholds);
         uses.insert(*vmid, GuestUse::of(history, state, thresholds, &jobs.unwrap_or_default()));
     }
+
     uses
 }
 
@@ -433,8 +476,10 @@ pub(super) fn forecasts(policy: &Policy, seen: &Observation) -> BTreeMap<Vmid, F
         guest.status = RunState::Running;
     }
     plan_without_journal(policy, &seen, |ctx| {
-        let running = ctx.guests().filter(|guest| guest.status.may_run());
-        running.filter_map(|guest| Some((guest.vmid, for_guest(ctx, guest)?))).collect()
+        ctx.guests()
+            .filter(|guest| guest.status.may_run())
+            .filter_map(|guest| Some((guest.vmid, for_guest(ctx, guest)?)))
+            .collect()
     })
 }
 
@@ -454,16 +499,18 @@ pub(super) fn host_of_spot<'a>(seen: &'a Observation, here: &'a Here) -> Option<
 /// The hosts as `spot init` would propose them.
 fn first_hosts(findings: &Findings, here: &Here) -> Vec<(String, DraftEntry)> {
     let seen = &findings.seen;
-    let spot_host = host_of_spot(seen, here);
-    let spot_host =
-        spot_host.and_then(|host| seen.hosts.get(host)).map(|observed| observed.node.as_str());
+    let spot_host = host_of_spot(seen, here)
+        .and_then(|host| seen.hosts.get(host))
+        .map(|observed| observed.node.as_str());
     let is_standalone = seen.standalone.is_some() && spot_host.is_none();
+
     let mut hosts = Vec::new();
     for node in &findings.cluster.nodes {
         let Some((host, _)) = seen.hosts.iter().find(|(_, observed)| observed.node == node.node)
         else {
             continue;
         };
+
         let (tier, _) = proposed_tier(&findings.cluster, node, spot_host, is_standalone);
         let mut entry = DraftEntry::new(String::new(), [("tier", tier.to_string().into())]);
         if tier != Tier::Low {
@@ -476,6 +523,7 @@ fn first_hosts(findings: &Findings, here: &Here) -> Vec<(String, DraftEntry)> {
         }
         hosts.push((host.to_string(), entry));
     }
+
     hosts
 }
 

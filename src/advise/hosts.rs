@@ -19,6 +19,7 @@ pub fn proposed_tier(
     let total_votes: u64 = cluster.nodes.iter().filter_map(|node| node.votes).sum();
     let is_quorate_alone =
         |node: &SurveyedNode| node.votes.is_some_and(|votes| votes * 2 > total_votes);
+
     if is_standalone {
         return (Tier::Medium, "it is the only one, and spot runs elsewhere".into());
     }
@@ -31,13 +32,17 @@ pub fn proposed_tier(
     if spot_host == Some(&node.node) {
         return (Tier::Low, "spot runs here".into());
     }
+
     let another_is_always_on = spot_host.is_some() || cluster.nodes.iter().any(is_quorate_alone);
-    let size = |node: &SurveyedNode| (node.memory_bytes, node.cores, node.number);
-    let online = cluster.nodes.iter().filter(|node| node.online);
-    let smallest = online.min_by_key(|node| size(node));
+    let smallest = cluster
+        .nodes
+        .iter()
+        .filter(|node| node.online)
+        .min_by_key(|node| (node.memory_bytes, node.cores, node.number));
     if !another_is_always_on && smallest.is_some_and(|small| small.node == node.node) {
         return (Tier::Low, "it is the smallest that is on".into());
     }
+
     if node.online {
         (Tier::Medium, "it is on now".into())
     } else {
@@ -66,6 +71,7 @@ pub(super) async fn wake_addresses_with_report(
     if !node.online {
         return (Vec::new(), "it is off, and PVE shows this only for running hosts".into());
     }
+
     let why = match survey.wake_property(to, &node.node).await {
         Ok(Some(property)) => {
             return (vec![property.mac], "from its Wake-on-LAN setting in PVE".into());
@@ -73,6 +79,7 @@ pub(super) async fn wake_addresses_with_report(
         Ok(None) => "PVE keeps none".to_owned(),
         Err(why) => why,
     };
+
     let Some(address) = &node.address else { return (Vec::new(), why) };
     let report = match report {
         Some(report) => report,
@@ -84,6 +91,7 @@ pub(super) async fn wake_addresses_with_report(
             survey.report(to, &node.node, |node| HostName::from(node)).await
         }
     };
+
     match report {
         Ok(report) => addresses_in_report(&report, address).unwrap_or_else(|| {
             (Vec::new(), format!("{why}, and no card is seen to carry {address}"))
@@ -193,6 +201,7 @@ mod tests {
         let bond = "ea:00:00:00:00:8f";
         let first = "a8:a1:59:00:00:45";
         let nics = [nic(bond, Some(first)), nic(bond, Some("a8:a1:59:00:00:46"))];
+
         assert_eq!(woken(&[&nics[0], &nics[1]]), [first, "a8:a1:59:00:00:46", bond]);
         assert_eq!(woken(&[&nic(first, None)]), [first]);
     }

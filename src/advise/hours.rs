@@ -63,12 +63,16 @@ impl WeekHours {
         // today.
         let settled = now + WEEK;
         let hours = Outlook::new(policy, &[], voters, now, DAYS_AHEAD).by_policy(host);
-        let mut periods = hours.periods.iter();
-        let is_voter = periods.any(|period| period.kind == OnKind::Vote && settled < period.until);
+        let is_voter = hours
+            .periods
+            .iter()
+            .any(|period| period.kind == OnKind::Vote && settled < period.until);
+
         let spans = hours.spans();
         let sleeps = spans.windows(2).map(|pair| (pair[0].1, pair[1].0));
         let own =
             Outlook::new(policy, &[], &VoteOutlook::default(), now, DAYS_AHEAD).by_policy(host);
+
         WeekHours {
             windows: like_windows(own.spans().into_iter(), now, zone),
             is_open: own.next_sleep(now).0 > now,
@@ -95,6 +99,7 @@ impl WeekHours {
                 sleeps_text(sleeps)
             );
         }
+
         match self.windows.as_slice() {
             [] if self.is_open => "never off".to_owned(),
             [] => "off unless something wakes it".to_owned(),
@@ -145,6 +150,7 @@ fn listed(periods: &[LikeWindows], if_many: &str) -> String {
     if periods.len() > LISTED_AT_MOST {
         return if_many.to_owned();
     }
+
     list(periods.iter().map(|like| {
         let days =
             if like.days.len() == DAYS.len() { "daily".into() } else { day_names(&like.days) };
@@ -174,20 +180,22 @@ fn like_windows(
 ) -> Vec<LikeWindows> {
     let weekday =
         |at| usize::from(zone.to_datetime(at).weekday().to_monday_zero_offset().unsigned_abs());
+
     let mut found = Vec::<LikeWindows>::new();
     for (from, end) in periods.filter(|(from, _)| after < *from && *from <= after + WEEK) {
         let opens = zone.to_datetime(from).time();
         let closes = zone.to_datetime(end).time();
         let last_day = (end > from + DAY).then(|| weekday(end));
         let day = weekday(from);
-        let mut known = found.iter_mut();
-        match known
+        match found
+            .iter_mut()
             .find(|like| (like.opens, like.closes, like.last_day) == (opens, closes, last_day))
         {
             Some(like) => like.days.push(day),
             None => found.push(LikeWindows { days: vec![day], opens, closes, last_day }),
         }
     }
+
     for like in &mut found {
         like.days.sort_unstable();
         like.days.dedup();

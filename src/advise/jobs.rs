@@ -29,10 +29,11 @@ pub(super) fn weekly_runs(
 
 /// The longest of the backups that PVE still lists.
 pub(super) fn longest_backup(seen: &Observation) -> Option<Duration> {
-    let backups = listed_backups(seen).filter(|task| task.succeeded() == Some(true));
-    let lengths =
-        backups.filter_map(|task| task.ended_at?.duration_since(task.started).try_into().ok());
-    lengths.max().map(|longest: Duration| longest.max(Duration::from_mins(1)))
+    listed_backups(seen)
+        .filter(|task| task.succeeded() == Some(true))
+        .filter_map(|task| task.ended_at?.duration_since(task.started).try_into().ok())
+        .max()
+        .map(|longest: Duration| longest.max(Duration::from_mins(1)))
 }
 
 fn listed_backups(seen: &Observation) -> impl Iterator<Item = &ObservedTask> {
@@ -48,14 +49,20 @@ pub(super) fn times_of_load(
 ) -> Vec<Range<Timestamp>> {
     let pool = findings.seen.guests.get(&vmid).and_then(|observed| observed.pool.as_deref());
     let backup_lasts = longest_backup(&findings.seen).unwrap_or_default().max(USUAL_JOB);
+
     let mut times = Vec::new();
     for job in findings.backups().iter().filter(|job| job.whose.includes(vmid, pool)) {
         times.extend(past_runs(&job.schedule, backup_lasts, history, zone));
     }
-    let replications = findings.replications.iter().filter(|job| job.enabled);
-    for job in replications.filter(|job| job.guest == Some(vmid.to_string())) {
+
+    let replications = findings
+        .replications
+        .iter()
+        .filter(|job| job.enabled && job.guest == Some(vmid.to_string()));
+    for job in replications {
         times.extend(past_runs(&job.schedule, USUAL_JOB, history, zone));
     }
+
     let by_hand = listed_backups(&findings.seen).filter(|task| task.guest == Some(vmid));
     times.extend(by_hand.filter_map(|task| Some(task.started..task.ended_at?)));
     times
@@ -70,7 +77,12 @@ fn past_runs(
     let Some(event) = CalendarEvent::parse(schedule) else { return Vec::new() };
     let length = history.end.duration_since(history.start).unsigned_abs();
     let most = (length.max(WEEK).div_duration_f64(lasts) * HIDES_AT_MOST) as usize;
-    let runs = event.runs_after(history.start - lasts, zone).take_while(|at| *at < history.end);
-    let runs = Vec::from_iter(runs.take(most + 1).map(|at| at..at + lasts));
+
+    let runs: Vec<_> = event
+        .runs_after(history.start - lasts, zone)
+        .take_while(|at| *at < history.end)
+        .take(most + 1)
+        .map(|at| at..at + lasts)
+        .collect();
     if runs.len() > most { Vec::new() } else { runs }
 }

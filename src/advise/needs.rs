@@ -136,9 +136,11 @@ fn hours_of(home: &Home, answers: &Answers, host: &HostName, enough_history: boo
 
 /// The half hours of the coming week in which the present policy has a window open for `host`.
 fn present_windows(home: &Home, host: &HostName) -> HalfHours {
-    let all = std::iter::successors(Some(home.now()), |at| Some(*at + HALF_HOUR)).take(WEEK);
-    let open = all.filter(|at| home.policy.opening(host, *at, &[]).is_some());
-    open.map(|at| half_hour(at, &home.zone)).collect()
+    std::iter::successors(Some(home.now()), |at| Some(*at + HALF_HOUR))
+        .take(WEEK)
+        .filter(|at| home.policy.opening(host, *at, &[]).is_some())
+        .map(|at| half_hour(at, &home.zone))
+        .collect()
 }
 
 /// The guests of a host, and how well their use is known.
@@ -157,9 +159,10 @@ struct HostGuests<'a> {
 impl<'a> HostGuests<'a> {
     fn of(home: &'a Home, host: &HostName, moved: &BTreeSet<Vmid>) -> HostGuests<'a> {
         let stays_here = |vmid: Vmid| home.host_of(vmid) == Some(host) && !moved.contains(&vmid);
-        let all = Vec::from_iter(home.uses.iter().filter(|(vmid, _)| stays_here(**vmid)));
+        let all: Vec<_> = home.uses.iter().filter(|(vmid, _)| stays_here(**vmid)).collect();
         let guests: Vec<_> =
             all.iter().copied().filter(|(_, usage)| usage.runs != RunPattern::Never).collect();
+
         // The length of the history is judged by the guests that ever run, or else by all guests of
         // the host, or else by all guests of the cluster.
         let witnesses = if !guests.is_empty() {
@@ -167,7 +170,7 @@ impl<'a> HostGuests<'a> {
         } else if !all.is_empty() {
             all.clone()
         } else {
-            Vec::from_iter(&home.uses)
+            home.uses.iter().collect()
         };
         let known = witnesses.iter().map(|(_, usage)| usage.known_for()).max().unwrap_or_default();
         let has_unread_history =
@@ -175,6 +178,7 @@ impl<'a> HostGuests<'a> {
         let enough_history = known >= ENOUGH_HISTORY && !has_unread_history;
         // Six hours are added for the step that PVE has not finished yet.
         let history_days = (known + HALF_HOUR * 12).as_secs() / 86_400;
+
         let (always_busy, timed) =
             guests.into_iter().partition(|(_, usage)| usage.is_always_busy());
         HostGuests { all, always_busy, timed, history_days, enough_history, has_unread_history }
@@ -202,6 +206,7 @@ impl HostWeek {
             }
             host_week.ever.extend(weekly.ever());
         }
+
         let BackupRuns { all: backups, need_window: mut jobs_that_need_window } =
             backup_runs(home, host, &guests.all);
         jobs_that_need_window.extend(replication_runs(home, host));
@@ -245,6 +250,7 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
             }
         }
     }
+
     notes.extend(history_note(&guests, hours));
     if !guests.always_busy.is_empty() {
         let busy = list(guests.always_busy.iter().map(|(vmid, _)| home.label(**vmid)));
@@ -266,6 +272,7 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
             list(exposed)
         ));
     }
+
     HostNeeds {
         name: host.clone(),
         history_days: guests.history_days,
@@ -294,8 +301,9 @@ fn windows_for(
             let windows = week::windows(needed);
             let texts = windows
                 .iter()
-                .map(|window| WindowText { from: window.from(), length: window.length() });
-            (texts.collect(), windows.iter().flat_map(WeeklyWindow::half_hours).collect())
+                .map(|window| WindowText { from: window.from(), length: window.length() })
+                .collect();
+            (texts, windows.iter().flat_map(WeeklyWindow::half_hours).collect())
         }
         HostHours::History | HostHours::OnDemand | HostHours::AlwaysOn => {
             (Vec::new(), HalfHours::new())
@@ -328,6 +336,7 @@ fn history_note(guests: &HostGuests<'_>, hours: HostHours) -> Option<String> {
                 .to_owned()
         });
     }
+
     let note = if hours != HostHours::History {
         "PVE has less than a week of history for its guests, so the hours are not based on usage."
             .to_owned()
@@ -378,9 +387,10 @@ fn uses_outside(home: &Home, vmid: Vmid, open: &HalfHours) -> usize {
     // one.
     let half_hours_to_cover = if is_waited_for(home, vmid) { 1 } else { usize::MAX };
     let is_outside = |(from, until): &(jiff::Timestamp, jiff::Timestamp)| {
-        let all = std::iter::successors(Some(*from), |at| Some(*at + HALF_HOUR));
-        let mut all = all.take_while(|at| at < until).take(half_hours_to_cover);
-        all.any(|at| !open.contains(&half_hour(at, &home.zone)))
+        std::iter::successors(Some(*from), |at| Some(*at + HALF_HOUR))
+            .take_while(|at| at < until)
+            .take(half_hours_to_cover)
+            .any(|at| !open.contains(&half_hour(at, &home.zone)))
     };
     home.uses[&vmid].periods().filter(is_outside).count()
 }
@@ -406,6 +416,7 @@ fn backup_runs(home: &Home, host: &HostName, guests: &[(&Vmid, &GuestUse)]) -> B
         if !here || !guests.iter().any(|(vmid, _)| job.whose.includes(**vmid, pool(vmid))) {
             continue;
         }
+
         let next = job.next_run.map(|at| half_hour(at, &home.zone));
         all.extend(runs(home, &job.schedule).unwrap_or_else(|| next.into_iter().collect()));
         if job.storage.is_none() && !job.repeats {
@@ -431,8 +442,9 @@ fn replication_runs(home: &Home, host: &HostName) -> HalfHours {
 /// What the sleep of `host` means for the replications to it that get no window.
 fn replication_notes(home: &Home, host: &HostName, has_windows: bool) -> Vec<String> {
     let mut notes = Vec::new();
-    let jobs = home.findings.replications.iter();
-    for job in jobs.filter(|job| job.enabled && is_target(home, host, job)) {
+    for job in
+        home.findings.replications.iter().filter(|job| job.enabled && is_target(home, host, job))
+    {
         if let Some(guest) = job.ha_guest_with_old_replica(&home.findings.seen, has_windows) {
             let risk = phrase!(ADVISE, "old_replica", guest, host);
             let remedy = phrase!(ADVISE, "old_replica/remedy", host);

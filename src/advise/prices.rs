@@ -121,8 +121,12 @@ pub fn groups(
             guest.care,
         )
     };
-    let staying = all.iter().filter(|guest| guest.chosen == ChoiceKind::Keep);
-    let kept_on = Vec::from_iter(staying.map(|guest| &guest.host));
+    let kept_on: Vec<_> = all
+        .iter()
+        .filter(|guest| guest.chosen == ChoiceKind::Keep)
+        .map(|guest| &guest.host)
+        .collect();
+
     let group = |guests: Vec<&StuckGuest>| {
         let first = guests[0];
         let member = |guest: &&StuckGuest| GroupMember {
@@ -141,6 +145,7 @@ pub fn groups(
             chosen: first.chosen,
         }
     };
+
     grouped(all, key).into_iter().map(group).collect()
 }
 
@@ -185,6 +190,7 @@ fn priced(
             without_transfer(format!("Keep {host} on for it: up to {cost} a year.{less}"))
         }
     };
+
     if !matches!(kind, ChoiceKind::Stop | ChoiceKind::Keep) {
         let devices = guests.iter().filter_map(|guest| home.devices_left_behind(guest.vmid));
         choice.sentence.extend(devices.map(|sentence| format!(" {sentence}")));
@@ -270,6 +276,7 @@ impl<'a> Transfer<'a> {
             let jobs = seen.guest_facts(*vmid).map_or(0, |facts| facts.replication_targets.len());
             format!("pvesr create-local-job {vmid}-{jobs} {node}")
         });
+
         let gib = self.gib();
         let minutes = self.minutes(0);
         let sentence = format!(
@@ -289,6 +296,7 @@ impl<'a> Transfer<'a> {
                 format!("pct migrate {vmid} {node} --restart")
             }
         });
+
         let gib = self.gib();
         let memory = format!("{:.1}", self.memory_bytes as f64 / GIB as f64);
         let sentence = format!(

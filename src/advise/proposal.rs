@@ -37,6 +37,7 @@ pub(super) fn of(
     let mut draft = home.draft.clone();
     let mut notes = home.notes.clone();
     notes.extend(needs.iter().filter_map(|host| short_windows_note(home, answers, &host.name)));
+
     for (host, settings) in home.policy.hosts() {
         let Some(entry) = draft.host(host) else { continue };
         if !home.settled_hosts.contains(host) && remove_proven(&mut entry.keys) {
@@ -53,23 +54,29 @@ pub(super) fn of(
             Tier::Medium | Tier::High => String::new(),
         };
     }
+
     super::upkeep::write(&mut draft, home, answers);
     notes.extend(choices::overfull(home, stuck));
     let (guests, lost_values) = rules::proposed(home, stuck, dependencies, answers.mover);
     draft.guests = guests;
     notes.extend(lost_values);
+
     // The backups are judged after the old windows are removed and before the new ones are added,
     // so that no backup depends on a window that only happens to cover it.
-    let renewed = needs.iter().filter(|host| host.renewed);
-    let renewed = Vec::from_iter(renewed.map(|host| {
-        let windows = if host.is_on_demand() { Windows::All } else { Windows::Fixed };
-        (host, draft.remove_windows(&host.name, windows))
-    }));
+    let renewed: Vec<_> = needs
+        .iter()
+        .filter(|host| host.renewed)
+        .map(|host| {
+            let windows = if host.is_on_demand() { Windows::All } else { Windows::Fixed };
+            (host, draft.remove_windows(&host.name, windows))
+        })
+        .collect();
     let backups = backups(home, &draft.policy()?, &after_choices(home, stuck));
     for (needs, replaced) in renewed {
         add_windows(&mut draft, needs, &replaced, &mut notes);
     }
     add_backup_policies(&mut draft, home, backups);
+
     if home.policy_files > 1 {
         notes.push(format!("Your {} policy files are merged into one.", home.policy_files));
     }
@@ -90,7 +97,8 @@ fn add_backup_policies(
         if hosts.is_empty() {
             continue;
         }
-        let hosts = Vec::from_iter(hosts.iter().map(HostName::as_str));
+
+        let hosts: Vec<_> = hosts.iter().map(HostName::as_str).collect();
         let name = draft.free_name(&format!("backups-to-{storage}"));
         let keys = [
             ("name", name.into()),
@@ -114,15 +122,20 @@ fn write_watts(entry: &mut DraftEntry, home: &Home, tariff: &Tariff, host: &Host
     if entry.keys.get("watts").is_some_and(Value::is_mapping) {
         return;
     }
+
     let is_assumed = tariff.assumes_watts(home, host);
     entry.assumed_keys.remove("watts");
     match tariff.watts_to_write(home, host) {
         Some(watts) => {
             let value = if watts.fract() == 0.0 { (watts as u64).into() } else { watts.into() };
             entry.keys.insert("watts".into(), value);
-            entry.assumed_keys.extend(is_assumed.then(|| "watts".to_owned()));
+            if is_assumed {
+                entry.assumed_keys.insert("watts".to_owned());
+            }
         }
-        None if is_assumed => drop(entry.keys.shift_remove("watts")),
+        None if is_assumed => {
+            entry.keys.shift_remove("watts");
+        }
         None => {}
     }
 }
@@ -157,6 +170,7 @@ fn add_windows(
             old.name()
         ));
     }
+
     let Some(entry) = entry.as_mut() else {
         if let Some(entry) = draft.host(host)
             && entry.comment.is_empty()
@@ -165,19 +179,24 @@ fn add_windows(
         }
         return;
     };
-    let mut holidays = Vec::from_iter(replaced.iter().map(|old| old.keys.get("except")));
+
+    let mut holidays: Vec<_> = replaced.iter().map(|old| old.keys.get("except")).collect();
     holidays.dedup();
     match holidays.as_slice() {
         [] | [None] => {}
-        [Some(same)] => drop(entry.keys.insert("except".into(), (*same).clone())),
+        [Some(same)] => {
+            entry.keys.insert("except".into(), (*same).clone());
+        }
         _ => notes.push(format!(
             "The old policies of {host} had different `except:` dates; add those that you still \
              want."
         )),
     }
+
     if let Some(old) = replaced.iter().find(|old| old.name() == entry.name()) {
         entry.inherit_comments(old);
     }
+
     // Windows stand before the policies for backups, so that a later advice keeps the order.
     let backups = draft.policies.iter().position(|policy| policy.keys.contains_key("for_backups"));
     draft.policies.insert(backups.unwrap_or(draft.policies.len()), entry.clone());
@@ -211,6 +230,7 @@ fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
             (format!("{host}-in-use"), comment, run.collect())
         }
     };
+
     let name = draft.free_name(&name);
     let hosts = vec![host.as_str()];
     let keys = [("name", name.into()), ("hosts", hosts.into()), ("run", run.into())];
@@ -234,6 +254,7 @@ fn backups(
         let skipped = plan_without_journal(policy, seen, |ctx| {
             missed(ctx, &VoteOutlook::new(ctx), jobs, &BTreeMap::new())
         });
+
         let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
         for (host, settings) in
             policy.hosts().iter().filter(|(_, settings)| settings.tier != Tier::Low)
@@ -248,5 +269,6 @@ fn backups(
             }
         }
     }
+
     found
 }

@@ -86,12 +86,14 @@ pub async fn read(
     announce("Reading the cluster. That takes some seconds, and changes nothing.");
     let first = backend.observe_once(&[], MEMBERSHIP_TIMEOUT).await;
     let Some(api_host) = longest_on(&first, policy) else { return Err(Box::new(first)) };
+
     let questions = required_questions(&first);
-    let all = Vec::from_iter(questions.iter().cloned().chain(optional_questions(&first)));
+    let all: Vec<_> = questions.iter().cloned().chain(optional_questions(&first)).collect();
     let mut seen = backend.observe_once(&all, ANSWER_TIMEOUT).await;
     if seen.members().is_empty() {
         return Err(Box::new(seen));
     }
+
     let unanswered = questions.iter().filter_map(|question| seen.gap(question));
     let mut gaps: Vec<String> =
         seen.gaps.iter().chain(unanswered).map(ToString::to_string).collect();
@@ -114,9 +116,9 @@ pub async fn read(
         let known = policy.and_then(|policy| policy.host(host));
         let lacks_mac = known.is_none_or(|known| !known.can_wake());
         if lacks_mac && let Some(node) = node {
-            let found =
-                wake_addresses_with_report(survey, to, node, reports.remove(host), &announce);
-            macs.insert(host.clone(), found.await.0);
+            let (found, _) =
+                wake_addresses_with_report(survey, to, node, reports.remove(host), &announce).await;
+            macs.insert(host.clone(), found);
         }
     }
 
@@ -146,8 +148,8 @@ fn required_questions(seen: &Observation) -> Vec<Question> {
 
 /// The questions about upkeep and backup defaults, for which a missing answer is no gap.
 fn optional_questions(seen: &Observation) -> Vec<Question> {
-    let members = seen.members().into_iter();
-    members
+    seen.members()
+        .into_iter()
         .flat_map(|host| {
             [
                 Question::BackupDefaults(host.clone()),
@@ -194,7 +196,9 @@ fn readable_histories(
     let mut histories = BTreeMap::new();
     for (vmid, history) in answers {
         match history {
-            Ok(samples) => drop(histories.insert(vmid, samples)),
+            Ok(samples) => {
+                histories.insert(vmid, samples);
+            }
             Err(why) => gaps.push(format!("the history of guest {vmid} could not be read: {why}")),
         }
     }
@@ -209,8 +213,10 @@ async fn read_reports(
     api_host: &HostName,
 ) -> BTreeMap<HostName, Result<ReportFacts, String>> {
     let host_of = |node: &str| {
-        let known = seen.hosts.iter().find(|(_, observed)| observed.node == node);
-        known.map_or_else(|| node.into(), |(host, _)| host.clone())
+        seen.hosts
+            .iter()
+            .find(|(_, observed)| observed.node == node)
+            .map_or_else(|| node.into(), |(host, _)| host.clone())
     };
     let members =
         seen.hosts.iter().filter(|(host, _)| seen.standalone.is_none() && seen.is_member(host));
@@ -228,7 +234,8 @@ async fn read_histories(
     api_host: &HostName,
     progress: &dyn Fn(ReadingStep<'_>),
 ) -> BTreeMap<Vmid, Result<Vec<LoadSample>, String>> {
-    let guests = Vec::from_iter(seen.guests.iter().filter(|(_, observed)| !observed.template));
+    let guests: Vec<_> = seen.guests.iter().filter(|(_, observed)| !observed.template).collect();
+
     // Both readers take the next guest from the same list.
     let next_index = Cell::new(0);
     let found = RefCell::new(BTreeMap::new());
@@ -240,6 +247,7 @@ async fn read_histories(
             progress(ReadingStep::Histories { done: found.borrow().len(), all: guests.len() });
         }
     };
+
     tokio::join!(reader(), reader());
     found.into_inner()
 }
@@ -257,14 +265,18 @@ async fn remote_storages(
             .iter()
             .any(|node| node.address.as_ref() == Some(server) || node.node == *server)
     });
-    let all = servers.into_iter().flat_map(|(server, storages)| {
-        storages.into_iter().map(move |(name, kind)| RemoteStorage {
-            name,
-            kind,
-            server: server.clone(),
+
+    servers
+        .into_iter()
+        .flat_map(|(server, storages)| {
+            storages.into_iter().map(move |(name, kind)| RemoteStorage {
+                name,
+                kind,
+                server: server.clone(),
+            })
         })
-    });
-    all.filter(|storage| ["nfs", "cifs", "pbs"].contains(&storage.kind.as_str())).collect()
+        .filter(|storage| ["nfs", "cifs", "pbs"].contains(&storage.kind.as_str()))
+        .collect()
 }
 
 /// Reads a simulated cluster in memory, with its first token.
@@ -292,10 +304,11 @@ fn longest_on(seen: &Observation, policy: Option<&Policy>) -> Option<HostName> {
             .and_then(|policy| policy.host(host))
             .is_some_and(|settings| settings.tier == Tier::Low)
     };
-    let members =
-        seen.hosts.iter().filter(|(host, observed)| observed.has_url && seen.is_member(host));
-    let best = members.max_by_key(|(host, observed)| (always_on(host), observed.uptime_seconds));
-    best.map(|(host, _)| host.clone())
+    seen.hosts
+        .iter()
+        .filter(|(host, observed)| observed.has_url && seen.is_member(host))
+        .max_by_key(|(host, observed)| (always_on(host), observed.uptime_seconds))
+        .map(|(host, _)| host.clone())
 }
 
 fn or_gap<T: Default>(answer: Result<T, String>, gaps: &mut Vec<String>) -> T {

@@ -48,8 +48,8 @@ const SHORTEST_PART_OF_A_WORD: usize = 6;
 
 impl EssentialRole {
     pub fn of(guest: &ObservedGuest) -> Option<EssentialRole> {
-        let mut roles = ROLES.iter();
-        roles
+        ROLES
+            .iter()
             .find(|(_, words)| words.split(' ').any(|word| is_called(guest, word)))
             .map(|(role, _)| *role)
     }
@@ -73,7 +73,7 @@ pub fn usual_port(guest: &ObservedGuest) -> Option<&'static str> {
 fn is_called(guest: &ObservedGuest, word: &str) -> bool {
     guest.name.iter().chain(guest.tags.iter()).any(|name| {
         let name = name.to_lowercase();
-        let parts = Vec::from_iter(name.split(|c: char| !c.is_ascii_alphabetic()));
+        let parts: Vec<_> = name.split(|c: char| !c.is_ascii_alphabetic()).collect();
         parts.contains(&word)
             || (word.len() >= SHORTEST_PART_OF_A_WORD && parts.concat().contains(word))
     })

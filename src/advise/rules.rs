@@ -50,6 +50,7 @@ pub(super) fn proposed(
         let present = home.rule_keys(vmid);
         let mut keys = guest.map_or_else(|| present.clone(), |guest| keys_for(home, guest, mover));
         add_dependencies(&mut keys, vmid, dependencies);
+
         let was_kept_for_vote = home.is_kept_for_vote(vmid);
         let is_kept_for_vote = guest.map_or(was_kept_for_vote, |guest| guest.is_kept_for_vote);
         // A rule that the owner has confirmed loses the comment that leaves it open.
@@ -57,6 +58,7 @@ pub(super) fn proposed(
         if keys == present && !is_now_confirmed {
             continue;
         }
+
         notes.extend(lost_values(home, vmid, &present, &keys));
         let keeps_choice = guest.is_none_or(|guest| guest.chosen == guest.present);
         // `serves` and `needs` must outlast the removal of the tag, so their rule is not tied to
@@ -69,6 +71,7 @@ pub(super) fn proposed(
         };
         let choice = guest.map(|guest| guest.chosen);
         let changed = ChangedRule { vmid, keys, choice, is_kept_for_vote, tag };
+
         match home.rule(vmid).map(|rule| (home.policy.rule_number(rule), &rule.matches)) {
             Some((number, matches))
                 if is_edited_in_place(matches, keeps_choice) && matches.tag == changed.tag =>
@@ -81,6 +84,7 @@ pub(super) fn proposed(
             }
             Some(_) | None => {}
         }
+
         let same_rule = added.iter_mut().find(|(_, other)| {
             (&other.keys, other.choice, &other.tag) == (&changed.keys, changed.choice, &changed.tag)
                 && other.is_kept_for_vote == changed.is_kept_for_vote
@@ -90,6 +94,7 @@ pub(super) fn proposed(
             None => added.push((vec![vmid], changed)),
         }
     }
+
     // A rule without `match` has lost its last guest to `remove_guest_from_rule`.
     rules.retain(|rule| rule.keys.contains_key("match"));
     let added = added.into_iter().map(|(guests, changed)| {
@@ -140,13 +145,18 @@ fn rewrite(home: &Home, rule: &mut DraftEntry, changed: ChangedRule) {
 fn remove_guest_from_rule(home: &Home, rule: &mut DraftEntry, vmid: Vmid) {
     let listed =
         rule.keys.get("match").map(|matches| draft::items(&matches["vmid"])).unwrap_or_default();
-    let listed = listed.iter().filter_map(|value| draft::name(value).parse().ok().map(Vmid));
-    let others = Vec::from_iter(listed.filter(|other| *other != vmid));
+    let others: Vec<_> = listed
+        .iter()
+        .filter_map(|value| draft::name(value).parse().ok().map(Vmid))
+        .filter(|other| *other != vmid)
+        .collect();
+
     if others.is_empty() {
         rule.keys.shift_remove("match");
     } else {
         rule.keys.insert("match".into(), single("vmid", numbers(&others)));
     }
+
     if !rule.comment.is_empty() {
         rule.comment = comment(home, &others, None);
     }
@@ -171,6 +181,7 @@ fn keys_for(home: &Home, guest: &StuckGuest, mover: Mover) -> Mapping {
     if guest.chosen != guest.present || guest.is_confirmed {
         apply_choice(home, guest, mover, &mut keys);
     }
+
     let is_container = home.findings.seen.guests[&guest.vmid].kind == GuestKind::Ct;
     let is_interrupted = match guest.chosen {
         ChoiceKind::Stop => true,
@@ -184,6 +195,7 @@ fn keys_for(home: &Home, guest: &StuckGuest, mover: Mover) -> Mapping {
     let is_left_as_written =
         home.settled_hosts.contains(&guest.host) || home.is_usually_stopped(guest.vmid);
     let is_settled = guest.chosen == guest.present && is_left_as_written;
+
     if is_interrupted && !is_batch_work && lacks_limits && !is_settled {
         keys.extend(in_use(home, guest.vmid).map(|value| ("in_use".into(), value)));
     }
@@ -196,6 +208,7 @@ pub(super) fn apply_choice(home: &Home, guest: &StuckGuest, mover: Mover, keys: 
     const LET_IT_MOVE: [&str; 3] = ["prefer", "restart", "local_disks"];
     let is_container = home.findings.seen.guests[&guest.vmid].kind == GuestKind::Ct;
     let moved_so_far = !matches!(guest.present, ChoiceKind::Stop | ChoiceKind::Keep);
+
     match guest.chosen {
         ChoiceKind::Stop | ChoiceKind::Keep => {
             if moved_so_far {
@@ -208,10 +221,13 @@ pub(super) fn apply_choice(home: &Home, guest: &StuckGuest, mover: Mover, keys: 
         ChoiceKind::MoveOnce if mover == Mover::Hand => remove(keys, &["prefer"]),
         ChoiceKind::MoveOnce => {
             remove(keys, &KEEP_IT_IN_PLACE);
-            let target = Vec::from_iter(choices::target(home).map(|host| host.as_str()));
+            let target: Vec<_> =
+                choices::target(home).map(|host| host.as_str()).into_iter().collect();
             keys.insert("prefer".into(), target.into());
             keys.insert("otherwise".into(), "keep-awake".into());
-            keys.extend(is_container.then(|| ("restart".into(), true.into())));
+            if is_container {
+                keys.insert("restart".into(), true.into());
+            }
             keys.insert("local_disks".into(), "move".into());
         }
         ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart => {
@@ -220,7 +236,10 @@ pub(super) fn apply_choice(home: &Home, guest: &StuckGuest, mover: Mover, keys: 
                 remove(keys, &["prefer"]);
             }
             keys.entry("prefer".into()).or_insert(Value::from(vec![guest.host.as_str()]));
-            keys.extend(is_container.then(|| ("restart".into(), true.into())));
+            if is_container {
+                keys.insert("restart".into(), true.into());
+            }
+
             let copies_disks =
                 guest.chosen != ChoiceKind::Replicate && guest.chosen != guest.present;
             if copies_disks && home.disk_bytes(guest.vmid) > 0 {
@@ -260,10 +279,15 @@ fn add_dependencies(keys: &mut Mapping, vmid: Vmid, dependencies: &DeclaredNeeds
         many => many.iter().map(String::as_str).collect(),
     });
     let needs = dependencies.changed_needs.get(&vmid).map(numbers);
+
     for (key, value) in [("serves", serves), ("needs", needs)] {
         match value {
-            Some(Value::Sequence(none)) if none.is_empty() => drop(keys.shift_remove(key)),
-            Some(value) => drop(keys.insert(key.into(), value)),
+            Some(Value::Sequence(items)) if items.is_empty() => {
+                keys.shift_remove(key);
+            }
+            Some(value) => {
+                keys.insert(key.into(), value);
+            }
             None => {}
         }
     }
@@ -271,8 +295,10 @@ fn add_dependencies(keys: &mut Mapping, vmid: Vmid, dependencies: &DeclaredNeeds
 
 /// A note that lists the values of a guest's rule that are removed or changed.
 fn lost_values(home: &Home, vmid: Vmid, before: &Mapping, after: &Mapping) -> Option<String> {
-    let lost = before.iter().filter(|(key, value)| after.get(key) != Some(value));
-    let lost = lost.map(|(key, value)| format!("`{}: {}`", draft::name(key), draft::flow(value)));
+    let lost = before
+        .iter()
+        .filter(|(key, value)| after.get(key) != Some(value))
+        .map(|(key, value)| format!("`{}: {}`", draft::name(key), draft::flow(value)));
     let values = list(lost);
     if values.is_empty() {
         return None;

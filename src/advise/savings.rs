@@ -55,8 +55,12 @@ impl Tariff {
     /// Whether the watts of a host are a guess: of this advice, or of an earlier one whose value
     /// the owner has left as it was.
     pub fn assumes_watts(&self, home: &Home, host: &HostName) -> bool {
-        let entry = home.draft.hosts.iter().find(|(name, _)| name == host.as_str());
-        let is_marked = entry.is_some_and(|(_, entry)| entry.assumed_keys.contains("watts"));
+        let is_marked = home
+            .draft
+            .hosts
+            .iter()
+            .find(|(name, _)| name == host.as_str())
+            .is_some_and(|(_, entry)| entry.assumed_keys.contains("watts"));
         let guesses = [MEDIUM_WATTS, FORMER_ON_DEMAND_WATTS, HIGH_WATTS];
         let is_guess = |watts| is_marked && guesses.contains(&watts);
         !self.watts.contains_key(host) && self.known_watts(&home.policy, host).is_none_or(is_guess)
@@ -68,6 +72,7 @@ impl Tariff {
         if !self.assumes_watts(home, host) {
             return self.watts.get(host).copied();
         }
+
         let tier = |host: &HostName| home.policy.host(host).map(|settings| settings.tier);
         let guess = self.saved_watts(&home.policy, host);
         let sleepers = home.sleepers();

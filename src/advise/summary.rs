@@ -106,17 +106,22 @@ impl AdviceSummary {
             needs: advice.needs_of_guests(home),
             hours: hours_of_sleepers(home, advice, &[]),
         };
+
         let listed = home.uses.iter().filter(|(vmid, usage)| {
             usage.runs != RunPattern::Never || advice.guest(**vmid).is_some()
         });
         // The guests are judged twice. The first pass finds the hosts that a guest keeps on. Those
         // then cast the votes, which changes the hours that the second pass words for the others.
-        let fates = Vec::from_iter(listed.clone().map(|(vmid, _)| summariser.guest(*vmid)));
-        let holders = fates.iter().filter(|guest| guest.fate == GuestFate::KeepsHostOn);
-        summariser.hours =
-            hours_of_sleepers(home, advice, &Vec::from_iter(holders.map(|guest| &guest.host)));
-        let mut guests = Vec::from_iter(listed.map(|(vmid, _)| summariser.guest(*vmid)));
+        let fates: Vec<_> = listed.clone().map(|(vmid, _)| summariser.guest(*vmid)).collect();
+        let kept_on: Vec<_> = fates
+            .iter()
+            .filter(|guest| guest.fate == GuestFate::KeepsHostOn)
+            .map(|guest| &guest.host)
+            .collect();
+        summariser.hours = hours_of_sleepers(home, advice, &kept_on);
+        let mut guests: Vec<_> = listed.map(|(vmid, _)| summariser.guest(*vmid)).collect();
         guests.sort_by(|left, right| left.host.cmp(&right.host));
+
         let hosts = home.findings.seen.hosts.iter().filter(|(_, observed)| observed.listed);
         let storages = dependencies::storages(home).into_iter().map(|storage| StorageSummary {
             name: storage.name.clone(),
@@ -125,6 +130,7 @@ impl AdviceSummary {
         });
         let voters = summariser.hours.values().filter(|hours| hours.is_on_for_vote()).count();
         let (obstacles, options_for_guests) = summariser.obstacles(&guests);
+
         AdviceSummary {
             voters_rotate: voters + advice.votes.off_together > advice.votes.may_sleep.len(),
             hosts: hosts.map(|(host, _)| summariser.host(host, &guests)).collect(),
@@ -149,6 +155,7 @@ fn hours_of_sleepers<'a>(
         voters_of_proposal(&policy, &home.findings.seen, votes::counted(home).hosts, evidence)
             .with_hosts_kept_on(kept_on)
     });
+
     let mut all = BTreeMap::new();
     for host in &advice.votes.may_sleep {
         let voters = match &voters {
@@ -173,14 +180,15 @@ fn without_holidays(home: &Home, advice: &WholeAdvice) -> Policy {
 
 impl Summariser<'_> {
     fn host(&self, host: &HostName, guests: &[GuestSummary]) -> HostSummary {
-        let holders = guests.iter().filter(|guest| guest.fate == GuestFate::KeepsHostOn);
-        let kept_on = Vec::from_iter(holders.clone().map(|guest| &guest.host));
-        let holders = holders.filter(|guest| guest.host == *host);
+        let all_holders = guests.iter().filter(|guest| guest.fate == GuestFate::KeepsHostOn);
+        let kept_on: Vec<_> = all_holders.clone().map(|guest| &guest.host).collect();
+        let holders = all_holders.filter(|guest| guest.host == *host);
         let is_only_for_vote = holders.clone().all(|guest| {
             self.advice.guest(guest.vmid).is_some_and(|guest| self.stays_for_vote(guest))
         });
         let holders = list(holders.map(|guest| &guest.label));
         let can_sleep = self.hours.contains_key(host) && holders.is_empty();
+
         let (hours, sentence, is_on_for_vote) = match self.hours.get(host) {
             None if self.home.sleepers().contains(&host) => (
                 "always on, because the quorum needs its vote".to_owned(),
@@ -207,6 +215,7 @@ impl Summariser<'_> {
             }
             Some(week) => (week.described(), week.sentence(host), week.is_on_for_vote()),
         };
+
         HostSummary { name: host.clone(), can_sleep, hours, sentence, is_on_for_vote }
     }
 
@@ -230,10 +239,12 @@ impl Summariser<'_> {
             Some(guest) => self.fate(guest),
             None => (GuestFate::RunsOn, format!("Keeps running on {host}.")),
         };
+
         let mut sentences = vec![sentence];
         if matches!(fate, GuestFate::Migrates | GuestFate::MovedOnce) {
             sentences.extend(self.home.devices_left_behind(vmid));
         }
+
         let starts_on_use = self.door_sentence(vmid);
         let is_irregular = self.advice.needs.iter().any(|host| host.irregular.contains(&vmid));
         let mut lacks_door = false;
@@ -246,10 +257,12 @@ impl Summariser<'_> {
         if matches!(fate, GuestFate::Off | GuestFate::OnDemand) {
             sentences.extend(starts_on_use);
         }
+
         let users = list(self.needs.users_of(vmid).map(|user| self.home.label(user)));
         if !users.is_empty() {
             sentences.push(format!("It keeps running as long as it is needed by {users}."));
         }
+
         let label = self.home.label(vmid);
         let sentence = sentences.join(" ");
         GuestSummary { vmid, label, host: host.clone(), fate, sentence, lacks_door }
@@ -281,6 +294,7 @@ impl Summariser<'_> {
             Some(InUse::Ignore) => ", even if it is in use",
             None => "",
         };
+
         let (fate, sentence) = match self.forecasts.get(&guest.vmid) {
             _ if guest.is_moved_by_spot(self.mover) => {
                 (GuestFate::MovedOnce, format!("Moves to {target} permanently."))
@@ -311,13 +325,14 @@ impl Summariser<'_> {
                 return (GuestFate::Migrates, sentence);
             }
         };
-        let care = guest.care.map(|care| match care {
+
+        let risk = guest.care.map(|risk| match risk {
             StopRisk::Essential(role) => format!("It looks like {}.", role.described()),
             StopRisk::TooLittleHistory => "Its use is not known yet.".to_owned(),
             StopRisk::AlwaysBusy => "It is always busy.".to_owned(),
             StopRisk::Quiet => "It shows no load, so its use is unknown.".to_owned(),
         });
-        (fate, Vec::from_iter([sentence].into_iter().chain(care)).join(" "))
+        (fate, [sentence].into_iter().chain(risk).collect::<Vec<_>>().join(" "))
     }
 
     /// What starts a guest when somebody wants to use it, if anything does.
@@ -335,23 +350,27 @@ impl Summariser<'_> {
 
     /// All obstacles, and those of them that only name options for guests.
     fn obstacles(&self, guests: &[GuestSummary]) -> (Vec<String>, Vec<String>) {
-        let mut found = Vec::from_iter(self.overruled_hours());
+        let mut found: Vec<_> = self.overruled_hours().into_iter().collect();
         let mut options = Vec::new();
+
         for host in &self.advice.votes.may_sleep {
-            let holders = guests
+            let holders: Vec<_> = guests
                 .iter()
-                .filter(|guest| guest.host == *host && guest.fate == GuestFate::KeepsHostOn);
-            let holders = Vec::from_iter(holders.filter_map(|guest| self.advice.guest(guest.vmid)));
+                .filter(|guest| guest.host == *host && guest.fate == GuestFate::KeepsHostOn)
+                .filter_map(|guest| self.advice.guest(guest.vmid))
+                .collect();
             // A host that the quorum keeps on would not sleep without those guests either.
             if holders.iter().all(|guest| self.stays_for_vote(guest)) {
                 continue;
             }
+
             let remedy = self.remedy_for_blockers(host, &holders);
             options.extend(remedy.clone().ok());
             found.push(remedy.unwrap_or_else(|no_remedy| no_remedy));
         }
+
         for server in guests.iter().filter(|guest| guest.fate == GuestFate::Off) {
-            let users = Vec::from_iter(self.needs.users_of(server.vmid));
+            let users: Vec<_> = self.needs.users_of(server.vmid).collect();
             let running = guests.iter().filter(|guest| {
                 users.contains(&guest.vmid)
                     && ![GuestFate::Off, GuestFate::OnDemand].contains(&guest.fate)
@@ -365,13 +384,14 @@ impl Summariser<'_> {
                 ));
             }
         }
-        let mounted = self.advice.mounts_to_end(self.home).into_iter();
-        found.extend(mounted.map(|(storage, _, command)| {
-            format!(
+
+        for (storage, _, command) in self.advice.mounts_to_end(self.home) {
+            found.push(format!(
                 "Other hosts mount {storage}, which keeps its server running. `{command}` takes \
                  the storage away from those hosts, so that its server can stop."
-            )
-        }));
+            ));
+        }
+
         (found, options)
     }
 
@@ -379,14 +399,19 @@ impl Summariser<'_> {
     /// are in [`VoteAdvice`](super::votes::VoteAdvice).
     fn overruled_hours(&self) -> Option<String> {
         let votes = &self.advice.votes;
-        let typed = self.advice.needs.iter();
-        let typed =
-            Vec::from_iter(typed.filter(|host| matches!(host.hours, HostHours::Off { .. })));
-        let overruled = typed
+        let typed: Vec<_> = self
+            .advice
+            .needs
             .iter()
-            .filter(|host| self.hours.get(&host.name).is_some_and(WeekHours::is_on_for_vote));
-        let overruled =
-            list(overruled.map(|host| format!("{} on during {}", host.name, host.hours)));
+            .filter(|host| matches!(host.hours, HostHours::Off { .. }))
+            .collect();
+        let overruled = list(
+            typed
+                .iter()
+                .filter(|host| self.hours.get(&host.name).is_some_and(WeekHours::is_on_for_vote))
+                .map(|host| format!("{} on during {}", host.name, host.hours)),
+        );
+
         // Hosts do not take turns while HA has guests.
         let may_take_turns = typed.len() > 1 && !self.home.findings.seen.has_ha_guests();
         (may_take_turns && !overruled.is_empty()).then(|| {
@@ -406,6 +431,7 @@ impl Summariser<'_> {
     ) -> Result<String, String> {
         const MILDEST_FIRST: [ChoiceKind; 4] =
             [ChoiceKind::MoveOnce, ChoiceKind::Stop, ChoiceKind::Move, ChoiceKind::Restart];
+
         let mut changes: BTreeMap<ChoiceKind, Vec<String>> = BTreeMap::new();
         for guest in holders {
             match MILDEST_FIRST.into_iter().find(|kind| guest.frees_host_by(*kind)) {
@@ -419,12 +445,12 @@ impl Summariser<'_> {
                 }
             }
         }
-        let options =
-            changes.iter().map(|(kind, guests)| format!("--choose {}={kind}", guests.join(",")));
+
+        let options: Vec<_> = changes
+            .iter()
+            .map(|(kind, guests)| format!("--choose {}={kind}", guests.join(",")))
+            .collect();
         let guests = list(holders.iter().map(|guest| self.home.label(guest.vmid)));
-        Ok(format!(
-            "{host} stays on for {guests}. It could sleep with `{}`.",
-            Vec::from_iter(options).join(" ")
-        ))
+        Ok(format!("{host} stays on for {guests}. It could sleep with `{}`.", options.join(" ")))
     }
 }

@@ -118,6 +118,7 @@ impl Trial {
         let Votes { hosts: votes, device: device_votes } = votes::counted(home);
         let mut policy = playable_policy(policy, device_votes > 0, &mut assumed);
         add_requests(&mut policy, home, advice, &mut assumed);
+
         let seen = after_choices(home, stuck);
         let backups = home.findings.backups();
         let original = Original {
@@ -131,9 +132,11 @@ impl Trial {
             at: from - WARM_UP,
         };
         let mut world = copy::world(&original, &mut |_, name| name.to_owned());
+
         world["timezone"] = json!(home.zone.iana_name());
         world["link_megabytes_per_second"] = (link_speed(&policy) / 1_000_000).into();
         assumed.push(format!("Migrations copy {} MB/s.", link_speed(&policy) / 1_000_000));
+
         let lasts = longest_backup(&seen);
         if lasts.is_none() && !backups.is_empty() {
             assumed.push("A backup takes 20 minutes on each host.".to_owned());
@@ -141,25 +144,36 @@ impl Trial {
         for (job, lasts) in entries(&mut world, "backups").zip(lasts.into_iter().cycle()) {
             job["lasts"] = format!("{}s", lasts.as_secs()).into();
         }
+
         for guest in entries(&mut world, "guests") {
             add_habits(guest, home, &policy, from);
         }
         add_storage_servers(&mut world, home, advice);
         world["script"] = memory_in_use(home, &seen).into();
         let world = World::read(&world.to_string())?;
+
         let mut doors = home.setting.doors.clone();
         doors.extend(advice.doors.iter().map(|door| (door.name.clone(), door.door())));
         let events = doors.iter().flat_map(|(name, door)| visits(home, name, door, from)).collect();
-        let here = Some(home.setting.here.clone()).filter(|here| *here != Here::Unknown);
-        Ok((Trial { world, policy, here: here.unwrap_or(Here::Outside), doors, events }, assumed))
+
+        let here = if home.setting.here == Here::Unknown {
+            Here::Outside
+        } else {
+            home.setting.here.clone()
+        };
+        Ok((Trial { world, policy, here, doors, events }, assumed))
     }
 
     /// The warm-up, and then `lasts`.
     pub fn scenario(self, lasts: Duration) -> Scenario {
         let Trial { world, policy, here, doors, mut events } = self;
-        let on = world.hosts().filter(|host| host.phase.in_cluster()).map(|host| &host.name);
-        let initial_entries = on.flat_map(|host| woken_before(host, world.now())).collect();
+        let initial_entries = world
+            .hosts()
+            .filter(|host| host.phase.in_cluster())
+            .flat_map(|host| woken_before(&host.name, world.now()))
+            .collect();
         events.sort_by_key(|(at, _)| *at);
+
         Scenario {
             name: "the trial".into(),
             world,
@@ -186,6 +200,7 @@ impl Trial {
         };
         let hosts: Vec<HostName> =
             self.world.hosts().map(|host| host.name.clone()).filter(sleeps).collect();
+
         // The totals at the end of the warm-up, which are subtracted from those of the whole run.
         let before = Rc::new(RefCell::new((Tally::default(), Duration::ZERO)));
         let noted = before.clone();
@@ -194,9 +209,11 @@ impl Trial {
             noted.replace((world.tally(), world.time_in_use()));
         };
         self.events.push((WARM_UP, ScenarioEvent::Custom(Rc::new(note))));
+
         let scenario = self.scenario(WEEK);
         let counter = Rc::new(CauseCounter::new(Box::new(progress)));
         let simulation = play(scenario, &counter).await;
+
         let world = simulation.world();
         let (before, used_before) = before.take();
         let from = start + WARM_UP;
@@ -210,7 +227,10 @@ impl Trial {
         let missed = world
             .missed_use()
             .iter()
-            .map(|missed| MissedUse { from: missed.from.max(from), ..*missed });
+            .map(|missed| MissedUse { from: missed.from.max(from), ..*missed })
+            .filter(|missed| missed.from + GUEST_START_TIME < missed.until)
+            .collect();
+
         PlayedWeek {
             from,
             until: from + WEEK,
@@ -220,7 +240,7 @@ impl Trial {
                 tally.shutdowns + tally.hibernations + tally.restarts
             }),
             hours_in_use: hours(world.time_in_use() - used_before),
-            missed: missed.filter(|missed| missed.from + GUEST_START_TIME < missed.until).collect(),
+            missed,
             failed_backups: after.backups_failed - before.backups_failed,
         }
     }
@@ -291,6 +311,7 @@ fn playable_policy(policy: &Policy, has_qdevice: bool, assumed: &mut Vec<String>
             asks_outside |= !std::mem::take(names).is_empty();
         }
     }
+
     for rule in &mut policy.guests {
         rule.ready_when = None;
         // The recorded load stands in for the signal.
@@ -298,6 +319,7 @@ fn playable_policy(policy: &Policy, has_qdevice: bool, assumed: &mut Vec<String>
             settings.when = None;
         }
     }
+
     assumed.push(
         "Every wake succeeds. A boot takes a minute and a half, unless spot has measured it."
             .to_owned(),
@@ -306,10 +328,12 @@ fn playable_policy(policy: &Policy, has_qdevice: bool, assumed: &mut Vec<String>
         assumed
             .push("No signal or check keeps a host on or off, and no hook takes time.".to_owned());
     }
+
     if has_qdevice && !policy.locates_qnetd() {
         policy.quorum.qnetd = Some(Qnetd::Outside);
         assumed.push("The QDevice's server runs outside the cluster.".to_owned());
     }
+
     policy
 }
 
@@ -323,6 +347,7 @@ fn add_requests(policy: &mut Policy, home: &Home, advice: &WholeAdvice, assumed:
         let matches = Match { vmids: Some([*vmid].into()), ..Match::default() };
         policy.guests.insert(0, GuestRule { matches, knock: true, ..rule });
     }
+
     if !requested.is_empty() {
         let guests = list(requested.iter().map(|vmid| home.label(*vmid)));
         assumed.push(format!("You request {guests} for every use in the history."));
@@ -331,9 +356,12 @@ fn add_requests(policy: &mut Policy, home: &Home, advice: &WholeAdvice, assumed:
 
 /// The uses of a guest in the week after `from`.
 fn uses(home: &Home, vmid: Vmid, from: Timestamp) -> impl Iterator<Item = (Timestamp, Timestamp)> {
-    let all = home.uses.get(&vmid).into_iter().flat_map(|usage| usage.periods());
-    let inside = all.map(move |(begins, ends)| (begins.max(from), ends.min(from + WEEK)));
-    inside.filter(|(begins, ends)| begins < ends)
+    home.uses
+        .get(&vmid)
+        .into_iter()
+        .flat_map(|usage| usage.periods())
+        .map(move |(begins, ends)| (begins.max(from), ends.min(from + WEEK)))
+        .filter(|(begins, ends)| begins < ends)
 }
 
 /// Gives a guest of the copy each recorded use as a weekly habit.
@@ -343,6 +371,7 @@ fn add_habits(guest: &mut Value, home: &Home, policy: &Policy, from: Timestamp) 
     let Some(observed) = home.findings.seen.guests.get(&vmid) else { return };
     let knocks =
         policy.guest_rule(&GuestTraits::of(vmid, observed, || None)).is_some_and(|rule| rule.knock);
+
     let habit = |(begins, ends): (Timestamp, Timestamp)| {
         let local = begins.to_zoned(home.zone.clone());
         json!({
@@ -379,12 +408,17 @@ fn visits(home: &Home, name: &str, door: &Door, from: Timestamp) -> Vec<(Duratio
         DoorTarget::Host(host) => home.host_of(**vmid) == Some(host),
     };
     let every = DOOR_VISIT_INTERVAL.min(door.idle / 2).max(Duration::from_mins(1));
-    let guests = home.findings.seen.guests.iter().filter(is_behind);
-    let times = guests.flat_map(|(vmid, _)| uses(home, *vmid, from)).flat_map(|(begins, ends)| {
-        std::iter::successors(Some(begins), move |at| Some(*at + every))
-            .take_while(move |at| *at < ends)
-    });
-    times
+
+    home.findings
+        .seen
+        .guests
+        .iter()
+        .filter(is_behind)
+        .flat_map(|(vmid, _)| uses(home, *vmid, from))
+        .flat_map(|(begins, ends)| {
+            std::iter::successors(Some(begins), move |at| Some(*at + every))
+                .take_while(move |at| *at < ends)
+        })
         .map(|at| {
             (
                 WARM_UP + at.duration_since(from).unsigned_abs(),
@@ -432,12 +466,18 @@ impl CauseCounter {
     fn host(&self, name: HostName, off: Duration) -> PlayedHost {
         let causes = self.causes.borrow();
         let blocks = self.blocks.borrow();
-        let causes = causes.iter().filter(|((host, _), _)| *host == name);
-        let hours_on_for = causes.map(|((_, cause), length)| (*cause, hours(*length))).collect();
-        let longest =
-            blocks.iter().filter(|((host, _), _)| *host == name).max_by_key(|(_, length)| **length);
-        let longest = longest.filter(|(_, length)| **length >= Duration::from_hours(2));
-        let block = longest.map(|((_, block), _)| block);
+        let hours_on_for = causes
+            .iter()
+            .filter(|((host, _), _)| *host == name)
+            .map(|((_, cause), length)| (*cause, hours(*length)))
+            .collect();
+        let block = blocks
+            .iter()
+            .filter(|((host, _), _)| *host == name)
+            .max_by_key(|(_, length)| **length)
+            .filter(|(_, length)| **length >= Duration::from_hours(2))
+            .map(|((_, block), _)| block);
+
         PlayedHost {
             name,
             hours_off: hours(off),
@@ -457,6 +497,7 @@ fn cause(host: &HostView) -> HostCause {
         Pool | Pressure => Some(OnFor::Room),
         _ => None,
     });
+
     let (cause, block) = match (causes.min(), host.holds.first()) {
         (Some(cause), _) => (cause, None),
         (None, Some(block)) => {
@@ -485,6 +526,7 @@ impl Hooks for CauseCounter {
     ) -> Duration {
         let now = turn.at.max(WARM_UP);
         let last = self.last.replace(now);
+
         let world = simulation.world();
         let is_on =
             |view: &&HostView| world.host(&view.name).is_some_and(|host| host.phase.draws_power());
@@ -495,6 +537,7 @@ impl Hooks for CauseCounter {
                 *self.blocks.borrow_mut().entry((host, block)).or_default() += now - last;
             }
         }
+
         let day = |at: Duration| (at - WARM_UP).as_secs() / DAY.as_secs();
         if day(now) > day(last) {
             (self.progress)(day(now));

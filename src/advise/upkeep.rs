@@ -24,6 +24,7 @@ pub(super) fn write(draft: &mut Draft, home: &Home, answers: &Answers) {
         if !sleeps {
             continue;
         }
+
         let Some(entry) = draft.host(host) else { continue };
         // Without a window, nothing else would have the host on for its chores.
         let loses_windows = answered_hours(home, answers, host) == Some(HostHours::OnDemand);

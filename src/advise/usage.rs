@@ -2,8 +2,7 @@
 //!
 //! What counts as load is the service's judgement, by the thresholds of the guest's rule. If the
 //! rule has none, they are set well above the guest's idle level, and the proposal writes them into
-//! the rule. A guest that its owner
-//! starts for some hours is in use for as long as it runs.
+//! the rule. A guest that its owner starts for some hours is in use for as long as it runs.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -90,6 +89,7 @@ impl GuestUse {
         let idle = IdleLoad::of(samples);
         let limits = UseLimits::above(idle);
         let loaded = used_steps(samples, idle, stated.unwrap_or(limits.thresholds()), jobs);
+
         let mut half_hours = Vec::new();
         let mut loads = Vec::new();
         let mut memory = Vec::new();
@@ -97,12 +97,15 @@ impl GuestUse {
             let mut used = false;
             if let SampleState::Running { average, memory_bytes, .. } = sample.state {
                 used = started || loaded;
-                loads.extend(used.then_some(average));
+                if used {
+                    loads.push(average);
+                }
                 memory.extend(memory_bytes.map(|bytes| bytes as f64));
             }
             let starts = std::iter::successors(Some(sample.from), |at| Some(*at + HALF_HOUR));
             half_hours.extend(starts.take_while(|at| *at < sample.until).map(|at| (at, used)));
         }
+
         let last = samples.iter().rfind(|sample| sample.state != SampleState::Unknown);
         let is_stopped = match state {
             PresentState::Running => false,
@@ -115,6 +118,7 @@ impl GuestUse {
             Some(true) => RunPattern::OnDemand,
             None | Some(false) => RunPattern::WithItsHost,
         };
+
         let load = GuestLoad {
             cpu: mean(loads.iter().map(|load| load.cpu)).unwrap_or_default(),
             bytes_per_second: mean(loads.iter().map(|load| load.bytes_per_second))
@@ -146,8 +150,10 @@ impl GuestUse {
 
     /// The start and end of each use.
     pub fn periods(&self) -> impl Iterator<Item = (Timestamp, Timestamp)> {
-        let runs = self.half_hours.chunk_by(|(_, used), (_, next)| used == next);
-        runs.filter(|run| run[0].1).map(|run| (run[0].0, run[run.len() - 1].0 + HALF_HOUR))
+        self.half_hours
+            .chunk_by(|(_, used), (_, next)| used == next)
+            .filter(|run| run[0].1)
+            .map(|run| (run[0].0, run[run.len() - 1].0 + HALF_HOUR))
     }
 }
 
@@ -176,6 +182,7 @@ impl ShortRuns {
             let started_for_use = vec![false; samples.len()];
             return ShortRuns { started_for_use, last_was_short: Some(false) };
         }
+
         let runs = |sample: &LoadSample| matches!(sample.state, SampleState::Running { .. });
         let stopped =
             |at: usize| samples.get(at).is_some_and(|sample| sample.state == SampleState::Stopped);
@@ -192,13 +199,16 @@ impl ShortRuns {
                 last_was_short = Some(is_short);
             }
         }
+
         ShortRuns { started_for_use, last_was_short }
     }
 }
 
 fn is_seldom_stopped(samples: &[LoadSample]) -> bool {
-    let known = samples.iter().filter(|sample| sample.state != SampleState::Unknown);
-    let stopped = known.map(|sample| f64::from(u8::from(sample.state == SampleState::Stopped)));
+    let stopped = samples
+        .iter()
+        .filter(|sample| sample.state != SampleState::Unknown)
+        .map(|sample| f64::from(u8::from(sample.state == SampleState::Stopped)));
     mean(stopped).is_some_and(|share| share < SELDOM_STOPPED)
 }
 
@@ -266,11 +276,14 @@ impl IdleLoad {
 
 /// The lower quartile of the values that are below the usual limit.
 fn idle_level(samples: &[LoadSample], metric: Metric) -> f64 {
-    let all = samples.iter().filter_map(|sample| match sample.state {
-        SampleState::Running { average, .. } => Some(metric.of(average)),
-        SampleState::Unknown | SampleState::Stopped => None,
-    });
-    let mut low = Vec::from_iter(all.filter(|value| *value < metric.usual_limit()));
+    let mut low: Vec<_> = samples
+        .iter()
+        .filter_map(|sample| match sample.state {
+            SampleState::Running { average, .. } => Some(metric.of(average)),
+            SampleState::Unknown | SampleState::Stopped => None,
+        })
+        .filter(|value| *value < metric.usual_limit())
+        .collect();
     low.sort_by(f64::total_cmp);
     low.get(low.len() / 4).copied().unwrap_or_default()
 }
@@ -312,14 +325,19 @@ fn used_steps(
     thresholds: Thresholds,
     jobs: &[Range<Timestamp>],
 ) -> Vec<bool> {
-    let steps = samples.iter().map(|sample| match busy_share(sample, idle, thresholds) {
-        None => StepLoad::Idle,
-        Some(busy) if busy <= share_of_jobs(sample, jobs) * BACKUP_SLACK => StepLoad::Job,
-        Some(_) => StepLoad::Use,
-    });
-    let steps = Vec::from_iter(steps);
-    let runs = steps.chunk_by(|step, next| *step != StepLoad::Idle && *next != StepLoad::Idle);
-    runs.flat_map(|run| std::iter::repeat_n(run.contains(&StepLoad::Use), run.len())).collect()
+    let steps: Vec<_> = samples
+        .iter()
+        .map(|sample| match busy_share(sample, idle, thresholds) {
+            None => StepLoad::Idle,
+            Some(busy) if busy <= share_of_jobs(sample, jobs) * BACKUP_SLACK => StepLoad::Job,
+            Some(_) => StepLoad::Use,
+        })
+        .collect();
+
+    steps
+        .chunk_by(|step, next| *step != StepLoad::Idle && *next != StepLoad::Idle)
+        .flat_map(|run| std::iter::repeat_n(run.contains(&StepLoad::Use), run.len()))
+        .collect()
 }
 
 /// The least share of a step for which the guest was busy; `None` if that is too short for a use.
@@ -329,17 +347,20 @@ fn busy_share(sample: &LoadSample, idle: IdleLoad, thresholds: Thresholds) -> Op
     let SampleState::Running { average, peak, .. } = sample.state else { return None };
     let step = length(sample);
     let shortest = SHORTEST_USE.max(step / 12).div_duration_f64(step);
-    let shares = [Metric::CpuPercent, Metric::BytesPerSecond].into_iter().filter_map(|metric| {
-        let average = metric.of(average);
-        let peak = metric.of(peak);
-        let share = (average - idle.get(metric)) / (peak - idle.get(metric));
-        let lasts = metric.is_load(thresholds, peak) && share >= shortest;
-        // One very busy minute hides how long the rest of a high load has lasted.
-        let is_high =
-            metric.is_load(thresholds, average) && metric.is_load(Thresholds::USUAL, average);
-        (lasts || is_high).then_some(share.min(1.0))
-    });
-    shares.max_by(f64::total_cmp)
+
+    [Metric::CpuPercent, Metric::BytesPerSecond]
+        .into_iter()
+        .filter_map(|metric| {
+            let average = metric.of(average);
+            let peak = metric.of(peak);
+            let share = (average - idle.get(metric)) / (peak - idle.get(metric));
+            let lasts = metric.is_load(thresholds, peak) && share >= shortest;
+            // One very busy minute hides how long the rest of a high load has lasted.
+            let is_high =
+                metric.is_load(thresholds, average) && metric.is_load(Thresholds::USUAL, average);
+            (lasts || is_high).then_some(share.min(1.0))
+        })
+        .max_by(f64::total_cmp)
 }
 
 fn share_of_jobs(sample: &LoadSample, jobs: &[Range<Timestamp>]) -> f64 {
@@ -408,7 +429,7 @@ mod tests {
         let at = |step: u32| Timestamp::UNIX_EPOCH + HALF_HOUR * step;
         let found =
             GuestUse::of(&history("..nn...##n..n."), Running, None, &[at(2)..at(4), at(9)..at(10)]);
-        assert_eq!(Vec::from_iter(found.periods()), [(at(7), at(10)), (at(12), at(13))]);
+        assert_eq!(found.periods().collect::<Vec<_>>(), [(at(7), at(10)), (at(12), at(13))]);
     }
 
     #[test]

@@ -44,11 +44,17 @@ pub struct VoteRemedies {
 pub(super) fn counted(home: &Home) -> Votes {
     let nodes = &home.findings.cluster.nodes;
     let votes = |node: &str| nodes.iter().find(|known| known.node == node)?.votes?.try_into().ok();
-    let listed = home.findings.seen.hosts.iter().filter(|(_, observed)| observed.listed);
-    let hosts = listed.map(|(host, observed)| (host.clone(), votes(&observed.node).unwrap_or(1)));
+    let hosts = home
+        .findings
+        .seen
+        .hosts
+        .iter()
+        .filter(|(_, observed)| observed.listed)
+        .map(|(host, observed)| (host.clone(), votes(&observed.node).unwrap_or(1)))
+        .collect();
     let device =
         home.findings.evidence().map_or(0, |evidence| written_device_votes(&evidence.conf));
-    Votes { hosts: hosts.collect(), device }
+    Votes { hosts, device }
 }
 
 /// The hosts that may sleep, but are on for their votes unless a more expensive one is on.
@@ -78,15 +84,18 @@ struct RankedSleepers {
 
 fn by_cost(home: &Home, sleepers: &[HostName]) -> RankedSleepers {
     let (may_sleep, off_together) = allowed_by_votes(home, sleepers);
-    let mut hosts = Vec::from_iter(&may_sleep);
+    let mut hosts: Vec<_> = may_sleep.iter().collect();
     let costs = cost::by_watts_or_tier(&hosts, |host| {
         let settings = home.policy.host(host);
         let watts = settings.and_then(|settings| watts::while_on(settings, &HostRecord::default()));
         (watts, settings.map(|settings| settings.tier))
     });
+
     hosts.sort_by_key(|host| costs[host]);
-    let hosts = hosts.into_iter().map(|host| (host.clone(), costs[host]));
-    RankedSleepers { hosts: hosts.collect(), voter_count: may_sleep.len() - off_together }
+    RankedSleepers {
+        hosts: hosts.into_iter().map(|host| (host.clone(), costs[host])).collect(),
+        voter_count: may_sleep.len() - off_together,
+    }
 }
 
 /// The hosts that the policy lets sleep.
@@ -101,11 +110,13 @@ fn allowed_by_votes(home: &Home, sleepers: &[HostName]) -> (Vec<HostName>, usize
     if home.findings.seen.standalone.is_some() {
         return (sleepers.to_vec(), sleepers.len());
     }
+
     let votes = counted(home);
     let mut spare = votes.all().saturating_sub(votes.needed(&home.policy));
     let votes_of = |host: &HostName| votes.hosts[host];
     let may_sleep: Vec<HostName> =
         sleepers.iter().filter(|host| votes_of(host) <= spare).cloned().collect();
+
     let mut smallest_first: Vec<u32> = may_sleep.iter().map(votes_of).collect();
     smallest_first.sort_unstable();
     let mut off_together = 0;
@@ -127,6 +138,7 @@ pub fn spare_for_ha(home: &Home) -> Option<u32> {
     let votes = counted(home);
     let largest = votes.hosts.values().copied().max()?;
     let above_quorum = votes.all().saturating_sub(votes.all() / 2 + 1);
+
     let (may_sleep, _) = allowed_by_votes(home, &sleepers(home));
     let sleeping: u32 = may_sleep.iter().map(|host| votes.hosts[host]).sum();
     let spare = above_quorum.saturating_sub(sleeping).max(home.policy.quorum().spare);
@@ -151,6 +163,7 @@ pub fn of(home: &Home) -> VoteAdvice {
         )];
         return VoteAdvice { may_sleep, off_together, sentences, change: None };
     }
+
     let counted = counted(home);
     let all = counted.all();
     let needed = counted.needed(&home.policy);
@@ -160,6 +173,7 @@ pub fn of(home: &Home) -> VoteAdvice {
         count if count == may_sleep.len() => format!("So {hosts} may sleep at any time."),
         count => format!("So {hosts} may sleep, but only {count} at a time."),
     };
+
     let sentences = vec![format!("The cluster needs {needed} of its {all} votes. {verdict}")];
     let mut advice = VoteAdvice { may_sleep, off_together, sentences, change: None };
     add_changes_and_risks(&mut advice, home, &sleepers, &counted);
@@ -178,6 +192,7 @@ fn quorum_advice(home: &Home) -> Option<(Advice, Conf)> {
     let staying = counted(home).hosts.into_keys().filter(|host| !sleepers.contains(host));
     // corosync.conf contains PVE's names.
     let awake = staying.map(|host| HostName::new(&seen.hosts[&host].node)).collect();
+
     let advice = advise(&AdviceInput {
         conf: conf.clone(),
         awake: BTreeSet::from([awake]),
@@ -201,6 +216,7 @@ pub fn remedies(home: &Home) -> Option<VoteRemedies> {
     if !limit_sleep(home) {
         return None;
     }
+
     let (advice, conf) = quorum_advice(home)?;
     let changes = match advice.with_spare {
         Remedy::Change(first) if !advice.discourages_remedies => {
@@ -220,6 +236,7 @@ pub fn limit_sentence(home: &Home) -> String {
         0 => String::new(),
         spare => format!(" and {spare} to spare"),
     };
+
     let sleepers = sleepers(home);
     let hosts = list(&sleepers);
     let limit = match (allowed_by_votes(home, &sleepers).1, sleepers.len()) {
@@ -236,12 +253,14 @@ pub fn unlimited(home: &Home) -> Option<Home> {
     if !limit_sleep(home) {
         return None;
     }
+
     let always_on = &home.findings.seen.hosts[*home.always_on().first()?].node;
     let mut changed = home.clone();
     let count = changed.findings.cluster.nodes.len() as u64;
     for node in &mut changed.findings.cluster.nodes {
         node.votes = Some(if node.node == *always_on { count } else { 1 });
     }
+
     // The report shows the present votes and the QDevice.
     changed.findings.evidence = None;
     changed.set_spare(0).ok()?;
@@ -257,6 +276,7 @@ fn add_changes_and_risks(
 ) {
     let Some((remedies, _)) = quorum_advice(home) else { return };
     let seen = &home.findings.seen;
+
     if let Remedy::Change(found) = remedies.with_spare
         && advice.off_together < sleepers.len()
     {
@@ -275,6 +295,7 @@ fn add_changes_and_risks(
                 let second = format!("Another way to let more hosts sleep is {}.", other.sentence);
                 advice.sentences.push(format!("{second} {}", other.cost.unwrap_or_else(uneven)));
             }
+
             let count = votes.hosts.len() - advice.off_together;
             advice.sentences.push(format!(
                 "With the present votes, {count} of the hosts must be on. `spot quorum --advise` \
@@ -283,6 +304,7 @@ fn add_changes_and_risks(
         }
         advice.change = Some(found.sentence);
     }
+
     let has_shared_storage = !seen.shared_disk_storages().is_empty();
     if risk_of_uneven_votes(&votes.hosts, has_shared_storage, seen.has_ha_guests()).is_some()
         && let Some(risk) = remedies.risks.first()

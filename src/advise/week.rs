@@ -37,11 +37,13 @@ pub(super) fn half_hour(at: Timestamp, zone: &TimeZone) -> usize {
 
 /// `Mon-Wed,Fri` for these days, which are in order.
 pub(super) fn day_names(days: &[usize]) -> String {
-    let runs = days.chunk_by(|day, next| day + 1 == *next).map(|run| match run {
-        [first, _, .., last] => format!("{}-{}", DAYS[*first], DAYS[*last]),
-        few => Vec::from_iter(few.iter().map(|day| DAYS[*day])).join(","),
-    });
-    Vec::from_iter(runs).join(",")
+    days.chunk_by(|day, next| day + 1 == *next)
+        .map(|run| match run {
+            [first, _, .., last] => format!("{}-{}", DAYS[*first], DAYS[*last]),
+            few => few.iter().map(|day| DAYS[*day]).collect::<Vec<_>>().join(","),
+        })
+        .collect::<Vec<_>>()
+        .join(",")
 }
 
 /// These half hours, and those up to `by` before them.
@@ -98,12 +100,14 @@ impl WeeklyUse {
         let recurs = |at: &usize| self.used[*at] >= if self.known[*at] > 2 { 2 } else { 1 };
         let mut found: HalfHours =
             (0..WEEK).filter(|at| recurs(at) || self.is_daily(*at)).collect();
+
         // If these half hours cover less than 80 % of the use, the repetitions were mostly chance.
         // Then only those stay that were in use in three weeks out of four.
         let covered: u32 = with_margins(&found).iter().map(|at| self.used[*at]).sum();
         if covered * 5 < self.used.iter().sum::<u32>() * 4 {
             found.retain(|at| self.used[*at] * 4 >= self.known[*at] * 3);
         }
+
         let early = &with_earlier(&found, NEAR) & &self.ever();
         let late = &with_later(&found, NEAR) & &self.unprotected;
         found.extend(early.into_iter().chain(late));
@@ -123,6 +127,7 @@ impl WeeklyUse {
         let sum = |counts: &[u32]| f64::from(all.clone().map(|at| counts[at]).sum::<u32>());
         let used = sum(&self.used);
         let known = sum(&self.known);
+
         // The chance of use on one such day, by Laplace's rule of succession.
         let on_other_days = (used + 1.0) / (known - f64::from(self.known[at]) + 2.0);
         let could_be_chance = (1.0 - on_other_days).powf(f64::from(self.known[at])) >= BY_CHANCE;
@@ -212,6 +217,7 @@ pub(super) fn windows(needed: &HalfHours) -> Vec<WeeklyWindow> {
     if open.len() == WEEK {
         return vec![WeeklyWindow { days: (0..7).collect(), opens: 0, closes: DAY }];
     }
+
     let mut windows: Vec<MergedWindow> = Vec::new();
     let openings = open.iter().filter(|at| !open.contains(&((*at + WEEK - 1) % WEEK)));
     for first in openings {
@@ -224,6 +230,7 @@ pub(super) fn windows(needed: &HalfHours) -> Vec<WeeklyWindow> {
             None => windows.push(MergedWindow::new(day, opens, closes)),
         }
     }
+
     windows.into_iter().map(|merged| merged.window).collect()
 }
 
@@ -241,11 +248,13 @@ mod tests {
     /// The windows for so many weeks of history, with use from and until these hours of these days.
     fn windows_for(weeks: u32, uses: Vec<(u32, u32, u32)>, is_waited_for: bool) -> Vec<String> {
         let monday: Timestamp = "2026-01-05T00:00:00Z".parse().unwrap();
-        let hours =
-            uses.into_iter().flat_map(|(day, from, until)| day * 24 + from..day * 24 + until);
-        let used: BTreeSet<u32> = hours.collect();
+        let used: BTreeSet<u32> = uses
+            .into_iter()
+            .flat_map(|(day, from, until)| day * 24 + from..day * 24 + until)
+            .collect();
         let half_hour = |at: u32| (monday + Duration::from_mins(30) * at, used.contains(&(at / 2)));
         let history: Vec<_> = (0..weeks * 336).map(half_hour).collect();
+
         let found = windows(&WeeklyUse::of(&history, &TimeZone::UTC, is_waited_for).needed());
         found.iter().map(|window| format!("{} {}", window.from(), window.length())).collect()
     }
@@ -286,6 +295,7 @@ mod tests {
         let one_is_longer = [evenings.clone(), vec![(9, 22, 24)]].concat();
         assert_eq!(windows_for(4, one_is_longer.clone(), true), ["18:30 3h30m"]);
         assert_eq!(windows_for(4, one_is_longer, false), ["18:30 5h"]);
+
         let mut one_is_later = evenings;
         one_is_later[9] = (9, 22, 24);
         assert_eq!(windows_for(4, one_is_later, true), ["18:30 4h30m"]);

@@ -32,6 +32,7 @@ impl Weekdays {
         if text.is_empty() {
             return Some(Weekdays::ALL);
         }
+
         let mut days = [false; 7];
         for range in text.replace("..", "-").split(',') {
             let (first, last) = range.split_once(['-', '–']).unwrap_or((range, range));
@@ -82,6 +83,7 @@ impl Weekdays {
     ) -> (Vec<WindowText>, HalfHours) {
         let days = self.numbers();
         let next_days = days.iter().skip(1).copied().chain([days[0] + 7]);
+
         let mut by_length = BTreeMap::<usize, [bool; 7]>::new();
         let mut open = HalfHours::new();
         for (day, next_day) in days.iter().zip(next_days) {
@@ -94,9 +96,12 @@ impl Weekdays {
             by_length.entry(closes - opens).or_default()[wake_day % 7] = true;
             open.extend(half_hours(opens, closes - opens));
         }
-        let windows =
-            by_length.into_iter().map(|(minutes, days)| Weekdays(days).window(until, minutes));
-        (windows.collect(), open)
+
+        let windows = by_length
+            .into_iter()
+            .map(|(minutes, days)| Weekdays(days).window(until, minutes))
+            .collect();
+        (windows, open)
     }
 }
 

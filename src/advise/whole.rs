@@ -41,6 +41,7 @@ impl WholeAdvice {
         dependencies.mark_users_of_stopped_guests(&mut guests);
         let needs = needs::of(home, &answers, &choices::moved(&guests));
         let policy = home.policy.clone();
+
         WholeAdvice {
             votes,
             needs,
@@ -59,6 +60,7 @@ impl WholeAdvice {
         let votes = votes::of(home);
         let mut dependencies = DeclaredNeeds::of(home, answers);
         let (mut guests, mut stopped_guests) = running_and_stopped(home, &votes, &dependencies);
+
         // The needs are worked out twice: the choices depend on the hours of each host, and those
         // change when guests are moved away for good.
         let needs = needs::of(home, answers, &Default::default());
@@ -66,10 +68,12 @@ impl WholeAdvice {
             .decide(&mut guests, &mut stopped_guests)?;
         dependencies.add_likely_users(home, answers, &guests);
         let needs = needs::of(home, answers, &choices::moved(&guests));
+
         let doors = doors::proposed(home, answers, &needs, &guests)?;
         let all = [guests.as_slice(), &stopped_guests].concat();
         let proposal = proposal::of(home, answers, &needs, &all, &dependencies)?;
         let policy = proposal.draft.policy()?;
+
         Ok(WholeAdvice {
             votes,
             needs,
@@ -110,8 +114,12 @@ impl WholeAdvice {
                 && home.uses[&guest.vmid].is_used_at_times()
                 && self.needs.iter().any(|host| host.name == guest.host && host.is_on_demand())
         };
-        let guests = self.guests.iter().chain(&self.stopped_guests);
-        guests.filter(is_requested).map(|guest| guest.vmid).collect()
+        self.guests
+            .iter()
+            .chain(&self.stopped_guests)
+            .filter(is_requested)
+            .map(|guest| guest.vmid)
+            .collect()
     }
 
     /// Whether a guest keeps its host on although nobody has decided that.
@@ -139,11 +147,17 @@ impl WholeAdvice {
     /// The storages that other hosts must stop mounting, each with the host of its server and the
     /// command for that.
     pub fn mounts_to_end(&self, home: &Home) -> Vec<(String, HostName, String)> {
-        let mounted = self.dependencies.mounted_elsewhere(home, &self.guests).into_iter();
-        let commands = mounted.map(|(storage, host)| {
-            (storage.to_owned(), host.clone(), restrict_storage(&home.findings.seen, storage, host))
-        });
-        commands.collect()
+        self.dependencies
+            .mounted_elsewhere(home, &self.guests)
+            .into_iter()
+            .map(|(storage, host)| {
+                (
+                    storage.to_owned(),
+                    host.clone(),
+                    restrict_storage(&home.findings.seen, storage, host),
+                )
+            })
+            .collect()
     }
 }
 

@@ -53,15 +53,17 @@ impl Comments {
         let count = self.above.len();
         let ranges = (1..=count.min(LINES_AT_MOST))
             .flat_map(|length| (0..=count - length).map(move |first| first..first + length));
-        let mut sentences = ranges.map(|range| (joined(&self.above[range.clone()]), range));
-        let (sentence, range) = sentences.find(|(sentence, _)| place.is_generated(sentence))?;
+        let (sentence, range) = ranges
+            .map(|range| (joined(&self.above[range.clone()]), range))
+            .find(|(sentence, _)| place.is_generated(sentence))?;
+
         self.above.drain(range);
         Some(sentence)
     }
 }
 
 fn joined(lines: &[String]) -> String {
-    Vec::from_iter(lines.iter().map(|line| line.trim_start_matches('#').trim())).join(" ")
+    lines.iter().map(|line| line.trim_start_matches('#').trim()).collect::<Vec<_>>().join(" ")
 }
 
 /// All comments of the text that `root` was read from.
@@ -69,6 +71,7 @@ pub fn by_part(text: &str, root: &Node) -> BTreeMap<CommentedPart, Comments> {
     let anchors = anchors(text, root);
     let mut values = Vec::new();
     collect_values(text, root, &mut values);
+
     let mut found: BTreeMap<CommentedPart, Comments> = BTreeMap::new();
     let mut start = 0;
     for line in text.split_inclusive('\n') {
@@ -86,6 +89,7 @@ pub fn by_part(text: &str, root: &Node) -> BTreeMap<CommentedPart, Comments> {
         }
         start += line.len();
     }
+
     found
 }
 
@@ -103,6 +107,7 @@ fn anchor_of_comment<'a>(
         anchors.split_at(anchors.partition_point(|anchor| anchor.bytes.start < at));
     let next = after.first();
     let Some(previous) = before.last() else { return next };
+
     let ends_a_line = !line[..column].trim().is_empty();
     let is_inside_previous = at < previous.bytes.end;
     let is_deeper_than_next = next.is_some_and(|next| column > indent(text, next.bytes.start));
@@ -144,14 +149,16 @@ fn anchors(text: &str, root: &Node) -> Vec<Anchor> {
             part: CommentedPart::Section(section.clone()),
             bytes: key_span.start..end,
         });
+
         for (number, (start, item)) in items.into_iter().enumerate() {
-            let keys = entries(item)
+            let keys: Vec<_> = entries(item)
                 .iter()
-                .filter(|entry| line_before(text, entry.key_span.start).trim().is_empty());
-            let keys = Vec::from_iter(keys.map(|entry| Anchor {
-                part: CommentedPart::Key(section.clone(), number, entry.key.clone()),
-                bytes: entry.key_span.start..last_byte(text, &entry.node),
-            }));
+                .filter(|entry| line_before(text, entry.key_span.start).trim().is_empty())
+                .map(|entry| Anchor {
+                    part: CommentedPart::Key(section.clone(), number, entry.key.clone()),
+                    bytes: entry.key_span.start..last_byte(text, &entry.node),
+                })
+                .collect();
             let end = if keys.is_empty() { last_byte(text, item) } else { start };
             all.push(Anchor {
                 part: CommentedPart::Entry(section.clone(), number),
@@ -160,6 +167,7 @@ fn anchors(text: &str, root: &Node) -> Vec<Anchor> {
             all.extend(keys);
         }
     }
+
     all
 }
 

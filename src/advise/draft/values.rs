@@ -54,10 +54,13 @@ pub fn flow(value: &Value) -> String {
                 serde_json::Value::from(text.as_str()).to_string()
             }
         }
-        Value::Sequence(all) => format!("[{}]", Vec::from_iter(all.iter().map(flow)).join(", ")),
+        Value::Sequence(all) => {
+            format!("[{}]", all.iter().map(flow).collect::<Vec<_>>().join(", "))
+        }
         Value::Mapping(keys) => {
-            let pairs = keys.iter().map(|(key, value)| format!("{}: {}", flow(key), flow(value)));
-            format!("{{ {} }}", Vec::from_iter(pairs).join(", "))
+            let pairs: Vec<_> =
+                keys.iter().map(|(key, value)| format!("{}: {}", flow(key), flow(value))).collect();
+            format!("{{ {} }}", pairs.join(", "))
         }
         Value::Tagged(tagged) => name(&tagged.value),
     }
