@@ -428,10 +428,11 @@ impl Wait {
 const EXIT_ERROR: u8 = 2;
 
 pub fn main() -> ExitCode {
-    let matches =
-        manual::grammar().try_get_matches_from(manual::normalise_args(std::env::args_os()));
-    let cli = matches.and_then(|matches| Cli::from_arg_matches(&matches));
-    let mut cli = cli.unwrap_or_else(|error| manual::with_visible_suggestions(error).exit());
+    let mut cli = manual::grammar()
+        .try_get_matches_from(manual::normalise_args(std::env::args_os()))
+        .and_then(|matches| Cli::from_arg_matches(&matches))
+        .unwrap_or_else(|error| manual::with_visible_suggestions(error).exit());
+
     let named = cli.config.take();
     cli.config_path = match cli.command {
         CliCommand::Init(_) => ConfigPath::to_write(named),
@@ -439,10 +440,12 @@ pub fn main() -> ExitCode {
         _ => ConfigPath::to_read(named),
     };
     hints::init(&cli.config_path.path, cli.config_path.named);
+
     // The service has a log of its own, which never blocks.
     if !matches!(cli.command, CliCommand::Cluster(ClusterCommand::Run(_))) {
         logging::begin_for_command(cli.log_level);
     }
+
     match dispatch(&cli) {
         Ok(Exit::Success) => ExitCode::SUCCESS,
         Ok(Exit::Failure) => ExitCode::FAILURE,
@@ -537,10 +540,13 @@ fn needs_service_view(command: &ClusterCommand) -> bool {
 async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Result<Exit> {
     let path = &cli.config_path.path;
     let needs_only_service = only_asks_service(command);
-    let (remote, config);
     // A reload always goes to the local service, whatever `SPOT_URL` says.
     let is_remote =
         Remote::is_named(&cli.config_path) && !matches!(command, ClusterCommand::Reload(_));
+
+    // Declared here, because `service` borrows one of them.
+    let remote;
+    let config;
     let service = if is_remote && needs_only_service {
         remote = Remote::open().await?;
         remote.target()
@@ -559,12 +565,14 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         };
         Target::Local(&config)
     };
+
     if let Some(zone) = service.zone() {
         output::set_time_zone(zone);
     }
     if needs_service_view(command) {
         service_view::adopt(service).await;
     }
+
     run_cluster_command(cli, service, command).await
 }
 
@@ -576,6 +584,7 @@ async fn run_cluster_command(
     let path = &cli.config_path.path;
     let config = || service.config().ok_or_else(local_only);
     let execute = |command, wait| change::execute(cli, service, command, wait);
+
     match command {
         ClusterCommand::Status(args) => query::status(service, args).await,
         ClusterCommand::Plan(args) => query::plan(service, *args).await,

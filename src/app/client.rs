@@ -32,6 +32,7 @@ pub fn unresponsive_service<'a>(service: impl Into<Target<'a>>) -> Option<(Strin
     else {
         return None;
     };
+
     let by = by.map(|by| format!(" (process {by})")).unwrap_or_default();
     let socket = config.socket.display();
     Some((

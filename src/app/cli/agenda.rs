@@ -51,6 +51,7 @@ pub async fn agenda(config: &ConfigPath, args: &AgendaArgs) -> anyhow::Result<Ex
             None => from_files(check::find_policy(config, None)?, args),
         },
     };
+
     if args.output.json {
         output::json(&agenda)?
     } else {
@@ -75,6 +76,7 @@ fn from_files(policy: Policy, args: &AgendaArgs) -> (Agenda, Option<TimeZone>) {
             escaped(&rule.name)
         ));
     }
+
     let zone = policy.zone().cloned();
     let from = begins(args, zone.as_ref()).unwrap_or_else(crate::now);
     let agenda = Agenda::of(&policy, &[], None, from, u32::from(args.days));
@@ -92,6 +94,7 @@ async fn query_running_service(
     if !config.path.exists() {
         return Ok(None);
     }
+
     config.print_if_unusual();
     let config = connect::read_config_for_service(&config.path)?;
     query_agenda(Target::Local(&config), args).await
@@ -106,6 +109,7 @@ async fn query_agenda(
         client::add_stopped_guests(service, &mut status).await;
         output::set_guest_names(status.guest_names());
     }
+
     let query = Query::Agenda { days: u32::from(args.days), from: begins(args, zone.as_ref()) };
     let agenda: Option<Agenda> = client::query_service(service, query).await?;
     Ok(agenda.map(|agenda| (agenda, zone)))
@@ -119,18 +123,23 @@ fn begins(args: &AgendaArgs, zone: Option<&TimeZone>) -> Option<Timestamp> {
 /// One host after the other, with a line for each day, or for each window if there are many days.
 pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
     let footer = footer(console, agenda);
-    let planned = agenda.hours.iter().filter(|hours| !hours.periods.is_empty());
-    let mut by_host: BTreeMap<&HostName, Vec<&WindowView>> =
-        planned.map(|hours| (&hours.host, Vec::new())).collect();
+    let mut by_host: BTreeMap<&HostName, Vec<&WindowView>> = agenda
+        .hours
+        .iter()
+        .filter(|hours| !hours.periods.is_empty())
+        .map(|hours| (&hours.host, Vec::new()))
+        .collect();
     if agenda.windows.is_empty() && agenda.on_demand.is_empty() && by_host.is_empty() {
         return format!("No window opens within {} days.\n{footer}", agenda.days);
     }
+
     for on_demand in &agenda.on_demand {
         by_host.entry(&on_demand.host).or_default();
     }
     for window in &agenda.windows {
         by_host.entry(&window.host).or_default().push(window);
     }
+
     let zone = console
         .local(agenda.at)
         .time_zone()
@@ -149,6 +158,7 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
         if !windows.is_empty() || planned.is_some_and(|periods| !periods.is_empty()) {
             out += &table(console, &rows);
         }
+
         if let Some(why) = why_it_stays_on(agenda, host) {
             let mut sentence = console.localised(&escaped(why));
             if !Text::from(why).names(host.as_str()) {
@@ -160,6 +170,7 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
             out += &console.paragraph("  ", "    ", &escaped(&on_demand.sentence));
         }
     }
+
     out += &legend(console, &out);
     if let Some(at) = agenda.cut_at {
         out += &format!(
@@ -229,15 +240,17 @@ fn day_rows(
         named.push(NamedPeriod { from: window.opens, until: window.closes, name });
     }
     named.sort_by_key(|period| period.from);
+
     let first = console.local(agenda.at).date();
     let count = i64::from(agenda.days);
     let row = |day: i64| {
         let date = first.checked_add(day.days()).ok()?;
         // A window that opened before the first day is shown on the first day.
-        let of_day =
-            named.iter().filter(|period| console.local(period.from).date().max(first) == date);
-        let descriptions: Vec<String> =
-            of_day.map(|period| describe_period(console, date, period)).collect();
+        let descriptions: Vec<String> = named
+            .iter()
+            .filter(|period| console.local(period.from).date().max(first) == date)
+            .map(|period| describe_period(console, date, period))
+            .collect();
         let name = format!("  {}", date.strftime("%a %m-%d"));
         Some(vec![
             name,
@@ -245,6 +258,7 @@ fn day_rows(
             descriptions.join(", "),
         ])
     };
+
     // An agenda that starts within a day reaches into one more day. That one gets no row.
     let rows: Vec<Vec<String>> = (0..count).map_while(row).collect();
     if agenda.days <= UNFOLDED_DAYS { rows } else { fold_empty_days(&rows) }
@@ -297,6 +311,7 @@ fn periods_outside_windows(
         if is_booked || matches!(first.kind, OnKind::Schedule | OnKind::Switching) {
             continue;
         }
+
         let last = &run[run.len() - 1];
         let last = notice_after(last, planned).unwrap_or(last);
         let until = (last.until < end && !last.open).then_some(last.until);
@@ -367,6 +382,7 @@ fn hour_cell(
     let drawn_span = |window: &WindowView| window.opens..window.drawn_until(backup, agenda.at);
     let mut open_windows =
         windows.iter().filter(|window| !window.paused && overlap(&drawn_span(window), &hour));
+
     let planned = match planned {
         Some(planned) if agenda.at < hour.end => planned,
         Some(_) | None => {
@@ -375,6 +391,7 @@ fn hour_cell(
             return if is_on { IN_WINDOW } else { EMPTY };
         }
     };
+
     // A certain period counts before one that is only possible (`open`).
     let strongest =
         periods_within(planned, hour.clone()).min_by_key(|period| (period.open, period.kind));
@@ -405,8 +422,11 @@ fn overlap(first: &Range<Timestamp>, second: &Range<Timestamp>) -> bool {
 
 /// Whether a booking keeps `host` off for all of `times`, and no booking has it on in between.
 fn is_booked_off(agenda: &Agenda, host: &HostName, times: Range<Timestamp>) -> bool {
-    let bookings = agenda.bookings.iter().filter(|booking| booking.host == *host);
-    let (off, on): (Vec<_>, Vec<_>) = bookings.partition(|booking| booking.wants == Wants::Off);
+    let (off, on): (Vec<_>, Vec<_>) = agenda
+        .bookings
+        .iter()
+        .filter(|booking| booking.host == *host)
+        .partition(|booking| booking.wants == Wants::Off);
     off.iter().any(|off| off.from <= times.start && times.end <= off.until)
         && !on.iter().any(|on| on.from < times.end && times.start < on.until)
 }
@@ -416,6 +436,7 @@ fn describe_period(console: &Console, date: Date, period: &NamedPeriod) -> Strin
     /// Beyond a week, the name of a weekday is ambiguous.
     const WEEKDAY_WITHIN_DAYS: i64 = 6;
     let NamedPeriod { from, until, name } = period;
+
     let clock = |at: Timestamp| {
         let at = console.local(at);
         let form = match at.date().duration_since(date).as_hours() / 24 {
@@ -425,10 +446,12 @@ fn describe_period(console: &Console, date: Date, period: &NamedPeriod) -> Strin
         };
         at.strftime(form).to_string()
     };
+
     let opens = clock(*from);
     let name = console.localised(&escaped(name));
     let Some(until) = *until else { return format!("{name} from {opens}") };
     let closes = clock(until);
+
     // In the hour that occurs twice when summer time ends, only the zone's abbreviation tells the
     // two times apart.
     let with_zone = |at: Timestamp| console.local(at).strftime("%H:%M %Z").to_string();
@@ -462,8 +485,10 @@ policies:
         );
         let sunday = "2026-11-28T23:00:00Z".parse().unwrap();
         let console = Console::stdout(sunday).in_zone(policy.zone().unwrap().clone());
+
         let drawn = draw(&console, &Agenda::of(&policy, &[], None, sunday, 2));
         let lines: Vec<&str> = drawn.lines().filter(|line| line.contains("Sun 11-29")).collect();
+
         let [always, weekend] = lines[..] else { panic!("{drawn}") };
         assert!(always.ends_with("████  always from 2025-01-02"), "{drawn}");
         assert!(weekend.ends_with("███·  Sat 09:00-23:00 weekend"), "{drawn}");
@@ -478,6 +503,7 @@ policies:
         let sentence = "guest 130 cannot leave".to_owned();
         let periods = vec![WeekPeriod { from, until, kind: OnKind::Guests, sentence, open: false }];
         agenda.hours.push(HostHours { host: "host2".into(), periods });
+
         let drawn = draw(&Console::stdout(from).in_zone(TimeZone::UTC), &agenda);
         assert!(drawn.contains("it stays on, because guest 130 cannot leave"), "{drawn}");
     }
@@ -503,13 +529,15 @@ policies:
         );
         let at = "2026-11-23T05:30:00Z".parse().unwrap();
         let console = Console::stdout(at).in_zone(TimeZone::UTC);
+
         let drawn = draw(&console, &Agenda::of(&policy, &[], None, at, 3));
-        let days = drawn.lines().filter(|line| line.contains("11-2"));
-        assert_eq!(
-            days.map(|day| day.matches('█').count()).collect::<Vec<_>>(),
-            [10; 3],
-            "{drawn}"
-        );
+
+        let hours_per_day: Vec<_> = drawn
+            .lines()
+            .filter(|line| line.contains("11-2"))
+            .map(|day| day.matches('█').count())
+            .collect();
+        assert_eq!(hours_per_day, [10; 3], "{drawn}");
     }
 
     #[test]
@@ -524,8 +552,10 @@ policies:
         );
         let at = "2026-12-01T05:30:00Z".parse().unwrap();
         let console = Console::stdout(at).in_zone(TimeZone::UTC);
+
         let drawn = draw(&console, &Agenda::of(&policy, &[], None, at, 30));
         let days: Vec<&str> = drawn.lines().skip(3).map(str::trim).collect();
+
         let month = [
             "Tue 12-01  to Fri 12-04: none",
             "Sat 12-05  ·········███············  09:00-12:00 updates",
@@ -552,6 +582,7 @@ policies:
         };
         let mut agenda = Agenda { windows: vec![window], ..Agenda::of(&policy, &[], None, at, 3) };
         let console = Console::stdout(at).in_zone(TimeZone::UTC);
+
         for (took, hours) in [(None, 1), (Some(3 * 3600), 3)] {
             agenda.backup_seconds = took;
             let drawn = draw(&console, &agenda);
@@ -572,6 +603,7 @@ policies:
         );
         let saturday = "2026-10-24T22:00:00Z".parse().unwrap();
         let console = Console::stdout(saturday).in_zone(policy.zone().unwrap().clone());
+
         let drawn = draw(&console, &Agenda::of(&policy, &[], None, saturday, 1));
         assert!(drawn.contains("02:30 CEST-02:30 CET night"), "{drawn}");
     }

@@ -205,6 +205,7 @@ pub async fn write(config: &Config, path: &Path, naming: Naming) -> anyhow::Resu
     let seen = observe(config, policy.as_ref()).await?;
     let status: Option<Status> =
         client::query_service(config, spot_remote::control::Query::Status).await?;
+
     let (ledger, entries) = match Journal::read_only(&connect::journal_path(config)) {
         Ok(journal) => {
             let newest = HistoryFilter { limit: Some(ENTRIES), ..HistoryFilter::default() };
@@ -216,6 +217,7 @@ pub async fn write(config: &Config, path: &Path, naming: Naming) -> anyhow::Resu
             (Ledger::default(), Vec::new())
         }
     };
+
     let input = BundleInput {
         versions: versions(config, &seen).await?,
         files: &files,
@@ -229,11 +231,17 @@ pub async fn write(config: &Config, path: &Path, naming: Naming) -> anyhow::Resu
     };
     let bundle = Bundle::new(&input, Anonymiser::new(naming));
     let text = serde_json::to_vec_pretty(&bundle)?;
-    let mut options = std::fs::OpenOptions::new();
-    let file = options.write(true).create(true).truncate(true).mode(0o600).open(path);
+
     let shown = escaped(&path.display().to_string());
-    file.and_then(|mut file| file.write_all(&text))
+    std::fs::OpenOptions::new()
+        .write(true)
+        .create(true)
+        .truncate(true)
+        .mode(0o600)
+        .open(path)
+        .and_then(|mut file| file.write_all(&text))
         .with_context(|| format!("cannot write {shown}"))?;
+
     let note = if naming == Naming::Real {
         format!(
             "names and MAC addresses are the real ones, so keep it to yourself: `home: {shown}` in a \
@@ -259,6 +267,7 @@ pub async fn write(config: &Config, path: &Path, naming: Naming) -> anyhow::Resu
 async fn observe(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observation> {
     let clock = RealClock::new(config.clock_trusted);
     let mut backend = connect::backend(config, policy, clock)?.only_reading();
+
     let mut seen = backend.observe(&[]).await;
     for _ in 1..OBSERVATION_ATTEMPTS {
         if !seen.hosts.is_empty() && !seen.guests.is_empty() {
@@ -266,9 +275,11 @@ async fn observe(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Obs
         }
         seen = backend.observe(&[]).await;
     }
+
     if !seen.members().is_empty() {
         seen = backend.observe_once(&copy::questions(&seen), ANSWER_TIMEOUT).await;
     }
+
     connect::complete_standalone(config, &mut seen);
     config.machines.describe(&mut seen);
     Ok(seen)
@@ -292,11 +303,15 @@ async fn versions(
 
 /// The doors of `spot.yaml`, each with its last request.
 fn doors_of(config: &Config, status: Option<&Status>) -> BTreeMap<String, Door> {
-    let doors = config.doors.iter().map(|(name, entry)| {
-        let shown = status.and_then(|status| status.doors.iter().find(|door| door.name == *name));
-        (name.clone(), Door { asked: shown.and_then(|door| door.asked), ..entry.door.clone() })
-    });
-    doors.collect()
+    config
+        .doors
+        .iter()
+        .map(|(name, entry)| {
+            let shown =
+                status.and_then(|status| status.doors.iter().find(|door| door.name == *name));
+            (name.clone(), Door { asked: shown.and_then(|door| door.asked), ..entry.door.clone() })
+        })
+        .collect()
 }
 
 impl BundleInput<'_> {
@@ -308,24 +323,32 @@ impl BundleInput<'_> {
 }
 
 impl Bundle {
-    fn new(input: &BundleInput<'_>, mut names: Anonymiser) -> Bundle {
+    fn new(input: &BundleInput<'_>, mut anonymiser: Anonymiser) -> Bundle {
         // Hosts are numbered first, in the order of all tables, regardless of where a name occurs
         // first.
         for host in input.seen.hosts.keys() {
-            names.alias(NameKind::Host, host.as_str());
+            anonymiser.alias(NameKind::Host, host.as_str());
         }
-        let policies = input.files.files.iter();
-        let policies = policies.filter_map(|file| serde_yaml::from_str::<Value>(&file.text).ok());
-        let policies = policies.map(|mut file| {
-            snapshot::resolve_names(&mut file, input.seen);
-            names.filter_policy(&file)
-        });
-        let policies = policies.collect();
+
+        let policies = input
+            .files
+            .files
+            .iter()
+            .filter_map(|file| serde_yaml::from_str::<Value>(&file.text).ok())
+            .map(|mut file| {
+                snapshot::resolve_names(&mut file, input.seen);
+                anonymiser.filter_policy(&file)
+            })
+            .collect();
         let policy = input.files.read().policy;
-        let world = world(input, policy.as_ref(), &mut names);
-        let doors = input.doors.iter().map(|(name, door)| BundleDoor::new(name, door, &mut names));
-        let doors = doors.collect();
-        let state = bundle_state(input, &mut names);
+        let world = world(input, policy.as_ref(), &mut anonymiser);
+        let doors = input
+            .doors
+            .iter()
+            .map(|(name, door)| BundleDoor::new(name, door, &mut anonymiser))
+            .collect();
+        let state = bundle_state(input, &mut anonymiser);
+
         let value = |converted: serde_json::Result<Value>| converted.unwrap_or(Value::Null);
         let status = value(serde_json::to_value(input.status));
         let ledger = value(serde_json::to_value(input.ledger));
@@ -336,22 +359,23 @@ impl Bundle {
             })
         };
         let entries: Vec<Value> = input.entries.iter().map(entry).collect();
+
         Bundle {
             version: VERSION,
             spot: env!("CARGO_PKG_VERSION").to_owned(),
             at: input.at(),
             mode: mode_word(input.mode),
             here: match input.here {
-                Here::Host(host) => Some(names.alias(NameKind::Host, host.as_str()).into()),
+                Here::Host(host) => Some(anonymiser.alias(NameKind::Host, host.as_str()).into()),
                 nameless => here_word(nameless),
             },
             policies,
             world,
             doors,
             state,
-            status: names.filter(&shapes::STATUS, &status),
-            ledger: names.filter(&shapes::LEDGER, &ledger),
-            entries: entries.iter().map(|entry| names.filter(&shapes::ENTRY, entry)).collect(),
+            status: anonymiser.filter(&shapes::STATUS, &status),
+            ledger: anonymiser.filter(&shapes::LEDGER, &ledger),
+            entries: entries.iter().map(|entry| anonymiser.filter(&shapes::ENTRY, entry)).collect(),
         }
     }
 
@@ -375,6 +399,7 @@ impl Bundle {
             version: u32,
             spot: String,
         }
+
         let is_truncated = |why: &serde_json::Error| why.is_eof() && bytes.starts_with(b"{");
         match serde_json::from_slice::<BundleHeader>(bytes) {
             Ok(BundleHeader { version: VERSION, .. }) => {}
@@ -391,6 +416,7 @@ impl Bundle {
             }
             Err(_) => return Err("is not a bundle written by spot history --bundle".into()),
         }
+
         let bundle: Bundle = serde_json::from_slice(bytes)
             .map_err(|why| format!("is a bundle that was edited: {}", escaped(&why.to_string())))?;
         if !bundle.has_plausible_times() {
@@ -421,6 +447,7 @@ impl Bundle {
                 text: file.to_string(),
             })
             .collect();
+
         let reading = text::read(&files);
         let first = reading.faults.first().map(|fault| fault.message.clone());
         reading.policy.with_context(|| {
@@ -439,14 +466,17 @@ impl Bundle {
             (missing.len(), "missing host"),
             (stopped_guests.len(), "stopped guest"),
         ];
-        let parts = counted.iter().filter(|(count, _)| *count > 0);
-        let with_count = |(count, what): &(usize, &str)| match count {
-            1 => format!("1 {what}"),
-            _ => format!("{count} {what}s"),
-        };
-        let parts: Vec<String> = parts.map(with_count).collect();
+        let parts: Vec<String> = counted
+            .iter()
+            .filter(|(count, _)| *count > 0)
+            .map(|(count, what)| match count {
+                1 => format!("1 {what}"),
+                _ => format!("{count} {what}s"),
+            })
+            .collect();
         let with =
             if parts.is_empty() { String::new() } else { format!(" ({})", parts.join(", ")) };
+
         format!(
             "It begins as spot {} found that home at {}{with}; moves and boots that were in progress \
              then begin anew.",
@@ -492,6 +522,7 @@ impl Bundle {
                 }
             }
         }
+
         let world = self.world.clone();
         let here = self.here();
         let at = self.at;
@@ -512,6 +543,7 @@ impl Bundle {
         let BundleState { frozen, draining, proven, with_known_boot, awake, .. } = &self.state;
         let BundleState { missing, stopped_guests, failed_wakes, came_up, .. } = &self.state;
         let by = || OWNER.to_owned();
+
         let mut entries: Vec<Entry> = Vec::new();
         entries.extend(awake.iter().map(|host| Entry::HostJoined {
             host: host.clone(),
@@ -532,6 +564,7 @@ impl Bundle {
             how: BootCause::Woken,
             until: None,
         }));
+
         for host in proven {
             if let Some(settings) = policy.host(host) {
                 let print = settings.wake_fingerprint();
@@ -553,6 +586,7 @@ impl Bundle {
             not_moved: None,
             stays_off: false,
         }));
+
         entries.extend(frozen.iter().map(|host| Entry::Frozen {
             host: host.clone(),
             by: by(),

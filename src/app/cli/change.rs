@@ -32,9 +32,10 @@ fn lease_term(
     let has_times = from.is_some() || lease.until.is_some();
     let policy_zone = if has_times { service.zone() } else { None };
     let zone = policy_zone.unwrap_or_else(TimeZone::system);
+
     let parse_and_echo = |flag: &str, text: &String, after: Timestamp| {
-        let at = parse::time(flag, text, &after.to_zoned(zone.clone()));
-        let at = at.map_err(anyhow::Error::msg)?;
+        let at =
+            parse::time(flag, text, &after.to_zoned(zone.clone())).map_err(anyhow::Error::msg)?;
         // The reply has the time, but not the zone, which the user may not expect.
         if zone.to_offset(at) != TimeZone::system().to_offset(at) {
             let local = at.to_zoned(zone.clone()).strftime("%a %Y-%m-%d %H:%M");
@@ -43,13 +44,18 @@ fn lease_term(
         }
         anyhow::Ok(at)
     };
+
     let now = crate::now();
     let from = from.map(|text| parse_and_echo("from", text, now)).transpose()?;
     // A beginning that is not in the future means at once, which is no booking.
     let from = from.filter(|from| *from > now);
-    let until = lease.until.as_ref().map(|text| parse_and_echo("until", text, from.unwrap_or(now)));
+    let until = lease
+        .until
+        .as_ref()
+        .map(|text| parse_and_echo("until", text, from.unwrap_or(now)))
+        .transpose()?;
     let for_seconds = lease.length.map(|length| length.as_secs());
-    Ok(LeaseTerm { from, until: until.transpose()?, for_seconds })
+    Ok(LeaseTerm { from, until, for_seconds })
 }
 
 pub fn up(service: Target<'_>, args: &UpArgs, hosts: Vec<HostName>) -> anyhow::Result<Command> {
@@ -70,6 +76,7 @@ pub fn down(service: Target<'_>, args: &DownArgs) -> anyhow::Result<Command> {
     if let Some(guest) = args.guest.clone() {
         return Ok(Command::StopGuest { guest });
     }
+
     let LeaseTerm { from, until, for_seconds } =
         lease_term(service, args.from.as_ref(), &args.lease)?;
     let hosts = args.hosts.clone();
@@ -94,8 +101,9 @@ pub async fn undo_each_host(
         let command = match &args.from {
             Some(text) => {
                 let now = crate::now().to_zoned(service.zone().unwrap_or_else(TimeZone::system));
-                let from = parse::booking(text, &now, &booking_beginnings(service, &host).await?);
-                Command::CancelBooking { host, from: from.map_err(anyhow::Error::msg)?, key: None }
+                let from = parse::booking(text, &now, &booking_beginnings(service, &host).await?)
+                    .map_err(anyhow::Error::msg)?;
+                Command::CancelBooking { host, from, key: None }
             }
             None => command_for(host),
         };
@@ -128,6 +136,7 @@ pub(super) async fn execute(
         }
         return without_service::execute(cli, command, wait).await;
     }
+
     let submit =
         async |command: Command, confirmed: bool| submit(service, command, confirmed).await;
     let may_go_off = match &command {
@@ -136,6 +145,7 @@ pub(super) async fn execute(
         _ => Vec::new(),
     };
     let submitted = confirm_and_submit(command, Consent::from_yes_flag(cli.yes), submit).await?;
+
     let is_followed = wait == Wait::UntilDone
         && !submitted.other_leases_remain
         && matches!(&submitted.reply, CommandReply::Accepted { follow, .. } if !follow.is_empty());
@@ -149,6 +159,7 @@ pub(super) async fn execute(
         );
         return Ok(Exit::Failure);
     }
+
     let exit = match submitted.reply {
         CommandReply::Accepted { follow, .. } if is_followed => {
             self::follow(service, follow).await?
@@ -168,6 +179,7 @@ async fn print_power_offs(service: Target<'_>, hosts: &[HostName]) -> anyhow::Re
     let Ok(Some(status)) = client::query_service::<Status>(service, Query::Status).await else {
         return Ok(());
     };
+
     let console = output::Console::stdout(status.at);
     for host in status.hosts.iter().filter(|host| hosts.contains(&host.name)) {
         let name = output::escaped(host.name.as_str());

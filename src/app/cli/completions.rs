@@ -31,6 +31,7 @@ pub fn completions(grammar: &mut clap::Command, shell: Shell) -> anyhow::Result<
     let mut text = Vec::new();
     clap_complete::generate(shell, grammar, "spot", &mut text);
     let text = String::from_utf8(text)?;
+
     let host_commands: Vec<HostCommand> =
         grammar.get_subcommands().filter_map(host_command).collect();
     let text = match shell {
@@ -39,6 +40,7 @@ pub fn completions(grammar: &mut clap::Command, shell: Shell) -> anyhow::Result<
         Shell::Fish => fish(text, &host_commands),
         _ => text,
     };
+
     output::raw(text.as_bytes())?;
     Ok(Exit::Success)
 }
@@ -80,14 +82,16 @@ fn bash(text: &str, host_commands: &[HostCommand]) -> String {
         if let Some(command) =
             trimmed.strip_prefix("spot__subcmd__").and_then(|rest| rest.strip_suffix(')'))
         {
-            let named = |candidate: &&HostCommand| candidate.command.replace('-', "__") == command;
-            current_command = host_commands.iter().find(named);
+            current_command = host_commands
+                .iter()
+                .find(|candidate| candidate.command.replace('-', "__") == command);
         }
         let positional = current_command.is_some_and(|command| command.positional);
         if let Some(option) = trimmed.strip_prefix("--").and_then(|rest| rest.strip_suffix(')')) {
             option_takes_hosts = current_command
                 .is_some_and(|command| command.options.iter().any(|known| known == option));
         }
+
         let word_list = trimmed.strip_prefix("opts=\"").and_then(|rest| rest.strip_suffix('"'));
         let line = match (word_list, trimmed) {
             (Some(words), _) if positional => {
@@ -99,6 +103,7 @@ fn bash(text: &str, host_commands: &[HostCommand]) -> String {
             }
             _ => line.to_owned(),
         };
+
         // clap's script for bash also contains hidden commands.
         out += &line.replace(" host-names ", " ");
         out.push('\n');
@@ -129,6 +134,7 @@ fn zsh(text: &str) -> String {
         }
     };
     let text: String = text.lines().map(line).collect();
+
     // The first line (`#compdef`) must stay the first.
     match text.split_once('\n') {
         Some((first, rest)) => format!("{first}\n\n{ZSH_HOSTS}{rest}"),
@@ -151,8 +157,8 @@ fn fish(mut text: String, host_commands: &[HostCommand]) -> String {
 }
 
 /// All known hosts, one on each line; nothing if none are known.
-pub async fn host_names(place: &Path) -> anyhow::Result<Exit> {
-    let Ok(config) = Config::read_without_secrets(place) else { return Ok(Exit::Success) };
+pub async fn host_names(config_file: &Path) -> anyhow::Result<Exit> {
+    let Ok(config) = Config::read_without_secrets(config_file) else { return Ok(Exit::Success) };
     let reply =
         tokio::time::timeout(LIMIT, client::query_service::<Status>(&config, Query::Status)).await;
     let mut names: BTreeSet<String> = match reply {
@@ -165,6 +171,7 @@ pub async fn host_names(place: &Path) -> anyhow::Result<Exit> {
             names.extend(policy.hosts().keys().map(ToString::to_string));
         }
     }
+
     // A shell evaluates this output, so only plain names are printed.
     let is_safe = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
     for name in names.iter().filter(|name| name.chars().all(is_safe) && !name.starts_with('-')) {

@@ -50,6 +50,7 @@ pub async fn up(
         !has_times && !args.no_wait,
         "the hosts stay on while the program runs; leave out --for, --until, --from and --no-wait"
     );
+
     let job = Job::new(service).await?;
     let program = Program::new(&args.program)?;
     let because = args.because.clone().or_else(|| Some(program.name()));
@@ -62,9 +63,11 @@ pub async fn up(
         because,
         alone: args.alone,
     };
+
     let reply = job.lease(up, cli.yes).await?;
     let result = run_when_ready(&job, reply, &program).await;
     job.end().await;
+
     let Some(ending) = result? else { return Ok(Exit::Failure) };
     if ending == Ending::Interrupted {
         signals::die_of_sigint();
@@ -91,6 +94,7 @@ async fn run_when_ready(
             program.name()
         ));
     }
+
     let work = async {
         let hosts_are_ready = match signals.unless_interrupted(job.follow_to_end(reply)).await {
             Some(succeeded) => succeeded?,
@@ -102,6 +106,7 @@ async fn run_when_ready(
         }
         program.run(None, &mut signals).await.map(Some)
     };
+
     tokio::select! {
         result = work => result,
         never = job.keep_leases(&leases), if !leases.is_empty() => match never {},
@@ -168,6 +173,7 @@ impl<'a> Job<'a> {
                 ),
                 Err(why) => Some(format!("spot cannot renew the request: {why}.")),
             };
+
             if !has_failed && let Some(why) = &why {
                 output::remark(why);
             }

@@ -147,14 +147,18 @@ const GENERAL_EXAMPLES: Lines =
 const GENERAL_EXIT_CODES: Lines = &["0: success", "1: refused, not done, or errors were found"];
 
 pub fn examples(command: &str) -> Lines {
-    let entry = MANUAL.iter().find(|(name, ..)| *name == command);
-    entry.map_or(GENERAL_EXAMPLES, |(_, examples, _)| *examples)
+    MANUAL
+        .iter()
+        .find(|(name, ..)| *name == command)
+        .map_or(GENERAL_EXAMPLES, |(_, examples, _)| *examples)
 }
 
 /// The meanings of all exit codes of a command.
 fn exit_codes(command: &str) -> Vec<&'static str> {
-    let entry = MANUAL.iter().find(|(name, ..)| *name == command);
-    let codes = entry.map_or(GENERAL_EXIT_CODES, |(.., codes)| *codes);
+    let codes = MANUAL
+        .iter()
+        .find(|(name, ..)| *name == command)
+        .map_or(GENERAL_EXIT_CODES, |(.., codes)| *codes);
     codes.iter().copied().chain([FAILED]).collect()
 }
 
@@ -174,8 +178,10 @@ pub fn grouped(grammar: &Command) -> Vec<(&'static str, Vec<&Command>)> {
         |command: &Command| GROUPS.iter().any(|(_, all)| all.contains(&command.get_name()));
     let others =
         grammar.get_subcommands().filter(|command| !command.is_hide_set() && !in_a_group(command));
-    let groups = GROUPS.iter().map(|(title, names)| (*title, named(names)));
-    groups
+
+    GROUPS
+        .iter()
+        .map(|(title, names)| (*title, named(names)))
         .chain([("Other commands", others.collect())])
         .filter(|(_, all)| !all.is_empty())
         .collect()
@@ -186,6 +192,7 @@ fn overview(grammar: &Command) -> String {
     let styles = grammar.get_styles();
     let header = styles.get_header();
     let literal = styles.get_literal();
+
     let mut text = "{about-with-newline}\n{usage-heading} {usage}\n\n".to_owned();
     for (title, commands) in grouped(grammar) {
         text += &format!("{header}{title}:{header:#}\n");
@@ -218,6 +225,7 @@ pub fn pages(directory: Option<&Path>) -> anyhow::Result<Exit> {
         output::raw(&page(&grammar)?)?;
         return Ok(Exit::Success);
     };
+
     std::fs::create_dir_all(directory)?;
     let commands = grammar.get_subcommands().filter(|command| !command.is_hide_set());
     for command in commands.chain([&grammar]) {
@@ -230,6 +238,7 @@ pub fn pages(directory: Option<&Path>) -> anyhow::Result<Exit> {
 fn page(command: &Command) -> anyhow::Result<Vec<u8>> {
     let mut text = Vec::new();
     clap_mangen::Man::new(command.clone()).render(&mut text)?;
+
     let examples = examples(command.get_name());
     // A plain `-` would become a typographic hyphen, which does not work when copied into a shell.
     let literal = |text: &str| text.replace('\\', "\\e").replace('-', "\\-");
@@ -308,6 +317,7 @@ pub fn with_visible_suggestions(mut error: clap::Error) -> clap::Error {
     if let Some(tip) = tip_for_option(&error) {
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
     }
+
     let typed = error.get(ContextKind::InvalidSubcommand).map(ToString::to_string);
     let word = typed.as_deref().unwrap_or_default();
     if let Some((_, tip)) = TIPS.iter().find(|(other, _)| *other == word) {
@@ -315,6 +325,7 @@ pub fn with_visible_suggestions(mut error: clap::Error) -> clap::Error {
         // Commands that are only spelt similarly would mislead.
         error.remove(ContextKind::SuggestedSubcommand);
     }
+
     let known = SYNONYMS.iter().find(|(other, _)| *other == word).map(|(_, meant)| *meant);
     // clap suggests neither the words in `SYNONYMS` nor `help`, so they are added here.
     if let Some(meant) = known.or_else(|| nearest(word, ["help"].into_iter())) {
@@ -322,6 +333,7 @@ pub fn with_visible_suggestions(mut error: clap::Error) -> clap::Error {
         error.insert(ContextKind::SuggestedSubcommand, meant);
         return error;
     }
+
     let Some(ContextValue::Strings(names)) = error.remove(ContextKind::SuggestedSubcommand) else {
         return error;
     };
@@ -362,6 +374,7 @@ mod tests {
             let error = grammar().try_get_matches_from(["spot", typed]).unwrap_err();
             with_visible_suggestions(error).to_string()
         };
+
         for (typed, name) in [
             ("thwa", "'unfreeze'"),
             ("emtpy", "'drain'"),
@@ -376,6 +389,7 @@ mod tests {
             let error_text = proposed(typed);
             assert!(error_text.contains(name), "{typed}: {error_text}");
         }
+
         assert!(!proposed("host-name").contains("host-names"));
         let error = grammar().try_get_matches_from(["spot", "undo", "--guest", "web"]).unwrap_err();
         assert!(with_visible_suggestions(error).to_string().contains("spot down --guest"));

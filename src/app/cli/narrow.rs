@@ -12,6 +12,7 @@ pub fn to_host(mut status: Status, host: Option<&HostName>) -> anyhow::Result<St
         let (why, remedy) = advice!(SERVICE, "no_host", host, known = host_names(&status));
         anyhow::bail!("{why}; {remedy}");
     };
+
     status
         .guests
         .retain(|guest| guest.host == *host || guest.asked.iter().any(|lease| lease.host == *host));
@@ -22,6 +23,7 @@ pub fn to_host(mut status: Status, host: Option<&HostName>) -> anyhow::Result<St
         Some(_) => block.guest.is_some_and(is_kept_guest),
         None => block.guest.is_none_or(is_kept_guest),
     });
+
     status.problems.retain(|problem| problem.host.as_ref().is_none_or(|about| about == host));
     status.doors.retain(|door| door.host.as_ref() == Some(host));
     status.booked.retain(|booked| booked.host == *host);
@@ -32,10 +34,16 @@ pub fn to_host(mut status: Status, host: Option<&HostName>) -> anyhow::Result<St
     }
     status.forecasts.retain(|forecast| forecast.host == *host);
     status.night.retain(|carrier| carrier.host == *host);
+
     // Each month ends with a row without a host for its total, which here equals this host's row.
-    let months = status.energy.months.iter().filter(|month| month.host.as_ref() == Some(host));
-    let with_sum = |month: &MonthView| [month.clone(), MonthView { host: None, ..month.clone() }];
-    status.energy.months = months.flat_map(with_sum).collect();
+    status.energy.months = status
+        .energy
+        .months
+        .iter()
+        .filter(|month| month.host.as_ref() == Some(host))
+        .flat_map(|month| [month.clone(), MonthView { host: None, ..month.clone() }])
+        .collect();
+
     status.savings = shown.savings.clone();
     status.hosts = vec![shown];
     Ok(status)

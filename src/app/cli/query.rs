@@ -34,10 +34,12 @@ pub async fn status(service: Target<'_>, args: &StatusArgs) -> anyhow::Result<Ex
     if args.watch {
         return watch::watch(service, args).await;
     }
+
     let mut status: Status = match query_service(service, Query::Status).await? {
         Some(status) => status,
         None => offline_state(service)?.status(),
     };
+
     if args.output.json {
         output::json(&narrow::to_host(status, args.host.as_ref())?)?;
     } else {
@@ -56,6 +58,7 @@ pub async fn plan(service: Target<'_>, format: OutputArgs) -> anyhow::Result<Exi
         Some(plan) => plan,
         None => offline_state(service)?.plan(),
     };
+
     let console = Console::stdout(plan.at).with_guest_names(fetch_guest_names(service).await);
     if format.json {
         output::json(&plan)?;
@@ -80,6 +83,7 @@ pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
     let Some(from_status) = status.why(&args.host) else {
         return why_guest(service, status, args).await;
     };
+
     // Only the service knows the next window.
     let from_service: Option<WhyView> = if service_runs {
         query_service(service, Query::Why { host: args.host.clone() }).await?
@@ -87,6 +91,7 @@ pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
         None
     };
     let why = from_service.unwrap_or(from_status);
+
     if args.output.json {
         output::json(&why)?
     } else {
@@ -103,8 +108,11 @@ async fn why_guest(
     args: &WhyArgs,
 ) -> anyhow::Result<Exit> {
     add_stopped_guests(service, &mut status).await;
-    let templates = query_service::<Vec<GuestView>>(service, Query::Templates).await;
-    let templates = templates.ok().flatten().unwrap_or_default();
+    let templates = query_service::<Vec<GuestView>>(service, Query::Templates)
+        .await
+        .ok()
+        .flatten()
+        .unwrap_or_default();
     super::why::guest(&status, &templates, args.host.as_str(), args.output)
 }
 
@@ -112,6 +120,7 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
     if args.week {
         return week(service, args).await;
     }
+
     // The text leaves receipts out, so more entries are fetched to fill `--last` lines.
     let limit = if args.output.json { args.last } else { args.last * ENTRIES_PER_LINE };
     let limit = limit.min(ENTRIES_AT_MOST);
@@ -120,6 +129,7 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
         Some(history) => history,
         None => offline_state(service)?.history(args.host.clone(), limit)?,
     };
+
     if let Some(host) = &args.host
         && history.entries.is_empty()
     {
@@ -127,6 +137,7 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
             "The journal has nothing about {host}; spot status lists the hosts."
         ));
     }
+
     if args.output.json {
         output::json(&HistoryDocument::from(history))?
     } else {
@@ -137,9 +148,10 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
             let then = console.clone().at(entry.at);
             vec![console.stamp(entry.at), then.localised(&escaped(&entry.describe()))]
         };
-        let mut shown = Vec::from_iter(history.entries.iter().filter(|entry| !entry.is_receipt));
+
+        let mut shown: Vec<_> = history.entries.iter().filter(|entry| !entry.is_receipt).collect();
         shown.dedup_by(|entry, previous| repeats_purpose(entry, previous));
-        let mut rows = Vec::from_iter(shown.into_iter().rev().take(args.last as usize).map(line));
+        let mut rows: Vec<_> = shown.into_iter().rev().take(args.last as usize).map(line).collect();
         rows.reverse();
         output::raw(output::table(&console, &rows).as_bytes())?;
     }
@@ -159,6 +171,7 @@ async fn week(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<Exit> {
         Some(week) => week,
         None => offline_state(service)?.week(args.host.as_ref())?,
     };
+
     if args.output.json {
         output::json(&week)?;
     } else {
@@ -174,6 +187,7 @@ async fn fetch_guest_names(service: Target<'_>) -> GuestNames {
         add_stopped_guests(service, &mut status).await;
         return status.guest_names();
     }
+
     let Some(config) = service.config() else { return GuestNames::new() };
     let ledger =
         Journal::read_only(&connect::journal_path(config)).and_then(|journal| journal.replay());
@@ -203,14 +217,15 @@ fn offline_state(service: Target<'_>) -> anyhow::Result<OfflineState> {
         anyhow::anyhow!("{why_no_service}, and {}; {}", fault.sentence(), fault.remedy())
     })?;
     let ledger = journal.replay().map_err(journal_error)?;
-    let age = ledger.noted_at.map(|at| crate::now().duration_since(at));
-    let age = match age.map(Duration::try_from) {
+
+    let age = match ledger.noted_at.map(|at| Duration::try_from(crate::now().duration_since(at))) {
         Some(Ok(age)) => format!("its last entry is {} old", about(age)),
         Some(Err(_)) => "its last entry is in the future".into(),
         None => "it is empty".into(),
     };
     let headline = unresponsive.unwrap_or("No service runs".into());
     output::remark(&format!("{headline}; this is from its journal, and {age}."));
+
     let mode = spot_planner::status::mode_word(config.mode);
     let policy = config.policies.in_force(&config.state).read().policy.unwrap_or_default();
     Ok(OfflineState {
@@ -229,6 +244,7 @@ impl OfflineState {
         let now = Moment { civil: crate::now(), monotonic: Duration::ZERO };
         let no_observation = Observation::blank(now);
         let facts = Facts::new(&self.policy, &no_observation, &self.ledger, now.civil);
+
         Status {
             version: spot_planner::status::VERSION,
             cluster: self.journal.cluster().map(str::to_owned),
@@ -274,6 +290,7 @@ impl OfflineState {
             if stop_record.is_none() && asked.is_none() {
                 return None;
             }
+
             let host = last.map(|last| &last.host).or(asked.as_ref().map(|asked| &asked.host))?;
             Some(GuestView {
                 vmid: *vmid,
@@ -335,12 +352,10 @@ impl OfflineState {
 
     /// The recorded blocks of `host`, or all of them.
     fn blocks(&self, host: Option<&HostName>) -> Vec<BlockView> {
-        let of_host = self
-            .ledger
+        self.ledger
             .blocked
             .iter()
-            .filter(|(key, _)| host.is_none() || key.host.as_ref() == host);
-        of_host
+            .filter(|(key, _)| host.is_none() || key.host.as_ref() == host)
             .map(|(key, block)| BlockView {
                 part: None,
                 code: key.code.clone(),
@@ -368,6 +383,7 @@ impl OfflineState {
         let stored = self.journal.history(&filter).map_err(journal_error)?;
         let past =
             ClusterHistory::of(since, stored.iter().map(|stored| (stored.at, &stored.entry)));
+
         let policy = Some(self.policy.clone().into());
         Ok(Week::of(&Published { policy, ..Published::unplanned(status) }, &past.on_times, host))
     }

@@ -13,6 +13,7 @@ type Explained = BTreeMap<String, String>;
 pub fn reference() -> String {
     let mut grammar = manual::grammar();
     grammar.build();
+
     let mut out =
         "# Commands\n\n<!-- Generated from src/app/cli.rs: SPOT_BLESS=1 cargo test --test it \
                    reference -->\n\n`spot --help` and `spot COMMAND --help` show the same.\n\n\
@@ -26,12 +27,14 @@ pub fn reference() -> String {
             commands.iter().map(link).collect::<Vec<_>>().join(", ")
         );
     }
+
     out += "\nThese options go with every command:\n";
     out += &table(
         &grammar.get_arguments().filter(|arg| arg.is_global_set()).map(row).collect::<String>(),
     );
     out += "\nA command exits with 0 on success, with 1 if it was refused, was not done or found \
             errors, and with 2 after a usage, configuration or connection error.\n";
+
     let mut explained = Explained::new();
     for (title, commands) in groups {
         out += &format!("\n## {title}\n");
@@ -49,11 +52,13 @@ fn section(command: &Command, explained: &mut Explained) -> String {
     if !aliases.is_empty() {
         out += &format!(" Other names: {}.", aliases.join(", "));
     }
+
     let usage = command.clone().render_usage().to_string();
     out.push('\n');
     if !usage.trim_end().ends_with("[OPTIONS]") {
         out += &format!("\n```text\n{}\n```\n", usage.trim_start_matches("Usage: "));
     }
+
     let is_listed =
         |arg: &&Arg| !arg.is_global_set() && !arg.is_hide_set() && arg.get_id() != "help";
     out += &arguments(name, command.get_arguments().filter(is_listed), explained);
@@ -66,6 +71,7 @@ fn section(command: &Command, explained: &mut Explained) -> String {
             );
         }
     }
+
     let examples = manual::examples(name);
     out += &format!("\n```sh\n{}\n```\n", examples.join("\n"));
     out.extend(manual::special_exit_codes(name).map(|codes| format!("\nExit code {codes}.\n")));
@@ -88,6 +94,7 @@ fn arguments<'a>(
             shared.entry(first.clone()).or_default().push(format!("`--{long}`"));
         }
     }
+
     let mut out = table(&rows);
     for (first, options) in shared {
         out += &format!("\nLike [`{first}`](#spot-{first}), it takes {}.\n", options.join(", "));
@@ -98,9 +105,11 @@ fn arguments<'a>(
 fn row(arg: &Arg) -> String {
     let mut help = arg.get_help().map(ToString::to_string).unwrap_or_default();
     if arg.get_action().takes_values() {
-        let values = arg.get_possible_values();
-        let values: Vec<String> =
-            values.iter().map(|value| format!("`{}`", value.get_name())).collect();
+        let values: Vec<String> = arg
+            .get_possible_values()
+            .iter()
+            .map(|value| format!("`{}`", value.get_name()))
+            .collect();
         if !values.is_empty() {
             help += &format!(": {}", values.join(", "));
         }

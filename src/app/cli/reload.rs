@@ -12,6 +12,7 @@ pub async fn reload(config: &Config) -> anyhow::Result<Exit> {
     let Some(mut client) = client::connect_service(config).await? else {
         anyhow::bail!("no service runs, so there is nothing to reload; systemctl start spot");
     };
+
     match client.admin::<Vec<ServiceTrouble>>(Admin::Reload).await {
         Ok(warnings) => {
             output::line(if warnings.is_empty() {

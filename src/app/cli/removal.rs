@@ -13,6 +13,7 @@ use crate::{check, connect};
 pub fn hosts_off(config_file: &Path) -> anyhow::Result<Exit> {
     let config = connect::read_config_without_secrets(config_file)?;
     let ledger = Journal::read_only(&connect::journal_path(&config))?.replay()?;
+
     for (host, settings) in check::current_policy(&config)?.hosts() {
         if ledger.host(host).presence() == Presence::Off {
             output::line(&format!(

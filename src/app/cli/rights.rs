@@ -43,12 +43,15 @@ pub fn rights(args: &RightsArgs) -> anyhow::Result<Exit> {
         .chain(["--user", &args.user, "--token", &args.token])
         .chain(args.read_only.then_some("--read-only"))
         .chain(storages)
-        .chain(args.hosts.iter().map(HostName::as_str));
-    let words = words.map(str::to_owned).collect();
+        .chain(args.hosts.iter().map(HostName::as_str))
+        .map(str::to_owned)
+        .collect();
     let program = Program { words, environment: Vec::new(), limit: SCRIPT_TIMEOUT };
+
     let printed = block_on(async { Ok(process::run(program).await?) })?;
     anyhow::ensure!(printed.code == Some(0), "{}", printed.complaint);
     output::raw(printed.output.as_bytes())?;
+
     output::remark(
         "Run these lines as root on any host of the cluster. `pveum user token add` shows the token's \
          secret once; `spot init` asks for it.",

@@ -39,6 +39,10 @@ fn styled_paragraph(console: &Console, style: Style, text: &str) -> String {
 
 /// The parts of a screen that have content, with an empty line between them.
 fn screen(parts: &[String]) -> String {
-    let parts = parts.iter().map(|part| part.trim_start_matches('\n'));
-    Vec::from_iter(parts.filter(|part| !part.is_empty())).join("\n")
+    parts
+        .iter()
+        .map(|part| part.trim_start_matches('\n'))
+        .filter(|part| !part.is_empty())
+        .collect::<Vec<_>>()
+        .join("\n")
 }

@@ -34,6 +34,7 @@ pub async fn simulate(args: &SimulateArgs) -> anyhow::Result<Exit> {
         world.add_script(draw_faults(seed, &scope));
         world.add_script(draw_machine_faults(seed, &world, scope.span, scope.faults / 2));
     }
+
     let clock = ScaledClock::new(world.start(), args.speed).map_err(anyhow::Error::msg)?;
     let headline = format!(
         "the simulated cluster {} (hosts: {}, guests: {}), at {:.0}, speed {}",
@@ -43,12 +44,14 @@ pub async fn simulate(args: &SimulateArgs) -> anyhow::Result<Exit> {
         clock.now().civil,
         args.speed,
     );
+
     let log = args.requests.as_deref().map(request_log).transpose()?;
     let shared = Arc::new(Mutex::new(world));
     let server = serve(shared.clone(), args.listen, args.magic, clock, log)
         .await
         .map_err(anyhow::Error::msg)?;
     announce(&headline, &server, &device_config(&shared, &server))?;
+
     terminated().await.context("cannot install the signal handlers")?;
     output::raw(tally_line(&shared).as_bytes())?;
     Ok(Exit::Success)
@@ -76,6 +79,7 @@ fn device_config(world: &SharedWorld, server: &RunningServer) -> String {
     if world.is_standalone() {
         out += "standalone: true\n";
     }
+
     let mut machines = String::new();
     for machine in world.machines() {
         let name = machine.name.as_str();
@@ -90,6 +94,7 @@ fn device_config(world: &SharedWorld, server: &RunningServer) -> String {
     if !machines.is_empty() {
         out += &format!("machines:\n{machines}");
     }
+
     if !world.ways().is_empty() {
         out += "ways:\n";
     }
@@ -97,6 +102,7 @@ fn device_config(world: &SharedWorld, server: &RunningServer) -> String {
         let (url, pin) = &server.devices[name];
         out += &device_line(name, &way_settings(way, url), pin);
     }
+
     out
 }
 
@@ -134,6 +140,7 @@ fn announce(headline: &str, server: &RunningServer, device_config: &str) -> anyh
     }
     out += &format!("magic packets  udp {}\n", server.magic);
     out += &format!("token  {token}={secret}\n\n");
+
     out += "# The cluster's clock begins at `start:` of the world. Set that to the present time,\n";
     out += "# or `spot run` sees backups and tasks at the wrong dates.\n";
     out += "# Certificates are new at every start: pins from an earlier one no longer fit.\n";
@@ -147,6 +154,7 @@ fn announce(headline: &str, server: &RunningServer, device_config: &str) -> anyh
     out += &format!("wake_only: [\"{}\"]\n", server.magic);
     out += "mode: act\nhere: outside\nclock: trust\n";
     out += "state: state\nsocket: spot.sock\npolicies: policies\n";
+
     out += "\nserving until Ctrl-C\n";
     Ok(output::raw(out.as_bytes())?)
 }
@@ -184,6 +192,7 @@ pub fn request_log(path: &Path) -> anyhow::Result<Log> {
         .with_context(|| format!("cannot write requests to {}", path.display()))?;
     let file = Mutex::new(file);
     let has_failed = AtomicBool::new(false);
+
     Ok(Arc::new(move |request: &RequestLine| {
         let mut file = file.lock().expect("no code panics while it writes a line");
         let mut line = serde_json::to_string(request).unwrap_or_default();

@@ -25,6 +25,7 @@ pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result
     } else {
         hosts_and_program(&args.hosts, &args.program)?
     };
+
     if !program.is_empty() {
         return job::up(cli, service, args, hosts).await.or_else(fail_on_closed_output);
     }
@@ -32,6 +33,7 @@ pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result
         output::line("All hosts are on, and spot switches none of them off.")?;
         return Ok(Exit::Success);
     }
+
     let up = change::up(service, args, hosts)?;
     execute(cli, service, up, Wait::from_no_wait_flag(args.no_wait)).await
 }
@@ -41,6 +43,7 @@ pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::
     if !program.is_empty() {
         return job::drain(cli, service, args).await.or_else(fail_on_closed_output);
     }
+
     let [host] = &hosts[..] else {
         anyhow::bail!(
             "to drain several hosts, name a program to run for each, as in `spot drain host2 \
@@ -68,13 +71,20 @@ fn hosts_and_program<'a>(
     if !hosts.is_empty() {
         return Ok((hosts.to_vec(), after_dashes));
     }
-    let hosts = after_dashes.iter().map(|word| {
-        let word = word.to_string_lossy();
-        parse::host(&word).ok().with_context(|| {
-            format!("`{word}` is not the name of a host; to run a program, name a host before `--`")
+
+    let hosts = after_dashes
+        .iter()
+        .map(|word| {
+            let word = word.to_string_lossy();
+            parse::host(&word).ok().with_context(|| {
+                format!(
+                    "`{word}` is not the name of a host; to run a program, name a host before \
+                     `--`"
+                )
+            })
         })
-    });
-    Ok((hosts.collect::<anyhow::Result<_>>()?, &[]))
+        .collect::<anyhow::Result<_>>()?;
+    Ok((hosts, &[]))
 }
 
 /// The words after `--` as hosts, if the policy has all of them and the first one is no program.
@@ -85,8 +95,9 @@ async fn hosts_instead_of_program(
     if job::is_program(after_dashes.first()?) {
         return None;
     }
-    let named = after_dashes.iter().map(|word| parse::host(word.to_str()?).ok());
-    let named = named.collect::<Option<Vec<HostName>>>()?;
+
+    let named: Vec<HostName> =
+        after_dashes.iter().map(|word| parse::host(word.to_str()?).ok()).collect::<Option<_>>()?;
     let status = client::query_service::<Status>(service, Query::Status).await.ok()?;
     let known: Vec<HostName> = match status {
         Some(status) => status
@@ -105,17 +116,20 @@ async fn switchable_hosts(service: Target<'_>) -> anyhow::Result<Vec<HostName>> 
     let Some(status) = client::query_service::<Status>(service, Query::Status).await? else {
         let config = service.config().with_context(|| phrase!(COMMANDS, "stopped/long"))?;
         let policy = check::current_policy(config)?;
-        let hosts = config.hosts.iter().map(|(host, _)| host.clone());
-        return Ok(hosts
+        return Ok(config
+            .hosts
+            .iter()
+            .map(|(host, _)| host.clone())
             .filter(|host| policy.host(host).is_some_and(|settings| settings.tier != Tier::Low))
             .collect());
     };
+
     anyhow::ensure!(
         status.commands.is_some(),
         "the service does not know the hosts yet; `spot status` says why"
     );
-    let hosts = status.hosts.into_iter().filter(is_included_in_all);
-    Ok(hosts.map(|host| host.name).collect())
+
+    Ok(status.hosts.into_iter().filter(is_included_in_all).map(|host| host.name).collect())
 }
 
 fn is_included_in_all(host: &HostView) -> bool {

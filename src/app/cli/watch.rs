@@ -43,6 +43,7 @@ impl Screen {
             key_by_key.local_flags.remove(LocalFlags::ICANON | LocalFlags::ECHO);
             tcsetattr(&stdin, SetArg::TCSANOW, &key_by_key)?;
         }
+
         let screen = Screen { saved_settings };
         output::raw(ENTER_ALTERNATE_SCREEN)?;
         Ok(screen)
@@ -76,7 +77,10 @@ impl Drop for Screen {
 }
 
 pub async fn watch(target: Target<'_>, args: &StatusArgs) -> anyhow::Result<Exit> {
-    let (host, format, detail) = (args.host.as_ref(), args.output, args.detail());
+    let host = args.host.as_ref();
+    let format = args.output;
+    let detail = args.detail();
+
     let Some(client) = client::connect_service(target).await? else {
         if let Some((sentence, remedy)) = client::unresponsive_service(target) {
             anyhow::bail!("{sentence}; {remedy}");
@@ -85,13 +89,16 @@ pub async fn watch(target: Target<'_>, args: &StatusArgs) -> anyhow::Result<Exit
             "no service runs, so there is nothing to watch; start it: systemctl start spot"
         );
     };
+
     let mut feed = client.follow().await.map_err(client::with_remedy)?;
     let mut resized = signal(SignalKind::window_change())?;
     let mut stop = std::pin::pin!(spot_service::terminated());
+
     let screen = if output::terminal() && !format.json { Some(Screen::open()?) } else { None };
     let quit_key = screen.as_ref().map(Screen::quit_key).unwrap_or_default();
     let mut shown: Option<Box<Status>> = None;
     let mut last_printed = None;
+
     loop {
         let event = tokio::select! {
             event = feed.next() => event.map_err(client::with_remedy)?,
@@ -126,8 +133,8 @@ pub async fn watch(target: Target<'_>, args: &StatusArgs) -> anyhow::Result<Exit
 /// The status as `spot status` shows it. That of the feed has no forecast and no stopped guests.
 async fn completed(target: Target<'_>, from_feed: Status) -> Status {
     // If the service has just ended, the feed reports that next.
-    let queried = client::query_service(target, Query::Status).await;
-    let mut status = queried.ok().flatten().unwrap_or(from_feed);
+    let mut status =
+        client::query_service(target, Query::Status).await.ok().flatten().unwrap_or(from_feed);
     client::add_stopped_guests(target, &mut status).await;
     status
 }
@@ -146,6 +153,7 @@ fn frame(text: &str, height: usize) -> String {
     let mut out = String::from("\x1b[H");
     let fits = lines.len() <= room;
     let shown = if fits { lines.len() } else { room - 1 };
+
     for (number, line) in lines[..shown].iter().enumerate() {
         if number > 0 {
             out.push('\n');
@@ -156,6 +164,7 @@ fn frame(text: &str, height: usize) -> String {
     if !fits {
         out += &format!("\n… {} more lines\x1b[K", lines.len() - shown);
     }
+
     out + "\x1b[J"
 }
 

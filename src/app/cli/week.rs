@@ -20,6 +20,7 @@ pub fn show(console: &Console, week: &Week) -> String {
         if !host.planned.iter().any(|period| period.kind == OnKind::AlwaysOn) {
             out += &calendar(console, week, host);
         }
+
         let rows = causes(host).into_iter().map(|total| {
             let sentence = console.localised(&escaped(&total.sentence));
             let energy = total.energy().unwrap_or_default();
@@ -28,9 +29,13 @@ pub fn show(console: &Console, week: &Week) -> String {
         out += &table(console, &rows.collect::<Vec<_>>());
         out.push('\n');
     }
-    let kinds =
-        week.kinds().into_iter().map(|kind| format!("{} {}", letter(kind), kind_name(kind)));
-    let legend = kinds.collect::<Vec<_>>().join(", ");
+
+    let legend = week
+        .kinds()
+        .into_iter()
+        .map(|kind| format!("{} {}", letter(kind), kind_name(kind)))
+        .collect::<Vec<_>>()
+        .join(", ");
     let mut paragraph = |text: &str| out += &console.paragraph("", "  ", text);
     if !legend.is_empty() {
         let blank = if week.unobserved.is_empty() {
@@ -43,6 +48,7 @@ pub fn show(console: &Console, week: &Week) -> String {
     if week.hosts.iter().flat_map(|host| &host.planned).any(|period| period.open) {
         paragraph(&format!("? {}.", super::agenda::MAYBE_ON_LEGEND));
     }
+
     match &week.saves_most {
         Some(change) => {
             let title = phrase!(WEEK, "saves_most/title");
@@ -55,6 +61,7 @@ pub fn show(console: &Console, week: &Week) -> String {
         }
         None => paragraph(&phrase!(WEEK, "nothing_to_save")),
     }
+
     out
 }
 
@@ -82,6 +89,7 @@ fn calendar(console: &Console, week: &Week, host: &HostWeek) -> String {
         if cells.trim().is_empty() {
             continue;
         }
+
         let line = format!("  {:8}{cells}{today}", day.strftime("%a %d").to_string());
         out += &format!("{}\n", line.trim_end());
     }

@@ -41,6 +41,7 @@ pub fn guest(
 ) -> anyhow::Result<Exit> {
     let guest = find(status, &status.guests, name)
         .or_else(|unknown| find(status, templates, name).map_err(|_| unknown))?;
+
     let moves_it = |operation: &&OperationView| {
         operation.migrations.iter().any(|migration| migration.guest == guest.vmid)
     };
@@ -70,6 +71,7 @@ pub fn guest(
             .cloned()
             .collect(),
     };
+
     if format.json {
         output::json(&report)?;
     } else if templates.contains(guest) {
@@ -89,9 +91,11 @@ fn find<'s>(status: &Status, guests: &'s [GuestView], name: &str) -> anyhow::Res
     if let Some(guest) = guests.iter().find(|guest| guest.vmid.to_string() == name) {
         return Ok(guest);
     }
-    let has_name =
-        |guest: &&GuestView| guest.name.iter().any(|known| known.eq_ignore_ascii_case(name));
-    let named: Vec<&GuestView> = guests.iter().filter(has_name).collect();
+
+    let named: Vec<&GuestView> = guests
+        .iter()
+        .filter(|guest| guest.name.iter().any(|known| known.eq_ignore_ascii_case(name)))
+        .collect();
     match named[..] {
         [guest] => Ok(guest),
         [] => Err(not_found(status, name)),
@@ -136,15 +140,21 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
         state if *state == unknown => format!("{label} was last seen on {host}."),
         state => format!("{label} is {} on {host}.", escaped(state.as_str())),
     } + "\n";
+
     let mut lines = why_off(console, guest);
     lines.extend(demand(console, status, guest));
     lines.extend(placement(console, status, guest));
     for line in lines {
         out += &console.paragraph("  ", "    ", &line);
     }
-    let problems = Vec::from_iter(report.problems.iter().filter(|problem| !problem.accepted));
-    let is_listed = |block: &&BlockView| block.place(None, &problems) != BlockPlace::Problems;
-    let blocks = Vec::from_iter(report.holds.iter().filter(is_listed).cloned());
+
+    let problems: Vec<_> = report.problems.iter().filter(|problem| !problem.accepted).collect();
+    let blocks: Vec<_> = report
+        .holds
+        .iter()
+        .filter(|block| block.place(None, &problems) != BlockPlace::Problems)
+        .cloned()
+        .collect();
     let remedies: String = report
         .forecasts
         .iter()
@@ -177,6 +187,7 @@ fn why_off(console: &Console, guest: &GuestView) -> Vec<String> {
     } else if guest.is_stopped() && guest.asked.is_none() {
         lines.push("spot has not seen it run, or it only ran for a request.".to_owned());
     }
+
     if !lines.is_empty() && guest.asked.is_none() {
         lines.push(adapt_commands(&format!("`spot up --guest {}` starts it now.", guest.vmid)));
     }
@@ -202,6 +213,7 @@ fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
             ));
         }
     }
+
     for host in &status.hosts {
         for lease in host.leases.iter().filter(|lease| lease.guest == Some(guest.vmid)) {
             let until =
@@ -211,6 +223,7 @@ fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
             lines.push(format!("{by} has requested it on {host}{until}."));
         }
     }
+
     if !guest.needs.is_empty() {
         let guests = list(guest.needs.iter().map(|vmid| console.guest(*vmid)));
         lines.push(format!("It needs {guests}, which spot starts before it."));
@@ -219,10 +232,15 @@ fn demand(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> 
         let guests = list(guest.needed_by.iter().map(|vmid| console.guest(*vmid)));
         lines.push(format!("It is needed by {guests}, so spot does not interrupt it."));
     }
-    let doors = status.doors.iter().filter(|door| door.guest == Some(guest.vmid));
-    let sentences =
-        doors.flat_map(|door| [vec![door.describe()], door.describe_address()].concat());
-    lines.extend(sentences.map(|sentence| console.localised(&escaped(&sentence)) + "."));
+
+    lines.extend(
+        status
+            .doors
+            .iter()
+            .filter(|door| door.guest == Some(guest.vmid))
+            .flat_map(|door| [vec![door.describe()], door.describe_address()].concat())
+            .map(|sentence| console.localised(&escaped(&sentence)) + "."),
+    );
     lines
 }
 
@@ -240,9 +258,10 @@ fn placement(console: &Console, status: &Status, guest: &GuestView) -> Vec<Strin
                 lines.push("Its rule pins it, so it is never moved.".to_owned());
             } else if !rule.prefer.is_empty() {
                 prefer = &rule.prefer;
-                let hosts = Vec::from_iter(prefer.iter().map(HostName::as_str)).join(", then ");
+                let hosts = prefer.iter().map(HostName::as_str).collect::<Vec<_>>().join(", then ");
                 lines.push(format!("Its rule prefers {}.", escaped(&hosts)));
             }
+
             // The forecast for a guest that prefers no host says the same, and why.
             let has_forecast = status.forecasts.iter().any(|forecast| forecast.guest == guest.vmid);
             if !prefer.is_empty() || !has_forecast {
@@ -250,9 +269,15 @@ fn placement(console: &Console, status: &Status, guest: &GuestView) -> Vec<Strin
             }
         }
     }
-    let names = prefer.iter().take_while(|host| **host != guest.host).chain([&guest.host]);
-    let hosts = names.filter_map(|name| status.hosts.iter().find(|host| host.name == *name));
-    lines.extend(hosts.map(|host| show::host_briefly(console, host, &status.mode)));
+
+    lines.extend(
+        prefer
+            .iter()
+            .take_while(|host| **host != guest.host)
+            .chain([&guest.host])
+            .filter_map(|name| status.hosts.iter().find(|host| host.name == *name))
+            .map(|host| show::host_briefly(console, host, &status.mode)),
+    );
     lines
 }
 

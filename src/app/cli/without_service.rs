@@ -26,6 +26,7 @@ const NO_SERVICE: &str = "no service runs; start it: systemctl start spot";
 
 pub(super) async fn execute(cli: &Cli, command: Command, wait: Wait) -> anyhow::Result<Exit> {
     check_is_possible(&command, wait)?;
+
     // This process contacts the cluster itself, so it needs the secrets.
     let config = &connect::read_config(&cli.config_path.path)?;
     let policy = load_policy(config).await;
@@ -34,6 +35,7 @@ pub(super) async fn execute(cli: &Cli, command: Command, wait: Wait) -> anyhow::
     daemon::restore_state_ownership(&config.state);
     let (policy, commit) = policy?;
     output::remark("No service runs; this command does the work itself.");
+
     let clock = RealClock::new(config.clock_trusted);
     // A power-off requires a clock known to be right, and there is no time to find out in the
     // background.
@@ -64,17 +66,20 @@ pub(super) async fn execute(cli: &Cli, command: Command, wait: Wait) -> anyhow::
         mailbox.send(submission).await.map_err(|_| anyhow::anyhow!("spot has stopped polling"))?;
         Ok(reply_receiver.await?)
     };
+
     let consent = consent(cli, config.mode);
     // Without `--yes` the leases of others stay.
     let command =
         if cli.yes { command } else { command.clone().leaving_others().unwrap_or(command) };
     let submitted = confirm_and_submit(command.clone(), consent, submit).await?;
     let exit = follow(submitted, &mut publications, &mut entries).await;
+
     // The service is stopped in order even after an error: a wake may have switched a smart plug
     // off, and the stop switches it on again.
     drop(halt);
     service_task.await?;
     daemon::restore_state_ownership(&config.state);
+
     let exit = exit?;
     if exit == Exit::Success && !matches!(command, Command::TestWake { .. }) {
         output::remark(
@@ -121,12 +126,14 @@ async fn follow(
         return Ok(Exit::Failure);
     }
     let CommandReply::Accepted { follow, .. } = submitted.reply else { return Ok(Exit::Failure) };
+
     // Catching SIGHUP keeps the process at work if its terminal is closed.
     let _hangups = signal(SignalKind::hangup())?;
     let mut terminated = std::pin::pin!(terminated());
     let mut printer = ProgressPrinter::new(follow);
     // The reply came with a status that contains the command.
     publications.mark_changed();
+
     loop {
         tokio::select! {
             biased;
@@ -158,6 +165,7 @@ async fn load_policy(config: &Config) -> anyhow::Result<(Box<Policy>, Commit)> {
             None => source.reload().await,
         },
     };
+
     let unreached = source.reach().and_then(|reach| reach.trouble.clone());
     match update {
         Some(

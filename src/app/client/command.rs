@@ -48,8 +48,8 @@ pub async fn submit(
     command: Command,
     confirmed: bool,
 ) -> anyhow::Result<CommandReply> {
-    let client = client::connect_service(service).await?;
-    let mut client = client.context("the service has stopped meanwhile")?;
+    let mut client =
+        client::connect_service(service).await?.context("the service has stopped meanwhile")?;
     client.submit(command, confirmed).await.map_err(client::with_remedy)
 }
 
@@ -116,12 +116,14 @@ pub async fn confirm_and_submit(
     let terminal = std::io::stdin().is_terminal();
     let may_ask = terminal && consent != Consent::Full;
     let is_test_wake = matches!(command, Command::TestWake { .. });
+
     if is_test_wake && may_ask {
         wait_for_card(&command, &submit).await?;
     }
     if may_ask && !agrees_to_release(&command, &submit).await? {
         return Ok(Submitted::unconfirmed());
     }
+
     let mut effects = preview(&command, &submit).await?;
     // A test wake always needs an answer: if it fails, the host has to be switched on manually.
     if let Some(shown) =
@@ -130,6 +132,7 @@ pub async fn confirm_and_submit(
         shown.print(&shown.sentences)?;
         return ask_and_submit(command, shown, &submit).await;
     }
+
     let confirmed = consent != Consent::NotGiven;
     let sentence = match submit(command.clone(), confirmed).await? {
         CommandReply::Confirm { sentence } => sentence,
@@ -139,6 +142,7 @@ pub async fn confirm_and_submit(
             return Ok(Submitted { effects, ..Submitted::complete(reply) });
         }
     };
+
     if !terminal && let Some(submitted) = submit_unattended(&command, &submit).await? {
         return Ok(Submitted { effects, ..submitted });
     }
@@ -180,6 +184,7 @@ async fn submit_unattended(
         let other_leases_remain = matches!(command, Command::Down { .. });
         return Ok(Some(Submitted { other_leases_remain, ..Submitted::complete(reply) }));
     }
+
     // The service asks to confirm `up` and a test wake only in a dry run or in an outage. In mode
     // `act` it must be an outage, so the command goes ahead, and its reply warns of the outage.
     if matches!(command, Command::Up { .. } | Command::TestWake { .. })
@@ -202,6 +207,7 @@ async fn ask_and_submit(
         if !prompt_yes_no("").await? {
             return Ok(Submitted::unconfirmed());
         }
+
         // Someone may have started to need the host while the prompt was open. The user has
         // not agreed to that, so a changed preview is confirmed again.
         match preview(&command, submit).await? {
@@ -213,6 +219,7 @@ async fn ask_and_submit(
             Some(_) | None => break,
         }
     }
+
     Ok(Submitted::complete(match submit(command, CONFIRMED).await? {
         // These sentences have already been shown.
         CommandReply::Accepted { follow, .. } => {
@@ -240,8 +247,9 @@ impl DrainPreview {
 
     fn print_guests(&self) -> anyhow::Result<()> {
         let console = self.console();
-        let tables = self.effects.iter().map(|effect| guest_table(&console, effect));
-        Ok(output::raw(tables.collect::<String>().as_bytes())?)
+        let tables: String =
+            self.effects.iter().map(|effect| guest_table(&console, effect)).collect();
+        Ok(output::raw(tables.as_bytes())?)
     }
 
     /// Prints what keeps the hosts on for now.
@@ -250,23 +258,32 @@ impl DrainPreview {
     }
 
     fn console(&self) -> output::Console {
-        let guests = self.effects.iter().flat_map(|effect| &effect.guests);
-        let names = guest_names(guests.map(|preview| (preview.guest, preview.name.as_deref())));
+        let names = guest_names(
+            self.effects
+                .iter()
+                .flat_map(|effect| &effect.guests)
+                .map(|preview| (preview.guest, preview.name.as_deref())),
+        );
         output::Console::stdout(crate::now()).with_guest_names(names)
     }
 
     /// Whether the command affects other users, interrupts a guest, or has effects that are not
     /// known yet.
     fn needs_confirmation(&self) -> bool {
-        let matters = |effect: &CommandPreview| effect.interrupts() || effect.unknown();
-        !self.others.is_empty() || self.effects.iter().any(matters)
+        !self.others.is_empty()
+            || self.effects.iter().any(|effect| effect.interrupts() || effect.unknown())
     }
 
     /// The users and guests that are affected, for comparing two previews. The other sentences are
     /// left out, because the times and numbers in them keep changing.
     fn affected(&self) -> (&[Text], Vec<GuestPreview>) {
-        let guests = self.effects.iter().flat_map(|effect| &effect.guests);
-        (&self.others, guests.map(|guest| GuestPreview { why: None, ..guest.clone() }).collect())
+        let guests = self
+            .effects
+            .iter()
+            .flat_map(|effect| &effect.guests)
+            .map(|guest| GuestPreview { why: None, ..guest.clone() })
+            .collect();
+        (&self.others, guests)
     }
 }
 
@@ -275,11 +292,15 @@ fn guest_table(console: &output::Console, effect: &CommandPreview) -> String {
     if effect.guests.is_empty() {
         return String::new();
     }
-    let row = |guest: &GuestPreview| {
-        let what = console.localised(&output::escaped(&guest.what_will_happen()));
-        vec![format!("  {}", console.guest(guest.guest)), what]
-    };
-    let rows = Vec::from_iter(effect.guests.iter().map(row));
+
+    let rows: Vec<_> = effect
+        .guests
+        .iter()
+        .map(|guest| {
+            let what = console.localised(&output::escaped(&guest.what_will_happen()));
+            vec![format!("  {}", console.guest(guest.guest)), what]
+        })
+        .collect();
     format!(
         "Guests on {}:\n{}",
         output::escaped(effect.host.as_str()),
@@ -297,6 +318,7 @@ pub async fn preview(
     if command.hosts_to_drain().is_empty() {
         return Ok(None);
     }
+
     let mut latest = None;
     for _ in 0..ATTEMPTS {
         let CommandReply::Preview { mut sentences, effects, plan, others, .. } =
@@ -305,6 +327,7 @@ pub async fn preview(
             // The command itself will be refused with the same sentence.
             return Ok(None);
         };
+
         if plan.mode == ModeCode::DryRun {
             sentences.push(text!(REPLIES, "dry/acts"));
         }
@@ -348,6 +371,7 @@ async fn wait_for_card(
         if !shown.is_some_and(|shown| shown.effects.iter().any(|effect| effect.reading_card)) {
             break;
         }
+
         progress.get_or_insert_with(|| {
             Progress::start("Reading whether Wake-on-LAN is enabled on the network card.")
         });
@@ -406,6 +430,7 @@ pub async fn confirm(sentence: &str) -> anyhow::Result<bool> {
     if !sentence.ends_with('.') {
         sentence.push('.');
     }
+
     if !std::io::stdin().is_terminal() {
         anyhow::bail!("{sentence} There is no terminal for an answer; confirm it with --yes");
     }
@@ -418,6 +443,7 @@ pub async fn prompt_yes_no(sentence: &str) -> anyhow::Result<bool> {
     let mut err = std::io::stderr();
     write!(err, "{sentence}Go on? [y/N] ")?;
     err.flush()?;
+
     let read = || {
         let mut answer = String::new();
         std::io::stdin().read_line(&mut answer).map(|_| answer)
@@ -446,6 +472,7 @@ pub async fn print_progress(
 ) -> anyhow::Result<Exit> {
     let mut feed = subscribe(service).await?.context(phrase!(COMMANDS, "stopped/long"))?;
     let mut may_offer_to_leave = printer.offers_undo;
+
     loop {
         match feed.next().await {
             Ok(Some(FeedEvent::Entry(entry))) => printer.entry(&entry)?,
@@ -456,6 +483,7 @@ pub async fn print_progress(
                     }
                     return Ok(exit);
                 }
+
                 let soon = Some(status.at + LONG_WAIT);
                 if may_offer_to_leave && printer.commands().any(|command| command.until > soon) {
                     may_offer_to_leave = false;
@@ -489,8 +517,12 @@ pub async fn await_release(
     let mut feed = subscribe(service).await?.context(phrase!(COMMANDS, "stopped/long"))?;
     while let Some(event) = feed.next().await.map_err(client::with_remedy)? {
         let FeedEvent::Status(status) = event else { continue };
-        let mut commands = status.commands.iter().flatten();
-        if !commands.any(|command| command.id == id && command.state == CommandState::Refused) {
+        let is_blocked = status
+            .commands
+            .iter()
+            .flatten()
+            .any(|command| command.id == id && command.state == CommandState::Refused);
+        if !is_blocked {
             return Ok(true);
         }
         if until <= status.at {
@@ -521,8 +553,9 @@ async fn wait_for_restart(service: Target<'_>) -> anyhow::Result<Subscription> {
             }
         }
     };
-    let feed = tokio::time::timeout(RESTART_TIMEOUT, reconnect).await;
-    feed.map_err(|_late| anyhow::anyhow!(phrase!(COMMANDS, "stopped/long")))
+    tokio::time::timeout(RESTART_TIMEOUT, reconnect)
+        .await
+        .map_err(|_late| anyhow::anyhow!(phrase!(COMMANDS, "stopped/long")))
 }
 
 /// Prints the progress: new lines, and on a terminal one more line that is overwritten.
@@ -579,6 +612,7 @@ impl ProgressPrinter {
         let mut lines = std::mem::take(&mut self.held_lines);
         lines.extend(self.progress.update(status));
         self.print(status.at, &lines)?;
+
         let console = self.console(status.at);
         self.clear();
         let Some(unfulfilled) = self.progress.unfulfilled() else {
@@ -587,6 +621,7 @@ impl ProgressPrinter {
             }
             return Ok(None);
         };
+
         for command in &unfulfilled {
             let why = console.localised(&output::escaped(&command.sentence));
             let sentence = if command.has_ended() {
@@ -603,6 +638,7 @@ impl ProgressPrinter {
         let line = console.localised(&output::escaped(&self.progress.status_line(at)));
         // The line is cut to the terminal's width, because a wrapped line cannot be overwritten.
         let line: String = line.chars().take(console.width - 1).collect();
+
         let mut err = std::io::stderr();
         let _ = write!(err, "\r\x1b[K{line}");
         let _ = err.flush();
@@ -628,9 +664,12 @@ impl ProgressPrinter {
 
     /// Says how a command can be undone that the service continues to carry out.
     fn print_undo_hint(&self) {
-        let commands =
-            self.progress.commands().filter(|command| command.want != CommandWant::StopGuest);
-        let hosts = Vec::from_iter(commands.map(|command| command.host.as_str()));
+        let hosts: Vec<_> = self
+            .progress
+            .commands()
+            .filter(|command| command.want != CommandWant::StopGuest)
+            .map(|command| command.host.as_str())
+            .collect();
         let undo = if hosts.is_empty() {
             String::new()
         } else {

@@ -27,10 +27,12 @@ pub async fn adopt(service: Target<'_>) {
     let Ok(Some(mut status)) = query_service::<Status>(service, Query::Status).await else {
         return;
     };
+
     let offset = status.at.duration_since(crate::now());
     if offset.abs() > MAX_STATUS_AGE {
         CLOCK_OFFSET.get_or_init(|| offset);
     }
+
     add_stopped_guests(service, &mut status).await;
     output::set_guest_names(status.guest_names());
 }

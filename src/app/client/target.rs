@@ -56,8 +56,8 @@ pub struct Remote {
 
 impl Remote {
     /// Whether `SPOT_URL` selects a remote service. An explicit `--config` overrides it.
-    pub fn is_named(place: &ConfigPath) -> bool {
-        !place.named && variable("SPOT_URL").is_some()
+    pub fn is_named(config_path: &ConfigPath) -> bool {
+        !config_path.named && variable("SPOT_URL").is_some()
     }
 
     /// Asks the service that the environment names for its time zone.
@@ -73,8 +73,13 @@ impl Remote {
         if let Some((sentence, remedy)) = service.exposure() {
             output::remark(&format!("{sentence}; {remedy}."));
         }
-        let zone = ControlClient::remote(service.clone()).query(Query::Zone).await;
-        let zone = zone.map_err(with_remedy)?.as_str().and_then(|name| TimeZone::get(name).ok());
+
+        let zone = ControlClient::remote(service.clone())
+            .query(Query::Zone)
+            .await
+            .map_err(with_remedy)?
+            .as_str()
+            .and_then(|name| TimeZone::get(name).ok());
         Ok(Remote { service, zone })
     }
 

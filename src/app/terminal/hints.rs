@@ -50,6 +50,7 @@ pub fn init(config: &Path, named: bool) {
     };
     // An error means that it was set before, with the same arguments.
     let _ = OPTIONS.set(options);
+
     if !is_default
         && uses_systemd()
         && let Some(unit) = unit(config)
@@ -142,6 +143,7 @@ mod tests {
         ] {
             assert_eq!(rewrite_commands(&text.into(), "--config a "), typed);
         }
+
         // In a container, with the default file.
         assert_eq!(
             rewrite_commands(&"start it: systemctl start spot".into(), ""),

@@ -79,6 +79,7 @@ pub fn readable(text: &str) -> String {
     let Some((width, _)) = terminal_size::terminal_size_of(std::io::stderr()) else {
         return text.to_owned();
     };
+
     let width = usize::from(width.0).max(WIDTH_AT_LEAST);
     let wrap_line = |line: &str| {
         let indent = &line[..line.len() - line.trim_start().len()];
@@ -256,6 +257,7 @@ fn wrapped(width: usize, first: &str, indent: &str, text: &str) -> String {
             line = indent.to_owned();
             has_words = false;
         }
+
         if has_words {
             line.push(' ');
         }
@@ -304,6 +306,7 @@ pub fn table(console: &Console, rows: &[Vec<String>]) -> String {
             .unwrap_or(0)
     };
     let widths: Vec<usize> = (0..columns).map(width).collect();
+
     let mut out = String::new();
     for row in rows {
         let mut start = String::new();
@@ -313,6 +316,7 @@ pub fn table(console: &Console, rows: &[Vec<String>]) -> String {
             start += cell;
             start += &" ".repeat(gap);
         }
+
         let cell = row.last().map_or("", String::as_str);
         let column = display_width(&start);
         // A text of up to two lines stays in its column. A longer one continues further left if
@@ -356,6 +360,7 @@ mod tests {
             ],
             vec!["h2".into(), "resting".into(), "in more than thirty places".into()],
         ];
+
         assert_eq!(
             table(&console(), &rows),
             "\x1b[32mhost1\x1b[0m  awake    a long story told\n\

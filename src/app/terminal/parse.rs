@@ -101,6 +101,7 @@ mod tests {
         for bad in ["", "a b", "h\x1b[0m", "../x", &"a".repeat(64)] {
             assert!(host(bad).is_err(), "{bad:?}");
         }
+
         assert_eq!(guest("201"), Ok(GuestRef::Number(Vmid(201))));
         assert_eq!(guest("desktop"), Ok(GuestRef::Name("desktop".into())));
         assert!(guest("99").is_err() && guest("a b").is_err());

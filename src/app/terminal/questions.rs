@@ -95,6 +95,7 @@ impl Prompter {
             self.missing(flag);
             return Ok(None);
         }
+
         loop {
             let offer = proposal.map(|proposal| format!(" [{proposal}]")).unwrap_or_default();
             let answer = read_line(&format!("{text}{offer}: "))?;
@@ -167,17 +168,21 @@ impl Prompter {
         if !self.is_interactive() {
             return Ok(proposal);
         }
+
         let items: Vec<String> = items.iter().map(|item| escaped(item)).collect();
         let read = |answer: &str| chosen_item(&items, answer);
         let rows = items.iter().zip(1..).map(|(item, number)| format!("{number}. {item}"));
+
         if terminal::can_redraw() {
             discard_early_keys();
             prompt(&format!("{text}\n"))?;
-            let rows = rows.map(|row| wrapped(&format!("     {row}")).trim_start().to_owned());
-            let picked = terminal::menu(&Vec::from_iter(rows), proposal, read)?;
+            let rows: Vec<_> =
+                rows.map(|row| wrapped(&format!("     {row}")).trim_start().to_owned()).collect();
+            let picked = terminal::menu(&rows, proposal, read)?;
             prompt(&format!("> {}\n", items[picked]))?;
             return Ok(picked);
         }
+
         for row in rows {
             prompt(&format!("  {row}\n"))?;
         }
@@ -200,6 +205,7 @@ impl Prompter {
             self.missing(flag);
             return Ok(None);
         }
+
         let offer = match proposal {
             Some(true) => "Y/n",
             Some(false) => "y/N",
@@ -294,6 +300,7 @@ fn read_line(question: &str) -> anyhow::Result<String> {
     if terminal::can_redraw() {
         return terminal::line(&wrapped(question));
     }
+
     prompt(question)?;
     let mut answer = Vec::new();
     if std::io::stdin().lock().read_until(b'\n', &mut answer)? == 0 {
@@ -311,8 +318,10 @@ fn read_without_echo(question: &str) -> anyhow::Result<String> {
     let mut no_echo = before.clone();
     no_echo.local_flags &= !(LocalFlags::ECHO | LocalFlags::ICANON | LocalFlags::ISIG);
     termios::tcsetattr(&stdin, SetArg::TCSANOW, &no_echo)?;
+
     discard_early_keys();
     let typed = prompt(question).and_then(|()| read_until_enter(stdin.lock()));
+
     termios::tcsetattr(&stdin, SetArg::TCSANOW, &before)?;
     typed
 }
@@ -322,6 +331,7 @@ fn read_until_enter(from: impl BufRead) -> anyhow::Result<String> {
     const CTRL_D: u8 = 4;
     const CTRL_U: u8 = 21;
     const ERASE: [u8; 2] = [8, 127];
+
     let mut typed = Vec::new();
     for byte in from.bytes() {
         match byte? {
@@ -365,14 +375,15 @@ mod tests {
 
     #[test]
     fn without_a_terminal_all_open_questions_are_listed() {
-        let mut ask = Prompter { terminal: false, yes: false, missing: Vec::new() };
+        let mut prompter = Prompter { terminal: false, yes: false, missing: Vec::new() };
         let question = |flag, given, proposal| Prompt { flag, text: "?", given, proposal };
         let plain = |text: &str| Ok::<_, String>(text.to_owned());
-        assert_eq!(ask.text(question("--a", Some("x"), None), plain).unwrap().unwrap(), "x");
-        assert_eq!(ask.text(question("--b", None, Some("y")), plain).unwrap(), None);
-        assert_eq!(ask.decide("--c", "?", None).unwrap(), None);
-        assert_eq!(ask.confirm_in_person("--d", "?").unwrap(), None);
-        let error = ask.all_answered().unwrap_err().to_string();
+
+        assert_eq!(prompter.text(question("--a", Some("x"), None), plain).unwrap().unwrap(), "x");
+        assert_eq!(prompter.text(question("--b", None, Some("y")), plain).unwrap(), None);
+        assert_eq!(prompter.decide("--c", "?", None).unwrap(), None);
+        assert_eq!(prompter.confirm_in_person("--d", "?").unwrap(), None);
+        let error = prompter.all_answered().unwrap_err().to_string();
         assert!(error.contains("--b\n  --c\n  --d") && !error.contains("--a"), "{error}");
 
         let mut yes = Prompter { terminal: false, yes: true, missing: Vec::new() };

@@ -31,17 +31,17 @@ enum BundleTarget {
 }
 
 impl BundleDoor {
-    pub(super) fn new(name: &str, door: &Door, names: &mut Anonymiser) -> BundleDoor {
+    pub(super) fn new(name: &str, door: &Door, anonymiser: &mut Anonymiser) -> BundleDoor {
         let behind = match &door.behind {
             DoorTarget::Guest(guest) => BundleTarget::Guest(*guest),
             DoorTarget::GuestNamed(guest) => {
-                BundleTarget::GuestNamed(names.alias(NameKind::Guest, guest))
+                BundleTarget::GuestNamed(anonymiser.alias(NameKind::Guest, guest))
             }
-            DoorTarget::Host(host) => BundleTarget::Host(names.host_alias(host)),
+            DoorTarget::Host(host) => BundleTarget::Host(anonymiser.host_alias(host)),
         };
         let ports = |address: &OwnAddress| address.ports.iter().map(ToString::to_string).collect();
         BundleDoor {
-            name: names.alias(NameKind::Door, name),
+            name: anonymiser.alias(NameKind::Door, name),
             behind,
             idle_seconds: u32::try_from(door.idle.as_secs()).unwrap_or(u32::MAX),
             asked: door.asked,
@@ -69,6 +69,9 @@ impl BundleDoor {
 
 /// The doors of a replay, by their names.
 pub(super) fn replayed(doors: &[BundleDoor]) -> BTreeMap<String, Door> {
-    let numbered = doors.iter().zip((1..u8::MAX).cycle());
-    numbered.map(|(door, number)| (door.name.clone(), door.replayed(number))).collect()
+    doors
+        .iter()
+        .zip((1..u8::MAX).cycle())
+        .map(|(door, number)| (door.name.clone(), door.replayed(number)))
+        .collect()
 }

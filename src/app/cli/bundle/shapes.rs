@@ -205,12 +205,14 @@ impl Anonymiser {
             (NameKind::Mac | NameKind::Tag, _) => name.to_ascii_lowercase(),
             _ => name.to_owned(),
         };
+
         // These names mean something to `spot`, so a replay needs them unchanged.
         let is_keyword =
             matches!((kind, name.as_str()), (NameKind::Tag, STAY_TAG) | (NameKind::Way, PACKET));
         if self.naming == Naming::Real || is_keyword {
             return name;
         }
+
         let known = self.known.entry(kind).or_default();
         let number = known.len() + 1;
         known.entry(name).or_insert_with(|| invented_name(kind, number)).clone()
@@ -239,22 +241,32 @@ impl Anonymiser {
                 None => self.filter_by_schema(&definitions[name], definitions, value),
             };
         }
+
         // A field with several types, such as `watts`, may be a mapping or a single number.
         let is_scalar_form = schema["type"].is_array() && !value.is_object();
         if !is_scalar_form && let Some(keys) = schema["properties"].as_object() {
             let given = value.as_object()?;
-            let kept = keys.iter().filter_map(|(key, schema)| {
-                Some((key.clone(), self.filter_by_schema(schema, definitions, given.get(key)?)?))
-            });
-            let kept: Map<String, Value> = kept.collect();
+            let kept: Map<String, Value> = keys
+                .iter()
+                .filter_map(|(key, schema)| {
+                    Some((
+                        key.clone(),
+                        self.filter_by_schema(schema, definitions, given.get(key)?)?,
+                    ))
+                })
+                .collect();
+
             // An object that has lost a required field would be invalid, so it is left out
             // entirely. That happens to a password, because the name of its credential is never
             // kept.
-            let mut required = schema["required"].as_array().into_iter().flatten();
-            let is_complete =
-                required.all(|key| key.as_str().is_some_and(|key| kept.contains_key(key)));
+            let is_complete = schema["required"]
+                .as_array()
+                .into_iter()
+                .flatten()
+                .all(|key| key.as_str().is_some_and(|key| kept.contains_key(key)));
             return is_complete.then_some(Value::Object(kept));
         }
+
         // The only mapping of a policy whose keys are free is `hosts`.
         if let (Some(hosts), schema @ Value::Object(_)) =
             (value.as_object(), &schema["additionalProperties"])
@@ -265,6 +277,7 @@ impl Anonymiser {
             });
             return Some(Value::Object(kept.collect()));
         }
+
         match (value, &schema["items"], schema["anyOf"].as_array()) {
             (Value::Array(items), item_schema @ Value::Object(_), _) => {
                 let kept = items
@@ -313,10 +326,13 @@ impl Anonymiser {
                 let is_allowed = value.is_string() || value.is_number();
                 is_allowed.then(|| self.alias(*kind, &name).into())
             }
-            List(item_shape) => {
-                let items = value.as_array()?.iter();
-                Some(items.filter_map(|item| self.filter_by_shape(item_shape, item)).collect())
-            }
+            List(item_shape) => Some(
+                value
+                    .as_array()?
+                    .iter()
+                    .filter_map(|item| self.filter_by_shape(item_shape, item))
+                    .collect(),
+            ),
             Fields(fields) => {
                 let given = value.as_object()?;
                 let mut kept = Map::new();

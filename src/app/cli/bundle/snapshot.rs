@@ -20,7 +20,7 @@ const NO_GUEST: u32 = 999_999_999;
 pub(super) fn world(
     input: &BundleInput<'_>,
     policy: Option<&Policy>,
-    names: &mut Anonymiser,
+    anonymiser: &mut Anonymiser,
 ) -> Value {
     let BundleInput { seen, ledger, versions, .. } = input;
     let original = Original {
@@ -33,7 +33,8 @@ pub(super) fn world(
         backups: &ledger.backups.jobs,
         at: input.at(),
     };
-    let mut world = copy::world(&original, &mut |kind, name| names.alias(kind, name));
+
+    let mut world = copy::world(&original, &mut |kind, name| anonymiser.alias(kind, name));
     world["cluster"] = "bundle".into();
     world
 }
@@ -49,6 +50,7 @@ pub(super) fn resolve_names(file: &mut Value, seen: &Observation) {
             host.entry("node").or_insert_with(|| node.as_str().into());
         }
     }
+
     let rules = file.get_mut("guests").and_then(Value::as_array_mut);
     let matches = rules.into_iter().flatten().filter_map(|rule| rule.get_mut("match"));
     for criteria in matches.filter_map(Value::as_object_mut) {
@@ -63,6 +65,7 @@ fn resolve_name_pattern(criteria: &mut Map<String, Value>, seen: &Observation) {
     if !pattern.contains('*') {
         return;
     }
+
     let mut vmids = Vec::new();
     for (vmid, guest) in &seen.guests {
         if guest.name.as_ref().is_some_and(|name| spot_policy::matches_pattern(pattern, name)) {
@@ -77,22 +80,24 @@ fn resolve_name_pattern(criteria: &mut Map<String, Value>, seen: &Observation) {
     if vmids.is_empty() {
         vmids.push(NO_GUEST.into());
     }
+
     criteria.remove("name");
     criteria.insert("vmid".into(), vmids.into());
 }
 
 /// The leases and pauses of all hosts.
-fn leases(ledger: &Ledger, names: &mut Anonymiser) -> Vec<BundleLease> {
+fn leases(ledger: &Ledger, anonymiser: &mut Anonymiser) -> Vec<BundleLease> {
     let mut all = Vec::new();
     for (host, record) in &ledger.hosts {
-        let host = names.host_alias(host);
+        let host = anonymiser.host_alias(host);
         for lease in &record.leases {
             let Lease { until, guest, origin, .. } = *lease;
             let is_of_door = origin == LeaseOrigin::Door;
-            let door = is_of_door.then(|| names.alias(NameKind::Door, Door::name(&lease.by)));
+            let door = is_of_door.then(|| anonymiser.alias(NameKind::Door, Door::name(&lease.by)));
             let host = host.clone();
             all.push(BundleLease { host, wants: Wants::On, until, guest, origin, door });
         }
+
         let pause = record.pauses.iter().map(|pause| pause.until).max();
         // A manual shutdown becomes a pause without an end.
         if let Some(until) = pause.or(record.manual_shutdown().map(|_| None)) {
@@ -110,12 +115,12 @@ fn leases(ledger: &Ledger, names: &mut Anonymiser) -> Vec<BundleLease> {
     all
 }
 
-fn bookings(ledger: &Ledger, names: &mut Anonymiser) -> Vec<BundleBooking> {
+fn bookings(ledger: &Ledger, anonymiser: &mut Anonymiser) -> Vec<BundleBooking> {
     let mut all = Vec::new();
     for BookingView { host, wants, from, until, guest, .. } in BookingView::all(ledger) {
-        let mut booked = ledger.host(&host).bookings.iter();
-        let alone = booked.any(|lease| lease.since == from && lease.alone);
-        let host = names.host_alias(&host);
+        let alone =
+            ledger.host(&host).bookings.iter().any(|lease| lease.since == from && lease.alone);
+        let host = anonymiser.host_alias(&host);
         all.push(BundleBooking { host, wants, from, until, guest, alone });
     }
     all
@@ -125,7 +130,7 @@ fn bookings(ledger: &Ledger, names: &mut Anonymiser) -> Vec<BundleBooking> {
 fn stopped_guests(
     ledger: &Ledger,
     seen: &Observation,
-    names: &mut Anonymiser,
+    anonymiser: &mut Anonymiser,
 ) -> Vec<BundleStoppedGuest> {
     let mut all = Vec::new();
     for (vmid, record) in &ledger.guests {
@@ -135,7 +140,7 @@ fn stopped_guests(
         all.push(BundleStoppedGuest {
             guest: *vmid,
             kind,
-            host: names.host_alias(&last.host),
+            host: anonymiser.host_alias(&last.host),
             how,
         });
     }
@@ -148,49 +153,54 @@ fn is_member(seen: &Observation, host: &HostName) -> bool {
 
 fn host_aliases<'a>(
     hosts: impl Iterator<Item = &'a HostName>,
-    names: &mut Anonymiser,
+    anonymiser: &mut Anonymiser,
 ) -> Vec<HostName> {
-    hosts.map(|host| names.host_alias(host)).collect()
+    hosts.map(|host| anonymiser.host_alias(host)).collect()
 }
 
-pub(super) fn bundle_state(input: &BundleInput<'_>, names: &mut Anonymiser) -> BundleState {
+pub(super) fn bundle_state(input: &BundleInput<'_>, anonymiser: &mut Anonymiser) -> BundleState {
     let BundleInput { seen, ledger, .. } = input;
-    let leases = leases(ledger, names);
-    let bookings = bookings(ledger, names);
-    let stopped_guests = stopped_guests(ledger, seen, names);
+    let leases = leases(ledger, anonymiser);
+    let bookings = bookings(ledger, anonymiser);
+    let stopped_guests = stopped_guests(ledger, seen, anonymiser);
+
     let mut failed_wakes = BTreeMap::new();
     for (host, record) in &ledger.hosts {
         if let Some(failure) = record.failure(AttemptKind::Wake) {
-            failed_wakes.insert(names.host_alias(host), failure.times);
+            failed_wakes.insert(anonymiser.host_alias(host), failure.times);
         }
     }
+
     let mut with_known_boot = Vec::new();
     let mut came_up = BTreeMap::new();
     for (host, record) in &ledger.hosts {
         if let Some(at) = record.came_up
             && is_member(seen, host)
         {
-            let alias = names.host_alias(host);
+            let alias = anonymiser.host_alias(host);
             with_known_boot.push(alias.clone());
             came_up.insert(alias, at);
         }
     }
-    let proven = ledger.hosts.iter().filter(|(_, record)| record.proof.is_some());
+
+    let proven =
+        ledger.hosts.iter().filter(|(_, record)| record.proof.is_some()).map(|(host, _)| host);
     let missing = ledger
         .hosts
         .iter()
-        .filter(|(host, record)| record.presence() == Presence::Lost && !is_member(seen, host));
+        .filter(|(host, record)| record.presence() == Presence::Lost && !is_member(seen, host))
+        .map(|(host, _)| host);
     BundleState {
         leases,
         bookings,
-        frozen: host_aliases(ledger.frozen(), names),
-        draining: host_aliases(ledger.drained(), names),
-        proven: host_aliases(proven.map(|(host, _)| host), names),
+        frozen: host_aliases(ledger.frozen(), anonymiser),
+        draining: host_aliases(ledger.drained(), anonymiser),
+        proven: host_aliases(proven, anonymiser),
         with_known_boot,
         came_up,
-        missing: host_aliases(missing.map(|(host, _)| host), names),
+        missing: host_aliases(missing, anonymiser),
         stopped_guests,
         failed_wakes,
-        awake: host_aliases(seen.hosts.keys().filter(|host| is_member(seen, host)), names),
+        awake: host_aliases(seen.hosts.keys().filter(|host| is_member(seen, host)), anonymiser),
     }
 }

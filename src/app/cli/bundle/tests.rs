@@ -70,7 +70,7 @@ fn bundle() -> (Bundle, String) {
     bundle_with(Anonymiser::new(Naming::Anonymous))
 }
 
-fn bundle_with(names: Anonymiser) -> (Bundle, String) {
+fn bundle_with(anonymiser: Anonymiser) -> (Bundle, String) {
     let at: Timestamp = "2026-11-28T10:00:00Z".parse().unwrap();
     let moment = Moment { civil: at, monotonic: std::time::Duration::ZERO };
     let mut seen = Observation::blank(moment);
@@ -103,7 +103,8 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
         what: "https://192.168.7.13:8006".into(),
         why: "hunter2 is refused at 2001:db8::7".into(),
     });
-    let told = [
+
+    let journal = [
         Entry::Started {
             version: "0.1.0".into(),
             mode: "act".into(),
@@ -171,9 +172,10 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
             before_start: false,
         },
     ];
+
     let mut ledger = Ledger::default();
     let mut entries = Vec::new();
-    for (seq, entry) in (1..).zip(told) {
+    for (seq, entry) in (1..).zip(journal) {
         spot_planner::detect::apply(&mut ledger, at, &entry).unwrap();
         entries.push(StoredEntry {
             seq,
@@ -187,10 +189,12 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
             entry,
         });
     }
+
     let file = PolicyFile { name: "/home/ada@example.org/p.yaml".into(), text: POLICY.into() };
     let files = PolicyRevision { files: vec![file], faults: vec![], commit: "hunter2".into() };
     assert!(!files.read().refused(), "{:?}", files.read().faults);
     let policy = files.read().policy;
+
     let plan = spot_planner::plan::plan(
         policy.as_ref().unwrap(),
         &seen,
@@ -207,7 +211,8 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
         trouble: None,
     };
     let status = Status::of(policy.as_ref(), &seen, &ledger, &plan, &service_state);
-    let found = BundleInput {
+
+    let input = BundleInput {
         files: &files,
         seen: &seen,
         ledger: &ledger,
@@ -221,7 +226,7 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
             ("secret-host".into(), "hunter2".into()),
         ]),
     };
-    let bundle = Bundle::new(&found, names);
+    let bundle = Bundle::new(&input, anonymiser);
     let text = serde_json::to_string_pretty(&bundle).unwrap();
     (bundle, text)
 }
@@ -232,6 +237,7 @@ fn a_bundle_contains_no_planted_secret() {
     for planted in PLANTED {
         assert!(!text.contains(planted), "{planted} in {text}");
     }
+
     // What a replay needs is still there.
     for kept in [
         "lease_granted",
@@ -250,19 +256,22 @@ fn a_bundle_contains_no_planted_secret() {
 fn a_bundle_can_be_replayed() {
     let (_, text) = bundle();
     let bundle: Bundle = serde_json::from_str(&text).unwrap();
+
     let policy = bundle.policy().unwrap();
     let host = HostName::from("host-2");
-    let told = policy.host(&host).unwrap();
+    let settings = policy.host(&host).unwrap();
     assert_eq!(
-        (told.tier, told.min_on.as_secs(), told.node.as_str()),
+        (settings.tier, settings.min_on.as_secs(), settings.node.as_str()),
         (Tier::High, 1200, "node-1")
     );
     let (name, opening) = policy.next_opening(&host, bundle.at, &[]).unwrap();
     assert_eq!((name, opening.opens.to_string().as_str()), ("policy-1", "2026-12-05T08:00:00Z"));
+
     let world = World::read(&bundle.world()).unwrap();
-    let guest = world.guest(Vmid(201)).is_some();
-    assert!(guest && world.host(&host).is_some() && world.start() == bundle.at);
+    let has_guest = world.guest(Vmid(201)).is_some();
+    assert!(has_guest && world.host(&host).is_some() && world.start() == bundle.at);
     assert_eq!(bundle.here(), Here::Host("host-1".into()));
+
     let mut ledger = Ledger::default();
     for entry in bundle.entries(&policy) {
         spot_planner::detect::apply(&mut ledger, bundle.at, &entry).unwrap();
@@ -270,9 +279,10 @@ fn a_bundle_can_be_replayed() {
     assert!(!ledger.host(&host).leases.is_empty());
     assert_eq!(
         ledger.host(&host).proof,
-        Some(told.wake_fingerprint()),
+        Some(settings.wake_fingerprint()),
         "proven by its made-up MAC"
     );
+
     let (last, how) = ledger.guests[&Vmid(201)].stopped().expect("spot is to start it again");
     assert_eq!((&last.host, how), (&host, StopCause::Hibernated));
     assert_eq!(ledger.host(&host).failure(AttemptKind::Wake).unwrap().times, 5);
@@ -289,6 +299,7 @@ fn with_real_names_a_bundle_becomes_a_story() {
     for secret in ["192.168.7.13", "ada@example.org"] {
         assert!(!text.contains(secret), "{secret} in {text}");
     }
+
     let story = "home: mine.json\nbegins: Mon 07:30\nevents: [{ at: Mon 08:00, up: secret-host }]\n\
                  ends: Mon 12:00\nexpect: [{ at: Mon 09:00, on: [secret-host], running: [201] }]\n";
     let file = PolicyFile { name: "story.yaml".into(), text: story.into() };
@@ -297,6 +308,7 @@ fn with_real_names_a_bundle_becomes_a_story() {
     let reading = spot_story::Story::read(&file, &bundles);
     assert_eq!(reading.faults, []);
     let home = reading.story.expect("no fault refuses it").home();
+
     // The lease ends two hours after the bundle was written.
     let ends = home.initial_entries.iter().find_map(|entry| match entry {
         Entry::LeaseOrPause { until, .. } => *until,
@@ -305,6 +317,7 @@ fn with_real_names_a_bundle_becomes_a_story() {
     let begins = home.world.start();
     assert!((written..written + hours(7 * 24)).contains(&begins), "it begins at {begins}");
     assert_eq!(ends, Some(begins + hours(2)));
+
     let booted = home.initial_entries.iter().find_map(|entry| match entry {
         Entry::HostUp { booted, .. } => Some(*booted),
         _ => None,
@@ -316,11 +329,13 @@ fn with_real_names_a_bundle_becomes_a_story() {
 fn an_incomplete_bundle_is_refused_in_one_sentence() {
     let (_, text) = bundle();
     assert!(Bundle::parse(text.as_bytes()).is_ok());
+
     let refused = |text: &str| Bundle::parse(text.as_bytes()).unwrap_err();
     assert!(refused(&text[..text.len() / 2]).contains("was not copied completely"));
     assert!(refused("").contains("is not a bundle"));
     assert!(refused("{\"data\": []}").contains("is not a bundle"));
     assert!(refused("PK\u{3}\u{4}").contains("is not a bundle"));
+
     let newer = refused(&text.replacen("\"version\": 1", "\"version\": 2", 1));
     assert!(newer.contains("of version 2, written by spot"), "{newer}");
     let changed = refused(&text.replacen("\"standing\": {", "\"standing\": 7, \"other\": {", 1));
@@ -342,9 +357,9 @@ fn an_address_is_not_taken_for_a_schedule() {
 
 #[test]
 fn replaced_names_keep_their_meaning() {
-    let mut names = Anonymiser::new(Naming::Anonymous);
-    let mac = names.alias(NameKind::Mac, "A8-A1-59-00-00-02");
-    assert_eq!(mac, names.alias(NameKind::Mac, "a8:a1:59:00:00:02"));
-    assert_eq!(names.alias(NameKind::Tag, "NAS"), names.alias(NameKind::Tag, "nas"));
-    assert_eq!(names.alias(NameKind::Tag, "spot-stay"), "spot-stay");
+    let mut anonymiser = Anonymiser::new(Naming::Anonymous);
+    let mac = anonymiser.alias(NameKind::Mac, "A8-A1-59-00-00-02");
+    assert_eq!(mac, anonymiser.alias(NameKind::Mac, "a8:a1:59:00:00:02"));
+    assert_eq!(anonymiser.alias(NameKind::Tag, "NAS"), anonymiser.alias(NameKind::Tag, "nas"));
+    assert_eq!(anonymiser.alias(NameKind::Tag, "spot-stay"), "spot-stay");
 }

@@ -70,8 +70,11 @@ impl Program {
 
     /// The command line, quoted for a shell.
     pub fn line(&self, host: Option<&HostName>) -> String {
-        let words = self.words_for(host).into_iter();
-        Vec::from_iter(words.map(|word| hints::quoted(&word.to_string_lossy()))).join(" ")
+        self.words_for(host)
+            .into_iter()
+            .map(|word| hints::quoted(&word.to_string_lossy()))
+            .collect::<Vec<_>>()
+            .join(" ")
     }
 
     /// Why the program cannot be started for `host`, with the remedy; `None` if it can.
@@ -91,11 +94,13 @@ impl Program {
 
     /// The path and the arguments, with `host` in place of `{host}`.
     fn words_for(&self, host: Option<&HostName>) -> Vec<OsString> {
-        let words = self.words.iter().map(|word| match word.to_str().zip(host) {
-            Some((text, host)) => text.replace("{host}", host.as_str()).into(),
-            None => word.clone(),
-        });
-        words.collect()
+        self.words
+            .iter()
+            .map(|word| match word.to_str().zip(host) {
+                Some((text, host)) => text.replace("{host}", host.as_str()).into(),
+                None => word.clone(),
+            })
+            .collect()
     }
 
     pub async fn run(
@@ -114,12 +119,14 @@ impl Program {
                 return Ok(Ending::Code(if is_missing { NOT_FOUND } else { NOT_EXECUTABLE }));
             }
         };
+
         let status = loop {
             let signal = tokio::select! {
                 status = child.wait() => break status?,
                 signal = signals.next() => signal,
             };
             let Some(id) = child.id().map(|id| Pid::from_raw(id.cast_signed())) else { continue };
+
             // A signal is forwarded, unless the program has got it too: from the terminal, or as a
             // member of the process group.
             let mut child_got_signal = comes_from_terminal(signal);
@@ -131,11 +138,13 @@ impl Program {
                 // The signal has killed the witness, so the next signal needs a new one.
                 witness = GroupWitness::start();
             }
+
             if !child_got_signal {
                 // This fails only if the program has just ended.
                 let _ = kill(id, signal);
             }
         };
+
         Ok(match status.signal() {
             Some(signal) if signal == Signal::SIGINT as i32 => Ending::Interrupted,
             Some(signal) => Ending::Code(KILLED + u8::try_from(signal)?),

@@ -44,10 +44,12 @@ pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::
         !args.no_wait,
         "this command runs the program itself, so it has to wait; leave out --no-wait"
     );
+
     let mut named = BTreeSet::new();
-    let hosts = Vec::from_iter(args.hosts.iter().filter(|host| named.insert(*host)).cloned());
+    let hosts: Vec<_> = args.hosts.iter().filter(|host| named.insert(*host)).cloned().collect();
     let rolling =
         RollingDrain { job: Job::new(service).await?, program: Program::new(&args.program)? };
+
     if let Some(why) = hosts.iter().find_map(|host| rolling.program.why_not_runnable(host)) {
         output::remark(&format!("No host was drained, because {why}."));
         return Ok(Exit::Failure);
@@ -56,16 +58,19 @@ pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::
     if command::print_reply(&checked)? == Exit::Failure {
         return Ok(Exit::Failure);
     }
+
     if !rolling.is_confirmed(&hosts, cli.yes).await? {
         let (sentence, remedy) = advice!(COMMANDS, "unconfirmed");
         return command::print_reply(&CommandReply::Refused { sentence, remedy: remedy.into() });
     }
+
     let mut signals = Signals::listen()?;
     let exit = tokio::select! {
         exit = rolling.run_for_all(&hosts, &mut signals) => exit,
         // No lease is named as needed: a reboot ends that of its host, which deserves no warning.
         never = rolling.job.keep_leases(&[]) => match never {},
     };
+
     rolling.job.end().await;
     Ok(exit)
 }
@@ -79,6 +84,7 @@ impl RollingDrain<'_> {
              waits until the host is back, and undrains it.",
             list(hosts)
         ));
+
         let status = self.status().await?;
         let submit = async |command: Command, confirmed: bool| {
             command::submit(self.job.service, command, confirmed).await
@@ -93,6 +99,7 @@ impl RollingDrain<'_> {
                 preview.print(&preview.others)?;
             }
         }
+
         if yes {
             Ok(true)
         } else if status.mode == ModeCode::DryRun {
@@ -131,16 +138,19 @@ impl RollingDrain<'_> {
             signals.unless_interrupted(guests_are_back).await.context(interrupted)??;
         }
         signals.unless_interrupted(self.prepare(host)).await.context(interrupted)??;
+
         output::remark(&format!("Running {}", self.program.line(Some(host))));
         let code = self.program.run(Some(host), signals).await?.code();
         let program = self.program.name();
         anyhow::ensure!(code == 0, "{program} ended with exit code {code}");
         signals.unless_interrupted(self.wait_until_back(host)).await.context(interrupted)??;
+
         if let Some(next) = next {
             // Without a lease, one of the two would go off now and be woken again at once. If the
             // next host refuses it, that shows in its own turn.
             self.submit(self.lease_of(vec![host.clone(), next.clone()]), UNCONFIRMED).await?;
         }
+
         // The host stays drained if somebody else has drained it too.
         match self.job.submit(JobStep::Undrain(host.clone()), CONFIRMED).await? {
             CommandReply::Accepted { sentences, .. } => {
@@ -165,12 +175,14 @@ impl RollingDrain<'_> {
         let is_dry_run = self.status().await?.mode == ModeCode::DryRun;
         let wake_reply = self.submit(self.lease_of(vec![host.clone()]), is_dry_run).await?;
         anyhow::ensure!(self.follow(wake_reply).await?, "the host could not be woken");
+
         let drain_reply = command::submit(self.job.service, drain_of(host), CONFIRMED).await?;
         // A drain that only lacks votes is no failure yet: another host may still bring them, and
         // `wait_until_safe` waits for that.
         let may_continue =
             self.follow(drain_reply).await? || waits_for_votes(&self.status().await?, host);
         anyhow::ensure!(may_continue, "the drain did not finish");
+
         self.wait_until_safe(host).await?;
         self.job.submit_confirmed(JobStep::ExpectReboot(host.clone())).await.map(drop)
     }
@@ -181,6 +193,7 @@ impl RollingDrain<'_> {
         // started there since then is one that came back.
         let began = self.status().await?.at;
         let check = JobStep::CheckGuests { host: host.clone(), since: began - MIN_READY_TIME };
+
         let mut reported = BTreeSet::new();
         while let Some(why) = self.objection(check.clone()).await? {
             anyhow::ensure!(
@@ -224,6 +237,7 @@ impl RollingDrain<'_> {
                     CommandReply::Refused { sentence, remedy } => (sentence, remedy),
                     other => return Err(unexpected(&other)),
                 };
+
             // A refusal without a remedy only means that the check has no result yet.
             let is_pending = remedy.is_empty();
             if !is_pending && objection.as_ref() != Some(&sentence) {
@@ -232,6 +246,7 @@ impl RollingDrain<'_> {
                 remark(&phrase!(COMMANDS, "waits/limit", why, at));
                 objection = Some(sentence.clone());
             }
+
             anyhow::ensure!(self.status().await?.at < limit, objection.unwrap_or(sentence));
             pause(if is_pending { POLL_EVERY } else { AFTER_OBJECTION }).await;
         }
@@ -243,6 +258,7 @@ impl RollingDrain<'_> {
         remark(&format!(
             "Waiting until {host} has been ready for two minutes, in case it reboots."
         ));
+
         let before = self.status().await?.at;
         let mut stretch = ReadyStretch::default();
         let mut reported = BTreeSet::new();
@@ -255,6 +271,7 @@ impl RollingDrain<'_> {
                     if !stretch.is_long_enough(status.at, ready_since(&status, host)) {
                         continue;
                     }
+
                     // If the program has broken the host's API, the host still looks fine as a
                     // member of the cluster. So its API is checked too.
                     let Some(why) = self.objection(JobStep::CheckApi(host.clone())).await? else {
@@ -269,6 +286,7 @@ impl RollingDrain<'_> {
                 Err(_) => stretch = ReadyStretch::default(),
             }
         }
+
         anyhow::bail!("{host} was not ready again within {}", about(RETURN_TIMEOUT))
     }
 
@@ -282,7 +300,8 @@ impl RollingDrain<'_> {
                 "{host} stays drained; `spot undrain {host}` puts it back into service."
             ));
         }
-        let hosts = Vec::from_iter(remaining.iter().map(HostName::as_str)).join(" ");
+
+        let hosts = remaining.iter().map(HostName::as_str).collect::<Vec<_>>().join(" ");
         let command = format!("spot drain {hosts} -- {}", self.program.line(None));
         output::remark(&format!("To try {host} again and go on from there: {command}"));
     }
@@ -296,8 +315,9 @@ impl RollingDrain<'_> {
     }
 
     async fn status_without_retry(&self) -> anyhow::Result<Status> {
-        let status = client::query_service(self.job.service, Query::Status).await?;
-        status.with_context(|| phrase!(COMMANDS, "job/no_service"))
+        client::query_service(self.job.service, Query::Status)
+            .await?
+            .with_context(|| phrase!(COMMANDS, "job/no_service"))
     }
 }
 

@@ -108,7 +108,9 @@ pub fn comes_from_terminal(kind: Signal) -> bool {
 /// Whether the caller has chosen to ignore a signal, as `nohup` does. The program inherits that.
 fn is_ignored(kind: Signal) -> bool {
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
-    let mask = mask.and_then(|digits| u64::from_str_radix(digits.trim(), 16).ok());
-    mask.is_some_and(|mask| mask & (1 << (kind as i32 - 1)) != 0)
+    status
+        .lines()
+        .find_map(|line| line.strip_prefix("SigIgn:"))
+        .and_then(|digits| u64::from_str_radix(digits.trim(), 16).ok())
+        .is_some_and(|mask| mask & (1 << (kind as i32 - 1)) != 0)
 }

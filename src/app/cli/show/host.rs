@@ -6,7 +6,7 @@ use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{
     BlockPlace, BlockView, HostView, ModeCode, NextSwitch, Problem, ReasonView, StageCode,
-    StateCode, Status, WhyView, WindowView,
+    StateCode, Status, WhyView,
 };
 
 use super::sections::{blocks, bookings, hosts_kept_on, in_progress, problems_to_accept};
@@ -17,15 +17,16 @@ use crate::terminal::output::{Console, Style, escaped};
 /// All details of one host.
 pub fn why(console: &Console, status: &Status, why: &WhyView) -> String {
     let host = &why.host;
-    let problems = Vec::from_iter(why.problems.iter().filter(|problem| !problem.accepted));
+    let problems: Vec<_> = why.problems.iter().filter(|problem| !problem.accepted).collect();
     let is_listed = |block: &&BlockView| match block.place(Some(host), &problems) {
         BlockPlace::Blocks => true,
         // `spot plan` has the limits of the whole cluster.
         BlockPlace::Limits => block.host.is_some(),
         BlockPlace::Problems | BlockPlace::Host => false,
     };
-    let other_blocks =
-        Vec::from_iter(host.holds.iter().chain(&why.holds).filter(is_listed).cloned());
+    let other_blocks: Vec<_> =
+        host.holds.iter().chain(&why.holds).filter(is_listed).cloned().collect();
+
     screen(&[
         console.paragraph("", "", &headline(console, why)),
         section(console, "REASONS", &reasons(console, status, why, &problems)),
@@ -82,7 +83,8 @@ pub fn next_switch_sentence(
         }
         NextSwitch::On { at, certain, because } => {
             let will = if *certain { will } else { "may" };
-            let (at, because) = (console.when(*at), console.localised(&escaped(because)));
+            let at = console.when(*at);
+            let because = console.localised(&escaped(because));
             Some(format!("{subject} {will} be on again at {at} ({because}){condition}."))
         }
         NextSwitch::StaysOn | NextSwitch::StaysOff => None,
@@ -103,6 +105,7 @@ fn reasons(console: &Console, status: &Status, why: &WhyView, problems: &[&Probl
         };
         if host.is_overruled(shown) { format!("after that it stays off: {words}") } else { words }
     });
+
     match obstacle(console, host, problems) {
         // A reason to be off does not explain why a host is on, so it is introduced.
         Some(obstacle) => {
@@ -111,6 +114,7 @@ fn reasons(console: &Console, status: &Status, why: &WhyView, problems: &[&Probl
         }
         None => lines.extend(own),
     }
+
     if let Some(next) = &host.next_reason
         && (next.kind != OnKind::Guests || status.staying_guests(host).is_empty())
         && !host.reasons.iter().any(|reason| reason.explains(next))
@@ -125,11 +129,13 @@ fn reasons(console: &Console, status: &Status, why: &WhyView, problems: &[&Probl
 fn facts(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
     let host = &why.host;
     let mut lines = Vec::new();
+
     // PVE does not know the state of the guests on a host that is off.
     if !host.guests.is_empty() && !is_before_boot(host) {
-        let guests = Vec::from_iter(host.guests.iter().map(|guest| console.guest(*guest)));
+        let guests: Vec<_> = host.guests.iter().map(|guest| console.guest(*guest)).collect();
         lines.push(format!("Guests: {}", guests.join(", ")));
     }
+
     if let Some(wake) = host.wake.as_ref().filter(|wake| wake.wake_rounds > 0) {
         let failed = match wake.failed_rounds {
             0 => String::new(),
@@ -137,8 +143,10 @@ fn facts(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
         };
         lines.push(format!("Rounds of wake-up packets sent: {}{failed}", wake.sent_rounds()));
     }
-    let is_in_headline = |window: &&WindowView| matches!(host.next_switch, Some(NextSwitch::On { at, .. }) if at == window.opens);
-    if let Some(window) = why.next_window.as_ref().filter(|window| !is_in_headline(window))
+
+    if let Some(window) = &why.next_window
+    // The headline has that time already.
+    && !matches!(host.next_switch, Some(NextSwitch::On { at, .. }) if at == window.opens)
         && host.may_sleep()
     {
         let from = console.when(window.opens);
@@ -146,10 +154,12 @@ fn facts(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
         let name = escaped(&window.named());
         lines.push(format!("Next window: {name}, from {from}{}", until.unwrap_or_default()));
     }
+
     let is_problem = |block: &&BlockView| block.place(None, problems) == BlockPlace::Problems;
     if let Some(at) = next_try(host.holds.iter().filter(is_problem)) {
         lines.push(format!("Next try: {}", console.when(at)));
     }
+
     let is_about_waking =
         |block: &BlockView| matches!(block.code, BlockCode::Unproven | BlockCode::WakeFailing);
     let is_said_elsewhere = host.holds.iter().any(is_about_waking) || will_stay_on_untested(host);
@@ -162,6 +172,7 @@ fn facts(console: &Console, why: &WhyView, problems: &[&Problem]) -> String {
             host.name
         )));
     }
+
     lines.iter().map(|line| console.paragraph("", "  ", line)).collect()
 }
 
@@ -192,6 +203,7 @@ fn remedies(console: &Console, status: &Status, why: &WhyView, problems: &[&Prob
         None if host.should_be_on() => Vec::new(),
         None => host.remedies(),
     };
+
     match host.next_reason.as_ref().map(|next| next.kind) {
         Some(OnKind::Vote) => {
             // No other remedy helps before another host has the vote.
@@ -210,6 +222,7 @@ fn remedies(console: &Console, status: &Status, why: &WhyView, problems: &[&Prob
         _ => {}
     }
     remedies.retain(|remedy| !remedy.is_empty());
+
     let is_unneeded = host.reasons.iter().all(|reason| reason.code == ReasonCode::Nothing);
     let title = if host.state == StateCode::Off && host.switchable() && is_unneeded {
         remedies.push(format!("spot up {}", host.name).into());
@@ -221,8 +234,12 @@ fn remedies(console: &Console, status: &Status, why: &WhyView, problems: &[&Prob
     } else {
         "TO CHANGE THAT"
     };
-    let line = |remedy: &Text| console.paragraph("  ", "    ", &console.text(remedy));
-    section(console, title, &remedies.iter().map(line).collect::<String>())
+
+    let lines: String = remedies
+        .iter()
+        .map(|remedy| console.paragraph("  ", "    ", &console.text(remedy)))
+        .collect();
+    section(console, title, &lines)
 }
 
 /// `first`, followed by the remedies that help only after it.
@@ -279,8 +296,12 @@ pub(super) fn why_briefly(
             console.localised(&escaped(&shown.sentence))
         }
         None if shown.code == ReasonCode::FoundOn => {
-            let end = shown.until.filter(|_| !is_end_shown_as_switch(host, shown));
-            let end = end.map(|at| format!(", until {}", console.when(at))).unwrap_or_default();
+            let end = match shown.until {
+                Some(at) if !is_end_shown_as_switch(host, shown) => {
+                    format!(", until {}", console.when(at))
+                }
+                Some(_) | None => String::new(),
+            };
             phrase!(REASONS, "found_on/brief") + &end
         }
         None => reason(console, host, shown),
@@ -289,6 +310,7 @@ pub(super) fn why_briefly(
         .next_reason
         .as_ref()
         .and_then(|next| host.reasons.iter().find(|reason| reason.explains(next)));
+
     let mut main = first.map(brief);
     if let Some(obstacle) = obstacle(console, host, problems) {
         main =
@@ -305,22 +327,26 @@ pub(super) fn why_briefly(
             _ => format!("; after that, {}", console.localised(&escaped(&next.sentence))),
         };
     }
-    let mut parts = Vec::from_iter(main);
+
+    let mut parts: Vec<_> = main.into_iter().collect();
     let instructions = host.relevant_reasons().skip(1).filter(|other| is_instruction(other));
     parts.extend(instructions.map(brief));
     if host.testing_wake && first.is_none_or(|reason| reason.code != ReasonCode::Proving) {
         parts.push("its test wake is in progress".to_owned());
     }
+
     let is_problem = |block: &&BlockView| block.place(None, problems) == BlockPlace::Problems;
     let next_try = next_try(host.holds.iter().filter(is_problem));
     parts.extend(next_try.map(|at| format!("next try at {}", console.when(at))));
-    let skipped = host.skips_window_at;
-    parts.extend(skipped.map(|at| format!("it skips its window at {}", console.when(at))));
+    if let Some(at) = host.skips_window_at {
+        parts.push(format!("it skips its window at {}", console.when(at)));
+    }
     if *mode == ModeCode::DryRun
         || !first.into_iter().chain(later).any(|shown| host.effect_names_next_switch(shown))
     {
         parts.extend(next_switch(console, host, mode).map(|(_, words)| words));
     }
+
     parts.join("; ")
 }
 
@@ -364,9 +390,10 @@ fn is_instruction(reason: &ReasonView) -> bool {
 /// The instructions for a host that last until a person ends them, or that make it skip a window
 /// which has just opened or is about to.
 pub(super) fn instructions_to_end(host: &HostView) -> impl Iterator<Item = &ReasonView> {
-    let in_force =
-        host.reasons.iter().filter(|reason| is_instruction(reason) && !host.is_overruled(reason));
-    in_force.filter(|reason| reason.until.is_none() || host.skips_window_at.is_some())
+    host.reasons
+        .iter()
+        .filter(|reason| is_instruction(reason) && !host.is_overruled(reason))
+        .filter(|reason| reason.until.is_none() || host.skips_window_at.is_some())
 }
 
 /// Whether the host's next switch has the time at which `reason` ends, if only as the earliest one.

@@ -26,6 +26,7 @@ pub fn plan(
         [] => "Nothing to do now.\n".into(),
         moves => moves.iter().map(|planned| describe_move(console, planned)).collect(),
     };
+
     screen(&[
         styled_paragraph(console, Style::Yellow, dry_run),
         now,
@@ -70,8 +71,11 @@ fn later(console: &Console, plan: &PlanView, hosts: &[HostView]) -> String {
             events.push((at, &host.name, words));
         }
     }
+
     events.sort();
-    let rows =
-        events.into_iter().map(|(_, host, words)| vec![escaped(&format!("  {host}")), words]);
-    section(console, "LATER", &table(console, &Vec::from_iter(rows)))
+    let rows: Vec<_> = events
+        .into_iter()
+        .map(|(_, host, words)| vec![escaped(&format!("  {host}")), words])
+        .collect();
+    section(console, "LATER", &table(console, &rows))
 }

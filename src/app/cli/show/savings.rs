@@ -8,8 +8,8 @@ use crate::terminal::output::{Console, Style, escaped, table};
 
 /// `Power: about 86 W. Saved this month: 1.7 kWh (0.53 EUR).`, as far as these are known.
 pub(super) fn summary(console: &Console, status: &Status) -> String {
-    let sentences =
-        Vec::from_iter(power(status).into_iter().chain(saved_this_month(console, status)));
+    let sentences: Vec<_> =
+        power(status).into_iter().chain(saved_this_month(console, status)).collect();
     if sentences.is_empty() {
         String::new()
     } else {
@@ -33,9 +33,13 @@ fn saved_this_month(console: &Console, status: &Status) -> Option<String> {
     /// Less than this is rounded to 0.0 kWh.
     const LEAST_SHOWN_KWH: f64 = 0.05;
     let this_month = console.local(status.at).strftime("%Y-%m").to_string();
-    let mut totals = status.energy.months.iter().filter(|month| month.host.is_none());
-    let total = totals.find(|total| total.month == this_month)?;
-    let kwh = Some(total.saved_kwh.number()).filter(|kwh| *kwh >= LEAST_SHOWN_KWH)?;
+    let total =
+        status.energy.months.iter().find(|row| row.host.is_none() && row.month == this_month)?;
+    let kwh = total.saved_kwh.number();
+    if kwh < LEAST_SHOWN_KWH {
+        return None;
+    }
+
     let money = match total.saved_money.zip(status.energy.currency.as_deref()) {
         Some((money, currency)) => format!(" ({:.2} {})", money.number(), escaped(currency)),
         None => String::new(),
@@ -52,6 +56,7 @@ pub(super) fn time_off(console: &Console, status: &Status) -> String {
         return String::new();
     }
     let Some(since) = status.savings.since else { return String::new() };
+
     let currency = status.savings.currency.as_deref().map(escaped).unwrap_or_default();
     let row = |name: &str, savings: &Savings| {
         let rendered = |period: &PeriodSavings| savings_briefly(period, &currency);
@@ -62,6 +67,7 @@ pub(super) fn time_off(console: &Console, status: &Status) -> String {
             rendered(&savings.total),
         ]
     };
+
     let since = console.local(since).strftime("%Y-%m-%d");
     let titles = ["", "24 HOURS", "7 DAYS", &format!("SINCE {since}")];
     let mut rows = vec![titles.map(|title| console.style(Style::Dim, title)).to_vec()];

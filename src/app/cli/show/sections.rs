@@ -17,12 +17,14 @@ pub fn in_progress(console: &Console, operations: &[OperationView], hosts: &[Hos
         if hosts.iter().any(|host| host.is_switched_by(operation)) {
             continue;
         }
-        let requests = operation.requests.iter().filter(|_| !is_single_request(&operation.purpose));
+
+        let requests: &[String] =
+            if is_single_request(&operation.purpose) { &[] } else { &operation.requests };
         let migrations = operation
             .migrations
             .iter()
             .map(|migration| format!("guest {}: {}", migration.guest, migration.describe()));
-        let steps = Vec::from_iter(requests.cloned().chain(migrations));
+        let steps: Vec<_> = requests.iter().cloned().chain(migrations).collect();
         rows.push(vec![
             format!("  {}", purpose(console, &operation.purpose)),
             format!("since {}", console.when(operation.since)),
@@ -81,7 +83,7 @@ const LIMITS: &str = "LIMITS";
 /// The blocks, in a section for each kind.
 pub fn blocks(console: &Console, all: &[BlockView]) -> String {
     let of_kind = |title: &str| {
-        let blocks = Vec::from_iter(all.iter().filter(|block| title_of(block) == title).cloned());
+        let blocks: Vec<_> = all.iter().filter(|block| title_of(block) == title).cloned().collect();
         section(console, title, &block_lines(console, &blocks))
     };
     [BLOCKED, BACKUPS_AT_RISK, STILL_NEEDED, LIMITS].map(of_kind).concat()
@@ -102,12 +104,16 @@ pub(super) fn block_lines(console: &Console, blocks: &[BlockView]) -> String {
     let mut out = String::new();
     for block in blocks {
         let sentence = Text::from(block.sentence.as_str());
-        let until = block.until.filter(|at| !sentence.names_time(*at));
-        let until = until
+        let until = block
+            .until
+            .filter(|at| !sentence.names_time(*at))
             .map_or(String::new(), |at| format!(" ({} {})", block.until_label(), console.when(at)));
         // Among blocks of several hosts, a sentence about the cluster needs the name of its host.
-        let about = block.host.as_ref().filter(|host| !sentence.names(host.as_str()));
-        let about = about.map_or(String::new(), |host| format!("{host}: "));
+        let about = block
+            .host
+            .as_ref()
+            .filter(|host| !sentence.names(host.as_str()))
+            .map_or(String::new(), |host| format!("{host}: "));
         let text = format!("{about}{}{until}", console.text(&sentence));
         out += &console.paragraph("  ", "  ", &text);
         out += &remedy_line(console, &block.remedy);
@@ -127,17 +133,22 @@ pub fn remedy_line(console: &Console, remedy: &Text) -> String {
 /// out for those of `guests` that are meant to stop with their host.
 pub fn forecasts(console: &Console, forecasts: &[ForecastView], guests: &[GuestView]) -> String {
     let row = |forecast: &ForecastView| {
-        let guest = guests.iter().find(|guest| guest.vmid == forecast.guest);
-        let is_intended = guest.and_then(|guest| guest.rule.as_ref()).is_some_and(|rule| {
-            rule.prefer.is_empty()
-                && matches!(rule.otherwise, OtherwiseCode::ShutDown | OtherwiseCode::Hibernate)
-        });
+        let is_intended = guests
+            .iter()
+            .find(|guest| guest.vmid == forecast.guest)
+            .and_then(|guest| guest.rule.as_ref())
+            .is_some_and(|rule| {
+                rule.prefer.is_empty()
+                    && matches!(rule.otherwise, OtherwiseCode::ShutDown | OtherwiseCode::Hibernate)
+            });
+
         let ForecastView { then, why, .. } = forecast;
         // The guest's name stands in front of it.
         let then = then.strip_prefix("it ").unwrap_or(then);
         let words = if is_intended { then.to_owned() } else { format!("{then}. It {why}") };
         vec![format!("  {}", console.guest(forecast.guest)), console.localised(&escaped(&words))]
     };
+
     let rows: Vec<Vec<String>> = forecasts.iter().map(row).collect();
     section(console, "GUESTS THAT DO NOT MIGRATE", &table(console, &rows))
 }
@@ -158,10 +169,13 @@ pub fn voters(console: &Console, voters: &[VoterView]) -> String {
 
 /// Hosts that stay on for guests, and what would let each of them sleep.
 pub fn hosts_kept_on(console: &Console, carriers: &[CarrierView]) -> String {
-    let lines = |carrier: &CarrierView| {
-        let sentence = console.wrapped("  ", "  ", &console.localised(&escaped(&carrier.sentence)));
-        format!("{sentence}\n{}", remedy_line(console, &carrier.remedy.as_str().into()))
-    };
-    let lines: String = carriers.iter().map(lines).collect();
+    let lines: String = carriers
+        .iter()
+        .map(|carrier| {
+            let sentence =
+                console.wrapped("  ", "  ", &console.localised(&escaped(&carrier.sentence)));
+            format!("{sentence}\n{}", remedy_line(console, &carrier.remedy.as_str().into()))
+        })
+        .collect();
     section(console, "KEPT ON FOR GUESTS", &lines)
 }

@@ -39,9 +39,11 @@ pub fn status_observed_at(
     let (problems, notes): (Vec<&Problem>, Vec<&Problem>) =
         status.problems.iter().partition(|problem| problem.fault || problem.needs_attention());
     let dry_run = if status.mode == ModeCode::DryRun { DRY_RUN } else { "" };
+
     let mut footer = if is_verbose { String::new() } else { savings::summary(console, status) };
     footer += &policy(console, status, detail);
     footer += &last_poll(console, observed, if is_verbose { 0 } else { notes.len() });
+
     screen(&[
         styled_paragraph(console, Style::Yellow, dry_run),
         warnings(console, status),
@@ -68,6 +70,7 @@ fn quorum(console: &Console, status: &Status, detail: Detail) -> String {
     if status.standalone {
         return "This is a standalone host, so it needs no quorum.".to_owned();
     }
+
     let cluster = match &status.cluster {
         Some(name) => format!("Cluster {}", console.style(Style::Bold, name)),
         None => "The cluster".to_owned(),
@@ -77,6 +80,7 @@ fn quorum(console: &Console, status: &Status, detail: Detail) -> String {
         Some(false) => console.style(Style::Red, "has NO quorum"),
         None => console.style(Style::Red, "cannot be seen, so its quorum is unknown"),
     };
+
     let VotesView {
         present: Some(present), expected: Some(expected), needed: Some(needed), ..
     } = status.votes
@@ -96,13 +100,15 @@ fn policy(console: &Console, status: &Status, detail: Detail) -> String {
     let Some(commit) = &policy.commit else {
         return styled_paragraph(console, Style::Red, "There is no policy.");
     };
+
     // A commit is usually identified by its first characters.
     let mut parts = vec![commit.chars().take(12).collect::<String>()];
     if let (Some(subject), Some(author)) = (&policy.subject, &policy.author) {
         parts.push(format!("\"{subject}\" by {author}"));
     }
-    let committed = policy.committed.filter(|_| detail == Detail::Verbose);
-    parts.extend(committed.map(|at| format!("committed {}", console.when(at))));
+    if detail == Detail::Verbose {
+        parts.extend(policy.committed.map(|at| format!("committed {}", console.when(at))));
+    }
     parts.extend(policy.taken.map(|at| format!("in force since {}", console.when(at))));
     console.paragraph("", "  ", &escaped(&format!("Policy: version {}.", parts.join(", "))))
 }
@@ -131,7 +137,7 @@ fn gaps(console: &Console, status: &Status, detail: Detail) -> String {
 
 /// The blocks that are neither a problem, nor a limit, nor the reason in the row of their host.
 fn other_blocks(status: &Status) -> Vec<BlockView> {
-    let problems = Vec::from_iter(&status.problems);
+    let problems: Vec<_> = status.problems.iter().collect();
     let is_listed = |block: &&BlockView| {
         let host = status.hosts.iter().find(|host| Some(&host.name) == block.host.as_ref());
         block.place(host, &problems) == BlockPlace::Blocks
@@ -155,6 +161,7 @@ fn warnings(console: &Console, status: &Status) -> String {
         let text = unreached_policy_sentence(&escaped(unreached), status);
         out += &console.paragraph("! ", "  ", &text);
     }
+
     let mut unlisted = Vec::new();
     if !status.has_problem(BlockCode::Trouble) {
         unlisted.extend(&status.trouble);
@@ -164,6 +171,7 @@ fn warnings(console: &Console, status: &Status) -> String {
         out += &console.paragraph("! ", "  ", &escaped(&trouble.sentence));
         out += &console.paragraph("  → ", "    ", &remedy);
     }
+
     if status.here.is_none() {
         let (why, remedy) = spot_messages::advice!(REFUSALS, "not_here/unknown");
         out += &console.paragraph("! ", "  ", &format!("{why}; {remedy}"));
@@ -183,6 +191,7 @@ fn problem_lines(console: &Console, problems: &[&Problem]) -> String {
         } else {
             Style::Dim
         };
+
         let mark = console.style(style, word);
         let since = console.when(problem.since);
         let sentence = console.text(&problem.sentence.as_str().into());
@@ -225,6 +234,7 @@ fn remedies(console: &Console, status: &Status, problems: &[&Problem]) -> String
             rows.push(vec![format!("  {}", escaped(host.name.as_str())), console.text(remedy)]);
         }
     }
+
     rows.dedup();
     section(console, "WHAT YOU CAN DO", &table(console, &rows))
 }
@@ -234,15 +244,16 @@ fn guests(console: &Console, status: &Status) -> String {
     let mut rows = Vec::new();
     let mut lacks_names = false;
     for host in &status.hosts {
-        let mut on_host =
-            Vec::from_iter(status.guests.iter().filter(|view| view.host == host.name));
+        let mut on_host: Vec<_> =
+            status.guests.iter().filter(|view| view.host == host.name).collect();
         on_host.sort_by_key(|view| view.vmid);
         lacks_names |= is_before_boot(host) && on_host.iter().any(|view| view.name.is_none());
-        let list = Vec::from_iter(on_host.into_iter().map(|view| guest(console, view, host)));
+        let list: Vec<_> = on_host.into_iter().map(|view| guest(console, view, host)).collect();
         if !list.is_empty() {
             rows.push(vec![format!("  {}", escaped(host.name.as_str())), list.join(", ")]);
         }
     }
+
     let mut lines = table(console, &rows);
     if lacks_names {
         let note =
@@ -262,6 +273,7 @@ pub(super) fn guest(console: &Console, guest: &GuestView, host: &HostView) -> St
         (None, RunCode::Running) => {}
         (None, other) => notes.push(escaped(other.as_str())),
     }
+
     if let Some(lease) = &guest.asked {
         let by = console.localised(&escaped(&lease.by));
         notes.push(format!("requested on {} by {by}", lease.host));
@@ -271,6 +283,7 @@ pub(super) fn guest(console: &Console, guest: &GuestView, host: &HostView) -> St
         let users = guest.needed_by.iter().map(|user| console.guest(*user));
         notes.push(format!("needed by {}", spot_messages::list(users)));
     }
+
     let number = guest.vmid.to_string();
     let label = match guest.name.as_deref().filter(|name| !name.is_empty()) {
         Some(name) => {
@@ -304,6 +317,7 @@ fn commands(console: &Console, commands: &[CommandView], detail: Detail) -> Stri
         CommandState::Refused => true,
         CommandState::UnderWay | CommandState::Cancelled => detail == Detail::Verbose,
     };
+
     let mut out = String::new();
     for command in commands.iter().filter(is_shown) {
         let by = command.by.as_deref().map_or(String::new(), |by| format!("{}, ", escaped(by)));

@@ -35,7 +35,7 @@ fn shown(vmid: u32, name: &str, status: &str, cause: Option<StopCause>) -> Guest
 #[test]
 fn a_cluster_wide_block_names_the_blocked_hosts() {
     let console = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
-    let hold = |sentence: &str| BlockView {
+    let block = |sentence: &str| BlockView {
         part: None,
         code: "config_settled".into(),
         host: Some("host3".into()),
@@ -44,7 +44,8 @@ fn a_cluster_wide_block_names_the_blocked_hosts() {
         remedy: "".into(),
         until: None,
     };
-    let both = [hold("corosync.conf changed"), hold("host3 is frozen")];
+
+    let both = [block("corosync.conf changed"), block("host3 is frozen")];
     assert_eq!(block_lines(&console, &both), "  host3: corosync.conf changed\n  host3 is frozen\n");
 }
 
@@ -57,7 +58,9 @@ fn a_problem_stands_above_the_hosts_and_is_not_repeated_as_a_block() {
     let mut all = Status::blank(now);
     all.problems = serde_json::from_value(failure.clone()).unwrap();
     all.holds = serde_json::from_value(failure).unwrap();
+
     let shown = status(&Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC), &all, Detail::Brief);
+
     let (above, below) = shown.split_once("HOST").unwrap();
     assert!(above.contains("nas did not wake (since 18:00)\n    → check its cable"), "{shown}");
     assert!(!below.contains("did not wake"), "{shown}");
@@ -71,6 +74,7 @@ fn the_cause_of_an_unseen_cluster_is_shown_once() {
     all.holds = serde_json::from_value(serde_json::json!([{ "code": "unseen",
         "sentence": "no status: token refused; nothing is moved", "remedy": "" }]))
     .unwrap();
+
     let shown = |detail| status(&Console::stdout(now), &all, detail);
     assert_eq!(shown(Detail::Brief).matches("token refused").count(), 1);
     assert!(shown(Detail::Verbose).contains("no tasks"));
@@ -80,7 +84,7 @@ fn the_cause_of_an_unseen_cluster_is_shown_once() {
 fn the_end_of_a_delay_is_shown_once() {
     let console =
         Console::stdout("2026-11-23T10:06:00Z".parse().unwrap()).in_zone(jiff::tz::TimeZone::UTC);
-    let hold = |sentence: &str| BlockView {
+    let block = |sentence: &str| BlockView {
         part: None,
         code: "min_on".into(),
         host: Some("host2".into()),
@@ -89,7 +93,8 @@ fn the_end_of_a_delay_is_shown_once() {
         remedy: "".into(),
         until: Some("2026-11-23T10:16:00Z".parse().unwrap()),
     };
-    let both = [hold("host2 goes off at 2026-11-23T10:16:00Z"), hold("host2 stays on")];
+
+    let both = [block("host2 goes off at 2026-11-23T10:16:00Z"), block("host2 stays on")];
     let lines = "  host2 goes off at 10:16\n  host2 stays on (until 10:16)\n";
     assert_eq!(block_lines(&console, &both), lines);
 }
@@ -105,8 +110,10 @@ fn host(state: &str) -> HostView {
 #[test]
 fn a_guest_is_shown_with_its_name_and_how_it_stopped() {
     let console = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
-    let (on, off) = (host("awake"), host("resting"));
+    let on = host("awake");
+    let off = host("resting");
     let stopped = |how| shown(203, "desktop", "stopped", Some(how));
+
     for (view, host, text) in [
         (shown(201, "gpu", "running", None), &on, "gpu (201)"),
         (shown(202, "", "paused", None), &on, "VM 202 (paused)"),
@@ -126,6 +133,7 @@ fn a_power_off_in_progress_is_only_the_state_of_its_host() {
     all.operations = serde_json::from_value(serde_json::json!([{ "id": 1, "host": "nas",
         "purpose": "rest nas", "requests": ["power off nas"], "since": "2026-11-23T18:00:00Z" }]))
     .unwrap();
+
     let shown =
         status(&Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC), &all, Detail::Verbose);
     assert!(shown.contains("shutting down  18:00") && !shown.contains("power off"), "{shown}");
@@ -140,6 +148,7 @@ fn a_host_is_starting_since_its_wake_began_not_since_it_went_off() {
         "purpose": "wake nas", "requests": [], "since": "2026-11-23T18:00:00Z" }]))
     .unwrap();
     let console = Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC);
+
     let rendered = why(&console, &all, &all.why(&"nas".into()).unwrap());
     assert!(rendered.lines().next().unwrap().ends_with(" since 18:00."), "{rendered}");
     assert!(!status(&console, &all, Detail::Brief).contains("09:00"));
@@ -156,6 +165,7 @@ fn the_width_counts_columns_and_no_colour_codes() {
         2
     );
     assert_eq!(console.style(Style::Yellow, "one\ntwo").lines().count(), 1);
+
     let dry_run = PlanView { mode: ModeCode::DryRun, ..PlanView::default() };
     let drawn = plan(&console, &dry_run, &[], &[]);
     assert!(drawn.starts_with("This is a dry run: ") && !drawn.contains("\\u{"), "{drawn}");
@@ -168,6 +178,7 @@ fn savings_are_shown_as_far_as_known() {
         let money = money.map(Thousandths);
         savings_briefly(&PeriodSavings { asleep_seconds: seconds, kwh, money }, "EUR")
     };
+
     assert_eq!(text(Some(77_000), Some(974), Some(313)), "21 h, 1.0 kWh, 0.31 EUR");
     assert_eq!(text(Some(77_000), Some(974), None), "21 h, 1.0 kWh");
     assert_eq!(text(Some(300), None, None), "5 min");

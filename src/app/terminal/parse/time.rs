@@ -40,11 +40,11 @@ impl Day {
             "today" => Some(Day::Today),
             "tomorrow" => Some(Day::Tomorrow),
             word if let Ok(date) = Date::strptime("%F", word) => Some(Day::Date(date)),
-            word => {
-                let mut days = DAYS.into_iter().zip(Weekday::Monday.cycle_forward());
-                let found = days.find(|(name, _)| word.len() >= 3 && name.starts_with(word));
-                found.map(|(_, day)| Day::Next(day))
-            }
+            word => DAYS
+                .into_iter()
+                .zip(Weekday::Monday.cycle_forward())
+                .find(|(name, _)| word.len() >= 3 && name.starts_with(word))
+                .map(|(_, day)| Day::Next(day)),
         }
     }
 
@@ -88,12 +88,13 @@ impl TypedTime {
     }
 
     fn with_day(text: &str) -> Option<TypedTime> {
-        let words = Vec::from_iter(text.split_whitespace().filter(|word| *word != "at"));
+        let words: Vec<_> = text.split_whitespace().filter(|word| *word != "at").collect();
         let (day, rest) = Day::split_off(&words)?;
         let clock = rest.join(" ");
         if clock.is_empty() {
             return Some(TypedTime::WholeDay(day));
         }
+
         let time = time_of_day(&clock)?;
         Some(if clock.starts_with("24") {
             TypedTime::EndOfDay(day)
@@ -130,8 +131,10 @@ impl TypedTime {
     /// the day before.
     fn could_have_named(self, beginning: &Zoned) -> bool {
         let just_before = beginning.saturating_sub(Duration::from_secs(1));
-        let days = [beginning.date()].into_iter().chain(beginning.date().yesterday());
-        days.filter_map(|today| self.next(today, &just_before))
+        [beginning.date()]
+            .into_iter()
+            .chain(beginning.date().yesterday())
+            .filter_map(|today| self.next(today, &just_before))
             .any(|at| at == beginning.timestamp())
     }
 
@@ -163,12 +166,14 @@ impl TypedTime {
 
 /// `text` with `noon` and `midnight` as times. Midnight is the end of a day, as in `Sat 24:00`.
 fn with_clock_times(text: &str) -> String {
-    let words = text.split(' ').map(|word| match word.to_lowercase().as_str() {
-        "noon" => "12:00",
-        "midnight" => "24:00",
-        _ => word,
-    });
-    Vec::from_iter(words).join(" ")
+    text.split(' ')
+        .map(|word| match word.to_lowercase().as_str() {
+            "noon" => "12:00",
+            "midnight" => "24:00",
+            _ => word,
+        })
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 /// The start of an agenda, which may have passed.
@@ -199,6 +204,7 @@ fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp
             if is_beginning { "`--from 18:00`" } else { "`--until 23:00` or `--until midnight`" };
         return Err(format!("--{flag} {text}: give the time, as in {example}"));
     }
+
     let typed = TypedTime::read(text).ok_or_else(unreadable)?;
     let is_today = [Day::Today, Day::Date(today)].map(TypedTime::WholeDay).contains(&typed);
     if is_beginning && (is_today || typed == TypedTime::Now) {
@@ -208,6 +214,7 @@ fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp
     if !is_beginning && typed.is_relative_day() {
         return Err(unreadable());
     }
+
     let after = if is_beginning { now.saturating_sub(PRESENT_MINUTE) } else { now.clone() };
     let at = typed.next(today, &after).ok_or_else(unreadable)?;
     if at <= after.timestamp() {
@@ -233,35 +240,41 @@ pub fn booking(
     if typed == TypedTime::Now {
         return Ok(None);
     }
+
     let at = typed.next(now.date(), now).ok_or_else(unreadable)?;
     let date = |at: Timestamp| now.time_zone().to_datetime(at).date();
-    let on_that_day = Vec::from_iter(beginnings.iter().filter(|begins| date(**begins) == date(at)));
+    let on_that_day: Vec<_> =
+        beginnings.iter().filter(|begins| date(**begins) == date(at)).collect();
     let coming = match (typed, on_that_day.as_slice()) {
         (TypedTime::WholeDay(_), [only]) => **only,
         _ => at,
     };
+
     let minute = |at: &Timestamp| at.as_second() / 60;
     let is_booked = beginnings.iter().any(|begins| minute(begins) == minute(&coming));
     // `tomorrow` names a booking that has begun only if it can mean nothing else.
     if is_booked && typed.day() == Some(Day::Tomorrow) {
         return Ok(Some(coming));
     }
+
     let local = |at: Timestamp| at.to_zoned(now.time_zone().clone());
     let begun = beginnings.iter().copied().filter(|begins| *begins <= now.timestamp());
     let fits = |begins: &Timestamp| {
         typed == TypedTime::WholeDay(Day::Next(local(*begins).weekday()))
             || typed.could_have_named(&local(*begins))
     };
-    let mut named = Vec::from_iter(begun.filter(fits));
+    let mut named: Vec<_> = begun.filter(fits).collect();
     named.extend(is_booked.then_some(coming));
     named.sort();
     named.dedup_by_key(|at| minute(at));
+
     if named.len() > 1 {
-        let dates = named.iter().map(|at| local(*at).strftime("%Y-%m-%dT%H:%M").to_string());
+        let dates: Vec<_> =
+            named.iter().map(|at| local(*at).strftime("%Y-%m-%dT%H:%M").to_string()).collect();
         return Err(format!(
             "--from {text} fits more than one booking, so none was cancelled: give the date too, \
              as in --from {}",
-            Vec::from_iter(dates).join(" or --from ")
+            dates.join(" or --from ")
         ));
     }
     Ok(Some(named.pop().unwrap_or(coming)))
@@ -295,11 +308,14 @@ mod tests {
         ] {
             assert_eq!(time_on("until", text, now.date(), &now), Ok(at.parse().unwrap()), "{text}");
         }
+
         for bad in ["25:00", "soon", "2026-11-01", "18", "", "today 8:00", "Sat", "s 9:00"] {
             assert!(time_on("until", bad, now.date(), &now).is_err(), "{bad}");
         }
+
         let midnight = time_on("from", "tomorrow", now.date(), &now);
         assert_eq!(midnight, Ok("2026-11-23T23:00:00Z".parse().unwrap()));
+
         let begins: Zoned = "2026-11-24T08:00:00+01:00[Europe/Berlin]".parse().unwrap();
         let ends = time_on("until", "tomorrow 18:00", now.date(), &begins);
         assert_eq!(ends, Ok("2026-11-24T17:00:00Z".parse().unwrap()));
@@ -336,6 +352,7 @@ mod tests {
         let now: Zoned = "2026-11-23T17:30:00+01:00[Europe/Berlin]".parse().unwrap();
         let begun: Timestamp = "2026-11-20T17:00:00Z".parse().unwrap();
         let coming: Timestamp = "2026-11-27T17:00:00Z".parse().unwrap();
+
         for text in ["Fri 18:00", "18:00", "tomorrow 18:00", "2026-11-20 18:00"] {
             assert_eq!(booking(text, &now, &[begun]), Ok(Some(begun)), "{text}");
         }
@@ -351,6 +368,7 @@ mod tests {
         let [begun, tomorrow, next_week]: [Timestamp; 3] =
             [23, 24, 30].map(|day| format!("2026-11-{day}T08:05:00Z").parse().unwrap());
         let named = |text| booking(text, &now, &[begun, tomorrow, next_week]);
+
         for (text, other) in [
             ("Mon 09:05", "2026-11-30T09:05"),
             ("Mon", "2026-11-30T09:05"),
@@ -359,6 +377,7 @@ mod tests {
             let why = named(text).unwrap_err();
             assert!(why.ends_with(&format!("--from 2026-11-23T09:05 or --from {other}")), "{why}");
         }
+
         assert_eq!(named("2026-11-23T09:05"), Ok(Some(begun)));
         assert_eq!(named("2026-11-30T09:05"), Ok(Some(next_week)));
         assert_eq!(named("today 09:05"), Ok(Some(begun)));
@@ -385,6 +404,7 @@ mod tests {
             assert_eq!(time_on("from", text, now.date(), &now), Ok(at.parse().unwrap()), "{text}");
             assert!(start(text).is_ok() && booking(text, &now, &[]).is_ok(), "{text}");
         }
+
         assert!(start("Thu 2030-01-11 08:00").is_err(), "that day is a Friday");
         assert!(time_on("until", "now", now.date(), &now).is_err());
     }

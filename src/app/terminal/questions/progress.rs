@@ -28,6 +28,7 @@ impl Progress {
             output::remark(text);
             return Progress(ProgressBar::hidden());
         }
+
         let style = ProgressStyle::with_template(template).expect("the templates are constants");
         bar.set_style(style.tick_chars("|/-\\ "));
         bar.set_message(output::escaped(text));

@@ -41,8 +41,11 @@ pub fn line(question: &str) -> anyhow::Result<String> {
     let terminal = Term::stderr();
     let (before, last) = question.split_at(question.rfind('\n').map_or(0, |at| at + 1));
     terminal.write_str(before)?;
-    let input = Input::<String>::with_theme(&Verbatim).with_prompt(last).allow_empty(true);
-    input.interact_text_on(&terminal).map_err(|error| input_error(error.into()))
+    Input::<String>::with_theme(&Verbatim)
+        .with_prompt(last)
+        .allow_empty(true)
+        .interact_text_on(&terminal)
+        .map_err(|error| input_error(error.into()))
 }
 
 /// Lets the user pick a row with the arrow keys, or type an answer that `read` turns into a row.
@@ -57,6 +60,7 @@ pub fn menu(
     let terminal = Term::stderr();
     let mut typed = String::new();
     let mut hint = "Use the arrow keys or type a number, then Enter:".to_owned();
+
     loop {
         let mut text = String::new();
         for (index, row) in rows.iter().enumerate() {
@@ -64,9 +68,11 @@ pub fn menu(
         }
         text += &super::wrapped(&format!("{hint} {typed}"));
         terminal.write_str(&text)?;
+
         let key = terminal.read_key().map_err(input_error)?;
         terminal.clear_line()?;
         terminal.clear_last_lines(text.matches('\n').count())?;
+
         match key {
             Key::ArrowDown | Key::Tab => {
                 marked = (marked + 1) % rows.len();
