@@ -171,6 +171,7 @@ impl Config {
             help: redacted(&fault.help),
             ..fault
         };
+
         Ok(match Config::parse(path, &text_of(path)?, Secrets::Skip) {
             Ok(config) => config.warnings.into_iter().map(warning).collect(),
             Err(faults) => faults.into_iter().map(fault).collect(),
@@ -191,17 +192,22 @@ impl Config {
     /// The addresses of every host for the live site. `nodes` are the policy's hosts with their
     /// node names; a host named only in a policy has no address.
     pub fn endpoints(&self, nodes: &BTreeMap<HostName, String>) -> Endpoints {
-        let with_endpoint = |(host, node): &(HostName, Option<String>)| {
-            let fixed = node.is_some();
-            let node = node.clone().unwrap_or_else(|| host.to_string());
-            (host.clone(), Endpoint { node, has_url: true, fixed })
-        };
-        let hosts: BTreeMap<HostName, Endpoint> = self.hosts.iter().map(with_endpoint).collect();
+        let hosts: BTreeMap<HostName, Endpoint> = self
+            .hosts
+            .iter()
+            .map(|(host, node)| {
+                let fixed = node.is_some();
+                let node = node.clone().unwrap_or_else(|| host.to_string());
+                (host.clone(), Endpoint { node, has_url: true, fixed })
+            })
+            .collect();
+
         let mut prefer: Vec<HostName> = self.hosts.iter().map(|(host, _)| host.clone()).collect();
         if let Here::Host(here) = &self.here {
             // The host on which `spot` runs is reachable without the network, so it comes first.
             prefer.sort_by_key(|host| host != here);
         }
+
         Endpoints { hosts, prefer, token: self.access.token.clone() }.renamed(nodes)
     }
 
@@ -248,14 +254,16 @@ fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
             "`{name}` is not a valid credential name: use letters, digits, `-`, `_` and `.`"
         ));
     }
+
     let systemd_folder = std::env::var_os("CREDENTIALS_DIRECTORY");
     let names = [name.to_owned(), format!("{SYSTEMD_FOLDER_ID}_{name}")];
-    if let Some(systemd_folder) = &systemd_folder {
-        let mut paths = names.iter().map(|name| Path::new(systemd_folder).join(name));
-        if let Some(path) = paths.find(|path| path.exists()) {
-            return Ok(path);
-        }
+    if let Some(systemd_folder) = &systemd_folder
+        && let Some(path) =
+            names.iter().map(|name| Path::new(systemd_folder).join(name)).find(|path| path.exists())
+    {
+        return Ok(path);
     }
+
     let path = folder.join(name);
     match path.try_exists() {
         Ok(true) => Ok(path),
@@ -345,16 +353,19 @@ fn text_of(path: &Path) -> Result<String, String> {
         ),
         _ => format!("{shown} cannot be read: {why}"),
     };
+
     // Reading a pipe could block, and a device may never end.
     if !std::fs::metadata(path).map_err(describe)?.is_file() {
         return Err(format!("{shown} is not a file"));
     }
+
     let mut bytes = Vec::new();
     let file = std::fs::File::open(path).map_err(describe)?;
     file.take(LARGEST_FILE_BYTES + 1).read_to_end(&mut bytes).map_err(describe)?;
     if bytes.len() as u64 > LARGEST_FILE_BYTES {
         return Err(format!("{shown} is larger than the limit of 1 MiB"));
     }
+
     decoded(bytes).map_err(|why| format!("{shown}: {why}; {HELP}"))
 }
 
@@ -389,6 +400,7 @@ fn read_secret(path: &Path, closed_to: u32) -> Result<Secret, String> {
             "{shown} contains a secret and others may read it; protect it with `chmod 600 {shown}`"
         ));
     }
+
     let text = text.trim();
     if text.is_empty() {
         return Err(format!("{shown} is empty; it must contain the secret and nothing else"));

@@ -78,9 +78,10 @@ fn path_for_new_file() -> PathBuf {
 
 /// `~/.config/spot/spot.yaml`, or the same below `$XDG_CONFIG_HOME`.
 fn user_file() -> Option<PathBuf> {
-    let xdg_folder = std::env::var_os("XDG_CONFIG_HOME").map(PathBuf::from);
-    let xdg_folder = xdg_folder.filter(|folder| folder.is_absolute());
-    let folder = xdg_folder.or_else(|| Some(std::env::home_dir()?.join(".config")))?;
+    let folder = std::env::var_os("XDG_CONFIG_HOME")
+        .map(PathBuf::from)
+        .filter(|folder| folder.is_absolute())
+        .or_else(|| Some(std::env::home_dir()?.join(".config")))?;
     Some(folder.join("spot/spot.yaml"))
 }
 

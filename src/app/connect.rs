@@ -98,6 +98,7 @@ pub fn complete_standalone(config: &Config, seen: &mut Observation) {
     else {
         return;
     };
+
     let ledger = Journal::read_only(&journal_path(config)).and_then(|journal| journal.replay());
     let Ok(ledger) = ledger else { return };
     let record = ledger.host(&silent.host);
@@ -126,6 +127,7 @@ pub fn counted_backend<C: Clock>(
         .context("cannot prepare the connections to the cluster")?;
     let transport = CountingTransport::new(transport);
     let calls = transport.calls();
+
     let nodes: BTreeMap<HostName, String> = policy
         .into_iter()
         .flat_map(|policy| policy.hosts())

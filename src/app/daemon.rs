@@ -87,8 +87,8 @@ pub async fn run(
                 serve(config_file, config, clock, only_loopback, &log).await
             }
         }
-    };
-    let exit = exit.await;
+    }
+    .await;
     log.end();
     exit
 }
@@ -100,6 +100,7 @@ fn only_loopback(config: &Config) -> anyhow::Result<()> {
             "--clock is for simulated clusters only, and {name} is at {address}, which is not on loopback"
         )
     };
+
     for (host, endpoint) in &config.access.addresses {
         anyhow::ensure!(is_loopback(&endpoint.url), refusal(host, &endpoint.url));
     }
@@ -127,10 +128,12 @@ pub fn build_service<S: Backend>(
     let store = open_journal(config, &cluster)?;
     let here = local_machine::here(config);
     let price = config.price.clone();
+
     let link = RealLink::new(&config.machines).map_err(anyhow::Error::msg)?;
     let backend = WithMachines::new(backend, config.machines.clone(), link);
     let backend = WithHooks::new(backend, config.host_hooks.clone(), config.host_names());
     let backend = WithChecks::new(backend, config.checks.clone(), config.host_names());
+
     let mut service = Service::new(backend, store, ServiceSettings { cluster, mode, here, price });
     let doors =
         config.doors.iter().map(|(name, entry)| (name.clone(), entry.door.clone())).collect();
@@ -153,6 +156,7 @@ async fn serve(
     for (sentence, remedy) in &config.warnings {
         tracing::warn!("{}; {}", output::escaped(sentence), output::escaped(remedy));
     }
+
     let Started { listener, calls, cluster, mut service } = start(config, clock.clone()).await?;
     let running = RunningConfig::new(config_file, config, calls);
     let visits = spot_service::DoorVisits::default();
@@ -161,10 +165,12 @@ async fn serve(
     let (updates, policies) = mpsc::channel(1);
     let (admin, admin_requests) = mpsc::channel(1);
     let control = control_server(config, &service, &running, mailbox.clone(), admin);
+
     let notice_counts = notify::NoticeCounts::default();
     let process_counters = counters(running.clone(), notice_counts.clone(), log.clone());
     let reload = Arc::new(Notify::new());
     tokio::task::spawn_local(control.clone().serve(listener));
+
     let mut source = PolicySource::new(&config.policies, &config.state);
     let (reachability, reachability_updates) = watch::channel(Reachability::default());
     service.watch_policy_source(reachability_updates);
@@ -172,6 +178,7 @@ async fn serve(
     if let Some(update) = first_update {
         updates.send(policies::log_and_convert(update)).await?;
     }
+
     tokio::task::spawn_local(spot_service::hangups(reload.clone()));
     let links = Links {
         cluster,
@@ -193,8 +200,10 @@ async fn serve(
     let parts = Parts::start(config, links, source, first_read);
     let reloader = Reloader { running, parts, service: service.reloads(), allowed };
     tokio::task::spawn_local(reloader.follow(admin_requests));
+
     let knocks = spawn_listeners(&service, clock, visits.clone());
     service.run(InboxReceivers { commands, policies, visits, knocks }, stop_signal()).await;
+
     // Later clients are told at once that no service runs.
     let _ = std::fs::remove_file(&config.socket);
     restore_state_ownership(&config.state);
@@ -215,9 +224,11 @@ async fn start(config: &Config, clock: AnyClock) -> anyhow::Result<Started> {
     if let Some(conflict) = spot_service::journal::lock_conflict(&connect::journal_path(config)) {
         return Err(connect::journal_error(conflict));
     }
+
     // A folder that cannot be made is reported with the journal.
     let _ = std::fs::create_dir_all(&config.state);
     Resolver::shared().remember_in(config.state.join("addresses.json"));
+
     let opening = async {
         // The socket opens before the first observation, which may take a while. So early clients
         // wait for a reply and do not get an error.
@@ -332,9 +343,12 @@ pub async fn cluster_name(config: &Config, backend: &mut impl Backend) -> String
 
 /// Opens the journal for writing.
 pub fn open_journal(config: &Config, cluster: &str) -> anyhow::Result<JournalStore> {
-    let machine = nix::unistd::gethostname().ok().and_then(|name| name.into_string().ok());
-    let machine = machine.unwrap_or_else(|| "this machine".into());
+    let machine = nix::unistd::gethostname()
+        .ok()
+        .and_then(|name| name.into_string().ok())
+        .unwrap_or_else(|| "this machine".into());
     let holder = format!("{machine} process {}", std::process::id());
+
     let journal = connect::journal_path(config);
     let known = Journal::read_only(&journal).ok();
     let known = known.as_ref().and_then(|journal| journal.cluster());
@@ -348,6 +362,7 @@ pub fn open_journal(config: &Config, cluster: &str) -> anyhow::Result<JournalSto
             journal.display()
         );
     }
+
     let store = Journal::open(&journal, cluster, &holder).map_err(connect::journal_error)?;
     restore_state_ownership(&config.state);
     Ok(store)

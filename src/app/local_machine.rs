@@ -90,24 +90,27 @@ mod tests {
         std::fs::write(&secret, "s3cret").unwrap();
         let closed = std::os::unix::fs::PermissionsExt::from_mode(0o600);
         std::fs::set_permissions(&secret, closed).unwrap();
+
         let machine = LocalMachine {
             addresses: ["192.168.1.12".parse().unwrap(), "127.0.0.1".parse().unwrap()].into(),
             nics: BTreeSet::new(),
         };
         let found = |first: &str, here: &str| {
-            let place = folder.path().join("spot.yaml");
+            let path = folder.path().join("spot.yaml");
             let text = format!(
                 "hosts:\n  host1: {{ url: \"https://{first}:8006\", pins: [\"{pin}\"] }}\n  host2: {{ \
                  url: \"https://192.168.1.12:8006\", pins: [\"{pin}\"] }}\ntoken: {{ id: \"a@pve!b\", \
                  file: token }}\n{here}"
             );
-            std::fs::write(&place, text).unwrap();
-            checked_here(&Config::read(&place).unwrap(), &machine)
+            std::fs::write(&path, text).unwrap();
+            checked_here(&Config::read(&path).unwrap(), &machine)
         };
+
         assert_eq!(found("192.168.1.11", "here: host2"), Here::Host("host2".into()));
         for elsewhere in ["here: host1", "here: outside", "here: { vmid: 105 }", ""] {
             assert_eq!(found("192.168.1.11", elsewhere), Here::Unknown, "{elsewhere}");
         }
+
         // A simulated cluster is on loopback, which every machine has.
         assert!(!machine.has_address("127.0.0.1".parse().unwrap()));
         let config = Config::read(folder.path().join("spot.yaml")).unwrap();

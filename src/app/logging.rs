@@ -66,12 +66,18 @@ fn targets(
     if let Some(level) = option {
         return Ok(Targets::new().with_default(level));
     }
+
     // `Targets` would read an empty directive as the level `error`.
-    let directives = variable.split(',').map(str::trim).filter(|directive| !directive.is_empty());
-    let directives = Vec::from_iter(directives).join(",");
+    let directives = variable
+        .split(',')
+        .map(str::trim)
+        .filter(|directive| !directive.is_empty())
+        .collect::<Vec<_>>()
+        .join(",");
     if directives.is_empty() {
         return Ok(Targets::new().with_default(default));
     }
+
     let targets: Targets = directives.parse().map_err(|why| {
         format!(
             "RUST_LOG is ignored: {why}. Write a level such as `debug`, or a list such as \
@@ -95,6 +101,7 @@ where
         Some(_) => lines.without_time().boxed(),
         None => lines.boxed(),
     };
+
     let only_own = filter_fn(|metadata| metadata.target().starts_with(OWN_TARGETS));
     tracing_subscriber::registry().with(lines).with(only_own).with(targets)
 }
@@ -110,15 +117,20 @@ mod tests {
         let file = tempfile::NamedTempFile::new().unwrap();
         let targets = targets(option, variable, LevelFilter::INFO).unwrap();
         let subscriber = subscriber(targets, Arc::new(file.reopen().unwrap()));
+
         tracing::subscriber::with_default(subscriber, || {
             tracing::info!(target: "spot_service", "entry");
             tracing::debug!(target: "spot_service::debug_log", "poll");
             tracing::debug!(target: "spot_pve::client", "request");
             tracing::error!(target: "hyper_util::client", "library");
         });
+
         let text = std::fs::read_to_string(file.path()).unwrap();
-        let messages = ["entry", "poll", "request", "library"].into_iter();
-        Vec::from_iter(messages.filter(|message| text.contains(message))).join(" ")
+        ["entry", "poll", "request", "library"]
+            .into_iter()
+            .filter(|message| text.contains(message))
+            .collect::<Vec<_>>()
+            .join(" ")
     }
 
     #[test]

@@ -12,6 +12,7 @@ pub async fn notify(config: &Config) -> anyhow::Result<Exit> {
     if config.notices.is_empty() {
         anyhow::bail!("spot.yaml has no `notices:`, so there is no channel to test");
     }
+
     let journal = Journal::read_only(&connect::journal_path(config)).ok();
     let cluster = journal.as_ref().and_then(|journal| journal.cluster()).unwrap_or("cluster");
     let mut exit = Exit::Success;
@@ -20,6 +21,7 @@ pub async fn notify(config: &Config) -> anyhow::Result<Exit> {
         .iter()
         .filter(|channel| matches!(channel.provider, Provider::Mail(_)))
         .count();
+
     for channel in &config.notices {
         let name = match &channel.provider {
             Provider::Mail(mail) if mail_channels > 1 => format!("mail to {}", mail.to.email),

@@ -17,10 +17,12 @@ pub fn api(text: &str) -> Result<String, String> {
     if shown != text {
         return refuse("the address must be https://ADDRESS:8006 without a user or a password");
     }
+
     let (scheme, rest) = text.split_once("://").unwrap_or(("https", text));
     if !scheme.eq_ignore_ascii_case("https") {
         return refuse("the address must be https://ADDRESS:8006, because PVE uses only https");
     }
+
     let end = rest.find(['/', '?', '#']).unwrap_or(rest.len());
     let (authority, suffix) = rest.split_at(end);
     // PVE's web interface adds `#…` to its URL, and its consoles add `?…`.
@@ -28,6 +30,7 @@ pub fn api(text: &str) -> Result<String, String> {
     if !["", "/api2", "/api2/json"].contains(&path) {
         return refuse("the address must be https://ADDRESS:8006 without a path");
     }
+
     let authority = bracketed(authority)?;
     match Address::parse(&authority) {
         Some(Address { host, port }) => {
@@ -106,6 +109,7 @@ mod tests {
         ] {
             assert_eq!(api(text).as_deref(), Ok(meant), "{text}");
         }
+
         for (text, why) in [
             ("", "must be https://"),
             ("http://192.168.1.11", "only https"),

@@ -22,6 +22,7 @@ impl ConfigChanges {
         let mut reloaded = Vec::new();
         let mut restart = Vec::new();
         let needing_restart = FILE.needing_restart();
+
         // For each key with a changed field, this copies the key's fields into `after_restart`,
         // and also into `next` unless the key needs a restart.
         macro_rules! compare {
@@ -37,6 +38,7 @@ impl ConfigChanges {
                 })+
             };
         }
+
         // The fields that each key fills.
         compare! {
             "hosts": hosts, access.addresses;
@@ -60,6 +62,7 @@ impl ConfigChanges {
             "clock": clock_trusted;
             "standalone": standalone;
         }
+
         next.warnings.clone_from(&from_file.warnings);
         after_restart.warnings.clone_from(&from_file.warnings);
         if after_restart != *from_file {

@@ -11,6 +11,7 @@ use super::{Config, Secrets, describe};
 pub fn set(text: &str, path: &[&str], value: &str) -> anyhow::Result<String> {
     let (mark, text) = split_byte_order_mark(text);
     let root = root_of(text)?;
+
     let mut map = &root;
     for (depth, key) in path.iter().enumerate() {
         let Some(entry) = entries(map, key)?.iter().find(|entry| entry.key == *key) else {
@@ -44,6 +45,7 @@ pub fn push(text: &str, key: &str, item: &str) -> anyhow::Result<String> {
         );
         return set(text, &[key], &format!("[{item}]"));
     };
+
     let start = first.span.start;
     let (at, new) = if is_flow(body, list) {
         (start, format!("{item}, "))
@@ -93,6 +95,7 @@ fn with_entry(text: &str, map: &Node, path: &[&str], value: &str) -> anyhow::Res
         let value = path[1..].iter().rev().fold(value.to_owned(), nest);
         return Ok(format!("{}, {}: {value}{}", &text[..end], path[0], &text[end..]));
     }
+
     let indent = indent_at(text, last.key_span.start);
     // A top-level key goes behind the comments at the end, as a paragraph of its own.
     let (at, gap) = if indent.is_empty() {
@@ -100,9 +103,12 @@ fn with_entry(text: &str, map: &Node, path: &[&str], value: &str) -> anyhow::Res
     } else {
         (text[end..].find(['\r', '\n']).map_or(text.len(), |rest| end + rest), "")
     };
-    let lines = path.iter().enumerate();
-    let keys: String =
-        lines.map(|(depth, key)| format!("\n{indent}{}{key}:", "  ".repeat(depth))).collect();
+
+    let keys: String = path
+        .iter()
+        .enumerate()
+        .map(|(depth, key)| format!("\n{indent}{}{key}:", "  ".repeat(depth)))
+        .collect();
     Ok(format!("{}{gap}{keys} {value}{}", &text[..at], &text[at..]))
 }
 
@@ -121,6 +127,7 @@ fn end_of(text: &str, node: &Node) -> usize {
         Value::List(items) => items.last(),
         Value::Scalar { .. } | Value::Refused => None,
     };
+
     let start = node.span.start;
     match (last, text[start..].chars().next()) {
         _ if is_flow(text, node) => {

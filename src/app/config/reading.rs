@@ -116,8 +116,7 @@ impl<'f> ConfigReader<'f> {
     }
 
     fn values<'n>(&mut self, fields: &Fields<'n>) -> MappingEntries<'n> {
-        let keys = fields.all().map(|(key, _)| key);
-        keys.filter_map(|key| Some((key, fields.get(&mut self.read, key)?))).collect()
+        fields.all().filter_map(|(key, _)| Some((key, fields.get(&mut self.read, key)?))).collect()
     }
 
     fn text<'n>(&mut self, at: &Located<'n>) -> Option<&'n str> {
@@ -172,6 +171,7 @@ impl<'f> ConfigReader<'f> {
         if !literal.exists() {
             return home;
         }
+
         let shown = literal.display();
         let home = home.display();
         let warning = (
@@ -199,16 +199,17 @@ impl<'f> ConfigReader<'f> {
         let fields = self.read.fields(&root, &keys::FILE.names())?;
         let entries = self.values(&fields);
         let get = |key: &str| entries.get(key);
+
         let ca = get("ca").map_or(ClusterCa::NotGiven, |at| self.cluster_ca(at));
-        let hosts = fields.need(&mut self.read, "hosts", HOSTS_HELP);
-        let hosts = hosts.and_then(|at| self.hosts(&at, &ca));
-        let token = fields.need(&mut self.read, "token", TOKEN_HELP);
-        let token = token.and_then(|at| self.token(&at));
+        let hosts =
+            fields.need(&mut self.read, "hosts", HOSTS_HELP).and_then(|at| self.hosts(&at, &ca));
+        let token = fields.need(&mut self.read, "token", TOKEN_HELP).and_then(|at| self.token(&at));
         let apis: Vec<_> = hosts.iter().flatten().map(|host| (&host.name, &host.api)).collect();
         let standalone = get("standalone").and_then(|at| self.standalone(at, apis.len()));
         let machines_config = self.machines(&entries, &apis);
         let names: Vec<&HostName> =
             apis.iter().map(|(host, _)| *host).chain(machines_config.machines.keys()).collect();
+
         let mode = get("mode").and_then(|at| self.read.one_of(at, &MODES));
         let valid_names = hosts.is_some().then_some(&names[..]);
         let here = get("here").map_or(Some(Here::Unknown), |at| self.here(at, valid_names));
@@ -218,6 +219,7 @@ impl<'f> ConfigReader<'f> {
         let usual = || Some((PolicyOrigin::Folder(DEFAULT_POLICIES.into()), None));
         let policies = get("policies").map_or_else(usual, |at| self.policies(at));
         let wake_only = get("wake_only").map_or(Some(Vec::new()), |at| self.wake_only(at));
+
         let page = get("page").and_then(|at| self.page(at));
         let page_address = page.as_ref().map(|page| page.listen);
         let machines: Vec<&HostName> = machines_config.machines.keys().collect();
@@ -225,6 +227,7 @@ impl<'f> ConfigReader<'f> {
             self.doors(at, &names, &machines, get("page").is_some(), page_address)
         });
         doors::ignore_hosts(&mut doors, apis.iter().map(|(_, api)| api.url.as_str()));
+
         let signals = get("signals").map_or_else(BTreeMap::new, |at| self.signals(at));
         let (price, price_signal) = get("price").and_then(|at| self.price(at, &signals)).unzip();
         let checks = get("checks").map_or_else(BTreeMap::new, |at| self.checks(at));
@@ -232,6 +235,7 @@ impl<'f> ConfigReader<'f> {
         let notices = get("notices").map_or_else(Vec::new, |at| self.notices(at));
         let home_assistant = get("home_assistant").and_then(|at| self.home_assistant(at));
         let dead_man = get("dead_man").and_then(|at| self.dead_man(at));
+
         // Give up only now, so that the faults of all keys have been reported.
         let hosts = hosts?;
         let (id, secret) = token?;
@@ -284,9 +288,11 @@ impl<'f> ConfigReader<'f> {
         at: &Located<'_>,
     ) -> Option<(Secret, Located<'n>)> {
         self.secrets.insert(at.path.clone(), None);
-        let places = keys::SECRET_PLACE.names().into_iter();
-        let places: Vec<(&str, &Located<'n>)> =
-            places.filter_map(|key| Some((key, entries.get(key)?))).collect();
+        let places: Vec<(&str, &Located<'n>)> = keys::SECRET_PLACE
+            .names()
+            .into_iter()
+            .filter_map(|key| Some((key, entries.get(key)?)))
+            .collect();
         let [(kind, place)] = places.as_slice() else {
             return self.fault(
                 at,
@@ -296,6 +302,7 @@ impl<'f> ConfigReader<'f> {
                 ),
             );
         };
+
         let named = self.text(place)?.to_owned();
         let secret = match *kind {
             _ if self.skips_secrets() => Ok(Secret::new(UNREAD)),
@@ -310,6 +317,7 @@ impl<'f> ConfigReader<'f> {
             },
             _ => credential(&named, &self.folder.join("credentials")),
         };
+
         match secret {
             Ok(secret) => {
                 self.secrets.insert(at.path.clone(), Some(secret.clone()));
@@ -338,6 +346,7 @@ impl<'f> ConfigReader<'f> {
         };
         let (secret, place) = self.secret(&entries, at)?;
         let id = id?;
+
         let text = bare_token(secret.reveal(), &id);
         let is_allowed = |b: u8| b.is_ascii_graphic() && b != b';' && b != b'=';
         if !text.bytes().all(is_allowed) {
@@ -356,6 +365,7 @@ impl<'f> ConfigReader<'f> {
         if has_all_parts && !id.contains(['=', ' ', ';']) {
             return Some(id.to_owned());
         }
+
         // People paste `ID=SECRET`, so the text after `=` is not quoted.
         let shown = id.split_once('=').map_or(id.to_owned(), |(id, _)| format!("{id}=…"));
         let why =
@@ -373,6 +383,7 @@ impl<'f> ConfigReader<'f> {
             let guest = |text: &str| scalars::whole(text, 0, u32::MAX).map(Vmid);
             return self.read.value(at, "write a VMID", guest).map(Here::Guest);
         }
+
         let text = self.text(at)?;
         if text.eq_ignore_ascii_case("outside") {
             return Some(Here::Outside);
@@ -381,6 +392,7 @@ impl<'f> ConfigReader<'f> {
         if let Some(host) = names.iter().find(|host| host.as_str() == text) {
             return Some(Here::Host((*host).clone()));
         }
+
         let remedy = match nearest(text, names.iter().map(|host| host.as_str())) {
             Some(meant) => format!("did you mean `{meant}`?"),
             None => "name a host of `hosts`, `{ vmid: 105 }` or `outside`".into(),
@@ -401,8 +413,10 @@ impl<'f> ConfigReader<'f> {
         let Some(fields) = self.read.open_fields(at) else {
             return BTreeMap::new();
         };
-        let named = fields.all().collect::<Vec<_>>().into_iter();
-        named.filter_map(|(name, at)| Some((name.to_owned(), self.check(name, &at)?))).collect()
+        fields
+            .all()
+            .filter_map(|(name, at)| Some((name.to_owned(), self.check(name, &at)?)))
+            .collect()
     }
 
     fn check(&mut self, name: &str, at: &Located<'_>) -> Option<BusyCheck> {
@@ -422,6 +436,7 @@ impl<'f> ConfigReader<'f> {
                 )
             }
         });
+
         let method = self.run_or_url(&entries, at, &what);
         Some(BusyCheck { method: method?, timeout: within? })
     }
@@ -445,9 +460,8 @@ impl<'f> ConfigReader<'f> {
     /// A program with an absolute path, and its arguments.
     fn command(&mut self, at: &Located<'_>, what: &str) -> Option<Vec<String>> {
         let items = self.read.list(at, "write a list: the program, then each argument")?;
-        let words: Option<Vec<String>> =
-            items.iter().map(|item| self.text(item).map(str::to_owned)).collect();
-        let words = words?;
+        let words: Vec<String> =
+            items.iter().map(|item| self.text(item).map(str::to_owned)).collect::<Option<_>>()?;
         if words.first().is_some_and(|program| program.starts_with('/')) {
             return Some(words);
         }
@@ -459,8 +473,11 @@ impl<'f> ConfigReader<'f> {
         match &at.node.value {
             Value::Map(_) => {
                 let (secret, _) = self.secret_at(at)?;
-                let unread = self.skips_secrets().then(|| UNREAD_URL.to_owned());
-                Some(unread.unwrap_or_else(|| address::small_scheme(secret.reveal())))
+                Some(if self.skips_secrets() {
+                    UNREAD_URL.to_owned()
+                } else {
+                    address::small_scheme(secret.reveal())
+                })
             }
             Value::Scalar { .. } | Value::List(_) | Value::Refused => {
                 self.text(at).map(address::small_scheme)

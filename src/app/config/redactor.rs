@@ -29,16 +29,18 @@ pub(super) struct Redactor<'a> {
 
 impl<'a> Redactor<'a> {
     pub(super) fn of(path: &'a Path, text: &'a str) -> Redactor<'a> {
-        let keys = FILE.all().into_iter().flat_map(|section| section.keys);
-        let known = keys.flat_map(|key| {
+        let known = FILE.all().into_iter().flat_map(|section| section.keys).flat_map(|key| {
             let values: &[&str] = match key.form {
                 Form::Words(values) | Form::OneOrMore(&Form::Words(values)) => values,
                 _ => &[],
             };
             values.iter().copied().chain([key.name])
         });
-        let known = known.chain([COMMON_WORDS, CREDENTIAL_WORDS]).chain(path.to_str());
-        let harmless = known.flat_map(words).collect();
+        let harmless = known
+            .chain([COMMON_WORDS, CREDENTIAL_WORDS])
+            .chain(path.to_str())
+            .flat_map(words)
+            .collect();
         let settings = text.lines().map(without_comment).collect::<Vec<_>>().join("\n");
         Redactor { settings, harmless }
     }
@@ -47,6 +49,7 @@ impl<'a> Redactor<'a> {
         let mut path: Vec<&str> = fault.path.split('.').map(known_key).collect();
         path.dedup_by(|step, before| [*step, *before] == ["…"; 2]);
         let path = path.join(".");
+
         let whole_path = format!("`{}`", fault.path);
         let known_path = format!("`{path}`");
         let message = self.sentence(&fault.message.replace(&whole_path, &known_path));
@@ -78,10 +81,12 @@ impl<'a> Redactor<'a> {
         if unquoted != part && words(part).next().is_none() {
             return unquoted.chars().count() > 1 && self.settings.contains(unquoted);
         }
+
         // The name of a file that exists is no secret that was pasted in the wrong place.
         if Path::new(unquoted.trim_start_matches("chmod 600 ")).is_file() {
             return false;
         }
+
         words(part).filter(|word| !self.harmless.contains(word)).any(|word| {
             // The file may have a letter outside ASCII as an escape sequence.
             !word.is_ascii()
@@ -162,6 +167,7 @@ page:
     #[test]
     fn a_secret_is_not_quoted_wherever_a_typo_puts_it() {
         assert_eq!(faults(VALID), "");
+
         let long = "Zq7wXk".repeat(20);
         let secrets =
             [":Zq7wXk", ": Zq7wXk", " Zq7`wXk ", ",Zq7-wXk", "\"Zq7 #wXk\"", "@Zq7.wXk", &long];
@@ -173,6 +179,7 @@ page:
                 with_faults += usize::from(!faults.is_empty());
             }
         }
+
         assert!(with_faults > 300, "{with_faults}");
     }
 
@@ -184,6 +191,7 @@ page:
         };
         let named = faults_with("deploy-key");
         assert!(named.contains("there is no credential `deploy-key`"), "{named}");
+
         for secret in
             ["hunter2", "Zq-wXk", "zqwxkzqwxkzqwxk", "sunshine", "correct-horse-battery-staple"]
         {

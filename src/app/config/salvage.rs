@@ -11,6 +11,7 @@ impl Config {
     /// the socket is in doubt, because a command must never reach the service of another file.
     pub fn salvage(path: &Path) -> Option<Config> {
         let text = text_of(path).ok()?;
+
         // Start from the smallest valid file, and add each key that keeps it valid.
         let pin = ["00"; 32].join(":");
         let mut valid_text = format!(
@@ -25,6 +26,7 @@ impl Config {
                 None => {}
             }
         }
+
         Config::parse(path, &valid_text, Secrets::Skip).ok()
     }
 }
@@ -48,6 +50,7 @@ fn section(text: &str, key: &str) -> Option<String> {
         let complete = first.split('#').next()?.trim() != begins && !first.contains('{');
         return Some(if complete { first.to_owned() } else { whole });
     }
+
     // The file may be written in braces, like JSON.
     let Value::Map(entries) = yaml::tree(text).root?.value else { return None };
     let entry = entries.into_iter().find(|entry| entry.key == key)?;

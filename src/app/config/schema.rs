@@ -13,8 +13,8 @@ pub fn schema() -> Value {
     schema["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
     schema["title"] = json!("spot.yaml");
     schema["description"] = json!(FILE.about);
-    let inner = FILE.all().into_iter().skip(1);
-    schema["$defs"] = inner.map(|section| (id(section), mapping(section))).collect();
+    schema["$defs"] =
+        FILE.all().into_iter().skip(1).map(|section| (id(section), mapping(section))).collect();
     schema
 }
 
@@ -33,6 +33,7 @@ fn mapping(section: &Section) -> Value {
         (key.name.to_owned(), schema)
     };
     let required = section.keys.iter().filter(|key| key.default == REQUIRED).map(|key| key.name);
+
     json!({
         "type": "object",
         "additionalProperties": false,

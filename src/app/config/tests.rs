@@ -30,6 +30,7 @@ fn read(yaml: &str) -> Result<Config, Vec<String>> {
     write(folder.path(), "credentials/pve-token", "11111111-2222-3333\n", 0o600);
     write(folder.path(), "ca.pem", "-----BEGIN CERTIFICATE-----\n", 0o644);
     write(folder.path(), "spot.yaml", yaml, 0o644);
+
     let shown = format!("{}/", folder.path().display());
     Config::read(folder.path().join("spot.yaml"))
         .map_err(|faults| faults.iter().map(|fault| fault.replace(&shown, "")).collect())
@@ -70,6 +71,7 @@ fn every_documented_key_is_valid() {
     let config = read(&example).unwrap();
     assert_eq!((config.mode, &config.here), (Mode::DryRun, &Here::Host("host1".into())));
     assert_eq!(config.hosts.len(), 3);
+
     // The example must also be valid with all commented keys enabled, except the alternative places
     // of the secret.
     let all: String = without_git(&example)
@@ -99,14 +101,16 @@ fn every_documented_key_is_valid() {
             format!("{line}\n")
         })
         .collect();
+
     let config = read(&all).unwrap();
     assert_eq!(config.wake_only, ["127.0.0.1:18009".parse().unwrap()]);
     assert_eq!(config.page.map(|page| page.listen), Some("127.0.0.1:8010".parse().unwrap()));
     assert_eq!(config.checks["ssh-sessions"].timeout, Duration::from_secs(10));
     let limits: Vec<u64> = config.host_hooks.values().map(|hook| hook.limit.as_secs()).collect();
     assert_eq!(limits, [600, 120]);
+
     let doors: Vec<_> =
-        config.doors.values().map(|way| (&way.door.behind, way.door.idle)).collect();
+        config.doors.values().map(|entry| (&entry.door.behind, entry.door.idle)).collect();
     let guest = DoorTarget::Guest(Vmid(200));
     let host = DoorTarget::Host("host3".into());
     let minutes = |minutes: u64| Duration::from_secs(60 * minutes);
@@ -114,15 +118,18 @@ fn every_documented_key_is_valid() {
     let ssh = (&host, minutes(20));
     let tv = (&DoorTarget::Guest(Vmid(202)), minutes(20));
     assert_eq!(doors, [chat, (&guest, minutes(20)), (&host, minutes(60)), ssh, tv]);
+
     let signals: Vec<&str> = config.signals.keys().map(String::as_str).collect();
     assert_eq!(signals, ["builds", "charge", "mains", "price"]);
     let assistant = config.home_assistant.expect("Home Assistant");
     assert_eq!((assistant.port, assistant.switches), (1883, false));
-    let ways: Vec<&str> = config.notices.iter().map(|way| way.provider.name()).collect();
-    assert_eq!(ways, ["ntfy", "webhook", "mail"]);
+    let providers: Vec<&str> =
+        config.notices.iter().map(|channel| channel.provider.name()).collect();
+    assert_eq!(providers, ["ntfy", "webhook", "mail"]);
     let price = Price { per_kwh_millionths: 320_000, currency: "EUR".into() };
     assert_eq!(config.price, Some(price));
     assert_eq!(config.dead_man.unwrap().every, Some(Duration::from_secs(60)));
+
     // Every key is named in the example.
     for key in keys::FILE.names() {
         assert!(example.contains(&format!("{key}:")), "{key}");
@@ -136,8 +143,11 @@ fn without_git(example: &str) -> String {
 }
 
 fn git_block(example: &str) -> String {
-    let lines = example.lines().skip_while(|line| *line != "# policies:");
-    let block: Vec<&str> = lines.take_while(|line| !line.is_empty()).collect();
+    let block: Vec<&str> = example
+        .lines()
+        .skip_while(|line| *line != "# policies:")
+        .take_while(|line| !line.is_empty())
+        .collect();
     assert!(block.len() > 5, "{block:?}");
     block.join("\n") + "\n"
 }
@@ -150,6 +160,7 @@ fn the_example_of_policies_from_git_is_valid() {
     for key in keys::POLICIES.names().iter().filter(|key| !["folder", "keyring"].contains(key)) {
         assert!(block.contains(&format!(" {key}:")), "{key}");
     }
+
     let text: String = block.lines().map(|line| format!("{}\n", &line[2..])).collect();
     let config = read(&smallest(&text)).unwrap();
     let PolicyOrigin::Branch(branch) = &config.policies else { panic!("{:?}", config.policies) };
@@ -201,8 +212,8 @@ fn policies_from_git_are_recognised() {
 #[test]
 fn an_error_in_the_hosts_does_not_make_here_an_error_too() {
     let hosts = "ca: nowhere\nhosts: { host1: { url: 192.168.1.11 } }\nhere: host1\n";
-    let faults = read(&format!("{hosts}token: {{ id: 'spot@pve!spot', file: token }}\n"));
-    let faults = faults.unwrap_err();
+    let faults =
+        read(&format!("{hosts}token: {{ id: 'spot@pve!spot', file: token }}\n")).unwrap_err();
     assert!(faults.len() == 1 && faults[0].starts_with("spot.yaml:1: "), "{faults:?}");
 }
 
@@ -221,6 +232,7 @@ fn no_output_contains_the_secret() {
     let config = read(&smallest("")).unwrap();
     assert_eq!(config.access.secret.reveal(), "11111111-2222-3333-4444-555555555555");
     assert!(!format!("{config:?}").contains("11111111"));
+
     let whole = read(&smallest("").replace("file: token", "file: whole")).unwrap();
     assert_eq!(whole.access.secret.reveal(), "abc-def");
 }
@@ -333,6 +345,7 @@ fn every_fault_has_its_line_and_its_remedy() {
         }
         assert!(!faults.concat().contains("the secret\n"), "{faults:#?}");
     }
+
     assert!(wrong.is_empty(), "{wrong}");
 }
 
@@ -358,6 +371,7 @@ fn a_misplaced_secret_is_not_repeated_in_errors() {
         assert!(!faults.contains("5ec2e7a1"), "{instead}: {faults}");
         assert!(faults.contains("spot.yaml:"), "{instead}: {faults}");
     }
+
     let faults = read(&smallest("dead_man: { url: \"https://x/ping/5ec2e7a1\" }\nmode: z\n"));
     assert!(!faults.unwrap_err().concat().contains("5ec2e7a1"));
 
@@ -384,6 +398,7 @@ fn two_names_for_one_host_are_refused() {
         "token:",
         &format!("  host2: {{ url: \"https://192.168.1.11\", node: host1, pins: {PIN} }}\ntoken:"),
     );
+
     let faults = read(&twice).unwrap_err().join("\n");
     assert!(faults.contains("host2 and host1 have the same URL"), "{faults}");
     assert!(faults.contains("host2 and host1 are the same node of PVE"), "{faults}");
@@ -401,13 +416,16 @@ fn hosts_are_contacted_in_the_order_of_the_file_and_here_first() {
         (HostName::from("host1"), "pve1".to_owned()),
         (HostName::from("host4"), "pve4".to_owned()),
     ]);
-    let ends = config.endpoints(&of_policy);
-    let prefer: Vec<&str> = ends.prefer.iter().map(HostName::as_str).collect();
+
+    let endpoints = config.endpoints(&of_policy);
+    let prefer: Vec<&str> = endpoints.prefer.iter().map(HostName::as_str).collect();
     assert_eq!(prefer, ["host2", "zeus", "host1"]);
+
     let shown: Vec<String> =
-        ends.hosts.iter().map(|(h, e)| format!("{h}={} {}", e.node, e.has_url)).collect();
+        endpoints.hosts.iter().map(|(h, e)| format!("{h}={} {}", e.node, e.has_url)).collect();
     assert_eq!(shown, ["host1=pve1 true", "host2=pve2 true", "host4=pve4 false", "zeus=zeus true"]);
-    let urls: Vec<&str> = config.access.addresses.values().map(|door| door.url.as_str()).collect();
+
+    let urls: Vec<&str> = config.access.addresses.values().map(|api| api.url.as_str()).collect();
     assert_eq!(urls, ["https://10.0.0.1:8007", "https://[fd00::2]:8006", "https://10.0.0.9:8006"]);
 }
 
@@ -428,13 +446,16 @@ fn a_systemd_credential_may_have_an_acl_and_other_secret_files_may_not() {
 #[test]
 fn the_page_is_off_by_default_and_a_private_one_needs_a_password() {
     assert_eq!(read(&smallest("")).unwrap().page, None);
-    let page = read(&smallest("page: { listen: \"127.0.0.1:8010\", password: { file: token } }"));
-    let page = page.unwrap().page.expect("a page");
+
+    let config = read(&smallest("page: { listen: \"127.0.0.1:8010\", password: { file: token } }"));
+    let page = config.unwrap().page.expect("a page");
     assert_eq!(page.password.map(|secret| secret.reveal().len()), Some(36));
+
     for (text, expected) in [("127.0.0.1", 1), ("[127.0.0.1, \"fd00::2\"]", 2)] {
-        let page = read(&smallest(&format!("page: {{ listen: \"[::]:80\", proxies: {text} }}")));
-        assert_eq!(page.unwrap().page.expect("a page").proxies.len(), expected);
+        let config = read(&smallest(&format!("page: {{ listen: \"[::]:80\", proxies: {text} }}")));
+        assert_eq!(config.unwrap().page.expect("a page").proxies.len(), expected);
     }
+
     for (text, why) in [
         ("{ listen: 8010 }", "page.listen: `8010` is not valid here; it must be ADDRESS:PORT"),
         ("{ private: true, listen: \"[::]:80\" }", "there is no `page.password`"),
@@ -450,6 +471,7 @@ fn the_page_is_off_by_default_and_a_private_one_needs_a_password() {
         let faults = read(&smallest(&format!("page: {text}"))).unwrap_err();
         assert!(faults.iter().any(|fault| fault.contains(why)), "{text}: {faults:?}");
     }
+
     // This password is too short to be safe.
     let folder = tempfile::tempdir().unwrap();
     write(folder.path(), "token", "abc-def\n", 0o600);
@@ -477,6 +499,7 @@ fn a_door_starts_one_guest_or_host_for_requests_with_its_token() {
     let llm = &config.doors["llm"];
     assert_eq!((llm.door.idle.as_secs(), llm.token.reveal().len()), (1200, 16));
     assert!(!format!("{config:?}").contains("0123456789abcdef"));
+
     for (text, why) in [
         ("{ guest: 200 }", "has no `token`"),
         ("{ guest: 200, token: short-secret }", "fewer than 16 characters"),
@@ -494,6 +517,7 @@ fn a_door_starts_one_guest_or_host_for_requests_with_its_token() {
         let faults = door(text).unwrap_err().join("\n");
         assert!(faults.contains(why) && !faults.contains("short-secret"), "{text}: {faults}");
     }
+
     let faults = read(&smallest("doors: { llm: { guest: 200, token: 0123456789abcdef } }\n"));
     assert!(faults.unwrap_err()[0].contains("add `page:"));
 }
@@ -504,9 +528,11 @@ fn a_tilde_means_the_home_folder_unless_a_folder_has_that_name() {
     write(folder.path(), "token", "abc-def\n", 0o600);
     write(folder.path(), "spot.yaml", &smallest("state: ~/no-such-journal\n"), 0o644);
     let read = || Config::read(folder.path().join("spot.yaml")).unwrap();
+
     let config = read();
     assert!(config.state.is_absolute() && !config.state.starts_with(folder.path()));
     assert_eq!(config.warnings, []);
+
     fs::create_dir_all(folder.path().join("~/no-such-journal")).unwrap();
     let config = read();
     assert_eq!(config.state, folder.path().join("~/no-such-journal"));
@@ -579,6 +605,7 @@ fn a_public_certificate_is_named_in_place_of_a_pin() {
                 .replace(&format!("pins: [\"{PIN}\"]"), &format!("certificate_name: {name}")),
         )
     };
+
     let config = named("PVE1.example.org").unwrap();
     let public = spot_pve::Trust::Public { name: "pve1.example.org".into(), pins: Vec::new() };
     assert_eq!(config.access.addresses[&HostName::from("host1")].trust, public);

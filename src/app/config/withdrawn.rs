@@ -21,6 +21,7 @@ impl Config {
         let is_withdrawn = |key: &str, secret: &Secret| {
             reader.secrets.get(key).is_some_and(|now| now.as_ref() != Some(secret))
         };
+
         let mut next = self.clone();
         if let Some(page) = &mut next.page {
             page.password.take_if(|password| is_withdrawn("page.password", password));
@@ -52,6 +53,7 @@ mod tests {
             std::fs::write(file(name), format!("0123456789abcdef-{name}")).unwrap();
             std::fs::set_permissions(file(name), PermissionsExt::from_mode(0o600)).unwrap();
         }
+
         let text = "hosts: { host1: { url: 127.0.0.1, certificate_name: pve1.example.org } }
 token: { id: 'spot@pve!spot', env: CARGO_PKG_NAME }
 page:
@@ -63,6 +65,7 @@ policies: { git: /srv/home.git, hook: { file: hook } }
 ";
         std::fs::write(file("spot.yaml"), text).unwrap();
         let running = Config::read(file("spot.yaml")).unwrap();
+
         std::fs::write(file("spot.yaml"), format!("moed: act\n{text}")).unwrap();
         assert_eq!(running.without_withdrawn_secrets(&file("spot.yaml")), running);
 
@@ -71,6 +74,6 @@ policies: { git: /srv/home.git, hook: { file: hook } }
         assert_eq!((next.doors["llm"].route_token(), &next.hook), (None, &None));
         let page = next.page.unwrap();
         assert_eq!(page.password, None);
-        assert_eq!(Vec::from_iter(page.tokens.keys()), ["ci"]);
+        assert_eq!(page.tokens.keys().collect::<Vec<_>>(), ["ci"]);
     }
 }

@@ -19,6 +19,7 @@ pub async fn follow(
         let ordered = orders.borrow_and_update().clone();
         listeners.retain(|door, _| ordered.contains_key(door));
         reports.send_modify(|reports| reports.retain(|door, _| ordered.contains_key(door)));
+
         for (door, order) in ordered {
             if let Some(listener) = listeners.get(&door) {
                 listener.send_replace(order);
@@ -49,6 +50,7 @@ impl Doorbell for Bell {
         if former == report {
             return false;
         }
+
         if report == ArpProxyReport::Proxying {
             tracing::info!("door {door} now answers at the address of its guest or machine");
         } else if former == ArpProxyReport::Proxying {

@@ -39,6 +39,7 @@ pub(super) async fn call(
             );
         }
     };
+
     let clock = RealClock::new(true);
     let mut fault = None;
     // The first completed turn counts too.
@@ -52,6 +53,7 @@ pub(super) async fn call(
         {
             continue;
         }
+
         let began = clock.now().monotonic;
         let request = async {
             match client.get(dead_man.url.reveal()).send().await {
@@ -61,6 +63,7 @@ pub(super) async fn call(
             }
         };
         let outcome = logged("monitor", "dead_man", request, ok).await;
+
         match &outcome {
             Err(why) if fault.is_none() => {
                 tracing::warn!("the URL of the dead man's switch cannot be reached: {why}")
@@ -71,6 +74,7 @@ pub(super) async fn call(
             Ok(()) | Err(_) => {}
         }
         fault = outcome.err().map(|why| faults.add(blocked!("dead_man_failing", why)));
+
         // After a failure `every` is not waited for, and the next turn repeats the call. Otherwise
         // one lost call would make the monitor report a dead service.
         if fault.is_none()

@@ -44,6 +44,7 @@ fn chown_entries(folder: &File, owner: &Metadata, levels_left: u32) {
         if metadata.uid() != 0 {
             continue;
         }
+
         if metadata.is_dir() && levels_left > 0 {
             let Ok(inner) = open(&path) else { continue };
             chown_entries(&inner, owner, levels_left - 1);

@@ -32,6 +32,7 @@ pub async fn listen(
             }
             let has_faults = !faults.is_empty();
             listen_error.send_replace(has_faults.then(|| faults.join("; ")));
+
             let waited_for = watched_macs.clone();
             let listening = async {
                 let waited_for = |mac: Mac| waited_for.borrow().contains_key(&mac);
@@ -42,6 +43,7 @@ pub async fn listen(
                 // only the other branches of the `select!` end the wait.
                 std::future::pending::<()>().await;
             };
+
             let retry_at = clock.now().monotonic + BIND_RETRY_DELAY;
             tokio::select! {
                 () = listening => {}
@@ -50,6 +52,7 @@ pub async fn listen(
             }
             listener.retry().await;
         }
+
         listen_error.send_replace(None);
     }
 }

@@ -48,8 +48,9 @@ impl ServiceLog {
             Ok(file) => Box::new(file),
             Err(_closed) => Box::new(io::sink()),
         });
-        let written = log.clone();
-        logging::begin(level, LevelFilter::INFO, move || written.clone());
+
+        let writer = log.clone();
+        logging::begin(level, LevelFilter::INFO, move || writer.clone());
         log
     }
 
@@ -68,8 +69,8 @@ impl ServiceLog {
 
     /// Waits for the last lines, unless nobody reads them.
     pub(super) fn end(&self) {
-        let writing = |queue: &mut LogQueue| queue.writing;
-        let _late = self.0.written.wait_timeout_while(self.queue(), FLUSH_TIMEOUT, writing);
+        let _late =
+            self.0.written.wait_timeout_while(self.queue(), FLUSH_TIMEOUT, |queue| queue.writing);
     }
 
     fn queue(&self) -> MutexGuard<'_, LogQueue> {
@@ -87,12 +88,14 @@ impl ServiceLog {
                 let _ = out.write_all(&line);
                 continue;
             }
+
             let dropped = queue.dropped - queue.reported;
             if dropped == 0 {
                 queue.writing = false;
                 self.0.written.notify_all();
                 return;
             }
+
             queue.reported = queue.dropped;
             drop(queue);
             tracing::warn!("{dropped} lines are missing here, because nobody read the log");
@@ -109,6 +112,7 @@ impl Write for ServiceLog {
         } else {
             queue.dropped += 1;
         }
+
         if !queue.writing {
             let log = self.clone();
             let thread = std::thread::Builder::new().name("log".into());
@@ -138,16 +142,19 @@ mod tests {
         while !log.queue().lines.is_empty() {
             std::thread::yield_now();
         }
+
         for _ in 0..QUEUE_LIMIT + 7 {
             log.write_all(b"line\n").unwrap();
         }
         assert_eq!(log.dropped(), 7);
+
         let read = std::thread::spawn(move || {
             let mut all = vec![0; LONG + 5 * QUEUE_LIMIT];
             io::Read::read_exact(&mut reader, &mut all).map(|()| all)
         });
         let all = read.join().unwrap().unwrap();
         assert!(all[LONG..].chunks(5).all(|line| line == b"line\n"));
+
         log.end();
         assert!(!log.queue().writing);
     }

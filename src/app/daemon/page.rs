@@ -55,12 +55,14 @@ pub fn serve(
             &door.door.ignored,
         );
     }
-    let all = config.doors.iter();
-    let listening = all.filter_map(|(name, door)| Some((name.clone(), door.forward.clone()?)));
+
+    let listening =
+        config.doors.iter().filter_map(|(name, door)| Some((name.clone(), door.forward.clone()?)));
     let listeners = web::listen_at_doors(&doors, listening);
     let mut served = ServedPage { listeners, web: None, tokens: tokens.clone() };
     tokens.replace(config.page.as_ref().map(|page| page.tokens.clone()).unwrap_or_default());
     served.listeners.spawn_local(doors.clone().follow());
+
     if let Some(page) = &config.page {
         let journal = connect::journal_path(config);
         let listen = page.listen;
@@ -107,6 +109,7 @@ fn page(
         guest: parse::guest,
     };
     let api = web::Api { control: control.clone(), tokens, parsers };
+
     let web = web::Web::new(feed, settings).with_api(api);
     match pushes {
         Some(pushes) => web.with_push_hook(pushes),

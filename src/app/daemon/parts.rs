@@ -145,9 +145,11 @@ impl<C: Clock> Parts<C> {
     pub async fn renew(&mut self, old: &Config, new: &Config) {
         look_up_names(new);
         let links = &self.links;
+
         if (&old.page, &old.doors, &old.hook) != (&new.page, &new.doors, &new.hook) {
             self.page.replace(|tokens| links.page(new, tokens)).await;
         }
+
         if old.signals != new.signals {
             let differs = |name: &String| old.signals.get(name) != new.signals.get(name);
             for name in old.signals.keys().filter(|name| differs(name)) {
@@ -156,6 +158,7 @@ impl<C: Clock> Parts<C> {
             name_signals(&links.signals, new.signals.iter().filter(|(name, _)| differs(name)));
             self.signals = links.signals(new);
         }
+
         if old.policies != new.policies {
             links.policies.reachability.send_replace(Reachability::default());
             self.policies =
@@ -167,6 +170,7 @@ impl<C: Clock> Parts<C> {
         if old.home_assistant != new.home_assistant {
             self.home_assistant = links.home_assistant(new);
         }
+
         // A channel that stays keeps its queue, and does not report its alerts again.
         let mut former = std::mem::take(&mut self.notices);
         for channel in &new.notices {
@@ -180,9 +184,15 @@ impl<C: Clock> Parts<C> {
 
 /// Learns every address now, because a host or device may first be needed when DNS is down.
 fn look_up_names(config: &Config) {
-    let hosts = config.access.addresses.values().filter_map(|api| Address::of_url(&api.url));
+    let hosts = config
+        .access
+        .addresses
+        .values()
+        .filter_map(|api| Address::of_url(&api.url))
+        .map(|address| address.host);
     let devices = config.machines.addresses().into_iter().map(|(_, address)| address);
-    let names: Vec<String> = hosts.map(|address| address.host).chain(devices).collect();
+    let names: Vec<String> = hosts.chain(devices).collect();
+
     tokio::task::spawn_local(async move {
         for name in names {
             // An unknown name is reported when it is used.

@@ -67,11 +67,13 @@ pub async fn follow(mut source: PolicySource, mut first_read: FirstRead, feed: P
     let PolicyFeed { updates, reachability, reload, reads } = feed;
     // A branch reports each commit only once, so its refusal is kept for later reloads.
     let mut refusal = None;
+
     loop {
         // Except before the first read, this waits for the next poll or for a request to reload.
         let must_reload = first_read == FirstRead::Pending
             || tokio::time::timeout(source.pause(), reload.notified()).await.is_ok();
         first_read = FirstRead::Done;
+
         reads.send_modify(|reads| reads.last_started += 1);
         let update = if must_reload { source.reload().await } else { source.poll().await };
         if let Some(now) = source.reach() {
@@ -82,6 +84,7 @@ pub async fn follow(mut source: PolicySource, mut first_read: FirstRead, feed: P
                 trouble_changed
             });
         }
+
         match &update {
             Some(SourceUpdate::Refused { sentence, .. }) => refusal = Some(sentence.clone()),
             Some(SourceUpdate::Valid { .. } | SourceUpdate::Remembered { .. }) => refusal = None,
@@ -92,6 +95,7 @@ pub async fn follow(mut source: PolicySource, mut first_read: FirstRead, feed: P
         {
             return;
         }
+
         reads.send_modify(|reads| {
             reads.last_finished = reads.last_started;
             reads.trouble = trouble(&source, refusal.as_deref());

@@ -68,6 +68,7 @@ impl RunningState {
         {
             return Some(Outdated::Refused(why.clone()));
         }
+
         let ConfigChanges { reloaded, restart, .. } = ConfigChanges::of(&self.config, &from_file);
         if !restart.is_empty() {
             Some(Outdated::NeedsRestart(restart))
@@ -127,6 +128,7 @@ impl RunningConfig {
                 "systemctl reload spot".to_owned(),
             ),
         };
+
         Some(ServiceTrouble { sentence, remedy: hints::adapt_commands(&remedy) })
     }
 }
@@ -207,8 +209,15 @@ impl<C: Clock> Reloader<C> {
         if !is_applied {
             self.drop_withdrawn_secrets().await;
         }
-        let warnings = self.running.state().config.warnings.clone().into_iter();
-        let warnings = warnings.map(|(sentence, remedy)| ServiceTrouble { sentence, remedy });
+
+        let warnings = self
+            .running
+            .state()
+            .config
+            .warnings
+            .clone()
+            .into_iter()
+            .map(|(sentence, remedy)| ServiceTrouble { sentence, remedy });
         let Some(trouble) = self.running.outdated() else { return Ok(warnings.collect()) };
         tracing::warn!("{}", output::escaped(&format!("{}; {}", trouble.sentence, trouble.remedy)));
         if is_applied { Ok(warnings.chain([trouble]).collect()) } else { Err(trouble) }
@@ -238,10 +247,12 @@ impl<C: Clock> Reloader<C> {
         {
             tracing::warn!("{}; {}", output::escaped(sentence), output::escaped(remedy));
         }
+
         if reloaded.is_empty() {
             self.running.state().config = next;
             return Ok(());
         }
+
         (self.allowed)(&next)?;
         try_new_addresses(&old, &next)?;
         let link = RealLink::new(&next.machines).map_err(anyhow::Error::msg)?;
@@ -278,9 +289,11 @@ impl<C: Clock> Reloader<C> {
                 }
             }),
         };
+
         // An error means that the service is stopping.
         let _ = self.service.send(reload).await;
         self.parts.renew(&old, &next).await;
+
         let mut state = self.running.state();
         state.config = next;
         if let Some(calls) = calls {
@@ -300,10 +313,12 @@ impl<C: Clock> Reloader<C> {
         {
             return Ok(None);
         }
+
         let links = &self.parts.links;
         let policy = links.control.published.borrow().policy.clone();
         let (mut backend, calls) =
             connect::counted_backend(next, policy.as_deref(), links.clock.clone())?;
+
         // Frozen hosts and stopped guests of one cluster mean nothing in another.
         let cluster = links.cluster.as_str();
         if let Some(other) = reported_name(&mut backend).await {
@@ -324,13 +339,14 @@ impl<C: Clock> Reloader<C> {
                  `{cluster}`"
             );
         }
+
         Ok(Some((backend, calls)))
     }
 }
 
 /// Fails if the web UI or a door could not listen at its new address, so that the old one is kept.
 fn try_new_addresses(old: &Config, next: &Config) -> anyhow::Result<()> {
-    let in_use = Vec::from_iter(listeners(old).map(|(_, address)| address));
+    let in_use: Vec<_> = listeners(old).map(|(_, address)| address).collect();
     for (key, address) in listeners(next).filter(|(_, address)| !in_use.contains(address)) {
         let Err(fault) = TcpListener::bind(address) else { continue };
         // The service itself may have the port, and gives it up for the new listener.

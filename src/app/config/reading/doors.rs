@@ -32,6 +32,7 @@ impl ConfigReader<'_> {
     ) -> BTreeMap<String, DoorConfig> {
         let mut doors: BTreeMap<String, DoorConfig> = BTreeMap::new();
         let Some(fields) = self.read.open_fields(at) else { return doors };
+
         for (name, at) in fields.all() {
             let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
             if name.is_empty() || !name.bytes().all(is_allowed) {
@@ -40,6 +41,7 @@ impl ConfigReader<'_> {
                 self.fault::<()>(&at, why);
                 continue;
             }
+
             let Some(door) = self.door(name, &at, hosts) else { continue };
             if let Some((other, _)) = doors.iter().find(|(_, other)| share_port(other, &door)) {
                 let why =
@@ -51,6 +53,7 @@ impl ConfigReader<'_> {
                     format!("door `{name}` and the web UI listen at the same port: change one");
                 self.fault::<()>(&at, why);
             }
+
             if let (DoorTarget::Host(host), Some(_)) = (&door.door.behind, &door.door.own_address)
                 && !machines.contains(&host)
             {
@@ -69,8 +72,10 @@ impl ConfigReader<'_> {
                 );
                 self.fault::<()>(&at, why);
             }
+
             doors.insert(name.to_owned(), door);
         }
+
         if !has_page && doors.values().any(|door| door.route_token().is_some()) {
             let why = "a door with a `token` is reached through the web UI, but there is no \
                        `page`: add `page: { listen: \"127.0.0.1:8010\" }`";
@@ -82,6 +87,7 @@ impl ConfigReader<'_> {
     fn door(&mut self, name: &str, at: &Located<'_>, hosts: &[&HostName]) -> Option<DoorConfig> {
         let what = format!("door `{name}`");
         let entries = self.entries(at, &keys::DOOR)?;
+
         let behind = self.door_target(&entries, at, &what, hosts);
         let idle = entries.get("idle").map_or(Some(Door::USUAL_IDLE), |at| {
             let idle = self.duration(at)?;
@@ -92,6 +98,7 @@ impl ConfigReader<'_> {
         });
         let forward = self.forward(&entries, at, &what);
         let own_address = reading::own_address(&mut self.read, |key| entries.get(key).cloned());
+
         let listens =
             ["listen", "to", "ports", "address"].iter().any(|key| entries.contains_key(key));
         let takes_http = !listens || entries.contains_key("token");
@@ -99,6 +106,7 @@ impl ConfigReader<'_> {
             entries.get("ignore").map(|at| reading::ignored(&mut self.read, at, takes_http));
         let token =
             if takes_http { self.door_token(&entries, at, name) } else { Some(Secret::new("")) };
+
         let forward = forward?;
         let answers = match entries.get("answers") {
             Some(at) => Some(self.answers(at, forward.as_ref())?),
@@ -108,6 +116,7 @@ impl ConfigReader<'_> {
         if let Some(at) = entries.get("ignore") {
             self.warn_of_whole_subnets(at, name);
         }
+
         let door = Door { ignored, own_address: own_address?, ..Door::new(behind?, idle?) };
         Some(DoorConfig { door, token: token?, forward, answers })
     }
@@ -153,10 +162,12 @@ impl ConfigReader<'_> {
                 return self.fault(at, why);
             }
         };
+
         let listen = self.socket_address(listen);
         let target = self.value(to, "write HOST:PORT such as 192.168.1.13:22", host_and_port);
         let listen = listen?;
         let target = target?;
+
         if address::socket(&target).is_some_and(|target| is_loop(listen, target)) {
             return self.fault(
                 to,
@@ -172,6 +183,7 @@ impl ConfigReader<'_> {
             return self
                 .fault(at, "`answers` needs no password, because even a 401 counts: remove it");
         }
+
         self.value(at, HELP, |text| {
             if text.contains("://") {
                 return web_address(text).map(|uri| DoorCheck::Url(uri.to_string()));
@@ -207,8 +219,8 @@ impl ConfigReader<'_> {
                 if let Some(host) = hosts.iter().find(|host| host.as_str() == text) {
                     return Some(DoorTarget::Host((*host).clone()));
                 }
-                let known: Vec<&str> = hosts.iter().map(|host| host.as_str()).collect();
-                let known = known.join("`, `");
+
+                let known = hosts.iter().map(|host| host.as_str()).collect::<Vec<_>>().join("`, `");
                 let why =
                     format!("{what} opens `{text}`, which is not a host in this file: `{known}`");
                 self.fault(at, why)
@@ -237,6 +249,7 @@ impl ConfigReader<'_> {
             );
             return self.fault(at, why);
         };
+
         let secret = match &at.node.value {
             Value::Map(_) => self.secret_at(at)?.0,
             _ => Secret::new(self.text(at)?),
@@ -323,6 +336,7 @@ mod tests {
     fn a_door_that_listens_needs_neither_token_nor_page() {
         let config =
             read("{ ssh: { host: host3, listen: '[::]:2222', to: 'pc.lan:22', answers: 80 } }");
+
         let door = &config.unwrap().doors["ssh"];
         assert_eq!(door.route_token(), None);
         assert_eq!(door.answers, Some(DoorCheck::Port("pc.lan:80".into())));
@@ -333,6 +347,7 @@ mod tests {
         let door = "{ ssh: { guest: llm, listen: '0.0.0.0:8010', to: 'pc:22' } }";
         let faults = read(&format!("{door}\npage: {{ listen: '127.0.0.1:8010' }}")).unwrap_err();
         assert!(faults.contains("`ssh` and the web UI listen at the same port"), "{faults}");
+
         let config = read(&format!("{door}\npage: {{ listen: '127.0.0.1:8011' }}")).unwrap();
         assert_eq!(config.doors["ssh"].door.behind, DoorTarget::GuestNamed("llm".into()));
     }
@@ -341,6 +356,7 @@ mod tests {
     fn a_door_at_the_address_of_its_guest_needs_neither_token_nor_page() {
         let keys = "address: 192.0.2.60, ports: [8096, 27015/udp], ignore: 192.0.2.0/29";
         let config = read(&format!("{{ films: {{ guest: jellyfin, {keys} }} }}")).unwrap();
+
         let door = &config.doors["films"];
         assert_eq!(door.route_token(), None);
         let own = door.door.own_address.as_ref().unwrap();

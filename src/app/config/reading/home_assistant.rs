@@ -20,6 +20,7 @@ impl ConfigReader<'_> {
             self.value(place, "it must be NAME:PORT such as 192.168.1.5:1883", |text| {
                 address::server(text, None)
             })?;
+
         let login = match (entries.get("user"), entries.get("password")) {
             (None, None) => None,
             (Some(user), Some(password)) => {
@@ -32,6 +33,7 @@ impl ConfigReader<'_> {
                     .fault(at, "`home_assistant` needs both `user` and `password`, or neither");
             }
         };
+
         let topic = |text: &str| {
             let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '/');
             let edges = text.starts_with('/') || text.ends_with('/');
@@ -45,6 +47,7 @@ impl ConfigReader<'_> {
             Some(at) => self.read.yes_or_no(at)?,
             None => false,
         };
+
         Some(MqttSettings { broker, port, login, discovery, switches })
     }
 }

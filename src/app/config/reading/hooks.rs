@@ -16,8 +16,10 @@ const LONGEST_LIMIT: Duration = Duration::from_mins(30);
 impl ConfigReader<'_> {
     pub(super) fn host_hooks(&mut self, at: &Located<'_>) -> BTreeMap<String, HostHook> {
         let Some(fields) = self.read.open_fields(at) else { return BTreeMap::new() };
-        let named = fields.all().collect::<Vec<_>>().into_iter();
-        named.filter_map(|(name, at)| Some((name.to_owned(), self.host_hook(name, &at)?))).collect()
+        fields
+            .all()
+            .filter_map(|(name, at)| Some((name.to_owned(), self.host_hook(name, &at)?)))
+            .collect()
     }
 
     fn host_hook(&mut self, name: &str, at: &Located<'_>) -> Option<HostHook> {

@@ -67,6 +67,7 @@ impl ConfigReader<'_> {
         if named.is_empty() {
             return self.fault(at, "`hosts` is empty: name at least the host that is always on");
         }
+
         let mut hosts: Vec<HostEntry> = Vec::new();
         for (name, at) in &named {
             let Some(host) = self.host(name, at, ca) else { continue };
@@ -81,6 +82,7 @@ impl ConfigReader<'_> {
             }
             hosts.push(host);
         }
+
         (hosts.len() == named.len()).then_some(hosts)
     }
 
@@ -89,6 +91,7 @@ impl ConfigReader<'_> {
             let why = format!("`{name}` is not a valid host name: use letters, digits and `-`");
             self.fault::<()>(at, why);
         }
+
         let entries = self.entries(at, &keys::HOST)?;
         let url = match entries.get("url") {
             Some(at) => self.url(at),
@@ -107,6 +110,7 @@ impl ConfigReader<'_> {
             }
             None => None,
         };
+
         let trust = if let Some(at) = entries.get("certificate_name") {
             let name = self.value(at, "write a name such as pve1.example.org", dns_name);
             Trust::Public { name: name?, pins: pins.unwrap_or(Some(Vec::new()))? }
@@ -118,6 +122,7 @@ impl ConfigReader<'_> {
         } else {
             self.trust_without_pins(name, at, ca)?
         };
+
         Some(HostEntry { name: HostName::new(name), api: ApiAddress { url: url?, trust }, node })
     }
 

@@ -58,6 +58,7 @@ impl ConfigReader<'_> {
                 );
                 self.fault::<()>(&at, why);
             }
+
             if config.machines.len() == MACHINES_AT_MOST {
                 self.fault::<()>(&at, format!("there are more than {MACHINES_AT_MOST} machines"));
             }
@@ -84,6 +85,7 @@ impl ConfigReader<'_> {
                 config.ways.insert((*name).to_owned(), way);
             }
         }
+
         // A `bmc` may name a way further down, so it is checked once all ways are read.
         for (name, at) in &ways {
             let Some(PowerDevice::Urls(switch)) = config.ways.get(*name) else { continue };
@@ -132,6 +134,7 @@ impl ConfigReader<'_> {
             return self
                 .fault(at, format!("`{name}` needs one of these keys: {}", kinds.join(", ")));
         };
+
         if kind == "shelly"
             && let Some(at) = entries.get("user").or(entries.get("password"))
         {
@@ -144,6 +147,7 @@ impl ConfigReader<'_> {
             let why = format!("`{key}` of `{name}` cannot be used with `{kind}`; remove one");
             return self.fault(at, why);
         }
+
         if let Some(at) = entries.get("pins") {
             config.pins.insert(name.to_owned(), self.pins(at, name)?);
         }
@@ -161,6 +165,7 @@ impl ConfigReader<'_> {
                        `tcp: ADDRESS:PORT` with a port that it serves, such as 22";
             return self.fault(at, why);
         }
+
         let (kind, entries) = self.kind(name, at, &keys::MACHINE, config)?;
         let login = if kind == "pbs" { HttpAuth::None } else { self.login(&entries, at)? };
         let probe = match kind {
@@ -175,6 +180,7 @@ impl ConfigReader<'_> {
                 MachineProbe::Tcp(self.value(&entries[kind], form, port)?)
             }
         };
+
         let off = match entries.get("off") {
             Some(at) => Some(self.action(&format!("machine `{name}`"), at, &login)?),
             None => None,
@@ -191,7 +197,7 @@ impl ConfigReader<'_> {
     }
 
     fn pbs(&mut self, entries: &MappingEntries<'_>, at: &Located<'_>) -> Option<HttpEndpoint> {
-        let place = |text: &str| {
+        let parse_url = |text: &str| {
             let text = &address::small_scheme(text);
             // Its web interface adds `#…` to the address.
             let place = text.strip_prefix("https://").unwrap_or(text).split('#').next()?;
@@ -200,18 +206,21 @@ impl ConfigReader<'_> {
             let address = Address { host, port: port.or(Some(PBS_PORT)) };
             Some(format!("https://{address}"))
         };
-        let url = self.value(&entries["pbs"], "write https://ADDRESS:8007", place);
+        let url = self.value(&entries["pbs"], "write https://ADDRESS:8007", parse_url);
+
         let form = "write `token: { id: \"spot@pbs!spot\", credential: NAME }`";
         let Some(token) = entries.get("token") else {
             return self.fault(at, format!("a backup server needs an API token; {form}"));
         };
         let places = self.entries(token, &keys::TOKEN)?;
-        let id = places.get("id").and_then(|at| self.text(at));
-        let Some(id) =
-            id.filter(|id| id.contains('@') && id.contains('!') && !id.contains([':', '=']))
+        let Some(id) = places
+            .get("id")
+            .and_then(|at| self.text(at))
+            .filter(|id| id.contains('@') && id.contains('!') && !id.contains([':', '=']))
         else {
             return self.fault(token, format!("its `id` must be USER@REALM!NAME; {form}"));
         };
+
         let (secret, _) = self.secret(&places, token)?;
         Some(HttpEndpoint::get(url?, HttpAuth::PbsToken(id.to_owned(), secret)))
     }
@@ -226,14 +235,14 @@ impl ConfigReader<'_> {
         let login = self.login(&entries, at)?;
         let control = match (kind, login) {
             ("ipmi", HttpAuth::Basic(user, password)) => {
-                let place = |text: &str| {
+                let parse_address = |text: &str| {
                     named_address(text)
                         .map(|address| (address.host, address.port.unwrap_or(IPMI_PORT)))
                 };
                 let form = "write the address of the BMC, such as 192.168.1.32";
-                let (address, port) = self.value(&entries[kind], form, place)?;
-                let options = entries.get("options");
-                let options = options.map_or(Some(Vec::new()), |at| self.ipmi_options(at))?;
+                let (address, port) = self.value(&entries[kind], form, parse_address)?;
+                let options =
+                    entries.get("options").map_or(Some(Vec::new()), |at| self.ipmi_options(at))?;
                 return Some(PowerDevice::Ipmi { address, port, user, password, options });
             }
             ("redfish", login @ HttpAuth::Basic(..)) => {
@@ -257,6 +266,7 @@ impl ConfigReader<'_> {
             ("shelly", login) => self.plug(PlugFirmware::Shelly, &entries, login)?,
             (_, login) => SwitchControl::Urls(Box::new(self.switch(name, &entries, &login)?)),
         };
+
         let mut switch = HttpSwitch { control, off_below_milliwatts: None, bmc: None };
         if let Some(at) = entries.get("bmc") {
             switch.bmc = Some(self.text(at)?.to_owned());
@@ -292,12 +302,14 @@ impl ConfigReader<'_> {
             }
         };
         let url = self.device_url(&entries[key], &|path| path.is_empty() || path == root, form)?;
+
         let number = |text: &str| text.parse().ok().filter(|outlet: &u8| *outlet >= first);
         let form = format!("write the number of the outlet; this device counts from {first}");
         let outlet = match entries.get("outlet") {
             Some(at) => Some(self.value(at, &form, number)?),
             None => None,
         };
+
         let url = HttpEndpoint::get(url, login);
         Some(SwitchControl::Plug(SmartPlug { firmware, url, outlet }))
     }
@@ -358,12 +370,14 @@ impl ConfigReader<'_> {
             return self
                 .fault(at, "only a switched socket has a `state`; add `off`, or remove `state`");
         }
+
         if let Some(at) = entries.get("on") {
             switch.on = Some(self.action(&format!("wake method `{name}`"), at, login)?);
         }
         if let Some(at) = entries.get("off") {
             switch.off = Some(self.request(at, login, &keys::REQUEST)?.0);
         }
+
         for (key, value) in [("state", &mut switch.state), ("watts", &mut switch.meter)] {
             let Some(at) = entries.get(key) else { continue };
             let (url, entries) = self.request(at, login, &keys::METER)?;
@@ -390,6 +404,7 @@ impl ConfigReader<'_> {
                 MappingEntries::new(),
             ));
         }
+
         let entries = self.entries(at, section)?;
         let mut url = HttpEndpoint::get(self.url_entry(&entries, at)?, login.clone());
         if let Some(at) = entries.get("body") {

@@ -54,6 +54,7 @@ impl ConfigReader<'_> {
                 "a channel needs exactly one of `ntfy`, `gotify`, `webhook` and `mail`",
             );
         };
+
         if *key != ChannelKey::Webhook
             && let Some(template) = entries.get("template")
         {
@@ -63,6 +64,7 @@ impl ConfigReader<'_> {
             let why = format!("`{}` has no effect on a channel with `{name}`", unused.path);
             self.warnings.push((why, "remove it".to_owned()));
         }
+
         let place = &entries[name];
         let providers = match key {
             ChannelKey::Ntfy => self.ntfy(place, &entries).map(|provider| vec![provider]),
@@ -82,16 +84,23 @@ impl ConfigReader<'_> {
             Some(at) => self.quiet(at).map(Some),
             None => Some(None),
         };
+
+        // Give up only now, so that the errors of all keys have been reported.
         let severity = severity?;
         let only = only?;
         let quiet = quiet?;
-        let channel = |provider| Channel { provider, severity, only: only.clone(), quiet };
-        Some(providers?.into_iter().map(channel).collect())
+        Some(
+            providers?
+                .into_iter()
+                .map(|provider| Channel { provider, severity, only: only.clone(), quiet })
+                .collect(),
+        )
     }
 
     fn ntfy(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Provider> {
         let url = self.http_url(at, "ntfy")?;
         let token = self.optional_token(entries)?;
+
         let (server, topic) = url.rsplit_once('/').unwrap_or((&url, ""));
         let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
         if topic.is_empty() || !topic.bytes().all(is_allowed) || server.ends_with('/') {
@@ -142,6 +151,7 @@ impl ConfigReader<'_> {
                  spot@example.org, to: [me@example.org] }`",
             );
         };
+
         let tls_modes = [
             ("wrapped", MailTls::Wrapped),
             ("starttls", MailTls::StartTls),
@@ -154,13 +164,14 @@ impl ConfigReader<'_> {
         let form = "it must be NAME:PORT such as smtp.example.org:587";
         let (server, port) = self.value(server, form, |text| address::server(text, None))?;
         let tls = tls.unwrap_or(if port == 465 { MailTls::Wrapped } else { MailTls::StartTls });
+
         let from = self.mailbox(from)?;
         let items = self.read.list_or_one(to, MAILBOX)?;
-        let to: Option<Vec<_>> = items.iter().map(|item| self.mailbox(item)).collect();
-        let to = to?;
+        let to: Vec<_> = items.iter().map(|item| self.mailbox(item)).collect::<Option<_>>()?;
         if to.is_empty() {
             return self.fault(at, "`mail.to` is empty, so no mail would be sent");
         }
+
         let login = match (entries.get("user"), entries.get("password")) {
             (None, None) => None,
             (Some(user), Some(password)) => {
@@ -176,6 +187,7 @@ impl ConfigReader<'_> {
             let why = "the password would be sent unencrypted: change `tls`, or remove `password`";
             return self.fault(at, why);
         }
+
         let provider_for = |to| {
             Provider::Mail(Box::new(Mail {
                 server: server.clone(),

@@ -40,6 +40,7 @@ impl ConfigReader<'_> {
             self.value(at, help, read).map(|url| url.trim_end_matches('/').to_owned())
         });
         let tokens = entries.get("tokens").map(|at| self.api_tokens(at)).unwrap_or_default();
+
         // An inner `None` is a fault that was already reported.
         let password = match password {
             Some(password) => Some(password?),
@@ -54,11 +55,13 @@ impl ConfigReader<'_> {
             None if listen.ip().is_unspecified() || listen.ip().is_loopback() => None,
             None => Some(format!("http://{listen}")),
         };
+
         let url_is_written = entries.contains_key("url");
         // The host name in `url` is allowed without being repeated in `names`.
         if url_is_written && let Some(uri) = url.as_deref().and_then(web_address) {
             names.extend(uri.host().map(str::to_ascii_lowercase));
         }
+
         Some(PageConfig { listen, password, names, private, proxies, url, url_is_written, tokens })
     }
 

@@ -23,6 +23,7 @@ impl ConfigReader<'_> {
         let Value::Map(_) = &at.node.value else {
             return Some((PolicyOrigin::Folder(self.policy_directory(at)?), None));
         };
+
         let entries = self.entries(at, &keys::POLICIES)?;
         match (entries.get("folder"), entries.get("git")) {
             (Some(folder), None) => {
@@ -69,6 +70,7 @@ impl ConfigReader<'_> {
         };
         let name = text(self, "branch", "main")?;
         let path = text(self, "path", "policies")?;
+
         let every = match entries.get("every") {
             Some(at) => self.duration(at)?,
             None => EVERY,
@@ -77,12 +79,14 @@ impl ConfigReader<'_> {
             let least = EVERY_AT_LEAST.as_secs();
             return self.fault(section, format!("`policies.every` must be at least {least}s"));
         }
+
         let key = match entries.get("key") {
             Some(at) => Some(self.key(at)?),
             None => None,
         };
         let known_hosts = self.optional_path(entries, "known_hosts")?;
         let signers = self.signers(entries, section)?;
+
         match Branch::new(url, &name, &path, every) {
             Ok(mut branch) => {
                 branch.signers = signers;
@@ -123,6 +127,7 @@ impl ConfigReader<'_> {
                 return self.fault(section, why);
             }
         };
+
         let verify = match entries.get("verify") {
             Some(at) => self.read.one_of(at, &[("signed", true), ("none", false)])?,
             None => false,
@@ -153,6 +158,7 @@ impl ConfigReader<'_> {
         let Some(at) = entries.get("credential") else {
             return self.fault(at, "`policies.key` must be a file or `{ credential: NAME }`");
         };
+
         let name = self.text(at)?;
         let folder = self.folder.join("credentials");
         if self.skips_secrets() {

@@ -44,12 +44,14 @@ impl ConfigReader<'_> {
                 parse_amount(amount, signals).zip(parse_currency(currency.trim()))
             });
         }
+
         let entries = self.entries(at, &keys::PRICE)?;
         let missing = "`price` needs both keys: write `price: { per_kwh: 0.32, currency: EUR }`";
         let (Some(per_kwh), Some(currency)) = (entries.get("per_kwh"), entries.get("currency"))
         else {
             return self.fault(at, missing);
         };
+
         let amount = self.value(per_kwh, AMOUNT_HELP, |text| parse_amount(text, signals))?;
         let currency =
             self.value(currency, "write a short word such as EUR or €", parse_currency)?;

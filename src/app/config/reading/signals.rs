@@ -46,6 +46,7 @@ impl ConfigReader<'_> {
             }
             self.fault(at, format!("`every` of {what} must be between 5s and 1h"))
         });
+
         let protocol = match (entries.contains_key("url"), entries.get("nut")) {
             (true, None) => self.http_source(&entries, at, &what),
             (false, Some(ups)) => self.nut_source(&entries, ups, &what),
@@ -79,6 +80,7 @@ impl ConfigReader<'_> {
         what: &str,
     ) -> Option<SignalProtocol> {
         self.refuse_others(entries, "url", what);
+
         let json = entries.get("json").map(|at| self.pointer(at, "json", what));
         let count = entries.get("count").map(|at| self.json_path(at, what));
         let list = entries.get("list").map(|at| self.timed_list(at, what));
@@ -92,6 +94,7 @@ impl ConfigReader<'_> {
         let token = entries.get("token").map(|at| self.secret_at(at).map(|(secret, _)| secret));
         let headers = entries.get("headers").map(|at| self.headers(at, token.is_some(), what));
         let pins = entries.get("pins").map(|at| self.pins(at, what));
+
         let url = Secret::new(self.url_entry(entries, at)?);
         if let Some(at) = entries.get("pins")
             && !url.reveal().to_ascii_lowercase().starts_with("https://")
@@ -99,6 +102,7 @@ impl ConfigReader<'_> {
             let why = format!("`pins` of {what} needs a `url` that begins with https://");
             return self.fault(at, why);
         }
+
         let headers = unless_faulty(headers)?.unwrap_or_default();
         let request = SignalRequest {
             url,
@@ -107,6 +111,7 @@ impl ConfigReader<'_> {
             post: unless_faulty(post)?,
             pins: unless_faulty(pins)?.unwrap_or_default(),
         };
+
         let uses_date = request.post.iter().any(|post| post.contains(DATE))
             || request.url.reveal().contains(DATE);
         let json = unless_faulty(json)?;
@@ -116,6 +121,7 @@ impl ConfigReader<'_> {
             let other = if json.is_some() { "json" } else { "list" };
             return self.fault(at, format!("{what} has both `count` and `{other}`; keep one"));
         }
+
         match (json, list) {
             (Some(_), Some(_)) => self.fault(
                 at,
@@ -208,6 +214,7 @@ impl ConfigReader<'_> {
             let number = |text: &str| text.parse().ok().filter(|factor: &f64| factor.is_normal());
             self.value(at, "write a number other than 0, such as 0.001", number)
         });
+
         // The empty pointer is the whole answer.
         let at = unless_faulty(places)?.unwrap_or_else(|| vec![String::new()]);
         Some(ListFormat { at, start: start?, end: end?, value: value?, factor: factor? })
@@ -236,12 +243,13 @@ impl ConfigReader<'_> {
             let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
             (!text.is_empty() && text.bytes().all(is_allowed)).then(|| text.to_owned())
         };
-        let place = |text: &str| {
+        let parse_ups = |text: &str| {
             let (ups, server) = text.split_once('@')?;
             let (server, port) = address::server(server, Some(NUT_PORT))?;
             Some((word(ups)?, server, port))
         };
-        let (ups, server, port) = self.value(at, NUT, place)?;
+
+        let (ups, server, port) = self.value(at, NUT, parse_ups)?;
         let variable = match entries.get("variable") {
             Some(at) => self.value(at, "write a name that `upsc` shows", word)?,
             None => "ups.status".to_owned(),

@@ -44,6 +44,7 @@ impl ConfigReader<'_> {
             );
             return self.fault(at, why);
         }
+
         let entries = self.entries(at, &keys::API_TOKEN)?;
         let read_only = entries.get("read_only").map_or(Some(false), |at| self.read.yes_or_no(at));
         // Deleting its file is how a token is withdrawn, so that must not stop the service.
@@ -60,6 +61,7 @@ impl ConfigReader<'_> {
             ));
             return None;
         }
+
         let (secret, place) = self.secret(&entries, at)?;
         let text = secret.reveal();
         if text.len() < SHORTEST_TOKEN || !text.bytes().all(|b| b.is_ascii_graphic()) {
@@ -99,6 +101,7 @@ mod tests {
             std::fs::write(&path, text).unwrap();
             std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600)).unwrap();
         }
+
         let pin = ["AB"; 32].join(":");
         let text = format!(
             "hosts: {{ host3: {{ url: 'https://127.0.0.1:8006', pins: ['{pin}'] }} }}\n\
@@ -114,7 +117,7 @@ mod tests {
     fn a_token_whose_file_is_gone_is_left_out_with_a_warning() {
         let tokens = "{ ci: { file: one }, old: { file: gone }, phone: { credential: gone } }";
         let config = read(tokens).unwrap();
-        assert_eq!(Vec::from_iter(config.page.unwrap().tokens.keys()), ["ci"]);
+        assert_eq!(config.page.unwrap().tokens.keys().collect::<Vec<_>>(), ["ci"]);
         assert_eq!(config.warnings.len(), 2, "{:?}", config.warnings);
     }
 
@@ -122,6 +125,7 @@ mod tests {
     fn a_token_that_cannot_work_is_refused_without_showing_it() {
         let page = read("{ ci: { file: one, read_only: true } }").unwrap().page.unwrap();
         assert!(page.tokens["ci"].read_only);
+
         for (tokens, why) in [
             ("{ ci: { file: short } }", "16 or more"),
             ("{ ci: { file: one }, phone: { file: one } }", "the same secret"),
