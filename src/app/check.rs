@@ -89,11 +89,13 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
     {
         return check_config(path, args);
     }
+
     let (origin, state) = locate_policies(config, args.path.as_deref(), "spot check PATH")?;
     if let PolicyOrigin::Folder(path) = &origin {
         let shown = escaped(&path.display().to_string());
         anyhow::ensure!(path.exists(), "there is no {shown}");
     }
+
     let files = origin.newest(&state).await;
     let reading = files.read_from(crate::now());
     let mut faults = reading.faults;
@@ -101,6 +103,7 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
     if let Some(policy) = &reading.policy {
         faults.extend(mismatches_with_config(config, policy, &reading.marks, args.live));
     }
+
     let comparison = match &reading.policy {
         Some(policy) if args.live => {
             let config = connect::read_config(&config.path)
@@ -112,14 +115,17 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
         // An invalid policy cannot be compared with the cluster.
         Some(_) | None => None,
     };
+
     let compared = args.against.as_ref().zip(reading.policy.as_ref());
     let changes = match compared {
         Some((revision, policy)) => Some(changes::since(revision, &origin, policy).await?),
         None => None,
     };
+
     faults.extend(config_file::warnings(&config.path));
     sort_by_position(&mut faults);
     let errors = faults.iter().filter(|fault| fault.severity == Severity::Error).count();
+
     match args.format {
         CheckFormat::Json => output::json(&CheckReport {
             version: 1,
@@ -139,6 +145,7 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
     if let Some(((revision, policy), changes)) = compared.zip(changes) {
         changes::print(revision, &changes, policy, args.format)?;
     }
+
     Ok(if errors == 0 { Exit::Success } else { Exit::Failure })
 }
 
@@ -175,8 +182,10 @@ fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
         escaped(&name)
     );
     anyhow::ensure!(args.against.is_none(), changes::NEEDS_A_FOLDER);
+
     let faults = Config::check(path).map_err(anyhow::Error::msg)?;
     let valid = faults.iter().all(|fault| fault.severity != Severity::Error);
+
     match args.format {
         CheckFormat::Json => output::json(&CheckReport {
             version: 1,
@@ -193,6 +202,7 @@ fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
             }
         }
     }
+
     Ok(if valid { Exit::Success } else { Exit::Failure })
 }
 
@@ -204,8 +214,11 @@ pub fn current_policy(config: &Config) -> anyhow::Result<Policy> {
 /// The time zone of the policies, also if they have errors.
 pub fn zone(config: &Config) -> Option<TimeZone> {
     let reading = config.policies.in_force(&config.state).read();
-    let zone = reading.policy.as_ref().and_then(|policy| policy.zone().cloned());
-    zone.or_else(|| reading.marks.zones.into_iter().next().map(|(zone, _)| zone))
+    reading
+        .policy
+        .as_ref()
+        .and_then(|policy| policy.zone().cloned())
+        .or_else(|| reading.marks.zones.into_iter().next().map(|(zone, _)| zone))
 }
 
 /// The policy of a folder or file.
@@ -255,6 +268,7 @@ fn locate_policies(
     if let Some(path) = named {
         return folder(path);
     }
+
     let has_local_policies = Path::new(LOCAL_POLICIES).exists();
     // In a checkout its own policies are checked, even if its spot.yaml names another source.
     let is_checkout = has_local_policies && config.is_here();
@@ -262,6 +276,7 @@ fn locate_policies(
         let config = connect::read_config_without_secrets(&config.path)?;
         return Ok((config.policies, config.state));
     }
+
     if has_local_policies {
         folder(Path::new(LOCAL_POLICIES))
     } else {
@@ -323,6 +338,7 @@ fn annotations(faults: &[Diagnostic]) -> String {
     // The runner interprets `::` and line breaks, so they are escaped in its own way.
     let data = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
+
     let line = |fault: &Diagnostic| {
         let message = match fault.help.as_str() {
             "" => fault.message.clone(),
@@ -359,6 +375,7 @@ mod tests {
             severity: Severity::Warning,
             ..Diagnostic::of_file("\u{1b}[2J.yaml", "odd", "")
         };
+
         assert_eq!(
             annotations(&[fault, warning]),
             "::error file=a%2Cb.yaml,line=7,col=13,title=policies[0].name%2C or so\

@@ -225,6 +225,7 @@ pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
     let mut findings = examine(config).await?.findings;
     // This comes last, because it leaves out the problems that other checks have reported.
     problems::problems(config, &mut findings).await;
+
     if args.look.json {
         output::json(&DoctorReport { version: 1, checks: &findings.0 })?
     } else {
@@ -237,9 +238,8 @@ pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
 /// Prints only the faults and the counts, because a new installation has many warnings.
 pub async fn faults(config: &Config) -> anyhow::Result<Exit> {
     let DoctorFindings(findings) = examine(config).await?.findings;
-    let faults = Vec::from_iter(
-        findings.iter().filter(|finding| finding.state == FindingState::Fault).cloned(),
-    );
+    let faults: Vec<_> =
+        findings.iter().filter(|finding| finding.state == FindingState::Fault).cloned().collect();
     let listed = draw_findings(&Console::stdout(crate::now()), &faults, Listing::FaultsAndWarnings);
     output::raw(with_counts(listed, &findings, Listing::FaultsAndWarnings).as_bytes())?;
     Ok(if faults.is_empty() { Exit::Success } else { Exit::Failure })
@@ -265,6 +265,7 @@ pub async fn before_first_sleep(config: &Config) -> anyhow::Result<SetupFindings
         finding.state == FindingState::Fault || WAKE_CHECKS.contains(&finding.code)
     };
     let is_about_power_cuts = |finding: &DoctorFinding| POWER_CUT_CHECKS.contains(&finding.code);
+
     Ok(SetupFindings {
         text: draw_for_setup(&findings, is_shown),
         has_faults,
@@ -276,9 +277,13 @@ pub async fn before_first_sleep(config: &Config) -> anyhow::Result<SetupFindings
 
 /// Draws the wanted findings, whatever their state, without the line on how each was checked.
 fn draw_for_setup(findings: &DoctorFindings, is_wanted: impl Fn(&DoctorFinding) -> bool) -> String {
-    let wanted = findings.0.iter().filter(|finding| is_wanted(finding)).cloned();
-    let wanted =
-        Vec::from_iter(wanted.map(|finding| DoctorFinding { how: String::new(), ..finding }));
+    let wanted: Vec<_> = findings
+        .0
+        .iter()
+        .filter(|finding| is_wanted(finding))
+        .cloned()
+        .map(|finding| DoctorFinding { how: String::new(), ..finding })
+        .collect();
     draw_findings(&Console::stdout(crate::now()), &wanted, Listing::All)
 }
 
@@ -289,11 +294,13 @@ pub async fn missing_firewall_rules(config: &Config) -> anyhow::Result<String> {
     let seen = backend.observe_once(&[], ANSWER_TIMEOUT).await;
     let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
     let survey = Survey::new(transport, config.access.token.clone());
+
     let mut findings = DoctorFindings::default();
     firewall::firewall(config, policy.as_ref(), &survey, &seen, &mut findings).await;
     for finding in &mut findings.0 {
         finding.how.clear();
     }
+
     Ok(draw_findings(&Console::stdout(crate::now()), &findings.0, Listing::FaultsAndWarnings))
 }
 
@@ -302,6 +309,7 @@ async fn examine(config: &Config) -> anyhow::Result<Examination> {
     let mut findings = DoctorFindings::default();
     let installation::Installation { policy, service_gap } =
         installation::installation(config, &mut findings).await;
+
     let doctor = DoctorContext::observe(config, policy.as_ref()).await?;
     apis::apis(&doctor, &mut findings).await;
     installation::report_service_gap(service_gap, &doctor.seen, &mut findings);
@@ -327,6 +335,7 @@ async fn examine(config: &Config) -> anyhow::Result<Examination> {
     jobs::jobs(&doctor, &mut findings).await;
     needs::needs(&doctor, &mut findings);
     moves::moves(&doctor, &mut findings).await?;
+
     Ok(Examination { findings, disarmed: waking::disarmed(&doctor), unreachable })
 }
 
@@ -349,18 +358,26 @@ impl<'a> DoctorContext<'a> {
         let mut seen = observe_cluster(config, policy).await?;
         connect::complete_standalone(config, &mut seen);
         config.machines.describe(&mut seen);
+
         let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
         let survey = Rc::new(Survey::new(transport, config.access.token.clone()));
         let answered = |host: &HostName| {
-            let answer = seen.answers.get(&Question::Membership(host.clone()));
-            answer.is_some_and(|stamped| stamped.answer.is_ok())
+            seen.answers
+                .get(&Question::Membership(host.clone()))
+                .is_some_and(|stamped| stamped.answer.is_ok())
         };
         let with_node = |host: &HostName| {
             let node = seen.hosts.get(host).map(|observed| observed.node.clone());
             (host.clone(), node.unwrap_or_else(|| host.to_string()))
         };
-        let hosts = config.hosts.iter().map(|(host, _)| host);
-        let awake: BTreeMap<_, _> = hosts.filter(|host| answered(host)).map(with_node).collect();
+        let awake: BTreeMap<_, _> = config
+            .hosts
+            .iter()
+            .map(|(host, _)| host)
+            .filter(|host| answered(host))
+            .map(with_node)
+            .collect();
+
         let mut doctor =
             DoctorContext { config, policy, seen, survey, awake, reports: BTreeMap::new() };
         doctor.gather_reports().await;
@@ -375,24 +392,28 @@ impl<'a> DoctorContext<'a> {
             .iter()
             .map(|(host, observed)| (observed.node.clone(), host.clone()))
             .collect();
-        let mut asked = Vec::new();
+
+        let mut requests = Vec::new();
         for (host, node) in self.awake.clone() {
             let survey = self.survey.clone();
             let names = names.clone();
-            let ask = async move {
+            let request = async move {
                 let named = |node: &str| {
-                    let found = names.iter().find(|(other, _)| other == node);
-                    found.map_or_else(|| HostName::from(node), |(_, host)| host.clone())
+                    names
+                        .iter()
+                        .find(|(other, _)| other == node)
+                        .map_or_else(|| HostName::from(node), |(_, host)| host.clone())
                 };
                 (host.clone(), survey.report(&host, &node, named).await)
             };
-            asked.push(tokio::task::spawn_local(ask));
+            requests.push(tokio::task::spawn_local(request));
         }
-        if !asked.is_empty() {
+        if !requests.is_empty() {
             output::remark(&phrase!(COMMANDS, "reports"));
         }
-        for ask in asked {
-            if let Ok((host, report)) = ask.await {
+
+        for request in requests {
+            if let Ok((host, report)) = request.await {
                 self.reports.insert(host, report);
             }
         }
@@ -439,8 +460,9 @@ impl<'a> DoctorContext<'a> {
 
     /// Hosts of the cluster that the policy allows to be off.
     fn hosts_that_may_sleep(&self) -> Vec<&HostName> {
-        let hosts = self.policy.into_iter().flat_map(Policy::hosts);
-        hosts
+        self.policy
+            .into_iter()
+            .flat_map(Policy::hosts)
             .map(|(name, _)| name)
             .filter(|name| self.may_sleep(name) && !self.seen.is_machine(name))
             .collect()
@@ -458,6 +480,7 @@ async fn observe_cluster(config: &Config, policy: Option<&Policy>) -> anyhow::Re
     if policy.is_some() {
         questions.extend([Question::BackupJobs, Question::Storages]);
     }
+
     let seen = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
     let Some(policy) = policy else { return Ok(seen) };
 
@@ -483,6 +506,7 @@ fn draw_findings(console: &Console, findings: &[DoctorFinding], listing: Listing
     let is_listed = |state| {
         listing == Listing::All || matches!(state, FindingState::Fault | FindingState::Warning)
     };
+
     for finding in findings.iter().filter(|finding| is_listed(finding.state)) {
         let mark = match finding.state {
             FindingState::Good => console.style(Style::Green, "good   "),
@@ -495,6 +519,7 @@ fn draw_findings(console: &Console, findings: &[DoctorFinding], listing: Listing
             "{}\n",
             console.wrapped(&format!("{mark}  "), indent, &escaped(&finding.sentence))
         );
+
         let Some(remedy) = &finding.remedy else { continue };
         // Commands to copy are on lines of their own, without breaks.
         for (nth, line) in hints::adapt_commands(remedy).lines().enumerate() {
@@ -505,6 +530,7 @@ fn draw_findings(console: &Console, findings: &[DoctorFinding], listing: Listing
                 out += &format!("{}\n", console.wrapped(first, indent, &escaped(line)))
             }
         }
+
         if finding.how.is_empty() || listing != Listing::All {
             continue;
         }
@@ -527,6 +553,7 @@ fn with_counts(listed: String, findings: &[DoctorFinding], listing: Listing) -> 
     let faults = count(FindingState::Fault);
     let warnings = count(FindingState::Warning);
     let unknown = count(FindingState::Unknown);
+
     let mut out = match faults {
         0 => "No errors".to_owned(),
         1 => "1 error".to_owned(),
@@ -542,6 +569,7 @@ fn with_counts(listed: String, findings: &[DoctorFinding], listing: Listing) -> 
         1 => ", 1 check not possible now.".to_owned(),
         many => format!(", {many} checks not possible now."),
     };
+
     if listing != Listing::All {
         let passed =
             format!("{} checks passed; `spot doctor -v` lists all.", count(FindingState::Good));

@@ -150,9 +150,10 @@ pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> 
     if args.advise {
         return advice::live(config, args).await;
     }
+
     let policy = check::current_policy(config)?;
     let seen = reports(config, &policy).await?;
-    let view = QuorumContext::new(config, &policy, &seen);
+    let ctx = QuorumContext::new(config, &policy, &seen);
     for host in &args.off {
         let known = list(seen.hosts.keys());
         anyhow::ensure!(
@@ -160,15 +161,17 @@ pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> 
             "the cluster has no host {host}; it has {known}"
         );
     }
+
     // A host that is given twice counts once.
     let off: Vec<HostName> =
         args.off.iter().collect::<BTreeSet<_>>().into_iter().cloned().collect();
-    let document = view.report(&off)?;
-    let keeps = document.off.as_ref().is_none_or(|off| off.keeps);
+    let report = ctx.report(&off)?;
+    let keeps = report.off.as_ref().is_none_or(|off| off.keeps);
+
     if args.look.json {
-        output::json(&document)?
+        output::json(&report)?
     } else {
-        output::raw(overview::draw(&Console::stdout(crate::now()), &document).as_bytes())?
+        output::raw(overview::draw(&Console::stdout(crate::now()), &report).as_bytes())?
     }
     Ok(if keeps { Exit::Success } else { Exit::Failure })
 }
@@ -180,6 +183,7 @@ async fn reports(config: &Config, policy: &Policy) -> anyhow::Result<Observation
     if seen.members().is_empty() {
         anyhow::bail!(check::why_no_answer(&seen));
     }
+
     output::remark(&phrase!(COMMANDS, "reports"));
     let reports: Vec<Question> = seen.members().into_iter().map(Question::Evidence).collect();
     Ok(backend.observe_once(&reports, REPORT_TIMEOUT).await)
@@ -246,6 +250,7 @@ impl<'a> QuorumContext<'a> {
                 Some(Err(gap)) => gaps.push(gap.to_string()),
             }
         }
+
         let configured =
             match seen.answers.get(&Question::ConfiguredVotes).map(|stamped| &stamped.answer) {
                 Some(Ok(Answer::ConfiguredVotes(file))) => Some(&file.hosts),
@@ -255,6 +260,7 @@ impl<'a> QuorumContext<'a> {
                     None
                 }
             };
+
         let ledger = replay_journal(config).unwrap_or_else(|fault| {
             gaps.push(format!(
                 "it is not known whether an absent host is off: {}",
@@ -269,19 +275,27 @@ impl<'a> QuorumContext<'a> {
             price: config.price.clone(),
         };
         let mut bounds = bounds(policy, seen, &ledger, &settings, seen.at.civil);
+
         // A report shows the QDevice as well as the journal does, and is newer.
         let by_report = evidence.values().next().map(|report| written_device_votes(&report.conf));
         bounds.device_votes = by_report.or(bounds.device_votes);
+
         let rings: BTreeSet<&str> = evidence.values().map(|report| report.ring.as_str()).collect();
         let reports_agree = evidence.len() == seen.members().len() && rings.len() == 1;
         let named = |node: &HostName| {
-            let known = seen.hosts.iter().find(|(_, observed)| observed.node == node.as_str());
-            known.map_or_else(|| node.clone(), |(host, _)| host.clone())
+            seen.hosts
+                .iter()
+                .find(|(_, observed)| observed.node == node.as_str())
+                .map_or_else(|| node.clone(), |(host, _)| host.clone())
         };
         let qnetd_hosts = qnetd_hosts(&evidence, &bounds, named);
-        let foresight = CalibratedModel::of(&evidence, named)
-            .filter(|_| reports_agree)
-            .map(|model| model.with_server_on(qnetd_hosts.clone()));
+        let foresight = if reports_agree {
+            CalibratedModel::of(&evidence, named)
+                .map(|model| model.with_server_on(qnetd_hosts.clone()))
+        } else {
+            None
+        };
+
         let under_way = ledger.operations.values().cloned().collect();
         QuorumContext {
             policy,
@@ -308,6 +322,7 @@ impl<'a> QuorumContext<'a> {
         let runtime = if self.bounds.evidence == EvidenceKind::Runtime { counted } else { None };
         let source =
             if runtime.is_some() { EvidenceCode::Runtime } else { EvidenceCode::Configured };
+
         let members = self.seen.members();
         let VoteTotals { expected, present, needed } = self.totals(runtime.copied());
         let spare = present.zip(needed).map(|(has, needs)| i64::from(has) - i64::from(needs));
@@ -315,11 +330,13 @@ impl<'a> QuorumContext<'a> {
             [] => None,
             hosts => Some(self.outcome_without(hosts)?),
         };
+
         let stoppable: Vec<HostName> =
             if self.anything_known() { members.iter().cloned().collect() } else { Vec::new() };
         let every_set = sets::every(&stoppable).unwrap_or_default();
-        let listed = self.outcomes(every_set.into_iter().map(Vec::from_iter))?;
+        let listed = self.outcomes(every_set.into_iter().map(|set| set.into_iter().collect()))?;
         let (forbidden, forbidden_all) = self.forbidden(&stoppable);
+
         let host = |(name, observed): (&HostName, &spot_model::ObservedHost)| HostVotes {
             name: name.clone(),
             votes: counted.and_then(|report| Some(report.members.get(name)?.votes)),
@@ -360,10 +377,14 @@ impl<'a> QuorumContext<'a> {
                 needed: Some(report.quorum),
             };
         }
+
         let Some(configured) = self.configured else { return VoteTotals::default() };
         let members = self.seen.members();
-        let of_members = configured.iter().filter(|(host, _)| members.contains(*host));
-        let present: u32 = of_members.map(|(_, votes)| votes).sum();
+        let present: u32 = configured
+            .iter()
+            .filter(|(host, _)| members.contains(*host))
+            .map(|(_, votes)| votes)
+            .sum();
         let expected: u32 = configured.values().sum();
         // The majority is counted with the votes of a QDevice, whether it votes or not.
         let needed = self.bounds.device_votes.map(|device| (expected + device) / 2 + 1);
@@ -391,8 +412,12 @@ impl<'a> QuorumContext<'a> {
             sentence: problem.to_string(),
             remedy: problem.remedy(),
         };
-        let remark = self.evidence.values().find_map(|report| two_node_remark(report));
-        let remark = remark.map(|(code, sentence, remedy)| DisorderView { code, sentence, remedy });
+
+        let remark = self
+            .evidence
+            .values()
+            .find_map(|report| two_node_remark(report))
+            .map(|(code, sentence, remedy)| DisorderView { code, sentence, remedy });
         recognise(&views, &node).iter().map(shown).chain(remark).collect()
     }
 
@@ -405,6 +430,7 @@ impl<'a> QuorumContext<'a> {
         if !self.anything_known() {
             return Vec::new();
         }
+
         let sleepers: Vec<HostName> =
             self.seen.members().into_iter().filter(|host| !is_always_on(host)).collect();
         let mut sets: Vec<Vec<HostName>> = sleepers.iter().map(|host| vec![host.clone()]).collect();
@@ -423,10 +449,15 @@ impl<'a> QuorumContext<'a> {
                 self.gaps.join("; ")
             );
         };
-        let leaving = self.bounds.drained.iter().chain(&self.seen.in_maintenance);
-        let leaving: BTreeSet<&HostName> = leaving
+
+        let leaving: BTreeSet<&HostName> = self
+            .bounds
+            .drained
+            .iter()
+            .chain(&self.seen.in_maintenance)
             .filter(|host| self.seen.is_member(host) && !off_hosts.contains(*host))
             .collect();
+
         let mut off = describe(hosts, &leaving, outlook, self.bounds.spare);
         off.lost_with = self.foresight.as_ref().map(|now| failures(&now.without(&off_hosts)));
         Ok(off)
@@ -458,6 +489,7 @@ impl<'a> QuorumContext<'a> {
         if outlook.tally.is_some() {
             return Some(outlook);
         }
+
         let weaker = Bounds { evidence: EvidenceKind::Configured, ..self.bounds.clone() };
         let counted = spot_gate::outlook(off_hosts, &under_way, self.seen, &weaker)?;
         Some(QuorumOutlook { tally: counted.tally, ..outlook })
@@ -513,6 +545,7 @@ fn describe(
     let QuorumOutlook { tally, against } = outlook;
     let keeps = against.is_none();
     let against = against.map(|refusal| refusal.sentence).unwrap_or_default();
+
     let sentence = match &tally {
         None => format!("the votes without {names} cannot be counted: {against}"),
         Some(tally) => {
@@ -545,6 +578,7 @@ fn describe(
             }
         }
     };
+
     let of_tally = |count: fn(&VoteTally) -> u32| tally.as_ref().map(count);
     PowerOffOutcome {
         hosts: hosts.to_vec(),

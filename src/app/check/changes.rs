@@ -19,6 +19,7 @@ pub(super) async fn since(
     let PolicyOrigin::Folder(path) = origin else {
         anyhow::bail!(NEEDS_A_FOLDER);
     };
+
     let files = read_at_revision(path, revision).await.map_err(|why| {
         anyhow::anyhow!("{} cannot be compared with {revision}: {why}", path.display())
     })?;

@@ -113,20 +113,28 @@ pub fn why_no_answer(seen: &Observation) -> String {
 pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<ClusterComparison> {
     let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?.only_reading();
     let has_votes = !config.standalone;
-    let mut questions = Vec::from_iter(has_votes.then_some(Question::ConfiguredVotes));
+    let mut questions = if has_votes { vec![Question::ConfiguredVotes] } else { Vec::new() };
     let seen = backend.observe_once(&questions, MEMBERSHIP_TIMEOUT).await;
     if seen.members().is_empty() {
         anyhow::bail!(why_no_answer(&seen));
     }
+
     // The reports show the QDevice, and the bridges of each host.
     let reporting = seen.members().into_iter().filter(|host| has_votes && seen.hosts[host].has_url);
     questions.extend(reporting.map(Question::Evidence));
     questions.extend(warnings::questions(policy, &seen));
     questions.extend(seen.members().into_iter().map(Question::Readiness));
-    let guests = seen.guests.iter().filter(|(_, guest)| !guest.template);
-    questions.extend(guests.take(GUESTS_AT_MOST).map(|(vmid, _)| Question::Guest(*vmid)));
-    questions
-        .extend(seen.guests.values().any(|guest| guest.ha.is_some()).then_some(Question::HaStatus));
+    questions.extend(
+        seen.guests
+            .iter()
+            .filter(|(_, guest)| !guest.template)
+            .take(GUESTS_AT_MOST)
+            .map(|(vmid, _)| Question::Guest(*vmid)),
+    );
+    if seen.guests.values().any(|guest| guest.ha.is_some()) {
+        questions.push(Question::HaStatus);
+    }
+
     output::remark("Asking the cluster about its hosts and guests; that can take a while.");
     questions.retain(|question| !seen.answers.contains_key(question));
     let mut seen = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
@@ -158,6 +166,7 @@ impl ClusterComparison {
                 && seen.guests.values().all(|guest| guest.name.is_some()),
             ..ClusterComparison::default()
         };
+
         // A stopped guest is judged as it will be when it runs.
         let mut running = seen.clone();
         for (vmid, _) in seen.guests.iter().filter(|(_, guest)| !guest.status.may_run()) {
@@ -166,6 +175,7 @@ impl ClusterComparison {
         plan_without_journal(policy, &running, |ctx| {
             ctx.guests().for_each(|guest| comparison.add_guest(ctx, guest))
         });
+
         comparison.has_no_gaps = comparison.gaps.is_empty();
         // Added last, because these gaps hide no guest and so must not count in `has_no_gaps`.
         comparison.gaps.extend(warnings::gaps(policy, seen));
@@ -180,11 +190,13 @@ impl ClusterComparison {
             Some(rule) => rule.guests.push(found.clone()),
             None => self.unmatched.push(found.clone()),
         }
+
         if let Some(rule_index) = rule_index
             && ctx.seen.has_part(ObservationPart::Resources)
         {
             self.add_needs(ctx, guest, rule_index);
         }
+
         if is_hibernated(&guest) {
             return;
         }
@@ -220,6 +232,7 @@ impl ClusterComparison {
                 found.push(fault);
             }
         }
+
         for storage in user.served_storages() {
             if !served_by_guest(ctx, user).any(|listed| listed.name == *storage) {
                 let advice =
@@ -251,6 +264,7 @@ impl ClusterComparison {
             let help = "describe it under `hosts`; until then it is left as it is".to_owned();
             faults.extend(first_host_mark.map(|mark| mark.warning(why, help)));
         }
+
         let mark_of = |subject: &WarningSubject| match subject {
             WarningSubject::Mac(host) => marks.macs.get(host).or_else(|| marks.hosts.get(host)),
             WarningSubject::Host(host) => marks.hosts.get(host),
@@ -263,6 +277,7 @@ impl ClusterComparison {
         for PolicyWarning { about, sentence, remedy } in &self.warnings {
             faults.extend(mark_of(about).map(|mark| mark.warning(sentence, remedy)));
         }
+
         faults.extend(self.unmatched_rules(policy, marks));
         if let (Some(votes), Some(mark)) = (&self.votes, first_host_mark) {
             let never = never_off(policy, votes, crate::now());
@@ -317,6 +332,7 @@ impl ClusterComparison {
         rows.push(vec!["no rule".into(), names(&self.unmatched)]);
         out += &format!("{}\n", console.style(Style::Bold, "Guests by rule"));
         out += &table(console, &rows);
+
         if !self.stuck.is_empty() {
             out += &format!("\n{}\n", console.style(Style::Bold, "Guests that cannot move"));
             let row = |stuck: &StuckGuest| {
@@ -328,6 +344,7 @@ impl ClusterComparison {
             };
             out += &table(console, &self.stuck.iter().map(row).collect::<Vec<_>>());
         }
+
         for gap in &self.gaps {
             out += &format!("{}\n", console.wrapped("!  ", "   ", &escaped(gap)));
         }

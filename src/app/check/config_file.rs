@@ -32,6 +32,9 @@ fn has_token_key(text: &str) -> bool {
 /// The faults of the file as warnings, because they do not make the policies invalid. A file that
 /// is missing or closed to this user has none.
 pub fn warnings(path: &Path) -> Vec<Diagnostic> {
-    let faults = Config::check(path).unwrap_or_default().into_iter();
-    faults.map(|fault| Diagnostic { severity: Severity::Warning, ..fault }).collect()
+    Config::check(path)
+        .unwrap_or_default()
+        .into_iter()
+        .map(|fault| Diagnostic { severity: Severity::Warning, ..fault })
+        .collect()
 }

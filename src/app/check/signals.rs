@@ -67,10 +67,12 @@ pub fn mismatch(
             format!("spot.yaml names no signal `{name}`, so `{condition}` is never true");
         return Some(Diagnosis { sentence, remedy });
     };
+
     let values = source.values()?;
     if values.iter().any(|value| condition.holds(value) == Some(true)) {
         return None;
     }
+
     let first = values.first()?;
     let last = values.last()?;
     let remedy = if values.len() > 2 {
@@ -103,6 +105,7 @@ mod tests {
             ("mains".to_owned(), nut("ups.status")),
             ("charge".to_owned(), nut("battery.charge")),
         ]);
+
         for (condition, message, help) in [
             ("mains = battery", "", ""),
             (
@@ -120,15 +123,16 @@ mod tests {
                  policies: [{{ name: battery, hosts: [host3], rest_when: \"{condition}\" }}]\n"
             );
             let reading = read(&[PolicyFile { name: "a.yaml".into(), text }]);
-            let warnings_of = warnings_of(&reading.policy.unwrap(), &reading.marks, &signals);
-            match &warnings_of[..] {
+
+            let warnings = warnings_of(&reading.policy.unwrap(), &reading.marks, &signals);
+            match &warnings[..] {
                 [] => assert_eq!(message, "", "{condition}"),
                 [fault] => {
                     assert!(!message.is_empty() && fault.message.contains(message), "{fault:?}");
                     assert!(fault.help.contains(help), "{fault:?}");
                     assert_eq!(fault.line, 2);
                 }
-                _ => panic!("{warnings_of:?}"),
+                _ => panic!("{warnings:?}"),
             }
         }
     }

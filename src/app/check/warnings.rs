@@ -10,7 +10,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::list;
 use spot_model::rights::{ROLES, RightsScope};
-use spot_model::{Answer, CpuModel, HostName, Mac, Observation, Question, StampedAnswer, Tier};
+use spot_model::{Answer, CpuModel, HostName, Mac, Observation, Question, Tier};
 use spot_planner::plan::reports::checks::policies_without_job;
 use spot_planner::plan::{missed, plan_without_journal, unknown_ways, voters_without_journal};
 use spot_planner::reasons::{Blocked, state_storage};
@@ -48,8 +48,13 @@ pub struct MacComparison {
 /// itself, so only hosts that are on can be asked.
 pub fn questions(policy: &Policy, seen: &Observation) -> Vec<Question> {
     let members = seen.members();
-    let hosts = policy.hosts().keys().filter(|host| members.contains(*host));
-    let mut questions: Vec<Question> = hosts.cloned().map(Question::WakeAddress).collect();
+    let mut questions: Vec<Question> = policy
+        .hosts()
+        .keys()
+        .filter(|host| members.contains(*host))
+        .cloned()
+        .map(Question::WakeAddress)
+        .collect();
     questions.extend([Question::BackupJobs, Question::Storages]);
     questions.extend(members.iter().cloned().map(Question::BackupDefaults));
     if first_hibernating_rule(policy).is_some() {
@@ -74,16 +79,19 @@ fn mac_in_pve(seen: &Observation, host: &HostName) -> Option<Mac> {
 
 /// The addresses of every host that `spot` may wake.
 pub fn addresses(policy: &Policy, seen: &Observation) -> Vec<MacComparison> {
-    let shown = |(name, host): (&HostName, &spot_policy::Host)| {
-        let cluster = mac_in_pve(seen, name).map(|mac| mac.to_string());
-        let policy: Vec<String> = host.macs.iter().map(ToString::to_string).collect();
-        let is_never_woken = host.tier == Tier::Low && policy.is_empty();
-        if is_never_woken || seen.is_machine(name) {
-            return None;
-        }
-        Some(MacComparison { host: name.clone(), policy, cluster })
-    };
-    policy.hosts().iter().filter_map(shown).collect()
+    policy
+        .hosts()
+        .iter()
+        .filter_map(|(name, host)| {
+            let cluster = mac_in_pve(seen, name).map(|mac| mac.to_string());
+            let policy: Vec<String> = host.macs.iter().map(ToString::to_string).collect();
+            let is_never_woken = host.tier == Tier::Low && policy.is_empty();
+            if is_never_woken || seen.is_machine(name) {
+                return None;
+            }
+            Some(MacComparison { host: name.clone(), policy, cluster })
+        })
+        .collect()
 }
 
 /// What could not be compared, and why.
@@ -100,6 +108,7 @@ pub fn gaps(policy: &Policy, seen: &Observation) -> Vec<String> {
             )),
         }
     }
+
     for question in [Question::BackupJobs, Question::Storages, Question::Permissions] {
         if let Some(Err(gap)) = seen.answers.get(&question).map(|stamped| &stamped.answer) {
             gaps.push(gap.to_string());
@@ -127,24 +136,28 @@ pub fn warnings(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
 
 /// The processors of the hosts that are up.
 fn processors(seen: &Observation) -> BTreeMap<HostName, CpuModel> {
-    let processor =
-        |(question, stamped): (&Question, &StampedAnswer)| match (question, &stamped.answer) {
+    seen.answers
+        .iter()
+        .filter_map(|(question, stamped)| match (question, &stamped.answer) {
             (Question::Readiness(host), Ok(Answer::Readiness(readiness))) => {
                 Some((host.clone(), readiness.processor.clone()?))
             }
             (_, Ok(_) | Err(_)) => None,
-        };
-    seen.answers.iter().filter_map(processor).collect()
+        })
+        .collect()
 }
 
 /// Hosts with processors of two vendors: PVE does not guarantee live migration between them,
 /// although it often works.
 fn mixed_cpu_vendors(policy: &Policy, seen: &Observation) -> Option<PolicyWarning> {
     let processors = processors(seen);
-    let with_maker = |host: &HostName| Some((host.clone(), processors.get(host)?.maker()?));
-    let mut makers = policy.hosts().keys().filter_map(with_maker);
+    let mut makers = policy
+        .hosts()
+        .keys()
+        .filter_map(|host| Some((host.clone(), processors.get(host)?.maker()?)));
     let (first, maker) = makers.next()?;
     let (other, other_maker) = makers.find(|(_, candidate)| *candidate != maker)?;
+
     Some(PolicyWarning {
         about: WarningSubject::Host(other.clone()),
         sentence: format!(
@@ -164,6 +177,7 @@ fn mac_mismatches(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     // The most likely mistake is the address of another host.
     let owners: BTreeMap<Mac, &HostName> =
         policy.hosts().keys().filter_map(|host| Some((mac_in_pve(seen, host)?, host))).collect();
+
     for (name, host) in policy.hosts() {
         let pve_mac = mac_in_pve(seen, name);
         let about = WarningSubject::Mac(name.clone());
@@ -205,9 +219,8 @@ pub fn false_broadcasts(policy: &Policy, seen: &Observation) -> Vec<PolicyWarnin
         let Some(address) = host.wake.broadcast.map(|address| address.to_string()) else {
             continue;
         };
-        let mut hosts = seen.hosts.iter();
         let Some((owner, _)) =
-            hosts.find(|(_, observed)| observed.address.as_ref() == Some(&address))
+            seen.hosts.iter().find(|(_, observed)| observed.address.as_ref() == Some(&address))
         else {
             continue;
         };
@@ -229,13 +242,17 @@ pub fn false_broadcasts(policy: &Policy, seen: &Observation) -> Vec<PolicyWarnin
 pub fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let Some(rule_index) = first_hibernating_rule(policy) else { return Vec::new() };
     let Some(permissions) = seen.permissions() else { return Vec::new() };
+
     let states = plan_without_journal(policy, seen, |ctx| state_storage::needed(ctx));
     let with_hibernation = RightsScope { states, ..RightsScope::default() };
-    let for_hibernation =
-        ROLES.iter().filter(|role| role.hibernation).flat_map(|role| role.privileges);
-    let for_hibernation: BTreeSet<&str> =
-        for_hibernation.map(|(privilege, _)| *privilege).collect();
+    let for_hibernation: BTreeSet<&str> = ROLES
+        .iter()
+        .filter(|role| role.hibernation)
+        .flat_map(|role| role.privileges)
+        .map(|(privilege, _)| *privilege)
+        .collect();
     let missing_anyway = RightsScope::default().missing(permissions);
+
     with_hibernation
         .missing(permissions)
         .into_iter()
@@ -262,6 +279,7 @@ fn missed_backups(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let Some(Ok(Answer::Storages(storages))) = answer(Question::Storages) else {
         return Vec::new();
     };
+
     let first_host = policy.hosts().keys().next();
     let as_warning = |block: Blocked| {
         let host = block.host.as_ref().or(first_host)?.clone();
@@ -280,9 +298,11 @@ fn missed_backups(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
 
 /// Policies that wait for backups that no job makes.
 pub fn missing_backup_jobs(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
-    let warnings = policies_without_job(policy, seen).into_iter().filter_map(|finding| {
-        let about = WarningSubject::Rule(finding.part?.into());
-        Some(PolicyWarning { about, sentence: finding.sentence, remedy: finding.remedy.into() })
-    });
-    warnings.collect()
+    policies_without_job(policy, seen)
+        .into_iter()
+        .filter_map(|finding| {
+            let about = WarningSubject::Rule(finding.part?.into());
+            Some(PolicyWarning { about, sentence: finding.sentence, remedy: finding.remedy.into() })
+        })
+        .collect()
 }

@@ -20,6 +20,7 @@ pub fn warnings_of(
     let mut seen =
         Observation::blank(Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO });
     machines.describe(&mut seen);
+
     let warning = |(way, unknown): (&String, Blocked)| {
         let known = machines.ways.keys().map(String::as_str).chain([PACKET]);
         let help = match nearest(way, known) {

@@ -25,6 +25,7 @@ fn differences_from(
     let mut reported: Vec<&str> = Vec::new();
     let mut faults = Vec::new();
     let until = now + jiff::SignedDuration::from_hours(AHEAD_HOURS);
+
     for (zone, mark) in &marks.zones {
         let Some(name) = zone.iana_name().filter(|name| !reported.contains(name)) else { continue };
         // A zone that the system does not know cannot differ.
@@ -62,6 +63,7 @@ policies: [{ name: a, hosts: [host3], run: [{ from: 0 8 * * *, for: 1h }] }]
     fn a_zone_that_the_system_defines_differently_is_reported() {
         let marks = read(&[PolicyFile { name: "a.yaml".into(), text: POLICY.into() }]).marks;
         let now = "2026-11-23T12:00:00Z".parse().unwrap();
+
         // A system whose file for Berlin has the rules of a zone without summer time.
         let folder = tempfile::tempdir().unwrap();
         std::fs::create_dir(folder.path().join("Europe")).unwrap();
@@ -75,6 +77,7 @@ policies: [{ name: a, hosts: [host3], run: [{ from: 0 8 * * *, for: 1h }] }]
         let file = [&block[..], &block[..], b"\nCET-1\n"].concat();
         std::fs::write(folder.path().join("Europe/Berlin"), file).unwrap();
         let odd = TimeZoneDatabase::from_dir(folder.path()).unwrap();
+
         let faults = differences_from(&marks, now, &odd);
         let [fault] = &faults[..] else { panic!("{faults:?}") };
         assert_eq!((fault.line, fault.path.as_str()), (1, "timezone"));

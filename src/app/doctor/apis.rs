@@ -53,6 +53,7 @@ async fn check_endpoint(
     let is_off = doctor.is_off(host);
     let url = doctor.config.access.addresses.get(host).map_or("", |endpoint| endpoint.url.as_str());
     let mut results = findings.start("endpoint", format!("GET /cluster/status at {url}"));
+
     let why = match answer_to(&doctor.seen, &Question::Membership(host.clone())) {
         Some(Ok(_)) if is_off => {
             let outside = blocked!("outside", host);
@@ -77,9 +78,11 @@ async fn check_endpoint(
             );
         }
     };
+
     if let Some(diagnosis) = untrusted_certificate(doctor, host).await {
         return results.add(FindingState::Fault, diagnosis);
     }
+
     if doctor.survey.refuses_the_token(host).await {
         if let Some(first) = first_refusal {
             return results.unknown(
@@ -90,6 +93,7 @@ async fn check_endpoint(
         *first_refusal = Some(host.clone());
         return results.fault(why.to_string(), "run `spot setup` as root");
     }
+
     let remedy = connection_remedy(host, url).await.unwrap_or_else(|| {
         format!("check `url`, the token's name and its secret; {}", check_daemons(host))
     });
@@ -124,6 +128,7 @@ async fn untrusted_certificate(doctor: &DoctorContext<'_>, host: &HostName) -> O
     if endpoint.trust.trusts(&endpoint.url, &shown.certificate, &shown.issuers) {
         return None;
     }
+
     let node = doctor.seen.hosts.get(host).map_or(host.as_str(), |observed| observed.node.as_str());
     let known = fingerprint_in_cluster(doctor, node).await;
     // A pin is accepted whatever its dates, so with pins alone the expiry is not the cause.
@@ -233,6 +238,7 @@ async fn check_certificate(
 ) {
     let Some(endpoint) = doctor.config.access.addresses.get(host) else { return };
     let Some(node) = doctor.awake.get(host) else { return };
+
     let mut results =
         findings.start("certificate", format!("the certificate shown at {}", endpoint.url));
     let shown = match spot_pve::presented_certificate(&endpoint.url).await {
@@ -245,6 +251,7 @@ async fn check_certificate(
             "pvenode cert info",
         );
     };
+
     let days = (until.as_second() - crate::now().as_second()).div_euclid(86_400);
     let date = until.strftime("%Y-%m-%d");
     let trust_reason = why_trusted(&endpoint.trust, &shown.fingerprint);
@@ -253,6 +260,7 @@ async fn check_certificate(
         let sentence = format!("the certificate of {host} expired on {date}; it is {trust_reason}");
         return results.warning(sentence, how_to_renew(host));
     }
+
     if let Trust::Pins(pins) | Trust::Either(pins, _) = &endpoint.trust
         && pins.contains(&shown.fingerprint)
         && let Some(name) = shown.public_name(node)
@@ -268,6 +276,7 @@ async fn check_certificate(
             ),
         );
     }
+
     if days <= 2 * RENEWED_DAYS_BEFORE && has_single_pin {
         return results.warning(
             format!(
@@ -278,6 +287,7 @@ async fn check_certificate(
              spot.yaml and write `ca: pve-root-ca.pem`",
         );
     }
+
     results.good(format!("the certificate of {host} is valid until {date}; it is {trust_reason}"));
 }
 
@@ -303,6 +313,7 @@ async fn check_version(doctor: &DoctorContext<'_>, host: &HostName, findings: &m
                 .unknown(format!("the version of {host} is not known: {why}"), "try again");
         }
     };
+
     let mut parts = version.split('.').map_while(|part| part.parse::<u64>().ok());
     let major_minor = (parts.next().unwrap_or(0), parts.next().unwrap_or(0));
     if major_minor >= MADE_FOR {
@@ -328,6 +339,7 @@ async fn check_clock(
 ) {
     let mut results = findings
         .start("host_clock", format!("GET /nodes/{node}/time, against this machine's clock"));
+
     let before = crate::now();
     match doctor.survey.clock_seconds(host, node).await {
         Ok(seconds) => {
@@ -393,6 +405,7 @@ pub(super) async fn names(doctor: &DoctorContext<'_>, findings: &mut DoctorFindi
     if seen.quorate.is_none() {
         return results.unknown("the cluster's hosts could not be seen", FIX_EARLIER_PROBLEM);
     }
+
     let listed = |host: &HostName| seen.hosts.get(host).is_some_and(|observed| observed.listed);
     let cluster_hosts: Vec<&HostName> = seen.hosts.keys().filter(|host| listed(host)).collect();
     let mut agree = true;
@@ -406,6 +419,7 @@ pub(super) async fn names(doctor: &DoctorContext<'_>, findings: &mut DoctorFindi
             results.covers((BlockCode::UnknownHost, name));
         }
     }
+
     for (name, _) in &doctor.config.hosts {
         if !listed(name) && doctor.policy.is_none_or(|policy| policy.host(name).is_none()) {
             agree = false;
@@ -421,6 +435,7 @@ pub(super) async fn names(doctor: &DoctorContext<'_>, findings: &mut DoctorFindi
             );
         }
     }
+
     agree &= check_addresses(doctor, &mut results).await;
     for name in &cluster_hosts {
         if doctor.policy.is_some_and(|policy| policy.host(name).is_none()) {
@@ -430,6 +445,7 @@ pub(super) async fn names(doctor: &DoctorContext<'_>, findings: &mut DoctorFindi
             );
         }
     }
+
     if agree {
         results.good("policies, spot.yaml and the cluster name the same hosts");
     }
@@ -437,12 +453,16 @@ pub(super) async fn names(doctor: &DoctorContext<'_>, findings: &mut DoctorFindi
 
 /// Reports each host of the cluster that has no address in spot.yaml. Returns whether all have one.
 async fn check_addresses(doctor: &DoctorContext<'_>, results: &mut CheckRecorder<'_>) -> bool {
-    let lacking = Vec::from_iter(
-        doctor.seen.hosts.iter().filter(|(_, observed)| observed.listed && !observed.has_url),
-    );
+    let lacking: Vec<_> = doctor
+        .seen
+        .hosts
+        .iter()
+        .filter(|(_, observed)| observed.listed && !observed.has_url)
+        .collect();
     if lacking.is_empty() {
         return true;
     }
+
     // A host without an address cannot be asked, but the others know its certificate.
     let known = match doctor.any_host() {
         Some(host) => {
@@ -450,12 +470,15 @@ async fn check_addresses(doctor: &DoctorContext<'_>, results: &mut CheckRecorder
         }
         None => Vec::new(),
     };
+
     for (name, observed) in lacking {
         let found = known.iter().find(|node| node.node == observed.node);
-        let address = found.and_then(|node| node.address.clone()).or(observed.address.clone());
-        let address = address.unwrap_or_else(|| "ADDRESS".into());
-        let pin = found.and_then(|node| node.fingerprint);
-        let pin = pin.map_or("SHA256".into(), |pin| pin.to_string());
+        let address = found
+            .and_then(|node| node.address.clone())
+            .or(observed.address.clone())
+            .unwrap_or_else(|| "ADDRESS".into());
+        let pin =
+            found.and_then(|node| node.fingerprint).map_or("SHA256".into(), |pin| pin.to_string());
         results.fault(
             format!("{name} has no address in spot.yaml, so nothing is powered off"),
             format!(

@@ -15,6 +15,7 @@ pub(super) fn backups(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings)
     if !waits_for_backups {
         return;
     }
+
     let mut results = findings.start("backup_jobs", "GET /cluster/backup, against `for_backups`");
     match answer_to(&doctor.seen, &Question::BackupJobs) {
         Some(Ok(Answer::BackupJobs(jobs))) => {

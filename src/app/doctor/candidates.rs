@@ -16,8 +16,11 @@ pub async fn offers(survey: &Survey, host: &HostName, known: &[String]) -> Vec<(
     let is_unknown = |server: &String| {
         !is_local(server) && !known.iter().any(|name| name.eq_ignore_ascii_case(server))
     };
-    let servers = servers.iter().filter(|(server, _)| is_unknown(server));
-    servers.filter_map(|(server, storages)| offer(server, storages)).collect()
+    servers
+        .iter()
+        .filter(|(server, _)| is_unknown(server))
+        .filter_map(|(server, storages)| offer(server, storages))
+        .collect()
 }
 
 /// The offer for one server, whose `storages` are pairs of a name and a type.
@@ -28,11 +31,13 @@ fn offer(server: &str, storages: &[(String, String)]) -> Option<(String, String)
     let name: String =
         storage.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
     let address = if server.contains(':') { format!("[{server}]") } else { server.to_owned() };
+
     let served = |(storage, kind): &(String, String)| {
         let when = if kind == "pbs" { "backups" } else { "guests" };
         format!("{{ storage: {storage}, busy_when: {when} }}")
     };
     let serves = storages.iter().map(served).collect::<Vec<_>>().join(", ");
+
     let (machine_keys, rule) = match kind.as_str() {
         "pbs" => (
             format!(
@@ -50,6 +55,7 @@ fn offer(server: &str, storages: &[(String, String)]) -> Option<(String, String)
             String::new(),
         ),
     };
+
     let config = format!("    machines:\n      {name}: {{ {machine_keys} }}");
     let policy = format!(
         "    hosts:\n      {name}: {{ tier: medium, mac: \"MAC\", serves: [{serves}] }}{rule}"

@@ -21,19 +21,24 @@ pub(super) async fn door_addresses(
     doctor: &DoctorContext<'_>,
     findings: &mut DoctorFindings,
 ) -> anyhow::Result<()> {
-    let doors = doctor.config.doors.iter().filter(|(_, config)| config.door.own_address.is_some());
-    let doors: Vec<(&String, Door)> = doors
+    let doors: Vec<(&String, Door)> = doctor
+        .config
+        .doors
+        .iter()
+        .filter(|(_, config)| config.door.own_address.is_some())
         .map(|(name, config)| (name, with_resolved_guest(&config.door, &doctor.seen)))
         .collect();
     if doors.is_empty() {
         return Ok(());
     }
     let Some(policy) = doctor.policy else { return Ok(()) };
+
     let mut seen =
         observe_guest_configs(doctor, doors.iter().filter_map(|(_, door)| door.guest())).await?;
     seen.doors = doors.iter().map(|(name, door)| (Door::holder(name), door.clone())).collect();
     let journal = Journal::read_only(&connect::journal_path(doctor.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
+
     let status = client::query_service(doctor.config, Query::Status).await.ok().flatten();
     check_capability(status.as_ref(), findings);
     if let Here::Guest(guest) = doctor.config.here {
@@ -47,6 +52,7 @@ pub(super) async fn door_addresses(
             ),
         );
     }
+
     for (name, door) in &doors {
         let Some(own_address) = &door.own_address else { continue };
         let mut results = findings.start(
@@ -72,8 +78,8 @@ pub(super) async fn door_addresses(
 /// The door with its guest's name replaced by the VMID, if the name can be resolved.
 pub(super) fn with_resolved_guest(door: &Door, seen: &Observation) -> Door {
     let DoorTarget::GuestNamed(name) = &door.behind else { return door.clone() };
-    let called = guest_named(seen, &Default::default(), name);
-    let behind = called.map_or(door.behind.clone(), DoorTarget::Guest);
+    let behind =
+        guest_named(seen, &Default::default(), name).map_or(door.behind.clone(), DoorTarget::Guest);
     Door { behind, ..door.clone() }
 }
 
@@ -87,6 +93,7 @@ pub(super) async fn observe_guest_configs(
         seen.guests.get(guest).is_some_and(|observed| seen.is_member(&observed.host))
     };
     let questions: Vec<Question> = guests.filter(is_readable).map(Question::Guest).collect();
+
     if !questions.is_empty() {
         let clock = spot_backend::RealClock::new(true);
         let mut backend = connect::backend(doctor.config, doctor.policy, clock)?;
@@ -107,6 +114,7 @@ fn check_capability(status: Option<&Status>, findings: &mut DoctorFindings) {
             "",
         );
     };
+
     let has_block = |code: BlockCode| status.holds.iter().any(|block| block.code == code);
     if has_block(BlockCode::DoorNotPermitted) {
         results.fault(
@@ -135,6 +143,7 @@ async fn check_network(
     if let Some(wrong) = door_address::wrong_address(name, door, sleeper, seen, ledger) {
         return fault(results, wrong);
     }
+
     let interface = match Interface::in_subnet_of(address) {
         Ok(Some(interface)) => interface,
         Ok(None) => {
@@ -157,6 +166,7 @@ async fn check_network(
             format!("move that address to the bridge {bridge}v{vlan}, or make {bridge} VLAN-aware"),
         );
     }
+
     if !is_permitted() {
         return results.unknown(
             format!("only root can check whether another device has {address}"),

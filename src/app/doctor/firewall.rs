@@ -64,7 +64,7 @@ impl Listener {
             Protocol::Udp => "udp",
         };
         let path = owner.rules_path();
-        let ports = Vec::from_iter(self.ports.iter().map(in_pve_notation)).join(",");
+        let ports = self.ports.iter().map(in_pve_notation).collect::<Vec<_>>().join(",");
         let comment = hints::quoted(&format!("{} (spot)", self.name));
         format!(
             "pvesh create {path} --type in --action ACCEPT --enable 1 --source {subnet} --proto \
@@ -86,6 +86,7 @@ pub(super) async fn firewall(
     if listeners.is_empty() {
         return;
     }
+
     let mut results = findings.start(CODE, format!("PVE's firewall options and rules for {label}"));
     let manual = "if it is on, add the rules in \"PVE's firewall\" of the manual's \"Installing\"";
     let hosts_subnet = subnet_of_hosts(config, survey, asked).await;
@@ -97,6 +98,7 @@ pub(super) async fn firewall(
             return results.unknown(format!("PVE's firewall could not be read: {why}"), manual);
         }
     };
+
     let mut blocked = Vec::new();
     let mut commands = String::new();
     for listener in &listeners {
@@ -113,6 +115,7 @@ pub(super) async fn firewall(
             commands += &format!("\n    {}", listener.command(&owner, subnet));
         }
     }
+
     blocked.dedup();
     if blocked.is_empty() {
         let names = list(listeners.iter().map(|listener| &listener.name));
@@ -138,28 +141,36 @@ fn owner(here: &Here, seen: &Observation) -> Option<(FirewallOwner, String)> {
 }
 
 fn listeners(config: &Config, policy: Option<&Policy>) -> Vec<Listener> {
-    let page = config.page.as_ref();
-    let mut listeners =
-        Vec::from_iter(page.and_then(|page| Listener::tcp("the web UI".to_owned(), page.listen)));
+    let mut listeners = Vec::new();
+    if let Some(page) = &config.page {
+        listeners.extend(Listener::tcp("the web UI".to_owned(), page.listen));
+    }
+
     for (name, door) in &config.doors {
         let name = format!("door {name}");
         if let Some(forward) = &door.forward {
             listeners.extend(Listener::tcp(name.clone(), forward.listen));
         }
+
         // On a host, such a door reads its packets before the firewall does.
         if !matches!(config.here, Here::Guest(_)) {
             continue;
         }
         let Some(own_address) = &door.door.own_address else { continue };
         for protocol in [Protocol::Tcp, Protocol::Udp] {
-            let ports = own_address.ports.iter().filter(|ports| ports.protocol == protocol);
-            let ports = Vec::from_iter(ports.copied());
+            let ports: Vec<_> = own_address
+                .ports
+                .iter()
+                .filter(|ports| ports.protocol == protocol)
+                .copied()
+                .collect();
             if !ports.is_empty() {
                 let address = own_address.address.map(IpAddr::V4);
                 listeners.push(Listener { name: name.clone(), protocol, ports, address });
             }
         }
     }
+
     if policy.is_some_and(has_knocks) {
         let protocol = Protocol::Udp;
         let ports = HEARD_AT.map(|port| single_port(protocol, port)).to_vec();
@@ -176,8 +187,9 @@ fn has_knocks(policy: &Policy) -> bool {
 /// The subnet that this machine shares with the hosts. spot.yaml may have only their names.
 async fn subnet_of_hosts(config: &Config, survey: &Survey, asked: &HostName) -> Option<Subnet> {
     let subnet = |address: String| Subnet::around(address.parse().ok()?);
-    let mut written = config.access.addresses.values().map(|address| host_of(&address.url));
-    if let Some(subnet) = written.find_map(subnet) {
+    if let Some(subnet) =
+        config.access.addresses.values().map(|address| host_of(&address.url)).find_map(subnet)
+    {
         return Some(subnet);
     }
     let nodes = survey.cluster(asked).await.ok()?.nodes;

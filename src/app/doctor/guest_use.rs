@@ -18,10 +18,12 @@ pub(super) async fn guest_use(
     for (name, config) in &doctor.config.doors {
         seen.doors.insert(Door::holder(name), with_resolved_guest(&config.door, &doctor.seen));
     }
+
     let facts = Facts::new(policy, &seen, &ledger, seen.at.civil);
-    let by_load = Vec::from_iter(facts.guests().filter(|guest| is_judged_by_load(*guest)));
+    let by_load: Vec<_> = facts.guests().filter(|guest| is_judged_by_load(*guest)).collect();
     let with_configs =
         observe_guest_configs(doctor, by_load.iter().map(|guest| guest.vmid)).await?;
+
     let mut results = findings
         .start("guest_use", "the rules and configurations of guests with a door or with `in_use`");
     for guest in by_load {
@@ -38,6 +40,7 @@ pub(super) async fn guest_use(
             );
         }
     }
+
     for guest in facts.guests().filter(|guest| guest.door.is_some() && guest.has_schedule()) {
         results.good(format!("a door starts guest {} outside its `run` hours too", guest.vmid));
     }

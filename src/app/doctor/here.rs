@@ -12,6 +12,7 @@ pub(super) fn here(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
         .start("here", "`here` in spot.yaml, and this machine's addresses and network cards");
     let configured = &doctor.config.here;
     let detected = detect_location(doctor, &LocalMachine::this());
+
     if let Some((found, why)) = &detected
         && found != configured
     {
@@ -26,6 +27,7 @@ pub(super) fn here(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
             ),
         );
     }
+
     let confirmation = if detected.is_some() { ", as its network shows" } else { "" };
     match configured {
         Here::Host(host) => results.good(format!("spot runs on {host}{confirmation}")),
@@ -51,6 +53,7 @@ fn detect_location(doctor: &DoctorContext<'_>, machine: &LocalMachine) -> Option
         let why = format!("this machine has {host}'s address {address}");
         return Some((Here::Host(host.clone()), why));
     }
+
     let reports =
         doctor.reports.iter().filter_map(|(host, report)| Some((host, report.as_ref().ok()?)));
     for (host, report) in reports {

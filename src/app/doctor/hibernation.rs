@@ -33,7 +33,8 @@ pub(super) fn unchecked_vms(doctor: &DoctorContext<'_>, findings: &mut DoctorFin
 
     plan_without_journal(policy, &doctor.seen, |ctx| {
         for guest in hibernating_vms(ctx).filter(|guest| !ctx.seen.is_member(&guest.host)) {
-            let (vmid, host) = (guest.vmid, &guest.host);
+            let vmid = guest.vmid;
+            let host = &guest.host;
             findings.start("rights", HOW).unknown(
                 format!("the storage for hibernating guest {vmid} is unknown while {host} is off"),
                 format!("run `spot doctor` again when {host} is on"),

@@ -24,9 +24,10 @@ pub(super) async fn hooks(doctor: &DoctorContext<'_>, findings: &mut DoctorFindi
                 );
                 continue;
             }
+
             // Another check reports a service that is off, or has an older spot.yaml.
-            let asked = Admin::FindHook { host: host.clone(), hook: hook.clone() };
-            match doctor.ask_service::<Option<String>>(asked).await.unwrap_or_default() {
+            let request = Admin::FindHook { host: host.clone(), hook: hook.clone() };
+            match doctor.ask_service::<Option<String>>(request).await.unwrap_or_default() {
                 Some(program) => results.fault(
                     format!("the service cannot run {program} of hook `{hook}`, although you can"),
                     "let the user spot run it; the service does not see /root, /home and /tmp",

@@ -14,6 +14,7 @@ pub(super) fn http_doors(doctor: &DoctorContext<'_>, findings: &mut DoctorFindin
     let facts = Facts::new(policy, seen, &ledger, seen.at.civil);
     let guests_named =
         |name| seen.guests.values().filter(|guest| guest.name.as_ref() == Some(name)).count();
+
     for (door, config) in &doctor.config.doors {
         let mut results =
             findings.start("door", format!("door `{door}` of spot.yaml, and the cluster"));

@@ -33,6 +33,7 @@ pub(super) async fn installation(config: &Config, findings: &mut DoctorFindings)
     for warning in &config.warnings {
         results.add(FindingState::Warning, warning.clone());
     }
+
     mode(config, findings);
     let policy = policies(config, findings);
     repository(config, findings).await;
@@ -93,6 +94,7 @@ async fn repository(config: &Config, findings: &mut DoctorFindings) {
             error.remedy().unwrap_or("check `policies` in spot.yaml, and the network"),
         ),
     }
+
     if branch.transport().is_insecure() && branch.signers.is_none() {
         results.warning(
             "policies come over a connection that others can tamper with",
@@ -109,13 +111,14 @@ async fn repository(config: &Config, findings: &mut DoctorFindings) {
             ),
         );
     }
+
     fetches_of_service(config, &mut results).await;
 }
 
 /// What a running service says about its own fetches of the policies.
 async fn fetches_of_service(config: &Config, results: &mut CheckRecorder<'_>) {
-    let asked: Option<Status> = client::query_service(config, Query::Status).await.ok().flatten();
-    let Some(policy) = asked.map(|status| status.policy) else { return };
+    let status: Option<Status> = client::query_service(config, Query::Status).await.ok().flatten();
+    let Some(policy) = status.map(|status| status.policy) else { return };
     if let Some(unreached) = policy.unreached {
         results.warning(
             format!("the service itself cannot reach the repository: {}", escaped(&unreached)),
@@ -125,6 +128,7 @@ async fn fetches_of_service(config: &Config, results: &mut CheckRecorder<'_>) {
         let age = crate::now().duration_since(reached).unsigned_abs();
         results.good(format!("the service fetched the policies {} ago", about(age)));
     }
+
     if let Some(refused) = policy.refused {
         results.warning(
             format!("the newest commit was refused: {}", escaped(&refused)),
@@ -185,8 +189,12 @@ async fn service(config: &Config, findings: &mut DoctorFindings) -> Option<Strin
 /// The hosts that were off when the service last looked, if any were.
 fn sleeping_hosts(config: &Config) -> Option<String> {
     let ledger = Journal::read_only(&connect::journal_path(config)).ok()?.replay().ok()?;
-    let off = ledger.hosts.iter().filter(|(_, record)| !record.member && record.off.is_some());
-    Some(spot_messages::list(off.map(|(host, _)| host))).filter(|hosts| !hosts.is_empty())
+    let off = ledger
+        .hosts
+        .iter()
+        .filter(|(_, record)| !record.member && record.off.is_some())
+        .map(|(host, _)| host);
+    Some(spot_messages::list(off)).filter(|hosts| !hosts.is_empty())
 }
 
 /// Whether the owner would hear of a problem.
@@ -219,10 +227,12 @@ async fn check_service(
     let status: Status = serde_json::from_value(status).map_err(unexpected)?;
     let settings = client.query(Query::Settings).await?;
     let outdated: Option<ServiceTrouble> = serde_json::from_value(settings).map_err(unexpected)?;
+
     for ServiceTrouble { sentence, remedy } in status.trouble.into_iter().chain(outdated) {
         results.fault(format!("the service: {}", escaped(&sentence)), remedy.to_string());
         results.covers(BlockCode::Trouble);
     }
+
     // A service that cannot see the cluster lacks all other data too, so only one fault is
     // reported.
     if status.quorate.is_none() {
@@ -242,6 +252,7 @@ pub(super) fn report_service_gap(
     findings: &mut DoctorFindings,
 ) {
     let Some(gap) = gap else { return };
+
     let mut results =
         findings.start("service", "comparing what the service sees with what this command sees");
     if seen.quorate.is_some() {
@@ -261,11 +272,11 @@ pub(super) fn report_service_gap(
 }
 
 fn journal(config: &Config, findings: &mut DoctorFindings) {
-    let place = connect::journal_path(config);
-    let mut results = findings.start("journal", format!("opening {} for reading", place.display()));
-    let replayed = Journal::read_only(&place).and_then(|journal| journal.replay());
+    let path = connect::journal_path(config);
+    let mut results = findings.start("journal", format!("opening {} for reading", path.display()));
+    let replayed = Journal::read_only(&path).and_then(|journal| journal.replay());
     match replayed {
-        Ok(_) => results.good(format!("the journal {} can be read", place.display())),
+        Ok(_) => results.good(format!("the journal {} can be read", path.display())),
         Err(fault @ spot_service::journal::JournalError::Absent { .. }) => {
             results.add(FindingState::Warning, (fault.sentence(), fault.remedy()));
         }
@@ -279,6 +290,7 @@ async fn clock(config: &Config, findings: &mut DoctorFindings) {
             .start("clock", "`clock: trust` in spot.yaml")
             .good("this machine's clock is trusted");
     }
+
     let mut results = findings.start("clock", "timedatectl show --property=NTPSynchronized");
     match RealClock::new(false).ask_state().await {
         ClockState::Synchronised | ClockState::Vouched => {

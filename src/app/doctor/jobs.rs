@@ -25,10 +25,15 @@ use super::{DoctorContext, DoctorFindings, FindingState, answer_to};
 pub(super) async fn jobs(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
     let Some(api_host) = doctor.any_host() else { return };
     high_availability(doctor, api_host, findings).await;
+
     let Some(policy) = doctor.policy else { return };
-    let mut reports = doctor.reports.values().filter_map(|report| report.as_ref().ok());
-    let evidence = reports.find_map(|report| report.evidence.as_ref().ok());
+    let evidence = doctor
+        .reports
+        .values()
+        .filter_map(|report| report.as_ref().ok())
+        .find_map(|report| report.evidence.as_ref().ok());
     let voters = voters_without_journal(policy, &doctor.seen, evidence);
+
     replication(doctor, policy, &voters, api_host, findings).await;
     backups(doctor, policy, &voters, findings);
     served_storages(doctor, policy, findings);
@@ -38,10 +43,15 @@ pub(super) async fn jobs(doctor: &DoctorContext<'_>, findings: &mut DoctorFindin
 /// Unless a policy says where the QDevice's server runs, any guest may be that server. So none is
 /// stopped while the QDevice's votes are needed.
 fn qdevice_server(doctor: &DoctorContext<'_>, policy: &Policy, findings: &mut DoctorFindings) {
-    let mut evidence = doctor.reports.values().flatten().flat_map(|report| &report.evidence);
-    let has_qdevice = evidence.any(|evidence| evidence.conf.device.is_some());
+    let has_qdevice = doctor
+        .reports
+        .values()
+        .flatten()
+        .flat_map(|report| &report.evidence)
+        .any(|evidence| evidence.conf.device.is_some());
     let stops_guests =
         policy.guest_rules().iter().any(|rule| rule.otherwise.interrupts() || !rule.run.is_empty());
+
     if has_qdevice && stops_guests && !policy.locates_qnetd() {
         findings.start("qdevice", HOW_VOTES_ARE_READ).warning(
             "no policy says where the QDevice runs, so no guest is stopped while its vote is \
@@ -72,6 +82,7 @@ async fn high_availability(
     if services.is_empty() {
         return results.good("the HA manager runs no guest");
     }
+
     let guests = list(&services);
     results.good("spot moves HA guests one by one, because PVE's API offers no maintenance mode");
     if options.as_ref().is_ok_and(|options| options.rebalances) {
@@ -82,6 +93,7 @@ async fn high_availability(
              Datacenter → Options → Cluster Resource Scheduling",
         );
     }
+
     match options.map(|options| options.shutdown_policy) {
         Ok(Some(policy)) if policy == "migrate" => results
             .good(format!("the HA manager runs {guests} and migrates them when a host shuts down")),
@@ -124,6 +136,7 @@ async fn replication(
             return results.unknown(format!("replication jobs are not known: {why}"), "try again");
         }
     };
+
     let mut collides = false;
     for job in jobs.iter().filter(|job| job.enabled) {
         let Some(target) = job.node.as_deref().and_then(|node| sleeper_of_node(doctor, node))
@@ -133,6 +146,7 @@ async fn replication(
         if is_on_for_every_run(policy, voters, target, &job.schedule, doctor.seen.at.civil) {
             continue;
         }
+
         collides = true;
         let has_windows = policy.rules().iter().any(|rule| rule.hosts.contains(target));
         if let Some(guest) = job.ha_guest_with_old_replica(&doctor.seen, has_windows) {
@@ -142,6 +156,7 @@ async fn replication(
             );
             continue;
         }
+
         let guest = job.guest.as_deref().unwrap_or("a guest");
         results.warning(
             format!(
@@ -156,6 +171,7 @@ async fn replication(
             ),
         );
     }
+
     if !collides {
         results.good("no replication runs while its target may be off");
     }
@@ -173,8 +189,10 @@ fn is_on_for_every_run(
     let Some(event) = CalendarEvent::parse(schedule) else { return false };
     let zone = policy.zone().cloned().unwrap_or(TimeZone::UTC);
     let end = event.next_after(now, &zone).unwrap_or(now) + WEEK;
-    let mut runs = event.runs_after(now, &zone).take_while(|at| *at <= end);
-    runs.all(|at| is_on_at(policy, voters, host, at))
+    event
+        .runs_after(now, &zone)
+        .take_while(|at| *at <= end)
+        .all(|at| is_on_at(policy, voters, host, at))
 }
 
 /// The names of the policies that cover `host`, in brackets for a sentence; empty if there are
@@ -210,14 +228,18 @@ fn backups(
         Some(Ok(Answer::Storages(storages))) => storages.clone(),
         Some(_) | None => Default::default(),
     };
+
     let mut collides = false;
     plan_without_journal(policy, &doctor.seen, |ctx| {
-        let enabled = jobs.iter().filter(|job| job.enabled);
-        let hibernated = enabled.flat_map(|job| hibernated_backups::foreseen(ctx, voters, job));
+        let hibernated = jobs
+            .iter()
+            .filter(|job| job.enabled)
+            .flat_map(|job| hibernated_backups::foreseen(ctx, voters, job));
         for skipped in hibernated.chain(moved_from_node(ctx, voters, jobs)) {
             collides = true;
             results.add_block(FindingState::Warning, skipped);
         }
+
         for job in jobs.iter().filter(|job| job.enabled) {
             let mut asleep = affected_hosts(doctor, policy, job);
             asleep.retain(|host| sleeps_through(ctx, voters, host, job));
@@ -226,6 +248,7 @@ fn backups(
                 asleep.retain(|host| missed.host.as_ref() != Some(*host));
                 results.add_block(FindingState::Warning, missed);
             }
+
             let after = if job.repeats { "; PVE repeats it after the next boot" } else { "" };
             let schedule = &job.schedule;
             let storage = job.storage.as_deref().unwrap_or("STORAGE");
@@ -245,6 +268,7 @@ fn backups(
             }
         }
     });
+
     if !collides {
         results.good("every host that a backup needs is on for it");
     }
@@ -264,6 +288,7 @@ fn doubts_about_jobs(
     let mut ledger = Ledger::default();
     ledger.backups.defaults = doctor.seen.backup_defaults().collect();
     ledger.backups.jobs = jobs.to_vec();
+
     let mut doubts = Vec::new();
     for job in jobs.iter().filter(|job| job.enabled) {
         let id = &job.id;
@@ -278,6 +303,7 @@ fn doubts_about_jobs(
                 "remove deleted guests from the job under Datacenter → Backup".to_owned(),
             ));
         }
+
         let spared =
             ForeignBackups { policy, seen, ledger: &ledger }.spared_by_unshared_directory(job);
         if let Some((storage, node)) = job.storage.as_ref().zip(job.node.as_ref())
@@ -313,9 +339,12 @@ fn affected_hosts<'a>(
             Serves::Qnetd => false,
         })
     };
-    let bound =
-        doctor.hosts_that_may_sleep().into_iter().find(|host| job.node.as_ref() == Some(*host));
-    let bound = bound.filter(|host| doctor.seen.guests_on(host).next().is_none());
+    let bound = doctor
+        .hosts_that_may_sleep()
+        .into_iter()
+        .find(|host| job.node.as_ref() == Some(*host))
+        .filter(|host| doctor.seen.guests_on(host).next().is_none());
+
     let mut hosts: Vec<&HostName> =
         doctor.hosts_that_may_sleep().into_iter().filter(serves).collect();
     hosts.extend(bound);
@@ -334,8 +363,12 @@ fn served_storages(doctor: &DoctorContext<'_>, policy: &Policy, findings: &mut D
     if doctor.seen.last_answer(&Question::Storages).is_none() {
         return results.unknown("the storages of PVE could not be read", "try again");
     }
-    let hosts = doctor.hosts_that_may_sleep().into_iter();
-    let addresses = hosts.map(|host| (host.clone(), reported_addresses(doctor, host))).collect();
+
+    let addresses = doctor
+        .hosts_that_may_sleep()
+        .into_iter()
+        .map(|host| (host.clone(), reported_addresses(doctor, host)))
+        .collect();
     let undeclared = undeclared_storages(policy, &doctor.seen, &addresses);
     if undeclared.is_empty() {
         results.good("every storage on a host that may be off is named in its policy");
@@ -352,6 +385,7 @@ fn reported_addresses(doctor: &DoctorContext<'_>, host: &HostName) -> Vec<String
         .reports
         .iter()
         .filter_map(|(name, report)| Some((name, report.as_ref().ok()?.evidence.as_ref().ok()?)));
+
     let mut addresses = Vec::new();
     for (name, evidence) in reports {
         if name == host {
@@ -378,6 +412,7 @@ policies: [{ name: office, hosts: [host2], run: [{ from: '0 8 * * Mon-Fri', for:
         let voters = VoteOutlook::default();
         let host = "host2".into();
         let now = "2026-11-23T10:00:00Z".parse().unwrap();
+
         for (schedule, fits) in [("mon..fri 9..17:00/15", true), ("12:00", false), ("*/15", false)]
         {
             let found = is_on_for_every_run(&policy, &voters, &host, schedule, now);

@@ -28,6 +28,7 @@ pub(super) async fn machines(
         check_way(doctor, &link, name, findings).await;
     }
     check_past_wakes(doctor, findings);
+
     let Some(host) = doctor.any_host() else { return Ok(()) };
     let apis = doctor.config.access.addresses.values().map(|api| host_of(&api.url));
     let hosts = doctor
@@ -38,6 +39,7 @@ pub(super) async fn machines(
     let machine_addresses =
         config.addresses().into_iter().flat_map(|(name, address)| [name.to_owned(), address]);
     let known: Vec<String> = apis.chain(hosts.cloned()).chain(machine_addresses).collect();
+
     for offer in candidates::offers(&doctor.survey, host, &known).await {
         findings.start_with(row!(MACHINES, "machine_offer/how")).add(FindingState::Good, offer);
     }
@@ -66,6 +68,7 @@ async fn check_machine(
     {
         results.record(FindingState::Fault, row!(MACHINES, "machine/no_program", host, program));
     }
+
     match machines::probe_machine(link, host, machine).await {
         ProbeResult::Serves(_) => {
             results.record(FindingState::Good, row!(MACHINES, "machine/serves", host))
@@ -78,11 +81,13 @@ async fn check_machine(
             return results.record(FindingState::Fault, row!(MACHINES, "machine/stranger", why));
         }
     }
+
     if let Some(PowerAction::Run(words)) = &machine.off
         && let Some(login) = machines::ssh_login(words)
     {
         check_ssh_login(&doctor.config.state, link, host, login, &mut results).await;
     }
+
     let MachineProbe::Pbs(api) = &machine.probe else { return };
     match machines::tasks(link, host.as_str(), api).await {
         Ok(tasks) => results
@@ -124,6 +129,7 @@ async fn check_ssh_login(
             );
         }
     };
+
     match machines::try_login(link, host.as_str(), &as_user, login).await {
         Ok(()) => results.record(FindingState::Good, row!(MACHINES, "machine_login", host, user)),
         Err(why) => {
@@ -155,6 +161,7 @@ async fn check_way(
     if !doctor.config.machines.ways[way].is_readable() {
         return results.record(FindingState::Unknown, row!(MACHINES, "way/unread", way));
     }
+
     match machines::read(link, &doctor.config.machines, way).await {
         Ok(reading) => {
             let state =
@@ -181,6 +188,7 @@ fn check_past_wakes(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
             .start_with(row!(MACHINES, "way_unknown/how"))
             .add_block(FindingState::Fault, unknown);
     }
+
     let journal = Journal::read_only(&connect::journal_path(doctor.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
     for (host, settings) in policy.hosts().iter().filter(|(host, _)| doctor.may_sleep(host)) {
@@ -199,6 +207,7 @@ fn check_past_wakes(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
                 }
             }
         }
+
         if !doctor.seen.is_machine(host) || !settings.wake.by.is_empty() {
             continue;
         }

@@ -26,18 +26,20 @@ pub(super) async fn moves(
     }
     let Some(policy) = doctor.policy else { return Ok(()) };
     let seen = observe_guests(doctor, policy).await?;
+
     let mut results = findings.start(
         "moves",
         "the configuration of each guest that may be moved, against its rule and hosts",
     );
-    let unread = seen.guests.keys().filter_map(|vmid| seen.gap(&Question::Guest(*vmid)));
-    let unread: Vec<_> = unread.collect();
+    let unread: Vec<_> =
+        seen.guests.keys().filter_map(|vmid| seen.gap(&Question::Guest(*vmid))).collect();
     if let Some(gap) = unread.first() {
         results.unknown(
             format!("{} guests could not be checked: {}", unread.len(), gap.why),
             "try again",
         );
     }
+
     let warnings =
         plan_without_journal(policy, &seen, |ctx| warnings(ctx, &doctor.config.access.token));
     if warnings.is_empty() && unread.is_empty() {
@@ -60,12 +62,23 @@ async fn observe_guests(
     let is_readable = |guest: &ObservedGuest| {
         !guest.template && guest.lock.is_none() && doctor.seen.is_member(&guest.host)
     };
-    let readable = doctor.seen.guests.iter().filter(|(_, guest)| is_readable(guest));
-    let guests: Vec<_> = readable.take(GUESTS_AT_MOST).map(|(vmid, _)| *vmid).collect();
-    let questions = guests.iter().map(|vmid| Question::Guest(*vmid)).chain([Question::HaStatus]);
-    let questions = questions.chain(doctor.seen.members().into_iter().map(Question::QemuMachines));
-    let mut seen =
-        backend.only_reading().observe_once(&Vec::from_iter(questions), ANSWER_TIMEOUT).await;
+    let guests: Vec<_> = doctor
+        .seen
+        .guests
+        .iter()
+        .filter(|(_, guest)| is_readable(guest))
+        .take(GUESTS_AT_MOST)
+        .map(|(vmid, _)| *vmid)
+        .collect();
+
+    let questions: Vec<_> = guests
+        .iter()
+        .map(|vmid| Question::Guest(*vmid))
+        .chain([Question::HaStatus])
+        .chain(doctor.seen.members().into_iter().map(Question::QemuMachines))
+        .collect();
+    let mut seen = backend.only_reading().observe_once(&questions, ANSWER_TIMEOUT).await;
+
     for vmid in &guests {
         if let Some(guest) = seen.guests.get_mut(vmid) {
             guest.status = RunState::Running;
@@ -85,9 +98,11 @@ fn warnings(ctx: &PlanContext<'_>, token: &str) -> Vec<Diagnosis> {
     for guest in &moved {
         let unfit = unfit_preferred_hosts(ctx, *guest);
         warnings.extend(unfit.iter().map(|blocker| unfit_host(*guest, blocker)));
-        let facts = guest.facts(ctx.seen);
-        warnings.extend(facts.into_iter().flat_map(|facts| migration_risks(*guest, facts, token)));
+        if let Some(facts) = guest.facts(ctx.seen) {
+            warnings.extend(migration_risks(*guest, facts, token));
+        }
     }
+
     let by_ha: Vec<_> =
         moved.iter().filter(|guest| guest.ha.is_some()).map(|guest| guest.vmid).collect();
     if ctx.policy.migrations().bandwidth.is_some() && !by_ha.is_empty() {
@@ -127,6 +142,7 @@ fn migration_risks(moved: Guest<'_>, facts: &GuestFacts, token: &str) -> Vec<Dia
             ),
         });
     }
+
     if let Some(script) = facts.hook_script.as_ref().filter(|script| script.is_on.is_empty()) {
         let volume = &script.volume;
         let storage = script.storage();
@@ -144,6 +160,7 @@ fn migration_risks(moved: Guest<'_>, facts: &GuestFacts, token: &str) -> Vec<Dia
             ),
         });
     }
+
     if moved.kind == GuestKind::Ct && moved.ha.is_some() {
         warnings.push(Diagnosis {
             sentence: format!(

@@ -16,17 +16,24 @@ const MOST_GUESTS_READ: usize = 1_000;
 
 /// The configurations that show who has a disk on a guest's storage, and who starts at boot.
 pub(super) fn questions(policy: &Policy, seen: &Observation) -> Vec<Question> {
-    let readable = seen
-        .guests
+    if !are_declared(policy) {
+        return Vec::new();
+    }
+
+    seen.guests
         .iter()
-        .filter(|(_, observed)| !observed.template && seen.is_member(&observed.host));
-    let most = if are_declared(policy) { MOST_GUESTS_READ } else { 0 };
-    readable.take(most).map(|(vmid, _)| Question::Guest(*vmid)).collect()
+        .filter(|(_, observed)| !observed.template && seen.is_member(&observed.host))
+        .take(MOST_GUESTS_READ)
+        .map(|(vmid, _)| Question::Guest(*vmid))
+        .collect()
 }
 
 pub(super) fn needs(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
-    let policy = doctor.policy.filter(|policy| are_declared(policy) && doctor.seen.is_complete());
-    let Some(policy) = policy else { return };
+    let Some(policy) = doctor.policy else { return };
+    if !are_declared(policy) || !doctor.seen.is_complete() {
+        return;
+    }
+
     let how = "the guests' configurations, against `needs` and `serves` of their rules";
     let findings_before = findings.0.len();
     plan_without_journal(policy, &doctor.seen, |ctx| {
@@ -36,6 +43,7 @@ pub(super) fn needs(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) {
             results.add_block(FindingState::Warning, finding);
         }
     });
+
     if findings.0.len() == findings_before {
         findings.start("needs", how).good(
             "PVE's start order and storages agree with `needs` and `serves` in the guest rules",
@@ -51,6 +59,7 @@ fn report_faults(ctx: &PlanContext<'_>, results: &mut CheckRecorder<'_>) {
     for guest in ctx.guests() {
         let Some(fault) = fault_of_needs(ctx, guest) else { continue };
         let is_certain = all_are_named || ctx.dependencies.is_in_circle(guest.vmid);
+
         // The service may know from the history which guest a shared name means.
         let unknown = ctx.dependencies.unknown_needs().get(&guest.vmid);
         if let Some(need) = unknown.filter(|need| !need.candidates.is_empty()) {
@@ -63,6 +72,7 @@ fn report_faults(ctx: &PlanContext<'_>, results: &mut CheckRecorder<'_>) {
             );
             continue;
         }
+
         let state = if is_certain { FindingState::Fault } else { FindingState::Unknown };
         let finding = (fault.sentence.clone(), fault.remedy.to_string());
         if !reported.contains(&finding) {

@@ -34,6 +34,7 @@ pub(super) async fn own_checks(doctor: &DoctorContext<'_>, findings: &mut Doctor
                 );
                 continue;
             };
+
             if !doctor.awake.contains_key(name) && !is_running_machine(doctor, name).await {
                 results.add(FindingState::Unknown, not_run(doctor, name, check_name));
                 continue;
@@ -77,8 +78,9 @@ async fn try_check(
             "use a command that the user spot may run itself, such as ssh with a key of its own",
         );
     }
-    let asked = Admin::Check { host: name.clone(), check: check_name.to_owned() };
-    let result: Result<bool, String> = match doctor.ask_service(asked).await {
+
+    let request = Admin::Check { host: name.clone(), check: check_name.to_owned() };
+    let result: Result<bool, String> = match doctor.ask_service(request).await {
         Ok(result) => result,
         Err(ControlError::NotRunning { .. }) => {
             results.unknown(
@@ -96,6 +98,7 @@ async fn try_check(
             return;
         }
     };
+
     match result {
         Ok(true) => results.good(format!("`{check_name}` reports {name} as in use")),
         Ok(false) => results.good(format!("`{check_name}` reports {name} as idle")),
@@ -119,8 +122,8 @@ fn gains_privileges(check: &BusyCheck) -> Option<&str> {
 
 /// Whether `name` is a machine that is on.
 async fn is_running_machine(doctor: &DoctorContext<'_>, name: &HostName) -> bool {
-    let setup = &doctor.config.machines;
-    let Some(machine) = setup.machines.get(name) else { return false };
-    let Ok(link) = RealLink::new(setup) else { return false };
+    let config = &doctor.config.machines;
+    let Some(machine) = config.machines.get(name) else { return false };
+    let Ok(link) = RealLink::new(config) else { return false };
     matches!(probe_machine(&link, name, machine).await, ProbeResult::Serves(_))
 }

@@ -10,11 +10,13 @@ pub(super) async fn policy_zone(doctor: &DoctorContext<'_>, findings: &mut Docto
     if !is_in_utc {
         return;
     }
+
     let Some(host) = doctor.any_host() else { return };
     // Other checks report a host that does not answer.
     let Ok(cluster) = doctor.survey.cluster(host).await else { return };
     let of_hosts = time_zone::of_hosts(&doctor.survey, host, &cluster).await;
     let Some(zone) = of_hosts.filter(|zone| !time_zone::is_utc(zone)) else { return };
+
     let zone = time_zone::name(&zone);
     let sentence = format!("the hours of the policy are in UTC, but the hosts are in {zone}");
     let remedy = format!("if you mean local hours, write `timezone: {zone}` in the policy");

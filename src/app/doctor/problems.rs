@@ -59,10 +59,12 @@ pub(super) async fn problems(config: &Config, findings: &mut DoctorFindings) {
     if problems.is_empty() {
         return findings.start("problems", how).good("the service knows of no open problem");
     }
+
     // Where a check has found the same problem, its finding is kept: the check has read more than
     // the service, so its remedy is more exact.
     let reported = || findings.0.iter().flat_map(|finding| &finding.covers);
     problems.retain(|problem| !reported().any(|pattern| pattern.matches(problem)));
+
     let clock = LocalClock { now: crate::now(), zone: jiff::tz::TimeZone::system() };
     let mut results = findings.start("problems", how);
     for problem in problems {

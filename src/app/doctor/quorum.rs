@@ -20,6 +20,7 @@ pub(super) fn quorum(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) 
     if let Some(only) = &doctor.seen.standalone {
         return standalone(doctor, &only.host, findings);
     }
+
     let mut evidence: BTreeMap<&HostName, &Evidence> = BTreeMap::new();
     for (host, report) in &doctor.reports {
         let node = &doctor.awake[host];
@@ -37,6 +38,7 @@ pub(super) fn quorum(doctor: &DoctorContext<'_>, findings: &mut DoctorFindings) 
             }
         }
     }
+
     members(doctor, &evidence, findings);
     votes(doctor, &evidence, findings);
     uneven_votes(doctor, &evidence, findings);
@@ -50,6 +52,7 @@ fn standalone(doctor: &DoctorContext<'_>, host: &HostName, findings: &mut Doctor
             "run spot on another machine, with `here: outside` in spot.yaml",
         );
     }
+
     // A host that does not answer has been reported already.
     if !doctor.awake.contains_key(host) {
         return;
@@ -85,6 +88,7 @@ fn members(
         doctor.seen.hosts.get(host).map_or(host.to_string(), |observed| observed.node.clone())
     };
     let disorders = recognise(&views, &node);
+
     let mut results = findings.start("quorum", HOW_VOTES_ARE_READ);
     for disorder in &disorders {
         let state = match disorder.about() {
@@ -101,6 +105,7 @@ fn members(
             results.covers(BlockCode::VotesInDisorder);
         }
     }
+
     power_cut_risks(doctor, evidence, any_view, &mut results);
     if let Some(remark) = two_node_remark(any_view) {
         results.record(FindingState::Warning, remark);
@@ -111,6 +116,7 @@ fn members(
             any_view.total, any_view.expected
         ));
     }
+
     let qdevice_is_voting =
         any_view.conf.device.is_some() && any_view.device_votes.is_some_and(|votes| votes > 0);
     let has_qdevice_problem =
@@ -139,10 +145,14 @@ fn power_cut_risks(
              it on)",
         );
     }
+
     // Without quorum PVE starts no guest, so a `spot` in a guest could not wake any host either.
     let device = any_view.device_votes.unwrap_or(0);
-    let mut votes = any_view.members.values().map(|member| member.votes.saturating_add(device));
-    if !votes.any(|votes| votes >= any_view.quorum) {
+    let one_host_suffices = any_view
+        .members
+        .values()
+        .any(|member| member.votes.saturating_add(device) >= any_view.quorum);
+    if !one_host_suffices {
         results.with_code("here_without_quorum").warning(
             "spot runs in a guest, which starts after a power cut only when enough other hosts are \
              on",
@@ -175,12 +185,14 @@ fn votes(
         }
         Some(Ok(_)) | None => return,
     };
+
     if let Some(running_version) =
         doctor.seen.config_version.filter(|running_version| *running_version < file.config_version)
     {
         let (why, remedy) = conf_not_loaded("corosync.conf", file.config_version, running_version);
         return results.fault(format!("{why}, so no host is powered off"), remedy.to_string());
     }
+
     // A QDevice that does not vote now has been reported already. Here it counts as in the file, as
     // for the service and `spot check --live`.
     let votes = Votes { hosts: file.hosts.clone(), device: qdevice_votes(evidence) };
@@ -213,6 +225,7 @@ fn uneven_votes(
     else {
         return;
     };
+
     let votes = &file.hosts;
     let shared = doctor.seen.shared_disk_storages();
     let risk = risk_of_uneven_votes(votes, !shared.is_empty(), doctor.seen.has_ha_guests());
@@ -222,6 +235,7 @@ fn uneven_votes(
         }
         return results.warning(sentence, format!("{remedy}; `spot quorum --advise` shows how"));
     }
+
     let all = votes.values().sum::<u32>() + qdevice_votes(evidence);
     if votes.len() > 1
         && let Some((host, _)) = votes.iter().find(|(_, votes)| **votes > all / 2)

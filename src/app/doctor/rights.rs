@@ -35,6 +35,7 @@ pub(super) async fn rights(doctor: &DoctorContext<'_>, findings: &mut DoctorFind
         Some(Err(why)) => doctor.cause_suffix(&why),
         Some(Ok(_)) | None => String::new(),
     };
+
     let sentence = format!("the permissions of the API token are not known{why}");
     findings.start("rights", HOW).unknown(sentence, FIX_EARLIER_PROBLEM);
 }
@@ -71,6 +72,7 @@ impl<'a> Account<'a> {
         let Account { token, user, .. } = self;
         let mut out = ensure_role(role);
         out += &format!("\n    pveum acl modify {path} --roles {name} --tokens '{token}'");
+
         let lacks = |privilege: &&str| {
             !self.user_rights.as_ref().is_some_and(|rights| rights.allow(path, privilege))
         };
@@ -121,6 +123,7 @@ async fn report_missing(
         if only_reading { Vec::new() } else { kept_on_without_right(doctor, permissions).await };
     let scope = needed_scope(doctor, &kept_on);
     let by_path = missing_by_path(&scope, permissions, only_reading);
+
     let mut results = findings.start("rights", HOW);
     if only_reading {
         results.record(
@@ -143,12 +146,14 @@ async fn report_missing(
             ),
         );
     }
+
     for (path, missing) in by_path {
         let names: Vec<&str> = missing.iter().map(|right| right.privilege).collect();
         let mut uses: Vec<&str> = missing.iter().map(|right| right.what_for).collect();
         uses.dedup();
         let has_all = |role: &&Role| names.iter().all(|name| role.holds(name));
         let role = missing.iter().map(|right| right.role).find(has_all).unwrap_or(missing[0].role);
+
         results.fault(
             format!("the API token lacks {} on {path} ({})", names.join(" "), uses.join("; ")),
             format!(
@@ -174,6 +179,7 @@ fn missing_by_path(
             by_path.entry(right.path.clone()).or_default().push(right);
         }
     }
+
     for path in permissions.blind_spots() {
         let privilege = "VM.Audit";
         let role = Role::of(&path, privilege);
@@ -191,11 +197,16 @@ async fn kept_on_without_right(
     permissions: &Permissions,
 ) -> Vec<HostName> {
     let lacks_right = |host: &&HostName| {
-        let path = doctor.seen.hosts.get(*host).map(|observed| format!("/nodes/{}", observed.node));
-        path.is_some_and(|path| !permissions.allow(&path, "Sys.PowerMgmt"))
+        doctor
+            .seen
+            .hosts
+            .get(*host)
+            .map(|observed| format!("/nodes/{}", observed.node))
+            .is_some_and(|path| !permissions.allow(&path, "Sys.PowerMgmt"))
     };
-    let mut hosts =
-        Vec::from_iter(doctor.hosts_that_may_sleep().into_iter().filter(lacks_right).cloned());
+
+    let mut hosts: Vec<_> =
+        doctor.hosts_that_may_sleep().into_iter().filter(lacks_right).cloned().collect();
     if !hosts.is_empty() {
         // If that cannot be found out, the right counts as missing.
         let kept_on = hosts_kept_on(doctor.config).await.unwrap_or_default();
@@ -215,6 +226,7 @@ fn needed_scope(doctor: &DoctorContext<'_>, kept_on: &[HostName]) -> RightsScope
             scope.always_on.push(observed.node.clone());
         }
     }
+
     scope.states = doctor.policy.and_then(|policy| {
         plan_without_journal(policy, &doctor.seen, |ctx| state_storage::needed(ctx))
     });
@@ -227,13 +239,19 @@ fn unused(permissions: &Permissions) -> BTreeSet<&str> {
     let used = |privilege: &str| {
         privilege == "Mapping.Audit" || ROLES.iter().any(|role| role.holds(privilege))
     };
-    // On a single storage, this privilege lets `spot` see which hosts have a hook script.
-    let all = permissions.by_path.iter().flat_map(|(path, privileges)| {
-        privileges
-            .keys()
-            .filter(|name| !path.starts_with("/storage/") || *name != "Datastore.Allocate")
-    });
-    all.map(String::as_str).filter(|privilege| !used(privilege)).collect()
+
+    permissions
+        .by_path
+        .iter()
+        .flat_map(|(path, privileges)| {
+            // On a single storage, this privilege lets `spot` see which hosts have a hook script.
+            privileges
+                .keys()
+                .filter(|name| !path.starts_with("/storage/") || *name != "Datastore.Allocate")
+        })
+        .map(String::as_str)
+        .filter(|privilege| !used(privilege))
+        .collect()
 }
 
 /// Unused rights, and rights to power off hosts that must stay on. PVE's own refusal is the last
@@ -248,6 +266,7 @@ fn report_excess(
         findings.start("rights_unused", "GET /access/permissions, against all that spot ever uses");
     let unused = unused(permissions);
     let Account { token, user, .. } = account;
+
     if !unused.is_empty() {
         let examples: Vec<&str> = unused.iter().take(4).copied().collect();
         let more = match unused.len().saturating_sub(examples.len()) {
@@ -265,6 +284,7 @@ fn report_excess(
             ),
         );
     }
+
     let mut always_on = Vec::new();
     for (name, observed) in doctor.seen.hosts.iter().filter(|(_, observed)| observed.listed) {
         let may_power_off =
@@ -273,6 +293,7 @@ fn report_excess(
             always_on.push((name, &observed.node));
         }
     }
+
     if !always_on.is_empty() {
         let names = always_on.iter().map(|(name, _)| name);
         let audit = Role::of("/", "Sys.Audit");
@@ -285,11 +306,13 @@ fn report_excess(
         for (_, node) in &always_on {
             lines += &format!("\n    pveum acl modify /nodes/{node} --roles {} {whom}", audit.name);
         }
+
         results.warning(
             format!("the API token may power off {}, which spot never does", list(names)),
             format!("make the token read-only there:{lines}"),
         );
     }
+
     if unused.is_empty() && always_on.is_empty() {
         results.good("the API token has no right that spot does not use");
     }

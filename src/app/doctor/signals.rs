@@ -20,6 +20,7 @@ pub(super) async fn signals(doctor: &DoctorContext<'_>, findings: &mut DoctorFin
         }
         read_once(doctor, name, source, &mut results).await;
     }
+
     for condition in all_conditions(doctor.policy) {
         let mut results =
             findings.start("signal", format!("`{condition}` of the policies, and spot.yaml"));
@@ -27,6 +28,7 @@ pub(super) async fn signals(doctor: &DoctorContext<'_>, findings: &mut DoctorFin
             results.add(FindingState::Fault, finding);
         }
     }
+
     for rule in doctor.policy.into_iter().flat_map(Policy::rules) {
         if let Some(finding) = missing_price_list(rule, &doctor.config.signals) {
             findings
@@ -53,19 +55,20 @@ async fn read_once(
         );
         return;
     }
+
     let list = summary(&signal.list).map(|list| Console::stdout(now).localised(&list));
     let Some((value, _)) = &signal.last else {
         results.good(format!("signal {name} has no value yet; {}", list.unwrap_or_default()));
         return;
     };
-    let mut conditions = all_conditions(doctor.policy);
+
     // A condition that can never hold is left out here, because it is reported below.
-    let is_incomparable = |condition: &&Condition| {
+    let incomparable = all_conditions(doctor.policy).find(|condition| {
         condition.signal == name
             && condition.holds(value).is_none()
             && mismatch(condition, &doctor.config.signals).is_none()
-    };
-    match (conditions.find(is_incomparable), list) {
+    });
+    match (incomparable, list) {
         (Some(condition), _) => results.fault(
             format!("signal {name} is {value}, which cannot be compared by `{condition}`"),
             format!("correct the policy, or `{name}` under `signals:` in spot.yaml"),
@@ -87,6 +90,7 @@ fn summary(list: &[Period]) -> Option<String> {
     let highest = list.iter().max_by(by_value)?;
     let count = list.len();
     let until = list.last()?.until;
+
     let lowest = format!("{} from {}", lowest.value, lowest.from);
     let highest = format!("{} from {}", highest.value, highest.from);
     Some(format!(

@@ -16,10 +16,13 @@ pub(super) async fn upkeep(
 ) -> anyhow::Result<()> {
     let Some(policy) = doctor.policy else { return Ok(()) };
     let hosts = doctor.hosts_that_may_sleep();
-    let awake = doctor.awake.keys().filter(|host| hosts.contains(host)).cloned();
-    let questions = Vec::from_iter(
-        awake.flat_map(|host| [Question::Pools(host.clone()), Question::Certificates(host)]),
-    );
+    let questions: Vec<_> = doctor
+        .awake
+        .keys()
+        .filter(|host| hosts.contains(host))
+        .cloned()
+        .flat_map(|host| [Question::Pools(host.clone()), Question::Certificates(host)])
+        .collect();
     let seen = if questions.is_empty() {
         doctor.seen.clone()
     } else {
@@ -27,6 +30,7 @@ pub(super) async fn upkeep(
             connect::backend(doctor.config, Some(policy), spot_backend::RealClock::new(true))?;
         backend.observe_once(&questions, ANSWER_TIMEOUT).await
     };
+
     let journal = Journal::read_only(&connect::journal_path(doctor.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
     for (host, settings) in policy.hosts().iter().filter(|(host, _)| hosts.contains(host)) {
@@ -37,6 +41,7 @@ pub(super) async fn upkeep(
             ),
         );
         report_unread_pools(&seen, host, &mut results);
+
         let mut record = ledger.host(host).upkeep.clone();
         record.update(record.health.updated_by(&seen, host));
         let overdue = warnings(host, settings, &record, seen.at.civil);

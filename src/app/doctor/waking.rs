@@ -30,6 +30,7 @@ pub(super) async fn waking(doctor: &DoctorContext<'_>, findings: &mut DoctorFind
         if doctor.seen.hosts.get(name).is_some_and(|observed| !observed.listed) {
             continue;
         }
+
         check_mac(doctor, name, host, findings).await;
         let record = ledger.as_ref().and_then(|ledger| ledger.hosts.get(name));
         check_card(doctor, name, host, record, findings);
@@ -54,6 +55,7 @@ async fn check_mac(
 ) {
     let mut results =
         findings.start("wake_mac", format!("`mac` of {name}, its node config and its report"));
+
     if host.macs.is_empty() && host.can_wake() {
         return;
     }
@@ -64,12 +66,14 @@ async fn check_mac(
         );
         return results.covers((BlockCode::NoMac, name));
     }
+
     let Some(node) = doctor.awake.get(name) else {
         return results.add(FindingState::Unknown, unchecked_address(doctor, name, host));
     };
     let report = doctor.reports.get(name).and_then(|report| report.as_ref().ok());
     let nics = report.map(|report| report.nics.as_slice()).filter(|nics| !nics.is_empty());
     compare_with_pve(doctor, name, node, host, nics, &mut results).await;
+
     let wrong = host.macs.iter().find(|mac| !may_have(nics, **mac));
     match (nics, wrong) {
         (None, _) => {
@@ -132,8 +136,9 @@ async fn compare_with_pve(
             format!("run this on {name}: pvenode config set --wakeonlan {}", host.macs[0]),
         );
     }
-    let property = property.ok().flatten();
-    let pve_mac = property.map(|property| property.mac).filter(|mac| !host.macs.contains(mac));
+
+    let pve_mac =
+        property.ok().flatten().map(|property| property.mac).filter(|mac| !host.macs.contains(mac));
     // The policy and PVE each name a MAC address. One that belongs to none of the host's network
     // cards must not be recommended as a replacement for the other.
     match (pve_mac, nics) {
@@ -162,8 +167,12 @@ async fn compare_with_pve(
 
 /// The hosts that only a packet can wake, and whose card is not set to do so.
 pub(super) fn disarmed(doctor: &DoctorContext<'_>) -> Vec<HostName> {
-    let hosts = doctor.hosts_that_may_sleep().into_iter();
-    hosts.filter(|name| is_disarmed(doctor, name)).cloned().collect()
+    doctor
+        .hosts_that_may_sleep()
+        .into_iter()
+        .filter(|name| is_disarmed(doctor, name))
+        .cloned()
+        .collect()
 }
 
 fn is_disarmed(doctor: &DoctorContext<'_>, name: &HostName) -> bool {
@@ -202,10 +211,11 @@ fn check_card(
         }
         return;
     };
+
     let Some(Ok(report)) = doctor.reports.get(name) else { return };
     if let Some(bond) = report.bond_of(&reported.name) {
         let is_tested = record.is_some_and(|record| has_woken(host, record));
-        let lacp = lacp_warning(name, &bond).filter(|_| !is_tested);
+        let lacp = if is_tested { None } else { lacp_warning(name, &bond) };
         for warning in bond_warnings(name, &bond, &host.macs).into_iter().chain(lacp) {
             results.add(FindingState::Warning, warning);
         }
@@ -294,6 +304,7 @@ fn card_fault(
             )
         }
     };
+
     // A card that nothing brings up has no link, and its `post-up` line never runs.
     if !reported.is_port && matches!(reported.wol, WolState::Disarmed | WolState::Unplugged) {
         remedy = format!(
@@ -310,8 +321,11 @@ fn list_cards(doctor: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> Stri
     let evidence =
         doctor.reports.get(name).and_then(|report| report.as_ref().ok()?.evidence.as_ref().ok());
     let addresses = evidence.map_or(&[][..], |evidence| &evidence.addresses);
-    let behind = addresses.iter().flat_map(|address| nics_behind(nics, address));
-    let mut descriptions: Vec<String> = behind.filter_map(with_mac).collect();
+    let mut descriptions: Vec<String> = addresses
+        .iter()
+        .flat_map(|address| nics_behind(nics, address))
+        .filter_map(with_mac)
+        .collect();
     descriptions.sort();
     descriptions.dedup();
     if descriptions.is_empty() { "not seen".into() } else { descriptions.join(", ") }
@@ -333,12 +347,14 @@ fn check_test_wake(
     if host.macs.is_empty() {
         return;
     }
+
     let card = reported_card(doctor, name, host);
     let card = card.as_ref().filter(|card| card.wol != WolState::Missing);
     let interface = card.map(|card| card.name.as_str());
     let is_card_known = card.is_some_and(|card| card.wol != WolState::Unknown);
     let mut results =
         findings.start("wake_proven", format!("the entries about {name} in spot's history"));
+
     let tested_settings = record.and_then(|record| record.proof.as_ref());
     // A failed wake or a new address invalidates `proven: true`.
     let revoked = record.is_some_and(|record| record.unproven_because.is_some());
@@ -347,6 +363,7 @@ fn check_test_wake(
             Some(fingerprint) => *fingerprint == host.wake_fingerprint(),
             None => !revoked,
         };
+
     let test = format!("spot test-wake {name}");
     let enable_and_test = how_to_enable_and_test(name, interface, &test);
     match (tested_settings, record) {

@@ -128,20 +128,22 @@ pub(super) async fn live(config: &Config, args: &QuorumArgs) -> anyhow::Result<E
         None => check::current_policy(config)?,
     };
     let seen = super::reports(config, &policy).await?;
-    let view = super::QuorumContext::new(config, &policy, &seen);
-    let Some((_, report)) = view.evidence.first_key_value() else {
+    let ctx = super::QuorumContext::new(config, &policy, &seen);
+
+    let Some((_, report)) = ctx.evidence.first_key_value() else {
         anyhow::bail!(
             "spot reads corosync.conf from a host's system report, and no host has sent one: {}",
-            view.gaps.join("; ")
+            ctx.gaps.join("; ")
         );
     };
     let Some(conf) = foresight::conf(&report.conf) else {
         anyhow::bail!(phrase!(QUORUM, "unknown_option"));
     };
+
     let mut input = advice_input(&policy, conf);
     input.shared_storage = !seen.shared_disk_storages().is_empty();
     input.has_ha = seen.has_ha_guests();
-    input.server_inside = view.qnetd_hosts.first().map(ToString::to_string);
+    input.server_inside = ctx.qnetd_hosts.first().map(ToString::to_string);
     input.server = report.conf.device.as_ref().and_then(|device| device.server.clone());
     print_advice(args, seen.cluster.clone(), &input, &report.conf.text, &policy)
 }
@@ -161,6 +163,7 @@ fn advice_input(policy: &Policy, conf: Conf) -> AdviceInput {
             all.difference(&asleep).cloned().collect()
         })
         .collect();
+
     AdviceInput {
         conf,
         awake,
@@ -182,6 +185,7 @@ fn print_advice(
     let advice = advise(input);
     let procedure = Procedure { conf: &input.conf, text, policy, address: None };
     let document = document(cluster, input, &advice, &procedure);
+
     if args.look.json {
         output::json(&document)?
     } else {
@@ -199,6 +203,7 @@ fn document(
     let lists = |sets: &[BTreeSet<HostName>]| -> Vec<Vec<HostName>> {
         sets.iter().map(|set| set.iter().cloned().collect()).collect()
     };
+
     let with_reserve = describe(procedure, &advice.with_spare);
     let without_reserve = describe(procedure, &advice.without_spare);
     let other = advice.other.as_ref().map(|change| describe_change(procedure, change));
@@ -209,6 +214,7 @@ fn document(
         .map(|view| view.procedure.iter().filter(|step| !step.reverts))
         .map(|steps| steps.map(ProcedureStep::in_one_line).collect())
         .unwrap_or_default();
+
     let warning_view = |warning: &Warning| AdviceWarningView {
         code: warning.code,
         sentence: warning.sentence.clone(),
@@ -231,11 +237,10 @@ fn document(
 }
 
 fn hosts(conf: &Conf) -> Vec<AdvisedVotes> {
-    let advised = |node: &spot_model::quorum::conf::NodeConf| AdvisedVotes {
-        name: node.name.clone(),
-        votes: node.votes,
-    };
-    conf.nodes.values().map(advised).collect()
+    conf.nodes
+        .values()
+        .map(|node| AdvisedVotes { name: node.name.clone(), votes: node.votes })
+        .collect()
 }
 
 fn describe(procedure: &Procedure<'_>, remedy: &Remedy) -> AdviceView {
@@ -285,6 +290,7 @@ fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>
     let mut now = from.clone();
     let mut text = text.to_owned();
     let mut steps = Vec::new();
+
     for change_step in change_steps(from, &change.conf) {
         let changed = diff::change(&text, &now, &change_step.conf)?;
         let (sentence, command) = match change_step.how {
@@ -315,6 +321,7 @@ fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>
             Some(_) => changed.diff.replacen("corosync.conf.new", "corosync.conf", 1),
         };
         steps.push(AdviceStepView { sentence, command, diff });
+
         now = change_step.conf;
         text = changed.text;
     }
@@ -329,8 +336,9 @@ fn list_sets(sets: &[Vec<HostName>]) -> String {
     sets.iter().map(joined).collect::<Vec<_>>().join("; ")
 }
 
-fn draw(console: &Console, document: &AdviceReport, advice: &Advice) -> String {
-    let mut out = draw_sets(console, document);
+fn draw(console: &Console, report: &AdviceReport, advice: &Advice) -> String {
+    let mut out = draw_sets(console, report);
+
     let warnings = if advice.discourages_remedies { &advice.risks } else { &advice.warnings };
     for warning in warnings {
         let mark = format!("{}  ", console.style(Style::Red, "!"));
@@ -339,7 +347,8 @@ fn draw(console: &Console, document: &AdviceReport, advice: &Advice) -> String {
     if !warnings.is_empty() {
         out.push('\n');
     }
-    let mut sections = Vec::from_iter(document.repair.iter().map(|repair| ("Advice", repair)));
+
+    let mut sections: Vec<_> = report.repair.iter().map(|repair| ("Advice", repair)).collect();
     if advice.discourages_remedies {
         out += &format!("\n{}", console.paragraph("", "", &phrase!(ADVISE, "votes/ha")));
         if sections.is_empty() {
@@ -348,15 +357,21 @@ fn draw(console: &Console, document: &AdviceReport, advice: &Advice) -> String {
             out += &(heading(console, "Advice") + &console.paragraph("", "", leave_it));
         }
     } else if sections.is_empty() {
-        sections = remedies(document);
+        sections = remedies(report);
     } else {
         // Beside a repair, "nothing needs to change" would be wrong.
-        let changes = remedies(document).into_iter().filter(|(_, view)| view.has_steps());
-        sections.extend(changes.map(|(_, view)| ("Alternative", view)));
+        sections.extend(
+            remedies(report)
+                .into_iter()
+                .filter(|(_, view)| view.has_steps())
+                .map(|(_, view)| ("Alternative", view)),
+        );
     }
+
     for (title, view) in &sections {
         out += &section(console, title, view);
     }
+
     let end = match sections.iter().filter(|(_, view)| view.has_steps()).count() {
         0 => return out,
         1 => "spot never makes this change itself.",
@@ -369,36 +384,38 @@ fn draw(console: &Console, document: &AdviceReport, advice: &Advice) -> String {
 }
 
 /// The remedies in their order, each with its title.
-fn remedies(document: &AdviceReport) -> Vec<(&'static str, &AdviceView)> {
-    let mut remedies = if document.reserve > 0 {
+fn remedies(report: &AdviceReport) -> Vec<(&'static str, &AdviceView)> {
+    let mut remedies = if report.reserve > 0 {
         vec![
-            ("Without the spare", &document.without_reserve),
-            ("With the spare", &document.with_reserve),
+            ("Without the spare", &report.without_reserve),
+            ("With the spare", &report.with_reserve),
         ]
     } else {
-        vec![("Advice", &document.with_reserve)]
+        vec![("Advice", &report.with_reserve)]
     };
-    remedies.extend(document.other.as_ref().map(|other| ("Alternative", other)));
+    remedies.extend(report.other.as_ref().map(|other| ("Alternative", other)));
     remedies
 }
 
 /// The sets of hosts that stay on, and which of them lack votes.
-fn draw_sets(console: &Console, document: &AdviceReport) -> String {
+fn draw_sets(console: &Console, report: &AdviceReport) -> String {
     let mut out = String::new();
-    let spare = document.reserve;
+    let spare = report.reserve;
     let mut say = |text: String| {
         out += &format!("{}\n", console.wrapped("", "", &escaped(&text)));
     };
-    say(format!("Hosts that the policies leave on: {}.", list_sets(&document.awake)));
-    match document.failing.as_slice() {
+
+    say(format!("Hosts that the policies leave on: {}.", list_sets(&report.awake)));
+    match report.failing.as_slice() {
         [] => say("With the current votes, each of these sets of hosts has quorum.".to_owned()),
         failing => say(format!(
             "The cluster would have no quorum with only these hosts on: {}.",
             list_sets(failing)
         )),
     }
-    if document.reserve > 0 {
-        match document.failing_with_reserve.as_slice() {
+
+    if report.reserve > 0 {
+        match report.failing_with_reserve.as_slice() {
             [] => say(format!(
                 "Each set also has the spare votes that quorum.spare ({spare}) asks for."
             )),
@@ -422,6 +439,7 @@ fn section(console: &Console, title: &str, view: &AdviceView) -> String {
         AdviceKind::Votes | AdviceKind::Qdevice => format!("Use {}.", view.sentence),
         AdviceKind::Nothing | AdviceKind::Impossible => view.sentence.clone(),
     };
+
     for sentence in std::iter::once(&sentence).chain(&view.cost) {
         out += &console.paragraph("", "", &escaped(sentence));
     }

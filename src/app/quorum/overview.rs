@@ -6,30 +6,32 @@ use spot_planner::status::EvidenceCode;
 use super::{PowerOffOutcome, QuorumReport};
 use crate::terminal::output::{Console, Style, escaped, table};
 
-pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
-    let source = match document.source {
+pub(super) fn draw(console: &Console, report: &QuorumReport) -> String {
+    let source = match report.source {
         EvidenceCode::Runtime => "as counted by the hosts now",
         _ => "configured votes only, which is less reliable",
     };
-    let needed = match document.expected {
-        Some(expected) if document.has_two_node => {
+    let needed = match report.expected {
+        Some(expected) if report.has_two_node => {
             format!("{} needed by spot (1 by two_node)", expected / 2 + 1)
         }
-        Some(_) | None => format!("{} needed", number(document.needed)),
+        Some(_) | None => format!("{} needed", number(report.needed)),
     };
+
     let mut out = format!(
         "{} of {} votes present, {needed}, policy keeps {} to spare ({source})\n",
-        number(document.present),
-        number(document.expected),
-        document.reserve
+        number(report.present),
+        number(report.expected),
+        report.reserve
     );
-    if let Some(device) = &document.device {
+    if let Some(device) = &report.device {
         out += &format!("{}\n", escaped(device));
     }
     out.push('\n');
+
     let titles = ["HOST", "VOTES", "CONFIGURED", "PRESENT"];
     let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
-    for host in &document.hosts {
+    for host in &report.hosts {
         let votes = host.votes.map_or("-".into(), |votes| votes.to_string());
         let member = match host.member {
             Some(true) => console.style(Style::Green, "yes"),
@@ -39,32 +41,36 @@ pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
         rows.push(vec![escaped(host.name.as_str()), votes, number(host.configured), member]);
     }
     out += &table(console, &rows);
-    match &document.off {
-        Some(off) => out += &format!("\n{}{}", sentence(console, off), next_failure(console, off)),
-        None => out += &table_of_sets(console, document),
+
+    match &report.off {
+        Some(outcome) => {
+            out += &format!("\n{}{}", sentence(console, outcome), next_failure(console, outcome))
+        }
+        None => out += &table_of_sets(console, report),
     }
-    for disorder in &document.disorders {
+
+    for disorder in &report.disorders {
         out += &format!("{}\n", console.wrapped("!    ", "     ", &escaped(&disorder.sentence)));
         out += &format!("{}\n", console.wrapped("     → ", "       ", &escaped(&disorder.remedy)));
     }
-    for gap in &document.gaps {
+    for gap in &report.gaps {
         out += &format!("{}\n", console.wrapped("!    ", "     ", &escaped(gap)));
     }
     out
 }
 
-fn sentence(console: &Console, off: &PowerOffOutcome) -> String {
-    let style = if off.keeps { Style::Green } else { Style::Red };
-    let mark = console.style(style, if off.keeps { "yes" } else { "no " });
-    format!("{}\n", console.wrapped(&format!("{mark}  "), "     ", &escaped(&off.sentence)))
+fn sentence(console: &Console, outcome: &PowerOffOutcome) -> String {
+    let style = if outcome.keeps { Style::Green } else { Style::Red };
+    let mark = console.style(style, if outcome.keeps { "yes" } else { "no " });
+    format!("{}\n", console.wrapped(&format!("{mark}  "), "     ", &escaped(&outcome.sentence)))
 }
 
 /// Says which further failure would end the quorum while these hosts are off.
-fn next_failure(console: &Console, off: &PowerOffOutcome) -> String {
-    if !off.keeps {
+fn next_failure(console: &Console, outcome: &PowerOffOutcome) -> String {
+    if !outcome.keeps {
         return String::new();
     }
-    let Some(lost) = off.lost_with.as_deref() else { return String::new() };
+    let Some(lost) = outcome.lost_with.as_deref() else { return String::new() };
     let text = match lost {
         [] => "With these hosts off, the cluster keeps its quorum through any single failure."
             .to_owned(),
@@ -81,11 +87,11 @@ fn next_failure(console: &Console, off: &PowerOffOutcome) -> String {
 const MOST_DRAWN: usize = 31;
 
 /// A table of the hosts that may be off together.
-fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
+fn table_of_sets(console: &Console, report: &QuorumReport) -> String {
     let mut out = String::new();
-    if let Some(lost) = document.lost_with.as_deref() {
+    if let Some(lost) = report.lost_with.as_deref() {
         let text = match lost {
-            [] if document.has_two_node => {
+            [] if report.has_two_node => {
                 "Now, only two_node keeps the quorum if a host fails. The table does not count on \
                  it."
                 .into()
@@ -95,41 +101,45 @@ fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
         };
         out += &format!("\n{}\n", console.wrapped("", "", &escaped(&text)));
     }
-    if !document.sets.is_empty() && document.sets.len() <= MOST_DRAWN {
+
+    if !report.sets.is_empty() && report.sets.len() <= MOST_DRAWN {
         let titles = ["OFF TOGETHER", "QUORATE", "VOTES LEFT", "NEEDED", "THEN MUST NOT FAIL"];
         let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
-        for off in &document.sets {
-            let names: Vec<&str> = off.hosts.iter().map(HostName::as_str).collect();
-            let quorate = if off.keeps {
+        for outcome in &report.sets {
+            let names: Vec<&str> = outcome.hosts.iter().map(HostName::as_str).collect();
+            let quorate = if outcome.keeps {
                 console.style(Style::Green, "yes")
             } else {
                 console.style(Style::Red, "no")
             };
-            let must_not_fail = match off.lost_with.as_deref() {
-                Some([]) if off.keeps => "any one may fail".to_owned(),
-                Some(lost) if off.keeps => escaped(&lost.join(" or ")),
+            let must_not_fail = match outcome.lost_with.as_deref() {
+                Some([]) if outcome.keeps => "any one may fail".to_owned(),
+                Some(lost) if outcome.keeps => escaped(&lost.join(" or ")),
                 Some(_) | None => "-".to_owned(),
             };
-            let votes_left = off.remaining.zip(off.credit).map(|(votes, device)| votes + device);
+            let votes_left =
+                outcome.remaining.zip(outcome.credit).map(|(votes, device)| votes + device);
+
             let row = [
                 escaped(&names.join(", ")),
                 quorate,
                 number(votes_left),
-                number(off.needed),
+                number(outcome.needed),
                 must_not_fail,
             ];
             rows.push(row.to_vec());
         }
         return out + "\n" + &table(console, &rows);
     }
-    let has_sets = !document.forbidden.is_empty() || !document.sets.is_empty();
-    if has_sets && !document.hosts.is_empty() {
+
+    let has_sets = !report.forbidden.is_empty() || !report.sets.is_empty();
+    if has_sets && !report.hosts.is_empty() {
         out += "\nThese hosts may not be off together, even if all others are on:\n";
-        for set in &document.forbidden {
+        for set in &report.forbidden {
             let names: Vec<&str> = set.iter().map(HostName::as_str).collect();
             out += &format!("  {}\n", escaped(&names.join(", ")));
         }
-        if !document.forbidden_all {
+        if !report.forbidden_all {
             out += "  and more of this size\n";
         }
     }

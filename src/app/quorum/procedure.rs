@@ -47,7 +47,7 @@ impl ProcedureStep {
 
     /// The sentence and the commands on one line.
     pub fn in_one_line(&self) -> String {
-        let commands = Vec::from_iter(self.commands.iter().map(|command| format!("`{command}`")));
+        let commands: Vec<_> = self.commands.iter().map(|command| format!("`{command}`")).collect();
         format!("{} {}", self.sentence, commands.join(", ")).trim_end().to_owned()
     }
 }
@@ -70,8 +70,12 @@ impl Procedure<'_> {
             ));
         }
         steps.push(self.finish());
-        let revert = self.revert(&change.conf).into_iter();
-        steps.extend(revert.map(|step| ProcedureStep { reverts: true, ..step }));
+
+        steps.extend(
+            self.revert(&change.conf)
+                .into_iter()
+                .map(|step| ProcedureStep { reverts: true, ..step }),
+        );
         steps
     }
 
@@ -120,6 +124,7 @@ impl Procedure<'_> {
         let force = if is_odd { " --force" } else { "" };
         let why_forced =
             if is_odd { " PVE requires --force for an odd number of hosts." } else { "" };
+
         [
             ProcedureStep::new(
                 format!(
@@ -167,6 +172,7 @@ impl Procedure<'_> {
                 [&format!("mv {FILE}.new {FILE}")],
             ),
         ];
+
         if changes_algorithm(from, to) {
             steps.push(ProcedureStep::new(
                 format!(
@@ -196,9 +202,14 @@ impl Procedure<'_> {
     fn sleepers(&self) -> Option<String> {
         let is_member =
             |node: &str| self.conf.nodes.values().any(|known| known.name.as_str() == node);
-        let hosts = self.policy.hosts().iter();
-        let sleepers = hosts.filter(|(_, host)| host.tier != Tier::Low && is_member(&host.node));
-        let sleepers = Vec::from_iter(sleepers.map(|(name, _)| HostName::as_str(name))).join(" ");
+        let sleepers = self
+            .policy
+            .hosts()
+            .iter()
+            .filter(|(_, host)| host.tier != Tier::Low && is_member(&host.node))
+            .map(|(name, _)| HostName::as_str(name))
+            .collect::<Vec<_>>()
+            .join(" ");
         (!sleepers.is_empty()).then_some(sleepers)
     }
 
@@ -208,6 +219,7 @@ impl Procedure<'_> {
         let Some(sleepers) = self.sleepers() else {
             return ProcedureStep::new(sentence, ["spot setup"]);
         };
+
         // A test wake ends the lease of its host, so a later `spot release` would fail.
         ProcedureStep::new(
             format!(
@@ -225,6 +237,7 @@ impl Procedure<'_> {
                          lower `config_version`.";
         }
         let mut steps = vec![ProcedureStep::new(sentence, ["spot up --all"])];
+
         let mut now = changed.clone();
         if self.conf.device.is_none() && now.device.take().is_some() {
             steps.push(self.remove_qdevice());
@@ -233,6 +246,7 @@ impl Procedure<'_> {
             // A former QDevice need not have run at the address of the new one.
             steps.extend(Procedure { address: None, ..*self }.changes(&now, self.conf, None));
         }
+
         steps.push(self.check(self.conf));
         if let Some(sleepers) = self.sleepers() {
             let release = format!("spot release {sleepers}");
@@ -260,6 +274,7 @@ fn edits(from: &Conf, to: &Conf) -> String {
     for (_, node) in to.nodes.iter().filter(|(id, node)| from.votes_of(**id) != Some(node.votes)) {
         edits.push(format!("set `quorum_votes` of {} to {}", node.name, node.votes));
     }
+
     if let (Some(before), Some(after)) = (from.device, to.device) {
         match after.votes {
             Some(votes) if before.votes.is_none() => edits.push(format!(
@@ -274,6 +289,7 @@ fn edits(from: &Conf, to: &Conf) -> String {
             edits.push(format!("set `algorithm` to {}", algorithm_name(after.algorithm)));
         }
     }
+
     for ((key, before), (_, after)) in from.quorum.numbers().into_iter().zip(to.quorum.numbers()) {
         match after {
             _ if before == after => {}
@@ -281,6 +297,7 @@ fn edits(from: &Conf, to: &Conf) -> String {
             None => edits.push(format!("remove `{key}`")),
         }
     }
+
     edits.push("raise `config_version` by one".to_owned());
     list(edits)
 }
@@ -290,8 +307,14 @@ pub fn risk(change: &Change) -> Option<String> {
     let conf = &change.conf;
     let all: u32 = conf.nodes.values().map(|node| node.votes).sum();
     // Without such a host the others are no majority.
-    let critical = conf.nodes.values().filter(|node| node.votes * 2 >= all);
-    let hosts = Vec::from_iter(critical.map(|node| node.name.as_str())).join(" or ");
+    let hosts = conf
+        .nodes
+        .values()
+        .filter(|node| node.votes * 2 >= all)
+        .map(|node| node.name.as_str())
+        .collect::<Vec<_>>()
+        .join(" or ");
+
     let of_votes = (!hosts.is_empty() && conf.device.is_none()).then(|| {
         format!(
             "The risk: if {hosts} fails or reboots, the other hosts lose the quorum. Their guests \
@@ -322,6 +345,7 @@ fn numbered(console: &Console, steps: &[ProcedureStep]) -> String {
         for command in &step.commands {
             out += &format!("{INDENT}{}\n", escaped(&adapt_commands(command)));
         }
+
         for line in step.diff.iter().flat_map(|diff| diff.lines()) {
             let styled = match line.chars().next() {
                 Some('+') => console.style(Style::Green, line),

@@ -50,6 +50,7 @@ pub(super) fn read(file: &Path) -> anyhow::Result<(WhatIf, Option<String>)> {
     }
     .with_context(|| format!("{name} cannot be read"))?;
     let text = decoded(bytes).map_err(|why| anyhow::anyhow!("{name}: {why}; {HELP}"))?;
+
     let found = if is_corosync_conf(&text) {
         pasted_corosync(&text).map(|(what_if, conf)| (what_if, Some(conf)))
     } else {
@@ -110,6 +111,7 @@ fn draw(console: &Console, what_if: &WhatIf, answers: &[StepAnswer]) -> String {
     if answers.is_empty() {
         out += "The `history` in the file has no steps, so there is nothing to compute.\n";
     }
+
     for (step, answer) in what_if.history.iter().zip(answers) {
         let title = format!("{}. {}", answer.step, step.sentence());
         out += &format!("{}\n", console.style(Style::Bold, &escaped(&title)));
@@ -178,6 +180,7 @@ mod tests {
         let (_, file) = LANGUAGE.split_once("their order.").expect("the file comes last");
         let what_if = WhatIf::read(file).expect("it reads well");
         let answers = answer(&what_if);
+
         assert!(answers.len() == 9 && answers.iter().all(|answer| answer.refused.is_empty()));
         for key in ["up", "crash", "partition", "heal", "qdevice", "daemon", "expected", "reload"] {
             assert!(file.contains(&format!("- {{{key}: ")), "{key}");
