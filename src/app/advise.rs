@@ -155,6 +155,7 @@ pub async fn agree(
 ) -> anyhow::Result<Agreement> {
     let args = AdviseArgs { answers: answers.clone(), write: Some(None), ..AdviseArgs::default() };
     let (mut home, occasion) = read_home(config, config_file, &args, yes).await?;
+
     match scope {
         AdviceScope::Everything => {}
         AdviceScope::OpenChoices => home.keep_hours(),
@@ -168,6 +169,7 @@ pub async fn agree(
     if scope == AdviceScope::Everything || !yes || answers.spare.is_some() {
         spare::choose(&mut home, &args, &occasion)?;
     }
+
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());
     show(drawing::gaps(&console, &home.findings.gaps))?;
     let Consultation { home, mut answers, review, verdict } =
@@ -178,12 +180,14 @@ pub async fn agree(
                 .draw(&console),
         )?;
     }
+
     if answers.takes_proposal && !is_worth_saving(&review, &answers) {
         return Ok(Agreement::NoHostCanSleep);
     }
     if !verdict.is_accepted_or(yes) {
         return Ok(Agreement::Declined);
     }
+
     let Some(file) = &occasion.file else { return Ok(Agreement::Declined) };
     if scope == AdviceScope::Everything {
         // The assumed price was accepted with the screen, and the service counts the saving by it.
@@ -192,6 +196,7 @@ pub async fn agree(
     let saved = save(&home, &review, &answers, &occasion, file)?;
     show(drawing::written(&console, file, &saved, &occasion))?;
     show(drawing::next_steps(&console, saved.left_to_do.as_slice()))?;
+
     Ok(Agreement::Accepted(AcceptedAdvice::of(
         &home,
         &review,
@@ -227,19 +232,23 @@ async fn read_home(
             (revision, exists.then(|| check::current_policy(config)).transpose()?)
         }
     };
+
     let file = match &args.write {
         Some(Some(file)) => Some(named_file(file, &revision)?),
         Some(None) => Some(usual_file(&config.policies, &revision)?),
         None => usual_file(&config.policies, &revision).ok(),
     };
+
     let mut backend =
         connect::backend(config, policy.as_ref(), RealClock::new(true))?.only_reading();
     let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
     let survey = Survey::new(transport, config.access.token.clone());
-    let findings =
-        reading::read(&mut backend, &survey, policy.as_ref(), &progress_of_reading()).await;
-    let mut findings = findings.map_err(|seen| anyhow!(check::why_no_answer(&seen)))?;
+    let mut findings =
+        reading::read(&mut backend, &survey, policy.as_ref(), &progress_of_reading())
+            .await
+            .map_err(|seen| anyhow!(check::why_no_answer(&seen)))?;
     config.machines.describe(&mut findings.seen);
+
     // The journal knows the boot times, and where guests belong. The advice also works without it.
     let journal = Journal::read_only(&connect::journal_path(config));
     let setting = Setting {
@@ -253,6 +262,7 @@ async fn read_home(
         zone: findings.zone.clone().unwrap_or_else(time_zone::of_this_machine),
     };
     let home = Home::new(findings, &revision.files, setting).map_err(anyhow::Error::msg)?;
+
     let is_in_force = file == usual_file(&config.policies, &revision).ok();
     let occasion = Occasion {
         // A price that follows a signal has no fixed amount.
@@ -298,6 +308,7 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
         home = home.with_rules_for_tags().map_err(anyhow::Error::msg)?;
         spare::choose(&mut home, args, &occasion)?;
     }
+
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());
     let show = |text: String| if args.look.json { Ok(()) } else { show(text) };
     show(drawing::gaps(&console, &home.findings.gaps))?;
@@ -310,6 +321,7 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
                 .draw(&console),
         )?;
     }
+
     let mut policy = None;
     let mut next_steps = Vec::new();
     if let Some(proposal) = &review.advice.proposal {
@@ -332,6 +344,7 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
             _ if review.advice.votes.may_sleep.is_empty() => {}
             _ => next_steps.push(step_that_saves(&answers, &occasion)),
         }
+
         if !answers.takes_proposal && review.advice.has_open_guests() {
             next_steps.insert(0, step_that_proposes());
         }
@@ -341,6 +354,7 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
             next_steps.extend(sentence.map(|sentence| NextStep { sentence, commands: Vec::new() }));
         }
     }
+
     show(drawing::next_steps(&console, &next_steps))?;
     if args.look.json {
         output::json(&json_report(&home, review, policy, next_steps))?;
@@ -392,15 +406,16 @@ async fn consult(
     args: &AdviseArgs,
     occasion: &Occasion,
 ) -> anyhow::Result<Consultation> {
-    let mut ask = Prompter::new(occasion.yes || args.look.json);
-    let asks = ask.is_interactive() && args.policy.is_none();
+    let mut prompter = Prompter::new(occasion.yes || args.look.json);
+    let asks = prompter.is_interactive() && args.policy.is_none();
     let mut answers = args.answers.resolve(home, asks || occasion.yes, occasion.price.as_ref())?;
     let can_save = occasion.file.is_some() && home.may_save().is_ok();
     let unchangeable_policy = (!can_save).then_some(&home.policy);
     if asks {
-        Interview { ask: &mut ask, home, answers: &mut answers, unchangeable_policy }
+        Interview { prompter: &mut prompter, home, answers: &mut answers, unchangeable_policy }
             .before_the_proposal()?;
     }
+
     let mut current = match args.policy {
         None => {
             let (home, advice) = propose(home, &answers).map_err(anyhow::Error::msg)?;
@@ -411,6 +426,7 @@ async fn consult(
     if !asks {
         return Ok(current);
     }
+
     let mut before_change: Option<AdviceScreen> = None;
     loop {
         let Consultation { home: answered, answers, review, .. } = &current;
@@ -419,6 +435,7 @@ async fn consult(
             Some(before) => screen.draw_changes(console, &before),
             None => screen.draw(console),
         })?;
+
         let may_save = is_worth_saving(review, answers) && home.may_save().is_ok();
         let question = match &occasion.file {
             Some(file) if may_save => format!(
@@ -430,9 +447,14 @@ async fn consult(
                   saving"
                 .to_owned(),
         };
+
         let mut changed = answers.clone();
-        let mut interview =
-            Interview { ask: &mut ask, home: answered, answers: &mut changed, unchangeable_policy };
+        let mut interview = Interview {
+            prompter: &mut prompter,
+            home: answered,
+            answers: &mut changed,
+            unchangeable_policy,
+        };
         match interview.reply(&format!("\n{question}"), &screen.lines())? {
             ScreenReply::Accept if may_save => {
                 return Ok(Consultation { verdict: Verdict::Accepted, ..current });
@@ -475,6 +497,7 @@ fn save(
     home.may_save().map_err(anyhow::Error::msg)?;
     let proposal = review.advice.proposal.as_ref().expect("only a proposal is saved");
     let backup = saving::write_policy(file, &proposal.text)?;
+
     let has_new_price = answers.tariff.price != occasion.price && !occasion.price_follows_signal;
     let price = has_new_price.then(|| answers.tariff.price_text());
     let additions = ConfigAdditions { price, doors: &review.advice.doors };

@@ -70,6 +70,7 @@ pub fn replace(path: &Path, text: &str) -> anyhow::Result<()> {
     let cannot_write = || format!("cannot write {}", path.display());
     let file = path.canonicalize().with_context(cannot_write)?;
     let old = file.metadata().with_context(cannot_write)?;
+
     let temporary = file.with_extension("changed");
     write_file(&temporary, text, old.mode() & 0o777)?;
     chown(&temporary, Some(old.uid()), Some(old.gid())).with_context(cannot_write)?;
@@ -82,6 +83,7 @@ pub fn write_file(path: &Path, text: &str, mode: u32) -> anyhow::Result<()> {
     let mut temporary = path.as_os_str().to_owned();
     temporary.push(".new");
     let temporary = PathBuf::from(temporary);
+
     // Left over from an interrupted run; its permissions may be wrong.
     let _ = std::fs::remove_file(&temporary);
     let write = || -> std::io::Result<()> {
@@ -106,8 +108,10 @@ mod tests {
         let mode = |path: &Path| path.metadata().unwrap().permissions().mode() & 0o777;
         let before = mode(top.path());
         let inner = top.path().join("spot/policies");
+
         create_folder(&inner, 0o777).unwrap();
         write_file(&inner.join(FIRST_POLICY), "hosts: {}", 0o666).unwrap();
+
         assert_eq!([mode(&top.path().join("spot")), mode(&inner)], [0o777; 2]);
         assert_eq!(mode(&inner.join(FIRST_POLICY)), 0o666);
         assert_eq!(mode(top.path()), before);

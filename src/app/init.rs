@@ -120,33 +120,35 @@ fn value_for_host<'a>(given: &'a [(String, String)], host: &str) -> Option<&'a s
 }
 
 pub async fn init(file: &Path, args: &InitArgs, yes: bool) -> anyhow::Result<Exit> {
-    let mut ask = Prompter::new(yes);
+    let mut prompter = Prompter::new(yes);
     let paths = InitPaths::of(file, args.access.state.clone(), args.access.socket.clone());
     paths.writable()?;
     say(&format!("This writes {}.", paths.config.display()));
-    confirm_overwrites(&paths, args, &mut ask)?;
+    confirm_overwrites(&paths, args, &mut prompter)?;
     let starter = decide_on_starter(&paths);
 
-    let endpoint = ask_first_endpoint(&args.access, &mut ask).await?;
-    let token = ask_token(&args.access, endpoint.as_ref(), &mut ask).await?;
-    ask.all_answered()?;
+    let endpoint = ask_first_endpoint(&args.access, &mut prompter).await?;
+    let token = ask_token(&args.access, endpoint.as_ref(), &mut prompter).await?;
+    prompter.all_answered()?;
     let ((url, pin), (token, secret)) = endpoint.zip(token).expect("answered");
 
     let mut found = DiscoveredCluster::of(&url, pin, &token, &secret).await?;
     let by_host = [("--host", &args.access.hosts), ("--tier", &args.tiers), ("--mac", &args.macs)];
     check_host_names(&found, &by_host)?;
     describe_cluster(&found);
-    let urls = ask_urls(&found, &args.access, &mut ask).await?;
+
+    let urls = ask_urls(&found, &args.access, &mut prompter).await?;
     found.use_own_addresses(&urls)?;
-    let here = ask_location(&found, &args.access, &mut ask).await?;
-    let tiers = ask_tiers(&found, here.as_ref(), args, &mut ask)?;
-    let macs = ask_macs(&found, &tiers, args, &mut ask).await?;
-    let enforce = ask_enforce(&found, &tiers, args, &mut ask)?;
-    let wake_only = ask_wake_only(&found, &args.access, &mut ask)?;
-    ask.all_answered()?;
+    let here = ask_location(&found, &args.access, &mut prompter).await?;
+    let tiers = ask_tiers(&found, here.as_ref(), args, &mut prompter)?;
+    let macs = ask_macs(&found, &tiers, args, &mut prompter).await?;
+    let enforce = ask_enforce(&found, &tiers, args, &mut prompter)?;
+    let wake_only = ask_wake_only(&found, &args.access, &mut prompter)?;
+    prompter.all_answered()?;
+
     let here = here.expect("answered");
-    let mut draft = access_answers(&found, &args.access, &urls, token, here, wake_only).await?;
-    for host in &mut draft.hosts {
+    let mut answers = access_answers(&found, &args.access, &urls, token, here, wake_only).await?;
+    for host in &mut answers.hosts {
         host.tier = tiers.get(&host.name).copied().unwrap_or(Tier::Low);
         host.macs = macs.get(&host.name).cloned().unwrap_or_default();
         host.enforce = enforce && host.online;
@@ -154,23 +156,26 @@ pub async fn init(file: &Path, args: &InitArgs, yes: bool) -> anyhow::Result<Exi
     // A one-node cluster whose host stays on may get further hosts, so it is not written as
     // standalone.
     if found.cluster.name.is_some() && tiers.values().any(|tier| *tier == Tier::Low) {
-        draft.standalone = false;
+        answers.standalone = false;
     }
-    draft.timezone = timezone(args, &found).await?;
+    answers.timezone = timezone(args, &found).await?;
     if starter == StarterPolicy::Write {
-        say(&format!("The hours of the first policy are in the time zone {}.", draft.timezone));
+        say(&format!("The hours of the first policy are in the time zone {}.", answers.timezone));
     }
-    for line in paths.write(&draft, &secret, starter)? {
+
+    for line in paths.write(&answers, &secret, starter)? {
         say(&line);
     }
+
     let config = connect::read_config(&paths.config)?;
     say("This is what spot doctor reports:\n");
     let exit = doctor::faults(&config).await?;
     if !found.has_qdevice().await {
-        offer_quorum_advice(&config, &draft, args, &mut ask).await?;
+        offer_quorum_advice(&config, &answers, args, &mut prompter).await?;
     }
+
     // The files are written, so nothing from here on is a failure of the command.
-    if let Err(why) = offer_advice(&config, &paths.config, &mut ask).await {
+    if let Err(why) = offer_advice(&config, &paths.config, &mut prompter).await {
         say(&format!("The advice could not be finished: {why:#}. `spot advise` tries again."));
     }
     say_next_steps(&paths);
@@ -231,6 +236,7 @@ async fn access_answers(
             serves: served.get(&node.node).cloned().unwrap_or_default(),
         }
     };
+
     Ok(InitAnswers {
         cluster: found.name(),
         standalone: found.alone,
@@ -246,10 +252,10 @@ async fn access_answers(
 
 /// Offers `spot advise`, because the starter policy only guesses the hours, and lets no guest with
 /// a local disk leave its host.
-async fn offer_advice(config: &Config, file: &Path, ask: &mut Prompter) -> anyhow::Result<()> {
+async fn offer_advice(config: &Config, file: &Path, prompter: &mut Prompter) -> anyhow::Result<()> {
     let question =
         "\nFind out now when the hosts could sleep, and what that would save?".to_owned();
-    if ask.is_interactive() && ask.decide("", &question, None)? == Some(true) {
+    if prompter.is_interactive() && prompter.decide("", &question, None)? == Some(true) {
         advise(config, file, &AdviseArgs::default(), false).await?;
     } else {
         say("\n`spot advise` finds out when the hosts could sleep, and what that would save.");
@@ -261,21 +267,22 @@ async fn offer_advice(config: &Config, file: &Path, ask: &mut Prompter) -> anyho
 /// wants.
 async fn offer_quorum_advice(
     config: &Config,
-    draft: &InitAnswers,
+    answers: &InitAnswers,
     args: &InitArgs,
-    ask: &mut Prompter,
+    prompter: &mut Prompter,
 ) -> anyhow::Result<()> {
     // Doctor has reported an invalid policy.
     let Ok(policy) = check::current_policy(config) else { return Ok(()) };
-    let hosts = draft.hosts.iter().map(|host| (host.name.as_str().into(), 1)).collect();
+    let hosts = answers.hosts.iter().map(|host| (host.name.as_str().into(), 1)).collect();
     let has_default_votes =
-        !draft.standalone && draft.hosts.iter().all(|host| host.votes == Some(1));
+        !answers.standalone && answers.hosts.iter().all(|host| host.votes == Some(1));
     if !has_default_votes
         || never_off(&policy, &Votes { hosts, device: 0 }, crate::now()).is_empty()
     {
         return Ok(());
     }
-    let all = draft.hosts.len();
+
+    let all = answers.hosts.len();
     let off = match (all - 1) / 2 {
         0 => "none".to_owned(),
         some => format!("only {some}"),
@@ -284,16 +291,18 @@ async fn offer_quorum_advice(
         "\nPVE gives each host one vote, and the cluster works only with more than half of all \
          votes. So {off} of these {all} hosts may be off at a time."
     ));
+
     let question =
         "Show how to change the votes so that more hosts may sleep? Nothing is changed.".to_owned();
     let mut wants_advice = args.advise;
-    if !wants_advice && ask.is_interactive() {
-        wants_advice = ask.decide("--advise", &question, None)? == Some(true);
+    if !wants_advice && prompter.is_interactive() {
+        wants_advice = prompter.decide("--advise", &question, None)? == Some(true);
     }
     if !wants_advice {
         say("`spot quorum --advise` shows how to change the votes so that more hosts may sleep.");
         return Ok(());
     }
+
     let look = OutputArgs { json: false };
     let advise = QuorumArgs { off: Vec::new(), what_if: None, advise: true, policies: None, look };
     // The files are written, so this is no failure of the command.
@@ -313,15 +322,15 @@ fn say(text: &str) {
 fn confirm_overwrites(
     paths: &InitPaths,
     args: &InitArgs,
-    ask: &mut Prompter,
+    prompter: &mut Prompter,
 ) -> anyhow::Result<()> {
     for path in paths.existing_files() {
         let file = path.display();
         let question = format!("{file} exists. Overwrite it?");
-        if args.overwrite || ask.confirm_in_person("--overwrite", &question)? == Some(true) {
+        if args.overwrite || prompter.confirm_in_person("--overwrite", &question)? == Some(true) {
             continue;
         }
-        if ask.unanswered() {
+        if prompter.unanswered() {
             anyhow::bail!(
                 "{file} exists and stays as it is; --overwrite replaces it and keeps a copy"
             );
@@ -346,23 +355,24 @@ fn decide_on_starter(paths: &InitPaths) -> StarterPolicy {
 /// The first address, and its certificate once a person has confirmed it.
 async fn ask_first_endpoint(
     args: &AccessArgs,
-    ask: &mut Prompter,
+    prompter: &mut Prompter,
 ) -> anyhow::Result<Option<(String, Fingerprint)>> {
     let text = "The address of any host's API, such as https://192.168.1.11:8006".to_owned();
     let given = args.url.as_deref();
     let question = Prompt { flag: "--url", text: &text, given, proposal: None };
     let (url, shown) = loop {
-        let Some(url) = ask.text(question, address::api)? else {
+        let Some(url) = prompter.text(question, address::api)? else {
             if args.fingerprint.is_none() {
-                ask.missing("--fingerprint");
+                prompter.missing("--fingerprint");
             }
             return Ok(None);
         };
         match spot_pve::presented_certificate(&url).await {
             Ok(shown) => break (url, shown.fingerprint),
-            Err(why) => ask.again(given.is_some(), anyhow::Error::msg(why))?,
+            Err(why) => prompter.again(given.is_some(), anyhow::Error::msg(why))?,
         }
     };
+
     if let Some(given) = &args.fingerprint {
         let given: Fingerprint =
             given.parse().map_err(anyhow::Error::msg).context("--fingerprint")?;
@@ -376,13 +386,14 @@ async fn ask_first_endpoint(
         anyhow::ensure!(given == shown, "{why}; {remedy}");
         return Ok(Some((url, shown)));
     }
+
     let why = format!("{url} shows a certificate with the SHA-256 fingerprint\n  {shown}");
     let compare = "Compare it on the host itself: `pvenode cert info`, or System → Certificates \
                    in PVE. Look at pveproxy-ssl.pem if it exists, otherwise at pve-ssl.pem, and \
                    not at the CA."
         .to_owned();
     say(&format!("{why}\n{compare}"));
-    match ask.confirm_in_person("--fingerprint", "Does the host show the same fingerprint?")? {
+    match prompter.confirm_in_person("--fingerprint", "Does the host show the same fingerprint?")? {
         Some(true) => Ok(Some((url, shown))),
         Some(false) => anyhow::bail!(
             "the fingerprints differ, so another machine answers in place of {url}; no token was \
@@ -396,9 +407,9 @@ async fn ask_first_endpoint(
 async fn ask_token(
     args: &AccessArgs,
     endpoint: Option<&(String, Fingerprint)>,
-    ask: &mut Prompter,
+    prompter: &mut Prompter,
 ) -> anyhow::Result<Option<(String, Secret)>> {
-    if args.token_id.is_none() && ask.is_interactive() {
+    if args.token_id.is_none() && prompter.is_interactive() {
         let why = "spot needs an API token of PVE.".to_owned();
         let how = "Begin with a read-only one: `spot rights --read-only` prints the commands that \
                    create it. Later `spot rights HOST…` adds the permissions to act; HOST… are the \
@@ -406,6 +417,7 @@ async fn ask_token(
             .to_owned();
         say(&format!("{why} {how}"));
     }
+
     let text = "The token's name".to_owned();
     let question = Prompt {
         flag: "--token-id",
@@ -418,17 +430,20 @@ async fn ask_token(
         (None, Some(variable)) => Some(discovery::secret_in_variable(variable)?),
         (None, None) => None,
     };
+
     loop {
-        let token = ask.text(question, discovery::token_id)?;
+        let token = prompter.text(question, discovery::token_id)?;
         let secret = match &given {
             Some(secret) => Some(secret.clone()),
-            None => ask.secret("--token-file or --token-env", "The token's secret (not shown)")?,
+            None => {
+                prompter.secret("--token-file or --token-env", "The token's secret (not shown)")?
+            }
         };
         let Some((token, secret)) = token.zip(secret) else { return Ok(None) };
         let Some((url, pin)) = endpoint else { return Ok(None) };
         match discovery::accepted(url, *pin, &token, &secret).await {
             Ok(secret) => return Ok(Some((token, secret))),
-            Err(why) => ask.again(given.is_some(), why)?,
+            Err(why) => prompter.again(given.is_some(), why)?,
         }
     }
 }
@@ -458,11 +473,11 @@ fn check_host_names(
 async fn ask_urls(
     found: &DiscoveredCluster,
     args: &AccessArgs,
-    ask: &mut Prompter,
+    prompter: &mut Prompter,
 ) -> anyhow::Result<BTreeMap<String, String>> {
     let mut urls = BTreeMap::new();
     for node in &found.cluster.nodes {
-        urls.extend(url_of(found, node, args, ask).await?.map(|url| (node.node.clone(), url)));
+        urls.extend(url_of(found, node, args, prompter).await?.map(|url| (node.node.clone(), url)));
     }
     Ok(urls)
 }
@@ -472,12 +487,13 @@ async fn url_of(
     found: &DiscoveredCluster,
     node: &SurveyedNode,
     args: &AccessArgs,
-    ask: &mut Prompter,
+    prompter: &mut Prompter,
 ) -> anyhow::Result<Option<String>> {
     let name = &node.node;
     if node.local {
         return Ok(Some(found.url.clone()));
     }
+
     let given = value_for_host(&args.hosts, name);
     let proposal = found.proposed_api_url(node);
     if given.is_none()
@@ -488,10 +504,11 @@ async fn url_of(
         say(&format!("{name} is at {url}, with the certificate that the cluster knows."));
         return Ok(proposal);
     }
+
     let flag = format!("--host {name}=URL");
     let text = format!("The address of {name}'s API");
     let question = Prompt { flag: &flag, text: &text, given, proposal: proposal.as_deref() };
-    while let Some(url) = ask.text(question, address::api)? {
+    while let Some(url) = prompter.text(question, address::api)? {
         let checked = if node.online {
             found.is_api_url_of(node, &url).await
         } else {
@@ -499,7 +516,7 @@ async fn url_of(
         };
         match checked {
             Ok(()) => return Ok(Some(url)),
-            Err(why) => ask.again(given.is_some(), anyhow::Error::msg(why))?,
+            Err(why) => prompter.again(given.is_some(), anyhow::Error::msg(why))?,
         }
     }
     Ok(None)
@@ -508,10 +525,11 @@ async fn url_of(
 async fn ask_location(
     found: &DiscoveredCluster,
     args: &AccessArgs,
-    ask: &mut Prompter,
+    prompter: &mut Prompter,
 ) -> anyhow::Result<Option<SpotLocation>> {
     let (proposal, why) = found.location().await;
     say(&why);
+
     let proposal = proposal.map(|location| location.to_string());
     let question = Prompt {
         flag: "--here",
@@ -519,18 +537,19 @@ async fn ask_location(
         given: args.here.as_deref(),
         proposal: proposal.as_deref(),
     };
-    ask.text(question, |text| found.read_location(text))
+    prompter.text(question, |text| found.read_location(text))
 }
 
 /// Asks for the address at which a simulated cluster receives magic packets; `None` for a real one.
 fn ask_wake_only(
     found: &DiscoveredCluster,
     args: &AccessArgs,
-    ask: &mut Prompter,
+    prompter: &mut Prompter,
 ) -> anyhow::Result<Option<SocketAddr>> {
     if !found.on_loopback() && args.wake_only.is_none() {
         return Ok(None);
     }
+
     let question = Prompt {
         flag: "--wake-only",
         text: "This cluster is a simulated one (on loopback). Where does it receive magic packets \
@@ -544,7 +563,7 @@ fn ask_wake_only(
             address::socket(text).map(Some).ok_or_else(|| format!("`{text}` is not ADDRESS:PORT"))
         }
     };
-    Ok(ask.text(question, read)?.flatten())
+    Ok(prompter.text(question, read)?.flatten())
 }
 
 async fn trusts_clock(args: &AccessArgs, found: &DiscoveredCluster) -> anyhow::Result<bool> {

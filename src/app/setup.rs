@@ -116,7 +116,7 @@ struct Setup<'a, S> {
     /// `spot.yaml`
     file: &'a Path,
     args: &'a SetupArgs,
-    ask: Prompter,
+    prompter: Prompter,
     yes: bool,
     /// The hosts that are to sleep, each with its name in PVE.
     sleepers: Vec<(HostName, String)>,
@@ -153,12 +153,12 @@ pub async fn run(
     args: &SetupArgs,
     yes: bool,
 ) -> anyhow::Result<Exit> {
-    let ask = Prompter::new(yes);
+    let prompter = Prompter::new(yes);
     let mut setup = Setup {
         system,
         file,
         args,
-        ask,
+        prompter,
         yes,
         sleepers: Vec::new(),
         kept_on: Vec::new(),
@@ -168,6 +168,7 @@ pub async fn run(
         password: None,
         advice: None,
     };
+
     match setup.run_steps().await {
         Ok(exit) => Ok(exit),
         Err(error) if error.is::<questions::Interrupted>() => stop_now(),
@@ -199,6 +200,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 return Ok(Exit::Failure);
             }
         }
+
         if let Some(scope) = self.scope_of_advice().await? {
             self.advise(scope).await?;
             self.finish().await?;
@@ -209,13 +211,14 @@ impl<S: LocalSystem> Setup<'_, S> {
                 self.match_rights().await?;
                 return Ok(Exit::Success);
             }
+
             // A run for one step, such as `--arm no`, need not wait for the replay.
             if self.args.has_step_options() {
                 self.finish().await?;
             } else {
                 saving_or_excuse(present.saving().await).iter().try_for_each(|line| say(line))?;
                 let improvement = present.improvement();
-                if self.ask.is_interactive() {
+                if self.prompter.is_interactive() {
                     self.revisit(improvement).await?;
                 } else {
                     if improvement.is_some() {
@@ -225,6 +228,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 }
             }
         }
+
         self.print_summary().await?;
         let is_complete = self.without_mac.is_empty() || self.args.allow_off;
         Ok(if is_complete { Exit::Success } else { Exit::Failure })
@@ -251,6 +255,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             say(&self.missing_macs().unwrap_or_else(|| self.why_no_host_sleeps()))?;
             return Err(Unfinished.into());
         }
+
         self.give_pve_the_macs().await?;
         self.permit_doors().await?;
         self.check_and_test(waking::Tested::Skip).await?;
@@ -282,13 +287,15 @@ impl<S: LocalSystem> Setup<'_, S> {
         if self.args.accept == Some(false) {
             return Err(Unfinished.into());
         }
+
         let config = self.config()?;
         anyhow::ensure!(!is_in_git(&config), advice_in_git(&config));
         let accepts = self.yes || self.args.accept == Some(true);
-        if !accepts && !self.ask.is_interactive() {
-            self.ask.missing("--accept yes");
-            return self.ask.all_answered();
+        if !accepts && !self.prompter.is_interactive() {
+            self.prompter.missing("--accept yes");
+            return self.prompter.all_answered();
         }
+
         match agree(&config, self.file, &self.args.advice, scope, accepts).await? {
             Agreement::Accepted(advice) => {
                 self.set_sleepers(|host| advice.sleepers.contains(host)).await?;
@@ -314,10 +321,10 @@ impl<S: LocalSystem> Setup<'_, S> {
 
     /// The owner may have edited the policy of `spot init`, and prefer it to the advice.
     fn keeps_starter_policy(&mut self) -> anyhow::Result<bool> {
-        if !self.ask.is_interactive() || !has_unarmed_starter_policy(&self.config()?) {
+        if !self.prompter.is_interactive() || !has_unarmed_starter_policy(&self.config()?) {
             return Ok(false);
         }
-        Ok(self.ask.decide(
+        Ok(self.prompter.decide(
             "",
             "You still have the starter policy that `spot init` wrote. Have you reviewed it, and \
              do you want to go on with it?",
@@ -380,31 +387,30 @@ impl<S: LocalSystem> Setup<'_, S> {
     fn consent(&mut self, option: &str, given: Option<bool>, text: &str) -> anyhow::Result<bool> {
         let answer = match given {
             Some(given) => Some(given),
-            None => self.ask.consent(&format!("{option} yes"), text)?,
+            None => self.prompter.consent(&format!("{option} yes"), text)?,
         };
-        self.ask.all_answered()?;
+        self.prompter.all_answered()?;
         Ok(answer == Some(true))
     }
 
     /// Like [`Setup::consent`], but a script that gives no answer goes on without the change.
     fn offer(&mut self, given: Option<bool>, text: &str) -> anyhow::Result<bool> {
-        let unasked = (!self.ask.is_interactive()).then_some(self.yes);
+        let unasked = (!self.prompter.is_interactive()).then_some(self.yes);
         self.consent("", given.or(unasked), text)
     }
 
     /// Waits for Enter, while the owner does something elsewhere. Without a terminal the setup ends
     /// as unfinished.
     fn wait_for_owner(&mut self, text: &str) -> anyhow::Result<()> {
-        if !self.ask.has_terminal() {
+        if !self.prompter.has_terminal() {
             return Err(Unfinished.into());
         }
-        self.ask.optional(text, |_| Ok(())).map(drop)
+        self.prompter.optional(text, |_| Ok(())).map(drop)
     }
 
     /// Runs a command that has been shown.
     async fn execute(&self, command: &ShownCommand) -> anyhow::Result<String> {
-        let ran = self.system.run(command).await;
-        ran.map_err(|why| anyhow::anyhow!("`{command}` failed: {why}"))
+        self.system.run(command).await.map_err(|why| anyhow::anyhow!("`{command}` failed: {why}"))
     }
 }
 

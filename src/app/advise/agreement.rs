@@ -71,12 +71,18 @@ impl AcceptedAdvice {
         file: &Path,
         changed_config: bool,
     ) -> AcceptedAdvice {
-        let sleepers = review.summary.hosts.iter().filter(|host| host.can_sleep);
-        let sleepers = Vec::from_iter(sleepers.map(|host| host.name.clone()));
+        let sleepers = review
+            .summary
+            .hosts
+            .iter()
+            .filter(|host| host.can_sleep)
+            .map(|host| host.name.clone())
+            .collect();
         let mover = answers.mover;
         let qnetd = home.lacks_qnetd().then(|| {
             format!("spot stops no guest until it knows where the QDevice runs. {QNETD_HINT}")
         });
+
         let mut guests_off = Vec::new();
         let mut moves_once = Vec::new();
         for guest in &review.summary.guests {
@@ -102,6 +108,7 @@ impl AcceptedAdvice {
                 _ => {}
             }
         }
+
         AcceptedAdvice {
             sleepers,
             guests_off,

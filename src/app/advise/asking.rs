@@ -29,7 +29,7 @@ pub enum ScreenReply {
 
 /// The questions about one home, whose answers go to `answers`.
 pub struct Interview<'a> {
-    pub ask: &'a mut Prompter,
+    pub prompter: &'a mut Prompter,
     pub home: &'a Home,
     pub answers: &'a mut Answers,
     /// The present policy, if the proposal cannot replace it.
@@ -44,6 +44,7 @@ impl Interview<'_> {
         if home.lacks_qnetd() && self.answers.qnetd.is_none() {
             self.change_qnetd()?;
         }
+
         let may_sleep = votes::of(self.home).may_sleep;
         let mut hosts = Vec::new();
         for host in needs::of(home, self.answers, &Default::default()) {
@@ -56,6 +57,7 @@ impl Interview<'_> {
                 hosts.push(host.name);
             }
         }
+
         if !hosts.is_empty() {
             let text = format!(
                 "PVE has less than a week of history. You can change each host's hours on the next \
@@ -65,6 +67,7 @@ impl Interview<'_> {
             let hours = self.text(&text, &HostHours::AT_NIGHT.to_string(), str::parse)?;
             self.answers.hours.extend(hosts.into_iter().map(|host| (host, hours)));
         }
+
         if home.was_advised {
             return Ok(());
         }
@@ -81,7 +84,7 @@ impl Interview<'_> {
     /// Asks what to do with the screen, whose changeable `lines` are chosen by number. Enter
     /// accepts.
     pub fn reply(&mut self, question: &str, lines: &[ScreenLine]) -> anyhow::Result<ScreenReply> {
-        let reply = self.ask.optional(question, |text| match text.to_lowercase().as_str() {
+        let reply = self.prompter.optional(question, |text| match text.to_lowercase().as_str() {
             "y" | "yes" => Ok(ScreenReply::Accept),
             "d" | "details" => Ok(ScreenReply::Details),
             "q" | "quit" | "n" | "no" => Ok(ScreenReply::Quit),
@@ -110,12 +113,12 @@ impl Interview<'_> {
             ScreenLine::Storage(name) => self.change_server(name),
             ScreenLine::Quorum => {
                 let policy = self.unchangeable_policy;
-                quorum_line::choose(self.ask, console, self.home, review, self.answers, policy)
+                quorum_line::choose(self.prompter, console, self.home, review, self.answers, policy)
             }
             ScreenLine::Qnetd => self.change_qnetd(),
             ScreenLine::Electricity => self.change_electricity(),
             ScreenLine::Upkeep => {
-                self.answers.upkeep = self.ask.accept(
+                self.answers.upkeep = self.prompter.accept(
                     "",
                     "Wake hosts at night when a ZFS scrub or the renewal of a certificate is due?",
                 )?;
@@ -131,7 +134,7 @@ impl Interview<'_> {
         read: impl Fn(&str) -> Result<T, String>,
     ) -> anyhow::Result<T> {
         let question = Prompt { flag: "", text, given: None, proposal: Some(proposal) };
-        Ok(self.ask.text(question, read)?.expect("a terminal gives an answer"))
+        Ok(self.prompter.text(question, read)?.expect("a terminal gives an answer"))
     }
 
     fn change_host(&mut self, host: &HostName, review: &Review) -> anyhow::Result<()> {
@@ -141,6 +144,7 @@ impl Interview<'_> {
             HostHours::Off { .. } | HostHours::On { .. } => current,
             _ => HostHours::AT_NIGHT,
         };
+
         let mut choices = Vec::new();
         if needs.is_none_or(|needs| needs.enough_history) {
             choices.push((HostHours::History, "History: on in its usual hours of use".into()));
@@ -151,10 +155,11 @@ impl Interview<'_> {
         if current == HostHours::Unchanged || self.home.has_windows(host) {
             choices.push((HostHours::Unchanged, "Unchanged: as in your present policy".to_owned()));
         }
+
         let (hours, items): (Vec<_>, Vec<_>) = choices.into_iter().unzip();
         let proposal = hours.iter().position(|hours| *hours == current).unwrap_or_default();
-        let mut chosen =
-            hours[self.ask.menu(&format!("Which hours should {host} have?"), &items, proposal)?];
+        let mut chosen = hours
+            [self.prompter.menu(&format!("Which hours should {host} have?"), &items, proposal)?];
         if chosen == typed {
             let text = format!(
                 "When is {host} off or on? Type for example `off 01:00-07:00`, `on 17:00-23:00` \
@@ -163,6 +168,7 @@ impl Interview<'_> {
             let off = if matches!(typed, HostHours::Off { .. }) { "off " } else { "" };
             chosen = self.text(&text, &format!("{off}{typed}"), str::parse)?;
         }
+
         if chosen == HostHours::AlwaysOn {
             // Nothing is left to choose for its guests.
             let guests = &self.home.findings.seen.guests;
@@ -176,13 +182,14 @@ impl Interview<'_> {
         let tariff = &mut self.answers.tariff;
         let current = tariff.price_text();
         let text = format!("What does a kWh cost, such as 0.32 EUR? Enter keeps {current}");
-        if let Some(price) = self.ask.optional(&text, options::price)? {
+        if let Some(price) = self.prompter.optional(&text, options::price)? {
             tariff.set_price(price);
         }
+
         for host in self.home.sleepers() {
             let current = tariff.saved_watts(&self.home.policy, host);
             let text = format!("How many watts does {host} draw when idle? Enter keeps {current}");
-            let watts = self.ask.optional(&text, options::watts)?;
+            let watts = self.prompter.optional(&text, options::watts)?;
             tariff.watts.extend(watts.map(|watts| (host.clone(), watts)));
         }
         Ok(())
@@ -198,15 +205,20 @@ impl Interview<'_> {
              its guest or host"
         );
         let proposal = known.unwrap_or(QnetdPlace::Outside).to_string();
+
         self.answers.qnetd = Some(self.text(&text, &proposal, |text| options::qnetd(home, text))?);
         Ok(())
     }
 
     fn change_server(&mut self, storage: &str) -> anyhow::Result<()> {
         let home = self.home;
-        let server = dependencies::storages(home).into_iter().find(|remote| remote.name == storage);
-        let server = server.map(|remote| remote.server.as_str()).unwrap_or_default();
+        let server = dependencies::storages(home)
+            .into_iter()
+            .find(|remote| remote.name == storage)
+            .map(|remote| remote.server.as_str())
+            .unwrap_or_default();
         let current = DeclaredNeeds::of(home, self.answers).server_of(storage);
+
         let text = format!(
             "Which guest serves the storage {storage} at {server}? Type its name or number, or \
              `none`"
@@ -228,21 +240,27 @@ impl Interview<'_> {
             std::slice::from_ref(guest),
         )
         .remove(0);
+
         let label = self.home.label(vmid);
         let host = &guest.host;
         let about = phrase!(ADVISE, "guest", guest = label, host, why = group.guests[0].why);
         output::remark(&output::escaped(&format!("{about} {}", group.usage)));
-        let items = Vec::from_iter(
-            group.choices.iter().map(|choice| format!("{}: {}", choice.kind, choice.sentence)),
-        );
+
+        let items: Vec<_> = group
+            .choices
+            .iter()
+            .map(|choice| format!("{}: {}", choice.kind, choice.sentence))
+            .collect();
         let current =
             group.choices.iter().position(|choice| choice.kind == guest.chosen).unwrap_or_default();
         let choice =
-            group.choices[self.ask.menu("What should happen to it?", &items, current)?].kind;
+            group.choices[self.prompter.menu("What should happen to it?", &items, current)?].kind;
+
         self.answers.choices.insert(vmid, choice);
         if choice != ChoiceKind::Stop {
             self.answers.doors.remove(&vmid);
         }
+
         match choice {
             ChoiceKind::MoveOnce if guest.present != ChoiceKind::MoveOnce => self.choose_mover(),
             ChoiceKind::Stop => self.details_of_a_stop(guest, review),
@@ -251,7 +269,7 @@ impl Interview<'_> {
     }
 
     fn choose_mover(&mut self) -> anyhow::Result<()> {
-        let by_spot = self.ask.accept(
+        let by_spot = self.prompter.accept(
             "--move-by",
             "spot can move these guests to their new host itself. It checks the target first, and \
              undoes a move that fails. Let spot move them?",
@@ -277,17 +295,20 @@ impl Interview<'_> {
             let users = self.text(&text, &or_none(users), |text| options::guests(home, text))?;
             self.answers.users.insert(vmid, users);
         }
+
         if doors::has_door_or_knock(home, vmid) {
             return Ok(());
         }
+
         let text = format!("Should {} start when somebody connects to it?", home.label(vmid));
         let is_proposed = review.advice.doors.iter().any(|door| door.guest == vmid)
             || review.summary.guests.iter().any(|guest| guest.vmid == vmid && guest.lacks_door);
         let wanted = if is_proposed {
-            self.ask.accept("", &text)?
+            self.prompter.accept("", &text)?
         } else {
-            self.ask.decide("", &text, None)?
+            self.prompter.decide("", &text, None)?
         };
+
         let door = if wanted == Some(true) { Some(self.ask_for_door(vmid)?) } else { None };
         self.answers.doors.insert(vmid, door);
         Ok(())
@@ -296,10 +317,14 @@ impl Interview<'_> {
     fn ask_for_door(&mut self, vmid: Vmid) -> anyhow::Result<DoorAnswer> {
         let home = self.home;
         let current = doors::possible(home, self.answers, vmid);
-        let address = current.as_ref().map(|door| door.address);
-        let address = address.or_else(|| doors::known_address(home, vmid)).map(|at| at.to_string());
+        let address = current
+            .as_ref()
+            .map(|door| door.address)
+            .or_else(|| doors::known_address(home, vmid))
+            .map(|at| at.to_string());
         let ports = current.map(|door| door.ports.join(","));
         let ports = ports.as_deref().or_else(|| usual_port(&home.findings.seen.guests[&vmid]));
+
         let read_address = |text: &str| {
             let address: Ipv4Addr = text.parse().map_err(|_| {
                 format!("`{text}` is not an IPv4 address; write it like 192.168.1.60")
@@ -313,14 +338,17 @@ impl Interview<'_> {
             }
         };
         let read_ports = |text: &str| {
-            let door = text.parse::<DoorAnswer>().ok().filter(|door| door.address.is_none());
-            door.ok_or_else(|| format!("`{text}` names no ports; write them like 8096,27015/udp"))
+            text.parse::<DoorAnswer>()
+                .ok()
+                .filter(|door| door.address.is_none())
+                .ok_or_else(|| format!("`{text}` names no ports; write them like 8096,27015/udp"))
         };
+
         let question = |text, proposal| Prompt { flag: "", text, given: None, proposal };
         let address =
-            self.ask.text(question("Its IP address", address.as_deref()), read_address)?;
+            self.prompter.text(question("Its IP address", address.as_deref()), read_address)?;
         let text = "The ports to which clients connect, such as 8096 or 22,27015/udp";
-        let door = self.ask.text(question(text, ports), read_ports)?;
+        let door = self.prompter.text(question(text, ports), read_ports)?;
         Ok(DoorAnswer { address, ..door.expect("a terminal gives an answer") })
     }
 }

@@ -60,6 +60,7 @@ fn needs(console: &Console, hosts: &[HostNeeds]) -> String {
         "  {}\n",
         console.style(Style::Dim, "# regular use   + use now and then   j backup or replication")
     );
+
     for needs in hosts {
         let host = &needs.name;
         let days = needs.history_days;
@@ -71,6 +72,7 @@ fn needs(console: &Console, hosts: &[HostNeeds]) -> String {
         for day in &needs.week {
             out += &format!("  {}  {}\n", day.day, day.half_hours);
         }
+
         if !needs.windows.is_empty() {
             let window = |WindowText { from, length }: &WindowText| format!("{from} for {length}");
             let hours = needs.hours_a_week;
@@ -134,10 +136,12 @@ fn group(console: &Console, group: &GuestGroup) -> String {
             &phrase!(ADVISE, "guest", guest = member.label, host = group.host, why = member.why),
         );
     }
+
     let count = group.guests.len();
     let together =
         (count > 1).then(|| format!("The figures are for these {count} guests together."));
     out += &text(console, "  ", &format!("{} {}", group.usage, together.unwrap_or_default()));
+
     let rows = group.choices.iter().map(|choice| {
         let commands = choice.commands.iter().map(|command| format!(" `{command}`"));
         let word = format!("    {}", console.style(Style::Bold, &choice.kind.to_string()));
@@ -165,13 +169,18 @@ fn on_for(host: &PlayedHost) -> String {
         };
         format!("{cause} {hours:.0} h")
     };
-    Vec::from_iter(host.hours_on_for.iter().filter(|(_, hours)| **hours > 0.5).map(describe_cause))
+    host.hours_on_for
+        .iter()
+        .filter(|(_, hours)| **hours > 0.5)
+        .map(describe_cause)
+        .collect::<Vec<_>>()
         .join(", ")
 }
 
 fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[String]) -> String {
     let week = &savings.week;
     let mut out = title(console, "What it saves");
+
     let titles = ["  HOST", "OFF A WEEK", "SAVED A YEAR", "ON FOR"]
         .map(|title| console.style(Style::Dim, title));
     let row = |host: &PlayedHost| {
@@ -184,8 +193,9 @@ fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[Str
             on_for(host),
         ]
     };
-    let rows = Vec::from_iter([titles.to_vec()].into_iter().chain(week.hosts.iter().map(row)));
+    let rows: Vec<_> = [titles.to_vec()].into_iter().chain(week.hosts.iter().map(row)).collect();
     out += &table(console, &rows);
+
     let moves = week.moves_a_day;
     let stops = week.interruptions_a_day;
     out += &format!(
@@ -196,6 +206,7 @@ fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[Str
             &format!("Moves of guests a day: {moves}. Interruptions a day: {stops}.")
         )
     );
+
     let missed = week.missed.iter().map(|missed| {
         let length = about(missed.until.duration_since(missed.from).unsigned_abs());
         format!(
@@ -211,6 +222,7 @@ fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[Str
                 + &items(console, some)
         }
     };
+
     out + "\n"
         + &text(console, "  ", "The estimate assumes the following:")
         + &items(console, assumed)

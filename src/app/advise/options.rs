@@ -78,8 +78,9 @@ impl FromStr for Preference {
         let guests = guests
             .into_iter()
             .flat_map(|list| list.split(','))
-            .map(|guest| guest.trim().to_owned());
-        Ok(Preference { guests: guests.collect(), choice: choice.trim().parse()? })
+            .map(|guest| guest.trim().to_owned())
+            .collect();
+        Ok(Preference { guests, choice: choice.trim().parse()? })
     }
 }
 
@@ -102,6 +103,7 @@ impl AdviseAnswers {
             mover: self.move_by.unwrap_or(usual_mover),
             ..Answers::default()
         };
+
         for Preference { guests: names, choice } in &self.choose {
             if names.is_empty() {
                 answers.choices_for_all.push(*choice);
@@ -109,6 +111,7 @@ impl AdviseAnswers {
             let named = guests(home, &names.join(",")).map_err(error_of_option("--choose"))?;
             answers.choices.extend(named.into_iter().map(|vmid| (vmid, *choice)));
         }
+
         // Hours for all hosts come first, so that those for a named host replace them.
         for (_, hours) in self.off.iter().filter(|(host, _)| host.is_none()) {
             answers.hours.extend(home.sleepers().into_iter().map(|host| (host.clone(), *hours)));
@@ -118,23 +121,32 @@ impl AdviseAnswers {
         {
             answers.hours.insert(sleeper(home, "--off", host)?, *hours);
         }
+
         self.resolve_dependencies(home, &mut answers)?;
-        let place = self.qnetd.as_deref().map(|text| qnetd(home, text));
-        answers.qnetd = place.transpose().map_err(error_of_option("--qnetd"))?;
-        let watts =
-            self.watts.iter().map(|(host, watts)| Ok((sleeper(home, "--watts", host)?, *watts)));
-        let watts = watts.collect::<anyhow::Result<_>>()?;
+        answers.qnetd = self
+            .qnetd
+            .as_deref()
+            .map(|text| qnetd(home, text))
+            .transpose()
+            .map_err(error_of_option("--qnetd"))?;
+
+        let watts = self
+            .watts
+            .iter()
+            .map(|(host, watts)| Ok((sleeper(home, "--watts", host)?, *watts)))
+            .collect::<anyhow::Result<_>>()?;
         answers.tariff = Tariff { watts, price: price.cloned() };
         if let Some(price) = &self.price {
             answers.tariff.set_price(price.clone());
         }
+
         Ok(answers)
     }
 
     /// Adds the answers of `--serves`, `--needed-by` and `--door`.
     fn resolve_dependencies(&self, home: &Home, answers: &mut Answers) -> anyhow::Result<()> {
-        let storages =
-            Vec::from_iter(dependencies::storages(home).into_iter().map(|storage| &storage.name));
+        let storages: Vec<_> =
+            dependencies::storages(home).into_iter().map(|storage| &storage.name).collect();
         for (storage, server) in &self.serves {
             anyhow::ensure!(
                 storages.contains(&storage),
@@ -145,14 +157,16 @@ impl AdviseAnswers {
                 guest_or_none(home, server).map_err(error_of_option("--serves"))?,
             );
         }
+
         for (server, users) in &self.needed_by {
-            let found = guest(home, server).and_then(|server| Ok((server, guests(home, users)?)));
-            let (server, users) = found.map_err(error_of_option("--needed-by"))?;
+            let server = guest(home, server).map_err(error_of_option("--needed-by"))?;
+            let users = guests(home, users).map_err(error_of_option("--needed-by"))?;
             answers.users.insert(server, users);
         }
+
         for (name, text) in &self.door {
-            let found = guest(home, name).and_then(|vmid| Ok((vmid, door(text)?)));
-            let (vmid, door) = found.map_err(error_of_option("--door"))?;
+            let vmid = guest(home, name).map_err(error_of_option("--door"))?;
+            let door = door(text).map_err(error_of_option("--door"))?;
             answers.doors.insert(vmid, door);
         }
         Ok(())
@@ -161,7 +175,10 @@ impl AdviseAnswers {
 
 /// The options that give these answers again.
 pub fn as_options(answers: &Answers) -> String {
-    let mut options = Vec::from_iter(answers.takes_proposal.then(|| "--yes".to_owned()));
+    let mut options = Vec::new();
+    if answers.takes_proposal {
+        options.push("--yes".to_owned());
+    }
     options
         .extend(answers.choices.iter().map(|(vmid, choice)| format!("--choose {vmid}={choice}")));
     options.extend(answers.choices_for_all.iter().map(|choice| format!("--choose {choice}")));
@@ -175,6 +192,7 @@ pub fn as_options(answers: &Answers) -> String {
         Mover::Spot => options.push("--move-by spot".into()),
         Mover::Hand => options.extend(answers.takes_proposal.then(|| "--move-by hand".into())),
     }
+
     options.extend(
         answers
             .servers
@@ -189,17 +207,19 @@ pub fn as_options(answers: &Answers) -> String {
     );
     options.extend(answers.spare.map(|votes| format!("--spare {votes}")));
     options.extend(answers.qnetd.as_ref().map(|place| format!("--qnetd {place}")));
+
     let tariff = &answers.tariff;
     options.extend(tariff.watts.iter().map(|(host, watts)| format!("--watts {host}={watts}")));
     if tariff.price.is_some() {
         options.push(format!("--price '{}'", tariff.price_text()));
     }
+
     options.iter().map(|option| format!(" {option}")).collect()
 }
 
 /// The items with commas between them, or `none`.
 pub fn or_none(items: impl IntoIterator<Item = impl ToString>) -> String {
-    let items = Vec::from_iter(items.into_iter().map(|item| item.to_string()));
+    let items: Vec<_> = items.into_iter().map(|item| item.to_string()).collect();
     if items.is_empty() { NONE.into() } else { items.join(",") }
 }
 
@@ -275,9 +295,9 @@ fn movers() -> impl TypedValueParser<Value = Mover> {
 }
 
 fn pair(text: &str) -> Result<(String, String), String> {
-    let parts = text.split_once('=').map(|(name, value)| (name.trim(), value.trim()));
-    let parts = parts.filter(|(name, value)| !name.is_empty() && !value.is_empty());
-    parts
+    text.split_once('=')
+        .map(|(name, value)| (name.trim(), value.trim()))
+        .filter(|(name, value)| !name.is_empty() && !value.is_empty())
         .map(|(name, value)| (name.into(), value.into()))
         .ok_or_else(|| "it must be a name, `=` and a value".to_owned())
 }
@@ -309,10 +329,12 @@ pub fn price(text: &str) -> Result<Price, String> {
     let currency = format!("{}{}", before.trim(), after.trim());
     let is_currency =
         currency.chars().count() <= LONGEST_CURRENCY && !currency.contains(char::is_numeric);
-    let amount = scalars::decimal(amount).and_then(|number| number.parse::<f64>().ok());
-    let amount = amount.filter(|amount| (0.0..1e6).contains(amount) && is_currency);
-    let amount = amount
+
+    let amount = scalars::decimal(amount)
+        .and_then(|number| number.parse::<f64>().ok())
+        .filter(|amount| (0.0..1e6).contains(amount) && is_currency)
         .ok_or_else(|| format!("`{text}` is not a price; write it like 0.32 or \"0.32 EUR\""))?;
+
     let (millionths, currency) = match currency.to_lowercase().as_str() {
         "ct" | "cent" | "cents" => (amount * 1e4, String::new()),
         _ => (amount * 1e6, currency),
@@ -336,6 +358,7 @@ mod tests {
             let meant = Price { per_kwh_millionths: millionths, currency: currency.into() };
             assert_eq!(price(text), Ok(meant), "{text}");
         }
+
         for odd in ["", "cheap", "-0.3", "0.3 0.4", "1,2,3", "1e3"] {
             assert!(price(odd).is_err(), "{odd}");
         }

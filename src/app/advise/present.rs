@@ -34,8 +34,12 @@ impl PresentPolicy {
     pub fn hosts_kept_on(&self) -> BTreeSet<HostName> {
         let Some((home, _)) = &self.read else { return BTreeSet::new() };
         let hosts = AdviceSummary::of(home, &WholeAdvice::judging(home), Mover::Spot).hosts;
-        let kept_on = hosts.into_iter().filter(|host| !host.can_sleep).map(|host| host.name);
-        kept_on.filter(|host| home.findings.seen.is_member(host)).collect()
+        hosts
+            .into_iter()
+            .filter(|host| !host.can_sleep)
+            .map(|host| host.name)
+            .filter(|host| home.findings.seen.is_member(host))
+            .collect()
     }
 
     /// What a new advice would improve, as a line of a menu.
@@ -56,8 +60,12 @@ impl PresentPolicy {
         let kept_on = self.hosts_kept_on();
         let advice = WholeAdvice::deciding_open_guests(home).ok()?;
         let hosts = AdviceSummary::of(home, &advice, Mover::Spot).hosts;
-        let freed = hosts.iter().filter(|host| host.can_sleep && kept_on.contains(&host.name));
-        let freed = list(freed.map(|host| &host.name));
+        let freed = list(
+            hosts
+                .iter()
+                .filter(|host| host.can_sleep && kept_on.contains(&host.name))
+                .map(|host| &host.name),
+        );
         (!freed.is_empty()).then_some((freed, advice))
     }
 
@@ -67,14 +75,16 @@ impl PresentPolicy {
         let tariff = Tariff { price: occasion.price.clone(), ..Tariff::default() };
         let answers = Answers { tariff, ..Answers::default() };
         let review = Review::of(home, &answers, WholeAdvice::judging(home)).await?;
+
         let saving = screen::saving_sentence(home, &review, "Your policy");
         let quorum = quorum_line::sentence(home, &review, &answers, None);
-        let off = home.sleepers().into_iter().filter(|host| !home.findings.seen.is_member(host));
-        let off = list(off);
+        let off =
+            list(home.sleepers().into_iter().filter(|host| !home.findings.seen.is_member(host)));
         let doubt = (!off.is_empty()).then(|| {
             format!("The estimate may be too low, because the guests of {off} cannot be read now.")
         });
-        let mut lines = Vec::from_iter(std::iter::once(saving).chain(doubt).chain(quorum));
+
+        let mut lines: Vec<_> = std::iter::once(saving).chain(doubt).chain(quorum).collect();
         if let Some((hosts, advice)) = self.proposal_that_frees_hosts() {
             let answers = Answers { takes_proposal: true, mover: Mover::Spot, ..answers };
             let saving = Review::of(home, &answers, advice).await?.savings.a_year;

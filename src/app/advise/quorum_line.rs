@@ -72,9 +72,13 @@ fn name(change: &Change, remedies: &VoteRemedies) -> String {
     if kind(change) == VoteChange::Qdevice {
         return "A QDevice on a separate machine".to_owned();
     }
-    let nodes = change.conf.nodes.iter();
-    let raised = nodes.filter(|(id, node)| remedies.conf.votes_of(**id) < Some(node.votes));
-    match list(raised.map(|(_, node)| &node.name)) {
+    let raised = change
+        .conf
+        .nodes
+        .iter()
+        .filter(|(id, node)| remedies.conf.votes_of(**id) < Some(node.votes))
+        .map(|(_, node)| &node.name);
+    match list(raised) {
         hosts if hosts.is_empty() => "Other votes".to_owned(),
         hosts => format!("More votes for {hosts}"),
     }
@@ -88,13 +92,13 @@ fn explanation(change: &Change) -> String {
                                 the power that it uses."
             .to_owned(),
     };
-    Vec::from_iter([what].into_iter().chain(procedure::risk(change))).join(" ")
+    [what].into_iter().chain(procedure::risk(change)).collect::<Vec<_>>().join(" ")
 }
 
 /// Explains the options, asks for one, and prints its steps. They include the change of an
 /// `unchangeable_policy`, which the owner has to make by hand.
 pub fn choose(
-    ask: &mut Prompter,
+    prompter: &mut Prompter,
     console: &Console,
     home: &Home,
     review: &Review,
@@ -104,6 +108,7 @@ pub fn choose(
     let show = |text: String| output::raw(text.as_bytes());
     let state = review.advice.votes.sentences.first().map_or("", String::as_str);
     show(title(console, "Quorum") + &text(console, "  ", state))?;
+
     let Some(remedies) = votes::remedies(home).filter(|remedies| !remedies.changes.is_empty())
     else {
         let why = if home.findings.seen.has_ha_guests() {
@@ -113,21 +118,26 @@ pub fn choose(
                 .to_owned()
         };
         show(format!("\n{}", text(console, "  ", &why)))?;
-        return pause(ask);
+        return pause(prompter);
     };
+
     show(options(console, home, &remedies))?;
     let names = remedies.changes.iter().map(|change| name(change, &remedies));
-    let items = Vec::from_iter([LEAVE_IT.to_owned()].into_iter().chain(names));
+    let items: Vec<_> = [LEAVE_IT.to_owned()].into_iter().chain(names).collect();
     let current =
         remedies.changes.iter().position(|change| Some(kind(change)) == answers.vote_change);
-    let chosen = ask.menu("Which do you want?", &items, current.map_or(0, |index| index + 1))?;
+    let chosen =
+        prompter.menu("Which do you want?", &items, current.map_or(0, |index| index + 1))?;
+
     let change = chosen.checked_sub(1).map(|index| &remedies.changes[index]);
     answers.vote_change = change.map(kind);
     let Some(change) = change else { return Ok(()) };
+
     let address = match kind(change) {
-        VoteChange::Qdevice => ask_for_address(ask, home)?,
+        VoteChange::Qdevice => ask_for_address(prompter, home)?,
         VoteChange::Votes => None,
     };
+
     // The policy that is going to be saved says where the QDevice runs.
     let proposed = home.with_answers(answers).map_err(anyhow::Error::msg)?.policy;
     let policy = unchangeable_policy.unwrap_or(&proposed);
@@ -136,6 +146,7 @@ pub fn choose(
     // With the steps that revert the change, little else would remain on a small screen.
     let mut steps = procedure.steps(change);
     steps.retain(|step| !step.reverts);
+
     let note = "spot never changes corosync.conf itself. Finish here before you begin. Then \
                 `spot quorum --advise` shows these steps again, and how to revert them.";
     show(
@@ -144,7 +155,7 @@ pub fn choose(
             + "\n"
             + &text(console, "  ", note),
     )?;
-    pause(ask)
+    pause(prompter)
 }
 
 fn options(console: &Console, home: &Home, remedies: &VoteRemedies) -> String {
@@ -155,6 +166,7 @@ fn options(console: &Console, home: &Home, remedies: &VoteRemedies) -> String {
     out.extend(
         remedies.changes.iter().map(|change| option(&name(change, remedies), &explanation(change))),
     );
+
     let shared = list(home.findings.seen.shared_disk_storages());
     let note = if remedies.changes.len() > 1 {
         "Never combine other votes with a QDevice.".to_owned()
@@ -169,7 +181,7 @@ fn options(console: &Console, home: &Home, remedies: &VoteRemedies) -> String {
     out + "\n" + &text(console, "  ", &note) + "\n"
 }
 
-fn ask_for_address(ask: &mut Prompter, home: &Home) -> anyhow::Result<Option<String>> {
+fn ask_for_address(prompter: &mut Prompter, home: &Home) -> anyhow::Result<Option<String>> {
     let read = |text: &str| {
         let address: IpAddr = text
             .parse()
@@ -181,12 +193,13 @@ fn ask_for_address(ask: &mut Prompter, home: &Home) -> anyhow::Result<Option<Str
         };
         Err(format!("{address} is {inside}, but the QDevice must run outside the cluster"))
     };
-    ask.optional(
+
+    prompter.optional(
         "Where will the QDevice run? Type the IP address of that machine, or Enter to decide later",
         read,
     )
 }
 
-fn pause(ask: &mut Prompter) -> anyhow::Result<()> {
-    ask.optional("\nPress Enter to return to the proposal", |_| Ok(())).map(drop)
+fn pause(prompter: &mut Prompter) -> anyhow::Result<()> {
+    prompter.optional("\nPress Enter to return to the proposal", |_| Ok(())).map(drop)
 }

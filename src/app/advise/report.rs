@@ -53,21 +53,21 @@ pub(crate) struct NextStep {
 /// What the owner must run as root, each with its host.
 pub(super) fn root_commands(home: &Home, review: &Review, mover: Mover) -> Vec<(HostName, String)> {
     let advice = &review.advice;
-    let newly_chosen = advice
+    let newly_chosen: Vec<_> = advice
         .guests
         .iter()
-        .filter(|guest| guest.chosen != guest.present && !guest.is_moved_by_spot(mover));
-    let groups = prices::groups(
-        home,
-        &advice.needs,
-        &Tariff::default(),
-        &Vec::from_iter(newly_chosen.cloned()),
-    );
+        .filter(|guest| guest.chosen != guest.present && !guest.is_moved_by_spot(mover))
+        .cloned()
+        .collect();
+    let groups = prices::groups(home, &advice.needs, &Tariff::default(), &newly_chosen);
+
     let mut commands = Vec::new();
     for group in groups.iter().filter(|group| group.chosen != ChoiceKind::Keep) {
-        let chosen = group.choices.iter().filter(|choice| choice.kind == group.chosen);
         commands.extend(
-            chosen
+            group
+                .choices
+                .iter()
+                .filter(|choice| choice.kind == group.chosen)
                 .flat_map(|choice| &choice.commands)
                 .map(|command| (group.host.clone(), command.clone())),
         );
@@ -75,6 +75,7 @@ pub(super) fn root_commands(home: &Home, review: &Review, mover: Mover) -> Vec<(
     commands
         .extend(advice.mounts_to_end(home).into_iter().map(|(_, host, command)| (host, command)));
     commands.extend(advice.startup_commands(home));
+
     commands.sort_by(|(left, _), (right, _)| left.cmp(right));
     commands
 }
@@ -86,6 +87,7 @@ pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode)
     if !review.lets_a_host_sleep() {
         return steps;
     }
+
     let policy = &review.advice.policy;
     for on_host in root_commands(home, review, mover).chunk_by(|(host, _), (next, _)| host == next)
     {
@@ -96,19 +98,21 @@ pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode)
     if !review.advice.doors.is_empty() {
         steps.push(step_for_doors());
     }
+
     let mut step = |sentence, commands| steps.push(NextStep { sentence, commands });
     let sleepers = || review.summary.hosts.iter().filter(|host| host.can_sleep);
     let hosts = || sleepers().filter_map(|host| Some((&host.name, policy.host(&host.name)?)));
-    let unwakeable =
-        Vec::from_iter(hosts().filter(|(_, settings)| !settings.can_wake()).map(|(host, _)| host));
+    let unwakeable: Vec<_> =
+        hosts().filter(|(_, settings)| !settings.can_wake()).map(|(host, _)| host).collect();
     if !unwakeable.is_empty() {
         step(format!("Add the `mac:` of {} to the policy.", list(unwakeable)), Vec::new());
     }
     if home.lacks_qnetd() {
         step(format!("Tell spot where the QDevice runs. {QNETD_HINT}"), Vec::new());
     }
+
     if home.findings.seen.permissions().is_none_or(|permissions| permissions.read_only()) {
-        let nodes = Vec::from_iter(hosts().map(|(_, settings)| settings.node.as_str()));
+        let nodes: Vec<_> = hosts().map(|(_, settings)| settings.node.as_str()).collect();
         step(
             "Give the API token the permissions to control hosts and guests. This prints the commands \
              to run on any host:"
@@ -116,14 +120,21 @@ pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode)
             vec![format!("spot rights {}", nodes.join(" "))],
         );
     }
-    let moved = review.advice.guests.iter().filter(|guest| guest.is_moved_by_spot(mover));
-    let moves = Vec::from_iter(moved.map(|guest| format!("spot up --guest {}", guest.vmid)));
+
+    let moves: Vec<_> = review
+        .advice
+        .guests
+        .iter()
+        .filter(|guest| guest.is_moved_by_spot(mover))
+        .map(|guest| format!("spot up --guest {}", guest.vmid))
+        .collect();
     if !moves.is_empty() {
         step(
             "spot moves these guests as soon as it is active. To move them now, run:".to_owned(),
             moves,
         );
     }
+
     let tests = hosts().map(|(host, _)| format!("spot test-wake {host}"));
     step(
         "Test that each host wakes, unless it has passed that test before:".to_owned(),
@@ -134,6 +145,7 @@ pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode)
             "Write `mode: act` into spot.yaml, and reload the service (systemctl reload spot).";
         step(sentence.to_owned(), Vec::new());
     }
+
     steps
 }
 

@@ -96,22 +96,27 @@ impl Review {
         let title = "Replaying the last seven days on a simulated copy of the cluster.";
         let (mut week, mut assumed) = replay(home, &advice, title).await?;
         week.name_real_obstacles(home, &advice);
+
         let tariff = &answers.tariff;
-        let hosts = Vec::from_iter(&advice.votes.may_sleep);
+        let hosts: Vec<_> = advice.votes.may_sleep.iter().collect();
         assumed.splice(0..0, tariff.assumptions(home, &hosts));
-        let listed = advice
+        let listed: Vec<_> = advice
             .guests
             .iter()
-            .filter(|guest| guest.why.is_some() || guest.chosen != guest.present);
+            .filter(|guest| guest.why.is_some() || guest.chosen != guest.present)
+            .cloned()
+            .collect();
+
         // The advice is complete without this figure.
-        let cost_of_quorum = cost_of_quorum(home, answers, &advice, &week).await;
-        let cost_of_quorum = cost_of_quorum.unwrap_or_else(|why| {
-            output::remark(&format!("The cost of the quorum could not be estimated: {why:#}"));
-            None
-        });
+        let cost_of_quorum =
+            cost_of_quorum(home, answers, &advice, &week).await.unwrap_or_else(|why| {
+                output::remark(&format!("The cost of the quorum could not be estimated: {why:#}"));
+                None
+            });
+
         Ok(Review {
             summary: AdviceSummary::of(home, &advice, answers.mover),
-            groups: prices::groups(home, &advice.needs, tariff, &Vec::from_iter(listed.cloned())),
+            groups: prices::groups(home, &advice.needs, tariff, &listed),
             savings: SavingsPart { cost_of_quorum, ..SavingsPart::of(week, &home.policy, tariff) },
             assumed,
             advice,
@@ -142,6 +147,7 @@ async fn cost_of_quorum(
         None => WholeAdvice::judging(&home),
     };
     let (other, _) = replay(&home, &unlimited, "Replaying them again with other votes.").await?;
+
     let hours_off = |week: &PlayedWeek| week.hosts.iter().map(|host| host.hours_off).sum::<f64>();
     let tariff = &answers.tariff;
     let saved = |week| total_watt_hours(week, &home.policy, tariff);

@@ -82,8 +82,8 @@ pub struct ConfigAdditions<'a> {
 impl ConfigAdditions<'_> {
     /// The additions as lines of YAML, for an owner who has to add them by hand.
     pub fn lines(&self) -> Vec<String> {
-        let mut lines =
-            Vec::from_iter(self.price.iter().map(|price| format!("price: {}", scalar(price))));
+        let mut lines: Vec<_> =
+            self.price.iter().map(|price| format!("price: {}", scalar(price))).collect();
         lines.extend((!self.doors.is_empty()).then(|| "doors:".to_owned()));
         lines.extend(self.doors.iter().map(|door| format!("  {}: {}", door.name, door.keys())));
         lines
@@ -98,6 +98,7 @@ impl ConfigAdditions<'_> {
         for door in self.doors {
             text = edit::set(&text, &["doors", &door.name], &door.keys())?;
         }
+
         edit::validate(file, &text)?;
         files::replace(file, &text)
     }

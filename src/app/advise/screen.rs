@@ -66,6 +66,7 @@ impl AdviceScreen {
             saving: saving_sentence(home, review, "This"),
             remarks: remarks(console, home, review, line_numbers),
         };
+
         screen.add_hosts_and_guests(home, review, answers);
         screen.add_storages(home, review);
         screen.add_quorum(home, review, answers);
@@ -93,7 +94,8 @@ impl AdviceScreen {
     /// What differs from the screen `before`, and the saving. If lines have come or gone, the
     /// numbers may have moved, so the whole screen is drawn.
     pub fn draw_changes(&self, console: &Console, before: &AdviceScreen) -> String {
-        let (mut rows, old_rows) = (self.cells(), before.cells());
+        let mut rows = self.cells();
+        let old_rows = before.cells();
         if !rows.iter().map(|row| &row[0]).eq(old_rows.iter().map(|row| &row[0])) {
             return self.draw(console);
         }
@@ -148,8 +150,11 @@ impl AdviceScreen {
                 || answers.hours.get(name) == Some(&HostHours::AlwaysOn);
             let line = is_adjustable.then(|| ScreenLine::Host(name.clone()));
             self.add(line, name.as_str(), host.sentence.clone());
-            let guests = review.summary.guests.iter().filter(|guest| guest.host == *name);
-            for guest in guests.filter(|guest| review.advice.guest(guest.vmid).is_some()) {
+            let with_choice =
+                review.summary.guests.iter().filter(|guest| {
+                    guest.host == *name && review.advice.guest(guest.vmid).is_some()
+                });
+            for guest in with_choice {
                 self.add_guest(guest);
             }
         }
@@ -183,8 +188,14 @@ impl AdviceScreen {
     fn add_quorum(&mut self, home: &Home, review: &Review, answers: &Answers) {
         let number = self.next_number();
         let Some(sentence) = quorum_line::sentence(home, review, answers, number) else { return };
-        let voters = review.summary.hosts.iter().filter(|host| host.is_on_for_vote);
-        let voters = Vec::from_iter(voters.map(|host| &host.name));
+
+        let voters: Vec<_> = review
+            .summary
+            .hosts
+            .iter()
+            .filter(|host| host.is_on_for_vote)
+            .map(|host| &host.name)
+            .collect();
         for row in &mut self.rows {
             if let (Some(ScreenLine::Host(host)), Some(number)) = (&row.line, number)
                 && voters.contains(&host)
@@ -192,6 +203,7 @@ impl AdviceScreen {
                 row.sentence = format!("{} (see {number}).", row.sentence.trim_end_matches('.'));
             }
         }
+
         self.add(Some(ScreenLine::Quorum), "Quorum", sentence);
     }
 
@@ -212,6 +224,7 @@ impl AdviceScreen {
         if !for_backups.is_empty() {
             sentences.push(format!("Backup jobs wake {for_backups}."));
         }
+
         let has_upkeep = review.lets_a_host_sleep() && spot_advise::upkeep::matters(home);
         if has_upkeep {
             let woken = policy.hosts().iter().filter(|(_, settings)| settings.upkeep);
@@ -224,6 +237,7 @@ impl AdviceScreen {
                 }
             });
         }
+
         if !sentences.is_empty() {
             self.add(has_upkeep.then_some(ScreenLine::Upkeep), "Extra wakes", sentences.join(" "));
         }
@@ -241,11 +255,13 @@ fn electricity(home: &Home, tariff: &Tariff) -> String {
         let watts = tariff.saved_watts(&home.policy, host);
         (format!("{watts} W for {host}"), tariff.assumes_watts(home, host))
     });
-    let figures = Vec::from_iter([price].into_iter().chain(watts));
+    let figures: Vec<_> = [price].into_iter().chain(watts).collect();
+
     if figures.len() > 1 && figures.iter().all(|(_, is_assumed)| *is_assumed) {
         let all = if figures.len() == 2 { "both" } else { "all" };
         return format!("{}, {all} assumed.", list(figures.iter().map(|(figure, _)| figure)));
     }
+
     let marked =
         figures.into_iter().map(
             |(figure, is_assumed)| {
@@ -260,6 +276,7 @@ pub(super) fn saving_sentence(home: &Home, review: &Review, subject: &str) -> St
     if !review.lets_a_host_sleep() {
         return format!("{subject} saves nothing, because no host can sleep.");
     }
+
     let policy = &review.advice.policy;
     let without_mac = list(
         sleepers(review)
@@ -271,6 +288,7 @@ pub(super) fn saving_sentence(home: &Home, review: &Review, subject: &str) -> St
              stays on until it has one."
         );
     }
+
     let saving = format!("{subject} saves about {} a year", review.savings.a_year);
     if home.lacks_qnetd() {
         return format!("{saving}, but only once spot knows where the QDevice runs. {QNETD_HINT}");
@@ -314,6 +332,7 @@ fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers
         remarks.retain(|remark| !review.summary.options_for_guests.contains(remark));
         remarks.extend(emptied_hosts_remark(review));
     }
+
     if review.lets_a_host_sleep() && !home.was_advised {
         remarks.push(
             "At first, running hosts stay on for four hours, or up to 24 hours while a guest is in \
@@ -328,6 +347,7 @@ fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers
              with its host, give it the tag `{STOP_TAG}` in PVE."
         ));
     }
+
     if review.summary.voters_rotate {
         remarks.push(
             "Hosts take turns at staying on for the quorum. Until the first of their windows \
@@ -339,6 +359,7 @@ fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers
         remarks.extend(advice.votes.sentences.iter().cloned());
     }
     remarks.extend(spare_vote_remark(home));
+
     remarks.extend(trial_remarks(console, home, review));
     if !advice.doors.is_empty() {
         let decline = match numbers {
@@ -350,6 +371,7 @@ fn remarks(console: &Console, home: &Home, review: &Review, numbers: LineNumbers
              which it could read all traffic of its machine. {decline}"
         ));
     }
+
     if let Some(proposal) = &advice.proposal {
         remarks.extend(proposal.notes.iter().cloned());
         remarks.extend(home.may_save().err());
@@ -400,7 +422,8 @@ fn trial_remarks(console: &Console, home: &Home, review: &Review) -> Vec<String>
             None => {}
         }
     }
-    let mut missed = BTreeSet::from_iter(week.missed.iter().map(|missed| missed.guest));
+
+    let mut missed: BTreeSet<_> = week.missed.iter().map(|missed| missed.guest).collect();
     // Whoever requests a guest knows that its host has to boot first.
     let requested = review.advice.requested_guests(home);
     missed.retain(|guest| !requested.contains(guest));
@@ -410,6 +433,7 @@ fn trial_remarks(console: &Console, home: &Home, review: &Review) -> Vec<String>
             list(missed.into_iter().map(|vmid| home.label(vmid)))
         ));
     }
+
     if week.failed_backups > 0 {
         remarks.push(format!(
             "{} backups would have failed, because their storage was off.",

@@ -14,18 +14,19 @@ pub(super) fn choose(
     args: &AdviseArgs,
     occasion: &Occasion,
 ) -> anyhow::Result<()> {
-    let mut ask = Prompter::new(occasion.yes || args.look.json);
+    let mut prompter = Prompter::new(occasion.yes || args.look.json);
     let is_undecided = occasion.is_starter || !home.names_spare();
     let proposed = if is_undecided { votes::spare_for_ha(home) } else { None };
+
     let spare = match (args.answers.spare, proposed) {
         (Some(given), _) => given,
-        (None, Some(proposed)) if occasion.yes || ask.is_interactive() => {
+        (None, Some(proposed)) if occasion.yes || prompter.is_interactive() => {
             output::remark(&phrase!(ADVISE, "spare/risk"));
             output::remark(
                 "A spare vote prevents such a reset, but fewer hosts can sleep. In a cluster of \
                  three hosts with one vote each, none can.",
             );
-            let keeps_spare = ask.accept(
+            let keeps_spare = prompter.accept(
                 "--spare",
                 "Keep a spare vote? If you answer no, you accept the risk of a reset by HA.",
             )? == Some(true);

@@ -32,11 +32,12 @@ pub struct AccessAnswers {
 pub struct AccessFiles(InitPaths);
 
 impl FoundAccess {
-    pub async fn find(args: &AccessArgs, ask: &mut Prompter) -> anyhow::Result<FoundAccess> {
-        let endpoint = ask_first_endpoint(args, ask).await?;
-        let token = ask_token(args, endpoint.as_ref(), ask).await?;
-        ask.all_answered()?;
+    pub async fn find(args: &AccessArgs, prompter: &mut Prompter) -> anyhow::Result<FoundAccess> {
+        let endpoint = ask_first_endpoint(args, prompter).await?;
+        let token = ask_token(args, endpoint.as_ref(), prompter).await?;
+        prompter.all_answered()?;
         let ((url, pin), (token, secret)) = endpoint.zip(token).expect("answered");
+
         let found = DiscoveredCluster::of(&url, pin, &token, &secret).await?;
         check_host_names(&found, &[("--host", &args.hosts)])?;
         describe_cluster(&found);
@@ -54,8 +55,13 @@ impl FoundAccess {
     }
 
     pub fn hosts_off(&self) -> Vec<&str> {
-        let off = self.found.cluster.nodes.iter().filter(|node| !node.online);
-        off.map(|node| node.node.as_str()).collect()
+        self.found
+            .cluster
+            .nodes
+            .iter()
+            .filter(|node| !node.online)
+            .map(|node| node.node.as_str())
+            .collect()
     }
 
     /// Asks the remaining questions. `None` if `spot` would run on a standalone host or in one of
@@ -63,10 +69,11 @@ impl FoundAccess {
     pub async fn complete(
         &mut self,
         args: &AccessArgs,
-        ask: &mut Prompter,
+        prompter: &mut Prompter,
     ) -> anyhow::Result<Option<AccessAnswers>> {
-        let urls = ask_urls(&self.found, args, ask).await?;
+        let urls = ask_urls(&self.found, args, prompter).await?;
         self.found.use_own_addresses(&urls)?;
+
         let found = &self.found;
         let location = match &args.here {
             Some(text) => {
@@ -77,15 +84,17 @@ impl FoundAccess {
                     super::say(&why);
                     Some(location)
                 }
-                (None, _) => ask_location(found, args, ask).await?,
+                (None, _) => ask_location(found, args, prompter).await?,
             },
         };
-        let wake_only = ask_wake_only(found, args, ask)?;
-        ask.all_answered()?;
+        let wake_only = ask_wake_only(found, args, prompter)?;
+        prompter.all_answered()?;
+
         let location = location.expect("answered");
         if found.alone && location != SpotLocation::Outside {
             return Ok(None);
         }
+
         let token = self.token.clone();
         let answers = access_answers(found, args, &urls, token, location, wake_only).await?;
         Ok(Some(AccessAnswers { answers, secret: self.secret.clone() }))

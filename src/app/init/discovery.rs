@@ -73,6 +73,7 @@ impl DiscoveredCluster {
             .map_err(anyhow::Error::msg)
             .with_context(|| "the cluster could not be read".to_owned())?;
         anyhow::ensure!(!cluster.nodes.is_empty(), "the API at {url} lists no hosts");
+
         // A member whose corosync has never started shows no cluster either.
         let others = match cluster.nodes.as_slice() {
             [only] => survey.other_nodes(&first, &only.node).await,
@@ -94,6 +95,7 @@ impl DiscoveredCluster {
                  wrong"
             );
         }
+
         for node in cluster.nodes.iter_mut().filter(|node| node.local) {
             // The certificate that was seen here takes precedence over the reported one.
             node.fingerprint = Some(pin);
@@ -104,6 +106,7 @@ impl DiscoveredCluster {
                 "{url} does not show the certificate of {host}; start {host} and try again"
             );
         }
+
         Ok(DiscoveredCluster { url: url.to_owned(), cluster, alone, first, access, survey })
     }
 
@@ -111,6 +114,7 @@ impl DiscoveredCluster {
     pub(super) async fn of_config(config: &Config) -> Option<DiscoveredCluster> {
         let access = config.access.clone();
         let survey = Survey::new(TlsTransport::new(config).ok()?, access.token.clone());
+
         for (host, api) in &config.access.addresses {
             let Ok(cluster) = survey.cluster(host).await else { continue };
             // A host that has left the cluster may be quorate by itself. So a one-node cluster is
@@ -147,6 +151,7 @@ impl DiscoveredCluster {
                 self.access.addresses.insert(HostName::from(node.node.as_str()), endpoint);
             }
         }
+
         let transport = TlsTransport::new(&self.access).map_err(anyhow::Error::msg)?;
         self.survey = Survey::new(transport, self.access.token.clone());
         Ok(())
@@ -159,6 +164,7 @@ impl DiscoveredCluster {
         let local = self.cluster.nodes.iter().find(|node| node.local)?;
         let pem = self.survey.authority(&self.first, &local.node).await.ok()??;
         let trust = Trust::Authority(pem.clone().into_bytes());
+
         let mut signed = BTreeSet::new();
         for node in self.cluster.nodes.iter().filter(|node| node.online) {
             let Some(endpoint) = self.access.addresses.get(&HostName::from(node.node.as_str()))
@@ -172,6 +178,7 @@ impl DiscoveredCluster {
                 signed.insert(node.node.clone());
             }
         }
+
         (!signed.is_empty()).then_some((pem, signed))
     }
 
@@ -183,9 +190,11 @@ impl DiscoveredCluster {
             let Some(api) = self.access.addresses.get(&HostName::from(node.node.as_str())) else {
                 continue;
             };
-            let shown = spot_pve::presented_certificate(&api.url).await.ok();
-            let shown = shown.filter(|shown| Some(shown.fingerprint) == node.fingerprint);
-            let name = shown.and_then(|shown| shown.public_name(&node.node));
+            let name = spot_pve::presented_certificate(&api.url)
+                .await
+                .ok()
+                .filter(|shown| Some(shown.fingerprint) == node.fingerprint)
+                .and_then(|shown| shown.public_name(&node.node));
             names.extend(name.map(|name| (node.node.clone(), name)));
         }
         names
@@ -249,6 +258,7 @@ impl DiscoveredCluster {
             let port = u16::try_from(first + at(node)?).ok()?;
             return Some(format!("https://{}", SocketAddr::new(address, port)));
         }
+
         let address: IpAddr = node.address.as_ref()?.parse().ok()?;
         Some(format!("https://{}", SocketAddr::new(address, self.port())))
     }
@@ -296,14 +306,17 @@ impl DiscoveredCluster {
     pub(super) async fn location(&self) -> (Option<SpotLocation>, String) {
         let machine = LocalMachine::this();
         let here = self.cluster.nodes.iter().find(|node| {
-            let address = node.address.as_ref().and_then(|text| text.parse::<IpAddr>().ok());
-            address.is_some_and(|address| machine.has_address(address))
+            node.address
+                .as_ref()
+                .and_then(|text| text.parse::<IpAddr>().ok())
+                .is_some_and(|address| machine.has_address(address))
         });
         if let Some(node) = here {
             let address = node.address.clone().unwrap_or_default();
             let why = format!("This machine has the address {address}, so it is {}.", node.node);
             return (Some(SpotLocation::Host(node.node.clone())), why);
         }
+
         let mut has_checked_all = true;
         for node in self.cluster.nodes.iter().filter(|node| node.online) {
             let Ok(guests) = self.survey.guests(&self.first, &node.node).await else {
@@ -327,6 +340,7 @@ impl DiscoveredCluster {
                 }
             }
         }
+
         if has_checked_all {
             (
                 Some(SpotLocation::Outside),
@@ -360,8 +374,10 @@ impl DiscoveredCluster {
 /// Checks that the host name in `url` resolves. Nothing more can be checked for a host that is off.
 pub(super) async fn resolves(url: &str) -> Result<(), String> {
     let place = url.trim_start_matches("https://").trim_end_matches('/');
-    let found = tokio::net::lookup_host(place).await;
-    found.map(drop).map_err(|why| format!("{url} has a host name that cannot be resolved ({why})"))
+    tokio::net::lookup_host(place)
+        .await
+        .map(drop)
+        .map_err(|why| format!("{url} has a host name that cannot be resolved ({why})"))
 }
 
 /// Access to the first host, until it has reported its own name.
@@ -391,6 +407,7 @@ pub(super) async fn accepted(
 ) -> anyhow::Result<Secret> {
     let secret = bare_secret(secret, token)?;
     let (first, _, survey) = first_host(url, pin, token, &secret)?;
+
     let why = format!("{url} refuses this token");
     let remedy = "check its name and secret; `pveum user token list USER` shows when it expires, \
                   and `pveum user token modify USER NAME --expire $(date -d '+30 days' +%s)` \

@@ -39,17 +39,19 @@ impl KnownCluster {
         config: &Config,
         node: &SurveyedNode,
         args: &AccessArgs,
-        ask: &mut Prompter,
+        prompter: &mut Prompter,
     ) -> anyhow::Result<String> {
-        let url = url_of(&self.0, node, args, ask).await?;
-        ask.all_answered()?;
+        let url = url_of(&self.0, node, args, prompter).await?;
+        prompter.all_answered()?;
         let url = url.expect("answered");
+
         let pin = node.fingerprint.with_context(|| unknown_certificate(node))?;
         let shown = spot_pve::presented_certificate(&url).await.map_err(anyhow::Error::msg)?;
         let is_issued_by_cluster = config.access.addresses.values().any(|api| {
             matches!(api.trust, Trust::Authority(_) | Trust::Either(..))
                 && api.trust.trusts(&url, &shown.certificate, &shown.issuers)
         });
+
         let trust = match shown.public_name(&node.node) {
             Some(name) if shown.fingerprint == pin => format!(", certificate_name: {name}"),
             _ if is_issued_by_cluster => String::new(),

@@ -18,7 +18,7 @@ pub(super) fn ask_tiers(
     found: &DiscoveredCluster,
     here: Option<&SpotLocation>,
     args: &InitArgs,
-    ask: &mut Prompter,
+    prompter: &mut Prompter,
 ) -> anyhow::Result<BTreeMap<String, Tier>> {
     let mut tiers = BTreeMap::new();
     for node in &found.cluster.nodes {
@@ -35,14 +35,16 @@ pub(super) fn ask_tiers(
         };
         // Without an answer the proposal is used, so that the questions that depend on it are
         // reported in the same run.
-        let tier = ask.text(question, discovery::tier)?.unwrap_or(proposal);
+        let tier = prompter.text(question, discovery::tier)?.unwrap_or(proposal);
         tiers.insert(name.clone(), tier);
     }
+
     let one_stays_on = tiers.values().any(|tier| *tier == Tier::Low);
     let is_woken_from_outside = found.alone && here == Some(&SpotLocation::Outside);
-    if ask.unanswered() || one_stays_on || is_woken_from_outside {
+    if prompter.unanswered() || one_stays_on || is_woken_from_outside {
         return Ok(tiers);
     }
+
     let host = found.names();
     let why = format!("spot cannot wake {host} while it runs on it; run it on another machine");
     let remedy = format!("or give --tier {host}=low to keep {host} on");
@@ -57,7 +59,7 @@ pub(super) async fn ask_macs(
     found: &DiscoveredCluster,
     tiers: &BTreeMap<String, Tier>,
     args: &InitArgs,
-    ask: &mut Prompter,
+    prompter: &mut Prompter,
 ) -> anyhow::Result<BTreeMap<String, Vec<Mac>>> {
     let mut macs = BTreeMap::new();
     for node in &found.cluster.nodes {
@@ -65,6 +67,7 @@ pub(super) async fn ask_macs(
         if tiers.get(name).is_none_or(|tier| *tier == Tier::Low) {
             continue;
         }
+
         let given = value_for_host(&args.macs, name);
         let (macs_found, why) = match given {
             Some(_) => (Vec::new(), String::new()),
@@ -72,6 +75,7 @@ pub(super) async fn ask_macs(
         };
         let proposal: Vec<String> = macs_found.iter().map(ToString::to_string).collect();
         let proposal = Some(proposal.join(", ")).filter(|proposal| !proposal.is_empty());
+
         let question = Prompt {
             flag: &format!("--mac {name}=MAC"),
             text: &format!("MAC address of {name} for Wake-on-LAN ({why}), or {NONE}"),
@@ -82,7 +86,7 @@ pub(super) async fn ask_macs(
             NONE => Ok(Vec::new()),
             text => text.split(',').map(|mac| mac.trim().parse()).collect(),
         };
-        if let Some(found) = ask.text(question, read)? {
+        if let Some(found) = prompter.text(question, read)? {
             macs.insert(name.clone(), found);
         }
     }
@@ -94,7 +98,7 @@ pub(super) fn ask_enforce(
     found: &DiscoveredCluster,
     tiers: &BTreeMap<String, Tier>,
     args: &InitArgs,
-    ask: &mut Prompter,
+    prompter: &mut Prompter,
 ) -> anyhow::Result<bool> {
     let may_sleep =
         |node: &&SurveyedNode| tiers.get(&node.node).is_some_and(|tier| *tier != Tier::Low);
@@ -106,6 +110,7 @@ pub(super) fn ask_enforce(
         .filter(may_sleep)
         .map(|node| node.node.as_str())
         .collect();
+
     let given = match args.rest_now.as_deref() {
         Some(text) => {
             Some(questions::yes_or_no(text).map_err(anyhow::Error::msg).context("--rest-now")?)
@@ -115,23 +120,23 @@ pub(super) fn ask_enforce(
     if on.is_empty() {
         return Ok(given.unwrap_or(false));
     }
+
     let hosts = format!("{} {}", list(&on), if on.len() == 1 { "is" } else { "are" });
     let question = format!(
         "{hosts} on now. Usually a host that you switch on by its button stays on for four hours. \
          Should spot instead power such a host off whenever it is outside its schedule?"
     );
-    Ok(ask.decide("--rest-now", &question, given)?.unwrap_or(false))
+    Ok(prompter.decide("--rest-now", &question, given)?.unwrap_or(false))
 }
 
 pub(super) async fn timezone(args: &InitArgs, found: &DiscoveredCluster) -> anyhow::Result<String> {
     match &args.timezone {
-        Some(name) => {
-            let zone = zones::zone(name).and_then(|zone| zone.iana_name().map(str::to_owned));
-            zone.with_context(|| {
+        Some(name) => zones::zone(name)
+            .and_then(|zone| zone.iana_name().map(str::to_owned))
+            .with_context(|| {
                 let meant = zones::likely_zone(name).unwrap_or_else(|| "Europe/Berlin".into());
                 format!("--timezone: there is no zone `{name}`; write one like {meant}")
-            })
-        }
+            }),
         None => {
             let zone = found.time_zone().await.unwrap_or_else(time_zone::of_this_machine);
             Ok(time_zone::name(&zone).to_owned())

@@ -101,6 +101,7 @@ impl InitPaths {
             Some(folder) if !folder.as_os_str().is_empty() => folder.to_owned(),
             Some(_) | None => PathBuf::from("."),
         };
+
         // The name of the folders that systemd makes for the unit of this file.
         let name = match instance(config) {
             Some(name) => Some(format!("spot-{name}")),
@@ -109,6 +110,7 @@ impl InitPaths {
         let usual_state = name.as_ref().map_or("state".into(), |name| format!("/var/lib/{name}"));
         let usual_socket = name.map_or("spot.sock".into(), |name| format!("/run/{name}/spot.sock"));
         let policies = folder.join("policies");
+
         InitPaths {
             config: config.to_owned(),
             secret: folder.join("credentials").join(CREDENTIAL),
@@ -122,9 +124,12 @@ impl InitPaths {
 
     /// Checks that the files can be written, before the first question.
     pub(super) fn writable(&self) -> anyhow::Result<()> {
-        let existing = self.folder.ancestors().find(|folder| folder.exists());
-        let existing =
-            existing.filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+        let existing = self
+            .folder
+            .ancestors()
+            .find(|folder| folder.exists())
+            .filter(|folder| !folder.as_os_str().is_empty())
+            .unwrap_or(Path::new("."));
         access(existing, AccessFlags::W_OK).map_err(|why| {
             anyhow::anyhow!(
                 "{} cannot be written in ({}); run it as root, or name another file with --config",
@@ -146,8 +151,10 @@ impl InitPaths {
 
     /// The owner's own policies: a generated first one beside them would only contradict them.
     pub(super) fn other_policies(&self) -> Vec<PathBuf> {
-        let entries = std::fs::read_dir(&self.policies).into_iter().flatten().flatten();
-        let mut found: Vec<PathBuf> = entries
+        let mut found: Vec<PathBuf> = std::fs::read_dir(&self.policies)
+            .into_iter()
+            .flatten()
+            .flatten()
             .map(|entry| entry.path())
             .filter(|path| path.extension().is_some_and(|end| end == "yaml" || end == "yml"))
             .filter(|path| *path != self.policy)
@@ -159,7 +166,7 @@ impl InitPaths {
     /// Writes all files, and returns a line for the owner about each.
     pub(super) fn write(
         &self,
-        draft: &InitAnswers,
+        answers: &InitAnswers,
         secret: &Secret,
         starter: StarterPolicy,
     ) -> anyhow::Result<Vec<String>> {
@@ -171,25 +178,28 @@ impl InitPaths {
                 back_up(path)?.display()
             ));
         }
+
         if let Some(old) = self.write_secret(secret)? {
             messages.push(format!("kept the old {} as {}", self.secret.display(), old.display()));
         }
         messages
             .push(format!("wrote {} (the secret, readable by you alone)", self.secret.display()));
-        if let Some(authority) = &draft.authority {
-            let place = self.folder.join(AUTHORITY);
-            if place.exists() {
-                let old = back_up(&place)?;
-                messages.push(format!("kept the old {} as {}", place.display(), old.display()));
+
+        if let Some(authority) = &answers.authority {
+            let path = self.folder.join(AUTHORITY);
+            if path.exists() {
+                let old = back_up(&path)?;
+                messages.push(format!("kept the old {} as {}", path.display(), old.display()));
             }
-            write_file(&place, authority, 0o644)?;
-            messages.push(format!("wrote {} (the cluster's own CA)", place.display()));
+            write_file(&path, authority, 0o644)?;
+            messages.push(format!("wrote {} (the cluster's own CA)", path.display()));
         }
-        write_file(&self.config, &self.spot_yaml(draft), 0o644)?;
+
+        write_file(&self.config, &self.spot_yaml(answers), 0o644)?;
         messages.push(format!("wrote {} (how to reach the cluster)", self.config.display()));
         if starter == StarterPolicy::Write {
             create_folder(&self.policies, 0o755)?;
-            write_file(&self.policy, &policy(draft), 0o644)?;
+            write_file(&self.policy, &policy(answers), 0o644)?;
             messages.push(format!("wrote {} (when its hosts are on)", self.policy.display()));
         }
         Ok(messages)
@@ -199,6 +209,7 @@ impl InitPaths {
     pub(super) fn write_secret(&self, secret: &Secret) -> anyhow::Result<Option<PathBuf>> {
         create_folder(&self.folder, 0o755)?;
         create_folder(&self.folder.join("credentials"), 0o700)?;
+
         let text = format!("{}\n", secret.reveal());
         let is_other = std::fs::read(&self.secret).is_ok_and(|old| old != text.as_bytes());
         let backup = is_other.then(|| back_up(&self.secret)).transpose()?;
@@ -206,16 +217,16 @@ impl InitPaths {
         Ok(backup)
     }
 
-    fn spot_yaml(&self, draft: &InitAnswers) -> String {
+    fn spot_yaml(&self, answers: &InitAnswers) -> String {
         let mut out = format!(
             "# How spot reaches cluster {}. The policies say when its hosts run.\n# Relative paths start at this file's directory.\n\n{}hosts:\n",
-            quoted_comment(&draft.cluster),
-            match draft.authority {
+            quoted_comment(&answers.cluster),
+            match answers.authority {
                 Some(_) => VOUCHED,
                 None => PINNED,
             }
         );
-        for host in &draft.hosts {
+        for host in &answers.hosts {
             let _ = write!(out, "  {}:\n    url: \"{}\"\n", host.name, host.url);
             if let Some(name) = &host.certificate_name {
                 let _ = writeln!(out, "    certificate_name: {name}   # verified by a public CA");
@@ -223,24 +234,27 @@ impl InitPaths {
                 let _ = write!(out, "    pins:\n      - \"{pin}\"\n");
             }
         }
-        if draft.authority.is_some() {
+
+        if answers.authority.is_some() {
             let _ = writeln!(out, "ca: {AUTHORITY}");
         }
-        if draft.standalone {
+        if answers.standalone {
             out += "\n# The host is in no cluster, so it has no votes to keep and may be powered off.\n\
                     standalone: true\n";
         }
+
         let _ = write!(
             out,
             "\n# The token; its secret lies in credentials/{CREDENTIAL} beside this file, or comes from\n# systemd's `LoadCredential={CREDENTIAL}:…`.\ntoken: {{ id: \"{}\", credential: {CREDENTIAL} }}\n\n# dry-run: only report what would be done; your own commands are carried out after a\n# confirmation. act: do it.\nmode: dry-run\n\n# Where spot itself runs, so that it never powers off its own host.\n",
-            draft.token
+            answers.token
         );
-        let _ = match &draft.here {
+        let _ = match &answers.here {
             SpotLocation::Host(host) => writeln!(out, "here: {host}"),
             SpotLocation::Guest(vmid) => writeln!(out, "here: {{ vmid: {vmid} }}"),
             SpotLocation::Outside => writeln!(out, "here: outside"),
         };
-        let clock = if draft.clock_trusted { "trust" } else { "check" };
+
+        let clock = if answers.clock_trusted { "trust" } else { "check" };
         let _ = write!(
             out,
             "\n# check: power nothing off while systemd says that this machine's clock is not synchronised.\n\
@@ -250,7 +264,7 @@ impl InitPaths {
             quoted(&self.state),
             quoted(&self.socket)
         );
-        if let Some(address) = draft.wake_only {
+        if let Some(address) = answers.wake_only {
             let _ = write!(
                 out,
                 "\n# Magic packets go here and nowhere else: this cluster is a simulated one.\n\
@@ -263,24 +277,26 @@ impl InitPaths {
 
 /// A first policy without risk: windows during the day for hosts that are on now, the others on
 /// demand.
-fn policy(draft: &InitAnswers) -> String {
+fn policy(answers: &InitAnswers) -> String {
     let mut out = format!(
         "# The power policy of the cluster {}. Keep this file in git; check it with `spot check`.\n\
          {STARTER_MARK}\n\n\
          timezone: {}\n\nhosts:\n",
-        quoted_comment(&draft.cluster),
-        draft.timezone
+        quoted_comment(&answers.cluster),
+        answers.timezone
     );
-    for host in &draft.hosts {
+    for host in &answers.hosts {
         out += &host_section(host);
     }
-    out += if draft.standalone { GUESTS_ALONE } else { GUESTS_IN_A_CLUSTER };
-    let by_day: Vec<&str> = draft
+
+    out += if answers.standalone { GUESTS_ALONE } else { GUESTS_IN_A_CLUSTER };
+    let by_day: Vec<&str> = answers
         .hosts
         .iter()
         .filter(|host| host.tier == Tier::Medium && !host.macs.is_empty())
         .map(|host| host.name.as_str())
         .collect();
+
     out += "# When hosts are on: minute, hour, day, month, weekday as in crontab, and for how long.\n# A host without an open window or a lease powers off.\n";
     if by_day.is_empty() {
         out += "# policies:\n#   - { name: by-day, hosts: [HOST], run: [{ from: \"0 8 * * *\", for: 14h }] }\n";
@@ -291,7 +307,8 @@ fn policy(draft: &InitAnswers) -> String {
             by_day.join(", ")
         );
     }
-    if !draft.standalone {
+
+    if !answers.standalone {
         out += "\nquorum:\n  spare: 0            # votes to keep above the bare majority after every power-off\n";
     }
     out
@@ -308,6 +325,7 @@ fn host_section(host: &HostAnswers) -> String {
         (Tier::Medium | Tier::High, true) => "it was on when this was written",
         (Tier::Medium | Tier::High, false) => "it was off when this was written",
     };
+
     let mut out =
         format!("  {}:                      # {note}{votes}\n    tier: {}\n", host.name, host.tier);
     match (host.tier, host.macs.as_slice()) {
@@ -323,6 +341,7 @@ fn host_section(host: &HostAnswers) -> String {
             };
         }
     }
+
     if host.tier != Tier::Low {
         out += "    lease: 4h               # what `spot up` means without --for\n";
     }
@@ -384,7 +403,9 @@ mod tests {
             clock_trusted: false,
             timezone: "UTC".into(),
         };
+
         let text = InitPaths::of(Path::new("spot.yaml"), None, None).spot_yaml(&answers);
+
         let written: serde_yaml::Value = serde_yaml::from_str(&text).unwrap();
         let hosts = &written["hosts"];
         assert_eq!(hosts["host1"]["certificate_name"], "pve1.example.org");

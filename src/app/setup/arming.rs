@@ -37,8 +37,10 @@ pub struct ConfigEdit {
 }
 
 pub fn web_address(text: &str) -> Result<String, String> {
-    let url = url::Url::parse(text).ok().filter(|url| ["http", "https"].contains(&url.scheme()));
-    url.map(|_| text.trim_end_matches('/').to_owned())
+    url::Url::parse(text)
+        .ok()
+        .filter(|url| ["http", "https"].contains(&url.scheme()))
+        .map(|_| text.trim_end_matches('/').to_owned())
         .ok_or_else(|| "The address must begin with https:// or http://.".to_owned())
 }
 
@@ -56,6 +58,7 @@ impl ConfigEdit {
             Some((url, before)) => *url != default_url(before)?,
             None => false,
         };
+
         Ok(ConfigEdit {
             listen: Some(listen),
             url: if has_custom_url { None } else { Some(default_url(listen)?) },
@@ -98,6 +101,7 @@ impl ConfigEdit {
             "Notifications go to your ntfy topic, including those before a host goes to sleep."
                 .to_owned()
         });
+
         [mode, listen, url, password, ntfy].into_iter().flatten().collect()
     }
 
@@ -117,6 +121,7 @@ impl ConfigEdit {
             let place = format!("{{ credential: {PASSWORD_CREDENTIAL} }}");
             text = edit::set(&text, &["page", "password"], &place)?;
         }
+
         let ntfy = format!("ntfy: {{ credential: {NTFY_CREDENTIAL} }}");
         let has_channel = |text: &str| {
             text.lines().any(|line| !line.trim_start().starts_with('#') && line.contains(&ntfy))
@@ -135,6 +140,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         let args = self.args;
         let arms = config.mode == Mode::DryRun && args.arm != Some(false);
         let needs_page = config.page.is_none() && (arms || args.changes_page());
+
         let mut change = match args.page {
             Some(listen) => {
                 let listen = usable_address(&config, listen).map_err(anyhow::Error::msg)?;
@@ -146,6 +152,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         change.url = args.page_url.clone().or(change.url);
         change.new_password |= args.new_password;
         change.ntfy = args.ntfy.clone();
+
         if !arms {
             // Each of these changes was asked for by its option.
             if config.mode == Mode::Act && args.arm == Some(false) {
@@ -157,16 +164,21 @@ impl<S: LocalSystem> Setup<'_, S> {
             self.show_change(&change)?;
             return self.apply(&change).await;
         }
+
         heading(5, "activate spot")?;
         change.mode = Some(Mode::Act);
-        if change.ntfy.is_none() && config.notices.is_empty() && self.ask.is_interactive() {
+        if change.ntfy.is_none() && config.notices.is_empty() && self.prompter.is_interactive() {
             change.ntfy = self.ask_for_topic()?;
         }
+
         let status = self.status().await?;
-        let sleepers = &self.sleepers;
-        let untested = status.hosts.iter().filter(|host| !host.proven).map(|host| &host.name);
-        let untested =
-            Vec::from_iter(untested.filter(|name| sleepers.iter().any(|(host, _)| host == *name)));
+        let untested: Vec<_> = status
+            .hosts
+            .iter()
+            .filter(|host| !host.proven)
+            .map(|host| &host.name)
+            .filter(|name| self.sleepers.iter().any(|(host, _)| host == *name))
+            .collect();
         if !untested.is_empty() {
             say(&format!(
                 "These hosts have not passed a test wake, so they stay on even when spot is active: \
@@ -174,6 +186,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 list(untested)
             ))?;
         }
+
         output::raw(self.power_cut_warnings.as_bytes())?;
         self.show_change(&change)?;
         if self.consent("--arm", args.arm, "Activate spot, so that it switches hosts by itself?")? {
@@ -187,7 +200,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             "spot can notify your phone by ntfy about problems, and before a host in use goes to \
              sleep. Mail, Gotify and webhooks can be added to spot.yaml later.",
         )?;
-        self.ask.optional(
+        self.prompter.optional(
             "Your ntfy topic, such as https://ntfy.sh/a-secret-topic (Enter for none)",
             |text| {
                 let url = web_address(text)?;
@@ -218,6 +231,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             .with_context(|| format!("cannot read {}", self.file.display()))?;
         let after = change.applied_to(&before)?;
         edit::validate(self.file, &after)?;
+
         {
             let _uninterrupted = defer_interrupts().await;
             if change.new_password {
@@ -230,6 +244,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             }
             files::replace(self.file, &after)?;
         }
+
         self.run_service_action(change.service_action()).await?;
         if change.ntfy.is_some() {
             say("A test notification goes to each channel:")?;
@@ -260,8 +275,8 @@ pub fn proposed_address(config: &Config) -> anyhow::Result<SocketAddr> {
         return Ok(page.listen);
     }
     let host = local_address(config)?;
-    let mut addresses = PAGE_PORTS.map(|port| SocketAddr::new(host, port));
-    addresses
+    PAGE_PORTS
+        .map(|port| SocketAddr::new(host, port))
         .find(|address| TcpListener::bind(address).is_ok())
         .with_context(|| phrase!(SETUP, "page/unknown"))
 }
@@ -285,6 +300,10 @@ fn local_address(config: &Config) -> anyhow::Result<IpAddr> {
         socket.connect(host).ok()?;
         Some(socket.local_addr().ok()?.ip())
     };
-    let found = config.access.addresses.values().find_map(|api| source(&api.url));
-    found.with_context(|| phrase!(SETUP, "page/unknown"))
+    config
+        .access
+        .addresses
+        .values()
+        .find_map(|api| source(&api.url))
+        .with_context(|| phrase!(SETUP, "page/unknown"))
 }

@@ -25,6 +25,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             say(&phrase!(SETUP, "standalone", host = node))?;
             return Ok(Exit::Failure);
         }
+
         let files = AccessFiles::of(self.file, &access)?;
         let mut has_consent = false;
         if let Some(LocalPve::Member { node, url, certificate, is_quorate, accounts }) = local {
@@ -36,6 +37,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 )?;
                 return Err(Unfinished.into());
             }
+
             let url = access.url.get_or_insert(url).clone();
             access.fingerprint.get_or_insert_with(|| certificate.to_string());
             access.here.get_or_insert(node);
@@ -50,12 +52,13 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
         access.token_id.get_or_insert_with(|| format!("{}!spot", token::USER));
 
-        let mut found = FoundAccess::find(&access, &mut self.ask).await?;
+        let mut found = FoundAccess::find(&access, &mut self.prompter).await?;
         self.wait_for_all_hosts(&mut found).await?;
-        let Some(answers) = found.complete(&access, &mut self.ask).await? else {
+        let Some(answers) = found.complete(&access, &mut self.prompter).await? else {
             say(&phrase!(SETUP, "standalone", host = found.names()))?;
             return Ok(Exit::Failure);
         };
+
         if !has_consent {
             self.ask_to_connect("Go on?")?;
         }
@@ -63,6 +66,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             let _uninterrupted = defer_interrupts().await;
             files.write(&answers)?;
         }
+
         say(&format!("Wrote {}.", self.file.display()))?;
         self.run_service_action(ServiceAction::Start).await?;
         say("The service runs as a dry run: it watches, and switches nothing.")?;
@@ -86,11 +90,13 @@ impl<S: LocalSystem> Setup<'_, S> {
                  spot."
             ))?;
         }
+
         let id = saved.unwrap_or_else(|| token::unused_id(accounts));
         let commands = token::read_only_commands(accounts, &id, crate::now());
         say("These commands create an API token that can only read:")?;
         show(&commands)?;
         self.ask_to_connect("Run these commands?")?;
+
         let _uninterrupted = defer_interrupts().await;
         self.run_token_commands(&commands, files).await?;
         Ok(id)
@@ -120,6 +126,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             None => format!("spot then writes {file}."),
         })?;
         show(start.as_slice())?;
+
         if self.consent("--connect", self.args.connect, question)? {
             Ok(())
         } else {
@@ -134,20 +141,22 @@ impl<S: LocalSystem> Setup<'_, S> {
             if off.is_empty() || self.args.allow_off {
                 return Ok(());
             }
+
             say(&format!(
                 "Please switch on {}. PVE shows the network cards and the history of a host only \
                  while it is on.",
                 list(off)
             ))?;
-            if !self.ask.is_interactive() {
+            if !self.prompter.is_interactive() {
                 say("With --allow-off the setup continues although hosts are off.")?;
                 return Err(Unfinished.into());
             }
+
             let choices = [
                 "All hosts are on now: look again".to_owned(),
                 "Go on without the hosts that are off".to_owned(),
             ];
-            if self.ask.menu("How do you want to go on?", &choices, 0)? != 0 {
+            if self.prompter.menu("How do you want to go on?", &choices, 0)? != 0 {
                 return Ok(());
             }
             found.refresh().await?;

@@ -32,8 +32,13 @@ impl<S: LocalSystem> Setup<'_, S> {
         if [unit, template].into_iter().any(|unit| grants_capability(&self.drop_ins_of(unit))) {
             return Vec::new();
         }
-        let doors = config.doors.iter().filter(|(_, config)| config.door.own_address.is_some());
-        doors.map(|(name, _)| name.clone()).collect()
+
+        config
+            .doors
+            .iter()
+            .filter(|(_, config)| config.door.own_address.is_some())
+            .map(|(name, _)| name.clone())
+            .collect()
     }
 
     /// Shows the drop-in if a door needs it, and installs it after a yes.
@@ -42,11 +47,13 @@ impl<S: LocalSystem> Setup<'_, S> {
         if doors.is_empty() {
             return Ok(());
         }
+
         let Some(file) = self.drop_in() else { return Ok(()) };
-        let settings = Vec::from_iter(EXAMPLE.lines().filter(|line| !line.starts_with('#')));
+        let settings: Vec<_> = EXAMPLE.lines().filter(|line| !line.starts_with('#')).collect();
         let reload = ShownCommand::of(&["systemctl", "daemon-reload"]);
         let restart = self.service_command(ServiceAction::Restart);
-        let commands = Vec::from_iter([reload].into_iter().chain(restart));
+        let commands: Vec<_> = [reload].into_iter().chain(restart).collect();
+
         say(&format!(
             "\nTo start {doors} when a client connects, spot must listen at a stopped guest's \
              address. That needs the capability CAP_NET_RAW. With it, spot could read all traffic \
@@ -56,6 +63,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         settings.iter().try_for_each(|line| say(&format!("    {line}")))?;
         say("Then spot runs:")?;
         show(&commands)?;
+
         if !self.consent(
             "--raw-frames",
             self.args.raw_frames,
@@ -66,6 +74,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                  to grant the capability."
             ));
         }
+
         let uninterrupted = defer_interrupts().await;
         if let Some(folder) = file.parent() {
             files::create_folder(folder, 0o755)?;
@@ -75,6 +84,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             settings.join("\n")
         );
         files::write_file(&file, &text, 0o644)?;
+
         for command in &commands {
             if let Err(why) = self.execute(command).await {
                 // The next run would take the file for a finished step.
@@ -83,6 +93,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             }
         }
         drop(uninterrupted);
+
         self.wait_for_service().await
     }
 }
@@ -91,7 +102,12 @@ impl<S: LocalSystem> Setup<'_, S> {
 fn grants_capability(folder: &Path) -> bool {
     let grants =
         |line: &str| line.starts_with("AmbientCapabilities") && line.contains("CAP_NET_RAW");
-    let files = std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
-    let files = files.filter(|file| file.extension().is_some_and(|end| end == "conf"));
-    files.filter_map(|file| std::fs::read_to_string(file).ok()).any(|text| text.lines().any(grants))
+    std::fs::read_dir(folder)
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|entry| entry.path())
+        .filter(|file| file.extension().is_some_and(|end| end == "conf"))
+        .filter_map(|file| std::fs::read_to_string(file).ok())
+        .any(|text| text.lines().any(grants))
 }

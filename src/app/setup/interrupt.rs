@@ -35,16 +35,17 @@ pub fn on_interrupt(cleanup: impl Fn() + Send + Sync + 'static) -> anyhow::Resul
         CLEANUP.set(Box::new(restore_and_clean_up)).is_ok(),
         "signals are handled already"
     );
+
     let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;
     let (mut interrupt, mut terminate, mut hangup) = {
         let _inside = runtime.enter();
-        let listen = |kind| signal(kind);
         (
-            listen(SignalKind::interrupt())?,
-            listen(SignalKind::terminate())?,
-            listen(SignalKind::hangup())?,
+            signal(SignalKind::interrupt())?,
+            signal(SignalKind::terminate())?,
+            signal(SignalKind::hangup())?,
         )
     };
+
     std::thread::spawn(move || {
         runtime.block_on(async {
             tokio::select! {

@@ -83,14 +83,18 @@ impl LocalPve {
         let Some(members) = text_of(&folder.join(".members"))? else { return Ok(None) };
         let Members { nodename: node, cluster, nodelist } = serde_json::from_str(&members)
             .with_context(|| format!("cannot read {}/.members", folder.display()))?;
+
         let has_corosync = folder.join("corosync.conf").exists();
         anyhow::ensure!(cluster.is_some() || !has_corosync, phrase!(SETUP, "pve/no_cluster", node));
         let cluster = match cluster {
             Some(cluster) if nodelist.len() > 1 => cluster,
             Some(_) | None => return Ok(Some(LocalPve::Standalone { node })),
         };
-        let address = nodelist.get(&node).and_then(|listed| listed.ip);
-        let address = address.with_context(|| phrase!(SETUP, "pve/no_cluster", node))?;
+
+        let address = nodelist
+            .get(&node)
+            .and_then(|listed| listed.ip)
+            .with_context(|| phrase!(SETUP, "pve/no_cluster", node))?;
         let accounts = text_of(&folder.join("user.cfg"))?.unwrap_or_default();
         let options = text_of(&folder.join("datacenter.cfg"))?.unwrap_or_default();
         Ok(Some(LocalPve::Member {
@@ -118,6 +122,7 @@ impl PveAccounts {
             let seconds = seconds.parse::<i64>().ok().filter(|seconds| *seconds != 0)?;
             Some((name.to_owned(), from_seconds(seconds)?))
         };
+
         for line in user_cfg.lines() {
             match line.split(':').map(str::trim).collect::<Vec<_>>()[..] {
                 ["user", name, enabled, expires, ..] => {

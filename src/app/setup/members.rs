@@ -22,24 +22,29 @@ impl<S: LocalSystem> Setup<'_, S> {
     pub(super) async fn follow_members(&mut self) -> anyhow::Result<bool> {
         let config = self.config()?;
         let cluster = KnownCluster::read(&config).await;
-        let nodes = Vec::from_iter(cluster.iter().flat_map(KnownCluster::nodes));
+        let nodes: Vec<_> = cluster.iter().flat_map(KnownCluster::nodes).collect();
         let known = nodes_by_host(&config);
+
         for (host, name) in &known {
             if !nodes.is_empty() && nodes.iter().all(|node| node.node != *name) {
                 self.print_lines_to_delete(&config, host)?;
                 self.retired.push(host.clone());
             }
         }
+
         let mut has_added = false;
         for node in nodes {
-            let host = known.iter().find(|(_, name)| **name == node.node).map(|(host, _)| host);
-            let host = host.cloned().unwrap_or_else(|| HostName::new(&node.node));
+            let host = known
+                .iter()
+                .find(|(_, name)| **name == node.node)
+                .map_or_else(|| HostName::new(&node.node), |(host, _)| host.clone());
             if let Some(cluster) = &cluster
                 && config.hosts.iter().all(|(name, _)| *name != host)
             {
                 has_added |= self.add_to_config(cluster, &host, node).await?;
             }
         }
+
         self.offer_to_complete_policy(cluster.as_ref(), has_added).await
     }
 
@@ -63,11 +68,14 @@ impl<S: LocalSystem> Setup<'_, S> {
                  --connect yes` adds it.")?;
             return Ok(false);
         }
-        let entry =
-            cluster.config_entry(&self.config()?, node, &self.args.access, &mut self.ask).await?;
+
+        let entry = cluster
+            .config_entry(&self.config()?, node, &self.args.access, &mut self.prompter)
+            .await?;
         let text = std::fs::read_to_string(self.file)?;
         let text = edit::set(&text, &["hosts", host.as_str()], &entry)?;
         edit::validate(self.file, &text)?;
+
         say(&format!("{}\n    {host}: {entry}", phrase!(SETUP, "edit", file)))?;
         files::replace(self.file, &text)?;
         self.control_service(ServiceAction::Reload).await?;
@@ -83,6 +91,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         if !has_policy(&config) {
             return Ok(false);
         }
+
         let policy = check::current_policy(&config)?;
         let mut incomplete = nodes_by_host(&config);
         incomplete
@@ -90,6 +99,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         if incomplete.is_empty() {
             return Ok(false);
         }
+
         say(&format!("The policy does not say how to wake {}.", list(incomplete.keys())))?;
         let is_one_file = matches!(config.policies, PolicyOrigin::Folder(_))
             && config.policies.in_force(&config.state).files.len() == 1;
@@ -97,12 +107,14 @@ impl<S: LocalSystem> Setup<'_, S> {
             print_lines_to_add(cluster, &incomplete).await?;
             return Ok(false);
         }
+
         // The owner may have left a host out on purpose, so `--yes` alone adds only a new one.
         let is_left_out = !has_added && incomplete.keys().any(|host| policy.host(host).is_none());
         let given = match self.args.accept {
             None if is_left_out && self.yes => Some(false),
             given => given,
         };
+
         let completes = self.offer(
             given,
             "Should spot propose the missing wake settings? Your hours and rules stay as they are.",
@@ -117,6 +129,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         say(&format!(
             "{host} is no longer in the cluster's corosync.conf. Delete it from these lines:"
         ))?;
+
         for line in lines_about(&std::fs::read_to_string(self.file)?, host) {
             // Any other line of this file may contain a secret.
             let text = if line.is_its_entry { line.text } else { "…" };
@@ -127,6 +140,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 say(&format!("    {}:{}: {}", file.name, line.number, line.text))?;
             }
         }
+
         say(&format!(
             "Also delete a rule or policy that is only for {host}. Then run `spot check` and \
              `spot reload`."
@@ -143,10 +157,13 @@ fn lacks_wake_settings(policy: &Policy, host: &HostName) -> bool {
 /// PVE's name of each host that `spot.yaml` or the policy has, without the machines beside them.
 fn nodes_by_host(config: &Config) -> BTreeMap<HostName, String> {
     let policy = check::current_policy(config).ok();
-    let hosts = policy.iter().flat_map(|policy| policy.hosts());
-    let mut nodes =
-        BTreeMap::from_iter(hosts.map(|(name, host)| (name.clone(), host.node.clone())));
+    let mut nodes: BTreeMap<_, _> = policy
+        .iter()
+        .flat_map(|policy| policy.hosts())
+        .map(|(name, host)| (name.clone(), host.node.clone()))
+        .collect();
     nodes.retain(|host, _| !config.machines.machines.contains_key(host));
+
     for (host, node) in &config.hosts {
         let node = node.as_ref().or(nodes.get(host)).cloned();
         nodes.insert(host.clone(), node.unwrap_or_else(|| host.to_string()));
@@ -161,6 +178,7 @@ async fn print_lines_to_add(
 ) -> anyhow::Result<()> {
     say("spot does not write policies that are in git or in several files. Add this under \
          `hosts`, give each host its hours, and run `spot setup` again:")?;
+
     for (host, name) in hosts {
         let mut macs = Vec::new();
         if let Some(cluster) = cluster
@@ -191,6 +209,7 @@ fn lines_about<'a>(file: &'a str, host: &HostName) -> Vec<Line<'a>> {
         if content.is_empty() || content.starts_with('#') {
             continue;
         }
+
         let indent = text.len() - content.len();
         if indent == 0 {
             in_hosts = content.starts_with("hosts:");
@@ -201,6 +220,7 @@ fn lines_about<'a>(file: &'a str, host: &HostName) -> Vec<Line<'a>> {
         if !continues_entry {
             entry_indent = begins_entry.then_some(indent);
         }
+
         let mut words = content.split(|c: char| !c.is_alphanumeric() && !"-_.".contains(c));
         if entry_indent.is_some() || words.any(|word| word == host.as_str()) {
             lines.push(Line { number, text, is_its_entry: entry_indent.is_some() });

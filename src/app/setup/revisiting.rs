@@ -30,7 +30,8 @@ impl<S: LocalSystem> Setup<'_, S> {
         let (choices, lines): (Vec<Choice>, Vec<String>) =
             first.into_iter().chain(self.choices(&config).await?).unzip();
         let question = "These are your earlier choices. Which one do you want to change?";
-        let chosen = self.ask.menu(question, &lines, 0)?;
+        let chosen = self.prompter.menu(question, &lines, 0)?;
+
         let change = match choices[chosen] {
             Choice::Nothing => return Ok(()),
             Choice::GoOn => return self.finish().await,
@@ -52,8 +53,9 @@ impl<S: LocalSystem> Setup<'_, S> {
                 None => return Ok(()),
             },
         };
+
         self.show_change(&change)?;
-        if self.ask.consent("", "Make these changes?")? == Some(true) {
+        if self.prompter.consent("", "Make these changes?")? == Some(true) {
             self.apply(&change).await?;
         }
         Ok(())
@@ -62,12 +64,13 @@ impl<S: LocalSystem> Setup<'_, S> {
     /// The lines of the menu. The first is the proposal.
     async fn choices(&self, config: &Config) -> anyhow::Result<Vec<(Choice, String)>> {
         let status = self.status().await?;
-        let sleepers = Vec::from_iter(self.sleepers.iter().map(|(host, _)| host));
+        let sleepers: Vec<_> = self.sleepers.iter().map(|(host, _)| host).collect();
         let has_passed_test =
             |name: &&_| status.hosts.iter().any(|host| host.name == **name && host.proven);
         let (passed, untested): (Vec<_>, Vec<_>) =
             sleepers.iter().copied().partition(has_passed_test);
         let or_none = |names: String| if names.is_empty() { "none".to_owned() } else { names };
+
         let is_finished = config.mode == Mode::Act
             && untested.is_empty()
             && self.commands_for_macs().await?.is_empty()
@@ -83,6 +86,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             Choice::Advice,
             format!("Hours, guests and quorum (may sleep: {})", or_none(list(sleepers))),
         ));
+
         choices
             .push((Choice::TestWakes, format!("Test wakes (passed: {})", or_none(list(passed)))));
         let address = or_none(config.page.iter().map(|page| page.listen.to_string()).collect());
@@ -110,6 +114,6 @@ impl<S: LocalSystem> Setup<'_, S> {
             })?;
             arming::usable_address(config, listen)
         };
-        ConfigEdit::of_page(config, self.ask.text(question, read)?.unwrap_or(proposal))
+        ConfigEdit::of_page(config, self.prompter.text(question, read)?.unwrap_or(proposal))
     }
 }

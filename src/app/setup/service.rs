@@ -51,6 +51,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             }
             ServiceState::Stopped => (ServiceAction::Start, "The service does not run.".to_owned()),
         };
+
         say(&why)?;
         if let Some(command) = self.service_command(action) {
             show(&[command])?;
@@ -81,6 +82,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             })?;
             self.wait_for_owner("Press Enter when `spot run` is running")?;
         }
+
         let _progress = Progress::start("Waiting for the service.");
         if let Some(command) = command {
             self.execute(&command).await?;
@@ -103,6 +105,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         let is_current = |status: &Status| {
             status.commands.is_some() && status.policy.commit.as_ref() == Some(&on_disk)
         };
+
         let current = async || {
             query_service::<Status>(&config, Query::Status).await.ok().flatten().filter(is_current)
         };

@@ -22,6 +22,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         let config = self.config()?;
         let status = self.status().await?;
         let console = Console::stdout(status.at).with_guest_names(status.guest_names());
+
         let title = match config.mode {
             Mode::Act => "spot is active.".to_owned(),
             Mode::DryRun => "spot runs as a dry run, and switches nothing by itself.".to_owned(),
@@ -30,19 +31,27 @@ impl<S: LocalSystem> Setup<'_, S> {
         self.print_page(&config)?;
         output::raw(doctor::missing_firewall_rules(&config).await?.as_bytes())?;
         output::raw(doctor::missing_hibernation_permissions(&config).await?.as_bytes())?;
+
         if config.mode == Mode::Act {
             say("What happens next:")?;
-            let sleepers = status.hosts.iter().filter(|host| host.may_sleep());
-            let sleepers = sleepers.filter(|host| {
-                self.sleepers.iter().any(|(name, _)| *name == host.name) || host.node.is_none()
-            });
-            let limits = status.holds.iter().filter(|block| block.code.is_limit());
-            let lines = sleepers.map(|host| outlook(host, &status));
-            let limits = limits.map(|block| with_capital(&block.sentence.to_string()) + ".");
-            for line in lines.chain(limits.take(1)) {
+            let outlooks = status
+                .hosts
+                .iter()
+                .filter(|host| host.may_sleep())
+                .filter(|host| {
+                    self.sleepers.iter().any(|(name, _)| *name == host.name) || host.node.is_none()
+                })
+                .map(|host| outlook(host, &status));
+            let first_limit = status
+                .holds
+                .iter()
+                .find(|block| block.code.is_limit())
+                .map(|block| with_capital(&block.sentence.to_string()) + ".");
+            for line in outlooks.chain(first_limit) {
                 say(&format!("  {}", console.localised(&line)))?;
             }
         }
+
         if !self.kept_on.is_empty() {
             say(&format!(
                 "{} cannot sleep at present; `spot advise` says why. When that has changed, run \
@@ -50,12 +59,14 @@ impl<S: LocalSystem> Setup<'_, S> {
                 list(&self.kept_on)
             ))?;
         }
+
         if let Some(advice) = &self.advice {
             advice_lines(advice, &status).iter().try_for_each(|line| say(line))?;
             say(&saving(advice, config.mode, &status))?;
             advice.left_for_quorum.iter().try_for_each(|line| say(line))?;
         }
         self.missing_macs().iter().try_for_each(|line| say(line))?;
+
         say("`spot status` shows the hosts, and `spot setup` lets you change your choices.")?;
         self.print_undo(&config)?;
         if matches!(config.policies, PolicyOrigin::Folder(_)) {
@@ -79,11 +90,13 @@ impl<S: LocalSystem> Setup<'_, S> {
     }
 
     fn print_undo(&self, config: &Config) -> anyhow::Result<()> {
-        let hosts = Vec::from_iter(self.sleepers.iter().map(|(host, _)| host.as_str())).join(" ");
+        let hosts =
+            self.sleepers.iter().map(|(host, _)| host.as_str()).collect::<Vec<_>>().join(" ");
         say("To undo everything (guests that have moved stay where they are):")?;
         if !hosts.is_empty() {
             say(&hints::adapt_commands(&format!("    spot up {hosts}")))?;
         }
+
         if let Some(file) = self.drop_in().filter(|file| file.exists()) {
             let file = hints::quoted(&file.display().to_string());
             say(&format!("    rm {file}; systemctl daemon-reload"))?;
@@ -95,6 +108,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             Some(unit) => say(&format!("    systemctl disable --now {unit}"))?,
             None => say("    # end `spot run`, and delete the directory of its spot.yaml")?,
         }
+
         if token::is_of_own_user(&config.access.token) {
             if self.system.pve()?.is_none() {
                 say("    # and as root on any host:")?;
@@ -112,12 +126,14 @@ impl<S: LocalSystem> Setup<'_, S> {
 fn advice_lines(advice: &AcceptedAdvice, status: &Status) -> Vec<String> {
     let mut lines = Vec::new();
     for host in &advice.sleepers {
-        let guests = advice.guests_off.iter().filter(|guest| guest.host == *host);
-        let guests = list(guests.map(|guest| &guest.label));
+        let guests = list(
+            advice.guests_off.iter().filter(|guest| guest.host == *host).map(|guest| &guest.label),
+        );
         if !guests.is_empty() {
             lines.push(format!("spot will shut {guests} down whenever {host} sleeps."));
         }
     }
+
     for once in advice.moves_once.iter().filter(|once| once.by_spot) {
         let MoveOnce { vmid, label, from, to, .. } = once;
         // A test wake has moved it already.
@@ -126,6 +142,7 @@ fn advice_lines(advice: &AcceptedAdvice, status: &Status) -> Vec<String> {
         let moves = if has_moved { "has moved" } else { "will move" };
         lines.push(format!("spot {moves} {label} from {from} to {to} permanently."));
     }
+
     for (host, command) in &advice.commands {
         lines.push(format!("You must still run this as root on {host}:\n    {command}"));
     }
@@ -138,6 +155,7 @@ fn saving(advice: &AcceptedAdvice, mode: Mode, status: &Status) -> String {
         .sleepers
         .iter()
         .all(|host| status.hosts.iter().any(|view| view.name == *host && view.proven));
+
     let file = advice.file.display();
     let saving = &advice.saving_a_year;
     match mode {
@@ -156,10 +174,14 @@ fn outlook(view: &HostView, status: &Status) -> String {
     if !view.proven && !is_off {
         return format!("{host} stays on until it has passed a test wake.");
     } else if let Some(carrier) = status.night.iter().find(|carrier| carrier.host == *host) {
-        let fix = status.guests_without_rule(view).next();
-        let fix = fix.map(|(_, remedy)| format!(" {}.", with_capital(remedy))).unwrap_or_default();
+        let fix = status
+            .guests_without_rule(view)
+            .next()
+            .map(|(_, remedy)| format!(" {}.", with_capital(remedy)))
+            .unwrap_or_default();
         return format!("{}.{fix}", carrier.sentence);
     }
+
     let instant = |at: &Timestamp| format!("{at:.0}");
     let off = if is_off { "is off" } else { "will turn off in the next minutes" };
     match (&view.next_switch, &view.main_reason) {

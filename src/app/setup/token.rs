@@ -25,8 +25,10 @@ const PERMISSIONS_TIMEOUT: Duration = Duration::from_secs(20);
 /// `spot@pve!spot`, or a numbered one if that exists: another `spot` may be using it.
 pub fn unused_id(accounts: &PveAccounts) -> String {
     let numbered = (2..).map(|number: u32| format!("{USER}!spot{number}"));
-    let mut ids = std::iter::once(format!("{USER}!spot")).chain(numbered);
-    ids.find(|id| !accounts.tokens.contains(id)).expect("there are fewer tokens than numbers")
+    std::iter::once(format!("{USER}!spot"))
+        .chain(numbered)
+        .find(|id| !accounts.tokens.contains(id))
+        .expect("there are fewer tokens than numbers")
 }
 
 /// The commands that are still needed for `token` to exist and to read.
@@ -37,6 +39,7 @@ pub fn read_only_commands(
 ) -> Vec<ShownCommand> {
     let audit = Role::of("/", "Sys.Audit");
     let (guest_role, privilege) = LOOK_AT_GUESTS;
+
     let mut commands = Vec::new();
     commands.extend(role_command(accounts, audit.name, &audit.list()));
     commands.extend(role_command(accounts, guest_role, privilege));
@@ -55,10 +58,11 @@ pub fn replacement_commands(
     now: Timestamp,
 ) -> Vec<ShownCommand> {
     // The token of another user may have been allowed much more than `spot` needs.
-    let old_acls = accounts.acls.get(old).filter(|_| is_of_own_user(old));
+    let old_acls = if is_of_own_user(old) { accounts.acls.get(old) } else { None };
     let Some(acls) = old_acls.or(accounts.acls.get(USER)) else {
         return read_only_commands(accounts, token, now);
     };
+
     let mut commands = creation_commands(accounts, token, now);
     // A user that was deleted has lost its ACLs, and a token has no more than its user.
     let user: &[&str] = if accounts.acls.contains_key(USER) { &[] } else { &["--users", USER] };
@@ -77,12 +81,17 @@ pub fn extension_commands(
     token: &str,
     now: Timestamp,
 ) -> Option<Vec<ShownCommand>> {
-    let (user, name) = token.split_once('!').filter(|_| accounts.tokens.contains(token))?;
-    let mut commands = Vec::from_iter(user_command(accounts, user, now));
+    if !accounts.tokens.contains(token) {
+        return None;
+    }
+
+    let (user, name) = token.split_once('!')?;
+    let mut commands: Vec<_> = user_command(accounts, user, now).into_iter().collect();
     // Another user may have been locked out on purpose.
     if user != USER && !commands.is_empty() {
         return None;
     }
+
     if accounts.expires_by(token, now + TOKEN_WARNED_BEFORE).is_some() {
         if accounts.token_policy.forbids_extension {
             return None;
@@ -100,7 +109,7 @@ pub fn is_of_own_user(token: &str) -> bool {
 
 /// The commands that are still needed for `token` and its user to exist and to be valid.
 fn creation_commands(accounts: &PveAccounts, token: &str, now: Timestamp) -> Vec<ShownCommand> {
-    let mut commands = Vec::from_iter(user_command(accounts, USER, now));
+    let mut commands: Vec<_> = user_command(accounts, USER, now).into_iter().collect();
     if !accounts.tokens.contains(token) {
         let name = token.rsplit('!').next().unwrap_or(token);
         let expire =
@@ -129,6 +138,7 @@ pub fn secret_in(command: &ShownCommand, output: &str) -> anyhow::Result<Option<
     if !command.0.windows(2).any(|words| words == ["token", "add"]) {
         return Ok(None);
     }
+
     let document = output.find('{').map(|start| &output[start..]).unwrap_or_default();
     let document: serde_json::Value = serde_json::from_str(document).unwrap_or_default();
     let secret = document["value"]
@@ -169,13 +179,17 @@ impl RightsChange {
             let has_all = role.privileges.iter().all(|(name, _)| permissions.allow(path, name));
             !has_all && !sleepers.is_empty()
         };
-        let nodes =
-            permissions.by_path.iter().filter(|(_, privileges)| privileges.contains_key(POWER_OFF));
-        let nodes = nodes.filter_map(|(path, _)| path.strip_prefix("/nodes/")).map(str::to_owned);
-        RightsChange {
-            grants: scope.grants().into_iter().filter(is_missing).collect(),
-            revocations: nodes.filter(|node| !sleepers.contains(node)).collect(),
-        }
+
+        let grants = scope.grants().into_iter().filter(is_missing).collect();
+        let revocations = permissions
+            .by_path
+            .iter()
+            .filter(|(_, privileges)| privileges.contains_key(POWER_OFF))
+            .filter_map(|(path, _)| path.strip_prefix("/nodes/"))
+            .map(str::to_owned)
+            .filter(|node| !sleepers.contains(node))
+            .collect();
+        RightsChange { grants, revocations }
     }
 
     fn is_empty(&self) -> bool {
@@ -208,6 +222,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         if change.is_empty() {
             return Ok(());
         }
+
         say("")?;
         if !change.grants.is_empty() {
             let hosts = list(self.sleepers.iter().map(|(host, _)| host));
@@ -219,6 +234,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         if !change.revocations.is_empty() {
             say(&format!("The token loses the right to power off {}.", list(&change.revocations)))?;
         }
+
         let token = self.config()?.access.token;
         match self.system.pve()? {
             Some(LocalPve::Member { accounts, .. }) => {
@@ -233,6 +249,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 }
             }
         }
+
         let remaining = self.rights_change().await?;
         if !remaining.revocations.is_empty() {
             say(&format!(
@@ -269,14 +286,16 @@ impl<S: LocalSystem> Setup<'_, S> {
         if !is_of_own_user(&config.access.token) {
             return Ok(RightsChange::default());
         }
+
         let mut backend = connect::backend(&config, None, RealClock::new(true))?;
         let seen = backend.observe_once(&[Question::Permissions], PERMISSIONS_TIMEOUT).await;
         if seen.standalone.as_ref().is_some_and(|only| only.silent_for.is_some()) {
             // A host that sleeps cannot be asked; its rights are compared when it is on.
             return Ok(RightsChange::default());
         }
+
         let permissions = seen.permissions().with_context(|| check::why_no_answer(&seen))?;
-        let sleepers = Vec::from_iter(self.sleepers.iter().map(|(_, node)| node.clone()));
+        let sleepers: Vec<_> = self.sleepers.iter().map(|(_, node)| node.clone()).collect();
         Ok(RightsChange::of(permissions, &sleepers))
     }
 }
@@ -289,7 +308,7 @@ mod tests {
     const TOKEN: &str = "spot@pve!spot";
 
     fn lines(commands: &[ShownCommand]) -> String {
-        Vec::from_iter(commands.iter().map(|command| command.0.join(" "))).join("\n")
+        commands.iter().map(|command| command.0.join(" ")).collect::<Vec<_>>().join("\n")
     }
 
     #[test]
@@ -318,6 +337,7 @@ mod tests {
             let accounts = PveAccounts::parse(&user_cfg, &format!("token-policy: {policy}"));
             extension_commands(&accounts, &format!("{name}!spot"), NOW).map(|found| lines(&found))
         };
+
         assert_eq!(
             extension("spot@pve:1:0", "5", "max-lifetime=100").unwrap(),
             "pveum user token modify spot@pve spot --expire 1000100"
@@ -365,6 +385,7 @@ mod tests {
             let commands = change.commands(&PveAccounts::default(), "spot@pve!spot");
             commands.iter().map(ToString::to_string).collect::<Vec<_>>()
         };
+
         assert_eq!(commands("pve2"), [""; 0]);
         let whom = "--roles SpotNode --users spot@pve --tokens 'spot@pve!spot'";
         assert_eq!(

@@ -23,11 +23,15 @@ impl TokenPolicy {
     pub(super) fn parse(datacenter_cfg: &str) -> TokenPolicy {
         let line = datacenter_cfg.lines().find_map(|line| line.strip_prefix("token-policy:"));
         let value = |key: &str| {
-            let mut options = line?.split(',').filter_map(|option| option.trim().split_once('='));
-            options.find(|(name, _)| *name == key).map(|(_, value)| value)
+            line?
+                .split(',')
+                .filter_map(|option| option.trim().split_once('='))
+                .find(|(name, _)| *name == key)
+                .map(|(_, value)| value)
         };
         let is_set = |key| matches!(value(key), Some("1" | "on" | "yes" | "true"));
         let seconds = value("max-lifetime").and_then(|seconds| seconds.parse().ok());
+
         TokenPolicy {
             requires_expiry: is_set("require-expiry"),
             max_lifetime: seconds.filter(|seconds| *seconds > 0).map(Duration::from_secs),

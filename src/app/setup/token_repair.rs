@@ -53,13 +53,16 @@ impl TokenKey {
             token: TokenKey,
         }
         let text = std::fs::read_to_string(config_file).unwrap_or_default();
-        let file = serde_yaml::from_str::<File>(text.trim_start_matches('\u{feff}'));
-        file.map(|file| file.token).unwrap_or_default()
+        serde_yaml::from_str::<File>(text.trim_start_matches('\u{feff}'))
+            .map(|file| file.token)
+            .unwrap_or_default()
     }
 
     fn secret_file(&self, config_file: &Path, config: &Config) -> Option<PathBuf> {
-        let file = self.file.as_ref().map(|file| config_file.with_file_name(file));
-        file.or_else(|| Some(config.credentials.join(self.credential.as_ref()?)))
+        self.file
+            .as_ref()
+            .map(|file| config_file.with_file_name(file))
+            .or_else(|| Some(config.credentials.join(self.credential.as_ref()?)))
     }
 }
 
@@ -71,6 +74,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         let local = self.local_accounts(&config)?;
         let now = crate::now();
         say(&describe(problem, id, local.as_ref().map(|(accounts, _)| accounts), now))?;
+
         let still_works = matches!(problem, TokenProblem::Expires(_));
         let accounts = match local {
             Some((accounts, true)) => accounts,
@@ -86,6 +90,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 return Ok(());
             }
         };
+
         let extension = token::extension_commands(&accounts, id, now);
         match (problem, extension) {
             (TokenProblem::NoAcls, _) => {
@@ -120,6 +125,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         if secret.is_some_and(|file| file.try_exists().is_ok_and(|exists| !exists)) {
             return Ok(Some((config, TokenProblem::NoSecret)));
         }
+
         let config = self.config()?;
         let problem = match token_state(&config, &config.access).await {
             None => None,
@@ -142,10 +148,13 @@ impl<S: LocalSystem> Setup<'_, S> {
         let status = query_service::<Status>(config, Query::Status).await.ok().flatten();
         let is_blind =
             status.is_some_and(|status| status.commands.is_some() && status.quorate.is_none());
-        let Some(restart) = self.service_command(ServiceAction::Restart).filter(|_| is_blind)
-        else {
+        if !is_blind {
+            return Ok(());
+        }
+        let Some(restart) = self.service_command(ServiceAction::Restart) else {
             return Ok(());
         };
+
         say("PVE accepts the API token, but the service cannot read the cluster. It reads a new \
              secret only when it starts.")?;
         show(&[restart])?;
@@ -161,12 +170,13 @@ impl<S: LocalSystem> Setup<'_, S> {
         let Some(LocalPve::Member { node, accounts, is_quorate, .. }) = self.system.pve()? else {
             return Ok(None);
         };
+
         let is_this_cluster = match &config.here {
             Here::Host(_) => true,
-            Here::Unknown => {
-                let mut hosts = config.hosts.iter();
-                hosts.any(|(host, name)| name.as_deref().unwrap_or(host.as_str()) == node)
-            }
+            Here::Unknown => config
+                .hosts
+                .iter()
+                .any(|(host, name)| name.as_deref().unwrap_or(host.as_str()) == node),
             Here::Guest(_) | Here::Outside => false,
         };
         Ok(is_this_cluster.then_some((*accounts, is_quorate)))
@@ -182,6 +192,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         let files = AccessFiles::of(self.file, &self.args.access)?;
         let saved = token_of_saved_secret(config, accounts, files.secret()).await;
         let id = saved.unwrap_or_else(|| token::unused_id(accounts));
+
         if accounts.tokens.contains(old) {
             say(&format!(
                 "spot leaves {old} alone, because another spot may use it. If none does, you can \
@@ -195,10 +206,12 @@ impl<S: LocalSystem> Setup<'_, S> {
             files.secret().display(),
             self.file.display()
         ))?;
+
         let commands = token::replacement_commands(accounts, old, &id, crate::now());
         let is_written =
             id == *old && TokenKey::read(self.file).credential.as_deref() == Some(TOKEN_CREDENTIAL);
         let text = if is_written { None } else { Some(self.config_with_token(&id)?) };
+
         if self.change_token(&commands, text, problem).await? {
             let config = self.config()?;
             let is_refused =
@@ -231,8 +244,11 @@ impl<S: LocalSystem> Setup<'_, S> {
         let still_works = matches!(problem, TokenProblem::Expires(_));
         let needs_restart = !still_works || new_config.is_some();
         let files = AccessFiles::of(self.file, &self.args.access)?;
+
         show(commands)?;
-        show(self.service_command(ServiceAction::Restart).filter(|_| needs_restart).as_slice())?;
+        if needs_restart {
+            show(self.service_command(ServiceAction::Restart).as_slice())?;
+        }
         if still_works {
             if !self.offer(self.args.connect, QUESTION)? {
                 return Ok(false);
@@ -240,6 +256,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         } else if !self.consent("--connect", self.args.connect, QUESTION)? {
             return Err(Unfinished.into());
         }
+
         {
             let _uninterrupted = defer_interrupts().await;
             self.run_token_commands(commands, &files).await?;
@@ -247,6 +264,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 files::replace(self.file, &text)?;
             }
         }
+
         if needs_restart {
             self.run_service_action(ServiceAction::Restart).await?;
         }
@@ -263,6 +281,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                  root on any host. HOST… are the hosts that may sleep."
             ));
         }
+
         if problem != TokenProblem::NoSecret {
             say("As root on any host, this shows when the token expires, and extends it:")?;
             say(&format!("    pveum user token list {user}"))?;
@@ -270,6 +289,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 "    pveum user token modify {user} {name} --expire $(date -d '+30 days' +%s)"
             ))?;
         }
+
         let key = TokenKey::read(self.file);
         let place = match key.secret_file(self.file, config) {
             Some(file) => format!("{} (mode 0600)", file.display()),
@@ -308,6 +328,7 @@ fn describe(
             "its secret is wrong".to_owned()
         }
     };
+
     match problem {
         TokenProblem::NoSecret => format!("The secret of the API token {id} is missing."),
         TokenProblem::NoAcls => {
@@ -346,6 +367,7 @@ async fn token_of_saved_secret(
             && **id != config.access.token
             && accounts.expires_by(id, crate::now()).is_none()
     };
+
     for id in accounts.tokens.iter().filter(is_candidate) {
         access.token.clone_from(id);
         if matches!(token_state(config, &access).await, Some(TokenState::Accepted(_))) {

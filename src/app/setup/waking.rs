@@ -36,6 +36,7 @@ impl<S: LocalSystem> Setup<'_, S> {
     pub(super) async fn check_and_test(&mut self, tested: Tested) -> anyhow::Result<()> {
         heading(3, "check Wake-on-LAN")?;
         let SetupFindings { disarmed, unreachable, .. } = self.check_cards().await?;
+
         heading(4, "test the wake")?;
         let status = self.status().await?;
         let config = self.config()?;
@@ -56,12 +57,14 @@ impl<S: LocalSystem> Setup<'_, S> {
                 tests.extend(preview(&config, &host).await?);
             }
         }
+
         if tests.is_empty() {
             return Ok(());
         }
         if !self.agrees_to_test(&tests)? {
             return say("The test is left for later: `spot setup` offers it again.");
         }
+
         let agreed: BTreeSet<Vmid> = tests.iter().flat_map(interrupted).collect();
         for shown in &tests {
             let host = &shown.effect.host;
@@ -81,20 +84,23 @@ impl<S: LocalSystem> Setup<'_, S> {
         say("The checks of `spot doctor` only read; one runs `timedatectl show`.")?;
         // Until the service has taken up a new policy, that would be reported as a problem.
         self.status().await?;
+
         loop {
             // In a dry run, missing permissions to act would be no problem.
             let config = Config { mode: Mode::Act, ..self.config()? };
             let found = doctor::before_first_sleep(&config).await?;
             output::raw(found.text.as_bytes())?;
             self.power_cut_warnings.clone_from(&found.power_cut_warnings);
+
             let are_armed = self.sleepers.iter().all(|(host, _)| !found.disarmed.contains(host));
             let is_fine = are_armed && !found.has_faults;
-            if is_fine || !self.ask.is_interactive() {
+            if is_fine || !self.prompter.is_interactive() {
                 return Ok(found);
             }
+
             let choices =
                 ["I have fixed it: check again".to_owned(), "Go on without fixing it".to_owned()];
-            if self.ask.menu(
+            if self.prompter.menu(
                 "spot does not change the network settings of a host itself. How do you want to \
                  go on?",
                 &choices,
@@ -118,6 +124,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         else {
             return Ok(true);
         };
+
         let release = Command::Release { host: host.clone() };
         let preview = Command::Preview { of: Box::new(release.clone()) };
         let has_leases =
@@ -125,15 +132,16 @@ impl<S: LocalSystem> Setup<'_, S> {
         if !is_in_service || !has_leases {
             return Ok(true);
         }
+
         say_with_local_times(&format!("{sentence}."))?;
         let given = if self.args.test_in_use {
             Some(true)
-        } else if self.ask.is_interactive() {
+        } else if self.prompter.is_interactive() {
             None
         } else {
             Some(false)
         };
-        if self.ask.decide(
+        if self.prompter.decide(
             "--test-in-use",
             &format!("End the requests that keep {host} on, and go on with its test wake?"),
             given,
@@ -142,20 +150,21 @@ impl<S: LocalSystem> Setup<'_, S> {
             say(&format!("`spot setup --test-in-use` tests {host} although it is in use."))?;
             return Ok(false);
         }
+
         Ok(command::print_reply(&submit(config, release, Confirmed::Yes).await?)? == Exit::Success)
     }
 
     /// Whether to test a host whose card has Wake-on-LAN disabled. `--yes` is not enough, because
     /// such a host may have to be switched on by hand.
     fn tests_disarmed(&mut self, host: &HostName) -> anyhow::Result<bool> {
-        if self.args.test_disarmed || !self.ask.is_interactive() {
+        if self.args.test_disarmed || !self.prompter.is_interactive() {
             return Ok(self.args.test_disarmed);
         }
         let question = format!(
             "{host} will probably not wake, and you would have to press its power button. Test it \
              anyway?"
         );
-        Ok(self.ask.decide("--test-disarmed", &question, None)? == Some(true))
+        Ok(self.prompter.decide("--test-disarmed", &question, None)? == Some(true))
     }
 
     fn agrees_to_test(&mut self, tests: &[TestWakePreview]) -> anyhow::Result<bool> {
@@ -167,6 +176,7 @@ impl<S: LocalSystem> Setup<'_, S> {
              button.",
             list(tests.iter().map(|test| &test.effect.host))
         ))?;
+
         for TestWakePreview { effect, warnings } in tests {
             let no_guests = || format!("no guest runs on {}", effect.host);
             say(&format!("  {}", effect.of_guests().unwrap_or_else(no_guests)))?;
@@ -179,6 +189,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                  change to test the wakes.",
             )?;
         }
+
         self.consent(
             "--test-wake",
             self.args.test_wake,
@@ -194,6 +205,7 @@ async fn preview(config: &Config, host: &HostName) -> anyhow::Result<Option<Test
         let confirmed = if is_confirmed { Confirmed::Yes } else { Confirmed::No };
         submit(config, command, confirmed).await
     };
+
     let Some(shown) = command::preview_test_wake(host, &send).await? else {
         if let CommandReply::Refused { sentence, remedy } =
             submit(config, Command::Preview { of: Box::new(test) }, Confirmed::No).await?
@@ -202,6 +214,7 @@ async fn preview(config: &Config, host: &HostName) -> anyhow::Result<Option<Test
         }
         return Ok(None);
     };
+
     let effect = &shown.effect;
     if effect.guests.iter().any(|guest| guest.outcome == OutcomeCode::Stays) {
         say(&format!("{host} cannot be tested now: {}.", effect.sentences().join("; ")))?;
@@ -224,8 +237,9 @@ async fn submit(
     command: Command,
     confirmed: Confirmed,
 ) -> anyhow::Result<CommandReply> {
-    let client = connect_service(config).await?;
-    let mut client = client.ok_or_else(|| anyhow::anyhow!(phrase!(SETUP, "service/silent")))?;
+    let mut client = connect_service(config)
+        .await?
+        .ok_or_else(|| anyhow::anyhow!(phrase!(SETUP, "service/silent")))?;
     client.submit(command, confirmed == Confirmed::Yes).await.map_err(with_remedy)
 }
 
@@ -238,6 +252,7 @@ async fn test_wake(config: &Config, host: &HostName) -> anyhow::Result<()> {
             CommandReply::Accepted { follow, .. } => follow_test(config, host, follow).await?,
             refusal => command::print_reply(&refusal)?,
         };
+
     if exit == Exit::Failure {
         say(&format!(
             "{host} has not passed the test. If it is off, switch it on; `spot doctor` lists what \
@@ -258,6 +273,7 @@ async fn follow_test(config: &Config, host: &HostName, ids: Vec<String>) -> anyh
         let Some(test) = printer.commands().find(|test| is_postponed(test)) else {
             return Ok(exit);
         };
+
         if !test.hold.as_ref().is_some_and(BlockCode::is_lasting) {
             say(&format!("The setup waits for {} at most.", about(TEST_BEGINS_WITHIN)))?;
             let until = test.at + TEST_BEGINS_WITHIN;
@@ -265,6 +281,7 @@ async fn follow_test(config: &Config, host: &HostName, ids: Vec<String>) -> anyh
                 continue;
             }
         }
+
         command::print_reply(
             &submit(config, Command::Undo { host: host.clone() }, Confirmed::No).await?,
         )?;

@@ -15,12 +15,14 @@ impl<S: LocalSystem> Setup<'_, S> {
         if commands.is_empty() {
             return Ok(());
         }
+
         say("\nPVE needs the MAC address of a host, so that `pvenode wakeonlan` can wake it \
               without spot.")?;
         if self.system.pve()?.is_none() {
             say(&phrase!(SETUP, "run_there"))?;
             return show(&commands);
         }
+
         show(&commands)?;
         if self.offer(self.args.pve_macs, "Run these commands?")? {
             for command in &commands {
@@ -36,6 +38,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         let config = self.config()?;
         let Some(cluster) = KnownCluster::read(&config).await else { return Ok(Vec::new()) };
         let policy = check::current_policy(&config)?;
+
         let mut commands = Vec::new();
         for (host, name) in &self.sleepers {
             if let Some(mac) = policy.host(host).and_then(|settings| settings.macs.first())
