@@ -15,7 +15,6 @@ use spot_model::{HostName, Question, Vmid};
 
 use super::state::{HostState, Transitions, is_outside};
 use crate::ledger::{Entry, NotMoved};
-use crate::reasons::in_use::SleepWatch;
 use crate::reasons::ways::TEST_WAKE_TIMEOUT;
 use crate::reasons::{
     AnnouncedEnd, Blocked, Blocker, DesiredState, Facts, Guest, GuestScope, PlanResult,
@@ -141,7 +140,7 @@ const FIRST_USAGE_REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 /// to stage as arguments. Only a stage that takes `&mut PlanContext` writes these fields, in this
 /// order:
 ///
-/// 1. `pool`: `sleep_watches`, `on_for_guests`, `waited_for`, `use_limits`, and further reasons.
+/// 1. `pool`: `on_for_guests`, `waited_for`, `use_limits`, and further reasons.
 /// 2. `start_needed`: the guests to start in `needs`, and further reasons.
 /// 3. `wake`: `being_woken`.
 /// 4. `stop_and_move`: `stopping`, the joint sleeps in `needs`, and the states of the hosts.
@@ -157,8 +156,6 @@ pub struct PlanContext<'a> {
     pub on_for_guests: BTreeSet<HostName>,
     /// Guests that are being shut down because a policy wants them down.
     pub stopping: BTreeSet<Vmid>,
-    /// When and why the sleep of each host is due; the pool keeps this from turn to turn.
-    pub sleep_watches: RefCell<BTreeMap<HostName, SleepWatch>>,
     /// Guests that no drain may interrupt now, because they are or may be in use.
     pub waited_for: BTreeSet<Vmid>,
     /// Until when at the latest a sleep waits for each guest in use.
@@ -197,7 +194,6 @@ impl<'a> PlanContext<'a> {
             being_woken: BTreeSet::new(),
             on_for_guests: BTreeSet::new(),
             stopping: BTreeSet::new(),
-            sleep_watches: RefCell::default(),
             waited_for: BTreeSet::new(),
             use_limits: BTreeMap::new(),
             needs: NeedsState::default(),

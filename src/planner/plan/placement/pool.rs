@@ -31,11 +31,10 @@ pub use self::night::Carrier;
 pub use self::stay::{LastingObstacle, SHORTEST_VOTE_TURN, lasting_obstacle, may_end_early};
 pub use self::voters::VoteOutlook;
 use super::capacity::{LOAD_REPORTED_WITHIN, is_any_guest_arriving};
-use super::postponement;
+use super::postponement::{self, SleepWatches};
 use crate::ledger::SAVING_LASTS;
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::plan::state::HostState;
-use crate::reasons::in_use::SleepWatch;
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, CarriedGuests, GuestScope, Reason, ReasonSource, blocked, storage};
 
@@ -61,7 +60,7 @@ pub struct PoolState {
     /// The fingerprint of guests and commands, and when it last changed.
     fingerprint: u64,
     changed_at: Option<Timestamp>,
-    sleep_watches: BTreeMap<HostName, SleepWatch>,
+    sleep_watches: SleepWatches,
 }
 
 /// Whether what the hosts report of their memory can be used to choose among them.
@@ -83,16 +82,16 @@ enum ClusterActivity {
 
 /// Gives the hosts that the pool needs their reasons, and notes which others stay on anyway.
 pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageOutput) {
-    ctx.sleep_watches.replace(postponement::watches(ctx, &before.sleep_watches));
+    let sleep_watches = postponement::watches(ctx, &before.sleep_watches);
     let readings = if is_measured(ctx) && !has_started_while_guests_move(ctx, before) {
         Readings::Reliable
     } else {
         Readings::Unreliable
     };
-    let mut pool = PoolState { watches: BTreeMap::new(), ..before.clone() };
+    let mut pool = PoolState { watches: BTreeMap::new(), sleep_watches, ..before.clone() };
     let mut output = StageOutput::default();
     if readings == Readings::Reliable {
-        output = voters::choose(ctx);
+        output = voters::choose(ctx, &mut pool.sleep_watches);
         pool = renew_choice(ctx, pool);
     }
     let mut reasons = fetch::reasons(ctx);
@@ -127,12 +126,11 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
     // A host that is to be on needs the servers of its storages, so they get their reasons after
     // the pool's hosts, and before `postpone` looks at which hosts have none.
     add_storage_reasons(ctx);
-    output.add(postponement::postpone(ctx));
+    output.add(postponement::postpone(ctx, &mut pool.sleep_watches));
     // A host whose sleep now waits for a guest has gained a reason, and needs its servers too.
     if !ctx.waited_for.is_empty() {
         add_storage_reasons(ctx);
     }
-    pool.sleep_watches = ctx.sleep_watches.take();
     (pool, output)
 }
 
@@ -214,7 +212,9 @@ fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
         pool.chosen_at = Some(ctx.now);
     } else if has_new_host_without_reason || !can_reuse_choice(ctx, &pool, activity) {
         let choice = ctx.with_freshness(Freshness::Cached, || {
-            choice::choose_carriers(ctx, |host| ctx.stays_on_for(host, SAVING_LASTS))
+            choice::choose_carriers(ctx, &mut pool.sleep_watches, |host| {
+                ctx.stays_on_for(host, SAVING_LASTS)
+            })
         });
         pool.choice = PoolChoice { without_reason, ..choice };
         pool.chosen_at = Some(ctx.now);

@@ -38,6 +38,9 @@ const POOL_REVIEW_INTERVAL: Duration = Duration::from_mins(2);
 /// own.
 const POSTPONEMENT_EXPIRY: Duration = Duration::from_mins(30);
 
+/// When and why the sleep of each host is due. The pool keeps this from turn to turn.
+pub type SleepWatches = BTreeMap<HostName, SleepWatch>;
+
 /// How close a host is to its sleep.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Sleep {
@@ -68,10 +71,7 @@ impl Wait {
 }
 
 /// Carries the watches of the last turn over, for the hosts that are on and may sleep.
-pub fn watches(
-    ctx: &PlanContext<'_>,
-    before: &BTreeMap<HostName, SleepWatch>,
-) -> BTreeMap<HostName, SleepWatch> {
+pub fn watches(ctx: &PlanContext<'_>, before: &SleepWatches) -> SleepWatches {
     let hosts = ctx.policy.hosts().keys();
     let hosts = hosts.filter(|host| ctx.ledger.host(host).member && !ctx.is_always_on(host));
     let watch = |host: &HostName| {
@@ -92,28 +92,23 @@ fn first_watch(ctx: &PlanContext<'_>, host: &HostName) -> SleepWatch {
     SleepWatch { own_reason_at, kept_at: None, contested_at: Some(ctx.now) }
 }
 
-fn watch_of(ctx: &PlanContext<'_>, host: &HostName) -> SleepWatch {
-    ctx.sleep_watches.borrow().get(host).copied().unwrap_or_default()
-}
-
-fn update_watch(ctx: &PlanContext<'_>, host: &HostName, update: impl FnOnce(&mut SleepWatch)) {
-    if let Some(watch) = ctx.sleep_watches.borrow_mut().get_mut(host) {
-        update(watch);
-    }
-}
-
 /// Whether `host` must keep its vote or its guests for now, because its sleep would interrupt a
 /// guest in use. No host is then woken to replace it, until shortly before the limit of that wait.
 /// A yes is noted in the host's watch, where `postpone` finds it later in the turn.
-pub fn defers_replacement(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let waits = waits_of(ctx, host, postponement(ctx, host, ctx.now));
+pub fn defers_replacement(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    watches: &mut SleepWatches,
+) -> bool {
+    let watch = &watches.get(host).copied().unwrap_or_default();
+    let waits = waits_of(ctx, host, watch, postponement(ctx, host, watch, ctx.now));
     let keeps = waits.iter().any(|wait| {
         wait.is_in_use
             && ctx.set_timer(wait.limit - NOTICE_BEFORE_SLEEP).is_running()
             && ctx.guest(wait.guest).is_some_and(|guest| never_migrates_live(ctx, guest))
     });
-    if keeps {
-        update_watch(ctx, host, |watch| watch.kept_at = Some(ctx.now));
+    if keeps && let Some(watch) = watches.get_mut(host) {
+        watch.kept_at = Some(ctx.now);
     }
     keeps
 }
@@ -125,35 +120,37 @@ fn never_migrates_live(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 
 /// Gives each host whose sleep waits for a guest a reason to be on. This must run after the pool
 /// has added its reasons and chosen the voters, because only then is it known whose sleep is due.
-pub fn postpone(ctx: &mut PlanContext<'_>) -> StageOutput {
+pub fn postpone(ctx: &mut PlanContext<'_>, watches: &mut SleepWatches) -> StageOutput {
     let mut output = StageOutput::default();
-    let hosts: Vec<HostName> = ctx.sleep_watches.borrow().keys().cloned().collect();
-    for host in &hosts {
+    for (host, watch) in watches.iter_mut() {
         if has_own_reason(ctx, host) {
-            update_watch(ctx, host, |watch| watch.own_reason_at = Some(ctx.now));
+            watch.own_reason_at = Some(ctx.now);
         }
-        output.entries.extend(entry_if_ended(ctx, host));
-        let sleep = sleep_of(ctx, host);
+        output.entries.extend(entry_if_ended(ctx, host, watch));
+        let sleep = sleep_of(ctx, host, watch);
         let postponement = match sleep {
-            Sleep::Due => postponement(ctx, host, ctx.now),
-            Sleep::Soon(at) => postponement(ctx, host, at),
+            Sleep::Due => postponement(ctx, host, watch, ctx.now),
+            Sleep::Soon(at) => postponement(ctx, host, watch, at),
             Sleep::Far => continue,
         };
-        let mut waits = waits_of(ctx, host, postponement);
+        let mut waits = waits_of(ctx, host, watch, postponement);
         if sleep == Sleep::Due {
-            note_load(ctx, host);
+            if !loaded_guests(ctx, host, watch).is_empty() {
+                watch.contested_at = Some(ctx.now);
+            }
             ctx.waited_for.extend(waits.iter().map(|wait| wait.guest));
         } else {
             waits.retain(|wait| wait.is_in_use && wait.outlasts(sleep));
         }
-        let interrupted = ctx.with_freshness(Freshness::Cached, || interrupted(ctx, host, &waits));
+        let interrupted =
+            ctx.with_freshness(Freshness::Cached, || interrupted(ctx, host, watch, &waits));
         waits.retain(|wait| interrupted.contains(&wait.guest));
         if sleep == Sleep::Due {
             output.entries.extend(entry_if_begun(ctx, host, postponement, &waits));
         }
         add_reasons(ctx, host, waits);
     }
-    output.and(hosts.iter().flat_map(|host| unread_signals(ctx, host)).collect())
+    output.and(watches.iter().flat_map(|(host, watch)| unread_signals(ctx, host, watch)).collect())
 }
 
 /// Whether `host` has a reason of its own, such as a schedule, a lease or a signal. The pool, its
@@ -185,14 +182,14 @@ fn is_for_use_of_guest(reason: &Reason) -> bool {
     reason.code == ReasonCode::AtWork && matches!(reason.guests, GuestScope::Only(_))
 }
 
-/// Whether the pool or the vote keeps `host` on only because a guest is in use.
-fn is_kept_for_guest_in_use(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    watch_of(ctx, host).kept_at.is_some_and(|at| ctx.now < at + POOL_REVIEW_INTERVAL)
+/// Whether the pool or the vote keeps the watched host on only because a guest is in use.
+fn is_kept_for_guest_in_use(ctx: &PlanContext<'_>, watch: &SleepWatch) -> bool {
+    watch.kept_at.is_some_and(|at| ctx.now < at + POOL_REVIEW_INTERVAL)
 }
 
-fn sleep_of(ctx: &PlanContext<'_>, host: &HostName) -> Sleep {
+fn sleep_of(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> Sleep {
     let others = || ctx.reasons(host).iter().filter(|reason| !is_for_use_of_guest(reason));
-    let is_kept_only_for_use = is_kept_for_guest_in_use(ctx, host) && !has_own_reason(ctx, host);
+    let is_kept_only_for_use = is_kept_for_guest_in_use(ctx, watch) && !has_own_reason(ctx, host);
     if others().next().is_none() || is_kept_only_for_use {
         return Sleep::Due;
     }
@@ -204,20 +201,25 @@ fn sleep_of(ctx: &PlanContext<'_>, host: &HostName) -> Sleep {
 }
 
 /// The postponement in the journal, or the one that would begin if the sleep is `due` then.
-fn postponement(ctx: &PlanContext<'_>, host: &HostName, due: Timestamp) -> Postponement {
+fn postponement(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    watch: &SleepWatch,
+    due: Timestamp,
+) -> Postponement {
     if let Some(standing) = ctx.ledger.uses.postponed.get(host)
         && !has_own_reason(ctx, host)
     {
         return *standing;
     }
-    Postponement { due, is_saving: is_saving(ctx, host) }
+    Postponement { due, is_saving: is_saving(ctx, host, watch) }
 }
 
 /// Whether the sleep of a host is a saving that nobody has scheduled: the host has stayed on beyond
 /// its own reasons, for its vote or for the pool.
-fn is_saving(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+fn is_saving(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> bool {
     let record = ctx.ledger.host(host);
-    let own_end = watch_of(ctx, host).own_reason_at;
+    let own_end = watch.own_reason_at;
     let pool_end = record.on_periods.last().map(|period| period.until.unwrap_or(ctx.now));
     let vote_end = if ctx.quorum_hosts.keeps_on(host) {
         Some(ctx.now)
@@ -233,13 +235,13 @@ fn is_saving(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// Whether a person or a `rest_when` wants the host off whatever its guests do. A lease that goes
 /// on in spite of a paused schedule ends like any other.
-fn is_overridden(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+fn is_overridden(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> bool {
     let Some(desired) = ctx.desired_state(host) else { return true };
     let record = ctx.ledger.host(host);
     let is_sent_off =
         desired.down().is_some() && record.down_since() >= record.booted.max(record.came_up);
     let postponed = ctx.ledger.uses.postponed.get(host).map(|postponement| postponement.due);
-    let own_end = postponed.or(watch_of(ctx, host).own_reason_at);
+    let own_end = postponed.or(watch.own_reason_at);
     let is_paused_by_signal =
         ctx.pausing_signal(host).is_some_and(|(_, _, pause)| own_end <= Some(pause.since));
     let is_set_aside = desired.left_alone.is_some() || desired.drained.is_some();
@@ -248,9 +250,9 @@ fn is_overridden(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 }
 
 /// The guests on `host` that have load, and that its sleep might interrupt.
-fn loaded_guests<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Vec<Guest<'a>> {
+fn loaded_guests<'a>(ctx: &PlanContext<'a>, host: &HostName, watch: &SleepWatch) -> Vec<Guest<'a>> {
     let is_on = ctx.seen.is_member(host) && !ctx.ledger.stopping().contains(host);
-    if ctx.seen.activity.guests.is_empty() || !is_on || is_overridden(ctx, host) {
+    if ctx.seen.activity.guests.is_empty() || !is_on || is_overridden(ctx, host, watch) {
         return Vec::new();
     }
     let loaded = ctx.running_on(host).filter(|guest| use_state(ctx, *guest) != UseState::Unused);
@@ -261,14 +263,13 @@ fn loaded_guests<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Vec<Guest<'a>> {
         .collect()
 }
 
-fn note_load(ctx: &PlanContext<'_>, host: &HostName) {
-    if !loaded_guests(ctx, host).is_empty() {
-        update_watch(ctx, host, |watch| watch.contested_at = Some(ctx.now));
-    }
-}
-
 /// The guests for which the sleep of `host` waits now, unless they migrate live.
-fn waits_of(ctx: &PlanContext<'_>, host: &HostName, sleep: Postponement) -> Vec<Wait> {
+fn waits_of(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    watch: &SleepWatch,
+    sleep: Postponement,
+) -> Vec<Wait> {
     let wait = |guest: Guest<'_>| {
         let limit = in_use::limit(ctx, guest, sleep)?;
         let is_in_use = use_state(ctx, guest).is_in_use();
@@ -280,7 +281,7 @@ fn waits_of(ctx: &PlanContext<'_>, host: &HostName, sleep: Postponement) -> Vec<
         let reason = Reason { source: ReasonSource::Postponed, ..reason };
         Some(Wait { guest: guest.vmid, limit, reason, is_in_use })
     };
-    loaded_guests(ctx, host).into_iter().filter_map(wait).collect()
+    loaded_guests(ctx, host, watch).into_iter().filter_map(wait).collect()
 }
 
 /// The reason to wait for a guest whose load may or may not turn out to be use. Such load delays a
@@ -316,13 +317,18 @@ fn while_uncertain(
 }
 
 /// The guests among `waits` that the sleep of `host` would interrupt.
-fn interrupted(ctx: &PlanContext<'_>, host: &HostName, waits: &[Wait]) -> BTreeSet<Vmid> {
+fn interrupted(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    watch: &SleepWatch,
+    waits: &[Wait],
+) -> BTreeSet<Vmid> {
     if waits.is_empty() {
         return BTreeSet::new();
     }
     // No replacement for this host has been woken yet, so a trial drain would find no targets. Only
     // the guests that can never migrate live count as interrupted.
-    if is_kept_for_guest_in_use(ctx, host) {
+    if is_kept_for_guest_in_use(ctx, watch) {
         let guests = waits.iter().filter_map(|wait| ctx.guest(wait.guest));
         return guests
             .filter(|guest| never_migrates_live(ctx, *guest))
@@ -407,35 +413,35 @@ fn entry_if_begun(
 }
 
 /// The entry for a sleep that is no longer due, or no longer waits.
-fn entry_if_ended(ctx: &PlanContext<'_>, host: &HostName) -> Option<Entry> {
+fn entry_if_ended(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> Option<Entry> {
     if !ctx.ledger.uses.postponed.contains_key(host) {
         return None;
     }
-    let has_expired = has_postponement_expired(ctx, host);
+    let has_expired = has_postponement_expired(ctx, host, watch);
     let is_over = has_own_reason(ctx, host) || has_expired;
     is_over.then(|| Entry::PostponementEnded {
         host: host.clone(),
-        stays_on: has_own_reason(ctx, host) || !loaded_guests(ctx, host).is_empty(),
+        stays_on: has_own_reason(ctx, host) || !loaded_guests(ctx, host, watch).is_empty(),
     })
 }
 
 /// Whether no guest has had load during a due sleep of `host` for [`POSTPONEMENT_EXPIRY`], and none
 /// is about to.
-fn has_postponement_expired(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let contested_at = watch_of(ctx, host).contested_at;
-    let was_contested_lately = contested_at.is_some_and(|at| ctx.now < at + POSTPONEMENT_EXPIRY);
+fn has_postponement_expired(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> bool {
+    let was_contested_lately =
+        watch.contested_at.is_some_and(|at| ctx.now < at + POSTPONEMENT_EXPIRY);
     if was_contested_lately || !ctx.seen.is_complete() {
         return false;
     }
-    sleep_of(ctx, host) == Sleep::Far || loaded_guests(ctx, host).is_empty()
+    sleep_of(ctx, host, watch) == Sleep::Far || loaded_guests(ctx, host, watch).is_empty()
 }
 
 /// The signals that keep `host` on only because they cannot be read.
-fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
+fn unread_signals(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> Vec<Blocked> {
     let reasons = ctx.reasons(host);
     let only_use =
         !reasons.is_empty() && reasons.iter().all(|reason| reason.code == ReasonCode::AtWork);
-    if !only_use && !is_kept_for_guest_in_use(ctx, host) {
+    if !only_use && !is_kept_for_guest_in_use(ctx, watch) {
         return Vec::new();
     }
     let unread = |guest: Guest<'_>| {

@@ -19,7 +19,7 @@ use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::capacity::{Candidate, Reservations, demand};
 use crate::plan::placement::demand::Demand;
 use crate::plan::placement::evacuation::candidate_among;
-use crate::plan::placement::postponement::defers_replacement;
+use crate::plan::placement::postponement::{SleepWatches, defers_replacement};
 use crate::plan::placement::staying::{must_run, stuck_guest};
 use crate::reasons::cost::{costs, saves_enough};
 use crate::reasons::schedule::{kept_off, openings};
@@ -53,7 +53,11 @@ pub struct PoolChoice {
 
 /// Chooses the hosts that carry guests from now on. `stays_on` says whether a host is on for long
 /// by its own reasons.
-pub fn choose_carriers(ctx: &PlanContext<'_>, stays_on: impl Fn(&HostName) -> bool) -> PoolChoice {
+pub fn choose_carriers(
+    ctx: &PlanContext<'_>,
+    sleep_watches: &mut SleepWatches,
+    stays_on: impl Fn(&HostName) -> bool,
+) -> PoolChoice {
     let problem = PoolProblem::new(ctx, stays_on, |_| true);
     let on = problem.cheapest_without_wakes();
     let mut carriers = problem.carriers(&on);
@@ -61,7 +65,7 @@ pub fn choose_carriers(ctx: &PlanContext<'_>, stays_on: impl Fn(&HostName) -> bo
     let exchange = problem.exchange(&on).filter(|cheaper| problem.exchange_lasts(&on, cheaper));
     let needs_recent_answers = exchange.is_some();
     if let Some(cheaper) = exchange
-        && problem.can_exchange_now(&on, &cheaper)
+        && problem.can_exchange_now(&on, &cheaper, sleep_watches)
     {
         let next = problem.carriers(&cheaper);
         replaced.extend(carriers.keys().filter(|host| !next.contains_key(*host)).cloned());
@@ -244,10 +248,15 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     }
 
     /// Whether the hosts that an exchange replaces could go off now.
-    fn can_exchange_now(&self, before: &[bool], after: &[bool]) -> bool {
+    fn can_exchange_now(
+        &self,
+        before: &[bool],
+        after: &[bool],
+        sleep_watches: &mut SleepWatches,
+    ) -> bool {
         let replaced = self.hosts_only_in(before, after);
         replaced.iter().all(|host| is_uninhibited(self.ctx, host))
-            && !replaced.iter().any(|host| defers_replacement(self.ctx, host))
+            && !replaced.iter().any(|host| defers_replacement(self.ctx, host, sleep_watches))
     }
 
     /// The hosts of a set that the pool keeps on, with what each of them carries.

@@ -36,16 +36,18 @@ use self::search::VoterChoice;
 use super::hysteresis::{may_start, out_of_starts};
 use crate::ledger::Entry;
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
+use crate::plan::placement::postponement::SleepWatches;
 use crate::reasons::{Reason, ReasonSource};
 
 /// Chooses the voters. If one of them will pass its vote on, its reason says when and to which
 /// hosts.
-pub fn choose(ctx: &mut PlanContext<'_>) -> StageOutput {
+pub fn choose(ctx: &mut PlanContext<'_>, sleep_watches: &mut SleepWatches) -> StageOutput {
     let Some(candidates) = ctx.with_freshness(Freshness::Cached, || Candidates::collect(ctx))
     else {
         return StageOutput::default();
     };
-    let choice = ctx.with_freshness(Freshness::Cached, || search::best_choice(ctx, &candidates));
+    let choice = ctx
+        .with_freshness(Freshness::Cached, || search::best_choice(ctx, &candidates, sleep_watches));
     let output = record_choice(ctx, &candidates, &choice);
     for &voter in &choice.voters {
         if let Some(handover) = handover::next_handover(ctx, &candidates, &choice, voter) {

@@ -10,7 +10,7 @@ use crate::plan::placement::capacity::is_any_guest_arriving;
 use crate::plan::placement::pool::cheapest::cheapest;
 use crate::plan::placement::pool::choice::{PoolProblem, is_uninhibited};
 use crate::plan::placement::pool::stay::SHORTEST_VOTE_TURN;
-use crate::plan::placement::postponement::defers_replacement;
+use crate::plan::placement::postponement::{SleepWatches, defers_replacement};
 use crate::plan::placement::staying::{kept_for_others, possible_disk_users};
 use crate::reasons::Guest;
 use crate::reasons::activity::use_state;
@@ -28,7 +28,11 @@ pub struct VoterChoice<'a> {
 }
 
 /// The cheapest choice of voters. A host gives up its vote only if it could then go off.
-pub fn best_choice<'a>(ctx: &PlanContext<'a>, candidates: &Candidates<'a>) -> VoterChoice<'a> {
+pub fn best_choice<'a>(
+    ctx: &PlanContext<'a>,
+    candidates: &Candidates<'a>,
+    sleep_watches: &mut SleepWatches,
+) -> VoterChoice<'a> {
     let mut free = candidates.free.clone();
     // Once a host has been woken to take a vote over, an inhibitor or a guest in use on the present
     // voter does not cancel that handover.
@@ -39,8 +43,9 @@ pub fn best_choice<'a>(ctx: &PlanContext<'a>, candidates: &Candidates<'a>) -> Vo
             return choice;
         }
         let mut relieved = candidates.voters.difference(&choice.next_voters).copied();
-        let still_on = relieved
-            .find(|host| !free.contains(*host) && stays_on_without_vote(ctx, candidates, host));
+        let still_on = relieved.find(|host| {
+            !free.contains(*host) && stays_on_without_vote(ctx, candidates, host, sleep_watches)
+        });
         let Some(still_on) = still_on else { return choice };
         // Replacing this voter would save nothing, so the search is repeated with it as free.
         free.insert(still_on);
@@ -52,6 +57,7 @@ fn stays_on_without_vote(
     ctx: &PlanContext<'_>,
     candidates: &Candidates<'_>,
     voter: &HostName,
+    sleep_watches: &mut SleepWatches,
 ) -> bool {
     // Inhibitors matter only if the voter would go off now, which it does without a reason.
     let has_reason_besides_vote = candidates.ready[voter].expected.has_reason_besides_vote();
@@ -63,7 +69,7 @@ fn stays_on_without_vote(
     if candidates.stand_ins.contains(voter) && !is_used_now(ctx, voter) {
         return false;
     }
-    defers_replacement(ctx, voter)
+    defers_replacement(ctx, voter, sleep_watches)
 }
 
 fn is_used_now(ctx: &PlanContext<'_>, host: &HostName) -> bool {
