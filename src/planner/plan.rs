@@ -23,6 +23,7 @@ use std::time::Duration;
 
 pub use constraints::needs::fault_of_needs;
 use constraints::{copies, harm, rights, target};
+use context::PlanDraft;
 pub use context::{PlanContext, PlannedMove, StageOutput};
 use guests::{needs, pacing, place, preempt, timed};
 pub use hosts::coming_sleeps::{ComingSleeps, SleepVerdict};
@@ -191,32 +192,35 @@ pub fn plan(
     now: Moment,
     before: &PreviousTurn,
 ) -> Plan {
-    let mut ctx = build_context(policy, seen, ledger, now.civil, before);
+    let mut draft = new_draft(policy, seen, ledger, now.civil, before);
     // The order matters: `pool` and `start_needed` give hosts further reasons to be on, which
     // `wake` then acts on. `pool` also chooses the voters.
-    let (pool, pool_output) = pool::pool(&mut ctx, &before.pool);
-    let needs_output = needs::start_needed(&mut ctx);
+    let (pool, pool_output) = pool::pool(&mut draft, &before.pool);
+    let needs_output = needs::start_needed(&mut draft);
+    let ctx = draft.context();
     let vote_outlook = VoteOutlook::new(&ctx);
     let mut collected = questions::ask(&ctx, &vote_outlook);
     collected.add(warnings::report(&ctx));
     collected.add(pool_output);
     collected.add(needs_output);
     collected.add(hooks::report(&ctx));
-    let wakes = wake::wake(&mut ctx);
+    let wakes = wake::wake(&mut draft);
     collected.add(wakes.output);
 
     let mut plan = Plan { pool, vote_outlook, next_packets: wakes.next_packets, ..Plan::default() };
-    act_as_far_as_safe(&mut ctx, &mut plan, &mut collected);
+    act_as_far_as_safe(&mut draft, &mut plan, &mut collected);
+
+    let ctx = draft.context();
     note_revisit_times(&ctx);
     for until in collected.blocked.iter().filter_map(|block| block.until) {
         ctx.set_timer(until);
     }
     report_in_every_turn(&ctx, before, &mut plan, &mut collected);
 
-    plan.questions = ctx.take_questions();
-    plan.revisit_at = ctx.revisit_at();
-    plan.desired = ctx.desired;
-    plan.ends = ctx.ends;
+    plan.questions = draft.take_questions();
+    plan.revisit_at = draft.revisit_at();
+    plan.desired = draft.desired;
+    plan.ends = draft.ends;
     plan.moves = collected.moves;
     plan.entries = collected.entries;
     plan.blocked = collected.blocked;
@@ -229,7 +233,8 @@ pub fn plan(
 /// Plans as much beyond the wakes as is safe: nothing if the data is incomplete or another `spot`
 /// is active, only the starts of guests if the clock is in doubt, and otherwise everything. Then
 /// ends the open operations that are no longer wanted.
-fn act_as_far_as_safe(ctx: &mut PlanContext<'_>, plan: &mut Plan, collected: &mut StageOutput) {
+fn act_as_far_as_safe(draft: &mut PlanDraft<'_>, plan: &mut Plan, collected: &mut StageOutput) {
+    let ctx = &draft.context();
     let dropped = if let Err(blocker) = may_act(ctx) {
         // Without complete data nothing is moved or switched off. What is under way continues.
         collected.add(StageOutput::objections([&blocker]));
@@ -244,7 +249,8 @@ fn act_as_far_as_safe(ctx: &mut PlanContext<'_>, plan: &mut Plan, collected: &mu
             matches!(operation.purpose, Move::Wake(_) | Move::Place(..))
         })
     } else {
-        stop_and_move(ctx, plan, collected);
+        stop_and_move(draft, plan, collected);
+        let ctx = &draft.context();
         report_and_look_ahead(ctx, plan, collected);
         drop_unwanted(ctx, collected, |_| true)
     };
@@ -284,18 +290,22 @@ fn report_in_every_turn(
 /// The stages that stop guests, drain and power off hosts, and place guests. The calls from
 /// `pacing` on are filters: they remove or amend the requests that the stages before them have
 /// planned.
-fn stop_and_move(ctx: &mut PlanContext<'_>, plan: &mut Plan, collected: &mut StageOutput) {
-    let stops = timed::stop(ctx);
+fn stop_and_move(draft: &mut PlanDraft<'_>, plan: &mut Plan, collected: &mut StageOutput) {
+    let stops = timed::stop(&draft.context());
     collected.add(stops.output);
-    ctx.stopping = stops.stopping;
-    power_off::find_joint_sleeps(ctx);
+    draft.stopping = stops.stopping;
+
+    power_off::find_joint_sleeps(draft);
+    let ctx = &draft.context();
     let mut reservations = Reservations::in_flight(ctx);
     let power_offs = power_off::power_off(ctx, &mut reservations);
     collected.add(power_offs.output);
     plan.objections = power_offs.objections;
     plan.waits = power_offs.waits;
     plan.transitions.sleeping = power_offs.sleeping;
-    ctx.apply_transitions(&plan.transitions);
+    draft.apply_transitions(&plan.transitions);
+
+    let ctx = &draft.context();
     collected.add(place::place(ctx, &mut reservations));
     plan.migrated_at = pacing::select_migrations(ctx, &mut collected.moves);
     copies::start_one_for_each_mac(ctx, &mut collected.moves);
@@ -353,23 +363,21 @@ pub fn outcomes(
     before: &PreviousTurn,
     host: &HostName,
 ) -> Vec<(Vmid, GuestOutcome)> {
-    let mut ctx = build_context(policy, seen, ledger, now.civil, before);
-    // These stages run only for what they write into `ctx`, in the same order as in `plan`.
-    pool::pool(&mut ctx, &before.pool);
-    needs::start_needed(&mut ctx);
-    wake::wake(&mut ctx);
-    power_off::find_joint_sleeps(&mut ctx);
-    outcome::outcomes(&ctx, host)
+    let mut draft = new_draft(policy, seen, ledger, now.civil, before);
+    // These stages run only for what they write into `draft`, in the same order as in `plan`.
+    pool::pool(&mut draft, &before.pool);
+    needs::start_needed(&mut draft);
+    wake::wake(&mut draft);
+    power_off::find_joint_sleeps(&mut draft);
+    outcome::outcomes(&draft.context(), host)
 }
 
 /// The warning that `guest`, if it is started on `host`, may keep that host on after its lease has
 /// ended. `None` if it will not.
 pub fn outlasts_lease(facts: &Facts<'_>, guest: Vmid, host: &HostName) -> Option<String> {
-    let ctx =
-        build_context(facts.policy, facts.seen, facts.ledger, facts.now, &PreviousTurn::default());
-    ctx.with_freshness(context::Freshness::CachedOnly, || {
-        forecast::outlasts_lease(&ctx, ctx.guest(guest)?, host)
-    })
+    let draft =
+        new_draft(facts.policy, facts.seen, facts.ledger, facts.now, &PreviousTurn::default());
+    forecast::outlasts_lease(&draft.context().cached_only(), draft.guest(guest)?, host)
 }
 
 /// The work that a reboot of `host` would interrupt, if any, and the questions whose answers are
@@ -381,9 +389,9 @@ pub fn work_against_reboot(
     now: Moment,
     host: &HostName,
 ) -> (Option<Blocker>, BTreeSet<Question>) {
-    let ctx = build_context(policy, seen, ledger, now.civil, &PreviousTurn::default());
-    let work = constraints::inhibit::against_reboot(&ctx, host);
-    (work, ctx.take_questions())
+    let draft = new_draft(policy, seen, ledger, now.civil, &PreviousTurn::default());
+    let work = constraints::inhibit::against_reboot(&draft.context(), host);
+    (work, draft.take_questions())
 }
 
 /// A sentence about the first guest that is not back in service on a host that was undrained at
@@ -396,10 +404,10 @@ pub fn guest_not_back(
     host: &HostName,
     since: Timestamp,
 ) -> (Option<String>, BTreeSet<Question>) {
-    let ctx = build_context(policy, seen, ledger, seen.at.civil, &PreviousTurn::default());
+    let draft = new_draft(policy, seen, ledger, seen.at.civil, &PreviousTurn::default());
     let moves = Vec::from_iter(plan.moves.iter().map(|planned| &planned.purpose));
-    let missing = reports::returning_guests::first_missing(&ctx, &moves, host, since);
-    (missing, ctx.take_questions())
+    let missing = reports::returning_guests::first_missing(&draft.context(), &moves, host, since);
+    (missing, draft.take_questions())
 }
 
 /// Runs `judge` on a single observation, for commands that have no journal.
@@ -418,7 +426,8 @@ pub fn plan_without_journal<T>(
             seen.equipment.get(host).map(|observed| observed.equipment.clone()).unwrap_or_default();
     }
     ledger.backups.defaults = seen.backup_defaults().collect();
-    judge(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
+    let draft = new_draft(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default());
+    judge(&draft.context())
 }
 
 /// Foresees which hosts will be on for their votes from a single observation, for commands that
@@ -431,8 +440,8 @@ pub fn voters_without_journal(
     let Some(ledger) = crate::detect::ledger_of_votes(seen, evidence) else {
         return VoteOutlook::default();
     };
-    VoteOutlook::new(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
-        .without_obstacles()
+    let draft = new_draft(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default());
+    VoteOutlook::new(&draft.context()).without_obstacles()
 }
 
 /// Foresees which hosts would be on for their votes under a proposed policy, whichever hosts happen
@@ -446,22 +455,22 @@ pub fn voters_of_proposal(
     let hosts = votes.keys().cloned().collect();
     let config_version = 0;
     let ledger = crate::detect::ledger_with_votes((config_version, votes), evidence, hosts);
-    VoteOutlook::new(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
-        .without_obstacles()
+    let draft = new_draft(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default());
+    VoteOutlook::new(&draft.context()).without_obstacles()
 }
 
-/// The input of all stages.
-fn build_context<'a>(
+/// The draft before any stage has run.
+fn new_draft<'a>(
     policy: &'a Policy,
     seen: &'a Observation,
     ledger: &'a Ledger,
     now: Timestamp,
     before: &PreviousTurn,
-) -> PlanContext<'a> {
+) -> PlanDraft<'a> {
     let mut facts = Facts::new(policy, seen, ledger, now);
     let incoming = ahead::guests_before_windows(&facts);
     facts.leads = ahead::lead_times(&facts, &incoming);
-    PlanContext::new(facts, incoming, &before.ends)
+    PlanDraft::new(facts, incoming, &before.ends)
 }
 
 /// Whether anything may be moved or switched off.

@@ -1,7 +1,7 @@
 //! The input of all stages of a plan, and what one stage passes to the next.
 //!
-//! The context also collects the questions whose answers a stage lacks, and the next time at which
-//! a stage would decide differently, so that no stage has to pass them on.
+//! A [`PlanDraft`] owns the data. Rules read it through a [`PlanContext`], a view that also says how
+//! recent the answers of the cluster must be.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,15 +22,11 @@ use crate::reasons::{
 };
 
 /// How recent the answers of the cluster must be for a decision, and whether new ones are asked
-/// for.
+/// for. The methods of [`PlanContext`] with the same names explain the variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Freshness {
-    /// Only recent answers count, and missing ones are asked for, because a request may follow.
+enum Freshness {
     Fresh,
-    /// Answers of any age count, and are renewed only every few hours. This is for decisions that
-    /// are made in every turn, even when nothing happens.
     Cached,
-    /// Answers of any age count, and none is asked for. This is for forecasts.
     CachedOnly,
 }
 
@@ -133,18 +129,30 @@ const CACHED_ANSWERS_RENEWED_AFTER: Duration = Duration::from_hours(3);
 /// A host reports its memory use within this time after it is ready, or not at all.
 const FIRST_USAGE_REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// The input of all stages: the [`Facts`], to which it dereferences, and what the earlier stages
+/// Collects the questions whose answers a rule lacks, and the next time at which a rule would decide
+/// differently.
+///
+/// This is the only part of a [`PlanDraft`] that changes through a shared reference, and it does so
+/// on purpose: almost any rule can ask a question or set a timer, so every function would otherwise
+/// have to return both. No rule reads them back, so they cannot affect this plan's decisions.
+#[derive(Default)]
+struct Collector {
+    questions: RefCell<BTreeSet<Question>>,
+    revisit_at: Cell<Option<Timestamp>>,
+}
+
+/// A plan in progress: the [`Facts`], to which it dereferences, and what the earlier stages
 /// have found.
 ///
 /// The fields here are those that the shared constraints read; other results are passed from stage
-/// to stage as arguments. Only a stage that takes `&mut PlanContext` writes these fields, in this
+/// to stage as arguments. Only a stage that takes `&mut PlanDraft` writes these fields, in this
 /// order:
 ///
 /// 1. `pool`: `on_for_guests`, `waited_for`, `use_limits`, and further reasons.
 /// 2. `start_needed`: the guests to start in `needs`, and further reasons.
 /// 3. `wake`: `being_woken`.
 /// 4. `stop_and_move`: `stopping`, the joint sleeps in `needs`, and the states of the hosts.
-pub struct PlanContext<'a> {
+pub struct PlanDraft<'a> {
     facts: Facts<'a>,
     pub desired: BTreeMap<HostName, DesiredState>,
     pub ends: BTreeMap<HostName, AnnouncedEnd>,
@@ -161,13 +169,11 @@ pub struct PlanContext<'a> {
     /// Until when at the latest a sleep waits for each guest in use.
     pub use_limits: BTreeMap<Vmid, Timestamp>,
     pub needs: NeedsState,
-    freshness: Cell<Freshness>,
-    questions: RefCell<BTreeSet<Question>>,
-    revisit: Cell<Option<Timestamp>>,
+    collector: Collector,
     incoming: BTreeMap<HostName, IncomingGuests>,
 }
 
-impl<'a> Deref for PlanContext<'a> {
+impl<'a> Deref for PlanDraft<'a> {
     type Target = Facts<'a>;
 
     fn deref(&self) -> &Facts<'a> {
@@ -175,17 +181,17 @@ impl<'a> Deref for PlanContext<'a> {
     }
 }
 
-impl<'a> PlanContext<'a> {
+impl<'a> PlanDraft<'a> {
     /// `incoming`: the guests that will move to each host before its next window opens.
     pub fn new(
         facts: Facts<'a>,
         incoming: BTreeMap<HostName, IncomingGuests>,
         ends: &BTreeMap<HostName, AnnouncedEnd>,
-    ) -> PlanContext<'a> {
+    ) -> PlanDraft<'a> {
         let (desired, ends, quorum_hosts) = desires(&facts, ends);
         let states =
             Transitions::default().states(desired.keys(), facts.seen, facts.ledger, facts.now);
-        PlanContext {
+        PlanDraft {
             facts,
             desired,
             ends,
@@ -197,11 +203,43 @@ impl<'a> PlanContext<'a> {
             waited_for: BTreeSet::new(),
             use_limits: BTreeMap::new(),
             needs: NeedsState::default(),
-            freshness: Cell::new(Freshness::Fresh),
-            questions: RefCell::default(),
-            revisit: Cell::new(None),
+            collector: Collector::default(),
             incoming,
         }
+    }
+
+    /// The view for decisions from which a request may follow, like [`PlanContext::fresh`].
+    pub fn context(&self) -> PlanContext<'_> {
+        PlanContext { draft: self, freshness: Freshness::Fresh }
+    }
+
+    pub fn desired_state(&self, host: &HostName) -> Option<&DesiredState> {
+        self.desired.get(host)
+    }
+
+    /// The reasons of `host` to be on.
+    pub fn reasons(&self, host: &HostName) -> &[Reason] {
+        self.desired_state(host).map_or(&[], |desired| &desired.reasons)
+    }
+
+    /// Whether `host` has a reason to be on.
+    pub fn wanted(&self, host: &HostName) -> bool {
+        self.desired_state(host).is_some_and(DesiredState::wanted)
+    }
+
+    /// Gives `host` a further reason to be on. If that is the first reason of a machine or of a
+    /// host that is off, its end is not announced to the owner.
+    pub fn add_reason(&mut self, host: &HostName, reason: Reason) {
+        let is_machine = self.facts.seen.is_machine(host);
+        let reasons = &mut self.desired.entry(host.clone()).or_default().reasons;
+        if is_machine {
+            reasons.retain(|other| other.source != ReasonSource::Notice);
+        }
+        if reasons.is_empty() && (is_machine || !self.facts.seen.is_member(host)) {
+            let ended = AnnouncedEnd { at: Some(self.facts.now), ..AnnouncedEnd::default() };
+            self.ends.insert(host.clone(), ended);
+        }
+        reasons.push(reason);
     }
 
     /// Updates the states of the hosts, so that the later stages see which ones are on their way
@@ -210,18 +248,62 @@ impl<'a> PlanContext<'a> {
         self.states = transitions.states(self.desired.keys(), self.seen, self.ledger, self.now);
     }
 
+    /// Removes and returns the questions that have been collected so far.
+    pub fn take_questions(&self) -> BTreeSet<Question> {
+        self.collector.questions.take()
+    }
+
+    /// The earliest time for which a stage has asked that the plan be made again.
+    pub fn revisit_at(&self) -> Option<Timestamp> {
+        self.collector.revisit_at.get()
+    }
+}
+
+/// A read-only view of a [`PlanDraft`], to which it dereferences. Views differ in which answers of
+/// the cluster count, and in which questions are asked.
+pub struct PlanContext<'a> {
+    draft: &'a PlanDraft<'a>,
+    freshness: Freshness,
+}
+
+impl<'a> Deref for PlanContext<'a> {
+    type Target = PlanDraft<'a>;
+
+    fn deref(&self) -> &PlanDraft<'a> {
+        self.draft
+    }
+}
+
+impl<'a> PlanContext<'a> {
+    /// The view in which only recent answers count, and missing ones are asked for, because a
+    /// request may follow.
+    pub fn fresh(&self) -> PlanContext<'a> {
+        PlanContext { draft: self.draft, freshness: Freshness::Fresh }
+    }
+
+    /// The view in which answers of any age count, and are renewed only every few hours. It is for
+    /// decisions that are made in every turn, even when nothing happens.
+    pub fn cached(&self) -> PlanContext<'a> {
+        PlanContext { draft: self.draft, freshness: Freshness::Cached }
+    }
+
+    /// The view in which answers of any age count, and none is asked for. It is for forecasts.
+    pub fn cached_only(&self) -> PlanContext<'a> {
+        PlanContext { draft: self.draft, freshness: Freshness::CachedOnly }
+    }
+
     pub fn incoming_guests(&self, host: &HostName) -> IncomingGuests {
         self.incoming.get(host).copied().unwrap_or_default()
     }
 
-    /// Has `question` asked with the next observation, if the present [`Freshness`] allows it. A
-    /// question for the configuration of a guest is dropped once the limit for one turn is reached.
+    /// Has `question` asked with the next observation, if this view allows it. A question for the
+    /// configuration of a guest is dropped once the limit for one turn is reached.
     pub fn ask(&self, question: Question) {
         if !self.should_ask(&question) {
             return;
         }
         let is_configuration = |question: &Question| matches!(question, Question::Guest(_));
-        let mut questions = self.questions.borrow_mut();
+        let mut questions = self.collector.questions.borrow_mut();
         if is_configuration(&question) {
             let being_read = questions.iter().filter(|asked| is_configuration(asked)).count();
             if being_read >= MOST_CONFIGURATIONS_PER_TURN {
@@ -242,9 +324,9 @@ impl<'a> PlanContext<'a> {
         }
     }
 
-    /// Whether the present [`Freshness`] lets `question` be asked.
+    /// Whether this view lets `question` be asked.
     fn should_ask(&self, question: &Question) -> bool {
-        match self.freshness.get() {
+        match self.freshness {
             Freshness::Fresh => true,
             Freshness::Cached => {
                 self.seen.age(question).is_none_or(|age| age > CACHED_ANSWERS_RENEWED_AFTER)
@@ -261,18 +343,10 @@ impl<'a> PlanContext<'a> {
         self.seen.guest_facts(*vmid).is_some() && on_present_host.is_none()
     }
 
-    /// Runs `judge` under this `freshness`, and then restores the previous one.
-    pub fn with_freshness<T>(&self, freshness: Freshness, judge: impl FnOnce() -> T) -> T {
-        let before = self.freshness.replace(freshness);
-        let judged = judge();
-        self.freshness.set(before);
-        judged
-    }
-
     /// Whether a request may follow from the present decision, so that it must wait for missing
     /// answers.
     pub fn is_for_a_request(&self) -> bool {
-        self.freshness.get() == Freshness::Fresh
+        self.freshness == Freshness::Fresh
     }
 
     /// The greatest age at which an answer is used: `fresh` if a request may follow, otherwise any.
@@ -289,37 +363,14 @@ impl<'a> PlanContext<'a> {
         if at <= self.now {
             return Timer::Expired;
         }
-        self.revisit.set(Some(self.revisit.get().map_or(at, |earliest| earliest.min(at))));
+        let earliest = self.revisit_at().map_or(at, |known| known.min(at));
+        self.collector.revisit_at.set(Some(earliest));
         Timer::Running
     }
 
     /// Blocks with `why` while `until` is in the future, and schedules a new plan for that time.
     pub fn not_before(&self, until: Timestamp, why: impl FnOnce() -> Blocked) -> PlanResult {
         if self.set_timer(until).is_running() { why().until(until).temporary() } else { Ok(()) }
-    }
-
-    /// Removes and returns the questions that have been collected so far.
-    pub fn take_questions(&self) -> BTreeSet<Question> {
-        self.questions.take()
-    }
-
-    /// The earliest time for which a stage has asked that the plan be made again.
-    pub fn revisit_at(&self) -> Option<Timestamp> {
-        self.revisit.get()
-    }
-
-    pub fn desired_state(&self, host: &HostName) -> Option<&DesiredState> {
-        self.desired.get(host)
-    }
-
-    /// The reasons of `host` to be on.
-    pub fn reasons(&self, host: &HostName) -> &[Reason] {
-        self.desired_state(host).map_or(&[], |desired| &desired.reasons)
-    }
-
-    /// Whether `host` has a reason to be on.
-    pub fn wanted(&self, host: &HostName) -> bool {
-        self.desired_state(host).is_some_and(DesiredState::wanted)
     }
 
     /// Whether a host is left exactly as it is: frozen, in maintenance, or not in any policy.
@@ -346,21 +397,6 @@ impl<'a> PlanContext<'a> {
     pub fn is_being_drained(&self, host: &HostName) -> bool {
         matches!(self.state(host), HostState::ShuttingDown(_))
             || (self.drained_by_command(host) && !self.left_alone(host))
-    }
-
-    /// Gives `host` a further reason to be on. If that is the first reason of a machine or of a
-    /// host that is off, its end is not announced to the owner.
-    pub fn add_reason(&mut self, host: &HostName, reason: Reason) {
-        let is_machine = self.facts.seen.is_machine(host);
-        let reasons = &mut self.desired.entry(host.clone()).or_default().reasons;
-        if is_machine {
-            reasons.retain(|other| other.source != ReasonSource::Notice);
-        }
-        if reasons.is_empty() && (is_machine || !self.facts.seen.is_member(host)) {
-            let ended = AnnouncedEnd { at: Some(self.facts.now), ..AnnouncedEnd::default() };
-            self.ends.insert(host.clone(), ended);
-        }
-        reasons.push(reason);
     }
 
     /// Whether a reason keeps `host` on for longer than `length`, and also long enough to be worth

@@ -348,7 +348,8 @@ fn anti_affinity_holds_across_the_assignments_of_one_turn() {
     }
     let ledger = Ledger::default();
     let before = PreviousTurn::default();
-    let ctx = super::build_context(&policy, &seen, &ledger, now().civil, &before);
+    let draft = super::new_draft(&policy, &seen, &ledger, now().civil, &before);
+    let ctx = draft.context();
     let candidate = |vmid| Candidate::new(ctx.guest(vmid).unwrap(), vec![(host(0), 0)]);
     let mut reservations = Reservations::default();
     let first = place_all(&ctx, &mut reservations, &[candidate(Vmid(100))]);

@@ -11,7 +11,7 @@ use spot_model::request::{Migration, Request};
 use spot_model::{Answer, Equipment, GuestFacts, HostName, Question};
 
 use crate::ledger::AttemptKind;
-use crate::plan::context::{Freshness, PlanContext, PlannedMove};
+use crate::plan::context::{PlanContext, PlannedMove};
 use crate::reasons::obstacle::or_shut_down;
 use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};
 
@@ -104,7 +104,7 @@ pub fn has_machine_version(
     let is_outdated = age.is_none_or(|age| age > max_age_of_lack(ctx, guest, target));
     if is_outdated && ctx.open_to_guests(target) {
         // An update must be noticed even while no move is planned because of this obstacle.
-        ctx.with_freshness(Freshness::Fresh, || ctx.ask(question));
+        ctx.fresh().ask(question);
         if age.is_none() && ctx.is_for_a_request() {
             return Err(Blocker::AwaitingData);
         }

@@ -16,7 +16,7 @@ use crate::ledger::NotMoved;
 use crate::plan::constraints::affinity::kept_together;
 use crate::plan::constraints::needed::{Interruption, is_being_stopped};
 use crate::plan::constraints::shutdown::waits_for_dependents;
-use crate::plan::context::{Freshness, PlanContext, StageOutput};
+use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::{Departure, GuestEvacuation, departures};
 use crate::plan::placement::postponement::spare_guests_in_use;
@@ -106,8 +106,7 @@ fn objections(
     // The first objection is reported as the cause. Other guests may be on this host only because
     // one that can never leave keeps it on anyway.
     if objections.len() > 1
-        && let Some(stuck_vmid) =
-            ctx.with_freshness(Freshness::CachedOnly, || stuck_guest(ctx, host))
+        && let Some(stuck_vmid) = stuck_guest(&ctx.cached_only(), host)
     {
         let is_cause = |block: &Blocked| block.guest == Some(stuck_vmid);
         objections.sort_by_key(|objection| !objection.blocked().is_some_and(is_cause));

@@ -21,16 +21,17 @@ use crate::plan::constraints::needs::{
     why_not_woken,
 };
 use crate::plan::constraints::shutdown::yields;
-use crate::plan::context::{PlanContext, PlannedMove, StageOutput};
+use crate::plan::context::{PlanContext, PlanDraft, PlannedMove, StageOutput};
 use crate::reasons::{
     Guest, Reason, ReasonSource, blocked, for_guest, storage, timed, wake_blocks,
 };
 
 /// Notes the guests that are started for others, and gives their hosts a reason to be on.
-pub fn start_needed(ctx: &mut PlanContext<'_>) -> StageOutput {
-    let users = Vec::from_iter(ctx.dependencies.all_users().filter_map(|vmid| ctx.guest(vmid)));
+pub fn start_needed(draft: &mut PlanDraft<'_>) -> StageOutput {
+    let users = Vec::from_iter(draft.dependencies.all_users().filter_map(|vmid| draft.guest(vmid)));
     let mut reasons = Vec::new();
     for user in &users {
+        let ctx = &draft.context();
         if !is_active(ctx, *user) {
             continue;
         }
@@ -39,15 +40,15 @@ pub fn start_needed(ctx: &mut PlanContext<'_>) -> StageOutput {
         reasons.extend(stopped.iter().filter_map(|needed| reason_for_host(ctx, *needed, *user)));
         let stopped = Vec::from_iter(stopped.iter().map(|needed| needed.vmid));
         if keeps_needs_running {
-            ctx.needs.about_to_start.extend(&stopped);
-            if !is_running(ctx, *user) {
-                ctx.needs.about_to_start.insert(user.vmid);
+            draft.needs.about_to_start.extend(&stopped);
+            if !is_running(&draft.context(), *user) {
+                draft.needs.about_to_start.insert(user.vmid);
             }
         }
-        ctx.needs.to_start.extend(stopped);
+        draft.needs.to_start.extend(stopped);
     }
-    add_reasons(ctx, reasons);
-    report(ctx, &users)
+    add_reasons(draft, reasons);
+    report(&draft.context(), &users)
 }
 
 /// Whether a guest runs and goes on running, or is to be started.
@@ -127,22 +128,22 @@ fn needed_since(ctx: &PlanContext<'_>, user: Guest<'_>) -> Timestamp {
 }
 
 /// Adds one reason for each host, and those of the machines whose storages these hosts need.
-fn add_reasons(ctx: &mut PlanContext<'_>, reasons: Vec<(HostName, Reason)>) {
+fn add_reasons(draft: &mut PlanDraft<'_>, reasons: Vec<(HostName, Reason)>) {
     let mut hosts = BTreeSet::new();
     for (host, reason) in reasons {
         if hosts.insert(host.clone()) {
-            ctx.add_reason(&host, reason);
+            draft.add_reason(&host, reason);
         }
     }
     if hosts.is_empty() {
         return;
     }
-    for server in ctx.policy.hosts().keys() {
-        if ctx.desired_state(server).is_some_and(|desired| !desired.off_for_test_wake) {
-            let mut reasons = storage::reasons(ctx, server, &ctx.desired);
-            reasons.retain(|reason| !ctx.reasons(server).contains(reason));
+    for server in draft.policy.hosts().keys() {
+        if draft.desired_state(server).is_some_and(|desired| !desired.off_for_test_wake) {
+            let mut reasons = storage::reasons(draft, server, &draft.desired);
+            reasons.retain(|reason| !draft.reasons(server).contains(reason));
             for reason in reasons {
-                ctx.add_reason(server, reason);
+                draft.add_reason(server, reason);
             }
         }
     }

@@ -30,7 +30,7 @@ use crate::plan::constraints::inhibit::{DrainPhase, inhibitors};
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::constraints::rules::sent_off_since;
 use crate::plan::constraints::{machines, wakeable};
-use crate::plan::context::{PlanContext, StageOutput};
+use crate::plan::context::{PlanContext, PlanDraft, StageOutput};
 use crate::plan::guests::drain::drain;
 use crate::plan::guests::undo::guest_that_may_return;
 use crate::plan::placement::capacity::Reservations;
@@ -141,31 +141,37 @@ fn plan_commanded_drains(
 /// The search first assumes that all candidates sleep. It then drops each host that could not sleep
 /// even so, until all that remain could. That way no guest is stopped in reliance on a host that
 /// stays on.
-pub fn find_joint_sleeps(ctx: &mut PlanContext<'_>) {
-    let mut hosts: BTreeSet<HostName> = candidates(ctx).into_iter().collect();
-    while hosts.len() > 1 && hosts.iter().any(|host| is_needed_by_others(ctx, host, &hosts)) {
-        match try_joint_sleep(ctx, &hosts) {
+pub fn find_joint_sleeps(draft: &mut PlanDraft<'_>) {
+    let mut hosts: BTreeSet<HostName> = candidates(&draft.context()).into_iter().collect();
+    while hosts.len() > 1
+        && hosts.iter().any(|host| is_needed_by_others(&draft.context(), host, &hosts))
+    {
+        match try_joint_sleep(draft, &hosts) {
             Some(able) if able == hosts => return,
             Some(able) => hosts = able,
             None => {
-                ctx.needs.undecided_sleeps = hosts;
+                draft.needs.undecided_sleeps = hosts;
                 break;
             }
         }
     }
-    ctx.needs.sleeping_together.clear();
-    ctx.needs.stopping_together.clear();
+    draft.needs.sleeping_together.clear();
+    draft.needs.stopping_together.clear();
 }
 
 /// Notes that all of `hosts` sleep, and returns those that could then do so; `None` while answers
 /// are missing.
 fn try_joint_sleep(
-    ctx: &mut PlanContext<'_>,
+    draft: &mut PlanDraft<'_>,
     hosts: &BTreeSet<HostName>,
 ) -> Option<BTreeSet<HostName>> {
-    let to_stop: Option<Vec<_>> = hosts.iter().map(|host| guests_to_stop(ctx, host)).collect();
-    ctx.needs.stopping_together = to_stop?.into_iter().flatten().collect();
-    ctx.needs.sleeping_together = hosts.clone();
+    let to_stop: Option<Vec<_>> =
+        hosts.iter().map(|host| guests_to_stop(&draft.context(), host)).collect();
+    draft.needs.stopping_together = to_stop?.into_iter().flatten().collect();
+    draft.needs.sleeping_together = hosts.clone();
+
+    // A trial run: its moves are never sent.
+    let ctx = &draft.context();
     let trial = power_off(ctx, &mut Reservations::in_flight(ctx)).output.moves;
     let purposes = Vec::from_iter(trial.into_iter().map(|planned| planned.purpose));
     let mut able = BTreeSet::new();

@@ -11,7 +11,7 @@ use super::ways;
 use crate::detect::{READY_TWICE_APART, qdevice_witness};
 use crate::ledger::{CountQDevice, Presence, QDevice};
 use crate::plan::constraints::{known, machines, rights};
-use crate::plan::context::{Freshness, PlanContext, StageOutput};
+use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::pool::VoteOutlook;
 use crate::plan::placement::staying::{possible_disk_users, stuck_guest};
 use crate::plan::reports::missed_backups::missed;
@@ -69,19 +69,17 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     for guest in knock::unread(ctx) {
         ctx.ask_for_configuration(guest);
     }
-    ctx.with_freshness(Freshness::Cached, || {
-        for guest in state_storage::hibernating_vms(ctx) {
-            if ctx.open_to_guests(&guest.host) {
-                ctx.ask_for_configuration(guest.vmid);
-            }
+    let cached = &ctx.cached();
+    for guest in state_storage::hibernating_vms(cached) {
+        if cached.open_to_guests(&guest.host) {
+            cached.ask_for_configuration(guest.vmid);
         }
-        for guest in possible_disk_users(ctx) {
-            ctx.ask_for_configuration(guest);
-        }
-    });
+    }
+    for guest in possible_disk_users(cached) {
+        cached.ask_for_configuration(guest);
+    }
     let mut blocked = rights::missing(ctx, |host| {
-        ctx.quorum_hosts.keeps_on(host)
-            || ctx.with_freshness(Freshness::Cached, || stuck_guest(ctx, host)).is_some()
+        ctx.quorum_hosts.keeps_on(host) || stuck_guest(cached, host).is_some()
     });
     ways::read_meters(ctx);
     blocked.extend(ways::unknown_ways(ctx.policy, ctx.seen).into_iter().map(|(_, block)| block));

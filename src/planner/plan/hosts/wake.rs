@@ -16,7 +16,7 @@ use super::ways::{self, FIRST_PACKETS, NextWakeAction, WAKE_REPEATED_EVERY, paus
 use crate::detect::{SILENT_FOR, wake_failed};
 use crate::ledger::{AttemptKind, Failure, LeaveCause};
 use crate::plan::constraints::machines::storage_first;
-use crate::plan::context::{PlanContext, StageOutput};
+use crate::plan::context::{PlanContext, PlanDraft, StageOutput};
 use crate::plan::state::{HostState, is_outside};
 use crate::reasons::ways::TEST_WAKE_TIMEOUT;
 use crate::reasons::{
@@ -31,13 +31,14 @@ pub struct WakeOutput {
     pub next_packets: Option<Timestamp>,
 }
 
-/// Wakes every host that is off and has a reason to be on, and notes them in the context.
-pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
+/// Wakes every host that is off and has a reason to be on, and notes them in the draft.
+pub fn wake(draft: &mut PlanDraft<'_>) -> WakeOutput {
     let mut wakes = WakeOutput::default();
     // Machines come first, because hosts wait for them.
-    let mut hosts: Vec<_> = ctx.policy.hosts().iter().collect();
-    hosts.sort_by_key(|(host, _)| !ctx.seen.is_machine(host));
+    let mut hosts: Vec<_> = draft.policy.hosts().iter().collect();
+    hosts.sort_by_key(|(host, _)| !draft.seen.is_machine(host));
     for (host, settings) in hosts {
+        let ctx = &draft.context();
         let Some(desired) = ctx.desired_state(host).filter(|desired| desired.wanted()) else {
             continue;
         };
@@ -53,7 +54,7 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
             wakes.next_packets = Some(ctx.now + FIRST_PACKETS[1]);
         }
         if is_being_woken(ctx, host, desired, &host_output) {
-            ctx.being_woken.insert(host.clone());
+            draft.being_woken.insert(host.clone());
         }
         wakes.output.add(host_output);
     }

@@ -33,7 +33,7 @@ pub use self::voters::VoteOutlook;
 use super::capacity::{LOAD_REPORTED_WITHIN, is_any_guest_arriving};
 use super::postponement::{self, SleepWatches};
 use crate::ledger::SAVING_LASTS;
-use crate::plan::context::{Freshness, PlanContext, StageOutput};
+use crate::plan::context::{PlanContext, PlanDraft, StageOutput};
 use crate::plan::state::HostState;
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, CarriedGuests, GuestScope, Reason, ReasonSource, blocked, storage};
@@ -81,7 +81,8 @@ enum ClusterActivity {
 }
 
 /// Gives the hosts that the pool needs their reasons, and notes which others stay on anyway.
-pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageOutput) {
+pub fn pool(draft: &mut PlanDraft<'_>, before: &PoolState) -> (PoolState, StageOutput) {
+    let ctx = &draft.context();
     let sleep_watches = postponement::watches(ctx, &before.sleep_watches);
     let readings = if is_measured(ctx) && !has_started_while_guests_move(ctx, before) {
         Readings::Reliable
@@ -91,9 +92,11 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
     let mut pool = PoolState { watches: BTreeMap::new(), sleep_watches, ..before.clone() };
     let mut output = StageOutput::default();
     if readings == Readings::Reliable {
-        output = voters::choose(ctx, &mut pool.sleep_watches);
-        pool = renew_choice(ctx, pool);
+        output = voters::choose(draft, &mut pool.sleep_watches);
+        pool = renew_choice(&draft.context(), pool);
     }
+
+    let ctx = &draft.context();
     let mut reasons = fetch::reasons(ctx);
     let mut wakes = Vec::new();
     for (host, settings) in ctx.policy.hosts() {
@@ -119,17 +122,17 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
     let PoolChoice { kept_on_anyway, carriers, .. } = &pool.choice;
     let on_for_guests =
         kept_on_anyway.iter().chain(carriers.keys()).filter(|host| !kept_off(ctx, host));
-    ctx.on_for_guests = on_for_guests.cloned().collect();
+    draft.on_for_guests = on_for_guests.cloned().collect();
     for (host, reason) in reasons {
-        ctx.add_reason(&host, reason);
+        draft.add_reason(&host, reason);
     }
     // A host that is to be on needs the servers of its storages, so they get their reasons after
     // the pool's hosts, and before `postpone` looks at which hosts have none.
-    add_storage_reasons(ctx);
-    output.add(postponement::postpone(ctx, &mut pool.sleep_watches));
+    add_storage_reasons(draft);
+    output.add(postponement::postpone(draft, &mut pool.sleep_watches));
     // A host whose sleep now waits for a guest has gained a reason, and needs its servers too.
-    if !ctx.waited_for.is_empty() {
-        add_storage_reasons(ctx);
+    if !draft.waited_for.is_empty() {
+        add_storage_reasons(draft);
     }
     (pool, output)
 }
@@ -149,7 +152,7 @@ fn next_timer(
         None if overflow::has_inherited_guests(ctx, host) => Some(PoolNeed::Room),
         // There is no previous turn either, so the journal says whether the host was needed.
         None if is_unreliable => ctx.ledger.host(host).on_periods.open().map(|_| PoolNeed::Full),
-        Some(_) | None => ctx.with_freshness(Freshness::Cached, || present_need(ctx, choice, host)),
+        Some(_) | None => present_need(&ctx.cached(), choice, host),
     };
     let is_overruled = need.is_some() && kept_off(ctx, host);
     NeedTimer::after(last, if is_overruled { None } else { need }, ctx.now)
@@ -157,14 +160,14 @@ fn next_timer(
 
 /// Gives each storage server the reasons that follow from those that its users have so far. A
 /// second call adds only what is new.
-fn add_storage_reasons(ctx: &mut PlanContext<'_>) {
-    for server in ctx.policy.hosts().keys() {
-        if ctx.desired_state(server).is_none_or(|desired| desired.off_for_test_wake) {
+fn add_storage_reasons(draft: &mut PlanDraft<'_>) {
+    for server in draft.policy.hosts().keys() {
+        if draft.desired_state(server).is_none_or(|desired| desired.off_for_test_wake) {
             continue;
         }
-        for reason in storage::reasons(ctx, server, &ctx.desired) {
-            if !ctx.reasons(server).contains(&reason) {
-                ctx.add_reason(server, reason);
+        for reason in storage::reasons(draft, server, &draft.desired) {
+            if !draft.reasons(server).contains(&reason) {
+                draft.add_reason(server, reason);
             }
         }
     }
@@ -211,10 +214,8 @@ fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
         pool.choice = PoolChoice::default();
         pool.chosen_at = Some(ctx.now);
     } else if has_new_host_without_reason || !can_reuse_choice(ctx, &pool, activity) {
-        let choice = ctx.with_freshness(Freshness::Cached, || {
-            choice::choose_carriers(ctx, &mut pool.sleep_watches, |host| {
-                ctx.stays_on_for(host, SAVING_LASTS)
-            })
+        let choice = choice::choose_carriers(&ctx.cached(), &mut pool.sleep_watches, |host| {
+            ctx.stays_on_for(host, SAVING_LASTS)
         });
         pool.choice = PoolChoice { without_reason, ..choice };
         pool.chosen_at = Some(ctx.now);
@@ -226,7 +227,7 @@ fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
         ctx.set_timer(chosen_at + CHOICE_INTERVAL);
     }
     if !can_reuse_outlook(ctx, &pool, activity) {
-        pool.night = ctx.with_freshness(Freshness::CachedOnly, || night::carriers(ctx));
+        pool.night = night::carriers(&ctx.cached_only());
         pool.foreseen_at = Some(ctx.now);
     }
     pool

@@ -18,7 +18,7 @@ use super::capacity::Reservations;
 use super::evacuation::{GuestEvacuation, departures_by_rule, intrinsic_obstacle};
 use crate::ledger::{Entry, NOTICE_BEFORE_SLEEP, Postponement};
 use crate::plan::constraints::rules::fallback_hosts;
-use crate::plan::context::{Freshness, PlanContext, StageOutput};
+use crate::plan::context::{PlanContext, PlanDraft, StageOutput};
 use crate::reasons::activity::{
     Unwatched, burst_watch, load_record, quiet_for, spikes_count_from, use_settings, use_state,
 };
@@ -120,9 +120,10 @@ fn never_migrates_live(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 
 /// Gives each host whose sleep waits for a guest a reason to be on. This must run after the pool
 /// has added its reasons and chosen the voters, because only then is it known whose sleep is due.
-pub fn postpone(ctx: &mut PlanContext<'_>, watches: &mut SleepWatches) -> StageOutput {
+pub fn postpone(draft: &mut PlanDraft<'_>, watches: &mut SleepWatches) -> StageOutput {
     let mut output = StageOutput::default();
     for (host, watch) in watches.iter_mut() {
+        let ctx = &draft.context();
         if has_own_reason(ctx, host) {
             watch.own_reason_at = Some(ctx.now);
         }
@@ -138,18 +139,21 @@ pub fn postpone(ctx: &mut PlanContext<'_>, watches: &mut SleepWatches) -> StageO
             if !loaded_guests(ctx, host, watch).is_empty() {
                 watch.contested_at = Some(ctx.now);
             }
-            ctx.waited_for.extend(waits.iter().map(|wait| wait.guest));
+            draft.waited_for.extend(waits.iter().map(|wait| wait.guest));
         } else {
             waits.retain(|wait| wait.is_in_use && wait.outlasts(sleep));
         }
-        let interrupted =
-            ctx.with_freshness(Freshness::Cached, || interrupted(ctx, host, watch, &waits));
+
+        let ctx = &draft.context();
+        let interrupted = interrupted(&ctx.cached(), host, watch, &waits);
         waits.retain(|wait| interrupted.contains(&wait.guest));
         if sleep == Sleep::Due {
             output.entries.extend(entry_if_begun(ctx, host, postponement, &waits));
         }
-        add_reasons(ctx, host, waits);
+        add_reasons(draft, host, waits);
     }
+
+    let ctx = &draft.context();
     output.and(watches.iter().flat_map(|(host, watch)| unread_signals(ctx, host, watch)).collect())
 }
 
@@ -367,18 +371,18 @@ pub fn spare_guests_in_use(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuat
 
 /// Adds the reasons of `waits`, unless a guest already keeps its host on for as long. If any guest
 /// is in use, those that only may be in use add no reason.
-fn add_reasons(ctx: &mut PlanContext<'_>, host: &HostName, mut waits: Vec<Wait>) {
+fn add_reasons(draft: &mut PlanDraft<'_>, host: &HostName, mut waits: Vec<Wait>) {
     if waits.iter().any(|wait| wait.is_in_use) {
         waits.retain(|wait| wait.is_in_use);
     }
     for wait in waits {
-        if is_covered(ctx, host, &wait) {
+        if is_covered(&draft.context(), host, &wait) {
             continue;
         }
         if wait.is_in_use {
-            ctx.use_limits.insert(wait.guest, wait.limit);
+            draft.use_limits.insert(wait.guest, wait.limit);
         }
-        ctx.add_reason(host, wait.reason);
+        draft.add_reason(host, wait.reason);
     }
 }
 

@@ -14,7 +14,7 @@ use spot_policy::Policy;
 use crate::ledger::NotMoved;
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::constraints::target::lacking_on_other_hosts;
-use crate::plan::context::{Freshness, PlanContext};
+use crate::plan::context::PlanContext;
 use crate::plan::placement::evacuation::{
     Departure, departure_without_target, intrinsic_obstacle, may_stop,
 };
@@ -101,16 +101,16 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
     }
     let host = guest.host.clone();
     let host_sleeps = tier_allows_sleep(ctx.policy, &host);
-    let (why, departure, need) = ctx.with_freshness(Freshness::CachedOnly, || {
-        let mut why = intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps))?;
-        // Another rule would not let it move either, as with a device of its own.
-        if matches!(why, NotMoved::NoOtherHost)
-            && let Some(lack) = lacking_on_other_hosts(ctx, guest)
-        {
-            why = NotMoved::Obstacle(lack.sentence);
-        }
-        Some((why, departure_without_target(ctx, guest), lasting_need(ctx, guest, &only_always_on)))
-    })?;
+    let ctx = &ctx.cached_only();
+    let mut why = intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps))?;
+    // Another rule would not let it move either, as with a device of its own.
+    if matches!(why, NotMoved::NoOtherHost)
+        && let Some(lack) = lacking_on_other_hosts(ctx, guest)
+    {
+        why = NotMoved::Obstacle(lack.sentence);
+    }
+    let departure = departure_without_target(ctx, guest);
+    let need = lasting_need(ctx, guest, &only_always_on);
     let fate =
         if host_sleeps { Fate::on_sleeping_host(guest, &departure) } else { Fate::StaysInPlace };
     let stops = fate.stops();

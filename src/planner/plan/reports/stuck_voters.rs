@@ -9,7 +9,7 @@ use spot_model::HostName;
 use crate::plan::VoteOutlook;
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::constraints::target::has_machine_version;
-use crate::plan::context::{Freshness, PlanContext};
+use crate::plan::context::PlanContext;
 use crate::plan::placement::evacuation::{block_for_obstacle, may_stop, why_it_stays};
 use crate::plan::placement::pool::{LastingObstacle, lasting_obstacle};
 use crate::reasons::schedule::kept_off;
@@ -19,13 +19,13 @@ use crate::reasons::{Blocked, Guest, ReasonSource, wake_card};
 /// What would block the sleep of each such host that has no other reason to be on.
 pub(in crate::plan) fn report(ctx: &PlanContext<'_>, outlook: &VoteOutlook) -> Vec<Blocked> {
     let voters = outlook.stuck_voters().chain(outlook.unrelieved_voters(ctx));
+
+    let ctx = &ctx.cached_only();
     let idle = voters.filter(|host| is_on_only_for_vote(ctx, host) && others_could_vote(ctx, host));
-    ctx.with_freshness(Freshness::CachedOnly, || {
-        let carriers = ctx.policy.hosts().keys().filter(|host| only_carries_guests(ctx, host));
-        let carried = carriers.flat_map(|host| ctx.running_on(host));
-        let outdated = carried.filter_map(|guest| awaits_update(ctx, guest));
-        idle.filter_map(|host| obstacle(ctx, host)).chain(outdated).collect()
-    })
+    let carriers = ctx.policy.hosts().keys().filter(|host| only_carries_guests(ctx, host));
+    let carried = carriers.flat_map(|host| ctx.running_on(host));
+    let outdated = carried.filter_map(|guest| awaits_update(ctx, guest));
+    idle.filter_map(|host| obstacle(ctx, host)).chain(outdated).collect()
 }
 
 fn is_on_only_for_vote(ctx: &PlanContext<'_>, host: &HostName) -> bool {

@@ -100,7 +100,8 @@ fn inhibitor_codes(more: &str, seen: &Observation, phase: DrainPhase) -> Option<
     let policy = policy(more);
     let ledger = Ledger::default();
     let before = PreviousTurn::default();
-    let ctx = crate::plan::build_context(&policy, seen, &ledger, now().civil, &before);
+    let draft = crate::plan::new_draft(&policy, seen, &ledger, now().civil, &before);
+    let ctx = draft.context();
     let host = "host2".into();
     let settings = policy.host(&host).unwrap();
     let objections = inhibitors(&ctx, &host, settings, phase);
@@ -306,7 +307,8 @@ fn a_reported_block_stands_until_the_new_answer() {
     let mut ledger = Ledger::default();
     for expected in [false, true] {
         {
-            let ctx = crate::plan::build_context(&policy, &seen, &ledger, now().civil, &before);
+            let draft = crate::plan::new_draft(&policy, &seen, &ledger, now().civil, &before);
+            let ctx = draft.context();
             let verdict = not_mounted_elsewhere(&ctx, &"host2".into(), "media");
             assert_eq!(
                 matches!(verdict, Err(Blocker::Lasting(block)) if block.code.as_str() == code),
@@ -348,7 +350,8 @@ fn the_absence_of_ceph_and_zfs_is_read_again_before_it_expires() {
             let mut seen = quiet();
             seen.answers.get_mut(&question).unwrap().asked.monotonic -=
                 Duration::from_mins(minutes);
-            let ctx = crate::plan::build_context(&policy, &seen, &ledger, now().civil, &before);
+            let draft = crate::plan::new_draft(&policy, &seen, &ledger, now().civil, &before);
+            let ctx = draft.context();
 
             let blockers = inhibitors(&ctx, &host, policy.host(&host).unwrap(), Pending);
 
@@ -388,7 +391,8 @@ fn a_reboot_waits_for_a_resilver_even_after_spot_down() {
     answer(&mut seen, Question::Pools(host.clone()), Answer::Pools(ObservedPools::Listed(pools)));
     let policy = policy("");
     let before = PreviousTurn::default();
-    let ctx = crate::plan::build_context(&policy, &seen, &ledger, now().civil, &before);
+    let draft = crate::plan::new_draft(&policy, &seen, &ledger, now().civil, &before);
+    let ctx = draft.context();
     assert!(inhibitors(&ctx, &host, policy.host(&host).unwrap(), Finished).is_empty());
     assert_eq!(against_reboot(&ctx, &host).unwrap().blocked().unwrap().code, BlockCode::ZfsScan);
 }

@@ -12,7 +12,7 @@ use spot_model::{
 use self::Outcome::{Hibernates, KeepsHostOn, Moves, ShutsDown, Undecided};
 use super::{Departure, Reservations, departure_without_target, departures};
 use crate::ledger::{AttemptKind, Failure, GuestRecord, Ledger};
-use crate::plan::{PlanContext, PreviousTurn, build_context};
+use crate::plan::{PlanContext, PreviousTurn, new_draft};
 use crate::reasons::{Blocker, PlanResult};
 
 const VMID: Vmid = Vmid(201);
@@ -112,7 +112,8 @@ guests:
         let long_ago = Some(now().civil - Duration::from_hours(5));
         (record.member, record.since, record.ready) = (true, long_ago, long_ago);
     }
-    let ctx = build_context(&policy, &seen, &ledger, now().civil, &PreviousTurn::default());
+    let draft = new_draft(&policy, &seen, &ledger, now().civil, &PreviousTurn::default());
+    let ctx = draft.context();
     match decide(&ctx) {
         Ok(Departure::Migrate { .. }) => Moves,
         Ok(Departure::ShutDown(_)) => ShutsDown,

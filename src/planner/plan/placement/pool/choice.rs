@@ -15,7 +15,7 @@ use super::hysteresis::{is_on_for_pool, may_start};
 use super::overflow::{is_helper, margin_without};
 use crate::ledger::{AttemptKind, SAVING_LASTS};
 use crate::plan::constraints::inhibit::{DrainPhase, inhibitors, no_stay_tag};
-use crate::plan::context::{Freshness, PlanContext};
+use crate::plan::context::PlanContext;
 use crate::plan::placement::capacity::{Candidate, Reservations, demand};
 use crate::plan::placement::demand::Demand;
 use crate::plan::placement::evacuation::candidate_among;
@@ -326,13 +326,12 @@ fn was_started_lately(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// Whether no inhibitor would keep a host on.
 pub fn is_uninhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
-    let check = || inhibitors(ctx, host, settings, DrainPhase::Pending);
     // The cached answers are checked first, so that a known inhibitor is not read again every time.
-    let cached = ctx.with_freshness(Freshness::Cached, check);
+    let cached = inhibitors(&ctx.cached(), host, settings, DrainPhase::Pending);
     if cached.iter().any(|blocker| *blocker != Blocker::AwaitingData) {
         return false;
     }
-    ctx.with_freshness(Freshness::Fresh, check).is_empty()
+    inhibitors(&ctx.fresh(), host, settings, DrainPhase::Pending).is_empty()
 }
 
 /// Whether the pool may give guests to a host: nobody has sent it off or drained it.

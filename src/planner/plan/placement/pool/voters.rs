@@ -35,29 +35,34 @@ pub use self::outlook::VoteOutlook;
 use self::search::VoterChoice;
 use super::hysteresis::{may_start, out_of_starts};
 use crate::ledger::Entry;
-use crate::plan::context::{Freshness, PlanContext, StageOutput};
+use crate::plan::context::{PlanContext, PlanDraft, StageOutput};
 use crate::plan::placement::postponement::SleepWatches;
 use crate::reasons::{Reason, ReasonSource};
 
 /// Chooses the voters. If one of them will pass its vote on, its reason says when and to which
 /// hosts.
-pub fn choose(ctx: &mut PlanContext<'_>, sleep_watches: &mut SleepWatches) -> StageOutput {
-    let Some(candidates) = ctx.with_freshness(Freshness::Cached, || Candidates::collect(ctx))
-    else {
+pub fn choose(draft: &mut PlanDraft<'_>, sleep_watches: &mut SleepWatches) -> StageOutput {
+    let ctx = &draft.context();
+    let Some(candidates) = Candidates::collect(&ctx.cached()) else {
         return StageOutput::default();
     };
-    let choice = ctx
-        .with_freshness(Freshness::Cached, || search::best_choice(ctx, &candidates, sleep_watches));
+    let choice = search::best_choice(&ctx.cached(), &candidates, sleep_watches);
     let output = record_choice(ctx, &candidates, &choice);
-    for &voter in &choice.voters {
-        if let Some(handover) = handover::next_handover(ctx, &candidates, &choice, voter) {
-            announce_handover(ctx, voter, &handover);
+    let handovers: Vec<_> = choice
+        .voters
+        .iter()
+        .map(|&voter| (voter.clone(), handover::next_handover(ctx, &candidates, &choice, voter)))
+        .collect();
+
+    for (voter, handover) in &handovers {
+        if let Some(handover) = handover {
+            announce_handover(draft, voter, handover);
         }
         // `reasons/votes.rs` learns of a new voter only in the next plan, from the journal. Until
         // then this reason keeps the host from being drained.
-        if !ctx.wanted(voter) {
-            let reason = Reason::new(ReasonSource::Votes, coded!(REASONS, "votes"), ctx.now);
-            ctx.add_reason(voter, reason);
+        if !draft.wanted(voter) {
+            let reason = Reason::new(ReasonSource::Votes, coded!(REASONS, "votes"), draft.now);
+            draft.add_reason(voter, reason);
         }
     }
     output
@@ -91,8 +96,8 @@ fn is_missing_voter(ctx: &PlanContext<'_>, candidates: &Candidates<'_>, host: &H
 }
 
 /// Writes into the reason of a voter when it will pass the vote on, and to which hosts.
-fn announce_handover(ctx: &mut PlanContext<'_>, voter: &HostName, handover: &Handover) {
-    let Some(desired) = ctx.desired.get_mut(voter) else { return };
+fn announce_handover(draft: &mut PlanDraft<'_>, voter: &HostName, handover: &Handover) {
+    let Some(desired) = draft.desired.get_mut(voter) else { return };
     let successors = &handover.successors;
     for reason in desired.reasons.iter_mut().filter(|reason| reason.source == ReasonSource::Votes) {
         reason.until = handover.at;

@@ -16,7 +16,7 @@ use self::candidate::{CandidateState, VoterPriority};
 use super::candidates::turns_are_safe;
 use super::cost::{ReadyHost, Role};
 use crate::ledger::OnKind;
-use crate::plan::context::{Freshness, PlanContext};
+use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::hysteresis::without_starts_until;
 use crate::plan::placement::pool::outlook::{Ending, HostOutlook};
 use crate::plan::placement::pool::stay::{ExpectedStay, SHORTEST_VOTE_TURN, stays_indefinitely};
@@ -149,7 +149,9 @@ impl VoteOutlook {
         named.retain(|host| quorum.keeps_on(host));
         let costs = costs(ctx, &by_cost);
         by_cost.sort_by_key(|host| (costs[*host], ctx.tier(host)));
-        ctx.with_freshness(Freshness::CachedOnly, || VoteOutlook {
+
+        let ctx = &ctx.cached_only();
+        VoteOutlook {
             hosts: sleepers
                 .map(|(host, settings)| (host.clone(), HostOutlook::new(ctx, host, settings)))
                 .collect(),
@@ -161,7 +163,7 @@ impl VoteOutlook {
                 .collect(),
             open_votes: quorum.open_votes,
             turns_allowed: quorum.open_votes > 0 && turns_are_safe(ctx),
-        })
+        }
     }
 
     /// The outlook if every host could go off, except those that have the vote because they cannot.
