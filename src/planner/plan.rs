@@ -193,21 +193,7 @@ pub fn plan(
     before: &PreviousTurn,
 ) -> Plan {
     let mut draft = new_draft(policy, seen, ledger, now.civil, before);
-    // The order matters: `pool` and `start_needed` give hosts further reasons to be on, which
-    // `wake` then acts on. `pool` also chooses the voters.
-    let (pool, pool_output) = pool::pool(&mut draft, &before.pool);
-    let needs_output = needs::start_needed(&mut draft);
-    let ctx = draft.context();
-    let vote_outlook = VoteOutlook::new(&ctx);
-    let mut collected = questions::ask(&ctx, &vote_outlook);
-    collected.add(warnings::report(&ctx));
-    collected.add(pool_output);
-    collected.add(needs_output);
-    collected.add(hooks::report(&ctx));
-    let wakes = wake::wake(&mut draft);
-    collected.add(wakes.output);
-
-    let mut plan = Plan { pool, vote_outlook, next_packets: wakes.next_packets, ..Plan::default() };
+    let (mut plan, mut collected) = early_stages(&mut draft, before, Run::Turn);
     act_as_far_as_safe(&mut draft, &mut plan, &mut collected);
 
     let ctx = draft.context();
@@ -228,6 +214,42 @@ pub fn plan(
     plan.recent_objections = before.objections.after(&plan.objections, now.civil);
     plan.refresh_states(seen, ledger, now.civil);
     plan
+}
+
+/// What the early stages are run for.
+#[derive(Clone, Copy)]
+enum Run {
+    Turn,
+    /// Only the draft is used, so the stages that merely ask or report are skipped.
+    Preview,
+}
+
+/// The stages that decide which hosts are needed, and wake them.
+fn early_stages(draft: &mut PlanDraft<'_>, before: &PreviousTurn, run: Run) -> (Plan, StageOutput) {
+    let mut plan = Plan::default();
+
+    // The order matters: `pool` and `start_needed` give hosts further reasons to be on, which
+    // `wake` then acts on. `pool` also chooses the voters.
+    let (pool, pool_output) = pool::pool(draft, &before.pool);
+    plan.pool = pool;
+    let needs_output = needs::start_needed(draft);
+
+    let output = match run {
+        Run::Turn => {
+            let ctx = &draft.context();
+            plan.vote_outlook = VoteOutlook::new(ctx);
+            questions::ask(ctx, &plan.vote_outlook)
+                .and(warnings::report(ctx))
+                .and(pool_output)
+                .and(needs_output)
+                .and(hooks::report(ctx))
+        }
+        Run::Preview => StageOutput::default(),
+    };
+
+    let wakes = wake::wake(draft);
+    plan.next_packets = wakes.next_packets;
+    (plan, output.and(wakes.output))
 }
 
 /// Plans as much beyond the wakes as is safe: nothing if the data is incomplete or another `spot`
@@ -364,10 +386,7 @@ pub fn outcomes(
     host: &HostName,
 ) -> Vec<(Vmid, GuestOutcome)> {
     let mut draft = new_draft(policy, seen, ledger, now.civil, before);
-    // These stages run only for what they write into `draft`, in the same order as in `plan`.
-    pool::pool(&mut draft, &before.pool);
-    needs::start_needed(&mut draft);
-    wake::wake(&mut draft);
+    early_stages(&mut draft, before, Run::Preview);
     power_off::find_joint_sleeps(&mut draft);
     outcome::outcomes(&draft.context(), host)
 }
