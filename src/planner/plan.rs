@@ -76,7 +76,8 @@ pub struct PreviousTurn {
     pub coming_sleeps: ComingSleeps,
 }
 
-/// The result of one turn: what is done next, and what blocks everything else that is wanted.
+/// The decisions of one turn: what is done next, what blocks everything else that is wanted, and
+/// what the service watches until the next turn.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Plan {
     /// The reasons and blocks of each host in the policy.
@@ -84,57 +85,65 @@ pub struct Plan {
     pub transitions: Transitions,
     /// Where each host stands between on and off, as of [`Plan::refresh_states`].
     pub states: BTreeMap<HostName, HostState>,
+
     pub moves: Vec<PlannedMove>,
-    /// The planned wakes ahead of the next windows.
-    pub ahead: BTreeMap<HostName, ahead::WakeEstimate>,
     /// Journal entries that the plan itself produces.
     pub entries: Vec<Entry>,
+    /// Why the guests that the drains of this plan stop are not migrated.
+    pub not_moved: BTreeMap<Vmid, NotMoved>,
     pub blocked: Vec<Blocked>,
-    /// Problems that block no action. They appear only on the list of problems.
-    pub findings: Vec<Blocked>,
-    /// What keeps those hosts from going off that got the vote, or carry guests, only because they
-    /// cannot. No drain is tried there, so `blocked` does not show it.
-    pub stuck_voters: Vec<Blocked>,
-    /// The hosts that a lease keeps on for the next run of a backup job, each with that job. This
-    /// plan does not show whether they will miss its later runs.
-    pub leased_for_backups: Vec<(HostName, String)>,
-    /// Guests that should run and do not, each with the host that wants it.
-    pub missing_guests: Vec<(Vmid, HostName)>,
-    /// Why doors stay closed, by the holders of their leases. The service adds these.
-    pub closed_doors: BTreeMap<String, Blocked>,
-    /// The doors that listen at the addresses of their guests. The service fills this in.
-    pub door_addresses: BTreeMap<String, DoorAddressView>,
     /// What hosts on their way off wait for, if they do not go on in this turn.
     pub waits: BTreeMap<HostName, Blocked>,
     /// The first objection of the plan or the safety check to draining or powering off each host.
     pub objections: BTreeMap<HostName, Blocked>,
-    pub recent_objections: RecentObjections,
-    pub coming_sleeps: ComingSleeps,
-    /// Guests that cannot migrate when their host sleeps, and what happens to them instead.
-    pub forecasts: Vec<Forecast>,
-    /// Why the guests that the drains of this plan stop are not migrated.
-    pub not_moved: BTreeMap<Vmid, NotMoved>,
-    /// The guests that are in use, and how long `spot` waits for each.
-    pub in_use: BTreeMap<Vmid, GuestUse>,
-    pub vote_outlook: VoteOutlook,
-    /// When hosts are next on for a scrub or a renewal.
-    pub upkeep: Vec<crate::reasons::upkeep::UpkeepWindow>,
+
     pub questions: BTreeSet<Question>,
     /// The latest time for the next turn, if nothing happens earlier.
     pub revisit_at: Option<Timestamp>,
     /// The earliest time at which the next wake-up packets are due, if this turn's packets are
     /// sent.
     pub next_packets: Option<Timestamp>,
-    /// When the planned migrations are expected to have ended.
-    pub migrated_at: Option<Timestamp>,
     /// Conditions on signals that do not count yet. When a reading fulfils one, the service plans
     /// again at once.
     pub awaited: BTreeSet<Condition>,
     /// The addresses that magic packets are listened for.
     pub watched_macs: BTreeMap<Mac, KnockTarget>,
-    /// When the last reason of each host ends. This and `pool` are passed to the next plan.
-    pub ends: BTreeMap<HostName, AnnouncedEnd>,
-    pub pool: PoolState,
+
+    pub reports: Reports,
+    /// What the next plan receives as its previous turn.
+    pub carried_over: PreviousTurn,
+}
+
+/// What a plan has found out beside its decisions, for the status and the list of problems.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Reports {
+    /// Problems that block no action. They appear only on the list of problems.
+    pub findings: Vec<Blocked>,
+    /// What keeps those hosts from going off that got the vote, or carry guests, only because they
+    /// cannot. No drain is tried there, so [`Plan::blocked`] does not show it.
+    pub stuck_voters: Vec<Blocked>,
+    /// The hosts that a lease keeps on for the next run of a backup job, each with that job. This
+    /// plan does not show whether they will miss its later runs.
+    pub leased_for_backups: Vec<(HostName, String)>,
+    /// Guests that should run and do not, each with the host that wants it.
+    pub missing_guests: Vec<(Vmid, HostName)>,
+    /// The guests that are in use, and how long `spot` waits for each.
+    pub in_use: BTreeMap<Vmid, GuestUse>,
+
+    /// The planned wakes ahead of the next windows.
+    pub ahead: BTreeMap<HostName, ahead::WakeEstimate>,
+    /// Guests that cannot migrate when their host sleeps, and what happens to them instead.
+    pub forecasts: Vec<Forecast>,
+    pub vote_outlook: VoteOutlook,
+    /// When hosts are next on for a scrub or a renewal.
+    pub upkeep: Vec<crate::reasons::upkeep::UpkeepWindow>,
+    /// When the planned migrations are expected to have ended.
+    pub migrated_at: Option<Timestamp>,
+
+    /// Why doors stay closed, by the holders of their leases. The service adds these.
+    pub closed_doors: BTreeMap<String, Blocked>,
+    /// The doors that listen at the addresses of their guests. The service fills this in.
+    pub door_addresses: BTreeMap<String, DoorAddressView>,
 }
 
 impl Plan {
@@ -206,12 +215,12 @@ pub fn plan(
     plan.questions = draft.take_questions();
     plan.revisit_at = draft.revisit_at();
     plan.desired = draft.desired;
-    plan.ends = draft.ends;
+    plan.carried_over.ends = draft.ends;
     plan.moves = collected.moves;
     plan.entries = collected.entries;
     plan.blocked = collected.blocked;
     plan.not_moved = collected.not_moved;
-    plan.recent_objections = before.objections.after(&plan.objections, now.civil);
+    plan.carried_over.objections = before.objections.after(&plan.objections, now.civil);
     plan.refresh_states(seen, ledger, now.civil);
     plan
 }
@@ -231,14 +240,14 @@ fn early_stages(draft: &mut PlanDraft<'_>, before: &PreviousTurn, run: Run) -> (
     // The order matters: `pool` and `start_needed` give hosts further reasons to be on, which
     // `wake` then acts on. `pool` also chooses the voters.
     let (pool, pool_output) = pool::pool(draft, &before.pool);
-    plan.pool = pool;
+    plan.carried_over.pool = pool;
     let needs_output = needs::start_needed(draft);
 
     let output = match run {
         Run::Turn => {
             let ctx = &draft.context();
-            plan.vote_outlook = VoteOutlook::new(ctx);
-            questions::ask(ctx, &plan.vote_outlook)
+            plan.reports.vote_outlook = VoteOutlook::new(ctx);
+            questions::ask(ctx, &plan.reports.vote_outlook)
                 .and(warnings::report(ctx))
                 .and(pool_output)
                 .and(needs_output)
@@ -286,25 +295,31 @@ fn report_in_every_turn(
     plan: &mut Plan,
     collected: &mut StageOutput,
 ) {
-    reports::lost_backups::report(ctx, collected, &mut plan.findings);
-    plan.findings.extend(reports::hibernated_backups::report(ctx, &plan.vote_outlook, collected));
+    reports::lost_backups::report(ctx, collected, &mut plan.reports.findings);
+    plan.reports.findings.extend(reports::hibernated_backups::report(
+        ctx,
+        &plan.reports.vote_outlook,
+        collected,
+    ));
     let jobs = &ctx.ledger.backups.jobs;
-    plan.findings.extend(moved_from_node(ctx, &plan.vote_outlook, jobs));
-    plan.leased_for_backups = reports::missed_backups::leased_for_backups(ctx);
-    plan.findings.extend(warnings::backup_wakes(ctx));
-    plan.findings.extend(reports::watchdog::report(ctx));
-    plan.coming_sleeps =
-        hosts::coming_sleeps::report(ctx, &plan.vote_outlook, &before.coming_sleeps);
-    plan.ahead = ahead::estimates(ctx);
-    plan.in_use = reports::guest_use::guests_in_use(ctx);
-    plan.findings.extend(crate::reasons::sending::constant_senders(ctx));
-    plan.findings.extend(crate::reasons::wake_card::obstacles_of_tested_hosts(ctx));
-    plan.findings.extend(constraints::wakeable::report(ctx));
-    plan.stuck_voters = reports::stuck_voters::report(ctx, &plan.vote_outlook);
-    plan.findings.extend(reports::upkeep::report(ctx));
+    plan.reports.findings.extend(moved_from_node(ctx, &plan.reports.vote_outlook, jobs));
+    plan.reports.leased_for_backups = reports::missed_backups::leased_for_backups(ctx);
+    plan.reports.findings.extend(warnings::backup_wakes(ctx));
+    plan.reports.findings.extend(reports::watchdog::report(ctx));
+    plan.carried_over.coming_sleeps =
+        hosts::coming_sleeps::report(ctx, &plan.reports.vote_outlook, &before.coming_sleeps);
+    plan.reports.ahead = ahead::estimates(ctx);
+    plan.reports.in_use = reports::guest_use::guests_in_use(ctx);
+    plan.reports.findings.extend(crate::reasons::sending::constant_senders(ctx));
+    plan.reports.findings.extend(crate::reasons::wake_card::obstacles_of_tested_hosts(ctx));
+    plan.reports.findings.extend(constraints::wakeable::report(ctx));
+    plan.reports.stuck_voters = reports::stuck_voters::report(ctx, &plan.reports.vote_outlook);
+    plan.reports.findings.extend(reports::upkeep::report(ctx));
     let permissions = ctx.seen.permissions();
-    plan.findings.extend(permissions.and_then(|own| reports::token::expiry_warning(own, ctx.now)));
-    plan.upkeep = reports::upkeep::windows(ctx);
+    plan.reports
+        .findings
+        .extend(permissions.and_then(|own| reports::token::expiry_warning(own, ctx.now)));
+    plan.reports.upkeep = reports::upkeep::windows(ctx);
     plan.awaited = signal::awaited(ctx);
     plan.watched_macs = watched_macs(ctx);
 }
@@ -329,7 +344,7 @@ fn stop_and_move(draft: &mut PlanDraft<'_>, plan: &mut Plan, collected: &mut Sta
 
     let ctx = &draft.context();
     collected.add(place::place(ctx, &mut reservations));
-    plan.migrated_at = pacing::select_migrations(ctx, &mut collected.moves);
+    plan.reports.migrated_at = pacing::select_migrations(ctx, &mut collected.moves);
     copies::start_one_for_each_mac(ctx, &mut collected.moves);
     preempt::make_room(ctx, &mut collected.moves);
     needs::stop_users_first(ctx, &mut collected.moves);
@@ -363,13 +378,13 @@ fn clock_allows_stops(ctx: &PlanContext<'_>) -> bool {
 fn report_and_look_ahead(ctx: &PlanContext<'_>, plan: &mut Plan, collected: &mut StageOutput) {
     let overdue = overdue::report(ctx, collected);
     collected.blocked.extend(overdue);
-    plan.missing_guests = overdue::missing_guests(ctx);
+    plan.reports.missing_guests = overdue::missing_guests(ctx);
     collected.entries.extend(reports::lost_backups::judge(ctx));
-    plan.findings.extend(reports::checks::report(ctx));
+    plan.reports.findings.extend(reports::checks::report(ctx));
     collected.blocked.extend(reports::checks::votes_in_disorder(ctx));
     collected.add(harm::report(ctx).into_iter().collect());
     collected.blocked.extend(outage::report(ctx, &collected.blocked));
-    plan.forecasts = forecast::look_ahead(ctx);
+    plan.reports.forecasts = forecast::look_ahead(ctx);
     collected.entries.extend(ahead::entries(ctx, &collected.moves));
     let filling =
         ctx.desired.keys().filter(|host| ahead::has_guests_coming(ctx, &collected.moves, host));

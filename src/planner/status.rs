@@ -313,12 +313,13 @@ impl Status {
             bookings: BookingView::all(ledger),
             operations: operations(ledger, seen),
             commands: None,
-            coming_sleeps: plan.coming_sleeps.clone(),
+            coming_sleeps: plan.carried_over.coming_sleeps.clone(),
             problems: Vec::new(),
             solved: Vec::new(),
             holds: plan.blocked.iter().map(BlockView::from).collect(),
-            forecasts: plan.forecasts.iter().map(ForecastView::from).collect(),
+            forecasts: plan.reports.forecasts.iter().map(ForecastView::from).collect(),
             night: plan
+                .carried_over
                 .pool
                 .night
                 .iter()

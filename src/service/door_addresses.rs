@@ -291,7 +291,7 @@ impl<S: Backend> Service<S> {
             standing_in: report == ArpProxyReport::Proxying,
             reconnecting: reconnecting.clone(),
         };
-        plan.door_addresses.insert(holder.to_owned(), view);
+        plan.reports.door_addresses.insert(holder.to_owned(), view);
 
         if let Some(sleeper) = sleeper {
             if let Some(takeover) = watch.follow_takeover(duty, &report, now.civil) {
@@ -341,7 +341,7 @@ impl<S: Backend> Service<S> {
             // A closed door does not listen, so no request would ever show its block. The block is
             // therefore added to the plan here.
             Err(closed) => {
-                if plan.closed_doors.insert(holder.to_owned(), closed.clone()).is_none() {
+                if plan.reports.closed_doors.insert(holder.to_owned(), closed.clone()).is_none() {
                     plan.blocked.push(closed);
                 }
                 Duty::Silent
@@ -390,7 +390,7 @@ fn show_closed(plan: &mut Plan, holder: &str, door: &Door, until: Timestamp) {
     let closed = blocked!("door", door = holder, why).until(until);
     let closed = match &door.behind {
         DoorTarget::Guest(guest) => {
-            if plan.missing_guests.iter().any(|(missing, _)| missing == guest) {
+            if plan.reports.missing_guests.iter().any(|(missing, _)| missing == guest) {
                 return;
             }
             closed.guest(*guest).remedy(format!("spot up --guest {guest} starts it at once"))
@@ -398,7 +398,7 @@ fn show_closed(plan: &mut Plan, holder: &str, door: &Door, until: Timestamp) {
         DoorTarget::GuestNamed(_) => closed,
         DoorTarget::Host(host) => closed.host(host),
     };
-    let shown = plan.closed_doors.entry(holder.to_owned()).or_insert(closed);
+    let shown = plan.reports.closed_doors.entry(holder.to_owned()).or_insert(closed);
     plan.blocked.retain(|block| block != shown);
     shown.until = shown.until.max(Some(until));
     plan.blocked.push(shown.clone());

@@ -340,8 +340,8 @@ impl<S: Backend> Service<S> {
         let published = Published {
             policy: self.policy.as_ref().map(|in_force| in_force.policy.clone()),
             backups: ForeignBackups { policy, seen, ledger: &ledger }.runs(now.civil),
-            vote_outlook: plan.vote_outlook.clone(),
-            upkeep: plan.upkeep.iter().map(Into::into).collect(),
+            vote_outlook: plan.reports.vote_outlook.clone(),
+            upkeep: plan.reports.upkeep.iter().map(Into::into).collect(),
             ..Published::unplanned(Status { at: now.civil, ..status })
         };
         Ok(Forecast { ledger, previous_turn, plan, published })

@@ -374,8 +374,8 @@ impl<S: Backend> Service<S> {
             templates: templates(&seen),
             tally: self.tally.clone(),
             links: self.store.ledger().links.clone(),
-            vote_outlook: plan.vote_outlook.clone(),
-            upkeep: plan.upkeep.iter().map(Into::into).collect(),
+            vote_outlook: plan.reports.vote_outlook.clone(),
+            upkeep: plan.reports.upkeep.iter().map(Into::into).collect(),
         };
         self.sleep_forecasts.add_to(&mut published);
         let published = Arc::new(published);

@@ -187,7 +187,7 @@ pub struct ProblemList {
     backup_results: BTreeMap<String, JobResult>,
     /// The backups that the owner has skipped on purpose.
     skipped_backups: Vec<AlertKey>,
-    /// See [`Plan::leased_for_backups`].
+    /// See [`spot_planner::plan::Reports::leased_for_backups`].
     leased_for_backups: Vec<(HostName, String)>,
     planned_reboots: PlannedReboots,
     /// The guests whose signal is a problem, and has not been read since.
@@ -520,7 +520,7 @@ impl<S: Backend> Service<S> {
         let policy = self.policy.as_ref().map(|in_force| &*in_force.policy);
         let ledger = self.store.ledger();
         let is_armed = status.mode == ModeCode::Act;
-        let mut blocks = plan.findings.clone();
+        let mut blocks = plan.reports.findings.clone();
         blocks.extend(self.task_faults.all());
         blocks.extend(drained_starts::find(ledger));
         blocks.extend(self.problems.counts.reboot_loops.follow(seen, ledger, status.at));
@@ -537,7 +537,7 @@ impl<S: Backend> Service<S> {
             findings.extend(outcomes.symptoms(&mut self.problems.counts));
         }
         self.problems.refresh_facts(policy, &self.settings.here, seen, ledger, status.at);
-        self.problems.leased_for_backups.clone_from(&plan.leased_for_backups);
+        self.problems.leased_for_backups.clone_from(&plan.reports.leased_for_backups);
         self.problems.update(status, findings, stopped, policy);
         self.problems.save_if_changed(&mut self.store);
     }

@@ -246,7 +246,7 @@ impl<S: Backend> Service<S> {
         if let Some(why) = self.listen_error.borrow().as_ref() {
             plan.blocked.push(blocked!("knock_deaf", why));
         }
-        plan.closed_doors = closed;
+        plan.reports.closed_doors = closed;
         self.follow_door_addresses(policy, &mut plan, seen, now)?;
         self.signals.wait_for(std::mem::take(&mut plan.awaited));
         if *self.watched_macs.borrow() != plan.watched_macs {
@@ -278,10 +278,7 @@ impl<S: Backend> Service<S> {
         seen: &Observation,
         now: Moment,
     ) -> Result<(), JournalError> {
-        self.previous_turn.ends.clone_from(&plan.ends);
-        self.previous_turn.pool.clone_from(&plan.pool);
-        self.previous_turn.coming_sleeps.clone_from(&plan.coming_sleeps);
-        self.previous_turn.objections.clone_from(&plan.recent_objections);
+        self.previous_turn.clone_from(&plan.carried_over);
         let ledger = self.store.ledger();
         let declined = self.power_off_watch.abandon_stalled(plan, ruling, seen, ledger, now.civil);
         plan.add_refusals(block_log::refusals(plan, &ruling.refusals, ledger, now.civil));

@@ -93,7 +93,8 @@ impl Preview<'_> {
     /// When the host is on for its vote during the booking.
     fn times_with_vote(&self) -> Vec<Range<Timestamp>> {
         let Preview { facts, plan, host, from, until } = *self;
-        let periods = plan.vote_outlook.periods(facts.policy, facts.now, until, Ending::Early);
+        let periods =
+            plan.reports.vote_outlook.periods(facts.policy, facts.now, until, Ending::Early);
         let of_host = periods.into_iter().filter(|(voter, _, ends)| voter == host && *ends > from);
         of_host.map(|(_, begins, ends)| begins.max(from)..ends).collect()
     }
@@ -102,13 +103,13 @@ impl Preview<'_> {
     /// without this booking.
     fn replacements(&self) -> Vec<String> {
         let Preview { plan, host, from, until, .. } = *self;
-        let mut unbooked = plan.vote_outlook.clone();
+        let mut unbooked = plan.reports.vote_outlook.clone();
         if let Some(outlook) = unbooked.hosts.get_mut(host) {
             outlook.pauses.retain(|pause| pause.end != until || pause.start > from);
         }
         let usual = self.voting_times(&unbooked);
         let mut sentences = Vec::new();
-        for (voter, time) in self.voting_times(&plan.vote_outlook) {
+        for (voter, time) in self.voting_times(&plan.reports.vote_outlook) {
             let more = time.saturating_sub(usual.get(&voter).copied().unwrap_or_default());
             if voter != *host && !more.is_zero() {
                 let length = about(more);
@@ -144,7 +145,7 @@ impl Preview<'_> {
 
     fn obstacle(&self) -> Option<String> {
         let Preview { plan, host, .. } = *self;
-        let why = plan.vote_outlook.kept_on_by_guests(host)?;
+        let why = plan.reports.vote_outlook.kept_on_by_guests(host)?;
         Some(format!("once {host} is on, it cannot go off as long as {why}"))
     }
 
@@ -322,6 +323,6 @@ impl Preview<'_> {
             return true;
         }
         // The plan has a forecast for each guest that cannot migrate.
-        self.plan.forecasts.iter().any(|forecast| forecast.guest == vmid)
+        self.plan.reports.forecasts.iter().any(|forecast| forecast.guest == vmid)
     }
 }

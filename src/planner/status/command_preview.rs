@@ -168,7 +168,7 @@ impl CommandPreview {
         if is_on {
             let facts = Facts::new(policy, seen, ledger, now.civil);
             for (guest, outcome) in outcomes(policy, seen, ledger, now, before, host) {
-                let in_use = plan.in_use.contains_key(&guest);
+                let in_use = plan.reports.in_use.contains_key(&guest);
                 let mut preview = GuestPreview::of(guest, name(guest), outcome, in_use);
                 let is_stopped = preview.interrupted() && preview.to.is_none();
                 if is_stopped && returns_with_host(&facts, guest, host) {

@@ -64,7 +64,7 @@ impl DoorView {
         let is_open = door_is_open(door, seen, ledger, plan);
         let (state, block) = if is_open {
             (DoorState::Open, None)
-        } else if let Some(refusal) = plan.closed_doors.get(holder) {
+        } else if let Some(refusal) = plan.reports.closed_doors.get(holder) {
             (DoorState::Refused, Some(refusal))
         } else if lease.is_some() {
             (DoorState::Opening, block_of_opening(door, host, ledger, plan))
@@ -87,7 +87,7 @@ impl DoorView {
                 DEFAULT_BOOT_SECONDS
             },
             why: block.map(|block| block.sentence.clone()),
-            own_address: plan.door_addresses.get(holder).cloned(),
+            own_address: plan.reports.door_addresses.get(holder).cloned(),
         }
     }
 

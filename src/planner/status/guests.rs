@@ -246,7 +246,7 @@ pub(super) fn guests(
             stop_record,
             left_off,
             asked,
-            in_use: plan.in_use.get(&vmid).copied(),
+            in_use: plan.reports.in_use.get(&vmid).copied(),
             ..GuestView::of(vmid, guest, record, matcher.as_ref())
         });
     }

@@ -432,7 +432,12 @@ impl StatusInputs<'_> {
             answering: record.answering,
             ready: record.ready,
             wake: self.wake(name, settings.map(|host| host.boot_within)),
-            ahead: self.plan.ahead.get(name).map(|estimate| WakeAheadView::of(name, estimate)),
+            ahead: self
+                .plan
+                .reports
+                .ahead
+                .get(name)
+                .map(|estimate| WakeAheadView::of(name, estimate)),
             next_switch: None,
             next_reason: None,
             skips_window_at: None,
@@ -462,7 +467,7 @@ impl StatusInputs<'_> {
             return reason;
         }
         let Some(end) = reason.until else { return reason };
-        let mut windows = self.plan.upkeep.iter().map(WindowView::from);
+        let mut windows = self.plan.reports.upkeep.iter().map(WindowView::from);
         let within = self.seen.at.civil..end;
         if let Some(WindowView { policy, opens, .. }) =
             windows.find(|window| window.host == *host && within.contains(&window.opens))

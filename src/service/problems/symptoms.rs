@@ -44,7 +44,7 @@ impl Outcomes<'_> {
             found.extend(self.stuck_backup(host));
             found.extend(self.kept_on_by_idle_guest(host, counts));
         }
-        let missing = self.plan.missing_guests.iter();
+        let missing = self.plan.reports.missing_guests.iter();
         found.extend(missing.filter_map(|(guest, host)| self.guest_down(*guest, host)));
         for (door, guest) in counts.doors_woken_in_vain(self.status, self.ledger) {
             found.extend(self.alert(blocked!("door_unused", door, guest), None));
@@ -79,7 +79,8 @@ impl Outcomes<'_> {
 
     fn stays_on(&self, view: &HostView, counts: &mut SymptomCounts) -> Vec<Alert> {
         let host = &view.name;
-        let stuck = self.plan.stuck_voters.iter().find(|block| block.host.as_ref() == Some(host));
+        let stuck =
+            self.plan.reports.stuck_voters.iter().find(|block| block.host.as_ref() == Some(host));
         let could_be_off = view.should_be_off() || stuck.is_some();
         let is_wasted = could_be_off && !self.is_on_by_choice(view);
         // Guests with large disks may need an hour to leave, every day.
@@ -93,7 +94,7 @@ impl Outcomes<'_> {
             return Vec::new();
         }
         let block = self.plan.block_against_sleep(host).or(stuck);
-        let block = block.or(self.plan.recent_objections.of(host)).map(BlockView::from);
+        let block = block.or(self.plan.carried_over.objections.of(host)).map(BlockView::from);
         // While the plan waits for answers it has no objection, but the last block is still shown.
         let block = block.as_ref().or(view.holds.iter().find(|block| block.code.keeps_on()));
         let cause = quoted(block);

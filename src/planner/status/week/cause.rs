@@ -36,10 +36,10 @@ pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
 /// A host that cannot go off is given the vote, so that another one can sleep. Other votes would
 /// not save its hours.
 fn cause_of_voter(plan: &Plan, host: &HostName) -> OnCause {
-    match plan.vote_outlook.hosts.get(host).and_then(|outlook| outlook.obstacle.as_ref()) {
+    match plan.reports.vote_outlook.hosts.get(host).and_then(|outlook| outlook.obstacle.as_ref()) {
         // It is not expected to wake. The findings say why if it has been tested before.
         Some((OnKind::Blocked, _)) => {
-            let mut findings = plan.findings.iter();
+            let mut findings = plan.reports.findings.iter();
             let setback = findings.find(|block| {
                 matches!(block.code, BlockCode::Unproven | BlockCode::NoSender)
                     && block.host.as_ref() == Some(host)

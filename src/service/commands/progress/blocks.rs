@@ -46,7 +46,7 @@ impl TurnSnapshot<'_> {
         let remedy = remedy_for_reason(&reason.code, host);
         let mut view = self.waiting_or_refused(command, &why, remedy, until, true);
         if until.is_some()
-            && let Some(obstacle) = self.plan.vote_outlook.kept_on_by_guests(host)
+            && let Some(obstacle) = self.plan.reports.vote_outlook.kept_on_by_guests(host)
         {
             view.sentence += &format!(". After that it stays on as long as {obstacle}");
             view.until = None;

@@ -121,7 +121,7 @@ impl TurnSnapshot<'_> {
     fn end_of(&self, in_flight: &InFlight) -> Option<Timestamp> {
         let InFlight { request, requested_at, .. } = in_flight;
         let takes = match request {
-            Request::Migrate { .. } => return self.plan.migrated_at,
+            Request::Migrate { .. } => return self.plan.reports.migrated_at,
             Request::ShutDownGuest { .. } if self.now < *requested_at + STOP_TAKES => STOP_TAKES,
             Request::ShutDownGuest { timeout_seconds, .. } => {
                 Duration::from_secs((*timeout_seconds).into())

@@ -379,7 +379,7 @@ fn each_long_step_of_a_down_names_its_end_and_keeps_to_it() {
     let begun = Entry::Begun { id: 1, purpose: Move::Drain(host3()), because: String::new() };
     home.happened(9, &[begun, intended(1, migration, 9)]);
     for (estimate, told) in [(310, 300), (370, 300), (420, 420)] {
-        home.plan.migrated_at = Some(at(estimate));
+        home.plan.reports.migrated_at = Some(at(estimate));
         said(&mut home, 10, PowerOffStage::Draining, told);
     }
     let shutdown = Request::ShutDownGuest { guest, kind, host: host3(), timeout_seconds: 600 };
