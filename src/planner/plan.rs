@@ -295,31 +295,31 @@ fn report_in_every_turn(
     plan: &mut Plan,
     collected: &mut StageOutput,
 ) {
-    reports::lost_backups::report(ctx, collected, &mut plan.reports.findings);
-    plan.reports.findings.extend(reports::hibernated_backups::report(
-        ctx,
-        &plan.reports.vote_outlook,
-        collected,
-    ));
-    let jobs = &ctx.ledger.backups.jobs;
-    plan.reports.findings.extend(moved_from_node(ctx, &plan.reports.vote_outlook, jobs));
+    let findings = &mut plan.reports.findings;
+    let vote_outlook = &plan.reports.vote_outlook;
+
+    reports::lost_backups::report(ctx, collected, findings);
+    findings.extend(reports::hibernated_backups::report(ctx, vote_outlook, collected));
+    findings.extend(moved_from_node(ctx, vote_outlook, &ctx.ledger.backups.jobs));
     plan.reports.leased_for_backups = reports::missed_backups::leased_for_backups(ctx);
-    plan.reports.findings.extend(warnings::backup_wakes(ctx));
-    plan.reports.findings.extend(reports::watchdog::report(ctx));
+    findings.extend(warnings::backup_wakes(ctx));
+    findings.extend(reports::watchdog::report(ctx));
+
     plan.carried_over.coming_sleeps =
-        hosts::coming_sleeps::report(ctx, &plan.reports.vote_outlook, &before.coming_sleeps);
+        hosts::coming_sleeps::report(ctx, vote_outlook, &before.coming_sleeps);
     plan.reports.ahead = ahead::estimates(ctx);
     plan.reports.in_use = reports::guest_use::guests_in_use(ctx);
-    plan.reports.findings.extend(crate::reasons::sending::constant_senders(ctx));
-    plan.reports.findings.extend(crate::reasons::wake_card::obstacles_of_tested_hosts(ctx));
-    plan.reports.findings.extend(constraints::wakeable::report(ctx));
-    plan.reports.stuck_voters = reports::stuck_voters::report(ctx, &plan.reports.vote_outlook);
-    plan.reports.findings.extend(reports::upkeep::report(ctx));
-    let permissions = ctx.seen.permissions();
-    plan.reports
-        .findings
-        .extend(permissions.and_then(|own| reports::token::expiry_warning(own, ctx.now)));
+
+    findings.extend(crate::reasons::sending::constant_senders(ctx));
+    findings.extend(crate::reasons::wake_card::obstacles_of_tested_hosts(ctx));
+    findings.extend(constraints::wakeable::report(ctx));
+    plan.reports.stuck_voters = reports::stuck_voters::report(ctx, vote_outlook);
+    findings.extend(reports::upkeep::report(ctx));
+    if let Some(permissions) = ctx.seen.permissions() {
+        findings.extend(reports::token::expiry_warning(permissions, ctx.now));
+    }
     plan.reports.upkeep = reports::upkeep::windows(ctx);
+
     plan.awaited = signal::awaited(ctx);
     plan.watched_macs = watched_macs(ctx);
 }
@@ -344,6 +344,7 @@ fn stop_and_move(draft: &mut PlanDraft<'_>, plan: &mut Plan, collected: &mut Sta
 
     let ctx = &draft.context();
     collected.add(place::place(ctx, &mut reservations));
+
     plan.reports.migrated_at = pacing::select_migrations(ctx, &mut collected.moves);
     copies::start_one_for_each_mac(ctx, &mut collected.moves);
     preempt::make_room(ctx, &mut collected.moves);
@@ -356,14 +357,17 @@ fn start_only(ctx: &PlanContext<'_>) -> StageOutput {
     let is_running = |vmid| ctx.guest(vmid).is_some_and(|guest| guest.status == RunState::Running);
     let mut output = place::place(ctx, &mut Reservations::in_flight(ctx));
     output.moves.retain(|planned| !planned.purpose.guest().is_some_and(is_running));
+
     pacing::select_migrations(ctx, &mut output.moves);
     copies::start_one_for_each_mac(ctx, &mut output.moves);
+
     // `make_room` replaces a start that lacks room with shutdowns of batch work. Those are removed
     // below, so such a guest simply waits.
     preempt::make_room(ctx, &mut output.moves);
     for planned in &mut output.moves {
         planned.requests.retain(|request| !request.stops_guest());
     }
+
     target::name_optional_mounts(ctx, &mut output.moves);
     output
 }
@@ -379,16 +383,21 @@ fn report_and_look_ahead(ctx: &PlanContext<'_>, plan: &mut Plan, collected: &mut
     let overdue = overdue::report(ctx, collected);
     collected.blocked.extend(overdue);
     plan.reports.missing_guests = overdue::missing_guests(ctx);
+
     collected.entries.extend(reports::lost_backups::judge(ctx));
     plan.reports.findings.extend(reports::checks::report(ctx));
     collected.blocked.extend(reports::checks::votes_in_disorder(ctx));
     collected.add(harm::report(ctx).into_iter().collect());
     collected.blocked.extend(outage::report(ctx, &collected.blocked));
+
     plan.reports.forecasts = forecast::look_ahead(ctx);
     collected.entries.extend(ahead::entries(ctx, &collected.moves));
-    let filling =
-        ctx.desired.keys().filter(|host| ahead::has_guests_coming(ctx, &collected.moves, host));
-    plan.transitions.filling = filling.cloned().collect();
+    plan.transitions.filling = ctx
+        .desired
+        .keys()
+        .filter(|host| ahead::has_guests_coming(ctx, &collected.moves, host))
+        .cloned()
+        .collect();
 }
 
 /// What would happen to each guest of `host` if the host were drained now.
@@ -439,7 +448,7 @@ pub fn guest_not_back(
     since: Timestamp,
 ) -> (Option<String>, BTreeSet<Question>) {
     let draft = new_draft(policy, seen, ledger, seen.at.civil, &PreviousTurn::default());
-    let moves = Vec::from_iter(plan.moves.iter().map(|planned| &planned.purpose));
+    let moves: Vec<_> = plan.moves.iter().map(|planned| &planned.purpose).collect();
     let missing = reports::returning_guests::first_missing(&draft.context(), &moves, host, since);
     (missing, draft.take_questions())
 }
@@ -460,6 +469,7 @@ pub fn plan_without_journal<T>(
             seen.equipment.get(host).map(|observed| observed.equipment.clone()).unwrap_or_default();
     }
     ledger.backups.defaults = seen.backup_defaults().collect();
+
     let draft = new_draft(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default());
     judge(&draft.context())
 }
@@ -489,6 +499,7 @@ pub fn voters_of_proposal(
     let hosts = votes.keys().cloned().collect();
     let config_version = 0;
     let ledger = crate::detect::ledger_with_votes((config_version, votes), evidence, hosts);
+
     let draft = new_draft(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default());
     VoteOutlook::new(&draft.context()).without_obstacles()
 }
@@ -519,6 +530,7 @@ fn may_act(ctx: &PlanContext<'_>) -> PlanResult {
         };
         return blocked!("unseen", what).temporary();
     }
+
     if let Some((at, what)) = &ctx.ledger.other_instance {
         ctx.not_before(*at + PAUSE_AFTER_OTHER_INSTANCE, || blocked!("another_spot", what))?;
     }
@@ -527,6 +539,7 @@ fn may_act(ctx: &PlanContext<'_>) -> PlanResult {
             blocked!("another_spot/earlier", what).part(&Blocked::BEFORE_START)
         })?;
     }
+
     rights::hidden_pool(ctx).map_or(Ok(()), Blocked::lasting)
 }
 
@@ -563,11 +576,14 @@ fn is_left_over(ctx: &PlanContext<'_>, collected: &StageOutput, operation: &Oper
 fn why_dropped(ctx: &PlanContext<'_>, collected: &StageOutput, purpose: &Move) -> String {
     // Any block on a host that should sleep explains why its drain ends.
     let is_drain_for_sleep = matches!(purpose, Move::Drain(host) if !ctx.wanted(host));
-    let block = collected.blocked.iter().find(|block| {
-        block.host.as_ref() == Some(purpose.host())
-            && (block.guest == purpose.guest() || is_drain_for_sleep)
-    });
-    block.map_or_else(|| "not needed any more".to_owned(), |block| block.sentence.clone())
+    collected
+        .blocked
+        .iter()
+        .find(|block| {
+            block.host.as_ref() == Some(purpose.host())
+                && (block.guest == purpose.guest() || is_drain_for_sleep)
+        })
+        .map_or_else(|| "not needed any more".to_owned(), |block| block.sentence.clone())
 }
 
 /// Whether a guest has reached its target, and only PVE's report that it runs is missing.
@@ -581,6 +597,7 @@ fn note_revisit_times(ctx: &PlanContext<'_>) {
     let mut edges: Vec<Timestamp> =
         signal::pending_changes(ctx).into_iter().map(|(at, _)| at).collect();
     edges.extend(ctx.seen.signals.values().filter_map(|signal| signal.next_edge(ctx.now)));
+
     for (host, desired) in ctx.desired.iter().filter(|(host, _)| !ctx.is_always_on(host)) {
         let lead = if ctx.ledger.host(host).member { SHORTEST_SLEEP } else { ctx.lead(host) };
         for opens in schedule::openings(ctx, host) {
@@ -591,15 +608,24 @@ fn note_revisit_times(ctx: &PlanContext<'_>) {
             let lead = schedule::lead_of_servers(ctx, host, backups.policy);
             edges.extend(backups.opening.opens.checked_sub(lead));
         }
+
         edges.extend(ctx.open_windows(host).iter().filter_map(|window| window.opening.closes));
         edges.extend(desired.reasons.iter().filter_map(|reason| reason.until));
         edges.extend(ctx.ledger.host(host).off_bookings.iter().map(|off| off.from));
         edges.extend(desired.pauses.iter().filter_map(|pause| pause.drops_at().or(pause.until)));
     }
+
     if ctx.guests().any(|guest| guest.is_hibernated()) {
-        let runs = ctx.ledger.backups.jobs.iter().filter_map(|job| job.next_run);
-        edges.extend(runs.map(|at| at - backup_resume::RESUMED_AHEAD));
+        edges.extend(
+            ctx.ledger
+                .backups
+                .jobs
+                .iter()
+                .filter_map(|job| job.next_run)
+                .map(|at| at - backup_resume::RESUMED_AHEAD),
+        );
     }
+
     for at in edges {
         ctx.set_timer(at);
     }

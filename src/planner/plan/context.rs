@@ -1,7 +1,7 @@
 //! The input of all stages of a plan, and what one stage passes to the next.
 //!
-//! A [`PlanDraft`] owns the data. Rules read it through a [`PlanContext`], a view that also says how
-//! recent the answers of the cluster must be.
+//! A [`PlanDraft`] owns the data. Rules read it through a [`PlanContext`], a view that also says
+//! how recent the answers of the cluster must be.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -129,8 +129,8 @@ const CACHED_ANSWERS_RENEWED_AFTER: Duration = Duration::from_hours(3);
 /// A host reports its memory use within this time after it is ready, or not at all.
 const FIRST_USAGE_REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Collects the questions whose answers a rule lacks, and the next time at which a rule would decide
-/// differently.
+/// Collects the questions whose answers a rule lacks, and the next time at which a rule would
+/// decide differently.
 ///
 /// This is the only part of a [`PlanDraft`] that changes through a shared reference, and it does so
 /// on purpose: almost any rule can ask a question or set a timer, so every function would otherwise
@@ -302,6 +302,7 @@ impl<'a> PlanContext<'a> {
         if !self.should_ask(&question) {
             return;
         }
+
         let is_configuration = |question: &Question| matches!(question, Question::Guest(_));
         let mut questions = self.collector.questions.borrow_mut();
         if is_configuration(&question) {
@@ -481,8 +482,9 @@ impl<'a> PlanContext<'a> {
 
     /// The guests that are being started on `host`.
     pub fn guests_starting_on(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
-        let starts = self.ledger.requested().filter(|request| !request.migrates());
-        starts
+        self.ledger
+            .requested()
+            .filter(|request| !request.migrates())
             .filter_map(Request::guest_and_destination)
             .filter(move |(_, destination)| *destination == host)
             .map(|(guest, _)| guest)

@@ -154,10 +154,12 @@ impl Transitions {
         if !is_member {
             return state_of_absent_host(host, seen, ledger);
         }
+
         let record = ledger.host(host);
         let has_just_booted = record.since.is_none_or(|since| now < since + BOOT_GRACE)
             && observed.uptime_seconds.is_none_or(|uptime| uptime <= BOOT_GRACE.as_secs());
         let is_newly_ready = record.ready.is_some_and(|ready| now < ready + SETTLING_TIME);
+
         if ledger.power_off_progress(host).is_requested() {
             HostState::ShuttingDown(PowerOffStage::PoweringOff)
         } else if ledger.shows_shutdown(host, &seen.tasks, now) {
@@ -182,6 +184,7 @@ fn state_of_absent_host(host: &HostName, seen: &Observation, ledger: &Ledger) ->
     if ledger.waking(host).is_some_and(|wake| wake.wake_rounds > 0) {
         return HostState::Waking(WakeStage::SendingPackets);
     }
+
     match ledger.host(host).presence() {
         Presence::Lost => HostState::Lost,
         // The journal does not know how it left. Only a power-off by `spot` is certain.
@@ -227,15 +230,17 @@ mod tests {
         let at = Timestamp::UNIX_EPOCH;
         let mut seen = Observation::blank(Moment { civil: at, monotonic: Duration::ZERO });
         seen.hosts.insert(host.clone(), ObservedHost::plain("host3", Some(true)));
-        let courses = Transitions { sleeping: [host.clone()].into(), ..Transitions::default() };
+        let transitions = Transitions { sleeping: [host.clone()].into(), ..Transitions::default() };
         let mut ledger = Ledger::default();
         let mut after = |entry| {
             ledger.write(at, &entry, &[]).unwrap();
-            courses.state(&host, &seen, &ledger, at)
+            transitions.state(&host, &seen, &ledger, at)
         };
+
         after(Entry::HostReady { host: host.clone(), boot_seconds: None });
         after(Entry::Begun { id: 1, purpose: Move::Drain(host.clone()), because: String::new() });
         let request = Request::Hibernate { guest: Vmid(202), host: host.clone() };
+
         for (event, stage) in [
             (
                 OperationEvent::Intended { request_id: 1, request, at, by_configured_votes: false },

@@ -61,6 +61,7 @@ fn policy(rng: &mut Rng) -> Policy {
         };
         hosts.insert(HostName::from(*name), host);
     }
+
     let rule = |rng: &mut Rng, tag: &str| GuestRule {
         matches: Match { tag: Some(tag.into()), ..Match::default() },
         prefer: (0..rng.usize(..4)).map(|_| host(rng.usize(..4))).collect(),
@@ -79,6 +80,7 @@ fn policy(rng: &mut Rng) -> Policy {
         ..GuestRule::default()
     };
     let guests = vec![rule(rng, "a"), rule(rng, "b")];
+
     let window = Window::parse("0 8 * * *", "10h", "UTC").unwrap();
     let rules = (0..rng.usize(..3))
         .map(|index| Rule {
@@ -88,6 +90,7 @@ fn policy(rng: &mut Rng) -> Policy {
             ..Rule::default()
         })
         .collect();
+
     let quorum = QuorumPolicy {
         spare: rng.u32(..2),
         evidence: EvidencePolicy::Runtime,
@@ -117,14 +120,16 @@ fn observation(rng: &mut Rng) -> Observation {
     if rng.u8(..10) == 0 {
         seen.gaps.push(Gap { what: "resources".into(), why: "no response".into() });
     }
+
     for (index, name) in HOSTS.iter().enumerate() {
         let member = if index == 0 { Some(true) } else { one_of(rng, &[Some(true), Some(false)]) };
-        let look = ObservedHost {
+        let observed = ObservedHost {
             uptime_seconds: member.filter(|up| *up).map(|_| rng.u64(..100_000)),
             memory: Some(Memory { total_bytes: 32 << 30, used_bytes: rng.u64(..30) << 30 }),
             ..ObservedHost::plain(name, if seen.quorate.is_some() { member } else { None })
         };
-        seen.hosts.insert(HostName::from(*name), look);
+        seen.hosts.insert(HostName::from(*name), observed);
+
         if rng.bool() {
             let readiness = Readiness {
                 api: true,
@@ -140,6 +145,7 @@ fn observation(rng: &mut Rng) -> Observation {
             seen.answers.insert(question, StampedAnswer { asked: now(), answer });
         }
     }
+
     for vmid in 100..100 + rng.u32(..8) {
         let guest = ObservedGuest {
             template: rng.u8(..10) == 0,
@@ -162,6 +168,7 @@ fn observation(rng: &mut Rng) -> Observation {
             )
         };
         seen.guests.insert(Vmid(vmid), guest);
+
         if rng.u8(..4) > 0 {
             let pci = PassthroughDevice {
                 key: "hostpci0".into(),
@@ -187,6 +194,7 @@ fn ledger(rng: &mut Rng, seen: &Observation) -> Ledger {
     let take = |ledger: &mut Ledger, minutes: u64, entry: Entry| {
         crate::detect::apply(ledger, early + Duration::from_secs(60 * minutes), &entry).unwrap();
     };
+
     for index in 1..4 {
         let host = host(index);
         match rng.u8(..10) {
@@ -210,15 +218,17 @@ fn ledger(rng: &mut Rng, seen: &Observation) -> Ledger {
             _ => {}
         }
     }
+
     if rng.bool() {
         let votes = HOSTS.iter().map(|name| (HostName::from(*name), rng.u32(1..4))).collect();
         take(&mut ledger, 2, Entry::VotesSeen { version: 4, votes });
     }
-    for looks in 0..rng.u64(..3) {
+
+    for turn in 0..rng.u64(..3) {
         let mut past = seen.clone();
         past.at = Moment {
-            civil: early + Duration::from_secs(600 * (looks + 1)),
-            monotonic: Duration::from_secs(600 * (looks + 1)),
+            civil: early + Duration::from_secs(600 * (turn + 1)),
+            monotonic: Duration::from_secs(600 * (turn + 1)),
         };
         past.answers.values_mut().for_each(|stamped| stamped.asked = past.at);
         for entry in notice(None, &ledger, &past).0 {
@@ -232,8 +242,7 @@ fn of<'a>(
     plan: &'a Plan,
     wanted: impl Fn(&Request) -> bool + 'a,
 ) -> impl Iterator<Item = &'a Request> {
-    let all = plan.moves.iter().flat_map(|planned| &planned.requests);
-    all.filter(move |request| wanted(request))
+    plan.moves.iter().flat_map(|planned| &planned.requests).filter(move |request| wanted(request))
 }
 
 #[test]
@@ -292,7 +301,9 @@ fn every_plan_is_valid_and_explains_every_omission() {
         }
 
         // Each difference between the desired and the actual state has a move or a block.
-        for (host, case) in plan.desired.iter().filter(|(_, case)| case.left_alone.is_none()) {
+        for (host, desired) in
+            plan.desired.iter().filter(|(_, desired)| desired.left_alone.is_none())
+        {
             let moved = plan.moves.iter().any(|planned| planned.purpose.host() == host);
             let concerns_host = |on: &Option<HostName>| on.as_ref().is_none_or(|on| on == host);
             let is_blocked = plan.blocked.iter().any(|block| concerns_host(&block.host));
@@ -301,8 +312,8 @@ fn every_plan_is_valid_and_explains_every_omission() {
                 HostState::On
                 | HostState::Waking(_)
                 | HostState::ShuttingDown(_)
-                | HostState::ShutByOthers => case.wanted() || case.drained.is_some(),
-                HostState::Off | HostState::Lost => !case.wanted(),
+                | HostState::ShutByOthers => desired.wanted() || desired.drained.is_some(),
+                HostState::Off | HostState::Lost => !desired.wanted(),
                 HostState::Unknown => false,
             };
             assert!(done || moved || is_blocked, "{host} is not told; {}", story());
@@ -329,13 +340,15 @@ fn equal_observations_give_equal_plans() {
 fn anti_affinity_holds_across_the_assignments_of_one_turn() {
     use super::placement::capacity::{Candidate, Placement, Reservations, place_all};
     use crate::reasons::Blocker;
+
     let mut rng = Rng::with_seed(1);
     let mut policy = policy(&mut rng);
     let mut seen = observation(&mut rng);
     policy.guests.truncate(1);
-    (policy.guests[0].apart, policy.guests[0].prefer) = (Some("twins".into()), vec![]);
-    for look in seen.hosts.values_mut() {
-        look.memory = Some(Memory { total_bytes: 32 << 30, used_bytes: 1 << 30 });
+    policy.guests[0].apart = Some("twins".into());
+    policy.guests[0].prefer = vec![];
+    for observed in seen.hosts.values_mut() {
+        observed.memory = Some(Memory { total_bytes: 32 << 30, used_bytes: 1 << 30 });
     }
     seen.guests.clear();
     for (vmid, on) in [(Vmid(100), host(1)), (Vmid(101), host(2))] {
@@ -346,14 +359,17 @@ fn anti_affinity_holds_across_the_assignments_of_one_turn() {
         };
         seen.guests.insert(vmid, guest);
     }
+
     let ledger = Ledger::default();
     let before = PreviousTurn::default();
     let draft = super::new_draft(&policy, &seen, &ledger, now().civil, &before);
     let ctx = draft.context();
     let candidate = |vmid| Candidate::new(ctx.guest(vmid).unwrap(), vec![(host(0), 0)]);
     let mut reservations = Reservations::default();
+
     let first = place_all(&ctx, &mut reservations, &[candidate(Vmid(100))]);
     assert_eq!(first, Ok(vec![Placement::At(host(0))]));
+
     let second = place_all(&ctx, &mut reservations, &[candidate(Vmid(101))]).unwrap_err();
     assert!(
         matches!(&second[0].1, Blocker::Lasting(why) if why.sentence.contains("`apart: twins`"))
@@ -365,12 +381,14 @@ fn anti_affinity_holds_across_the_assignments_of_one_turn() {
 fn an_unavailable_report_is_not_requested_in_every_turn() {
     let policy = policy(&mut Rng::with_seed(1));
     let mut seen = Observation::blank(now());
-    (seen.quorate, seen.config_version) = (Some(true), Some(4));
+    seen.quorate = Some(true);
+    seen.config_version = Some(4);
     seen.seen_from = Some("h1".into());
     let report = Question::Evidence("h1".into());
     let asked = |seen: &Observation| {
         plan(&policy, seen, &Ledger::default(), now()).questions.contains(&report)
     };
+
     assert!(asked(&seen), "nothing is known of a QDevice yet");
     for (seconds, again) in [(0, false), (290, false), (310, true)] {
         let ago = Duration::from_secs(seconds);
@@ -392,6 +410,7 @@ fn a_hidden_pool_does_not_count_as_a_cluster_that_is_not_seen() {
         quorate: Some(true),
         ..Observation::blank(now())
     };
+
     let code = super::plan_without_journal(&policy, &seen, super::may_act)
         .unwrap_err()
         .blocked()

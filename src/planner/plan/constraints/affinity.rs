@@ -20,8 +20,12 @@ pub fn kept_together<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Vec<Guest<'
     if guest.ha.is_none() {
         return Vec::new();
     }
-    let partners = listed_partners(ctx, guest.vmid).into_iter().filter_map(|vmid| ctx.guest(vmid));
-    partners.filter(|partner| partner.status.may_run()).collect()
+
+    listed_partners(ctx, guest.vmid)
+        .into_iter()
+        .filter_map(|vmid| ctx.guest(vmid))
+        .filter(|partner| partner.status.may_run())
+        .collect()
 }
 
 /// The running guests that move with `guest` and are not at `target` yet.
@@ -44,9 +48,13 @@ pub fn partners_on_same_host<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Vec
 
 /// The HA resources that move along with a guest, as PVE lists them.
 fn listed_partners(ctx: &PlanContext<'_>, vmid: Vmid) -> BTreeSet<Vmid> {
-    let sids = ctx.seen.guest_facts(vmid).into_iter().flat_map(|facts| &facts.dependents);
-    let guests = sids.filter_map(|sid| sid.split_once(':')?.1.parse().ok().map(Vmid));
-    guests.filter(|partner| *partner != vmid).collect()
+    ctx.seen
+        .guest_facts(vmid)
+        .into_iter()
+        .flat_map(|facts| &facts.dependents)
+        .filter_map(|sid| sid.split_once(':')?.1.parse().ok().map(Vmid))
+        .filter(|partner| *partner != vmid)
+        .collect()
 }
 
 /// Whether a guest is leaving its host, or about to, because a partner was asked to migrate.

@@ -29,12 +29,17 @@ pub fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     if let Some(original) = original_of(ctx, guest) {
         return block_of_copy(ctx, guest.vmid, original).lasting();
     }
-    let mut twins = with_same_mac(ctx, guest.vmid).into_iter();
-    let Some(twin) = twins.find(|twin| may_be_running(ctx, *twin)) else { return Ok(()) };
+
+    let Some(twin) =
+        with_same_mac(ctx, guest.vmid).into_iter().find(|twin| may_be_running(ctx, *twin))
+    else {
+        return Ok(());
+    };
     // Nobody waits for batch work, so it is reported as a copy instead of as a waiting guest.
     if guest.preemptible() {
         return block_of_copy(ctx, guest.vmid, Original::SameMac(twin.vmid)).lasting();
     }
+
     watch_macs(ctx, [guest.vmid, twin.vmid]);
     blocked!("guest_waits/mac", guest = guest.vmid, other = twin.vmid).host(&guest.host).lasting()
 }
@@ -73,6 +78,7 @@ pub fn ensure_macs_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     if is_commanded(ctx, guest.vmid) || !is_readable(ctx, guest) {
         return true;
     }
+
     // A guest without any recorded event is new, and may be a copy of any other. An older one need
     // only be compared with those that have started since it stopped. (`None` is less than any
     // time, so a new guest passes every other through this filter.)
@@ -80,6 +86,7 @@ pub fn ensure_macs_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let others = ctx.guests().filter(|other| {
         other.kind == guest.kind && other.record.runs().map(|last| last.at) >= stopped_at
     });
+
     let mut are_read = stopped_at.is_some() || ensure_new_guest_read(ctx, guest.vmid);
     for other in others.take(MOST_GUESTS_COMPARED).filter(|other| other.record.macs.is_empty()) {
         if is_readable(ctx, other) && ctx.seen.age(&Question::Guest(other.vmid)).is_none() {
@@ -93,11 +100,18 @@ pub fn ensure_macs_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 /// Whether the configuration of a new guest was read after its last task; if not, it is asked for.
 /// A restore writes the configuration last, and PVE's report shows the name later still.
 fn ensure_new_guest_read(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
-    let tasks = ctx.seen.tasks.iter().filter(|task| task.guest == Some(vmid));
-    let changed_at = tasks.filter_map(|task| task.ended_at).filter(|at| *at <= ctx.now).max();
+    let changed_at = ctx
+        .seen
+        .tasks
+        .iter()
+        .filter(|task| task.guest == Some(vmid))
+        .filter_map(|task| task.ended_at)
+        .filter(|at| *at <= ctx.now)
+        .max();
     if changed_at.is_some_and(|at| ctx.set_timer(at + REPORTED_WITHIN).is_running()) {
         return false;
     }
+
     let is_read = ctx.seen.answers.get(&Question::Guest(vmid)).is_some_and(|read| {
         let is_recent = ctx.seen.turn_began.since(read.asked) < FAILED_READ_COUNTS_FOR;
         Some(read.asked.civil) >= changed_at && (read.answer.is_ok() || is_recent)

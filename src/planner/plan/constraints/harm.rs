@@ -26,6 +26,7 @@ pub fn harm_allows_move(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostNa
     if harm.is_of_live_state() && !guest.status.may_run() {
         return Ok(());
     }
+
     match block_of_harmful_move(ctx, guest, target, harm) {
         None => Ok(()),
         // The block is temporary until the retry, so that meanwhile the guest is not stopped
@@ -45,6 +46,7 @@ fn block_of_harmful_move(
     if is_commanded(ctx, guest, harm) {
         return None;
     }
+
     let why = &harm.why;
     let command = command_for(guest, to, harm);
     let Some(retry) = harm.retry_at() else {
@@ -53,6 +55,7 @@ fn block_of_harmful_move(
     if ctx.set_timer(retry).has_expired() {
         return None;
     }
+
     let at = format!("{retry:.0}");
     Some(blocked!("guest_waits/harmed", guest = guest.vmid, to, why, at, command).until(retry))
 }
@@ -75,8 +78,7 @@ fn is_commanded(ctx: &PlanContext<'_>, guest: Guest<'_>, harm: &Harm) -> bool {
         matches!(lease.origin, LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength)
     });
     let sent_off = ctx.ledger.host(&guest.host).down_since();
-    let mut commands = by_command.map(|lease| lease.since).chain(sent_off);
-    commands.any(|at| harm.at < at && at <= ctx.now)
+    by_command.map(|lease| lease.since).chain(sent_off).any(|at| harm.at < at && at <= ctx.now)
 }
 
 /// The blocks of all barred moves, whether or not they are wanted now, so that the owner hears of a
@@ -88,6 +90,7 @@ pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         for (to, harm) in &guest.record.harms {
             let Some(blocked) = block_of_harmful_move(ctx, guest, to, harm) else { continue };
             blocks.push(blocked);
+
             if guest.lock.is_none() && ctx.seen.is_member(&guest.host) {
                 ctx.ask_every(Question::Guest(guest.vmid), CONFIGURATION_READ_EVERY);
             }

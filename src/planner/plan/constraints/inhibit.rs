@@ -80,6 +80,7 @@ fn inhibitors_of(
             verdicts.push(judge());
         }
     };
+
     // Most inhibitors concern PVE only. For a machine, only its own tasks are checked.
     if let Some(machine) = ctx.seen.machines.get(host) {
         if machine.lists_tasks {
@@ -100,6 +101,7 @@ fn inhibitors_of(
         check(Inhibitor::Ha, &|| ha_allows_power_off(ctx, host, phase));
         check(Inhibitor::Locks, &|| no_lock(ctx, host));
     }
+
     verdicts.extend(settings.busy_while.iter().map(|check| is_not_busy(ctx, host, check)));
     verdicts.extend(served_verdicts(ctx, host, settings, phase));
     verdicts.into_iter().filter_map(Result::err).collect()
@@ -124,6 +126,7 @@ pub(in crate::plan) fn against_reboot(ctx: &PlanContext<'_>, host: &HostName) ->
 /// Whether an inhibitor stands for work that a reboot would interrupt. A missing answer might.
 fn blocks_reboot(blocker: &Blocker) -> bool {
     use BlockCode::{BusyWhile, Ceph, ReplicationRunning, ServesBackups, ServesGuests, ZfsScan};
+
     let Some(block) = blocker.blocked() else { return true };
     matches!(
         block.code,
@@ -136,8 +139,9 @@ pub const STAY_TAG: &str = "spot-stay";
 
 /// Blocks while a running guest on `host` has the [`STAY_TAG`].
 pub fn no_stay_tag(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
-    let tagged = ctx.running_on(host).find(|guest| guest.tags.contains(STAY_TAG));
-    tagged.map_or(Ok(()), |guest| blocked!("spot_stay", host, guest = guest.vmid).lasting())
+    ctx.running_on(host)
+        .find(|guest| guest.tags.contains(STAY_TAG))
+        .map_or(Ok(()), |guest| blocked!("spot_stay", host, guest = guest.vmid).lasting())
 }
 
 /// Blocks while another program or a person has locked a guest on `host`. The locks of hibernated
@@ -168,12 +172,15 @@ fn no_replication(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let subject = Subject { host, what: "the replication", code: BlockCode::ReplicationRunning };
     judge_answer(ctx, Question::Replications, &subject, |answer| {
         let Answer::Replications(replications) = answer else { return Ok(()) };
-        let mut jobs = replications.jobs.iter();
-        let running = jobs.find(|job| job.running && (job.from == *host || job.to == *host));
+        let running = replications
+            .jobs
+            .iter()
+            .find(|job| job.running && (job.from == *host || job.to == *host));
         let Some(ObservedReplication { guest, from, to, .. }) = running else { return Ok(()) };
         let blocked = blocked!("replication_running", host, guest = *guest, from, to);
         Blocked { guest: None, ..blocked }.lasting()
     })?;
+
     let Some(Answer::Replications(replications)) = ctx.seen.last_answer(&Question::Replications)
     else {
         return Ok(());
@@ -195,6 +202,7 @@ fn no_zfs_scan(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     if shows_absence(ctx, &question, |_| health.pools.is_empty()) {
         return Ok(());
     }
+
     let subject = Subject { host, what: "its ZFS pools", code: BlockCode::Unread };
     judge_answer(ctx, question, &subject, |_| {
         for (pool, kind, since) in health.running_scans() {
@@ -221,6 +229,7 @@ fn ceph_can_spare(ctx: &PlanContext<'_>, host: &HostName, hook_may_set_flag: boo
     if shows_absence(ctx, &question, |answer| !has_daemons(answer)) {
         return Ok(());
     }
+
     read_since_hooks(ctx, host, &question)?;
     let subject = Subject { host, what: "Ceph", code: BlockCode::Ceph };
     judge_answer(ctx, question.clone(), &subject, |answer| {
@@ -233,18 +242,28 @@ fn ceph_can_spare(ctx: &PlanContext<'_>, host: &HostName, hook_may_set_flag: boo
             Ok(())
         }
     })?;
+
     read_since_last_host_left(ctx, question)
 }
 
 /// Waits for an answer from after Ceph has noticed the last host that left. An earlier answer still
 /// counts on the daemons of that host.
 fn read_since_last_host_left(ctx: &PlanContext<'_>, question: Question) -> PlanResult {
-    let absent = ctx.ledger.hosts.values().filter(|record| !record.member);
-    let Some(left_at) = absent.filter_map(|record| record.since).max() else { return Ok(()) };
+    let left_at = ctx
+        .ledger
+        .hosts
+        .values()
+        .filter(|record| !record.member)
+        .filter_map(|record| record.since)
+        .max();
+    let Some(left_at) = left_at else {
+        return Ok(());
+    };
     let noticed_at = left_at + CEPH_NOTICES_LOSS_WITHIN;
     if ctx.seen.answers.get(&question).is_some_and(|read| read.asked.civil >= noticed_at) {
         return Ok(());
     }
+
     if ctx.set_timer(noticed_at).has_expired() {
         ctx.ask(question);
     }

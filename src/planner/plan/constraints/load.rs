@@ -52,12 +52,14 @@ impl Excess {
     ) -> Excess {
         let mut excess = Excess { bytes: None, millicores: None };
         let Some(observed) = facts.seen.hosts.get(host) else { return excess };
+
         // Preemptible guests do not count, because they are asked to finish before another host is
         // woken.
         let (batch_bytes, batch_millicores) = facts.preemptible_use(host, |_| true);
         let above_limit = |used: u64, total: u64, percent: u32| {
             used.cast_signed() - (total / 100 * u64::from(percent)).cast_signed()
         };
+
         if let (Some(percent), Some(memory)) = (memory_percent, observed.memory) {
             let used =
                 memory.used_bytes.saturating_sub(batch_bytes) + timed::waiting_bytes(facts, host);
@@ -69,6 +71,7 @@ impl Excess {
             let percent = percent.saturating_sub(margin.cpu);
             excess.millicores = Some(above_limit(used, u64::from(cpu.cores) * 1000, percent));
         }
+
         excess
     }
 

@@ -28,6 +28,7 @@ pub fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState
     // anyway.
     let on_battery = outage::affecting(ctx, host, None).is_some()
         && outage::mains_fail(ctx.policy, ctx.ledger, ctx.seen, host);
+
     if !machine.stoppable {
         blocked!(MACHINES, "no_off", host).lasting()
     } else if ctx.may_be_in_use_unnoticed(host) && !on_battery && !desired.commanded_off(record) {
@@ -43,11 +44,13 @@ pub fn storage_first(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredSt
     if desired.reasons.iter().any(|reason| reason.source.urgency() == Urgency::Vital) {
         return Ok(());
     }
+
     let is_awaited = |machine: &&HostName| {
         ctx.being_woken.contains(*machine)
             && ctx.ledger.host(machine).failure(AttemptKind::Wake).is_none()
     };
     let Some(machine) = servers(ctx, host).find(is_awaited) else { return Ok(()) };
+
     let wake = ctx.ledger.waking(machine);
     let began = wake.map(|wake| wake.ways.last().map_or(wake.since, |attempt| attempt.since));
     let settings = ctx.policy.host(machine);
@@ -62,8 +65,10 @@ pub fn storage_asleep<'a>(ctx: &'a PlanContext<'_>, guest: Vmid) -> Option<&'a s
         let state = ctx.state(machine);
         state != HostState::Unknown && !state.serves()
     });
-    let storages = asleep.flat_map(|machine| served(ctx, machine));
-    storages.map(|storage| storage.name.as_str()).find(|name| needed.contains(*name))
+    asleep
+        .flat_map(|machine| served(ctx, machine))
+        .map(|storage| storage.name.as_str())
+        .find(|name| needed.contains(*name))
 }
 
 /// Asks for the configurations of the guests that may need a storage whose server sleeps, or one
@@ -74,6 +79,7 @@ pub fn ask(ctx: &PlanContext<'_>) {
             ctx.ask_every(Question::Guest(guest.vmid), USERS_READ_EVERY);
         }
     }
+
     let served_by_machines = ctx
         .seen
         .machines
@@ -92,6 +98,7 @@ pub fn ask(ctx: &PlanContext<'_>) {
         .flat_map(|server| served_by_guest(ctx, server))
         .filter(|storage| holds_disks(storage.kind.as_deref()));
     let storages = served_by_machines.chain(served_by_absent_hosts).chain(served_by_stopped_guests);
+
     for storage in storages.filter(|storage| ctx.seen.is_member(&storage.host)) {
         for guest in ctx.guests_on(&storage.host) {
             // PVE starts a stopped VM for its backup, and reports nothing about it meanwhile.

@@ -39,6 +39,7 @@ pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<(Migrat
     if runs && guest.kind == GuestKind::Ct {
         device_allows_stop(ctx, guest.vmid, None)?;
     }
+
     // A container that may not restart stays whatever its configuration says, so nothing waits
     // for that.
     if may_restart(guest, runs).is_err() {
@@ -46,6 +47,7 @@ pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<(Migrat
         let unknown = GuestFacts::default();
         return migration_method(ctx.seen, guest, runs, guest.facts(ctx.seen).unwrap_or(&unknown));
     }
+
     let facts = configuration(ctx, guest).ok_or(Blocker::AwaitingData)?;
     migration_method(ctx.seen, guest, runs, facts)
 }
@@ -56,6 +58,7 @@ fn read_configuration_for_remedy(ctx: &PlanContext<'_>, guest: Guest<'_>) {
     if guest.lock.is_some() || !ctx.seen.is_member(&guest.host) {
         return;
     }
+
     let question = Question::Guest(guest.vmid);
     let has_failed = ctx.seen.gap(&question).is_some();
     let every = if has_failed { FACTS_VALID_FOR } else { FACTS_OF_STAYING_GUEST_EVERY };
@@ -74,6 +77,7 @@ pub fn device_allows_stop(
     if matches!(qnetd, Some(Qnetd::Guest(server)) if server == guest) {
         return blocked!("obstacle/qnetd").guest(guest).intrinsic();
     }
+
     // If the policy does not say where the QDevice's server runs, it may be in any guest.
     if qnetd.is_none()
         && let Some(device) = ctx.ledger.device
@@ -117,6 +121,7 @@ fn storages_allow(
     if needs_replica(guest, facts) && !facts.replicated_to.contains(target) {
         return Err(Blocker::lasting(format!("its disks are not replicated to {target}")));
     }
+
     // PVE's precondition call ignores a container's storages, and whether a storage is active.
     for name in &facts.storages {
         let mut listed = seen.storages.iter().filter(|storage| storage.name == *name).peekable();
@@ -149,6 +154,7 @@ fn ha_manager_status<'a>(ctx: &PlanContext<'a>) -> PlanResult<&'a HaStatus> {
     if ctx.seen.answer(&question, HA_STATUS_RENEWED_AFTER).is_none() {
         ctx.ask(question.clone());
     }
+
     let max_age = ctx.max_answer_age(HA_STATUS_VALID_FOR);
     let last_read = ctx.seen.answers.get(&question);
     match last_read.filter(|read| ctx.seen.turn_began.since(read.asked) <= max_age) {
@@ -163,8 +169,9 @@ fn ha_leaves_it_there(status: &HaStatus, guest: Guest<'_>, target: &HostName) ->
     if let Some(mode) = status.disarmed_mode() {
         return blocked!("obstacle/disarmed", mode).guest(guest.vmid).intrinsic();
     }
-    let back = status.moved_back_by_ha(guest.kind, guest.vmid, target);
-    back.map_or(Ok(()), |back| moved_back_obstacle(guest.vmid, &back).intrinsic())
+    status
+        .moved_back_by_ha(guest.kind, guest.vmid, target)
+        .map_or(Ok(()), |back| moved_back_obstacle(guest.vmid, &back).intrinsic())
 }
 
 /// The obstacle of a guest that the HA manager would move away again.
@@ -174,6 +181,7 @@ fn moved_back_obstacle(vmid: Vmid, back: &HaMoveBack) -> Blocked {
     if let Some(word) = &back.place.unknown {
         return blocked!("obstacle/unknown_rule", guest = vmid, name, word);
     }
+
     let by_group = back.place.by_group;
     let by = if by_group { "group" } else { "rule" };
     let mend = match back.to {
@@ -183,6 +191,7 @@ fn moved_back_obstacle(vmid: Vmid, back: &HaMoveBack) -> Blocked {
         None if back.place.avoids => phrase!(CAUSES, "remedy/rule_avoids", not_to, name),
         None => phrase!(CAUSES, "remedy/rule_nodes", not_to, name),
     };
+
     let obstacle = match &back.to {
         Some(to) => blocked!("obstacle/taken_back", not_to, to, by, name, mend),
         None => blocked!("obstacle/kept_away", not_to, by, name, mend),
@@ -216,6 +225,7 @@ pub fn may_go(
     if guest.ha.is_none() {
         return target_allows(ctx, guest, how, target);
     }
+
     let status = ha_manager_status(ctx)?;
     ha_leaves_it_there(status, guest, target)?;
     target_allows(ctx, guest, how, target)?;
@@ -224,10 +234,11 @@ pub fn may_go(
 
 /// The lasting obstacle that keeps a guest from migrating to `target`, as far as known.
 pub fn never_goes(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Option<Blocker> {
-    let verdict = harm_allows_move(ctx, guest, target)
+    harm_allows_move(ctx, guest, target)
         .and_then(|()| migratable(ctx, guest))
-        .and_then(|(how, _)| may_go(ctx, guest, how, target));
-    verdict.err().filter(Blocker::is_lasting)
+        .and_then(|(how, _)| may_go(ctx, guest, how, target))
+        .err()
+        .filter(Blocker::is_lasting)
 }
 
 /// What is known to keep a guest from one of the hosts that its rule prefers, although it could
@@ -236,9 +247,13 @@ pub fn unfit_preferred_hosts(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Vec<Blo
     if guest.pinned() || migratable(ctx, guest).is_err() {
         return Vec::new();
     }
-    let preferred = guest.rule.into_iter().flat_map(|rule| &rule.prefer);
-    let others = preferred.filter(|host| **host != guest.host);
-    others.filter_map(|host| never_goes(ctx, guest, host)).collect()
+    guest
+        .rule
+        .into_iter()
+        .flat_map(|rule| &rule.prefer)
+        .filter(|host| **host != guest.host)
+        .filter_map(|host| never_goes(ctx, guest, host))
+        .collect()
 }
 
 /// Whether no lasting obstacle is known that keeps a guest from migrating to `target`.
@@ -258,6 +273,7 @@ fn target_allows(
     has_same_architecture(ctx, guest, target)?;
     may_arrive(ctx, vmid, how, target)?;
     has_enough_processors(ctx, guest, target)?;
+
     let answer = ctx.seen.answer(&Question::Guest(vmid), ctx.max_answer_age(FACTS_VALID_FOR));
     let Some(Answer::Guest(facts)) = answer else {
         return Ok(());
@@ -266,12 +282,14 @@ fn target_allows(
         ctx.ask_for_configuration(vmid);
         return Err(Blocker::temporary("PVE is replicating its disks".to_owned()));
     }
+
     storages_allow(ctx.seen, guest, facts, target)?;
     has_bridges(ctx, guest, facts, how, target)?;
     has_hook_script(ctx, guest, facts, target)?;
     if how != Migration::Live {
         return Ok(());
     }
+
     // PVE migrates a replicated VM live only to its replication targets.
     if !facts.replication_targets.is_empty() && !facts.replication_targets.contains(target) {
         return Err(Blocker::lasting(format!("it is running and not replicated to {target}")));
@@ -328,6 +346,7 @@ fn processor_allows(
     if !processor::depends_on_processor(facts) {
         return Ok(());
     }
+
     let here = &guest.host;
     let processor_of = |host: &HostName| ctx.ledger.host(host).processor.as_ref();
     let (Some(from), Some(to)) = (processor_of(here), processor_of(target)) else {
@@ -335,6 +354,7 @@ fn processor_allows(
         ctx.ask(Question::Readiness(unseen.clone()));
         return Err(Blocker::temporary(format!("the processor of {unseen} is not known yet")));
     };
+
     let Some(processor) = processor::incompatibility(facts, from, to, target) else {
         return Ok(());
     };
@@ -343,8 +363,7 @@ fn processor_allows(
 
 /// Why the configuration of a guest is not known: it is being read, or could not be.
 pub fn why_configuration_unknown(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocker {
-    let gap = ctx.seen.gap(&Question::Guest(guest.vmid));
-    gap.map_or(Blocker::AwaitingData, |why| {
+    ctx.seen.gap(&Question::Guest(guest.vmid)).map_or(Blocker::AwaitingData, |why| {
         Blocker::Temporary(guest_waits_block(guest.vmid, &guest.host, why))
     })
 }
@@ -355,11 +374,13 @@ pub fn configuration<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a 
     if ctx.seen.answer(&question, FACTS_RENEWED_AFTER).is_none() {
         ctx.ask_for_configuration(guest.vmid);
     }
+
     let seen: &'a Observation = ctx.seen;
     let Some(Answer::Guest(facts)) = seen.answer(&question, ctx.max_answer_age(FACTS_VALID_FOR))
     else {
         return None;
     };
+
     let was_read_on_its_host = facts.on.as_ref().is_none_or(|on| *on == guest.host);
     let lacks_precondition = facts.was_locked && guest.lock.is_none() && ctx.is_for_a_request();
     if !was_read_on_its_host || lacks_precondition || has_started_since_last_read(ctx, guest) {

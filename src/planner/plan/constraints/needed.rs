@@ -53,10 +53,12 @@ pub fn is_unneeded(
         let _ = disk_user(ctx, guest, std::iter::once(user));
         return needed_by(ctx, guest, user, interruption);
     }
+
     no_backup_or_restore(ctx, guest, interruption)?;
     is_unmounted(ctx, guest, interruption, goes_first)?;
+
     // This comes last, because it waits for the configurations of all other running guests.
-    let known_users = BTreeSet::from_iter(ctx.dependencies.users_of(guest.vmid));
+    let known_users: BTreeSet<_> = ctx.dependencies.users_of(guest.vmid).collect();
     let others = ctx.guests().filter(|other| !known_users.contains(&other.vmid));
     disk_user(ctx, guest, others)?.map_or(Ok(()), |user| needed_by(ctx, guest, user, interruption))
 }
@@ -73,8 +75,9 @@ fn needed_by(
     interruption: Interruption,
 ) -> PlanResult {
     let blocked =
-        still_needed(guest, interruption, phrase!(CAUSES, "needed/guest", user = user.vmid));
-    let blocked = blocked.remedy(phrase!(CAUSES, "remedy/user", user = user.vmid));
+        still_needed(guest, interruption, phrase!(CAUSES, "needed/guest", user = user.vmid))
+            .remedy(phrase!(CAUSES, "remedy/user", user = user.vmid));
+
     match interruption {
         Interruption::Restart => blocked.intrinsic(),
         Interruption::Drain if !stops_with_its_host(ctx, user, &guest.host) => blocked.lasting(),
@@ -84,8 +87,10 @@ fn needed_by(
 
 /// The guests that need this one, and run or are about to.
 pub fn active_users<'a>(ctx: &PlanContext<'a>, needed: Vmid) -> impl Iterator<Item = Guest<'a>> {
-    let users = ctx.dependencies.users_of(needed).filter_map(|vmid| ctx.guest(vmid));
-    users.filter(|user| may_be_running(ctx, *user) || ctx.needs.about_to_start.contains(&user.vmid))
+    ctx.dependencies
+        .users_of(needed)
+        .filter_map(|vmid| ctx.guest(vmid))
+        .filter(|user| may_be_running(ctx, *user) || ctx.needs.about_to_start.contains(&user.vmid))
 }
 
 /// Whether a guest runs or may do so unseen. PVE's status alone is not enough: it lags behind a
@@ -146,6 +151,7 @@ fn no_backup_or_restore(
         let storage = served.iter().find(|name| backup.storages.contains(*name))?;
         Some((storage, &backup.host))
     });
+
     let blocked = if let Some((storage, on)) = backup {
         let why = format!("serves storage {storage}, to which a backup on {on} writes");
         still_needed(server, interruption, why).remedy(phrase!(CAUSES, "remedy/backup_ends"))
@@ -157,6 +163,7 @@ fn no_backup_or_restore(
     } else {
         return Ok(());
     };
+
     if interruption == Interruption::Restart { blocked.intrinsic() } else { blocked.temporary() }
 }
 
@@ -172,6 +179,7 @@ fn is_unmounted(
     if !serves_other_hosts(ctx, server) || (is_sleep && has_pending_hook(ctx, host)) {
         return Ok(());
     }
+
     server.served_storages().iter().try_for_each(|storage| {
         judge_other_mounts(ctx, host, storage, |by, kind| {
             if goes_first(Dependent::Host(by)) {

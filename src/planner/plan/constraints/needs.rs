@@ -42,8 +42,11 @@ pub fn are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> PlanResult {
     if let Some(LeftStopped { why, remedy }) = first_left_stopped(ctx, user) {
         return guest_waits_block(user.vmid, &user.host, why).remedy(remedy).temporary();
     }
-    let mut needed = ctx.dependencies.needs_of(user.vmid).filter_map(|vmid| ctx.guest(vmid));
-    needed.try_for_each(|needed| is_ready(ctx, needed, user))?;
+
+    ctx.dependencies
+        .needs_of(user.vmid)
+        .filter_map(|vmid| ctx.guest(vmid))
+        .try_for_each(|needed| is_ready(ctx, needed, user))?;
     possible_servers_are_ready(ctx, user)
 }
 
@@ -53,12 +56,17 @@ fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> PlanRes
     if ctx.seen.answers.get(&configuration).is_none_or(|read| read.answer.is_ok()) {
         return Ok(());
     }
-    let servers = ctx.dependencies.servers().filter_map(|(_, vmid)| ctx.guest(vmid));
-    let mut servers =
-        servers.filter(|server| server.vmid != user.vmid && serves_disks(ctx, *server));
-    let Some(server) = servers.find(|server| is_ready(ctx, *server, user).is_err()) else {
+
+    let Some(server) = ctx
+        .dependencies
+        .servers()
+        .filter_map(|(_, vmid)| ctx.guest(vmid))
+        .filter(|server| server.vmid != user.vmid && serves_disks(ctx, *server))
+        .find(|server| is_ready(ctx, *server, user).is_err())
+    else {
         return Ok(());
     };
+
     ctx.ask_every(configuration, CONFIGURATION_RETRIED_AFTER);
     let why = format!("its configuration cannot be read, and it may need guest {}", server.vmid);
     guest_waits_block(user.vmid, &user.host, why).temporary()
@@ -73,6 +81,7 @@ pub fn fault_of_needs(facts: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
         let guests = list(facts.dependencies.circle_of(guest));
         return Some(blocked!("needs_circle", guests).guest(guest).host(host));
     }
+
     let UnknownNeed { needed, candidates } = facts.dependencies.unknown_needs().get(&guest)?;
     let fault = if candidates.is_empty() {
         blocked!("needs_unknown", guest, needed)
@@ -94,8 +103,10 @@ pub fn is_batch_work(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 
 /// The first guest that `user` needs, itself or through others, and that `spot` leaves stopped.
 pub fn first_left_stopped(ctx: &PlanContext<'_>, user: Guest<'_>) -> Option<LeftStopped> {
-    let needed = ctx.dependencies.transitive_needs_of(user.vmid);
-    needed.into_iter().find_map(|vmid| left_stopped(ctx, ctx.guest(vmid)?, user))
+    ctx.dependencies
+        .transitive_needs_of(user.vmid)
+        .into_iter()
+        .find_map(|vmid| left_stopped(ctx, ctx.guest(vmid)?, user))
 }
 
 /// Why `spot` does not start `needed` for `user`, or does not keep it running for it.
@@ -110,6 +121,7 @@ pub fn left_stopped(
     if ctx.needs.to_start.contains(&vmid) {
         return None;
     }
+
     // A preemptible `user` does not keep `needed` running, so every cause to stop `needed` counts.
     // For other users only a `rest_when` counts, and not even that while both guests already run.
     let kept_down = if is_batch_work(ctx, user) {
@@ -123,10 +135,12 @@ pub fn left_stopped(
         let why = format!("it needs guest {vmid}, which is to be stopped: {because}");
         return Some(LeftStopped { why, remedy: start_it });
     }
+
     let is_reported_running = needed.status == RunState::Running && ctx.seen.is_member(host);
     if is_running(ctx, needed) || is_reported_running {
         return None;
     }
+
     if was_stopped_manually(ctx, needed, user) {
         return Some(LeftStopped {
             why: phrase!(CAUSES, "needs/stopped", needed = vmid),
@@ -139,6 +153,7 @@ pub fn left_stopped(
             remedy: start_it,
         });
     }
+
     let state = unavailable_host(ctx, needed, user)?;
     let why = format!("it needs guest {vmid} on {host}, which {state}");
     Some(LeftStopped { why, remedy: text!(CAUSES, "remedy/why", host) })
@@ -168,6 +183,7 @@ fn unavailable_host(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -
     if is_batch_work(ctx, user) && !ctx.stays_on_for(host, Duration::ZERO) {
         return Some("is not woken or kept on for this guest".to_owned());
     }
+
     let stays_on = ctx.seen.is_member(host) && !ctx.ledger.power_off_progress(host).has_begun();
     if stays_on || ctx.wanted(host) { None } else { why_not_woken(ctx, needed, user) }
 }
@@ -178,6 +194,7 @@ pub fn why_not_woken(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) 
     let starts_by_its_rule = user.has_schedule() || user.preemptible();
     let only_by_its_rule = starts_by_its_rule && !ctx.asked_for(user.vmid);
     let is_tested = ctx.desired_state(host).is_some_and(|desired| desired.off_for_test_wake);
+
     if only_by_its_rule || is_tested {
         Some("is not woken or kept on for this guest".to_owned())
     } else if outage::against_use(ctx, host, Some(needed)).is_some() {
@@ -200,10 +217,12 @@ fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> PlanRe
     let Some(missing) = missing_for_readiness(ctx, needed, started, &user.host)? else {
         return Ok(());
     };
+
     if ctx.set_timer(started + READY_TIMEOUT).has_expired() {
         let blocked = blocked!("needed_not_ready", guest = user.vmid, needed = vmid, missing);
         return blocked.host(&user.host).temporary();
     }
+
     ctx.set_timer(ctx.now + READINESS_CHECKED_EVERY);
     let why = format!("it needs guest {vmid}, which is not ready yet: {missing}");
     let blocked = guest_waits_block(user.vmid, &user.host, why).part(&Blocked::IN_TURN);
@@ -234,6 +253,7 @@ fn keeps_running(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> b
         || goes_with_host
         || ctx.stopping.contains(&vmid)
         || is_being_stopped(ctx, vmid);
+
     needed.status == RunState::Running && state.serves() && !stops
 }
 
@@ -244,13 +264,17 @@ fn expected_start(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> 
     if !ctx.needs.to_start.contains(&needed.vmid) {
         return None;
     }
-    let mut blocks = ctx.ledger.blocked.iter();
-    let its_block =
-        blocks.find(|(key, _)| key.guest == Some(user.vmid) && key.code == BlockCode::GuestWaits);
+
+    let its_block = ctx
+        .ledger
+        .blocked
+        .iter()
+        .find(|(key, _)| key.guest == Some(user.vmid) && key.code == BlockCode::GuestWaits);
     let waits_since = its_block.map_or(ctx.now, |(_, block)| block.since);
     let requested = for_guest(ctx, user.vmid).map(|lease| lease.since).max();
     let woken = ctx.ledger.waking(&needed.host).map(|wake| wake.since);
     let ready = ctx.ledger.host(&needed.host).ready;
+
     let since = [requested, woken, ready].into_iter().flatten().fold(waits_since, Ord::max);
     Some(since + READY_TIMEOUT).filter(|until| ctx.now < *until)
 }
@@ -263,25 +287,29 @@ pub fn missing_for_readiness(
     started: Timestamp,
     user_host: &HostName,
 ) -> PlanResult<Option<String>> {
-    let mut storages = Vec::from_iter(served_by_guest(ctx, needed));
+    let mut storages: Vec<_> = served_by_guest(ctx, needed).collect();
     let is_listed_there = storages.iter().any(|storage| storage.host == *user_host);
     let host = if is_listed_there { user_host } else { &needed.host };
     storages.retain(|storage| storage.host == *host);
+
     // `is_active` may assume that a storage works which PVE has not reported yet. While the guest
     // that serves it may still be booting, only a report of PVE is trusted.
     let may_be_booting = ctx.now < started + READY_TIMEOUT;
-    let mut unconfirmed = storages.iter().filter(|storage| !storage.available);
-    if let Some(inactive) =
-        unconfirmed.find(|storage| may_be_booting || !ctx.seen.is_active(storage))
+    if let Some(inactive) = storages
+        .iter()
+        .filter(|storage| !storage.available)
+        .find(|storage| may_be_booting || !ctx.seen.is_active(storage))
     {
         return Ok(Some(phrase!(CAUSES, "storage_inactive", name = inactive.name, target = host)));
     }
+
     if let Some(condition) = needed.rule.and_then(|rule| rule.ready_when.as_ref()) {
         return Ok(why_unfulfilled(ctx, condition));
     }
     if !storages.is_empty() {
         return Ok(None);
     }
+
     if !ctx.seen.answers.contains_key(&Question::Guest(needed.vmid)) {
         ctx.ask_for_configuration(needed.vmid);
         return Err(Blocker::AwaitingData);
@@ -297,7 +325,9 @@ fn why_unfulfilled(ctx: &PlanContext<'_>, condition: &Condition) -> Option<Strin
     if let Some((why, _)) = signal.and_then(|signal| signal.fault.as_ref()) {
         return Some(format!("signal {} cannot be read ({why})", condition.signal));
     }
-    let reading = signal.and_then(|signal| signal.last.as_ref());
-    let holds = reading.is_some_and(|(value, _)| condition.holds(value) == Some(true));
+
+    let holds = signal
+        .and_then(|signal| signal.last.as_ref())
+        .is_some_and(|(value, _)| condition.holds(value) == Some(true));
     (!holds).then(|| format!("`{condition}` is not true"))
 }

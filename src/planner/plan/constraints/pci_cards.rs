@@ -102,6 +102,7 @@ pub fn are_holders_known(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> 
     if facts_if_it_has_cards(ctx, vmid).is_none() {
         return true;
     }
+
     // The loop does not end early, so that all missing configurations are asked for at once.
     let mut are_all_read = true;
     for other in occupants(ctx, host) {
@@ -117,10 +118,19 @@ fn facts_if_it_has_cards<'a>(ctx: &PlanContext<'a>, vmid: Vmid) -> Option<&'a Gu
 /// The guests that run on `host`, or that anybody is starting or stopping there. A guest has its
 /// card from the first moment of its start to the last of its stop, whatever PVE's report shows.
 fn occupants(ctx: &PlanContext<'_>, host: &HostName) -> impl Iterator<Item = Vmid> {
-    let tasks =
-        ctx.seen.tasks.iter().filter(move |task| task.host == *host && task_holds_cards(ctx, task));
-    let running = ctx.running_on(host).map(|guest| guest.vmid).chain(ctx.guests_starting_on(host));
-    BTreeSet::from_iter(running.chain(tasks.filter_map(|task| task.guest))).into_iter()
+    let with_task = ctx
+        .seen
+        .tasks
+        .iter()
+        .filter(|task| task.host == *host && task_holds_cards(ctx, task))
+        .filter_map(|task| task.guest);
+    let occupants: BTreeSet<_> = ctx
+        .running_on(host)
+        .map(|guest| guest.vmid)
+        .chain(ctx.guests_starting_on(host))
+        .chain(with_task)
+        .collect();
+    occupants.into_iter()
 }
 
 /// Whether the guest of a task has its cards, although PVE may report it as stopped.

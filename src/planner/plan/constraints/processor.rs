@@ -68,6 +68,7 @@ fn requirement_of(cpu: Option<&str>) -> CpuRequirement {
     if matches!(cpu, "host" | "max") || cpu.starts_with("custom-") {
         return CpuRequirement::Alike;
     }
+
     let begins_with_one_of = |names: &[&str]| names.iter().any(|name| cpu.starts_with(name));
     if begins_with_one_of(&INTEL) {
         return CpuRequirement::MadeBy(CpuVendor::Intel);
@@ -75,6 +76,7 @@ fn requirement_of(cpu: Option<&str>) -> CpuRequirement {
     if begins_with_one_of(&AMD) {
         return CpuRequirement::MadeBy(CpuVendor::Amd);
     }
+
     let levels: [(&str, &[&[&'static str]]); 4] = [
         ("x86-64-v2", &[&LEVEL_2]),
         ("x86-64-v2-AES", &[&LEVEL_2, &AES]),
@@ -134,16 +136,19 @@ pub fn incompatibility(
 /// How two processors differ, in short.
 fn difference(from: &CpuModel, to: &CpuModel) -> Option<String> {
     const FLAGS_NAMED_AT_MOST: usize = 4;
+
     let vendors = (from.vendor.as_deref(), to.vendor.as_deref());
     let vendor_differs = matches!(vendors, (Some(here), Some(there)) if here != there);
     if from.model != to.model || vendor_differs {
         return Some(format!("{}, not {}", to.model, from.model));
     }
+
     let mut differing: Vec<&str> =
         from.flags.symmetric_difference(&to.flags).map(String::as_str).collect();
     if differing.is_empty() {
         return None;
     }
+
     let more = differing.len().saturating_sub(FLAGS_NAMED_AT_MOST);
     differing.truncate(FLAGS_NAMED_AT_MOST);
     let and_more = if more > 0 { format!(" and {more} more flags") } else { String::new() };
@@ -171,6 +176,7 @@ mod tests {
     fn a_vm_with_cpu_host_migrates_only_between_equal_processors() {
         let n100 = processor("Intel(R) N100", "fpu avx2");
         let ryzen = processor("AMD Ryzen 7 5700G", "fpu avx2 svm");
+
         for cpu in ["host", "max"] {
             assert_eq!(describe(Some(cpu), &n100, &n100), None);
             let why = describe(Some(cpu), &n100, &ryzen).unwrap();
@@ -182,9 +188,11 @@ mod tests {
                 )
             );
         }
+
         let fused = processor("Intel(R) N100", "fpu");
         let why = describe(Some("host"), &n100, &fused).unwrap();
         assert!(why.contains("the same model, but they differ in avx2"), "{why}");
+
         let vendors = |vendor: &str| CpuModel { vendor: Some(vendor.into()), ..n100.clone() };
         assert!(
             describe(Some("host"), &vendors("GenuineIntel"), &vendors("AuthenticAMD")).is_some()
@@ -199,12 +207,15 @@ mod tests {
         let strong = processor("AMD Ryzen 7 5700G", LEVEL_3_FLAGS);
         let weak =
             processor("Intel(R) Celeron(R) J4125", "cx16 lahf_lm popcnt sse4_1 sse4_2 ssse3 aes");
+
         for cpu in [None, Some("kvm64"), Some("qemu64"), Some("x86-64-v2"), Some("x86-64-v2-AES")] {
             assert_eq!(describe(cpu, &strong, &weak), None, "{cpu:?}");
         }
+
         let why = describe(Some("x86-64-v3"), &strong, &weak).unwrap();
         assert!(why.ends_with("it lacks abm, avx, avx2, bmi1, bmi2, f16c, fma, movbe"), "{why}");
         assert_eq!(describe(Some("x86-64-v3"), &weak, &strong), None);
+
         let silent = processor("Example CPU", "");
         assert_eq!(describe(Some("x86-64-v3"), &silent, &silent), None);
     }
@@ -213,6 +224,7 @@ mod tests {
     fn a_cpu_model_does_not_migrate_to_another_manufacturer() {
         let intel = processor("Intel(R) N100", "");
         let amd = processor("AMD EPYC 7313P", "");
+
         assert_eq!(describe(Some("Haswell-noTSX"), &intel, &intel), None);
         assert_eq!(
             describe(Some("Haswell-noTSX"), &intel, &amd).unwrap(),
@@ -220,6 +232,7 @@ mod tests {
         );
         assert!(describe(Some("EPYC-Rome-v2"), &amd, &intel).is_some());
         assert!(describe(Some("ClearwaterForest"), &intel, &amd).is_some());
+
         let unnamed = processor("Example CPU", "");
         assert_eq!(describe(Some("EPYC-Rome-v2"), &amd, &unnamed), None, "QEMU judges it itself");
     }

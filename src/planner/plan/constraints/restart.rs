@@ -20,6 +20,7 @@ pub fn use_allows_move(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostNam
     if is_asked_for {
         return Ok(());
     }
+
     let relieves = bringing().any(|reason| matches!(reason.source, ReasonSource::Pressure { .. }));
     for moved in std::iter::once(guest).chain(partners_to_move(ctx, guest, target)) {
         let restarts = moved.kind == GuestKind::Ct && moved.rule.is_some_and(|rule| rule.restart);

@@ -26,9 +26,11 @@ pub fn missing(ctx: &PlanContext<'_>, is_kept_on: impl Fn(&HostName) -> bool) ->
         ask_for_rights(ctx, READ_EVERY_WHILE_AMISS);
         return Vec::new();
     };
+
     let scope = rights_scope(ctx);
     let mut missing = scope.missing(permissions);
     missing.retain(|lacking| !is_needless(ctx, lacking, &is_kept_on));
+
     let is_amiss = !missing.is_empty()
         || !ctx.seen.is_complete()
         || permissions.expires_soon(ctx.now).is_some();
@@ -38,17 +40,19 @@ pub fn missing(ctx: &PlanContext<'_>, is_kept_on: impl Fn(&HostName) -> bool) ->
     if permissions.read_only() && !lacks_right_to_read {
         return vec![blocked!("right_missing/read_only", hosts = scope.sleepers.join(" "))];
     }
-    let blocks = missing.into_iter().map(|lacking| {
-        let grant = lacking.grant(permissions.token.as_str());
-        blocked!(
-            "right_missing",
-            privilege = lacking.privilege,
-            path = lacking.path,
-            what = lacking.what_for,
-            grant
-        )
-    });
-    blocks.collect()
+    missing
+        .into_iter()
+        .map(|lacking| {
+            let grant = lacking.grant(permissions.token.as_str());
+            blocked!(
+                "right_missing",
+                privilege = lacking.privilege,
+                path = lacking.path,
+                what = lacking.what_for,
+                grant
+            )
+        })
+        .collect()
 }
 
 /// Whether `lacking` is the right to power off a host that is kept on anyway.
@@ -60,8 +64,7 @@ fn is_needless(
     if lacking.privilege != "Sys.PowerMgmt" {
         return false;
     }
-    let mut hosts = ctx.seen.hosts.iter();
-    hosts.any(|(host, observed)| {
+    ctx.seen.hosts.iter().any(|(host, observed)| {
         lacking.path == format!("/nodes/{}", observed.node) && is_kept_on(host)
     })
 }
@@ -76,8 +79,12 @@ fn ask_for_rights(ctx: &PlanContext<'_>, every: Duration) {
 /// A pool named by a rule whose members PVE does not show to the API token: its guests would match
 /// another rule.
 pub fn hidden_pool(ctx: &PlanContext<'_>) -> Option<Blocked> {
-    let mut named = ctx.policy.guest_rules().iter().filter_map(|rule| rule.matches.pool.as_deref());
-    let pool = named.find(|pool| !shows_pool(ctx, pool))?;
+    let pool = ctx
+        .policy
+        .guest_rules()
+        .iter()
+        .filter_map(|rule| rule.matches.pool.as_deref())
+        .find(|pool| !shows_pool(ctx, pool))?;
     Some(match ctx.seen.permissions() {
         Some(_) => blocked!("pool_hidden", pool),
         None => blocked!("pool_hidden/unread", pool),

@@ -21,12 +21,20 @@ pub fn fallback_hosts<'a>(
     let tiers: &'static [Tier] =
         if may_go_anywhere(ctx, guest) { &[Tier::Low, Tier::Medium, Tier::High] } else { &[] };
     let others = tiers.iter().copied().flat_map(move |tier| {
-        let hosts = policy.hosts().iter().filter(move |(_, host)| host.tier == tier);
-        hosts.map(|(name, _)| name).filter(move |name| !preferred.contains(name))
+        policy
+            .hosts()
+            .iter()
+            .filter(move |(_, host)| host.tier == tier)
+            .map(|(name, _)| name)
+            .filter(move |name| !preferred.contains(name))
     });
+
     let last_rank = u32::try_from(preferred.len()).unwrap_or(u32::MAX);
-    let ranked = preferred.iter().zip(0..).chain(others.map(move |name| (name, last_rank)));
-    ranked.filter(move |(host, _)| **host != guest.host)
+    preferred
+        .iter()
+        .zip(0..)
+        .chain(others.map(move |name| (name, last_rank)))
+        .filter(move |(host, _)| **host != guest.host)
 }
 
 /// Whether a guest may also go to hosts that its rule does not prefer.
@@ -68,8 +76,11 @@ pub fn unlocked(ctx: &PlanContext<'_>, guest: Guest<'_>, lock: Option<&str>) -> 
 
 pub fn running_tasks<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a ObservedTask> {
     // The task list of a host that is off no longer changes.
-    let is_on_member = move |task: &&ObservedTask| ctx.seen.is_member(&task.host);
-    ctx.seen.tasks.iter().filter(|task| task.running()).filter(is_on_member)
+    ctx.seen
+        .tasks
+        .iter()
+        .filter(|task| task.running())
+        .filter(move |task| ctx.seen.is_member(&task.host))
 }
 
 pub fn is_backup_running(ctx: &PlanContext<'_>, host: &HostName) -> bool {

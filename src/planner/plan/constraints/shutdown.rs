@@ -17,6 +17,7 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     if ctx.ledger.has_request_for(vmid) {
         return Ok(());
     }
+
     if guest.ha.is_some() {
         return runs_on(phrase!(CAUSES, "ha")).temporary();
     }
@@ -27,12 +28,14 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
         let remedy = blocker.blocked().map(|cause| cause.remedy.clone());
         return runs_on(blocker.to_string()).remedy(remedy.unwrap_or_default()).temporary();
     }
+
     if let Some((failed, until)) = failed_stop(ctx, guest, AttemptKind::Stop) {
         let why = failed.because.as_deref().unwrap_or("no response");
         let at = format!("{until:.0}");
         return runs_on(ignored_shutdown(guest, why, &at)).until(until).temporary();
     }
     backoff(ctx, vmid, host)?;
+
     is_unneeded(ctx, guest, Interruption::Shutdown, &|dependent| match dependent {
         Dependent::Guest(user) => stops_anyway(ctx, user),
         Dependent::Host(_) => false,

@@ -23,11 +23,13 @@ pub fn must_leave(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Option<
     if !is_stopped || ctx.seen.standalone.is_some() {
         return Ok(None);
     }
+
     let question = Question::HaStatus;
     ctx.ask_every(question.clone(), HA_STATUS_READ_EVERY);
     if ctx.seen.age(&question).is_none_or(|age| age > HA_STATUS_VALID_FOR) {
         return Err(Blocker::AwaitingData);
     }
+
     // The inhibitor and the safety check report an answer that is missing.
     let Some(Answer::HaStatus(status)) = ctx.seen.last_answer(&question) else { return Ok(None) };
     let host = &guest.host;
@@ -35,9 +37,11 @@ pub fn must_leave(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Option<
     if status.fences_for_stopped(&sid) {
         return Ok(Some(blocked!("ha/stopped", guest = guest.vmid, host, sid)));
     }
-    let settings = ctx.policy.host(host);
-    let minds_watchdog =
-        settings.is_some_and(|settings| !settings.uninhibited.contains(&Inhibitor::Ha));
+
+    let minds_watchdog = ctx
+        .policy
+        .host(host)
+        .is_some_and(|settings| !settings.uninhibited.contains(&Inhibitor::Ha));
     let keeps_it_armed = minds_watchdog && status.armed(host) && !ctx.drained_by_command(host);
     Ok(keeps_it_armed.then(|| keeps_watchdog_armed(guest)))
 }

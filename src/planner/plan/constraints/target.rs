@@ -24,11 +24,14 @@ pub fn lacking_on_other_hosts(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option
     let is_known = |host: &&HostName| !ctx.ledger.host(host).equipment.bridges.is_empty();
     let others = ctx.policy.hosts().keys().filter(|host| **host != guest.host).filter(is_known);
     let lack = |target: &HostName| {
-        let verdict = has_same_architecture(ctx, guest, target)
+        has_same_architecture(ctx, guest, target)
             .and_then(|()| has_bridges(ctx, guest, facts, Migration::Offline, target))
-            .and_then(|()| has_hook_script(ctx, guest, facts, target));
-        verdict.err()?.blocked().cloned()
+            .and_then(|()| has_hook_script(ctx, guest, facts, target))
+            .err()?
+            .blocked()
+            .cloned()
     };
+
     others.map(lack).collect::<Option<Vec<_>>>()?.into_iter().next()
 }
 
@@ -67,6 +70,7 @@ pub fn has_bridges(
         let matters = must_be_sure && !facts.bridges.is_empty();
         return if matters { await_first_report(ctx, target) } else { Ok(()) };
     }
+
     let obstacle = if let Some(bridge) = facts.bridges.difference(bridges).next() {
         blocked!("obstacle/bridge", bridge, target)
     } else if let Some(bridge) = facts.tagged_bridges.intersection(bridges_without_vlans).next() {
@@ -74,6 +78,7 @@ pub fn has_bridges(
     } else {
         return Ok(());
     };
+
     read_report_if_older(ctx, target, max_age_of_lack(ctx, guest, target));
     or_shut_down(guest, obstacle.guest(guest.vmid)).intrinsic()
 }
@@ -100,6 +105,7 @@ pub fn has_machine_version(
         Some(Answer::QemuMachines(machines)) if machines.contains(machine) => return Ok(()),
         answer => answer.is_some(),
     };
+
     let age = ctx.seen.age(&question);
     let is_outdated = age.is_none_or(|age| age > max_age_of_lack(ctx, guest, target));
     if is_outdated && ctx.open_to_guests(target) {
@@ -109,6 +115,7 @@ pub fn has_machine_version(
             return Err(Blocker::AwaitingData);
         }
     }
+
     if !is_lacking {
         return Ok(());
     }
@@ -152,12 +159,14 @@ pub fn has_hook_script(
     let Some(script) = facts.hook_script.as_ref().filter(|script| !script.is_on.is_empty()) else {
         return Ok(());
     };
+
     let read_at = ctx.seen.answers.get(&Question::Guest(guest.vmid)).map(|read| read.asked.civil);
     let read_while_off = ctx.open_to_guests(target) && read_at < ctx.ledger.host(target).ready;
     if read_while_off && ctx.is_for_a_request() {
         ctx.ask_for_configuration(guest.vmid);
         return Err(Blocker::AwaitingData);
     }
+
     if script.is_on.get(target) == Some(&false) {
         let volume = &script.volume;
         return blocked!("obstacle/hook_script", guest = guest.vmid, volume, target).intrinsic();

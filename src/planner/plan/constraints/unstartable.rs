@@ -20,6 +20,7 @@ pub fn why_unstartable(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
     {
         return Some(fault);
     }
+
     stopped_need(facts, guest)
         .or_else(|| running_twin(facts, guest))
         .or_else(|| failing_start(facts, guest))
@@ -30,17 +31,14 @@ fn stopped_need(facts: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
         facts.guest(*vmid).is_some_and(|needed| was_stopped_manually(facts, needed, user))
     })?;
     let why = phrase!(CAUSES, "needs/stopped", needed = vmid);
-    Some(guest_waits_block(user.vmid, &user.host, why).remedy(phrase!(
-        CAUSES,
-        "remedy/up_guest",
-        vmid
-    )))
+    let remedy = phrase!(CAUSES, "remedy/up_guest", vmid);
+    Some(guest_waits_block(user.vmid, &user.host, why).remedy(remedy))
 }
 
 fn running_twin(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
-    let mut twins = with_same_mac(facts, guest.vmid).into_iter();
-    let twin =
-        twins.find(|twin| twin.record.runs().is_some() && facts.seen.is_member(&twin.host))?;
+    let twin = with_same_mac(facts, guest.vmid)
+        .into_iter()
+        .find(|twin| twin.record.runs().is_some() && facts.seen.is_member(&twin.host))?;
     Some(blocked!("guest_waits/mac", guest = guest.vmid, other = twin.vmid))
 }
 
@@ -51,6 +49,7 @@ fn failing_start(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
     if !keeps_failing || facts.now >= failure.until(AttemptKind::Guest) {
         return None;
     }
+
     let why = format!("its last {} starts have failed", failure.times);
     let remedy = phrase!(CAUSES, "remedy/up_guest", vmid = guest.vmid);
     Some(guest_waits_block(guest.vmid, &guest.host, why).remedy(remedy))

@@ -17,8 +17,10 @@ const NEXT_JOB_WITHIN: Duration = Duration::from_hours(1);
 
 /// The entries for the VMs that are ordinary running guests from now on.
 pub fn kept(ctx: &PlanContext<'_>) -> Vec<Entry> {
-    let kept = ctx.guests().filter(|guest| guest.record.runs_for_backup() && is_kept(ctx, *guest));
-    kept.map(|guest| Entry::GuestKeptAfterBackup { guest: guest.vmid }).collect()
+    ctx.guests()
+        .filter(|guest| guest.record.runs_for_backup() && is_kept(ctx, *guest))
+        .map(|guest| Entry::GuestKeptAfterBackup { guest: guest.vmid })
+        .collect()
 }
 
 fn is_kept(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
@@ -37,6 +39,7 @@ pub fn is_due_to_hibernate(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     if !guest.record.runs_for_backup() || is_kept(ctx, guest) {
         return false;
     }
+
     let is_free = ctx.ledger.has_request_for(guest.vmid)
         || (guest.lock.is_none() && backoff(ctx, guest.vmid, &guest.host).is_ok());
     is_free
@@ -52,9 +55,8 @@ fn awaits_backup(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
         .tasks
         .iter()
         .any(|task| task.host == *host && task.running() && task.may_back_up(guest.vmid));
-    let mut jobs = jobs_of(ctx, guest);
     let within = if ctx.wanted(host) { NEXT_JOB_WITHIN } else { RESUMED_AHEAD };
     is_running
-        || jobs.any(|job| ctx.ledger.backups.is_in_progress(job, host, ctx.now))
+        || jobs_of(ctx, guest).any(|job| ctx.ledger.backups.is_in_progress(job, host, ctx.now))
         || job_within(ctx, guest, within).is_some()
 }

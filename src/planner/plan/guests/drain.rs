@@ -67,9 +67,9 @@ pub fn drain(ctx: &PlanContext<'_>, reservations: &mut Reservations, host: &Host
     // Capacity is reserved only if the drain goes ahead: a blocked one must not take room from
     // others.
     let mut reservations_with_drain = reservations.clone();
-    let mut departures = departures(ctx, &mut reservations_with_drain, host);
+    let mut evacuations = departures(ctx, &mut reservations_with_drain, host);
     if ctx.drained_by_command(host)
-        && !departures.is_empty()
+        && !evacuations.is_empty()
         && starts_at_boot_are_unreported(ctx, host)
     {
         let starts = blocked!("busy", host, with = phrase!(CAUSES, "startall", host));
@@ -79,30 +79,36 @@ pub fn drain(ctx: &PlanContext<'_>, reservations: &mut Reservations, host: &Host
             ..DrainStep::default()
         };
     }
-    spare_guests_in_use(ctx, &mut departures);
-    let objections = objections(ctx, host, &departures);
-    let requests = match progress(ctx, host, &departures, &objections) {
+
+    spare_guests_in_use(ctx, &mut evacuations);
+    let objections = objections(ctx, host, &evacuations);
+    let requests = match progress(ctx, host, &evacuations, &objections) {
         DrainProgress::NoGuestsLeft | DrainProgress::Blocked => None,
         DrainProgress::Waits => Some(Vec::new()),
-        DrainProgress::SomeLeave => possible_migrations(ctx, host, &departures)
-            .or_else(|| possible_stops(ctx, host, &departures)),
-        DrainProgress::AllLeave => Some(next_requests(ctx, host, &departures)),
+        DrainProgress::SomeLeave => possible_migrations(ctx, host, &evacuations)
+            .or_else(|| possible_stops(ctx, host, &evacuations)),
+        DrainProgress::AllLeave => Some(next_requests(ctx, host, &evacuations)),
     };
+
     if requests.is_some() {
         *reservations = reservations_with_drain;
     }
-    DrainStep { requests, objections, not_moved: why_not_moved(ctx, &departures) }
+    DrainStep { requests, objections, not_moved: why_not_moved(ctx, &evacuations) }
 }
 
 /// Why guests do not leave `host`, with the main cause first.
 fn objections(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    departures: &[GuestEvacuation<'_>],
+    evacuations: &[GuestEvacuation<'_>],
 ) -> Vec<Blocker> {
-    let blockers = departures.iter().filter_map(|(_, departure)| departure.as_ref().err());
-    let mut objections: Vec<Blocker> =
-        blockers.filter(|blocker| **blocker != Blocker::AwaitingData).cloned().collect();
+    let mut objections: Vec<Blocker> = evacuations
+        .iter()
+        .filter_map(|(_, departure)| departure.as_ref().err())
+        .filter(|blocker| **blocker != Blocker::AwaitingData)
+        .cloned()
+        .collect();
+
     // The first objection is reported as the cause. Other guests may be on this host only because
     // one that can never leave keeps it on anyway.
     if objections.len() > 1
@@ -117,10 +123,10 @@ fn objections(
 fn progress(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    departures: &[GuestEvacuation<'_>],
+    evacuations: &[GuestEvacuation<'_>],
     objections: &[Blocker],
 ) -> DrainProgress {
-    if departures.is_empty() {
+    if evacuations.is_empty() {
         if has_guest_request_in_flight(ctx, host) {
             DrainProgress::Waits
         } else {
@@ -128,7 +134,7 @@ fn progress(
         }
     } else if !objections.is_empty() {
         if ctx.drained_by_command(host) { DrainProgress::SomeLeave } else { DrainProgress::Blocked }
-    } else if departures.iter().any(|evacuation| is_undecided(ctx, evacuation)) {
+    } else if evacuations.iter().any(|evacuation| is_undecided(ctx, evacuation)) {
         // An answer that is still missing might show that a guest cannot leave.
         DrainProgress::Waits
     } else {
@@ -139,28 +145,37 @@ fn progress(
 /// Why each guest that is stopped does not migrate instead.
 fn why_not_moved(
     ctx: &PlanContext<'_>,
-    departures: &[GuestEvacuation<'_>],
+    evacuations: &[GuestEvacuation<'_>],
 ) -> BTreeMap<Vmid, NotMoved> {
     // On a standalone host nobody expects a migration.
     if ctx.seen.standalone.is_some() {
         return BTreeMap::new();
     }
-    let causes = departures.iter().filter_map(|(guest, departure)| {
-        Some((guest.vmid, departure.as_ref().ok()?.not_moved()?.clone()))
-    });
-    causes.collect()
+
+    evacuations
+        .iter()
+        .filter_map(|(guest, departure)| {
+            Some((guest.vmid, departure.as_ref().ok()?.not_moved()?.clone()))
+        })
+        .collect()
 }
 
 /// Whether PVE starts the `onboot` guests of `host`, or may not have reported the last of them yet.
 /// No guest may leave before all of them are known, because those that start later may need the
 /// ones that already run.
 fn starts_at_boot_are_unreported(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let tasks = ctx.seen.tasks.iter();
-    tasks.filter(|task| task.host == *host && task.kind == TaskKind::StartAll).any(|task| {
-        // PVE's reports come at longer intervals while a host is busy with its boot.
-        task.running()
-            || task.ended_at.is_some_and(|at| ctx.set_timer(at + 2 * REPORTED_WITHIN).is_running())
-    })
+    ctx.seen
+        .tasks
+        .iter()
+        .filter(|task| task.host == *host)
+        .filter(|task| task.kind == TaskKind::StartAll)
+        .any(|task| {
+            // PVE's reports come at longer intervals while a host is busy with its boot.
+            task.running()
+                || task
+                    .ended_at
+                    .is_some_and(|at| ctx.set_timer(at + 2 * REPORTED_WITHIN).is_running())
+        })
 }
 
 fn has_guest_request_in_flight(ctx: &PlanContext<'_>, host: &HostName) -> bool {
@@ -180,14 +195,13 @@ fn is_undecided(ctx: &PlanContext<'_>, (guest, departure): &GuestEvacuation<'_>)
 fn possible_migrations(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    departures: &[GuestEvacuation<'_>],
+    evacuations: &[GuestEvacuation<'_>],
 ) -> Option<Vec<Request>> {
-    let mut requests = migration_requests(ctx, departures);
+    let mut requests = migration_requests(ctx, evacuations);
     // The HA manager would move the partners of a guest along, so all must be able to leave.
     requests.retain(|request| {
-        let guest = request.guest().and_then(|vmid| ctx.guest(vmid));
-        guest.is_some_and(|guest| {
-            !kept_together(ctx, guest).iter().any(|partner| must_stay(departures, partner.vmid))
+        request.guest().and_then(|vmid| ctx.guest(vmid)).is_some_and(|guest| {
+            !kept_together(ctx, guest).iter().any(|partner| must_stay(evacuations, partner.vmid))
         })
     });
     (!requests.is_empty() || has_outgoing_migration(ctx, host)).then_some(requests)
@@ -199,22 +213,23 @@ fn possible_migrations(
 fn possible_stops(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    departures: &[GuestEvacuation<'_>],
+    evacuations: &[GuestEvacuation<'_>],
 ) -> Option<Vec<Request>> {
-    let is_decided = departures.iter().all(|(guest, departure)| match departure {
+    let is_decided = evacuations.iter().all(|(guest, departure)| match departure {
         Ok(_) => true,
         Err(blocker) => blocker.is_lasting() || is_being_stopped(ctx, guest.vmid),
     });
-    let requests = if is_decided { stop_requests(ctx, host, departures) } else { Vec::new() };
+    let requests = if is_decided { stop_requests(ctx, host, evacuations) } else { Vec::new() };
+
     let awaits_data =
-        departures.iter().any(|(_, departure)| matches!(departure, Err(Blocker::AwaitingData)));
+        evacuations.iter().any(|(_, departure)| matches!(departure, Err(Blocker::AwaitingData)));
     // A drain that has begun stays open while answers are missing.
     let stays_open = awaits_data && ctx.ledger.draining(host);
     (!requests.is_empty() || stays_open).then_some(requests)
 }
 
-fn must_stay(departures: &[GuestEvacuation<'_>], vmid: Vmid) -> bool {
-    departures.iter().any(|(guest, departure)| {
+fn must_stay(evacuations: &[GuestEvacuation<'_>], vmid: Vmid) -> bool {
+    evacuations.iter().any(|(guest, departure)| {
         guest.vmid == vmid && matches!(departure, Err(Blocker::Lasting(_)))
     })
 }
@@ -224,15 +239,15 @@ fn must_stay(departures: &[GuestEvacuation<'_>], vmid: Vmid) -> bool {
 fn next_requests(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    departures: &[GuestEvacuation<'_>],
+    evacuations: &[GuestEvacuation<'_>],
 ) -> Vec<Request> {
     // PVE shows a guest on its target seconds before it has arrived.
     let migrations_are_left = has_outgoing_migration(ctx, host)
-        || departures.iter().any(|evacuation| can_migrate_now(ctx, evacuation));
+        || evacuations.iter().any(|evacuation| can_migrate_now(ctx, evacuation));
     if migrations_are_left {
-        migration_requests(ctx, departures)
+        migration_requests(ctx, evacuations)
     } else {
-        stop_requests(ctx, host, departures)
+        stop_requests(ctx, host, evacuations)
     }
 }
 
@@ -248,15 +263,16 @@ fn can_migrate_now(ctx: &PlanContext<'_>, (guest, departure): &GuestEvacuation<'
 }
 
 /// All migrations whose target is decided. Pacing selects those that begin now.
-fn migration_requests(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>]) -> Vec<Request> {
+fn migration_requests(ctx: &PlanContext<'_>, evacuations: &[GuestEvacuation<'_>]) -> Vec<Request> {
     let mut migrations: Vec<(Guest<'_>, Request)> = Vec::new();
     for (guest, departure) in
-        departures.iter().filter(|evacuation| can_migrate_now(ctx, evacuation))
+        evacuations.iter().filter(|evacuation| can_migrate_now(ctx, evacuation))
     {
         if let Ok(Departure::Migrate { to, how, local_disks }) = departure {
             migrations.push((*guest, migration(ctx, *guest, to, *how, *local_disks)));
         }
     }
+
     // Guests that are stopped until their next window go first, because they move in seconds. After
     // the others they would have to wait while the memory of those counts twice on the target: as
     // used, and as reserved.
@@ -270,18 +286,22 @@ fn migration_requests(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>])
 fn stop_requests(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    departures: &[GuestEvacuation<'_>],
+    evacuations: &[GuestEvacuation<'_>],
 ) -> Vec<Request> {
-    let order = StopOrder::in_drain(ctx, departures);
+    let order = StopOrder::in_drain(ctx, evacuations);
     let stops_in_flight =
         ctx.ledger.requested().filter(|request| request.stops_guest() && request.hosts() == [host]);
-    let next_to_stop = departures.iter().filter(|(guest, _)| order.includes(ctx, guest.vmid));
-    let requests = next_to_stop.filter_map(|(guest, departure)| match departure {
-        Ok(Departure::Hibernate(_)) => Some(hibernation(*guest)),
-        Ok(Departure::ShutDown(_)) => Some(shutdown(ctx, *guest)),
-        Ok(_) | Err(_) => None,
-    });
-    requests.take(STOPS_AT_ONCE.saturating_sub(stops_in_flight.count())).collect()
+
+    evacuations
+        .iter()
+        .filter(|(guest, _)| order.includes(ctx, guest.vmid))
+        .filter_map(|(guest, departure)| match departure {
+            Ok(Departure::Hibernate(_)) => Some(hibernation(*guest)),
+            Ok(Departure::ShutDown(_)) => Some(shutdown(ctx, *guest)),
+            Ok(_) | Err(_) => None,
+        })
+        .take(STOPS_AT_ONCE.saturating_sub(stops_in_flight.count()))
+        .collect()
 }
 
 /// Whether a guest is migrating away from `host`.

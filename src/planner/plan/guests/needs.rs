@@ -28,17 +28,20 @@ use crate::reasons::{
 
 /// Notes the guests that are started for others, and gives their hosts a reason to be on.
 pub fn start_needed(draft: &mut PlanDraft<'_>) -> StageOutput {
-    let users = Vec::from_iter(draft.dependencies.all_users().filter_map(|vmid| draft.guest(vmid)));
+    let users: Vec<_> =
+        draft.dependencies.all_users().filter_map(|vmid| draft.guest(vmid)).collect();
     let mut reasons = Vec::new();
     for user in &users {
         let ctx = &draft.context();
         if !is_active(ctx, *user) {
             continue;
         }
+
         let keeps_needs_running = !is_batch_work(ctx, *user);
         let stopped = stopped_needs(ctx, *user);
         reasons.extend(stopped.iter().filter_map(|needed| reason_for_host(ctx, *needed, *user)));
-        let stopped = Vec::from_iter(stopped.iter().map(|needed| needed.vmid));
+
+        let stopped: Vec<_> = stopped.iter().map(|needed| needed.vmid).collect();
         if keeps_needs_running {
             draft.needs.about_to_start.extend(&stopped);
             if !is_running(&draft.context(), *user) {
@@ -47,6 +50,7 @@ pub fn start_needed(draft: &mut PlanDraft<'_>) -> StageOutput {
         }
         draft.needs.to_start.extend(stopped);
     }
+
     add_reasons(draft, reasons);
     report(&draft.context(), &users)
 }
@@ -83,6 +87,7 @@ fn is_due_to_start(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
         return start::pending_start(ctx, user)
             .is_some_and(|start| start.asked || start.fetch_to.is_some() || ctx.wanted(host));
     }
+
     if ctx.left_alone(host) || ctx.drained_by_command(host) {
         return false;
     }
@@ -93,13 +98,15 @@ fn is_due_to_start(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
 
 /// The guests that `user` needs, itself or through others, which do not run and may be started.
 fn stopped_needs<'a>(ctx: &PlanContext<'a>, user: Guest<'_>) -> Vec<Guest<'a>> {
-    let needed = ctx.dependencies.transitive_needs_of(user.vmid);
-    let needed = needed.into_iter().filter_map(|vmid| ctx.guest(vmid));
-    let stopped = needed.filter(|needed| !is_running(ctx, *needed) || needed.status.is_suspended());
-    let startable = stopped.filter(|needed| {
-        fault_of_needs(ctx, *needed).is_none() && left_stopped(ctx, *needed, user).is_none()
-    });
-    startable.collect()
+    ctx.dependencies
+        .transitive_needs_of(user.vmid)
+        .into_iter()
+        .filter_map(|vmid| ctx.guest(vmid))
+        .filter(|needed| !is_running(ctx, *needed) || needed.status.is_suspended())
+        .filter(|needed| {
+            fault_of_needs(ctx, *needed).is_none() && left_stopped(ctx, *needed, user).is_none()
+        })
+        .collect()
 }
 
 fn reason_for_host(
@@ -112,6 +119,7 @@ fn reason_for_host(
     if sleeps_with_it || why_not_woken(ctx, needed, user).is_some() {
         return None;
     }
+
     let text = coded!(REASONS, "needed_guest", guest = needed.vmid, user = user.vmid);
     let reason = Reason::new(ReasonSource::NeededGuest, text, needed_since(ctx, user));
     Some((needed.host.clone(), reason))
@@ -121,8 +129,12 @@ fn reason_for_host(
 /// a newer reason.
 fn needed_since(ctx: &PlanContext<'_>, user: Guest<'_>) -> Timestamp {
     let leased = for_guest(ctx, user.vmid).map(|lease| lease.since).max();
-    let brought = ctx.reasons(&user.host).iter().filter(|reason| reason.brings(user.vmid));
-    let brought = brought.map(|reason| reason.since.min(ctx.now)).min();
+    let brought = ctx
+        .reasons(&user.host)
+        .iter()
+        .filter(|reason| reason.brings(user.vmid))
+        .map(|reason| reason.since.min(ctx.now))
+        .min();
     let last_event = user.record.last_event_at();
     leased.max(brought).max(last_event).or(ctx.ledger.started).unwrap_or(ctx.now)
 }
@@ -138,6 +150,7 @@ fn add_reasons(draft: &mut PlanDraft<'_>, reasons: Vec<(HostName, Reason)>) {
     if hosts.is_empty() {
         return;
     }
+
     for server in draft.policy.hosts().keys() {
         if draft.desired_state(server).is_some_and(|desired| !desired.off_for_test_wake) {
             let mut reasons = storage::reasons(draft, server, &draft.desired);
@@ -155,13 +168,18 @@ fn report(ctx: &PlanContext<'_>, users: &[Guest<'_>]) -> StageOutput {
     if !ctx.seen.is_complete() {
         return StageOutput::default();
     }
+
     let unknown = ctx.dependencies.unknown_needs().keys().filter_map(|vmid| ctx.guest(*vmid));
     let faults = users.iter().copied().chain(unknown).filter_map(|user| fault_of_needs(ctx, user));
-    let running = users.iter().filter(|user| is_running(ctx, **user) && is_active(ctx, **user));
-    let deprived = running.filter(|user| !is_batch_work(ctx, **user)).filter_map(|user| {
-        let LeftStopped { why, remedy } = first_left_stopped(ctx, *user)?;
-        Some(blocked!("runs_without", guest = user.vmid, why).host(&user.host).remedy(remedy))
-    });
+    let deprived = users
+        .iter()
+        .filter(|user| is_running(ctx, **user) && is_active(ctx, **user))
+        .filter(|user| !is_batch_work(ctx, **user))
+        .filter_map(|user| {
+            let LeftStopped { why, remedy } = first_left_stopped(ctx, *user)?;
+            Some(blocked!("runs_without", guest = user.vmid, why).host(&user.host).remedy(remedy))
+        });
+
     // `and` drops the duplicates.
     StageOutput::default().and(faults.chain(deprived).collect())
 }
@@ -181,6 +199,7 @@ pub fn stop_users_first(ctx: &PlanContext<'_>, moves: &mut Vec<PlannedMove>) {
             is_unneeded(ctx, guest, interruption, &nothing_goes_first).is_ok()
         });
     }
+
     for (user, needed) in yielding {
         plan_stop_of_batch_work(ctx, moves, user, needed);
     }
@@ -203,6 +222,7 @@ fn plan_stop_of_batch_work(
     if has_move || has_request {
         return;
     }
+
     let may_stop_now = !ctx.ledger.has_request_for(user.vmid)
         && is_unneeded(ctx, user, Interruption::Shutdown, &nothing_goes_first).is_ok();
     let requests = if may_stop_now { vec![shutdown(ctx, user)] } else { Vec::new() };

@@ -81,8 +81,11 @@ pub fn transfer_bytes(
 ) -> u64 {
     let memory = match how {
         Migration::Live => ctx.guest(guest).map_or(0, |guest| {
-            let moved = partners_on_same_host(ctx, guest).into_iter().chain([guest]);
-            moved.filter_map(|guest| ctx.memory(guest)).sum()
+            partners_on_same_host(ctx, guest)
+                .into_iter()
+                .chain([guest])
+                .filter_map(|guest| ctx.memory(guest))
+                .sum()
         }),
         // The guest is stopped, so only its disks are transferred.
         Migration::Restart | Migration::Offline => 0,
@@ -95,12 +98,14 @@ pub fn transfer_bytes(
 pub fn migrate(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult<Request> {
     let (how, local_disks) = migratable(ctx, guest)?;
     may_go(ctx, guest, how, target)?;
+
     if how == Migration::Restart {
         is_unneeded(ctx, guest, Interruption::Restart, &|dependent| is_yielding(ctx, dependent))?;
     }
     for partner in partners_to_move(ctx, guest, target) {
         may_be_taken_along(ctx, partner)?;
     }
+
     Ok(migration(ctx, guest, target, how, local_disks))
 }
 
@@ -119,12 +124,18 @@ fn may_be_taken_along(ctx: &PlanContext<'_>, partner: Guest<'_>) -> PlanResult {
 
 /// Keeps, of all planned migrations, those that begin now, and returns when all will have ended.
 pub fn select_migrations(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) -> Option<Timestamp> {
-    let planned = moves.iter().flat_map(|planned| &planned.requests);
-    let migrations = planned.chain(ctx.ledger.requested()).filter(|request| request.migrates());
-    let hosts: BTreeSet<HostName> = migrations.flat_map(Request::hosts).cloned().collect();
+    let hosts: BTreeSet<HostName> = moves
+        .iter()
+        .flat_map(|planned| &planned.requests)
+        .chain(ctx.ledger.requested())
+        .filter(|request| request.migrates())
+        .flat_map(Request::hosts)
+        .cloned()
+        .collect();
     if hosts.is_empty() {
         return None;
     }
+
     let link_index: BTreeMap<&HostName, usize> =
         hosts.iter().enumerate().map(|(index, host)| (host, index)).collect();
     let links: Vec<Link> = hosts.iter().map(|host| link(ctx, host)).collect();
@@ -136,6 +147,7 @@ pub fn select_migrations(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) -> Op
             waiting.extend(transfer(ctx, &link_index, request, class));
         }
     }
+
     let mut running = Vec::new();
     for (_, _, in_flight) in ctx.ledger.in_flight() {
         if let Some(whole) = transfer(ctx, &link_index, &in_flight.request, Transfer::FIRST_CLASS) {
@@ -143,6 +155,7 @@ pub fn select_migrations(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) -> Op
             running.push(remainder_after(whole, &links, seconds));
         }
     }
+
     let speed_limit = bandwidth(ctx).map(|bytes| bytes as f64);
     let network = Network { links: &links, speed_limit, overhead: overhead() };
     let schedule = network.schedule(&waiting, &running);

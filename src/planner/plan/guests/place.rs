@@ -39,10 +39,12 @@ const CHECKED_FOR_EACH_TARGET: usize = 20;
 pub fn place(ctx: &PlanContext<'_>, reservations: &mut Reservations) -> StageOutput {
     let moving = ctx.in_flight_guests();
     let relieving = relief::next_relief_moves(ctx, reservations);
+
     let mut output = StageOutput::default();
     let mut preferences: BTreeMap<usize, Vec<Preference<'_>>> = BTreeMap::new();
     let mut starts: BTreeMap<&HostName, Vec<PendingStart<'_>>> = BTreeMap::new();
     let mut batch_starts: Vec<PendingStart<'_>> = Vec::new();
+
     for guest in ctx.guests() {
         let vmid = guest.vmid;
         if moving.contains(&vmid) {
@@ -60,6 +62,7 @@ pub fn place(ctx: &PlanContext<'_>, reservations: &mut Reservations) -> StageOut
             output.add(resume(ctx, guest));
             continue;
         }
+
         let preference = match relieving.get(&vmid) {
             Some(helper) => Some(relief_preference(guest, helper)),
             None => preference(ctx, reservations, guest),
@@ -87,6 +90,7 @@ pub fn place(ctx: &PlanContext<'_>, reservations: &mut Reservations) -> StageOut
             batch_starts.extend(preempt::pending_start(ctx, guest));
         }
     }
+
     for (host, waiting) in starts {
         output.add(start::start(ctx, reservations, host, waiting));
     }
@@ -125,9 +129,14 @@ fn where_to_start(
     if !pending.asked
         && let Some(preference) = preference
     {
-        let mut better = preference.better.into_iter().map(|(host, _)| host);
-        target = better.find(|host| can_start_on(ctx, reservations, guest, host)).or(target);
+        target = preference
+            .better
+            .into_iter()
+            .map(|(host, _)| host)
+            .find(|host| can_start_on(ctx, reservations, guest, host))
+            .or(target);
     }
+
     let next = target.as_ref().unwrap_or(&guest.host);
     let awaited =
         awaited_hosts(ctx, pending, next).find(|host| can_start_on(ctx, reservations, guest, host));
@@ -164,13 +173,14 @@ fn awaited_hosts<'a>(
 ) -> impl Iterator<Item = &'a HostName> {
     let guest = pending.guest;
     let waits = !pending.asked && !guest.pinned();
-    let better = guest.preferred_hosts().iter().take_while(move |host| waits && *host != next);
-    better.filter(move |host| {
-        let brings =
-            ctx.desired_state(host).is_some_and(|desired| desired.brings(guest.vmid, ctx.now));
-        let failed = ctx.ledger.host(host).failure(AttemptKind::Wake).is_some();
-        brings && !failed && ctx.is_coming_up(host)
-    })
+    guest.preferred_hosts().iter().take_while(move |host| waits && *host != next).filter(
+        move |host| {
+            let brings =
+                ctx.desired_state(host).is_some_and(|desired| desired.brings(guest.vmid, ctx.now));
+            let failed = ctx.ledger.host(host).failure(AttemptKind::Wake).is_some();
+            brings && !failed && ctx.is_coming_up(host)
+        },
+    )
 }
 
 /// A guest that prefers another host.
@@ -207,12 +217,14 @@ fn preference<'a>(
     if guest.pinned() || guest.preemptible() {
         return None;
     }
+
     let preferred_hosts = guest.preferred_hosts();
     let ranked = || (0u32..).zip(preferred_hosts);
     let present_rank = match ranked().find(|(_, host)| **host == guest.host) {
         Some((rank, _)) => rank,
         None => u32::try_from(preferred_hosts.len()).unwrap_or(u32::MAX),
     };
+
     let better: Vec<(HostName, u32)> = ranked()
         .filter(|(rank, host)| {
             *rank < present_rank
@@ -223,9 +235,12 @@ fn preference<'a>(
         .map(|(rank, host)| (host.clone(), rank))
         .collect();
     let (_, best_rank) = better.first()?;
+
     // If an even better host is coming up, the guest waits for it, so that it does not move twice.
-    let mut even_better = ranked().filter(|(rank, _)| rank < best_rank);
-    if even_better.any(|(_, host)| ctx.is_coming_up(host) && may_leave_for(ctx, guest, host)) {
+    if ranked()
+        .filter(|(rank, _)| rank < best_rank)
+        .any(|(_, host)| ctx.is_coming_up(host) && may_leave_for(ctx, guest, host))
+    {
         return None;
     }
     Some(Preference { guest, present_rank, relieves: false, better })
@@ -249,8 +264,11 @@ fn works_against_pool(
     if relief::helps(ctx, &guest.host, to) {
         return true;
     }
-    let mut bringing = ctx.reasons(to).iter().filter(|reason| reason.brings(guest.vmid));
-    let is_only_a_helper = bringing
+
+    let is_only_a_helper = ctx
+        .reasons(to)
+        .iter()
+        .filter(|reason| reason.brings(guest.vmid))
         .all(|reason| matches!(reason.source, ReasonSource::Pressure { .. }))
         && !ctx.returns_after_test(to, guest.vmid);
     if is_only_a_helper && relief::moved_recently(ctx, guest) {
@@ -298,9 +316,11 @@ fn fill_preferred_hosts<'a>(
             output.add(StageOutput::objections(verdict.as_ref().err()));
             verdict.is_ok()
         });
+
         for preference in &mut preferences {
             drop_impossible_targets(ctx, preference);
         }
+
         for (preference, placement) in better_placements(ctx, reservations, &preferences) {
             let target = match placement {
                 Ok(Placement::At(target)) => target,
@@ -316,8 +336,13 @@ fn fill_preferred_hosts<'a>(
                     continue;
                 }
             };
-            let mut preferred = preference.better.iter().take_while(|(host, _)| *host != target);
-            if let Some((better, _)) = preferred.find(|(host, _)| ctx.awaits_memory_report(host)) {
+
+            if let Some((better, _)) = preference
+                .better
+                .iter()
+                .take_while(|(host, _)| *host != target)
+                .find(|(host, _)| ctx.awaits_memory_report(host))
+            {
                 let purpose = Move::Place(preference.guest.vmid, better.clone());
                 output.add(StageOutput::moving(purpose, preference.because(better), vec![]));
                 continue;
@@ -334,6 +359,7 @@ fn drop_impossible_targets(ctx: &PlanContext<'_>, preference: &mut Preference<'_
     if preference.better.len() < 2 {
         return;
     }
+
     let how = match preference.guest.kind {
         GuestKind::Vm => Migration::Live,
         GuestKind::Ct => Migration::Restart,
@@ -396,9 +422,12 @@ fn better_placements<'w, 'a>(
     if let Ok(placements) = place_all(ctx, reservations, &candidates) {
         return preferences.iter().zip(placements.into_iter().map(Ok)).collect();
     }
+
     let place_alone = |candidate: &Candidate<'_>| {
-        let placed = place_all(ctx, reservations, std::slice::from_ref(candidate));
-        placed.map_err(first_cause)?.pop().ok_or(Blocker::AwaitingData)
+        place_all(ctx, reservations, std::slice::from_ref(candidate))
+            .map_err(first_cause)?
+            .pop()
+            .ok_or(Blocker::AwaitingData)
     };
     preferences.iter().zip(candidates.iter().map(place_alone)).collect()
 }
@@ -407,8 +436,8 @@ fn better_placements<'w, 'a>(
 fn kept_apart(ctx: &PlanContext<'_>, preference: &Preference<'_>) -> bool {
     let group = preference.guest.apart();
     let runs_in_group = |guest: Guest<'_>| guest.status.may_run() && guest.apart() == group;
-    let mut better = preference.better.iter();
-    group.is_some() && better.all(|(host, _)| ctx.guests_on(host).any(runs_in_group))
+    group.is_some()
+        && preference.better.iter().all(|(host, _)| ctx.guests_on(host).any(runs_in_group))
 }
 
 /// Why a guest stays although a better host is on.
@@ -418,8 +447,9 @@ fn why_no_room(
     preference: &Preference<'_>,
 ) -> Blocker {
     let candidate = Candidate { stays: None, ..candidate(ctx, preference) };
-    let unplaced = fit(ctx, reservations, &[candidate]).err();
-    unplaced.map_or_else(|| Blocker::lasting(phrase!(CAUSES, "memory_needed")), first_cause)
+    fit(ctx, reservations, &[candidate])
+        .err()
+        .map_or_else(|| Blocker::lasting(phrase!(CAUSES, "memory_needed")), first_cause)
 }
 
 /// Plans the migration of a guest, with its request unless it has to wait.
@@ -432,6 +462,7 @@ fn plan_migration(
     let vmid = preference.guest.vmid;
     let because = preference.because(&target);
     let purpose = Move::Place(vmid, target.clone());
+
     let checked_before = checked.entry(target.clone()).or_default();
     match migration_request(ctx, preference.guest, &target, *checked_before) {
         Ok(requests) => {
@@ -462,6 +493,7 @@ fn migration_request(
     {
         return Err(Blocker::temporary(format!("it is locked ({lock})")));
     }
+
     // A guest that a person asked for does not wait for its backup.
     let asked = guest.record.last_event_at().is_some_and(|at| asked_since(ctx, vmid, at));
     if !asked {
@@ -470,6 +502,7 @@ fn migration_request(
     if guest.lock.is_some() || checked_before >= CHECKED_FOR_EACH_TARGET {
         return Err(Blocker::AwaitingData);
     }
+
     match migrate(ctx, guest, target) {
         Ok(request) => {
             partners_may_go(ctx, guest, target)?;

@@ -34,10 +34,13 @@ pub fn pending_start<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<Pend
     {
         return None;
     }
+
     // The guest waits while a better host is coming up, instead of starting on a worse one.
-    let best =
-        rule.prefer.iter().find(|host| takes_batch_work(ctx, host) || ctx.is_coming_up(host));
-    let host = best.filter(|host| takes_batch_work(ctx, host))?;
+    let host = rule
+        .prefer
+        .iter()
+        .find(|host| takes_batch_work(ctx, host) || ctx.is_coming_up(host))
+        .filter(|host| takes_batch_work(ctx, host))?;
     let fetch_to = (*host != guest.host).then(|| host.clone());
     Some(PendingStart { guest, asked: false, fetch_to })
 }
@@ -68,6 +71,7 @@ pub fn start(
     if waiting.is_empty() {
         return output;
     }
+
     reservations.keep_for_waiting(ctx);
     for pending in waiting {
         let host = pending.fetch_to.clone().unwrap_or_else(|| pending.guest.host.clone());
@@ -76,11 +80,13 @@ pub fn start(
         if !are_cards_known || fit(ctx, reservations, &[candidate]).is_err() {
             continue;
         }
+
         output.add(match &pending.fetch_to {
             Some(host) => start::move_before_start(ctx, reservations, &pending, host),
             None => start::start(ctx, reservations, &host, vec![pending]),
         });
     }
+
     // Batch work that waits for room is normal, so it is not reported.
     output
         .blocked
@@ -97,6 +103,7 @@ pub fn make_room(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) {
     if moves.iter().all(|planned| planned.requests.is_empty()) {
         return;
     }
+
     let reservations = Reservations::in_flight(ctx);
     let mut arrivals: BTreeMap<HostName, Arrivals> = BTreeMap::new();
     let mut stopping = ctx.in_flight_guests();
@@ -146,6 +153,7 @@ fn room_for<'a>(
     let Some(arriving) = ctx.guest(vmid).filter(|guest| !guest.preemptible()) else {
         return Room::Free;
     };
+
     let arrivals = arrivals.entry(host.clone()).or_default();
     arrivals.guests.push(vmid);
     let mut card_holders = pci_cards::holders(ctx, vmid, host, arrivals.guests.iter().copied());
@@ -157,6 +165,7 @@ fn room_for<'a>(
     if !pci_cards::are_holders_known(ctx, vmid, host) {
         return Room::Unknown;
     }
+
     let needed_bytes = &mut arrivals.memory_bytes;
     *needed_bytes += ctx.memory(arriving).unwrap_or(0);
     let missing_bytes =
@@ -164,6 +173,7 @@ fn room_for<'a>(
     if missing_bytes == 0 && card_holders.is_empty() {
         return Room::Free;
     }
+
     let freed: u64 = card_holders.iter().filter_map(|holder| ctx.memory(*holder)).sum();
     let for_memory = fewest_to_free(ctx, batch, missing_bytes.saturating_sub(freed));
     Room::TakenBy(card_holders.into_iter().chain(for_memory).collect())
@@ -176,10 +186,10 @@ fn other_batch_work<'a>(
     host: &HostName,
     card_holders: &[Guest<'_>],
 ) -> Vec<Guest<'a>> {
-    let mut batch =
-        Vec::from_iter(ctx.running_on(host).filter(|guest| is_stoppable_batch_work(ctx, *guest)));
-    batch.retain(|guest| card_holders.iter().all(|holder| holder.vmid != guest.vmid));
-    batch
+    ctx.running_on(host)
+        .filter(|guest| is_stoppable_batch_work(ctx, *guest))
+        .filter(|guest| card_holders.iter().all(|holder| holder.vmid != guest.vmid))
+        .collect()
 }
 
 /// The smallest guest that frees enough; if none does, the largest first until it is enough.
@@ -191,6 +201,7 @@ fn fewest_to_free<'a>(
     let mut by_size: Vec<(u64, Guest<'a>)> =
         batch.into_iter().map(|guest| (ctx.memory(guest).unwrap_or(0), guest)).collect();
     by_size.sort_by_key(|(bytes, guest)| (*bytes, guest.vmid));
+
     let mut chosen = Vec::new();
     while missing_bytes > 0 && !by_size.is_empty() {
         let sufficient = by_size.iter().position(|(bytes, _)| *bytes >= missing_bytes);

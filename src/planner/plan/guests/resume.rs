@@ -25,12 +25,14 @@ pub fn resume(ctx: &PlanContext<'_>, guest: Guest<'_>) -> StageOutput {
     if !is_wanted || ctx.is_being_drained(host) {
         return StageOutput::default();
     }
+
     let may_resume = backoff(ctx, vmid, host)
         .and_then(|()| unlocked(ctx, guest, guest.busy_lock()))
         .and_then(|()| needs::are_ready(ctx, guest));
     if let Err(blocker) = may_resume {
         return StageOutput::objections([&blocker]);
     }
+
     let request = Request::ResumeGuest { guest: vmid, host: host.clone() };
     StageOutput::moving(
         Move::Place(vmid, host.clone()),

@@ -96,6 +96,7 @@ fn pending_start_for_itself<'a>(
     if timed::why_down(ctx, guest).is_some() {
         return None;
     }
+
     if let Some(host) = requesting_host(ctx, guest) {
         // A guest that does not start on the host of its lease runs where it can.
         let is_barred =
@@ -105,6 +106,7 @@ fn pending_start_for_itself<'a>(
             if stays { target_after_failed_move(ctx, guest) } else { Some(host.clone()) };
         return ctx.open_to_guests(host).then_some(PendingStart { guest, asked: true, fetch_to });
     }
+
     if !ctx.should_run(guest) || !ctx.open_to_guests(&guest.host) {
         return None;
     }
@@ -134,10 +136,12 @@ fn starts_on_its_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     if ctx.desired_state(host).is_some_and(DesiredState::brings_guests) {
         return true;
     }
+
     // Without a reason that brings guests, some still start because the host stays on anyway.
     if host_stays_on && needs_no_new_reason(ctx, guest) && !awaits_mains(ctx, guest) {
         return true;
     }
+
     is_stopped_by_failed_move(guest)
         || ctx.returns_after_test(host, guest.vmid)
         || is_host_in_use_again(ctx, guest)
@@ -157,6 +161,7 @@ fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     // Until it is known how the host came up, `came_up` is that of its previous boot.
     let stopped_in_this_boot = host.off.is_none()
         && guest.record.last.as_ref().is_some_and(|last| Some(last.at) >= host.came_up);
+
     match guest.record.stopped().map(|(_, how)| how) {
         Some(StopCause::WithHost) => true,
         Some(_) if guest.record.is_stopped_after_maintenance() => guest.has_schedule(),
@@ -204,6 +209,7 @@ fn starts_for_use_at(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestam
     if leases.is_empty() || ctx.ledger.test_wakes.contains_key(host) {
         return None;
     }
+
     let record = ctx.ledger.host(host);
     let hibernated = matches!(guest.record.stopped(), Some((_, StopCause::Hibernated)));
     let only_by_button = leases.iter().all(|lease| lease.origin.is_manual());
@@ -223,6 +229,7 @@ pub fn report_hibernated(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Bloc
         return None;
     }
     let at = starts_for_use_at(ctx, guest).filter(|at| ctx.now < *at)?;
+
     let why = format!(
         "{host} was just switched on manually, and if you shut it down again, a guest that had \
          resumed would lose its saved state"
@@ -249,6 +256,7 @@ pub fn report_host_off(
     if !ctx.should_run(guest) || guest.preemptible() || ctx.is_coming_up(host) {
         return None;
     }
+
     let state_and_remedy = |command: String| {
         if ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting) {
             format!("was shut down or rebooted manually; if it stays off, run `{command}`")
@@ -264,12 +272,15 @@ pub fn report_host_off(
             format!("its window is open, and its host ({host}) {is_off}"),
         ));
     }
+
     if guest.pinned() {
         return None;
     }
-    let mut others = guest.preferred_hosts().iter();
-    let target = others
+    let target = guest
+        .preferred_hosts()
+        .iter()
         .find(|other| ctx.brings_guest(other, vmid) && has_room(ctx, reservations, guest, other))?;
+
     let is_in_rule = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
     let command = if is_in_rule {
         phrase!(CAUSES, "remedy/up_guest", vmid)
@@ -297,6 +308,7 @@ pub fn move_before_start(
         None if pending.asked => "it was requested".to_owned(),
         None => "it belongs there".to_owned(),
     };
+
     if let Err(blocker) = may_start(ctx, guest) {
         return StageOutput::objections([&blocker]);
     }
@@ -304,6 +316,7 @@ pub fn move_before_start(
         reserve_room(ctx, reservations, guest, host)?;
         Ok(request)
     });
+
     let why = match migration {
         Ok(request) => return StageOutput::moving(purpose, because, vec![request]),
         Err(blocker) if blocker == Blocker::AwaitingData || ctx.awaits_memory_report(host) => {
@@ -326,6 +339,7 @@ pub fn start(
 ) -> StageOutput {
     let mut output = StageOutput::default();
     let mut startable = startable_in_order(ctx, reservations, host, waiting, &mut output);
+
     // The host's free memory is unclear if it has not reported yet, or if a guest is starting,
     // whose memory may count both as used and as reserved.
     let memory_is_unclear =
@@ -340,11 +354,13 @@ pub fn start(
             Ok(()) | Err(_) => true,
         }
     });
+
     let startall_is_known = startall_state(ctx, host) != Startall::Unknown;
     if !startable.is_empty() && !startall_is_known {
         ctx.ask(Question::Readiness(host.clone()));
     }
     let next_count = if startall_is_known { how_many_start_next(ctx, host, &startable) } else { 0 };
+
     let mut follows_a_delay = false;
     for (position, (_, pending)) in startable.iter().enumerate() {
         let vmid = pending.guest.vmid;
@@ -354,6 +370,7 @@ pub fn start(
             Request::StartGuest { guest: vmid, kind: pending.guest.kind, host: host.clone() };
         let requests = if begins && has_room { vec![start] } else { vec![] };
         follows_a_delay |= begins && startup_delay(ctx, vmid) > Duration::ZERO;
+
         let purpose = Move::Place(vmid, host.clone());
         output.add(StageOutput::moving(purpose, why_started(ctx, pending), requests));
     }
@@ -389,6 +406,7 @@ fn startable_in_order<'a>(
             startable.push((order, pending));
         }
     }
+
     startable.sort_by_key(|(order, pending)| (*order, pending.guest.vmid));
     startable
 }
@@ -431,8 +449,9 @@ fn has_just_started(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 
 /// `startup: up=`: the delay before the next guest starts.
 fn startup_delay(ctx: &PlanContext<'_>, vmid: Vmid) -> Duration {
-    let configured = ctx.seen.guest_facts(vmid).and_then(|facts| facts.startup_seconds);
-    Duration::from_secs(configured.unwrap_or(0).into())
+    Duration::from_secs(
+        ctx.seen.guest_facts(vmid).and_then(|facts| facts.startup_seconds).unwrap_or(0).into(),
+    )
 }
 
 /// How many guests from the front may start now: those with the same order number, or none while an
@@ -446,6 +465,7 @@ fn how_many_start_next(
     if pending.asked {
         return startable.iter().take_while(|(_, pending)| pending.asked).count();
     }
+
     let mut starting = 0;
     for guest in ctx.guests_starting_on(host) {
         starting += 1;
@@ -459,6 +479,7 @@ fn how_many_start_next(
     if startup_delay_may_run(ctx, host) {
         return 0;
     }
+
     let with_same_order = startable.iter().take_while(|(order, _)| order == first_order).count();
     with_same_order.min(STARTS_AT_ONCE.saturating_sub(starting))
 }
@@ -482,10 +503,13 @@ fn startup_delay_may_run(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// An unavailable storage on `host` that the guest needs: a start without it would only fail.
 fn missing_storage<'a>(ctx: &'a PlanContext<'_>, vmid: Vmid, host: &HostName) -> Option<&'a str> {
     let facts = ctx.seen.guest_facts(vmid)?;
-    let here = ctx.seen.storages.iter().filter(|storage| storage.host == *host);
-    let mut missing =
-        here.filter(|storage| !ctx.seen.is_active(storage)).map(|storage| storage.name.as_str());
-    missing.find(|name| facts.needed.contains(*name))
+    ctx.seen
+        .storages
+        .iter()
+        .filter(|storage| storage.host == *host)
+        .filter(|storage| !ctx.seen.is_active(storage))
+        .map(|storage| storage.name.as_str())
+        .find(|name| facts.needed.contains(*name))
 }
 
 fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
@@ -496,11 +520,13 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
         return guest_waits_block(vmid, host, phrase!(CAUSES, "no_quorum")).temporary();
     }
     backoff(ctx, vmid, host)?;
+
     if startall_runs(ctx, host) {
         let block = guest_waits_block(vmid, host, phrase!(CAUSES, "startall", host))
             .part(&Blocked::IN_TURN);
         return block.remedy(phrase!(CAUSES, "remedy/startall", host)).temporary();
     }
+
     copies::may_start(ctx, guest)?;
     needs::are_ready(ctx, guest)?;
     let asleep = machines::storage_asleep(ctx, vmid);
@@ -512,6 +538,7 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
         )
         .temporary();
     }
+
     // A hibernated guest is locked too, and its start resumes it.
     unlocked(ctx, guest, guest.busy_lock())
 }
@@ -548,9 +575,13 @@ fn had_capacity(
     else {
         return false;
     };
-    let running = ctx.seen.guests_on(host).filter(|(_, other)| other.status.may_run());
-    let mut neighbours =
-        running.map(|(other, _)| *other).chain(reservations.guests_bound_for(host));
+
+    let mut neighbours = ctx
+        .seen
+        .guests_on(host)
+        .filter(|(_, other)| other.status.may_run())
+        .map(|(other, _)| *other)
+        .chain(reservations.guests_bound_for(host));
     *how != StopCause::Died && neighbours.all(|other| other == vmid || beside.contains(&other))
 }
 
@@ -578,15 +609,21 @@ enum Startall {
 
 fn startall_state(ctx: &PlanContext<'_>, host: &HostName) -> Startall {
     // A `startall` that is run again after the boot shows only in the list of tasks.
-    let mut tasks = ctx.seen.tasks.iter();
-    if tasks.any(|task| task.host == *host && task.kind == TaskKind::StartAll && task.running()) {
+    if ctx
+        .seen
+        .tasks
+        .iter()
+        .any(|task| task.host == *host && task.kind == TaskKind::StartAll && task.running())
+    {
         return Startall::Unfinished;
     }
+
     let since = ctx.ledger.host(host).since;
     let last_read = ctx.seen.answers.get(&Question::Readiness(host.clone()));
     if last_read.is_none_or(|read| Some(read.asked.civil) < since) {
         return Startall::Unknown;
     }
+
     let is_finished = ctx.seen.readiness(host, since).is_some_and(|(_, readiness)| {
         let is_too_late_to_begin = readiness.uptime_seconds > STARTALL_BEGINS_WITHIN.as_secs();
         readiness.startall_done.unwrap_or(is_too_late_to_begin)

@@ -44,12 +44,19 @@ enum NextToStop {
 }
 
 impl StopOrder {
-    pub fn in_drain(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>]) -> StopOrder {
-        let stopping = departures.iter().filter(|evacuation| is_to_stop(ctx, evacuation));
-        let stopping: Vec<Guest<'_>> = stopping.map(|(guest, _)| *guest).collect();
+    pub fn in_drain(ctx: &PlanContext<'_>, evacuations: &[GuestEvacuation<'_>]) -> StopOrder {
+        let stopping: Vec<Guest<'_>> = evacuations
+            .iter()
+            .filter(|evacuation| is_to_stop(ctx, evacuation))
+            .map(|(guest, _)| *guest)
+            .collect();
         let mut order = StopOrder::among(ctx, &stopping, Interruption::Drain);
-        let mut not_waiting = stopping.iter().filter(|guest| !order.waiting.contains(&guest.vmid));
-        if let Some(guest) = not_waiting.find(|guest| has_failed_to_stop(**guest)) {
+
+        if let Some(guest) = stopping
+            .iter()
+            .filter(|guest| !order.waiting.contains(&guest.vmid))
+            .find(|guest| has_failed_to_stop(**guest))
+        {
             order.next = NextToStop::Unresponsive(guest.vmid);
         }
         order
@@ -60,14 +67,18 @@ impl StopOrder {
         guests: &[Guest<'_>],
         interruption: Interruption,
     ) -> StopOrder {
-        let waiting =
-            guests.iter().filter(|guest| waits_for_dependents(ctx, **guest, interruption));
-        let waiting: BTreeSet<Vmid> = waiting.map(|guest| guest.vmid).collect();
+        let waiting: BTreeSet<Vmid> = guests
+            .iter()
+            .filter(|guest| waits_for_dependents(ctx, **guest, interruption))
+            .map(|guest| guest.vmid)
+            .collect();
+
         let vmids = guests.iter().map(|guest| guest.vmid);
         let not_waiting = vmids.clone().filter(|vmid| !waiting.contains(vmid));
         let last_order = highest_order(ctx, vmids);
         let one_of_the_last_may_stop =
             not_waiting.clone().any(|vmid| startup_order(ctx, vmid) == last_order);
+
         let next = if one_of_the_last_may_stop || waiting.is_empty() {
             NextToStop::StartOrder(last_order)
         } else {
@@ -130,8 +141,10 @@ pub fn hibernation(guest: Guest<'_>) -> Request {
 
 /// PVE refuses to shut down a VM that has suspended itself, so that is resumed first.
 fn resume_first(guest: Guest<'_>) -> Option<Request> {
-    let suspended = guest.status.is_suspended();
-    suspended.then(|| Request::ResumeGuest { guest: guest.vmid, host: guest.host.clone() })
+    guest
+        .status
+        .is_suspended()
+        .then(|| Request::ResumeGuest { guest: guest.vmid, host: guest.host.clone() })
 }
 
 /// The next request to shut a guest down.
@@ -146,8 +159,10 @@ pub fn shutdown(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Request {
 
 /// How long a guest may take to shut down, by its own `startup: down=`.
 fn shutdown_seconds(ctx: &PlanContext<'_>, vmid: Vmid) -> u32 {
-    let configured = ctx.seen.guest_facts(vmid).and_then(|facts| facts.shutdown_seconds);
-    configured.unwrap_or(DEFAULT_SHUTDOWN_SECONDS)
+    ctx.seen
+        .guest_facts(vmid)
+        .and_then(|facts| facts.shutdown_seconds)
+        .unwrap_or(DEFAULT_SHUTDOWN_SECONDS)
 }
 
 /// How long a guest may take to stop if it stops only to migrate.

@@ -44,6 +44,7 @@ pub fn stop(ctx: &PlanContext<'_>) -> StopOutput {
     for at in timed::edges(ctx) {
         ctx.set_timer(at);
     }
+
     let mut output = StageOutput::default();
     let mut stops: Vec<DueStop<'_>> = Vec::new();
     for guest in ctx.guests().filter(|guest| guest.status.can_shut_down()) {
@@ -56,6 +57,7 @@ pub fn stop(ctx: &PlanContext<'_>) -> StopOutput {
             Err(blocker) => output.add(StageOutput::objections([&blocker])),
         }
     }
+
     for host in ctx.policy.hosts().keys() {
         let Some(outage) = outage_of_host_stuck_on(ctx, host) else { continue };
         let Outage { policy, condition, .. } = outage;
@@ -65,6 +67,7 @@ pub fn stop(ctx: &PlanContext<'_>) -> StopOutput {
             stops.push(DueStop { guest, how, because });
         }
     }
+
     output.entries.extend(after_backup::kept(ctx));
     for guest in ctx.guests().filter(|guest| after_backup::is_due_to_hibernate(ctx, *guest)) {
         let is_planned = stops.iter().any(|stop| stop.guest.vmid == guest.vmid);
@@ -73,6 +76,7 @@ pub fn stop(ctx: &PlanContext<'_>) -> StopOutput {
             stops.push(DueStop { guest, how: StopMethod::Hibernate, because });
         }
     }
+
     output.add(plan_in_order(ctx, &stops));
     StopOutput { output, stopping: stops.iter().map(|stop| stop.guest.vmid).collect() }
 }
@@ -82,11 +86,16 @@ fn plan_in_order(ctx: &PlanContext<'_>, stops: &[DueStop<'_>]) -> StageOutput {
     // The configurations are needed first: they have the shutdown order and the timeouts. Counting
     // asks for all of them at once.
     let unread = stops.iter().filter(|stop| awaits_configuration(ctx, stop.guest)).count();
+
     // A guest whose shutdown the safety check has refused does not delay the others.
     let refused: BTreeSet<Vmid> = ctx.ledger.refused().filter_map(|key| key.guest).collect();
-    let guests = stops.iter().map(|stop| stop.guest);
-    let in_line: Vec<Guest<'_>> = guests.filter(|guest| !refused.contains(&guest.vmid)).collect();
+    let in_line: Vec<Guest<'_>> = stops
+        .iter()
+        .map(|stop| stop.guest)
+        .filter(|guest| !refused.contains(&guest.vmid))
+        .collect();
     let order = StopOrder::among(ctx, &in_line, Interruption::Shutdown);
+
     let mut output = StageOutput::default();
     for DueStop { guest, how, because } in stops {
         let mut requests = Vec::new();
@@ -105,8 +114,13 @@ fn plan_in_order(ctx: &PlanContext<'_>, stops: &[DueStop<'_>]) -> StageOutput {
 
 /// The outage for which `host` would be off, if it has been reported to stay on all the same.
 fn outage_of_host_stuck_on<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<Outage<'a>> {
-    let mut reported = ctx.ledger.blocked.keys().filter(|key| key.host.as_ref() == Some(host));
-    let is_stuck_on = reported.any(|key| key.code == BlockCode::OutageHeld) && !ctx.wanted(host);
+    let is_stuck_on = ctx
+        .ledger
+        .blocked
+        .keys()
+        .filter(|key| key.host.as_ref() == Some(host))
+        .any(|key| key.code == BlockCode::OutageHeld)
+        && !ctx.wanted(host);
     if is_stuck_on && ctx.open_to_guests(host) { outage::affecting(ctx, host, None) } else { None }
 }
 
@@ -127,20 +141,24 @@ fn dispensable_guests<'a>(
             && timed::why_down(ctx, guest).is_none()
             && may_shut_down(ctx, guest).is_ok()
     };
+
     let is_at_work = |settings| !inhibitors(ctx, host, settings, DrainPhase::Pending).is_empty();
     if !ctx.guests_on(host).any(may_stop) || ctx.policy.host(host).is_none_or(is_at_work) {
         return Vec::new();
     }
+
     let mut evacuations = departures(ctx, &mut Reservations::in_flight(ctx), host);
     evacuations.retain(|(guest, _)| may_stop(*guest));
-    let stops = evacuations.into_iter().filter_map(|(guest, departure)| match departure {
-        Ok(Departure::Hibernate(_)) => Some((guest, StopMethod::Hibernate)),
-        Ok(Departure::ShutDown(_)) => Some((guest, StopMethod::ShutDown)),
-        Ok(_) | Err(_) => {
-            is_being_stopped(ctx, guest.vmid).then_some((guest, StopMethod::ShutDown))
-        }
-    });
-    stops.collect()
+    evacuations
+        .into_iter()
+        .filter_map(|(guest, departure)| match departure {
+            Ok(Departure::Hibernate(_)) => Some((guest, StopMethod::Hibernate)),
+            Ok(Departure::ShutDown(_)) => Some((guest, StopMethod::ShutDown)),
+            Ok(_) | Err(_) => {
+                is_being_stopped(ctx, guest.vmid).then_some((guest, StopMethod::ShutDown))
+            }
+        })
+        .collect()
 }
 
 /// Whether the configuration of a guest is being read.

@@ -157,6 +157,7 @@ impl Network<'_> {
         // A lower bound: no order of transfers can end before the busiest host has finished.
         let lower_bound =
             self.busy_seconds(&self.queue(waiting), &begun).into_iter().fold(0.0, f64::max);
+
         let Simulation { seconds, begin } = if waiting.len() > SIMULATED_AT_MOST {
             let beginning =
                 self.dequeue_beginning(&mut self.queue(waiting), &begun, FullLinks::Shared);
@@ -171,6 +172,7 @@ impl Network<'_> {
                 careful
             }
         };
+
         TransferSchedule { lasts: Duration::from_secs_f64(seconds.clamp(0.0, 1e9)), begin }
     }
 
@@ -186,12 +188,14 @@ impl Network<'_> {
         let mut waiting = self.queue(waiting);
         let mut beginning = self.dequeue_beginning(&mut waiting, &running, full_links);
         let begin = beginning.iter().map(|queued| queued.index).collect();
+
         let mut seconds = 0.0;
         loop {
             running.extend(beginning.iter().map(|queued| self.begin(queued.transfer)));
             if running.is_empty() {
                 return Simulation { seconds, begin };
             }
+
             let rates = self.rates(&running);
             let step = running
                 .iter()
@@ -202,6 +206,7 @@ impl Network<'_> {
             for (active, rate) in running.iter_mut().zip(&rates) {
                 active.advance(step, *rate);
             }
+
             running.retain(RunningTransfer::goes_on);
             beginning = self.dequeue_beginning(&mut waiting, &running, full_links);
         }
@@ -213,12 +218,15 @@ impl Network<'_> {
     }
 
     fn queue(&self, waiting: &[Transfer]) -> Vec<QueuedTransfer> {
-        let queued = waiting.iter().enumerate().map(|(index, transfer)| {
-            let seconds_alone =
-                self.overhead.as_secs_f64() + transfer.bytes / self.speed_alone(transfer);
-            QueuedTransfer { index, transfer: *transfer, seconds_alone }
-        });
-        queued.collect()
+        waiting
+            .iter()
+            .enumerate()
+            .map(|(index, transfer)| {
+                let seconds_alone =
+                    self.overhead.as_secs_f64() + transfer.bytes / self.speed_alone(transfer);
+                QueuedTransfer { index, transfer: *transfer, seconds_alone }
+            })
+            .collect()
     }
 
     /// Bytes per second of a transfer that has both links to itself.
@@ -241,13 +249,16 @@ impl Network<'_> {
             sharing[active.transfer.from] += 1;
             sharing[active.transfer.to] += 1;
         }
+
         let share =
             |host: usize| self.links[host].bytes_per_second / f64::from(sharing[host].max(1));
-        let rate = |active: &RunningTransfer| {
-            let link_speed = share(active.transfer.from).min(share(active.transfer.to));
-            self.limited(link_speed)
-        };
-        running.iter().map(rate).collect()
+        running
+            .iter()
+            .map(|active| {
+                let link_speed = share(active.transfer.from).min(share(active.transfer.to));
+                self.limited(link_speed)
+            })
+            .collect()
     }
 
     /// The minimum number of seconds that each host stays busy: its bytes over its link, or its
@@ -267,11 +278,15 @@ impl Network<'_> {
         for RunningTransfer { transfer, bytes_left, overhead_left } in running {
             add(transfer, *bytes_left, overhead_left + bytes_left / self.speed_alone(transfer));
         }
-        let busy_seconds = |(host, link): (usize, &Link)| {
-            let by_link = bytes[host] / link.bytes_per_second.max(1.0);
-            by_link.max(slot_seconds[host] / f64::from(link.at_once.max(1)))
-        };
-        self.links.iter().enumerate().map(busy_seconds).collect()
+
+        self.links
+            .iter()
+            .enumerate()
+            .map(|(host, link)| {
+                let by_link = bytes[host] / link.bytes_per_second.max(1.0);
+                by_link.max(slot_seconds[host] / f64::from(link.at_once.max(1)))
+            })
+            .collect()
     }
 
     /// The unused speed of each link.
@@ -298,6 +313,7 @@ impl Network<'_> {
         if !waiting.iter().any(|queued| queued.has_free_slots(&slots)) {
             return Vec::new();
         }
+
         let mut begins = vec![false; waiting.len()];
         let mut unused = self.unused_speeds(running);
         for Priority { position, .. } in self.by_priority(waiting, running, &slots) {
@@ -314,6 +330,7 @@ impl Network<'_> {
                 begins[position] = true;
             }
         }
+
         let mut beginning = Vec::new();
         for (queued, begins_now) in std::mem::take(waiting).into_iter().zip(begins) {
             if begins_now {
@@ -382,6 +399,7 @@ mod tests {
     fn no_host_exceeds_its_transfer_limit() {
         let links = [Link { bytes_per_second: GIGABIT, at_once: 1 }; 4];
         let waiting = [transfer(0, 1, 1.0), transfer(0, 2, 8.0), transfer(3, 2, 2.0)];
+
         assert_eq!(network(&links).schedule(&waiting, &[]).begin, [1]);
         assert_eq!(
             network(&links).schedule(&waiting, &[transfer(0, 3, 1.0)]).begin,
@@ -396,6 +414,7 @@ mod tests {
         // 2.
         let links = [Link { bytes_per_second: GIGABIT, at_once: 1 }; 3];
         let waiting = [transfer(2, 1, 4.0), transfer(0, 1, 4.0), transfer(0, 2, 5.0)];
+
         let lasts = network(&links).schedule(&waiting, &[]).lasts;
         let bound = 9.0 * GIB / GIGABIT;
         assert!(lasts.as_secs_f64() < bound * 1.5, "{lasts:?}, at least {bound} s");
@@ -417,6 +436,7 @@ mod tests {
         let waiting = [transfer(0, 1, 1.0), transfer(0, 2, 1.0)];
         let seconds = network(&links).schedule(&waiting, &[]).lasts.as_secs_f64();
         assert!((seconds - GIB / GIGABIT).abs() < 0.01, "side by side: {seconds}");
+
         let limited = Network { speed_limit: Some(GIGABIT / 2.0), ..network(&links) };
         let seconds = limited.schedule(&waiting, &[]).lasts.as_secs_f64();
         assert!((seconds - 2.0 * GIB / GIGABIT).abs() < 0.01, "half as fast: {seconds}");

@@ -34,6 +34,7 @@ pub fn target_after_failed_move(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Opti
     if guest.pinned() || guest.lock.is_some() {
         return None;
     }
+
     // The HA manager has tried to start its guest already.
     let is_untried_here = !harm.start_failed && guest.ha.is_none();
     if is_untried_here
@@ -42,12 +43,14 @@ pub fn target_after_failed_move(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Opti
     {
         return None;
     }
+
     let is_untried = |host: &HostName| guest.record.stranded_on(host).is_none();
     for host in guest.preferred_hosts() {
         if is_untried(host) && ctx.accepts_evacuees(host) && may_ever_go(ctx, guest, host) {
             return Some(host.clone());
         }
     }
+
     // A guest returns to the host where it ran, even if that host was about to sleep.
     let ran_there = first.how != Migration::Offline;
     let takes_it_back =
@@ -65,9 +68,10 @@ pub fn is_stopped_by_failed_move(guest: Guest<'_>) -> bool {
 /// to come back, which is impossible once `host` is off. In an outage no guest is waited for,
 /// because the battery would not last.
 pub fn guest_that_may_return(ctx: &PlanContext<'_>, host: &HostName) -> Option<(Vmid, HostName)> {
-    let mut elsewhere =
-        ctx.guests().filter(|guest| guest.host != *host && guest.record.should_run());
-    let awaited = elsewhere.find(|guest| has_just_left_running(ctx, *guest, host))?;
+    let awaited = ctx
+        .guests()
+        .filter(|guest| guest.host != *host && guest.record.should_run())
+        .find(|guest| has_just_left_running(ctx, *guest, host))?;
     outage::affecting(ctx, host, None).is_none().then(|| (awaited.vmid, awaited.host.clone()))
 }
 

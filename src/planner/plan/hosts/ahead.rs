@@ -88,8 +88,10 @@ pub fn lead_times(
     facts: &Facts<'_>,
     incoming_by_host: &BTreeMap<HostName, IncomingGuests>,
 ) -> BTreeMap<HostName, Duration> {
-    let hosts = facts.policy.hosts().iter();
-    hosts
+    facts
+        .policy
+        .hosts()
+        .iter()
         .map(|(host, settings)| (host.clone(), lead(facts, host, settings, incoming_by_host)))
         .collect()
 }
@@ -104,6 +106,7 @@ fn lead(
     // Once the wake has begun, its estimate is fixed.
     let begun = estimate_of_begun_wake(facts, host).filter(|expected| expected.opens > facts.now);
     let fixed_lead = begun.map(|wake| wake.opens.duration_since(wake.began).unsigned_abs());
+
     let lead = match settings.ahead {
         WakeAhead::By(lead) => lead,
         WakeAhead::Auto => {
@@ -133,8 +136,11 @@ fn storage_boot_time(facts: &Facts<'_>, host: &HostName) -> Duration {
 
 /// The expected boot time of a host.
 fn boot_time(record: &HostRecord, settings: &Host) -> Duration {
-    let known = record.boot_seconds().map(|seconds| Duration::from_secs(seconds) + BOOT_MARGIN);
-    known.unwrap_or(UNMEASURED_BOOT_TIME).min(settings.boot_within)
+    record
+        .boot_seconds()
+        .map(|seconds| Duration::from_secs(seconds) + BOOT_MARGIN)
+        .unwrap_or(UNMEASURED_BOOT_TIME)
+        .min(settings.boot_within)
 }
 
 /// The estimate of a wake that has begun. It stays until the window opens, even if the host is
@@ -146,8 +152,9 @@ fn estimate_of_begun_wake<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a 
 
 /// The estimate for the next window of every host that is woken for it.
 pub fn estimates(ctx: &PlanContext<'_>) -> BTreeMap<HostName, WakeEstimate> {
-    let hosts = ctx.policy.hosts().iter();
-    hosts
+    ctx.policy
+        .hosts()
+        .iter()
         .filter_map(|(host, settings)| {
             Some((host.clone(), announced_estimate(ctx, host, settings)?))
         })
@@ -169,12 +176,14 @@ pub(super) fn announced_estimate(
     if estimate.begun.is_some() {
         return Some(estimate);
     }
+
     let mut bookings = record.bookings.iter().filter(|booked| booked.since == estimate.opens);
     if bookings.clone().next().is_some() {
         let is_certain = bookings.any(|booked| requests::is_host_certain(ctx, host, booked));
         return (is_certain && !outage::keeps_off(ctx, host))
             .then_some(WakeEstimate { delay: None, ..estimate });
     }
+
     let is_paused = ctx.pausing_signal(host).is_some()
         || outage::against_use(ctx, host, None).is_some()
         || outage::keeps_off(ctx, host)
@@ -209,6 +218,7 @@ fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<W
     if record.drained().is_some() || ctx.left_alone(host) {
         return None;
     }
+
     let (opens, policy) = next_window_or_booking(ctx, host)?;
     let incoming = ctx.incoming_guests(host);
     let mut estimate = WakeEstimate {
@@ -221,21 +231,25 @@ fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<W
         begun: None,
         delay: None,
     };
+
     // An open window does not wait for `min_off`.
     let min_off = end_of_min_off(ctx, host, settings).map(|end| end.min(opens));
     if let Some(end) = min_off.filter(|end| estimate.due_at() < *end) {
         estimate.delay = Some((WakeDelay::MinOff, end));
     }
+
     let timed_down = pauses(ctx, host).into_iter().find(|pause| pause.rank == Rank::TimedDown);
     let time_off =
         timed_down.and_then(|pause| pause.until).max(record.booked_off_until(estimate.wakes_at()));
     if let Some(end) = time_off.filter(|end| estimate.wakes_at() < *end) {
         estimate.delay = Some((WakeDelay::TimeOff, end));
     }
+
     let quiet = ctx.policy.quiet_now(host, estimate.wakes_at());
     if let Some(end) = quiet.and_then(|quiet| quiet.closes) {
         estimate.delay = Some((WakeDelay::QuietHours, end));
     }
+
     Some(estimate)
 }
 
@@ -246,13 +260,17 @@ fn next_window_or_booking(ctx: &PlanContext<'_>, host: &HostName) -> Option<(Tim
     let is_after_pause = |opens: Timestamp| {
         pause.is_none_or(|pause| pause.until.is_some_and(|until| until <= opens))
     };
+
     let window = ctx
         .next_opening(host)
         .filter(|window| is_after_pause(window.opening.opens))
         .map(|window| (window.opening.opens, window.policy.to_owned()));
-    let bookings = ctx.ledger.host(host).bookings.iter();
-    let booked =
-        bookings.map(|booking| (booking.since, phrase!(REASONS, "booked", by = booking.by)));
+    let booked = ctx
+        .ledger
+        .host(host)
+        .bookings
+        .iter()
+        .map(|booking| (booking.since, phrase!(REASONS, "booked", by = booking.by)));
     booked.chain(window).min()
 }
 
@@ -271,6 +289,7 @@ pub fn entries(ctx: &PlanContext<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
                 && !has_guests_coming(ctx, moves, host)
                 && !is_starting_guests
         };
+
         match estimate_of_begun_wake(ctx, host) {
             Some(expected) if !expected.served && has_all_guests() => {
                 let took = ctx.now.duration_since(expected.began).as_secs();
@@ -292,8 +311,12 @@ pub fn entries(ctx: &PlanContext<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
 pub fn has_guests_coming(ctx: &PlanContext<'_>, moves: &[PlannedMove], host: &HostName) -> bool {
     let is_planned =
         moves.iter().any(|planned| matches!(&planned.purpose, Move::Place(_, to) if to == host));
-    let mut in_flight = ctx.ledger.requested().filter_map(Request::guest_and_destination);
-    is_planned || in_flight.any(|(_, to)| to == host)
+    is_planned
+        || ctx
+            .ledger
+            .requested()
+            .filter_map(Request::guest_and_destination)
+            .any(|(_, to)| to == host)
 }
 
 fn entry_of_beginning_wake(
@@ -308,6 +331,7 @@ fn entry_of_beginning_wake(
     if ctx.ledger.host(host).member || !has_sent_packets || !is_only_ahead {
         return None;
     }
+
     let estimate = estimate(ctx, host, settings)?;
     Some(Entry::WakeEstimated {
         host: host.clone(),
@@ -347,12 +371,14 @@ fn incoming_guests(facts: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
     if opening_soon.is_empty() {
         return BTreeMap::new();
     }
+
     let mut coming: BTreeMap<&HostName, Vec<Guest<'_>>> = BTreeMap::new();
     for guest in facts.guests() {
         if let Some(to) = goes_to(facts, &opening_soon, guest) {
             coming.entry(to).or_default().push(guest);
         }
     }
+
     let starts_by_host = starts_after_boot(facts);
     let incoming_at = |host: &HostName| {
         let guests = coming.get(host).map(Vec::as_slice).unwrap_or_default();
@@ -406,6 +432,7 @@ fn goes_to<'a>(
     if !runs || guest.pinned() || may_restart(guest, runs).is_err() {
         return None;
     }
+
     let is_wanted =
         |host: &HostName| facts.is_always_on(host) || !facts.open_windows(host).is_empty();
     for host in guest.preferred_hosts() {
@@ -425,6 +452,7 @@ fn time_for_moves(facts: &Facts<'_>, target: &HostName, guests: &[Guest<'_>]) ->
     let sources: Vec<&HostName> = from.into_iter().collect();
     let mut links: Vec<Link> = sources.iter().map(|host| link(facts, host)).collect();
     links.push(link(facts, target));
+
     let mut restarts = Duration::ZERO;
     let mut transfers = Vec::new();
     for guest in guests {
@@ -439,6 +467,7 @@ fn time_for_moves(facts: &Facts<'_>, target: &HostName, guests: &[Guest<'_>]) ->
         let to = sources.len();
         transfers.push(Transfer { from, to, bytes: bytes as f64, class: Transfer::FIRST_CLASS });
     }
+
     let speed_limit = bandwidth(facts).map(|bytes| bytes as f64);
     let network = Network { links: &links, speed_limit, overhead: overhead() };
     let at_once = facts.policy.migrations().per_host.max(1);

@@ -92,6 +92,7 @@ pub(in crate::plan) fn report(
     let mut scheduled_by_end = BTreeMap::new();
     let mut voters_by_end = BTreeMap::new();
     let mut sleeps = ComingSleeps::new();
+
     for host in ctx.policy.hosts().keys() {
         let Some(end) = announced_end(ctx, host) else { continue };
         let needed_again = scheduled_by_end.entry(end).or_insert_with(|| scheduled_at(ctx, end));
@@ -101,6 +102,7 @@ pub(in crate::plan) fn report(
             judge_sleep(ctx, host, end, before.get(host))
         };
         let Some(sleep) = sleep else { continue };
+
         let follows_window = follows_window(ctx, host, end);
         let voters_then =
             voters_by_end.entry(end).or_insert_with(|| voters.voters_at(ctx.policy, end));
@@ -118,8 +120,10 @@ pub(in crate::plan) fn report(
 }
 
 fn follows_window(ctx: &PlanContext<'_>, host: &HostName, end: Timestamp) -> bool {
-    let window = ctx.policy.opening(host, end - NOTICE_BEFORE_SLEEP, &[]);
-    window.and_then(|(_, window)| window.closes).is_some_and(|closes| closes <= end)
+    ctx.policy
+        .opening(host, end - NOTICE_BEFORE_SLEEP, &[])
+        .and_then(|(_, window)| window.closes)
+        .is_some_and(|closes| closes <= end)
 }
 
 fn judge_sleep(
@@ -134,6 +138,7 @@ fn judge_sleep(
     if ctx.now < previous.next_read {
         return Some(previous);
     }
+
     let mut blockers = inhibitors(ctx, host, settings, DrainPhase::Pending);
     // Judge the host as it will be at `end`: its reasons are over, so a lease no longer counts as a
     // command of the owner.
@@ -144,17 +149,23 @@ fn judge_sleep(
     blockers.extend(may_evict_again(ctx, host).err());
     blockers.extend(below_hourly_limit(ctx, host).err());
     blockers.extend(wake_card_is_read(ctx, host).err());
+
     let is_brief = |block: &Blocked| {
         block.code == BlockCode::Busy
             || (block.code == BlockCode::NoSender && !sender::is_long_unreachable(ctx, host))
     };
-    let mut blocks = blockers.iter().filter_map(Blocker::blocked).filter(|block| !is_brief(block));
-    if let Some(block) = blocks.find(|block| block.until.is_none_or(|until| end < until)) {
+    if let Some(block) = blockers
+        .iter()
+        .filter_map(Blocker::blocked)
+        .filter(|block| !is_brief(block))
+        .find(|block| block.until.is_none_or(|until| end < until))
+    {
         return Some(ComingSleep::new(
             SleepVerdict::Inhibited(block.clone()),
             ctx.now + READ_AGAIN_AFTER,
         ));
     }
+
     let asked_at = previous.asked_at.unwrap_or(ctx.now);
     if blockers.contains(&Blocker::AwaitingData) && ctx.now < asked_at + ANSWER_TIMEOUT {
         ctx.set_timer(ctx.now + ANSWERS_CHECKED_EVERY);
@@ -168,6 +179,7 @@ fn scheduled_at(ctx: &PlanContext<'_>, at: Timestamp) -> BTreeSet<HostName> {
     let mut facts_then = Facts::new(ctx.policy, ctx.seen, ctx.ledger, at);
     facts_then.leads.clone_from(&ctx.leads);
     let (desired, ..) = desires(&facts_then, &ctx.ends);
+
     let is_scheduled = |reason: &Reason| {
         reason.code == ReasonCode::Ahead
             || matches!(
@@ -175,8 +187,11 @@ fn scheduled_at(ctx: &PlanContext<'_>, at: Timestamp) -> BTreeSet<HostName> {
                 ReasonSource::Window | ReasonSource::Upkeep | ReasonSource::Signal { holds: true }
             )
     };
-    let scheduled = desired.into_iter().filter(|(_, state)| state.reasons.iter().any(is_scheduled));
-    scheduled.map(|(host, _)| host).collect()
+    desired
+        .into_iter()
+        .filter(|(_, state)| state.reasons.iter().any(is_scheduled))
+        .map(|(host, _)| host)
+        .collect()
 }
 
 /// Waits for a recent report of `host`, because only that shows whether its network card can still
@@ -189,6 +204,7 @@ fn wake_card_is_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     if is_read || ctx.seen.is_machine(host) {
         return Ok(());
     }
+
     ctx.ask(report);
     Err(Blocker::AwaitingData)
 }
@@ -196,9 +212,11 @@ fn wake_card_is_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
 /// The end of a host's last reason, once that is due to be announced.
 fn announced_end(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
     let end = ctx.desired_state(host)?.until()?;
-    let mut last = ctx.reasons(host).iter().filter(|reason| reason.until == Some(end));
-    let is_due =
-        last.any(|reason| is_end_announced(&reason.code, Some(reason.since), end, ctx.now));
+    let is_due = ctx
+        .reasons(host)
+        .iter()
+        .filter(|reason| reason.until == Some(end))
+        .any(|reason| is_end_announced(&reason.code, Some(reason.since), end, ctx.now));
     let is_ready = ctx.seen.is_member(host) && ctx.ledger.host(host).ready.is_some();
     (is_due && is_ready && !ctx.seen.is_dry_run && !ctx.left_alone(host)).then_some(end)
 }
@@ -214,12 +232,14 @@ pub fn is_end_announced(
     if now + NOTICE_BEFORE_SLEEP < end {
         return false;
     }
+
     if has_use_ceased(code, since, end) {
         // The end of a use is announced only shortly before, and that of a brief use not at all.
         // Otherwise every pause in the use would cause an announcement.
         let is_spike = since.is_some_and(|since| end <= since + SPIKES_DELAY_AT_MOST);
         return end <= now + END_OF_USE_ANNOUNCED && !is_spike;
     }
+
     if let Some(since) = since
         && code.by_person()
     {
@@ -230,6 +250,7 @@ pub fn is_end_announced(
         let is_deliberate = matches!(code, ReasonCode::LeaseAwake | ReasonCode::ByHand);
         return is_deliberate && since + SHORTEST_ANNOUNCED <= end && is_half_over;
     }
+
     matches!(code, ReasonCode::Notice | ReasonCode::AtWork)
 }
 

@@ -33,6 +33,7 @@ fn failed_after_on(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
     let given_up = hooks.failed.first().map(|(hook, failure)| (hook, failure));
     let being_retried = hooks.due.first().zip(hooks.failure.as_ref());
     let (hook, failure) = being_retried.or(given_up)?;
+
     let why = failure.because.as_deref().unwrap_or_default();
     let times = if failure.times == 1 { "once".into() } else { format!("{} times", failure.times) };
     let blocked = blocked!("hook_failed/after_on", host, hook, times, why);

@@ -21,6 +21,7 @@ pub fn below_hourly_limit(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult 
     if sent_off_since(ctx, host, newest) || outage::affecting(ctx, host, None).is_some() {
         return Ok(());
     }
+
     ctx.not_before(oldest_counted + Duration::from_hours(1), || {
         blocked!("power_offs_an_hour", host, most = POWER_OFFS_AN_HOUR)
     })

@@ -75,6 +75,7 @@ impl PowerOffOutput {
 pub fn power_off(ctx: &PlanContext<'_>, reservations: &mut Reservations) -> PowerOffOutput {
     let mut off = PowerOffOutput::default();
     plan_commanded_drains(ctx, reservations, &mut off);
+
     // The hosts that this loop expects to go off. `votes_suffice` leaves out their votes, so that
     // no further host is drained for a power-off that would then break the quorum.
     let mut going: BTreeSet<HostName> = BTreeSet::new();
@@ -85,6 +86,7 @@ pub fn power_off(ctx: &PlanContext<'_>, reservations: &mut Reservations) -> Powe
             Some(output) => (output, PowerOffStep::Goes),
             None => next_step(ctx, reservations, &host, settings, desired, &going),
         };
+
         let under_way = ctx.ledger.power_off_progress(&host).has_begun();
         let sleeps = match step {
             PowerOffStep::Goes => true,
@@ -99,6 +101,7 @@ pub fn power_off(ctx: &PlanContext<'_>, reservations: &mut Reservations) -> Powe
                 off.waits.insert(host.clone(), block.clone());
             }
         }
+
         let refused = !under_way && was_refused(ctx, &host);
         let goes_soon = matches!(step, PowerOffStep::WaitsBriefly) && ctx.runs_no_guest(&host);
         let is_on_its_way = sleeps && !refused;
@@ -107,6 +110,7 @@ pub fn power_off(ctx: &PlanContext<'_>, reservations: &mut Reservations) -> Powe
         }
         off.add(&host, output);
     }
+
     off
 }
 
@@ -124,6 +128,7 @@ fn plan_commanded_drains(
         {
             continue;
         }
+
         let output = match may_evict_again(ctx, host) {
             Ok(()) => drain(ctx, reservations, host).planned(host, &drained.sentence),
             Err(blocker) => StageOutput::objections([&blocker]),
@@ -155,6 +160,7 @@ pub fn find_joint_sleeps(draft: &mut PlanDraft<'_>) {
             }
         }
     }
+
     draft.needs.sleeping_together.clear();
     draft.needs.stopping_together.clear();
 }
@@ -173,7 +179,8 @@ fn try_joint_sleep(
     // A trial run: its moves are never sent.
     let ctx = &draft.context();
     let trial = power_off(ctx, &mut Reservations::in_flight(ctx)).output.moves;
-    let purposes = Vec::from_iter(trial.into_iter().map(|planned| planned.purpose));
+    let purposes: Vec<_> = trial.into_iter().map(|planned| planned.purpose).collect();
+
     let mut able = BTreeSet::new();
     for host in hosts {
         let goes_off = purposes.contains(&Move::PowerOff(host.clone()));
@@ -223,6 +230,7 @@ fn next_step(
     if let Err(blocker) = may_evict_again(ctx, host) {
         return (StageOutput::objections([&blocker]), PowerOffStep::Stays);
     }
+
     let verdict = may_go_off(ctx, host, settings, desired)
         .and_then(|()| votes_suffice(ctx, host, going))
         .and_then(|()| may_try_again(ctx, host))
@@ -231,6 +239,7 @@ fn next_step(
     if let Err(blocker) = verdict {
         return (StageOutput::objections([&blocker]), PowerOffStep::Waits);
     }
+
     // A guest that stays keeps its host on. Nothing else needs to be read as long as it does.
     let mut reservations_with_drain = reservations.clone();
     let drain = drain(ctx, &mut reservations_with_drain, host);
@@ -240,6 +249,7 @@ fn next_step(
         let step = if guest_stays { PowerOffStep::Stays } else { PowerOffStep::Waits };
         return (StageOutput::objections(&drain.objections), step);
     }
+
     let phase = if ctx.runs_no_guest(host) { DrainPhase::Finished } else { DrainPhase::Pending };
     let mut inhibitors = inhibitors(ctx, host, settings, phase);
     inhibitors.extend(starts_have_ended(ctx, host).err());
@@ -247,6 +257,7 @@ fn next_step(
     if !inhibitors.is_empty() {
         return step_while_inhibited(ctx, host, &inhibitors);
     }
+
     *reservations = reservations_with_drain;
     let because = why_it_goes_off(ctx, host, desired);
     let output = if drain.requests.is_some() {
@@ -282,6 +293,7 @@ fn step_while_inhibited(
         let lasts = inhibitors.iter().any(Blocker::is_lasting);
         return (objections, if lasts { PowerOffStep::Waits } else { PowerOffStep::WaitsBriefly });
     }
+
     // What is under way for the host continues while answers are missing.
     let because = "spot checks whether anything still needs it";
     let mut output = StageOutput::moving(Move::PowerOff(host.clone()), because, vec![]);
@@ -317,9 +329,12 @@ pub fn hosts_going_off(ctx: &PlanContext<'_>) -> BTreeSet<HostName> {
 fn was_refused(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let refused =
         ctx.ledger.refused().any(|key| key.host.as_ref() == Some(host) && key.guest.is_none());
-    let declined = ctx.ledger.host(host).declined.as_ref();
-    let declined_lately =
-        declined.is_some_and(|declined| ctx.now < declined.again + REFUSAL_COUNTS_FOR);
+    let declined_lately = ctx
+        .ledger
+        .host(host)
+        .declined
+        .as_ref()
+        .is_some_and(|declined| ctx.now < declined.again + REFUSAL_COUNTS_FOR);
     (refused || declined_lately) && !ctx.ledger.power_off_progress(host).is_requested()
 }
 
@@ -327,6 +342,7 @@ fn was_refused(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// the refusal rested on, ends the pause early.
 pub(in crate::plan) fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let Some(declined) = &ctx.ledger.host(host).declined else { return Ok(()) };
+
     // Several kinds of refusal are remedied by a change of the policy.
     let has_new_policy = ctx.ledger.policy_in_force_since() > Some(declined.since);
     let have_facts_changed = |refused_on: u64| {
@@ -338,6 +354,7 @@ pub(in crate::plan) fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> 
     if may_be_remedied || sent_off_since(ctx, host, declined.since) {
         return Ok(());
     }
+
     // The usual pause may be long, to spare the guests repeated drains. In an outage the battery
     // would not last that long, so the pause after a failed drain applies instead.
     let again = match outage::affecting(ctx, host, None) {
@@ -399,6 +416,7 @@ fn power_off_in_flight(ctx: &PlanContext<'_>, host: &HostName) -> Option<StageOu
     let power_off = Request::PowerOff { host: host.clone() };
     let (_, _, in_flight) =
         ctx.ledger.in_flight().find(|(_, _, in_flight)| in_flight.request == power_off)?;
+
     let since = in_flight.requested_at;
     let mut output =
         StageOutput::moving(Move::PowerOff(host.clone()), "it is shutting down".to_owned(), vec![]);
@@ -430,6 +448,7 @@ pub(in crate::plan) fn may_go_off(
     if record.is_boot_undecided() {
         return busy("its boot time is not known yet".to_owned());
     }
+
     machines::may_go_off(ctx, host, desired)?;
     if let Some((guest, on)) = guest_that_may_return(ctx, host) {
         return busy(format!("guest {guest} has moved to {on} but does not run there yet"));
@@ -442,6 +461,7 @@ pub(in crate::plan) fn may_go_off(
             "guest {guest} stopped when the host went off, and is started again first"
         ));
     }
+
     wakeable::may_go_off(ctx, host, desired)?;
     if !commanded {
         backups_known(ctx, host)?;
@@ -449,6 +469,7 @@ pub(in crate::plan) fn may_go_off(
             return obstacle.lasting();
         }
     }
+
     if let Some(end) = end_of_min_on(ctx, host, settings, desired.commanded_off(record)) {
         ctx.not_before(end, || blocked!("min_on", host))?;
     }
@@ -462,6 +483,7 @@ fn pause_after_failure(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     if sent_off_since(ctx, host, failed.at + Duration::from_millis(1)) {
         return Ok(());
     }
+
     ctx.not_before(failed.until(AttemptKind::PowerOff), || match &failed.because {
         Some(why) if ctx.seen.is_machine(host) => blocked!(MACHINES, "stop_failing", host, why),
         Some(_) | None => blocked!("stop_failing", host),
@@ -474,6 +496,7 @@ fn backup_jobs_are_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     if ctx.policy.backups(host).next().is_none() {
         return Ok(());
     }
+
     ctx.ask_every(Question::BackupJobs, ALL_CLEAR_VALID_FOR / 2);
     let is_fresh =
         ctx.seen.age(&Question::BackupJobs).is_some_and(|age| age <= ALL_CLEAR_VALID_FOR);
@@ -491,6 +514,7 @@ fn backups_known(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
             ctx.policy.backups(host).find(|(_, wanted)| wanted.storage == *storage)?;
         Some(blocked!("backups_unseen/untimed", host, policy, id = job.id))
     };
+
     let why = match ctx.seen.answers.get(&Question::BackupJobs).map(|read| &read.answer) {
         Some(Ok(Answer::BackupJobs(jobs))) => {
             return jobs.iter().find_map(block_if_untimed).map_or(Ok(()), Blocked::temporary);
@@ -518,6 +542,7 @@ fn guest_to_restart_first(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid
     if !ctx.open_to_guests(host) {
         return None;
     }
+
     let since = ctx.ledger.host(host).ready.max(ctx.ends.get(host).and_then(|end| end.at))?;
     let waits = !kept_off(ctx, host) && !ctx.ledger.power_off_progress(host).has_begun();
     (waits && ctx.set_timer(since + GUEST_RETURN_TIMEOUT).is_running()).then_some(guest.vmid)
@@ -532,11 +557,13 @@ fn votes_suffice(ctx: &PlanContext<'_>, host: &HostName, going: &BTreeSet<HostNa
     staying.retain(|other| {
         other != host && !ctx.drained_by_command(other) && !ctx.seen.in_maintenance.contains(other)
     });
+
     let Some(count) = ctx.ledger.vote_count(&staying, CountQDevice::Always) else { return Ok(()) };
     let needed = count.needed.saturating_add(ctx.policy.quorum().spare);
     if count.present >= needed || voteless || ctx.seen.is_machine(host) {
         return Ok(());
     }
+
     let leaving = members.difference(&staying).filter(|other| *other != host);
     let and_others: String =
         leaving.map(|other| format!(" and {other}, which is leaving,")).collect();

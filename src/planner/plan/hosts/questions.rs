@@ -63,12 +63,14 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     read_reports_before_drains(ctx);
     read_unreliable_cards(ctx);
     machines::ask(ctx);
+
     for guest in pci_mappings::unread(ctx) {
         ctx.ask_for_configuration(guest);
     }
     for guest in knock::unread(ctx) {
         ctx.ask_for_configuration(guest);
     }
+
     let cached = &ctx.cached();
     for guest in state_storage::hibernating_vms(cached) {
         if cached.open_to_guests(&guest.host) {
@@ -78,6 +80,7 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     for guest in possible_disk_users(cached) {
         cached.ask_for_configuration(guest);
     }
+
     let mut blocked = rights::missing(ctx, |host| {
         ctx.quorum_hosts.keeps_on(host) || stuck_guest(cached, host).is_some()
     });
@@ -85,6 +88,7 @@ pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     blocked.extend(ways::unknown_ways(ctx.policy, ctx.seen).into_iter().map(|(_, block)| block));
     blocked.extend(knock::unknown(ctx).map(|(guest, host)| blocked!("knock_unread", host, guest)));
     blocked.extend(ctx.policy.hosts().keys().flat_map(|host| cheapest::lost(ctx, host)));
+
     read_backup_jobs(ctx);
     read_backup_defaults(ctx);
     StageOutput { blocked, ..StageOutput::default() }.and(report_backups(ctx, voters))
@@ -118,6 +122,7 @@ fn ask_about_qdevice(ctx: &PlanContext<'_>, host: &HostName, version: u64) {
             ask_why_quorum_is_lost(ctx, host);
         }
     }
+
     // A QDevice that did not vote may have recovered, so it is asked about again.
     let is_device_known = ctx
         .ledger
@@ -126,12 +131,14 @@ fn ask_about_qdevice(ctx: &PlanContext<'_>, host: &HostName, version: u64) {
     if is_device_known {
         return;
     }
+
     let report = Question::Evidence(host.clone());
     // A failed or empty report counts as read too, because an immediate retry would not help.
     let was_read_lately = ctx.seen.answers.get(&report).is_some_and(|read| {
         let is_for_this_version = ctx.ledger.config_changed.is_none_or(|at| read.asked.civil >= at);
         is_for_this_version && ctx.seen.turn_began.since(read.asked) <= QUORUM_REPORT_INTERVAL
     });
+
     let is_connected = ctx.seen.last_answer(&link) == Some(&Answer::Device(DeviceLink::Connected));
     let report_age = ctx.seen.age(&report);
     let may_vote_again = is_connected
@@ -174,6 +181,7 @@ fn read_reports_before_drains(ctx: &PlanContext<'_>) {
         {
             continue;
         }
+
         let needs_all_reports = ctx.policy.quorum().evidence == EvidencePolicy::Runtime;
         for member in
             ctx.seen.members().into_iter().filter(|member| needs_all_reports || member == host)
@@ -203,6 +211,7 @@ fn ask_about_readiness(ctx: &PlanContext<'_>) {
         if !is_coming_up {
             continue;
         }
+
         if is_readiness_due(ctx, host, ctx.policy.host(host)) {
             ctx.ask(Question::Readiness(host.clone()));
             // PVE lists the guests of a host without their state until its first report.
@@ -210,6 +219,7 @@ fn ask_about_readiness(ctx: &PlanContext<'_>) {
                 ctx.ask(Question::LiveGuests(host.clone()));
             }
         }
+
         if record.answering.is_none() {
             continue;
         }
@@ -233,6 +243,7 @@ fn probe_absent_hosts(ctx: &PlanContext<'_>) {
         if observed.member != Some(false) || !observed.has_url {
             continue;
         }
+
         let record = ctx.ledger.host(host);
         let every = match ctx.ledger.waking(host) {
             Some(wake) if ctx.set_timer(wake.since + FIRST_PROBE_DELAY).has_expired() => {
@@ -278,6 +289,7 @@ fn read_backup_jobs(ctx: &PlanContext<'_>) {
     if jobs.iter().any(is_due) && ctx.seen.gap(&Question::BackupJobs).is_none() {
         ctx.ask_every(Question::BackupJobs, DUE_BACKUPS_READ_EVERY);
     }
+
     let every = match ctx.seen.last_answer(&Question::BackupJobs) {
         Some(_) if policy_awaits_backups || !jobs.is_empty() => BACKUPS_READ_EVERY,
         Some(_) => NO_BACKUPS_READ_EVERY,
@@ -291,6 +303,7 @@ fn read_backup_jobs(ctx: &PlanContext<'_>) {
             ctx.ask(question);
         }
     }
+
     let is_off_between_backups =
         |host| ctx.seen.is_absent(host) && ctx.policy.backups(host).next().is_some();
     if ctx.policy.hosts().keys().any(is_off_between_backups) {
@@ -325,6 +338,7 @@ fn report_backups(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
             blocked.extend(backups_unseen(ctx, host, &gap.why));
         }
     }
+
     // The jobs of a standalone host that is off are remembered, but not which storage is disabled.
     let no_storages = ctx.seen.standalone_is_off().then(|| Answer::Storages(BTreeMap::new()));
     let storages = ctx.seen.last_answer(&Question::Storages).or(no_storages.as_ref());
@@ -341,6 +355,7 @@ fn report_backups(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
             }
         }
     }
+
     StageOutput { blocked, ..StageOutput::default() }
 }
 

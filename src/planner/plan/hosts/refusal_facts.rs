@@ -33,17 +33,18 @@ struct RefusalFacts<'a> {
 /// power-off is worth trying again.
 pub fn fingerprint(host: &HostName, seen: &Observation, ledger: &Ledger) -> u64 {
     let is_for_guest_there = |task: &&ObservedTask| task.host == *host && task.guest.is_some();
-    let guests = seen.guests_on(host);
     // A host that is back soon after its shutdown counts as leaving until it reports its uptime.
     let leaving =
         seen.hosts.keys().filter(|host| seen.is_member(host) && seen.is_shutting_down(host));
+
     let facts = RefusalFacts {
         members: seen.members(),
         set_aside: ledger.drained().chain(&seen.in_maintenance).chain(leaving).collect(),
         quorate: seen.quorate,
         config_version: seen.config_version,
         device: ledger.device.map(Into::into),
-        guests: guests
+        guests: seen
+            .guests_on(host)
             .map(|(vmid, guest)| (*vmid, guest.status.word(), guest.lock.as_ref()))
             .collect(),
         last_task_ended: seen
@@ -56,6 +57,7 @@ pub fn fingerprint(host: &HostName, seen: &Observation, ledger: &Ledger) -> u64 
             .permissions()
             .is_some_and(|permissions| !permissions.blind_spots().is_empty()),
     };
+
     let mut hasher = DefaultHasher::new();
     facts.hash(&mut hasher);
     hasher.finish()

@@ -84,6 +84,7 @@ pub(super) fn may_wake(ctx: &PlanContext<'_>, host: &HostName, reasons: &[Reason
     if is_short_gap || answers_itself(ctx, host) {
         return Err(Blocker::AwaitingData);
     }
+
     let is_asked_for =
         reasons.iter().any(|reason| reason.commanded() && began_after(reason, since));
     if outage::is_on_battery(ctx, host) && !is_asked_for {
@@ -99,6 +100,7 @@ fn unexplained_since(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp
         let is_being_woken = ctx.ledger.waking(host).is_some();
         return (!is_explained && !is_being_woken).then(|| fell_silent(ctx, host));
     }
+
     // A standalone host that vanished may have been shut down too: no other host can show its
     // shutdown task. An always-on one is woken regardless, because it would never get a newer
     // reason.

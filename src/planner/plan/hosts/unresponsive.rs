@@ -17,6 +17,7 @@ pub(super) fn dead_api(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked
     if !ctx.state(host).serves() || ctx.seen.seen_from.as_ref() == Some(host) {
         return None;
     }
+
     let question = Question::Membership(host.clone());
     let block = if ctx.seen.was_asked_since(&question, ready) {
         let why = &ctx.seen.gap(&question)?.why;
@@ -33,6 +34,7 @@ pub(super) fn dead_api(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked
         }
         blocked!("not_ready/api", host, why = "spot is asking it again")
     };
+
     ctx.ask_every(question, DEAD_API_ASKED_EVERY);
     Some(block)
 }

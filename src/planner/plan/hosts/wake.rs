@@ -34,9 +34,11 @@ pub struct WakeOutput {
 /// Wakes every host that is off and has a reason to be on, and notes them in the draft.
 pub fn wake(draft: &mut PlanDraft<'_>) -> WakeOutput {
     let mut wakes = WakeOutput::default();
+
     // Machines come first, because hosts wait for them.
     let mut hosts: Vec<_> = draft.policy.hosts().iter().collect();
     hosts.sort_by_key(|(host, _)| !draft.seen.is_machine(host));
+
     for (host, settings) in hosts {
         let ctx = &draft.context();
         let Some(desired) = ctx.desired_state(host).filter(|desired| desired.wanted()) else {
@@ -49,6 +51,7 @@ pub fn wake(draft: &mut PlanDraft<'_>) -> WakeOutput {
         {
             continue;
         }
+
         let host_output = plan_for_host(ctx, host, settings, desired);
         if host_output.moves.iter().any(|planned| !planned.requests.is_empty()) {
             wakes.next_packets = Some(ctx.now + FIRST_PACKETS[1]);
@@ -126,12 +129,14 @@ fn plan_despite_gap(
     if !may_be_running(ctx, host) {
         return plan_packets(ctx, host, settings, desired);
     }
+
     if let Some(wake) = ctx.ledger.waking(host)
         && silent::answers_itself(ctx, host)
     {
         let because = format!("{host} is on, but its state cannot be read");
         return StageOutput::ending(wake.id, OperationStage::Dropped, because);
     }
+
     match silent::may_wake(ctx, host, &desired.reasons) {
         Ok(()) => plan_packets(ctx, host, settings, desired),
         Err(blocker) => StageOutput::objections([&blocker]),
@@ -148,6 +153,7 @@ fn await_ready(
     if ctx.ledger.host(host).ready.is_some() {
         return StageOutput::default();
     }
+
     let wake = ctx.ledger.waking(host);
     if !is_overdue(ctx, host, settings) {
         return match wake {
@@ -155,6 +161,7 @@ fn await_ready(
             None => StageOutput::default(),
         };
     }
+
     let why = why_not_ready(ctx, host);
     let mut output = StageOutput::blocked(if ctx.seen.standalone.is_some() {
         blocked!("not_ready/standalone", host, why)
@@ -222,6 +229,7 @@ fn plan_packets(
     if let Err(blocker) = may_wake(ctx, host, settings, desired) {
         return StageOutput::objections([&blocker]);
     }
+
     let wake = ctx.ledger.waking(host);
     let next = if settings.wake.by.is_empty() {
         next_by_packets(ctx, host, settings)
@@ -237,6 +245,7 @@ fn plan_packets(
             return end_as_failed(ctx, host, settings, desired, wake);
         }
     };
+
     let mut output = StageOutput::moving(Move::Wake(host.clone()), first_reason(desired), requests);
     output.blocked.extend(wake.and_then(|wake| sender::failed_send(host, wake)));
     output
@@ -265,6 +274,7 @@ fn end_as_failed(
         let ways = list(wake.ways.iter().map(|attempt| &attempt.way));
         format!("{host} did not come up by {ways}")
     };
+
     let failure = Failure::again(last_failure(ctx, host, desired), ctx.now, None);
     let entries = wake_failed(ctx, host, &because, failure.times);
     let mut output = StageOutput::ending(wake.id, OperationStage::Failed, because);
@@ -290,6 +300,7 @@ fn next_by_packets(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> N
         })
     };
     let Some(wake) = ctx.ledger.waking(host) else { return send() };
+
     // A wake fails only after enough time and enough packets. Time alone would fail it too early if
     // the clock steps forward.
     let fewest_rounds = settings.boot_within.as_secs() / WAKE_REPEATED_EVERY.as_secs() / 2;
@@ -297,6 +308,7 @@ fn next_by_packets(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> N
     if time_is_up && u64::from(wake.wake_rounds) >= fewest_rounds {
         return NextWakeAction::Exhausted;
     }
+
     let due = wake.last_wake_round.map_or(wake.since, |last| last + pause_after(wake.wake_rounds));
     if ctx.set_timer(due).is_running() { NextWakeAction::Wait } else { send() }
 }
@@ -313,6 +325,7 @@ fn may_wake(
     }
     wake_blocks::may_wake(ctx, host, &desired.reasons)?;
     ways::may_begin(ctx, host)?;
+
     // A lost host is woken at once, and may have lost its power together with its storage.
     let already_waking = ctx.ledger.waking(host).is_some();
     if !already_waking || record.off.is_some_and(|off| off.is_unwanted()) {
@@ -321,6 +334,7 @@ fn may_wake(
     if already_waking {
         return Ok(());
     }
+
     let sources = || desired.reasons.iter().map(|reason| &reason.source);
     // An open window, a command and a rescue do not wait for `min_off`; an early start for a window
     // and a signal do.
@@ -328,12 +342,14 @@ fn may_wake(
     if early && let Some(end) = end_of_min_off(ctx, host, settings) {
         ctx.not_before(end, || blocked!("min_off", host))?;
     }
+
     // The host may still be shutting down, and a test wake would then show nothing about its
     // packet.
     let is_test = sources().any(|source| *source == ReasonSource::TestWake);
     if is_test && let Some(off) = record.off {
         ctx.not_before(off.at + SILENT_FOR, || blocked!("not_silent_yet", host))?;
     }
+
     last_failure(ctx, host, desired).map_or(Ok(()), |failed| backoff(ctx, host, failed))
 }
 
@@ -357,6 +373,7 @@ fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> PlanResu
     if ctx.set_timer(next_try).has_expired() {
         return Ok(());
     }
+
     let announced = is_woken_at(ctx, host, next_try).then_some(next_try);
     let block = if let Some(token) = hidden_by_token(ctx, host) {
         blocked!("wake_failing/token", host, token)
@@ -389,6 +406,7 @@ fn lasts_until(ctx: &PlanContext<'_>, reason: &Reason, at: Timestamp) -> bool {
     if let Some(end) = reason.until {
         return at < end;
     }
+
     // A rescue may only replace the votes of a host that is off for a test wake, so it counts as
     // ended if a test wake has timed out by `at`.
     let test_lapses = ctx.ledger.test_wakes.values().any(|since| *since + TEST_WAKE_TIMEOUT <= at);
@@ -414,10 +432,16 @@ fn last_failure<'a>(
             && reason.since > failure.at
             && reason.since <= ctx.now
     });
+
     // Quorum was lost with a host that has left since then.
-    let mut others = ctx.ledger.hosts.iter().filter(|(other, _)| *other != host);
     let has_lost_quorum = ctx.seen.quorate == Some(false)
-        && others.any(|(_, record)| record.off.is_some_and(|off| off.at > failure.at));
+        && ctx
+            .ledger
+            .hosts
+            .iter()
+            .filter(|(other, _)| *other != host)
+            .any(|(_, record)| record.off.is_some_and(|off| off.at > failure.at));
     let has_newer_policy = ctx.ledger.policy_in_force_since() > Some(failure.at);
+
     if has_newer_reason || has_lost_quorum || has_newer_policy { None } else { Some(failure) }
 }

@@ -43,6 +43,7 @@ pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
             blocked.push(blocked!("frozen_unknown", host));
         }
     }
+
     // Hosts without a URL are reported now. The safety check would notice them only once a host is
     // to be powered off.
     let without_url =
@@ -52,6 +53,7 @@ pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
         let address = if address.contains(':') { format!("[{address}]") } else { address.into() };
         blocked.push(blocked!("no_url", host, address));
     }
+
     blocked.extend(guest_warnings(ctx));
     blocked.extend(slow_requests(ctx));
     blocked.extend(ctx.guests().filter_map(|guest| fence(ctx, guest)));
@@ -63,9 +65,12 @@ pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
 
 /// Whether the policy or the cluster knows a host or a PVE node by this `name`.
 fn is_name_of_a_host(ctx: &PlanContext<'_>, name: &HostName) -> bool {
-    let mut observed_hosts = ctx.seen.hosts.iter();
     ctx.policy.host(name).is_some()
-        || observed_hosts.any(|(host, observed)| host == name || observed.node == name.as_str())
+        || ctx
+            .seen
+            .hosts
+            .iter()
+            .any(|(host, observed)| host == name || observed.node == name.as_str())
 }
 
 fn host_warnings(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
@@ -82,6 +87,7 @@ fn host_warnings(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         let length = about(ctx.now.duration_since(drain.since).unsigned_abs());
         blocked.push(blocked!("drained_long", host, length));
     }
+
     blocked.extend(unresponsive::dead_api(ctx, host));
     blocked.extend(unread_signals(ctx, host));
     blocked.extend(cheapest::unpriced(ctx, host));
@@ -127,6 +133,7 @@ fn missing_from_cluster(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocke
     if record.presence() != Presence::Lost || record.off.is_some_and(|off| off.in_order) {
         return None;
     }
+
     Some(if ctx.seen.is_machine(host) {
         blocked!(MACHINES, "host_missing", host)
     } else if ctx.seen.standalone.is_some() {
@@ -146,6 +153,7 @@ fn outdated_corosync_conf(ctx: &PlanContext<'_>, host: &HostName) -> Option<Bloc
     if !has_left || ctx.seen.is_machine(host) || is_unknown_to_cluster(ctx, host) {
         return None;
     }
+
     let its_version = record.config_version_at_leave?;
     let version = ctx.ledger.config_version?;
     (version > its_version)
@@ -162,6 +170,7 @@ fn off_during_window(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> 
     if ctx.ledger.host(host).is_frozen() {
         return None;
     }
+
     Some(if ctx.drained_by_command(host) {
         blocked!("off_while_emptied", host)
     } else {
@@ -175,8 +184,12 @@ pub fn backup_wakes(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     if ctx.seen.is_dry_run {
         return Vec::new();
     }
-    let hosts = ctx.policy.hosts().iter().filter(|(_, settings)| settings.can_wake());
-    hosts.filter_map(|(host, _)| backup_wake(ctx, host)).collect()
+    ctx.policy
+        .hosts()
+        .iter()
+        .filter(|(_, settings)| settings.can_wake())
+        .filter_map(|(host, _)| backup_wake(ctx, host))
+        .collect()
 }
 
 fn backup_wake(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
@@ -192,10 +205,10 @@ fn backup_wake(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
     {
         return None;
     }
+
     let (policy, window) = window_after(ctx, host, pause.since)?;
-    let mut bookings = ctx.ledger.host(host).bookings.iter();
     let is_expected = ctx.policy.opening(host, window.opens, &[]).is_some()
-        || bookings.any(|booking| booking.since <= window.opens);
+        || ctx.ledger.host(host).bookings.iter().any(|booking| booking.since <= window.opens);
     let at = wake_after(ctx, host, pause)?;
     if is_expected || ctx.set_timer(at - BACKUP_WAKE_WARNED_AHEAD).is_running() {
         return None;
@@ -205,9 +218,12 @@ fn backup_wake(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
 
 /// When `host` is woken at the end of `pause`.
 fn wake_after(ctx: &PlanContext<'_>, host: &HostName, pause: &ActivePause) -> Option<Timestamp> {
-    let wake =
-        ctx.policy.host(host).and_then(|settings| ahead::announced_estimate(ctx, host, settings));
-    let delayed_until = wake.and_then(|wake| wake.delay).map(|(_, until)| until);
+    let delayed_until = ctx
+        .policy
+        .host(host)
+        .and_then(|settings| ahead::announced_estimate(ctx, host, settings))
+        .and_then(|wake| wake.delay)
+        .map(|(_, until)| until);
     delayed_until.or(pause.until)
 }
 
@@ -222,6 +238,7 @@ fn shut_down_manually(ctx: &PlanContext<'_>, host: &HostName, pause: &ActivePaus
         let quorum = if is_in_cluster { "the quorum or " } else { "" };
         ends += &format!(". From {at:.0}, {quorum}new demand such as a door can wake it");
     }
+
     let block = if ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting) {
         blocked!("shut_by_hand/lately", host, ends)
     } else {
@@ -241,6 +258,7 @@ fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     if unread.is_empty() {
         return unread;
     }
+
     let mut asleep = BTreeSet::new();
     for rule in ctx.policy.rules().iter().filter(|rule| rule.hosts.contains(host)) {
         for name in rule.conditions().map(|condition| &condition.signal) {
@@ -252,6 +270,7 @@ fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
             asleep.insert(name);
         }
     }
+
     if asleep.is_empty() {
         unread
     } else {
@@ -263,9 +282,8 @@ fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
 fn sleeps_with_host(ctx: &PlanContext<'_>, signal: &Signal) -> bool {
     let Some((_, last_read_at)) = &signal.last else { return false };
     let Some((_, silent_since)) = &signal.fault else { return false };
-    let mut offs = ctx.ledger.hosts.values().filter_map(|record| record.off);
     !signal.ups
-        && offs.any(|off| {
+        && ctx.ledger.hosts.values().filter_map(|record| record.off).any(|off| {
             let intended = matches!(off.by, LeaveCause::BySpot | LeaveCause::ByOthers);
             intended
                 && *last_read_at <= off.gone.unwrap_or(off.at)
@@ -286,6 +304,7 @@ fn is_missed(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let mut hosts = guest.preferred_hosts().iter().chain([&guest.host]);
     let brings =
         |host: &HostName| ctx.desired_state(host).is_some_and(|desired| desired.brings_guests());
+
     // A guest that a wake-up packet starts runs only on demand.
     if rule.knock {
         return false;
@@ -306,6 +325,7 @@ fn guest_warnings(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         if !may_be_left_locked && !is_recorded_as_off && !has_failed_to_arrive {
             continue;
         }
+
         let Some(guest) = ctx.guest(vmid) else { continue };
         // A migration that fails because its host loses power leaves its lock behind; until the
         // owner removes it, the guest cannot start.
@@ -316,6 +336,7 @@ fn guest_warnings(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         {
             blocked.push(locked(guest, "migrate"));
         }
+
         if is_recorded_as_off
             && !will_be_started(ctx, guest)
             && is_missed(ctx, guest)
@@ -363,6 +384,7 @@ fn short_stay(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
     let host = guest.rule?.prefer.first().filter(|host| **host != guest.host)?;
     let desired = ctx.desired_state(host)?;
     let ready = ctx.ledger.host(host).ready?;
+
     let was_long_enough =
         |reason: &Reason| reason.guests == GuestScope::All && reason.lasts(reason.since.max(ready));
     // Nobody expects migrations from a lease of a few minutes.
@@ -370,6 +392,7 @@ fn short_stay(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
         let is_lease = matches!(reason.source, ReasonSource::Lease { .. } | ReasonSource::Use);
         reason.guests == GuestScope::All && (!is_lease || reason.lasts(reason.since))
     };
+
     let is_too_short = desired.reasons.iter().any(invites_guests)
         && !desired.brings(guest.vmid, ctx.now)
         && !desired.reasons.iter().any(was_long_enough);
@@ -383,14 +406,21 @@ fn short_stay(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
 /// The cluster has too few votes, and no host can be woken for them. If the owner keeps such a host
 /// off, the block names that host and the command that releases it.
 fn why_no_vote_comes(ctx: &PlanContext<'_>) -> Blocked {
-    let votes = ctx.ledger.votes.iter().flat_map(|(_, votes)| votes);
-    let voters = Vec::from_iter(votes.filter(|(_, votes)| **votes > 0).map(|(host, _)| host));
+    let voters: Vec<_> = ctx
+        .ledger
+        .votes
+        .iter()
+        .flat_map(|(_, votes)| votes)
+        .filter(|(_, votes)| **votes > 0)
+        .map(|(host, _)| host)
+        .collect();
     let is_frozen = |host: &HostName| ctx.ledger.host(host).is_frozen();
     let is_paused = |host: &HostName| pause_against(ctx, host, Wish::QUORUM).is_some();
     let its_votes = |host: &HostName| match votes_of(ctx, host) {
         1 => "1 vote".to_owned(),
         votes => format!("{votes} votes"),
     };
+
     if let Some(&host) = voters.iter().find(|host| is_paused(host) && !is_frozen(host)) {
         return blocked!("rescue_impossible/by_hand", host, votes = its_votes(host));
     }
@@ -401,11 +431,12 @@ fn why_no_vote_comes(ctx: &PlanContext<'_>) -> Blocked {
 }
 
 fn vote_warnings(ctx: &PlanContext<'_>) -> Vec<Blocked> {
-    let rescuers = ctx.quorum_hosts.reported_only.iter();
-    let mut blocked: Vec<Blocked> = rescuers.map(|host| blocked!("rescue_told", host)).collect();
+    let mut blocked: Vec<Blocked> =
+        ctx.quorum_hosts.reported_only.iter().map(|host| blocked!("rescue_told", host)).collect();
     if ctx.quorum_hosts.in_vain {
         blocked.push(why_no_vote_comes(ctx));
     }
+
     // The loss of the QDevice changes neither members nor quorum until a host leaves.
     let is_device_silent =
         ctx.ledger.device.is_some_and(|device| device.votes > 0 && !device.is_voting);

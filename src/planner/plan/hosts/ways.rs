@@ -72,6 +72,7 @@ pub fn may_begin(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
             None => Ok(()),
         };
     };
+
     let record = ctx.ledger.host(host);
     let shutdown = record.off.filter(|off| {
         off.in_order || !matches!(off.by, LeaveCause::Vanished | LeaveCause::BeforeFirstLook)
@@ -106,6 +107,7 @@ pub fn next_action(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> N
     let ways = ways_in_order(ctx, host);
     let mut showing_off = ways.clone();
     showing_off.retain(|way| can_see_off(ctx, way) && shows_off(ctx, way));
+
     let untried =
         ways.iter().copied().find(|way| attempts.iter().all(|attempt| attempt.way != **way));
     let switch_on = |way: &str| NextWakeAction::Send(request(host, settings, way, Switch::On));
@@ -122,6 +124,7 @@ pub fn next_action(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> N
     if is_uncut_plug && had_time_to_start && showing_off.contains(&way) {
         return NextWakeAction::Send(request(host, settings, way, Switch::CutPower));
     }
+
     let is_unreachable = attempt.rounds == attempt.undelivered && is_a_minute_ago(attempt.since);
     // Another way may see the host off a moment before this plug does. The plug has not failed
     // then: it is about to be cut.

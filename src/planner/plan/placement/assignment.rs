@@ -1,7 +1,7 @@
 //! Assigns a set of guests to hosts: the whole set at once, or none of them.
 //!
 //! A *room* is the free capacity of one host (`HostCapacity`), and is referred to by its index in
-//! the `rooms` that `assign` is given.
+//! the `capacities` that `assign` is given.
 //!
 //! A drain that gets stuck halfway has moved guests for nothing, so finding an assignment for *all*
 //! guests, whenever there is one, comes first. Memory and free storage space are hard limits,
@@ -127,15 +127,18 @@ pub enum MissingResource {
 }
 
 /// A place for every workload, in their order; or the workloads left over, and what is missing.
-pub fn assign(rooms: &[HostCapacity], workloads: &[Workload]) -> Result<Vec<Place>, Shortfall> {
-    search::best(rooms, workloads)
+pub fn assign(
+    capacities: &[HostCapacity],
+    workloads: &[Workload],
+) -> Result<Vec<Place>, Shortfall> {
+    search::best(capacities, workloads)
 }
 
 /// A tentative assignment, with the free capacity of each room as workloads are put in and taken
 /// out.
 #[derive(Clone)]
 struct Draft<'a> {
-    rooms: &'a [HostCapacity],
+    capacities: &'a [HostCapacity],
     workloads: &'a [Workload],
     free_bytes: Vec<u64>,
     taken_millicores: Vec<u64>,
@@ -147,17 +150,17 @@ struct Draft<'a> {
 }
 
 impl<'a> Draft<'a> {
-    fn new(rooms: &'a [HostCapacity], workloads: &'a [Workload]) -> Draft<'a> {
-        let disks = |room: &'a HostCapacity| {
-            room.storages.iter().map(|(name, bytes)| (name.as_str(), *bytes)).collect()
+    fn new(capacities: &'a [HostCapacity], workloads: &'a [Workload]) -> Draft<'a> {
+        let disks = |capacity: &'a HostCapacity| {
+            capacity.storages.iter().map(|(name, bytes)| (name.as_str(), *bytes)).collect()
         };
         Draft {
-            rooms,
+            capacities,
             workloads,
-            free_bytes: rooms.iter().map(|room| room.free_bytes).collect(),
-            taken_millicores: vec![0; rooms.len()],
-            free_disks: rooms.iter().map(disks).collect(),
-            groups: vec![BTreeSet::new(); rooms.len()],
+            free_bytes: capacities.iter().map(|capacity| capacity.free_bytes).collect(),
+            taken_millicores: vec![0; capacities.len()],
+            free_disks: capacities.iter().map(disks).collect(),
+            groups: vec![BTreeSet::new(); capacities.len()],
             places: vec![None; workloads.len()],
         }
     }
@@ -169,6 +172,7 @@ impl<'a> Draft<'a> {
             Place::Away => return None,
             Place::Stay(room) | Place::Room(room) => room,
         };
+
         let has_group_member =
             needs.apart.as_ref().is_some_and(|name| self.groups[room].contains(name.as_str()));
         if has_group_member {
@@ -177,15 +181,17 @@ impl<'a> Draft<'a> {
         if matches!(place, Place::Stay(_)) {
             return None;
         }
+
         if needs.memory_bytes > self.free_bytes[room] {
             return Some(MissingResource::Memory {
                 bytes: needs.memory_bytes - self.free_bytes[room],
             });
         }
         let busy = self.taken_millicores[room].saturating_add(needs.millicores);
-        if self.rooms[room].most_millicores.is_some_and(|most| busy > most) {
+        if self.capacities[room].most_millicores.is_some_and(|most| busy > most) {
             return Some(MissingResource::Processors);
         }
+
         needs.disks.iter().find_map(|(name, bytes)| {
             let Some(free) = self.free_disks[room].get(name.as_str()) else {
                 // This also applies to a volume without a size, such as a container's directory.
@@ -212,7 +218,7 @@ impl<'a> Draft<'a> {
             Place::Stay(_) | Place::Away => 0,
             Place::Room(room) => {
                 let taken = self.taken_millicores[room];
-                let free = self.rooms[room].free_millicores;
+                let free = self.capacities[room].free_millicores;
                 let after = taken.saturating_add(self.workloads[workload].millicores);
                 // The workload pays only for the part of the overload that it adds.
                 let overload_before = taken.saturating_sub(free);
@@ -230,12 +236,14 @@ impl<'a> Draft<'a> {
             Place::Away => return,
             Place::Stay(room) | Place::Room(room) => room,
         };
+
         if let Some(name) = &needs.apart {
             self.groups[room].insert(name);
         }
         if matches!(place, Place::Stay(_)) {
             return;
         }
+
         self.free_bytes[room] -= needs.memory_bytes;
         self.taken_millicores[room] += needs.millicores;
         for (name, bytes) in &needs.disks {
@@ -251,12 +259,14 @@ impl<'a> Draft<'a> {
             Place::Away => return Some(place),
             Place::Stay(room) | Place::Room(room) => room,
         };
+
         if let Some(name) = &needs.apart {
             self.groups[room].remove(name.as_str());
         }
         if matches!(place, Place::Stay(_)) {
             return Some(place);
         }
+
         self.free_bytes[room] += needs.memory_bytes;
         self.taken_millicores[room] -= needs.millicores;
         for (name, bytes) in &needs.disks {
@@ -267,9 +277,12 @@ impl<'a> Draft<'a> {
 
     /// The cheapest choice that is possible now; among equals the first.
     fn cheapest(&self, workload: usize) -> Option<Place> {
-        let choices = self.workloads[workload].choices.iter();
-        let open = choices.filter(|choice| self.admits(workload, choice.place));
-        open.min_by_key(|choice| self.price(workload, **choice)).map(|choice| choice.place)
+        self.workloads[workload]
+            .choices
+            .iter()
+            .filter(|choice| self.admits(workload, choice.place))
+            .min_by_key(|choice| self.price(workload, **choice))
+            .map(|choice| choice.place)
     }
 
     /// The total cost; `None` while a workload has no place.
@@ -280,8 +293,13 @@ impl<'a> Draft<'a> {
             let choice = workload.choices.iter().find(|choice| choice.place == place)?;
             sum = sum.plus(bare_price(workload, *choice));
         }
-        let strained = self.taken_millicores.iter().zip(self.rooms);
-        sum.strain = strained.map(|(taken, room)| taken.saturating_sub(room.free_millicores)).sum();
+
+        sum.strain = self
+            .taken_millicores
+            .iter()
+            .zip(self.capacities)
+            .map(|(taken, capacity)| taken.saturating_sub(capacity.free_millicores))
+            .sum();
         Some(sum)
     }
 
@@ -289,6 +307,7 @@ impl<'a> Draft<'a> {
     fn shortfall(&self) -> Shortfall {
         let left_over: Vec<usize> =
             (0..self.workloads.len()).filter(|workload| self.places[*workload].is_none()).collect();
+
         let mut lacks: Vec<ResourceLack> = Vec::new();
         for workload in &left_over {
             for choice in &self.workloads[*workload].choices {

@@ -58,6 +58,7 @@ impl Reservations {
                 reservations.reserve_disks(target, &local_bytes(ctx, vmid, [target]));
             }
         }
+
         for (vmid, record) in &ctx.ledger.guests {
             if let Some(placed) = &record.placed
                 && ctx.now < placed.at + LOAD_REPORTED_WITHIN
@@ -107,9 +108,13 @@ impl Reservations {
 /// Whether a guest is arriving somewhere. Its memory may then count twice: in the report of its new
 /// host, and in the [`Reservations`].
 pub fn is_any_guest_arriving(ctx: &PlanContext<'_>) -> bool {
-    let mut placed = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     ctx.ledger.requested().any(Request::migrates)
-        || placed.any(|placed| ctx.set_timer(placed.at + LOAD_REPORTED_WITHIN).is_running())
+        || ctx
+            .ledger
+            .guests
+            .values()
+            .filter_map(|record| record.placed.as_ref())
+            .any(|placed| ctx.set_timer(placed.at + LOAD_REPORTED_WITHIN).is_running())
 }
 
 /// Whether `host` may have room for `guest` although it seems full, because another guest is
@@ -120,6 +125,7 @@ pub fn is_room_uncertain(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostNam
     if ctx.memory(guest).is_none_or(|needed| needed > unreserved.free_bytes) {
         return false;
     }
+
     let mut coming = ctx.ledger.requested().filter_map(Request::guest_and_destination);
     let mut moves = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     coming.any(|(_, to)| to == host)
@@ -172,12 +178,14 @@ fn room(
     } else {
         0
     };
+
     let used = memory.used_bytes.saturating_sub(preemptible);
     let mut free = memory.total_bytes.saturating_sub(reserve).saturating_sub(used);
     let excess = reservations.margin.map(|margin| Excess::against_lowest_limits(ctx, host, margin));
     if let Some(excess_bytes) = excess.and_then(|excess| excess.bytes) {
         free = free.min(headroom(excess_bytes));
     }
+
     let reserved_bytes = reservations.memory.get(host).copied().unwrap_or(0);
     let cpu = ctx.seen.hosts.get(host).and_then(|observed| observed.cpu);
     Ok(HostCapacity {
@@ -222,8 +230,10 @@ fn free_storage_bytes(
     reservations: &Reservations,
     host: &HostName,
 ) -> BTreeMap<String, u64> {
-    let on_host = ctx.seen.storages.iter().filter(|storage| storage.host == *host);
-    on_host
+    ctx.seen
+        .storages
+        .iter()
+        .filter(|storage| storage.host == *host)
         .filter(|storage| ctx.seen.is_active(storage))
         .map(|storage| {
             let taken = reservations.disks.get(&(host.clone(), storage.name.clone())).copied();

@@ -14,14 +14,14 @@ const USABLE_PERCENT: u64 = 90;
 
 pub struct Demand {
     pub(crate) names: Vec<HostName>,
-    pub(crate) rooms: Vec<HostCapacity>,
+    pub(crate) capacities: Vec<HostCapacity>,
     pub(crate) workloads: Vec<GuestDemand>,
 }
 
 /// What one guest needs, and where it runs now.
 pub struct GuestDemand {
     pub workload: Workload,
-    /// The index of its host in the rooms.
+    /// The index of its host in the names and capacities of the [`Demand`].
     pub present_room: usize,
 }
 
@@ -42,9 +42,10 @@ impl Demand {
         if self.needed_bytes(&leaves) > self.free_bytes(open) {
             return false;
         }
+
         let (_, workloads) = self.workloads(leaves, open);
         let all_have_a_choice = workloads.iter().all(|workload| !workload.choices.is_empty());
-        all_have_a_choice && assign(&self.rooms, &workloads).is_ok()
+        all_have_a_choice && assign(&self.capacities, &workloads).is_ok()
     }
 
     /// What the `open` hosts lack to take the guests that leave.
@@ -52,15 +53,17 @@ impl Demand {
         let needed = self.needed_bytes(&leaves);
         let free = self.free_bytes(open);
         let (indexes, workloads) = self.workloads(leaves, open);
-        let Err(Shortfall { left_over, lacks }) = assign(&self.rooms, &workloads) else {
+        let Err(Shortfall { left_over, lacks }) = assign(&self.capacities, &workloads) else {
             return CapacityLack::default();
         };
+
         let mut rooms: Vec<usize> = Vec::new();
         for lack in &lacks {
             if !rooms.contains(&lack.room) {
                 rooms.push(lack.room);
             }
         }
+
         // More memory helps only if memory is what the first of these hosts lacks for every guest
         // that is left over.
         let lacks_memory = |workload: &usize| {
@@ -77,6 +80,7 @@ impl Demand {
         } else {
             left_over.iter().map(|workload| workloads[*workload].memory_bytes).sum()
         };
+
         CapacityLack {
             guests: left_over.iter().map(|workload| indexes[*workload]).collect(),
             hosts: rooms.into_iter().map(|room| self.names[room].clone()).collect(),
@@ -91,14 +95,22 @@ impl Demand {
 
     /// The memory that the leaving guests need together.
     fn needed_bytes(&self, leaves: impl Fn(usize) -> bool) -> u64 {
-        let leaving = self.workloads.iter().enumerate().filter(|(index, _)| leaves(*index));
-        leaving.map(|(_, guest)| guest.workload.memory_bytes).fold(0, u64::saturating_add)
+        self.workloads
+            .iter()
+            .enumerate()
+            .filter(|(index, _)| leaves(*index))
+            .map(|(_, guest)| guest.workload.memory_bytes)
+            .fold(0, u64::saturating_add)
     }
 
     /// The memory that is free on the `open` hosts together.
     fn free_bytes(&self, open: &BTreeSet<&HostName>) -> u64 {
-        let rooms = self.rooms.iter().zip(self.open_rooms(open)).filter(|(_, is_open)| *is_open);
-        rooms.map(|(room, _)| room.free_bytes).fold(0, u64::saturating_add)
+        self.capacities
+            .iter()
+            .zip(self.open_rooms(open))
+            .filter(|(_, is_open)| *is_open)
+            .map(|(capacity, _)| capacity.free_bytes)
+            .fold(0, u64::saturating_add)
     }
 
     /// The workloads to assign if the guests that `leaves` selects must go to `open` hosts, and the
@@ -110,7 +122,9 @@ impl Demand {
     ) -> (Vec<usize>, Vec<Workload>) {
         let open_rooms = self.open_rooms(open);
         let is_open = |place: &Place| matches!(place, Place::Room(room) if open_rooms[*room]);
-        let has_cpu_limit = self.rooms.iter().any(|room| room.most_millicores.is_some());
+        let has_cpu_limit =
+            self.capacities.iter().any(|capacity| capacity.most_millicores.is_some());
+
         let mut indexes = Vec::new();
         let mut workloads = Vec::new();
         for (index, GuestDemand { workload, present_room }) in self.workloads.iter().enumerate() {
@@ -123,6 +137,7 @@ impl Demand {
             } else {
                 continue;
             };
+
             indexes.push(index);
             workloads.push(Workload {
                 memory_bytes: workload.memory_bytes,

@@ -138,6 +138,7 @@ pub fn intrinsic_obstacle<'h>(
     if let Err(Blocker::Intrinsic(obstacle)) = migratable(ctx, guest) {
         return Some(NotMoved::Obstacle(obstacle.sentence));
     }
+
     // There is no obstacle if one of the hosts may take it.
     let barred: Vec<Blocker> =
         hosts.map(|host| never_goes(ctx, guest, host)).collect::<Option<_>>()?;
@@ -146,8 +147,13 @@ pub fn intrinsic_obstacle<'h>(
             return Some(NotMoved::Obstacle(obstacle.sentence.clone()));
         }
     }
-    let why =
-        Vec::from_iter(barred.iter().take(MOST_REASONS_NAMED).map(Blocker::to_string)).join("; ");
+
+    let why = barred
+        .iter()
+        .take(MOST_REASONS_NAMED)
+        .map(Blocker::to_string)
+        .collect::<Vec<_>>()
+        .join("; ");
     Some(if why.is_empty() { NotMoved::NoOtherHost } else { NotMoved::NoHostTakesIt(why) })
 }
 
@@ -186,13 +192,13 @@ pub fn departures<'a>(
     reservations: &mut Reservations,
     host: &HostName,
 ) -> Vec<GuestEvacuation<'a>> {
-    let mut departures = departures_by_rule(ctx, reservations, host);
+    let mut evacuations = departures_by_rule(ctx, reservations, host);
     loop {
-        let has_kept_a_guest = keep_needed_guests(ctx, &mut departures);
+        let has_kept_a_guest = keep_needed_guests(ctx, &mut evacuations);
         // A drain by command goes on although a guest stays. What that guest needs must then stay
         // too, which takes another round.
         if !has_kept_a_guest || !ctx.drained_by_command(host) {
-            return departures;
+            return evacuations;
         }
     }
 }
@@ -216,16 +222,20 @@ pub fn guests_to_stop(ctx: &PlanContext<'_>, host: &HostName) -> Option<BTreeSet
 
 /// Blocks each departure that would interrupt a guest while something depends on it that does not
 /// stop first. Returns whether any departure was blocked.
-fn keep_needed_guests(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) -> bool {
+fn keep_needed_guests(ctx: &PlanContext<'_>, evacuations: &mut [GuestEvacuation<'_>]) -> bool {
     // An undecided guest may count as stopping: the drain stops no guest until all are decided.
-    let may_stop_here = departures.iter().filter(|(guest, departure)| match departure {
-        Ok(Departure::Unassigned { .. }) => guest.may_sleep_with_host(),
-        Ok(departure) => !departure.migrates(),
-        Err(blocker) => *blocker == Blocker::AwaitingData,
-    });
-    let may_stop_here: BTreeSet<Vmid> = may_stop_here.map(|(guest, _)| guest.vmid).collect();
+    let may_stop_here: BTreeSet<Vmid> = evacuations
+        .iter()
+        .filter(|(guest, departure)| match departure {
+            Ok(Departure::Unassigned { .. }) => guest.may_sleep_with_host(),
+            Ok(departure) => !departure.migrates(),
+            Err(blocker) => *blocker == Blocker::AwaitingData,
+        })
+        .map(|(guest, _)| guest.vmid)
+        .collect();
+
     let mut kept = false;
-    for (guest, departure) in departures {
+    for (guest, departure) in evacuations {
         if departure.as_ref().is_ok_and(|departure| departure.interrupts(*guest))
             && let Err(blocker) = is_unneeded(ctx, *guest, Interruption::Drain, &|dependent| {
                 stops_first(ctx, dependent, &may_stop_here)
@@ -265,21 +275,26 @@ pub fn departures_by_rule<'a>(
     reservations: &mut Reservations,
     host: &HostName,
 ) -> Vec<GuestEvacuation<'a>> {
-    let guests = ctx.guests_on(host).filter(|guest| takes_part_in_drain(ctx, *guest));
-    let mut departures: Vec<_> = guests.map(|guest| (guest, departure(ctx, guest))).collect();
+    let mut evacuations: Vec<_> = ctx
+        .guests_on(host)
+        .filter(|guest| takes_part_in_drain(ctx, *guest))
+        .map(|guest| (guest, departure(ctx, guest)))
+        .collect();
     let goal = if ctx.drained_by_command(host) {
         PlacementGoal::AsManyAsFit
     } else {
         PlacementGoal::AllOrNone
     };
-    assign_targets(ctx, reservations, &mut departures, goal);
-    departures.retain_mut(|(guest, departure)| {
+    assign_targets(ctx, reservations, &mut evacuations, goal);
+
+    evacuations.retain_mut(|(guest, departure)| {
         if let Ok(Some(if_it_stays)) = must_leave(ctx, *guest) {
             if departure.as_ref().is_err_and(Blocker::is_lasting) {
                 *departure = if_it_stays.lasting();
             }
             return true;
         }
+
         // Any other stopped guest that finds no host stays where it is, and keeps nothing on.
         let moves = matches!(
             departure,
@@ -288,7 +303,7 @@ pub fn departures_by_rule<'a>(
         );
         moves || guest.status.may_run() || stuck_after_move(*guest)
     });
-    departures
+    evacuations
 }
 
 /// Whether the drain of its host has to deal with a guest. Most stopped guests simply stay.
@@ -326,24 +341,28 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
         return Ok(Departure::WithPartner);
     }
     may_leave_now(ctx, guest)?;
+
     let is_running_batch_work = guest.preemptible() && !guest.is_plainly_stopped();
     if guest.pinned() || is_running_batch_work {
         let pinned = keeps_host_on(guest, "it is pinned there", stop_remedy(guest));
         let not_moved = if guest.pinned() { NotMoved::Pinned } else { NotMoved::BatchWork };
         return apply_otherwise(ctx, guest, pinned, not_moved);
     }
+
     // A VM that was resumed for its backup returns to the state that it had.
     if guest.record.runs_for_backup()
         && let Ok(hibernation @ Departure::Hibernate(_)) = departure_without_target(ctx, guest)
     {
         return Ok(hibernation);
     }
+
     // A guest whose rule allows neither a stop nor another host stays in any case, so its
     // configuration need not be read.
     let keeps_awake_by_rule = guest.rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake);
     if keeps_awake_by_rule && fallback_hosts(ctx, guest).next().is_none() {
         return block_for_its_rule(guest).lasting();
     }
+
     let (how, local_disks) = match migratable(ctx, guest) {
         Ok(way) => way,
         Err(Blocker::AwaitingData) => return Err(why_configuration_unknown(ctx, guest)),
@@ -375,6 +394,7 @@ fn may_leave_now(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
 fn unreported(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocker {
     let host = &guest.host;
     ctx.ask(Question::LiveGuests(host.clone()));
+
     let late = ctx.ledger.host(host).ready.is_some_and(|ready| ctx.now >= ready + REPORT_TIMEOUT);
     let why = if late {
         format!("{host} has not reported its state for 5 minutes (pvestatd)")
@@ -399,6 +419,7 @@ fn open_targets(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration) -> Open
     let mut open: Vec<(HostName, u32)> = Vec::new();
     let mut temporary = None;
     let mut obstacle = None;
+
     for (host, rank) in fallback_hosts(ctx, guest) {
         if !ctx.accepts_evacuees(host) {
             if ctx.is_coming_up(host) {
@@ -411,6 +432,7 @@ fn open_targets(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration) -> Open
             let is_unmeasured = Blocker::temporary(phrase!(CAUSES, "memory_unread", host));
             return OpenTargets { hosts: open, if_unplaced: Some(is_unmeasured) };
         }
+
         match harm_allows_move(ctx, guest, host).and_then(|()| may_go(ctx, guest, how, host)) {
             // Hosts that are on for a reason of their own are preferred to those that only stay on
             // for guests.
@@ -427,6 +449,7 @@ fn open_targets(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration) -> Open
             Err(Blocker::Lasting(barred)) => lasting_causes.push(barred.sentence),
         }
     }
+
     let if_unplaced = match (temporary, obstacle) {
         (Some(why), _) => Some(Blocker::Temporary(why)),
         // While some host would take the guest, its lack of room is reported instead of the

@@ -89,6 +89,7 @@ pub fn pool(draft: &mut PlanDraft<'_>, before: &PoolState) -> (PoolState, StageO
     } else {
         Readings::Unreliable
     };
+
     let mut pool = PoolState { watches: BTreeMap::new(), sleep_watches, ..before.clone() };
     let mut output = StageOutput::default();
     if readings == Readings::Reliable {
@@ -103,11 +104,13 @@ pub fn pool(draft: &mut PlanDraft<'_>, before: &PoolState) -> (PoolState, StageO
         if settings.tier == Tier::Low || ctx.left_alone(host) {
             continue;
         }
+
         let choice = &pool.choice;
         let timer = next_timer(ctx, choice, host, before.watches.get(host), readings);
         let replaced =
             choice.carriers.keys().any(|other| needed_since(ctx, other) > needed_since(ctx, host));
         let verdict = hysteresis::judge(ctx, host, timer, replaced);
+
         if let Some(on) = verdict.on {
             reasons.push((host.clone(), reason_to_be_on(ctx, choice, host, on)));
         }
@@ -119,13 +122,18 @@ pub fn pool(draft: &mut PlanDraft<'_>, before: &PoolState) -> (PoolState, StageO
         pool.watches.insert(host.clone(), timer);
     }
     output.blocked.extend(announce_exchanges(ctx, &pool.choice, &wakes));
+
     let PoolChoice { kept_on_anyway, carriers, .. } = &pool.choice;
-    let on_for_guests =
-        kept_on_anyway.iter().chain(carriers.keys()).filter(|host| !kept_off(ctx, host));
-    draft.on_for_guests = on_for_guests.cloned().collect();
+    draft.on_for_guests = kept_on_anyway
+        .iter()
+        .chain(carriers.keys())
+        .filter(|host| !kept_off(ctx, host))
+        .cloned()
+        .collect();
     for (host, reason) in reasons {
         draft.add_reason(&host, reason);
     }
+
     // A host that is to be on needs the servers of its storages, so they get their reasons after
     // the pool's hosts, and before `postpone` looks at which hosts have none.
     add_storage_reasons(draft);
@@ -154,6 +162,7 @@ fn next_timer(
         None if is_unreliable => ctx.ledger.host(host).on_periods.open().map(|_| PoolNeed::Full),
         Some(_) | None => present_need(&ctx.cached(), choice, host),
     };
+
     let is_overruled = need.is_some() && kept_off(ctx, host);
     NeedTimer::after(last, if is_overruled { None } else { need }, ctx.now)
 }
@@ -187,8 +196,12 @@ fn announce_exchanges(
 ) -> Vec<Blocked> {
     let Some(at) = wakes.iter().map(|(at, _)| *at).min() else { return Vec::new() };
     let others = list(wakes.iter().map(|(_, host)| host));
-    let replaced = choice.replaced.iter().filter(|host| !kept_off(ctx, host));
-    replaced.map(|host| blocked!("pool_exchange", host, others).until(at)).collect()
+    choice
+        .replaced
+        .iter()
+        .filter(|host| !kept_off(ctx, host))
+        .map(|host| blocked!("pool_exchange", host, others).until(at))
+        .collect()
 }
 
 /// The fingerprint of what people change at any moment: where guests run, and what commands say of
@@ -220,12 +233,14 @@ fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
         pool.choice = PoolChoice { without_reason, ..choice };
         pool.chosen_at = Some(ctx.now);
     }
-    // The next choice must come before those answers expire, or it would call the exchange off.
+
+    // If the answers about inhibitors expired before the next choice, it would cancel the exchange.
     if let Some(chosen_at) = pool.chosen_at
         && pool.choice.needs_recent_answers
     {
         ctx.set_timer(chosen_at + CHOICE_INTERVAL);
     }
+
     if !can_reuse_outlook(ctx, &pool, activity) {
         pool.night = night::carriers(&ctx.cached_only());
         pool.foreseen_at = Some(ctx.now);
@@ -237,12 +252,14 @@ fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
 fn note_activity(ctx: &PlanContext<'_>, pool: &mut PoolState) -> ClusterActivity {
     let in_motion = is_any_guest_arriving(ctx)
         || ctx.desired.keys().any(|host| matches!(ctx.state(host), HostState::Waking(_)));
+
     let fingerprint = fingerprint(ctx);
     let has_changed = pool.fingerprint != fingerprint;
     if has_changed {
         pool.fingerprint = fingerprint;
         pool.changed_at = Some(ctx.now);
     }
+
     if in_motion {
         ClusterActivity::InMotion
     } else if has_changed {
@@ -315,8 +332,12 @@ fn has_started_while_guests_move(ctx: &PlanContext<'_>, before: &PoolState) -> b
 
 /// Hosts that are on without a reason of their own.
 fn hosts_without_reason(ctx: &PlanContext<'_>) -> BTreeSet<HostName> {
-    let hosts = ctx.policy.hosts().keys();
-    hosts.filter(|host| ctx.open_to_guests(host) && !ctx.wanted(host)).cloned().collect()
+    ctx.policy
+        .hosts()
+        .keys()
+        .filter(|host| ctx.open_to_guests(host) && !ctx.wanted(host))
+        .cloned()
+        .collect()
 }
 
 /// Why the pool needs `host` at this moment, if it does.
@@ -334,8 +355,8 @@ fn reason_to_be_on(
     on: hysteresis::OnForPool,
 ) -> Reason {
     let hysteresis::OnForPool { need, since, until } = on;
-    let helper_rules = overflow::helper_rules(ctx, host);
-    let full: Vec<HostName> = helper_rules.flat_map(|when| when.hosts.iter().cloned()).collect();
+    let full: Vec<HostName> =
+        overflow::helper_rules(ctx, host).flat_map(|when| when.hosts.iter().cloned()).collect();
     if full.is_empty() {
         let sentence = choice
             .carriers
@@ -343,6 +364,7 @@ fn reason_to_be_on(
             .map_or_else(|| coded!(REASONS, "pool/room"), CarriedGuests::coded);
         return Reason { until, ..Reason::new(ReasonSource::Pool, sentence, since) };
     }
+
     let hosts = list(full.iter());
     let sentence = match need {
         PoolNeed::Full | PoolNeed::Room => coded!(REASONS, "pressure", hosts),

@@ -72,16 +72,18 @@ impl Wait {
 
 /// Carries the watches of the last turn over, for the hosts that are on and may sleep.
 pub fn watches(ctx: &PlanContext<'_>, before: &SleepWatches) -> SleepWatches {
-    let hosts = ctx.policy.hosts().keys();
-    let hosts = hosts.filter(|host| ctx.ledger.host(host).member && !ctx.is_always_on(host));
-    let watch = |host: &HostName| {
-        let mut watch = before.get(host).copied().unwrap_or_else(|| first_watch(ctx, host));
-        if has_own_reason(ctx, host) {
-            watch.own_reason_at = Some(ctx.now);
-        }
-        (host.clone(), watch)
-    };
-    hosts.map(watch).collect()
+    ctx.policy
+        .hosts()
+        .keys()
+        .filter(|host| ctx.ledger.host(host).member && !ctx.is_always_on(host))
+        .map(|host| {
+            let mut watch = before.get(host).copied().unwrap_or_else(|| first_watch(ctx, host));
+            if has_own_reason(ctx, host) {
+                watch.own_reason_at = Some(ctx.now);
+            }
+            (host.clone(), watch)
+        })
+        .collect()
 }
 
 /// After a restart of the service it is not known when the host's own reasons ended, so the end
@@ -107,6 +109,7 @@ pub fn defers_replacement(
             && ctx.set_timer(wait.limit - NOTICE_BEFORE_SLEEP).is_running()
             && ctx.guest(wait.guest).is_some_and(|guest| never_migrates_live(ctx, guest))
     });
+
     if keeps && let Some(watch) = watches.get_mut(host) {
         watch.kept_at = Some(ctx.now);
     }
@@ -128,6 +131,7 @@ pub fn postpone(draft: &mut PlanDraft<'_>, watches: &mut SleepWatches) -> StageO
             watch.own_reason_at = Some(ctx.now);
         }
         output.entries.extend(entry_if_ended(ctx, host, watch));
+
         let sleep = sleep_of(ctx, host, watch);
         let postponement = match sleep {
             Sleep::Due => postponement(ctx, host, watch, ctx.now),
@@ -197,6 +201,7 @@ fn sleep_of(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> Sleep
     if others().next().is_none() || is_kept_only_for_use {
         return Sleep::Due;
     }
+
     let ends: Option<Vec<Timestamp>> = others().map(|reason| reason.until).collect();
     match ends.and_then(|ends| ends.into_iter().max()) {
         Some(end) if end <= ctx.now + NOTICE_BEFORE_SLEEP => Sleep::Soon(end),
@@ -230,6 +235,7 @@ fn is_saving(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> bool
     } else {
         ctx.ledger.voters.passed.get(host).copied()
     };
+
     let handover = if ctx.quorum_hosts.is_usual(host) { Duration::ZERO } else { HANDOVER_WITHIN };
     let outlasts = |end: Option<Timestamp>, margin: Duration| {
         end > own_end.map(|own_end| own_end + margin) && end >= record.came_up
@@ -244,10 +250,12 @@ fn is_overridden(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) -> 
     let record = ctx.ledger.host(host);
     let is_sent_off =
         desired.down().is_some() && record.down_since() >= record.booted.max(record.came_up);
+
     let postponed = ctx.ledger.uses.postponed.get(host).map(|postponement| postponement.due);
     let own_end = postponed.or(watch.own_reason_at);
     let is_paused_by_signal =
         ctx.pausing_signal(host).is_some_and(|(_, _, pause)| own_end <= Some(pause.since));
+
     let is_set_aside = desired.left_alone.is_some() || desired.drained.is_some();
     let is_commanded = is_sent_off || desired.off_for_test_wake || is_set_aside;
     is_commanded || is_paused_by_signal || outage::affecting(ctx, host, None).is_some()
@@ -259,8 +267,9 @@ fn loaded_guests<'a>(ctx: &PlanContext<'a>, host: &HostName, watch: &SleepWatch)
     if ctx.seen.activity.guests.is_empty() || !is_on || is_overridden(ctx, host, watch) {
         return Vec::new();
     }
-    let loaded = ctx.running_on(host).filter(|guest| use_state(ctx, *guest) != UseState::Unused);
-    loaded
+
+    ctx.running_on(host)
+        .filter(|guest| use_state(ctx, *guest) != UseState::Unused)
         .filter(|guest| in_use::may_be_interrupted(*guest))
         .filter(|guest| !ctx.ledger.has_request_for(guest.vmid))
         .filter(|guest| timed::why_down(ctx, *guest).is_none())
@@ -274,18 +283,20 @@ fn waits_of(
     watch: &SleepWatch,
     sleep: Postponement,
 ) -> Vec<Wait> {
-    let wait = |guest: Guest<'_>| {
-        let limit = in_use::limit(ctx, guest, sleep)?;
-        let is_in_use = use_state(ctx, guest).is_in_use();
-        let reason = if is_in_use {
-            in_use::while_in_use(ctx, guest, sleep.due.min(ctx.now), limit)?
-        } else {
-            while_uncertain(ctx, guest, sleep, limit)?
-        };
-        let reason = Reason { source: ReasonSource::Postponed, ..reason };
-        Some(Wait { guest: guest.vmid, limit, reason, is_in_use })
-    };
-    loaded_guests(ctx, host, watch).into_iter().filter_map(wait).collect()
+    loaded_guests(ctx, host, watch)
+        .into_iter()
+        .filter_map(|guest| {
+            let limit = in_use::limit(ctx, guest, sleep)?;
+            let is_in_use = use_state(ctx, guest).is_in_use();
+            let reason = if is_in_use {
+                in_use::while_in_use(ctx, guest, sleep.due.min(ctx.now), limit)?
+            } else {
+                while_uncertain(ctx, guest, sleep, limit)?
+            };
+            let reason = Reason { source: ReasonSource::Postponed, ..reason };
+            Some(Wait { guest: guest.vmid, limit, reason, is_in_use })
+        })
+        .collect()
 }
 
 /// The reason to wait for a guest whose load may or may not turn out to be use. Such load delays a
@@ -304,10 +315,16 @@ fn while_uncertain(
     });
     let since = spikes_count_from(ctx, guest, use_ends.fold(sleep.due, Timestamp::max));
     let until = limit.min(since + SPIKES_DELAY_AT_MOST);
-    let mut stops = ctx.ledger.requested().filter(|request| request.stops_guest());
+
     let has_stopped_guests =
         ctx.is_leaving(host) && ctx.ledger.stopped_for_power_off(host).is_some();
-    let is_too_late = has_stopped_guests || stops.any(|request| request.hosts() == [host]);
+    let is_too_late = has_stopped_guests
+        || ctx
+            .ledger
+            .requested()
+            .filter(|request| request.stops_guest())
+            .any(|request| request.hosts() == [host]);
+
     let unwatched = burst_watch(ctx, guest, load_record(ctx, guest))
         .filter(|(watch_ends, _)| ctx.set_timer(*watch_ends).is_running())
         .map(|(_, why)| why);
@@ -330,36 +347,40 @@ fn interrupted(
     if waits.is_empty() {
         return BTreeSet::new();
     }
+
     // No replacement for this host has been woken yet, so a trial drain would find no targets. Only
     // the guests that can never migrate live count as interrupted.
     if is_kept_for_guest_in_use(ctx, watch) {
-        let guests = waits.iter().filter_map(|wait| ctx.guest(wait.guest));
-        return guests
+        return waits
+            .iter()
+            .filter_map(|wait| ctx.guest(wait.guest))
             .filter(|guest| never_migrates_live(ctx, *guest))
             .map(|guest| guest.vmid)
             .collect();
     }
+
     // Needs between guests are ignored here: they are known only when other hosts are planned.
-    let departures = departures_by_rule(ctx, &mut Reservations::in_flight(ctx), host);
+    let evacuations = departures_by_rule(ctx, &mut Reservations::in_flight(ctx), host);
     let is_postponed = ctx.ledger.uses.postponed.contains_key(host);
     let is_blocked =
-        departures.iter().any(|(_, departure)| departure.as_ref().is_err_and(Blocker::is_lasting));
+        evacuations.iter().any(|(_, departure)| departure.as_ref().is_err_and(Blocker::is_lasting));
     // A host that will not go off anyway interrupts no guest.
     if !is_expected_to_wake(ctx, host) || (is_blocked && !is_postponed) {
         return BTreeSet::new();
     }
+
     // While the departure of a guest is undecided, a sleep that has waited for it goes on waiting.
     let is_interrupted = |(guest, departure): &&GuestEvacuation<'_>| match departure {
         Ok(departure) => departure.interrupts(*guest),
         Err(_) => is_postponed,
     };
-    departures.iter().filter(is_interrupted).map(|(guest, _)| guest.vmid).collect()
+    evacuations.iter().filter(is_interrupted).map(|(guest, _)| guest.vmid).collect()
 }
 
 /// Keeps a drain from interrupting a guest in use that was expected to migrate live. Another drain
 /// may have taken its room in this turn.
-pub fn spare_guests_in_use(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) {
-    for (guest, departure) in departures {
+pub fn spare_guests_in_use(ctx: &PlanContext<'_>, evacuations: &mut [GuestEvacuation<'_>]) {
+    for (guest, departure) in evacuations {
         if ctx.waited_for.contains(&guest.vmid)
             && departure.as_ref().is_ok_and(|departure| departure.interrupts(*guest))
         {
@@ -375,6 +396,7 @@ fn add_reasons(draft: &mut PlanDraft<'_>, host: &HostName, mut waits: Vec<Wait>)
     if waits.iter().any(|wait| wait.is_in_use) {
         waits.retain(|wait| wait.is_in_use);
     }
+
     for wait in waits {
         if is_covered(&draft.context(), host, &wait) {
             continue;
@@ -406,6 +428,7 @@ fn entry_if_begun(
     if ctx.ledger.uses.postponed.contains_key(host) {
         return None;
     }
+
     let counts_from_due = |wait: &&Wait| {
         let has_use_settings = ctx.guest(wait.guest).and_then(use_settings).is_some();
         has_use_settings || postponement.is_saving || !ctx.wanted(host)
@@ -421,6 +444,7 @@ fn entry_if_ended(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) ->
     if !ctx.ledger.uses.postponed.contains_key(host) {
         return None;
     }
+
     let has_expired = has_postponement_expired(ctx, host, watch);
     let is_over = has_own_reason(ctx, host) || has_expired;
     is_over.then(|| Entry::PostponementEnded {
@@ -448,6 +472,7 @@ fn unread_signals(ctx: &PlanContext<'_>, host: &HostName, watch: &SleepWatch) ->
     if !only_use && !is_kept_for_guest_in_use(ctx, watch) {
         return Vec::new();
     }
+
     let unread = |guest: Guest<'_>| {
         if load_record(ctx, guest)?.sample != LoadSample::Unreadable {
             return None;

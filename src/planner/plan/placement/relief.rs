@@ -57,13 +57,15 @@ fn next_to_leave(
     if !Excess::against(ctx, host, when, Margin::NONE).is_full() || has_guest_just_left(ctx, host) {
         return None;
     }
+
     let moving = ctx.in_flight_guests();
-    let running = ctx.guests_on(host).filter(|guest| guest.needs_room());
-    let (leaving, staying): (Vec<_>, Vec<_>) = running.partition(|guest| {
-        moving.contains(&guest.vmid) || prefers_helper(ctx, *guest, host, helper)
-    });
+    let (leaving, staying): (Vec<_>, Vec<_>) =
+        ctx.guests_on(host).filter(|guest| guest.needs_room()).partition(|guest| {
+            moving.contains(&guest.vmid) || prefers_helper(ctx, *guest, host, helper)
+        });
     let memory = |guest: &Guest<'_>| ctx.memory(*guest).unwrap_or(0).cast_signed();
     let cpu = |guest: &Guest<'_>| guest.cpu.map_or(0, |cpu| cpu.used_millicores).cast_signed();
+
     // The guests that prefer the helper may free enough room when they leave.
     let excess = Excess::against(ctx, host, when, Margin::RELIEF);
     let bytes = excess.bytes.map_or(0, |over| over - leaving.iter().map(memory).sum::<i64>());
@@ -74,6 +76,7 @@ fn next_to_leave(
     if needed <= 0 {
         return None;
     }
+
     let load_of = |guest: &Guest<'_>| if lacks_memory { memory(guest) } else { cpu(guest) };
     let mut movable: Vec<(i64, Vmid)> = staying
         .into_iter()
@@ -88,8 +91,7 @@ fn next_to_leave(
 
 /// Whether a guest has left `host` so recently that its reported load may still count that guest.
 fn has_guest_just_left(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let mut moves = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
-    moves.any(|placed| {
+    ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref()).any(|placed| {
         placed.from == *host && ctx.set_timer(placed.at + LOAD_REPORTED_WITHIN).is_running()
     })
 }

@@ -31,17 +31,16 @@ pub fn stuck_guest(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
     let may_not_stop =
         || ctx.guests_on(host).filter(|guest| guest.needs_room() && !may_stop(ctx, *guest));
     // The rules are checked first, because that needs no request to PVE.
-    let stuck = may_not_stop()
+    may_not_stop()
         .find(|guest| guest.pinned() || fallback_hosts(ctx, *guest).next().is_none())
         .or_else(|| may_not_stop().find(|guest| cannot_migrate(ctx, *guest)))
-        .or_else(|| kept_for_others(ctx, host, &only_always_on));
-    stuck.map(|guest| guest.vmid)
+        .or_else(|| kept_for_others(ctx, host, &only_always_on))
+        .map(|guest| guest.vmid)
 }
 
 /// A guest that went down with `host`, is started again with it, and will then keep it on.
 pub fn stuck_after_its_start<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<Guest<'a>> {
-    let mut returning = ctx.guests_on(host).filter(|guest| guest.record.should_run());
-    returning.find(|guest| {
+    ctx.guests_on(host).filter(|guest| guest.record.should_run()).find(|guest| {
         let runs_on = !guest.may_sleep_with_host() && !guest.has_schedule() && !guest.preemptible();
         runs_on && cannot_migrate(ctx, *guest)
     })
@@ -63,6 +62,7 @@ pub fn kept_for_others<'a>(
     if !are_declared(ctx.policy) {
         return None;
     }
+
     let is_off = !ctx.seen.is_member(host);
     ctx.guests_on(host).find(|guest| {
         let runs = !is_off && guest.status.may_run();
@@ -92,6 +92,7 @@ pub fn lasting_need(
     let vmid = needed.vmid;
     let host = &needed.host;
     let stays_on = |other: &HostName| other != host && (ctx.is_always_on(other) || stays_on(other));
+
     let NeedWording { why, remedy } = if let Some(user) = lasting_user(ctx, vmid, &stays_on) {
         NeedWording {
             why: phrase!(CAUSES, "needed/guest", user),
@@ -113,6 +114,7 @@ pub fn lasting_need(
 fn lasting_user(ctx: &PlanContext<'_>, needed: Vmid, stays_on: StaysOn<'_>) -> Option<Vmid> {
     // Most guests have no users, and then nothing needs to be allocated.
     ctx.dependencies.users_of(needed).next()?;
+
     let mut visited = BTreeSet::from([needed]);
     let mut pending = vec![needed];
     while let Some(next) = pending.pop() {
@@ -139,8 +141,7 @@ fn runs_or_will_start(ctx: &PlanContext<'_>, user: Guest<'_>, stays_on: StaysOn<
 /// Whether neither the clock nor the sleep of a host stops a guest.
 fn goes_on_running(ctx: &PlanContext<'_>, user: Guest<'_>, stays_on: StaysOn<'_>) -> bool {
     let can_move_to_running_host = || {
-        let mut others = fallback_hosts(ctx, user);
-        others.any(|(host, _)| stays_on(host) && may_ever_go(ctx, user, host))
+        fallback_hosts(ctx, user).any(|(host, _)| stays_on(host) && may_ever_go(ctx, user, host))
     };
     let outlasts_sleeps =
         || stays_on(&user.host) || !may_stop(ctx, user) || can_move_to_running_host();
@@ -154,7 +155,10 @@ pub fn possible_disk_users(ctx: &PlanContext<'_>) -> Vec<Vmid> {
     if !are_declared(ctx.policy) || !on_sleepers.any(|guest| serves_disks(ctx, guest)) {
         return Vec::new();
     }
-    let running =
-        ctx.guests().filter(|guest| guest.needs_room() && ctx.seen.is_member(&guest.host));
-    running.filter(|guest| guest.lock.is_none()).map(|guest| guest.vmid).collect()
+
+    ctx.guests()
+        .filter(|guest| guest.needs_room() && ctx.seen.is_member(&guest.host))
+        .filter(|guest| guest.lock.is_none())
+        .map(|guest| guest.vmid)
+        .collect()
 }

@@ -37,6 +37,7 @@ pub(in crate::plan) fn votes_in_disorder(ctx: &PlanContext<'_>) -> Option<Blocke
     if ctx.policy.quorum().evidence != EvidencePolicy::Runtime {
         return None;
     }
+
     let standing =
         ctx.ledger.blocked.iter().find(|(key, _)| key.code == BlockCode::VotesInDisorder);
     if standing.is_some()
@@ -44,6 +45,7 @@ pub(in crate::plan) fn votes_in_disorder(ctx: &PlanContext<'_>) -> Option<Blocke
     {
         ctx.ask_every(Question::Evidence(host.clone()), DISORDER_READ_INTERVAL);
     }
+
     let reports = ctx.seen.hosts.keys().filter_map(|host| {
         let read = ctx.seen.answers.get(&Question::Evidence(host.clone()))?;
         let Ok(Answer::Evidence(evidence)) = &read.answer else { return None };
@@ -55,6 +57,7 @@ pub(in crate::plan) fn votes_in_disorder(ctx: &PlanContext<'_>) -> Option<Blocke
         let sentence = record.sentence.clone();
         return Some(Blocked { sentence, ..blocked!("votes_in_disorder", why = "") });
     };
+
     let newest = disorder_in(ctx, host, evidence)?;
     let Some((_, record)) = standing else { return Some(newest) };
     let wordings = reports.filter_map(|(_, host, evidence)| disorder_in(ctx, host, evidence));
@@ -72,9 +75,9 @@ fn disorder_in(ctx: &PlanContext<'_>, host: &HostName, evidence: &Evidence) -> O
     let node = |host: &HostName| {
         ctx.seen.hosts.get(host).map_or_else(|| host.to_string(), |seen| seen.node.clone())
     };
-    let mut faults = recognise(&BTreeMap::from([(host.clone(), evidence)]), &node).into_iter();
-    let why =
-        faults.find(|fault| matches!(fault.about(), OpenQuestion::File | OpenQuestion::Return))?;
+    let why = recognise(&BTreeMap::from([(host.clone(), evidence)]), &node)
+        .into_iter()
+        .find(|fault| matches!(fault.about(), OpenQuestion::File | OpenQuestion::Return))?;
     Some(blocked!("votes_in_disorder", why).remedy(why.remedy()))
 }
 
@@ -83,8 +86,9 @@ pub fn policies_without_job(policy: &Policy, seen: &Observation) -> Vec<Blocked>
     let Some(Answer::BackupJobs(jobs)) = seen.last_answer(&Question::BackupJobs) else {
         return Vec::new();
     };
-    let enabled = jobs.iter().filter(|job| job.enabled);
-    let storages: BTreeSet<&str> = enabled.filter_map(|job| job.storage.as_deref()).collect();
+    let storages: BTreeSet<&str> =
+        jobs.iter().filter(|job| job.enabled).filter_map(|job| job.storage.as_deref()).collect();
+
     let mut found = Vec::new();
     for rule in policy.rules() {
         let Some(backups) = &rule.for_backups else { continue };
@@ -92,6 +96,7 @@ pub fn policies_without_job(policy: &Policy, seen: &Observation) -> Vec<Blocked>
         if storages.contains(storage.as_str()) {
             continue;
         }
+
         let policy = &rule.name;
         let finding = if storages.is_empty() {
             blocked!("no_backup_job/none", storage, policy)
@@ -108,6 +113,7 @@ pub fn mismatched_needs(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     if !are_declared(ctx.policy) {
         return Vec::new();
     }
+
     let orders = startup_changes(&ctx.dependencies, ctx.seen).into_iter().map(|change| {
         let guest = change.guest;
         let host = change.host;
@@ -122,10 +128,11 @@ fn mismatched_storages(ctx: &PlanContext<'_>, server: Guest<'_>) -> Vec<Blocked>
     let host = &server.host;
     let may_be_stopped = server.has_schedule()
         || (!ctx.is_always_on(host) && server.rule.is_some_and(|rule| rule.otherwise.interrupts()));
+
     let mut found = Vec::new();
     for storage in server.served_storages() {
-        let listed =
-            Vec::from_iter(served_by_guest(ctx, server).filter(|listed| listed.name == *storage));
+        let listed: Vec<_> =
+            served_by_guest(ctx, server).filter(|listed| listed.name == *storage).collect();
         let mounts = listed.iter().filter(|mount| is_mounted(mount) && mount.host != *host);
         let hosts = list(mounts.map(|mount| &mount.host));
         if listed.is_empty() {
@@ -152,6 +159,7 @@ pub fn undeclared_storages(
         if settings.tier == Tier::Low || seen.is_machine(host) || seen.standalone.is_some() {
             continue;
         }
+
         let further = addresses.get(host).map_or(&[][..], Vec::as_slice);
         for (storage, config) in configured_at(seen, host, further) {
             let has_other_users = !config.disabled
@@ -178,6 +186,7 @@ pub fn door_without_target(facts: &Facts<'_>, door: &str, target: &DoorTarget) -
     let ledger = facts.ledger;
     // Nothing is known of a standalone host that was never seen on.
     let are_listed = seen.is_complete() && !(seen.standalone_is_off() && seen.guests.is_empty());
+
     match target {
         DoorTarget::Host(name) => {
             let is_unknown = facts.policy.host(name).is_none();
@@ -198,8 +207,8 @@ pub fn door_without_target(facts: &Facts<'_>, door: &str, target: &DoorTarget) -
             // PVE shows no names for the guests of a host that is off.
             let all_are_known =
                 are_listed && names.clone().all(|(guest, known)| known.is_some() || guest.template);
-            let namesakes =
-                Vec::from_iter(names.filter(|(_, known)| *known == Some(name.as_str())));
+            let namesakes: Vec<_> =
+                names.filter(|(_, known)| *known == Some(name.as_str())).collect();
             if namesakes.is_empty() {
                 all_are_known.then(|| blocked!("door_without_target", door, name))
             } else if namesakes.iter().all(|(guest, _)| guest.template) {

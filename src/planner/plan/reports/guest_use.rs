@@ -39,11 +39,18 @@ pub fn guests_in_use(ctx: &PlanContext<'_>) -> BTreeMap<Vmid, GuestUse> {
             UseState::Paused { over_at } => Some(over_at),
             UseState::Uncertain | UseState::Unused => continue,
         };
-        let limits = ctx.use_limits.get(&guest.vmid).copied().into_iter();
-        let limit = limits.chain(limit_after_lease(ctx, guest)).min();
+
+        let limit = ctx
+            .use_limits
+            .get(&guest.vmid)
+            .copied()
+            .into_iter()
+            .chain(limit_after_lease(ctx, guest))
+            .min();
         for at in [over_at, limit].into_iter().flatten() {
             ctx.set_timer(at);
         }
+
         let thresholds = thresholds(ctx, guest);
         let cpu_percent = thresholds.and_then(|thresholds| thresholds.cpu_percent);
         let bytes_per_second = thresholds.and_then(|thresholds| thresholds.bytes_per_second);

@@ -51,22 +51,23 @@ pub(in crate::plan) fn report(
 /// A VM whose rule hibernates it is taken to have been hibernated by `spot`.
 pub fn foreseen(ctx: &PlanContext<'_>, voters: &VoteOutlook, job: &BackupJob) -> Vec<Blocked> {
     let Some(at) = job.next_run else { return Vec::new() };
-    let covered =
-        ctx.guests().filter(|guest| job.covers(&guest.host, guest.vmid, guest.pool.as_deref()));
-    let failures = covered.filter_map(|guest| {
-        let by_rule = guest.rule.is_some_and(|rule| rule.otherwise.hibernates())
-            && pve_hibernates(guest, guest.facts(ctx.seen));
-        let will_hibernate = by_rule
-            && guest.status.may_run()
-            && for_guest(ctx, guest).is_some_and(|forecast| forecast.stops)
-            && !voters.voters_at(ctx.policy, at).contains(&&guest.host);
-        if !guest.is_hibernated() && !will_hibernate {
-            return None;
-        }
-        let backup = Backup { job, at, guest, is_hibernated_by_spot: by_rule };
-        backup.failure(ctx, voters)
-    });
-    failures.collect()
+
+    ctx.guests()
+        .filter(|guest| job.covers(&guest.host, guest.vmid, guest.pool.as_deref()))
+        .filter_map(|guest| {
+            let by_rule = guest.rule.is_some_and(|rule| rule.otherwise.hibernates())
+                && pve_hibernates(guest, guest.facts(ctx.seen));
+            let will_hibernate = by_rule
+                && guest.status.may_run()
+                && for_guest(ctx, guest).is_some_and(|forecast| forecast.stops)
+                && !voters.voters_at(ctx.policy, at).contains(&&guest.host);
+            if !guest.is_hibernated() && !will_hibernate {
+                return None;
+            }
+            let backup = Backup { job, at, guest, is_hibernated_by_spot: by_rule };
+            backup.failure(ctx, voters)
+        })
+        .collect()
 }
 
 impl Backup<'_> {
@@ -78,16 +79,19 @@ impl Backup<'_> {
         if self.runs_by_then(ctx) || (is_resumed_at_boot && !is_stopped_by_job) {
             return None;
         }
+
         let is_asleep = sleeps_through(ctx, voters, host, job);
         // A job that skips the host altogether is reported as missed.
         if is_asleep && !job.repeats {
             return None;
         }
+
         if is_resumed_at_boot {
             let time = format!("{at:.0}");
             let guest = guest.vmid;
             return Some(blocked!("backup_stops_guest", job = job.id, time, guest, host));
         }
+
         let found = if self.is_hibernated_by_spot {
             obstacle(ctx, guest, job, at)
         } else {
@@ -122,11 +126,13 @@ impl Backup<'_> {
         if record.drained().is_some() || record.is_frozen() {
             return false;
         }
+
         if let Some(rule) = guest.rule
             && guest.has_schedule()
         {
             return self.is_hibernated_by_spot && rule.window_at(at).0.is_some();
         }
+
         let returns_with_host = self.is_hibernated_by_spot && !guest.record.is_off_after_request();
         ctx.asked_for(guest.vmid)
             || (returns_with_host && ctx.policy.opening(host, at, &[]).is_some())
@@ -139,6 +145,7 @@ impl Backup<'_> {
         let time = format!("{:.0}", self.at);
         // An outage or a signal may well be over before a job that is hours away.
         let if_near = |why: &str| (self.at <= ctx.now + NEAR_HORIZON).then(|| self.because(why));
+
         match obstacle {
             ResumeObstacle::HibernatedManually => {
                 Some(blocked!("backup_hibernated/manually", job, time, guest, host))

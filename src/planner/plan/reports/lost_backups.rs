@@ -108,6 +108,7 @@ impl<'a> Run<'a> {
                 HostResult::Lost(_) | HostResult::Succeeded | HostResult::Excused => {}
             }
         }
+
         let losses = hosts.iter().filter_map(|(host, result)| match result {
             HostResult::Lost(kind) => Some(Loss { due, host: host.clone(), kind: kind.clone() }),
             HostResult::Pending | HostResult::Succeeded | HostResult::Excused => None,
@@ -170,17 +171,21 @@ impl<'a> Run<'a> {
     }
 
     fn guests_on(self, host: &HostName) -> Vec<Vmid> {
-        let covered = self.ctx.guests_on(host).filter(|guest| {
-            self.job.covers(host, guest.vmid, guest.pool.as_deref())
-                && guest.record.arrived() < Some(self.due)
-        });
-        covered.map(|guest| guest.vmid).collect()
+        self.ctx
+            .guests_on(host)
+            .filter(|guest| {
+                self.job.covers(host, guest.vmid, guest.pool.as_deref())
+                    && guest.record.arrived() < Some(self.due)
+            })
+            .map(|guest| guest.vmid)
+            .collect()
     }
 
     fn servers(self) -> Vec<StorageServer> {
         let Run { ctx, job, .. } = self;
-        let guests = servers_for(ctx, job).into_iter();
-        let guests = guests.filter(|guest| guest.has_schedule() || may_sleep(ctx, &guest.host));
+        let guests = servers_for(ctx, job)
+            .into_iter()
+            .filter(|guest| guest.has_schedule() || may_sleep(ctx, &guest.host));
         let hosts = ctx.policy.hosts().keys().filter(|host| sleeps_with_storage(ctx, host, job));
         guests
             .map(|guest| StorageServer { host: guest.host.clone(), guest: Some(guest.vmid) })
@@ -195,6 +200,7 @@ impl<'a> Run<'a> {
         if task.is_none() && is_member {
             task = self.task_on(host, self.all_tasks_of(host)?);
         }
+
         if task.and_then(ObservedTask::succeeded) == Some(true) {
             return Some(HostResult::Succeeded);
         }
@@ -203,6 +209,7 @@ impl<'a> Run<'a> {
         {
             return Some(self.result_of_failure(task, status));
         }
+
         if is_member {
             return task.is_none().then_some(HostResult::Lost(LossKind::Unfinished));
         }
@@ -217,6 +224,7 @@ impl<'a> Run<'a> {
         if status == SOME_GUESTS_FAILED && !hibernated.is_empty() {
             return HostResult::Lost(LossKind::Hibernated(hibernated));
         }
+
         let servers = self.servers();
         let down = servers.iter().filter(|server| match server.guest {
             Some(guest) => self.ctx.ledger.guest(guest).runs().is_none(),
@@ -225,6 +233,7 @@ impl<'a> Run<'a> {
         if let Some(explained) = down.clone().find_map(|server| self.result_without(&server.host)) {
             return explained;
         }
+
         let server = down.chain(&servers).next().cloned();
         HostResult::Lost(LossKind::Failed { status, server })
     }
@@ -243,6 +252,7 @@ impl<'a> Run<'a> {
         if is_open || ctx.set_timer(record.since? + ALL_BEGUN_WITHIN).is_running() {
             return None;
         }
+
         // The owner's wish to have it off does not excuse a run that its crash has cut short.
         if !was_off && record.off.is_some_and(|off| off.is_unwanted()) {
             return Some(HostResult::Lost(LossKind::Unfinished));
@@ -254,6 +264,7 @@ impl<'a> Run<'a> {
         {
             return Some(HostResult::Lost(LossKind::Skipped));
         }
+
         let kind = if was_off { LossKind::Asleep } else { LossKind::Unfinished };
         self.result_without(host).or(Some(HostResult::Lost(kind)))
     }
@@ -275,8 +286,12 @@ impl<'a> Run<'a> {
             let delays_catching_up = job.repeats && task.kind == TaskKind::StartAll;
             task.host == *host && (task.kind == TaskKind::Backup || delays_catching_up)
         };
-        let tasks_in_the_way = ctx.seen.tasks.iter().filter(delays_this_run);
-        let ends = tasks_in_the_way
+
+        let ends = ctx
+            .seen
+            .tasks
+            .iter()
+            .filter(delays_this_run)
             .map(|task| if task.running() { ctx.now } else { task.ended_at.unwrap_or(due) });
         let mut begun_by = ends.fold(due, Timestamp::max) + ALL_BEGUN_WITHIN;
         if job.repeats {
@@ -285,6 +300,7 @@ impl<'a> Run<'a> {
         if ctx.set_timer(begun_by).is_running() {
             return None;
         }
+
         let question = Question::Tasks { host: host.clone(), guest: None, since: due - CLOCK_SKEW };
         ctx.ask_every(question.clone(), ALL_BEGUN_WITHIN);
         let Answer::Tasks(tasks) = ctx.seen.answer(&question, ALL_BEGUN_WITHIN)? else {
@@ -298,12 +314,14 @@ impl<'a> Run<'a> {
     /// A task does not name its job. PVE starts the jobs that are due together in the order of
     /// their IDs; otherwise this run's task is the first one that is not that of a later job.
     fn task_on(self, host: &HostName, tasks: &'a [ObservedTask]) -> Option<&'a ObservedTask> {
-        let mut tasks = Vec::from_iter(tasks.iter().filter(|task| self.is_followed_by(task, host)));
+        let mut tasks: Vec<_> =
+            tasks.iter().filter(|task| self.is_followed_by(task, host)).collect();
         tasks.sort_by_key(|task| (task.started, &task.upid));
         let all_begun = tasks.first()?.started + ALL_BEGUN_WITHIN;
         let begun = tasks.partition_point(|task| task.started < all_begun);
-        let runs = Vec::from_iter(last_runs(self.ctx).filter(|run| run.starts_task_on(host)));
-        let together = Vec::from_iter(runs.iter().filter(|run| self.begins_with(**run, host)));
+
+        let runs: Vec<_> = last_runs(self.ctx).filter(|run| run.starts_task_on(host)).collect();
+        let together: Vec<_> = runs.iter().filter(|run| self.begins_with(**run, host)).collect();
         if together.len() > 1 {
             if begun == together.len() {
                 let position = together.iter().filter(|run| run.job.id < self.job.id).count();
@@ -313,6 +331,7 @@ impl<'a> Run<'a> {
                 return None;
             }
         }
+
         let mut candidates = tasks
             .into_iter()
             .filter(|task| self.has_all_guests(task) && !self.belongs_to_later_run(task, &runs));
@@ -370,8 +389,12 @@ impl<'a> Run<'a> {
     /// Whether the owner has repeated the run. With several jobs for the guests of one host,
     /// nothing shows which of them that was.
     fn was_repeated_on(self, host: &HostName) -> bool {
-        let mut tasks = self.ctx.seen.tasks.iter().filter(|task| self.is_followed_by(task, host));
-        tasks.any(|task| task.succeeded() == Some(true) && self.is_repeated_by(task))
+        self.ctx
+            .seen
+            .tasks
+            .iter()
+            .filter(|task| self.is_followed_by(task, host))
+            .any(|task| task.succeeded() == Some(true) && self.is_repeated_by(task))
             && !self.other_jobs().any(|other| other.covers(host))
     }
 
@@ -394,12 +417,12 @@ impl<'a> Run<'a> {
     /// The other enabled jobs, each as if it had been due at the same time.
     fn other_jobs(self) -> impl Iterator<Item = Run<'a>> {
         let Run { ctx, job, due } = self;
-        let jobs = ctx.ledger.backups.jobs.iter();
-        jobs.filter(move |other| other.enabled && other.id != job.id).map(move |other| Run {
-            ctx,
-            job: other,
-            due,
-        })
+        ctx.ledger
+            .backups
+            .jobs
+            .iter()
+            .filter(move |other| other.enabled && other.id != job.id)
+            .map(move |other| Run { ctx, job: other, due })
     }
 
     /// Whether PVE's scheduler may have started `task` for any run of this job.
@@ -442,6 +465,7 @@ fn describe(
     let time = format!("{:.0}", loss.due);
     let on = &loss.host;
     let deleted = deleted_guests(ctx, backup_job);
+
     let problem = match &loss.kind {
         LossKind::Hibernated(guests) => {
             let describe =
@@ -490,9 +514,15 @@ fn describe_absence(
 ) -> Blocked {
     let job = &backup_job.id;
     // The server may still be on, but it sleeps by the time the owner repeats the run.
-    let mut others = ctx.policy.hosts().keys().filter(|other| *other != host);
-    let server = others.find(|other| sleeps_with_storage(ctx, other, backup_job));
-    let server = server.map(|host| text!(CAUSES, "remedy/up_server", host)).unwrap_or_default();
+    let server = ctx
+        .policy
+        .hosts()
+        .keys()
+        .filter(|other| *other != host)
+        .find(|other| sleeps_with_storage(ctx, other, backup_job))
+        .map(|host| text!(CAUSES, "remedy/up_server", host))
+        .unwrap_or_default();
+
     if ctx.ledger.host(host).is_frozen() {
         blocked!("backup_failed/frozen", host, job, time, server)
     } else if ctx.ledger.host(host).drained().is_some() {
@@ -532,7 +562,6 @@ fn is_commanded_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 fn was_warned_of(ctx: &PlanContext<'_>, host: &HostName, due: Timestamp) -> bool {
     let record = ctx.ledger.host(host);
     let set_aside = record.frozen().into_iter().chain(record.drained()).map(|mark| mark.since);
-    let mut given = set_aside.chain(record.down_since());
-    given.any(|since| since + TRANSIENT_FAULT_GRACE <= due)
+    set_aside.chain(record.down_since()).any(|since| since + TRANSIENT_FAULT_GRACE <= due)
         || record.booked_off_until(due).is_some()
 }

@@ -56,6 +56,7 @@ pub fn missed(
             missed.push(blocked!("backup_missed/untimed", job = job.id));
             continue;
         };
+
         missed.extend(server_outside_its_hours(ctx, job, at));
         missed.extend(needed_guest_stopped(ctx, job, at));
         for host in ctx.policy.hosts().keys() {
@@ -78,13 +79,16 @@ fn missed_on_host(
     let following = waits_for_next_run(ctx, host, job)
         .then(|| BackupJob { next_run: job.run_after(at, ctx.policy.zone()), ..job.clone() });
     let job = following.as_ref().unwrap_or(job);
-    let Some(at) = job.next_run else { return Vec::from_iter(drained) };
-    let mut missed = Vec::from_iter(missed_while_kept_off(ctx, host, job, at).or(drained));
+    let Some(at) = job.next_run else { return drained.into_iter().collect() };
+
+    let mut missed: Vec<_> =
+        missed_while_kept_off(ctx, host, job, at).or(drained).into_iter().collect();
     // A lost host has a warning of its own, and no policy would bring it back.
     if !sleeps_through(ctx, voters, host, job) || ctx.ledger.host(host).presence() == Presence::Lost
     {
         return missed;
     }
+
     let asleep = server_asleep(ctx, host, job, at)
         .or_else(|| guests_asleep(ctx, host, job, at))
         .or_else(|| disks_asleep(ctx, voters, host, job, at));
@@ -112,6 +116,7 @@ fn missed_while_set_aside(
     if ctx.set_timer(at - WARNED_AHEAD).is_running() || at + BEGINS_WITHIN <= ctx.now {
         return None;
     }
+
     let time = format!("{at:.0}");
     Some(if ctx.ledger.host(host).is_frozen() {
         blocked!("backup_held_off/frozen", host, job = job.id, time)
@@ -142,25 +147,26 @@ pub fn moved_from_node(
         if is_on_at(ctx.policy, voters, host, at) {
             return None;
         }
+
         let has_other_job = |guest: &Guest<'_>| {
-            let mut others = jobs.iter().filter(|other| other.node.as_ref() != Some(host));
-            others.any(|other| {
+            jobs.iter().filter(|other| other.node.as_ref() != Some(host)).any(|other| {
                 other.enabled && other.whose.includes(guest.vmid, guest.pool.as_deref())
             })
         };
         let is_leased = is_leased_at(ctx, host, at);
-        let covered = ctx
+        let skipped: Vec<_> = ctx
             .guests()
             .filter(|guest| job.covers(host, guest.vmid, guest.pool.as_deref()))
-            .filter(|guest| !is_leased || guest.host != *host);
-        let skipped = Vec::from_iter(
-            covered.filter(|guest| is_moved_from(ctx, *guest, host) && !has_other_job(guest)),
-        );
+            .filter(|guest| !is_leased || guest.host != *host)
+            .filter(|guest| is_moved_from(ctx, *guest, host) && !has_other_job(guest))
+            .collect();
+
         let first = skipped.first()?.vmid;
         let guests = list(skipped.iter().map(|guest| format!("guest {}", with_name(*guest))));
         let time = format!("{at:.0}");
         Some(blocked!("backup_missed/node", job = job.id, host, guests, time).guest(first))
     };
+
     jobs.iter().filter_map(skipped_by).collect()
 }
 
@@ -189,6 +195,7 @@ pub(super) fn relies_on(
     if !may_sleep || job.storage.is_none() {
         return false;
     }
+
     let covered = |guest: Guest<'_>| {
         !job.repeats
             && job.covers(host, guest.vmid, guest.pool.as_deref())
@@ -208,6 +215,7 @@ pub(super) fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &
     if settings.tier == Tier::Low {
         return false;
     }
+
     let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
     let is_backup_machine = is_on_for(ctx, host, job) && ctx.seen.is_machine(host);
     is_backup_machine
@@ -217,8 +225,10 @@ pub(super) fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &
 }
 
 fn servers_of<'a>(ctx: &PlanContext<'a>, storage: &str) -> impl Iterator<Item = Guest<'a>> {
-    let servers = ctx.dependencies.servers().filter(move |(served, _)| *served == storage);
-    servers.filter_map(|(_, vmid)| ctx.guest(vmid))
+    ctx.dependencies
+        .servers()
+        .filter(move |(served, _)| *served == storage)
+        .filter_map(|(_, vmid)| ctx.guest(vmid))
 }
 
 /// A run that will miss `host`, because a person or a signal keeps it off.
@@ -230,9 +240,12 @@ fn missed_while_kept_off(
 ) -> Option<Blocked> {
     let record = ctx.ledger.host(host);
     let is_booked_off = || {
-        let mut bookings = record.off_bookings.iter();
-        bookings.any(|booking| booking.from <= at && is_not_ready(ctx, host, booking.until, at))
+        record
+            .off_bookings
+            .iter()
+            .any(|booking| booking.from <= at && is_not_ready(ctx, host, booking.until, at))
     };
+
     let id = &job.id;
     let time = format!("{at:.0}");
     let blocked = if is_set_aside_and_off(ctx, host) {
@@ -254,13 +267,17 @@ fn missed_while_kept_off(
             blocked!("backup_held_off/rested", host, job = id, time, condition)
         }
     };
+
     (ctx.now < at + BEGINS_WITHIN && relies_on(ctx, host, job, at)).then_some(blocked)
 }
 
 /// Whether a booking, or a present reason with a known end, has `host` on at this time.
 fn has_reason_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
-    let mut bookings = ctx.ledger.host(host).bookings.iter();
-    bookings.any(|booking| booking.since <= at && booking.until.is_none_or(|until| at < until))
+    ctx.ledger
+        .host(host)
+        .bookings
+        .iter()
+        .any(|booking| booking.since <= at && booking.until.is_none_or(|until| at < until))
         || ctx.reasons(host).iter().any(|reason| reason.until.is_some_and(|until| at < until))
 }
 
@@ -286,8 +303,11 @@ fn server_drained(
     if record.drained().is_none() || !record.member || at + BEGINS_WITHIN <= ctx.now {
         return None;
     }
-    let mut stopped = servers_of(ctx, storage).filter(|guest| guest.status == RunState::Stopped);
-    let guest = stopped.find(|server| server.host == *host)?.vmid;
+
+    let guest = servers_of(ctx, storage)
+        .filter(|guest| guest.status == RunState::Stopped)
+        .find(|server| server.host == *host)?
+        .vmid;
     Some(blocked!("backup_held_off/server", host, guest, job = job.id, time = format!("{at:.0}")))
 }
 
@@ -297,12 +317,16 @@ fn needed_guest_stopped(ctx: &PlanContext<'_>, job: &BackupJob, at: Timestamp) -
     if ctx.ledger.backups.has_script(job) || at + BEGINS_WITHIN <= ctx.now {
         return None;
     }
-    let stopped = servers_for(ctx, job).into_iter().filter(|server| server.record.runs().is_none());
-    let needed = stopped.flat_map(|server| {
-        [server.vmid].into_iter().chain(ctx.dependencies.transitive_needs_of(server.vmid))
-    });
-    let mut needed = needed.filter_map(|vmid| ctx.guest(vmid));
-    let guest = needed.find(|guest| is_left_off_until(ctx, *guest, at))?.vmid;
+
+    let guest = servers_for(ctx, job)
+        .into_iter()
+        .filter(|server| server.record.runs().is_none())
+        .flat_map(|server| {
+            [server.vmid].into_iter().chain(ctx.dependencies.transitive_needs_of(server.vmid))
+        })
+        .filter_map(|vmid| ctx.guest(vmid))
+        .find(|guest| is_left_off_until(ctx, *guest, at))?
+        .vmid;
     Some(blocked!("backup_held_off/stopped", guest, job = job.id, time = format!("{at:.0}")))
 }
 
@@ -387,8 +411,12 @@ pub fn leased_for_backups(ctx: &PlanContext<'_>) -> Vec<(HostName, String)> {
 /// Whether PVE catches up on a run that `host` has missed. It does so after the next boot, which
 /// may never come on a host without a window.
 fn is_repeated_on(policy: &Policy, host: &HostName, job: &BackupJob) -> bool {
-    let mut rules = policy.rules().iter().filter(|rule| rule.hosts.contains(host));
-    job.repeats && rules.any(|rule| !rule.run.is_empty() || rule.for_backups.is_some())
+    job.repeats
+        && policy
+            .rules()
+            .iter()
+            .filter(|rule| rule.hosts.contains(host))
+            .any(|rule| !rule.run.is_empty() || rule.for_backups.is_some())
 }
 
 /// A job that fails because `host`, or a guest that sleeps with it, serves its storage.
@@ -420,17 +448,19 @@ fn disks_asleep(
         let keeps_machine_on = ctx.seen.is_machine(host) && is_mounted(storage);
         !keeps_machine_on && !sleeps_through(ctx, voters, &storage.host, job)
     });
+
     let (served, stopped) = storages.find_map(|storage| {
         let is_on_it = |guest: &Guest<'_>| {
             guest.facts(ctx.seen).is_some_and(|config| config.needed.contains(&storage.name))
         };
-        let users = Vec::from_iter(ctx.guests_on(&storage.host).filter(is_on_it));
+        let users: Vec<_> = ctx.guests_on(&storage.host).filter(is_on_it).collect();
         if users.iter().any(|user| {
             user.record.runs().is_some()
                 || (user.status == RunState::Running && !user.locked_by_backup())
         }) {
             return None;
         }
+
         let stopped = users.into_iter().find(|guest| {
             let config = guest.facts(ctx.seen);
             job.covers(&guest.host, guest.vmid, guest.pool.as_deref())
@@ -439,6 +469,7 @@ fn disks_asleep(
         })?;
         Some((&storage.name, stopped.vmid))
     })?;
+
     let storage = job.storage.as_deref().unwrap_or("STORAGE");
     let time = format!("{at:.0}");
     Some(blocked!("backup_missed/disks", host, served, job = job.id, time, stopped, storage))
@@ -454,13 +485,17 @@ fn guests_asleep(
     if is_repeated_on(ctx.policy, host, job) {
         return None;
     }
-    let covered =
-        ctx.guests_on(host).filter(|guest| job.covers(host, guest.vmid, guest.pool.as_deref()));
-    let skipped: Vec<String> =
-        covered.filter(|guest| sleeps_with_host(ctx, *guest)).map(with_name).collect();
+
+    let skipped: Vec<String> = ctx
+        .guests_on(host)
+        .filter(|guest| job.covers(host, guest.vmid, guest.pool.as_deref()))
+        .filter(|guest| sleeps_with_host(ctx, *guest))
+        .map(with_name)
+        .collect();
     if skipped.is_empty() {
         return None;
     }
+
     let storage = job.storage.as_deref().unwrap_or("STORAGE");
     let at = format!("{at:.0}");
     let guests = skipped.join(", ");
@@ -503,6 +538,7 @@ policies:
     fn missed_by(job: &BackupJob, on: bool, more: &str, disabled: bool) -> Vec<String> {
         let file = PolicyFile { name: "home.yaml".into(), text: format!("{POLICY}{more}") };
         let policy = read(&[file]).policy.unwrap();
+
         let civil = "2026-11-23T20:00:00Z".parse().unwrap();
         let mut seen = Observation::blank(Moment { civil, monotonic: Default::default() });
         for (host, member) in [("small", true), ("big", on)] {
@@ -515,6 +551,7 @@ policies:
         }
         let nas = StorageConfig { server: None, kind: "nfs".into(), disabled, hosts: None };
         let storages = BTreeMap::from([("nas".to_owned(), nas)]);
+
         let found = crate::plan::plan_without_journal(&policy, &seen, |ctx| {
             missed(ctx, &VoteOutlook::new(ctx), std::slice::from_ref(job), &storages)
         });
@@ -526,6 +563,7 @@ policies:
         let job = r#"{ "id": "nightly", "schedule": "02:00", "enabled": true, "repeats": true }"#;
         let job: BackupJob = serde_json::from_str(job).unwrap();
         let (without_windows, _) = POLICY.split_once("policies:").unwrap();
+
         for (text, is_repeated) in [(POLICY, true), (without_windows, false)] {
             let policy = spot_policy::text::must_read(text);
             assert_eq!(is_repeated_on(&policy, &"big".into(), &job), is_repeated);
@@ -548,17 +586,21 @@ policies:
             inherits_mode: false,
         };
         let night = at("02:00");
+
         let only_104 = missed_by(&night, true, "", false);
         assert!(
             only_104.len() == 1 && only_104[0].contains("104") && !only_104[0].contains("105"),
             "{only_104:?}"
         );
+
         let both = missed_by(&night, false, "", false);
         assert!(both.len() == 1 && both[0].contains("104") && both[0].contains("105"), "{both:?}");
+
         let woken = "  - { name: backups, hosts: [big], for_backups: { storage: nas } }\n";
         let none = Vec::<String>::new();
         assert_eq!(missed_by(&night, false, woken, false), none);
         assert_eq!(missed_by(&at("10:00"), false, "", false), none, "inside its window");
+
         let only = |vmid| BackupSelection::Only([Vmid(vmid)].into());
         for job in [
             BackupJob { whose: only(200), ..night.clone() },
@@ -568,6 +610,7 @@ policies:
         ] {
             assert_eq!(missed_by(&job, false, "", false), none, "{job:?}");
         }
+
         // Neither job is disabled: one cannot run, and the next run of the other is unknown.
         assert!(missed_by(&night, true, "", true)[0].contains("disabled"));
         let old = BackupJob { next_run: None, ..night };

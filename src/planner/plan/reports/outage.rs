@@ -21,6 +21,7 @@ pub fn report(ctx: &PlanContext<'_>, known: &[Blocked]) -> Vec<Blocked> {
         if let Some(condition) = holders.values().next() {
             findings.push(blocked!("lease_suspended", host, by = list(holders.keys()), condition));
         }
+
         let Some(Outage { condition, .. }) = outage::affecting(ctx, host, None) else { continue };
         let keeps_host_on = |block: &&Blocked| {
             block.host.as_ref() == Some(host) && (block.code.keeps_on() || block.code.is_lasting())

@@ -30,22 +30,24 @@ pub enum GuestOutcome {
 }
 
 pub fn outcomes(ctx: &PlanContext<'_>, host: &HostName) -> Vec<(Vmid, GuestOutcome)> {
-    let departures = departures(ctx, &mut Reservations::in_flight(ctx), host);
+    let evacuations = departures(ctx, &mut Reservations::in_flight(ctx), host);
     let migration_of = |vmid: Vmid| {
-        let (_, departure) = departures.iter().find(|(guest, _)| guest.vmid == vmid)?;
+        let (_, departure) = evacuations.iter().find(|(guest, _)| guest.vmid == vmid)?;
         let Ok(Departure::Migrate { to, how, .. }) = departure else { return None };
         Some(match how {
             Migration::Restart => GuestOutcome::Restarts(to.clone()),
             Migration::Live | Migration::Offline => GuestOutcome::Moves(to.clone()),
         })
     };
+
     // Guests that are still on their way to it leave it as well.
     let arriving = ctx.ledger.requested().filter_map(|request| {
         let Request::Migrate { guest, to, .. } = request else { return None };
         (to == host).then_some((*guest, GuestOutcome::Unknown))
     });
     let mut outcomes: BTreeMap<Vmid, GuestOutcome> = arriving.collect();
-    for (guest, departure) in &departures {
+
+    for (guest, departure) in &evacuations {
         let outcome = match departure {
             Ok(Departure::Migrate { .. }) => migration_of(guest.vmid),
             Ok(Departure::WithPartner) => kept_together(ctx, *guest)
@@ -58,6 +60,7 @@ pub fn outcomes(ctx: &PlanContext<'_>, host: &HostName) -> Vec<(Vmid, GuestOutco
         };
         outcomes.insert(guest.vmid, outcome.unwrap_or(GuestOutcome::Unknown));
     }
+
     // A sleep moves no guest if one has to stay. Only `spot drain` moves the others all the same.
     if !ctx.drained_by_command(host)
         && outcomes.values().any(|outcome| *outcome == GuestOutcome::Stays)

@@ -23,20 +23,26 @@ pub fn report(ctx: &PlanContext<'_>, known: &StageOutput) -> Vec<Blocked> {
     let blocked: BTreeSet<Vmid> = known.blocked.iter().filter_map(|block| block.guest).collect();
     let planned = known.moves.iter().filter_map(|planned| planned.purpose.guest());
     // A guest with an open operation may have started a moment ago, before PVE shows it running.
-    let open = ctx.ledger.operations.values().filter(|operation| operation.open());
-    let begun = open.filter_map(|operation| operation.purpose.guest());
+    let begun = ctx
+        .ledger
+        .operations
+        .values()
+        .filter(|operation| operation.open())
+        .filter_map(|operation| operation.purpose.guest());
     let under_way: BTreeSet<Vmid> = planned.chain(begun).chain(ctx.in_flight_guests()).collect();
-    let unexplained = ctx.guests().filter(|guest| !blocked.contains(&guest.vmid));
-    let blocks = unexplained.filter_map(|guest| {
-        if under_way.contains(&guest.vmid) {
-            block_if_retried(ctx, guest)
-        } else if ctx.should_run(guest) {
-            block_if_overdue(ctx, guest)
-        } else {
-            None
-        }
-    });
-    blocks.collect()
+
+    ctx.guests()
+        .filter(|guest| !blocked.contains(&guest.vmid))
+        .filter_map(|guest| {
+            if under_way.contains(&guest.vmid) {
+                block_if_retried(ctx, guest)
+            } else if ctx.should_run(guest) {
+                block_if_overdue(ctx, guest)
+            } else {
+                None
+            }
+        })
+        .collect()
 }
 
 /// A failed start stays a block during the next try, so that no monitor reports a recovery.
@@ -51,12 +57,15 @@ fn block_if_retried(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
 /// Every guest that should run now and does not, whatever the cause, with the host that wants it.
 pub fn missing_guests(ctx: &PlanContext<'_>) -> Vec<(Vmid, HostName)> {
     let is_due = |guest: &Guest<'_>| ctx.should_run(*guest) || ctx.asked_for(guest.vmid);
-    let missing = ctx.guests().filter(is_due).filter_map(|guest| {
-        let (host, since) = awaited_on(ctx, guest)?;
-        let is_left_off = !ctx.should_run(guest) && guest.record.manual_stop_since(since).is_some();
-        (!is_left_off).then_some((guest.vmid, host))
-    });
-    missing.collect()
+    ctx.guests()
+        .filter(is_due)
+        .filter_map(|guest| {
+            let (host, since) = awaited_on(ctx, guest)?;
+            let is_left_off =
+                !ctx.should_run(guest) && guest.record.manual_stop_since(since).is_some();
+            (!is_left_off).then_some((guest.vmid, host))
+        })
+        .collect()
 }
 
 /// The host that waits for a guest which does not run, and since when.
@@ -65,6 +74,7 @@ fn awaited_on(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Time
     if runs || guest.preemptible() {
         return None;
     }
+
     let (host, since) = host_that_wants(ctx, guest)?;
     // A guest is not fetched from a host that is off or frozen; both are reported elsewhere.
     // But a request cannot follow its guest to a host that no policy names.
@@ -83,6 +93,7 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
     if ctx.seen.is_absent(&host) && ctx.policy.quiet_now(&host, ctx.now).is_some() {
         return None;
     }
+
     let opened = guest.rule.and_then(|rule| rule.window_at(ctx.now).0).map(|open| open.opens);
     let stopped = guest.record.last_event_at().max(opened)?;
     let ready = ctx.ledger.host(&host).ready;
@@ -93,6 +104,7 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
     if ctx.set_timer(due).is_running() {
         return None;
     }
+
     let (why, remedy) = if ctx.ledger.host(&host).drained().is_some() {
         (format!("{host} is drained"), text!(CAUSES, "remedy/undrain", host))
     } else if ready.is_none() {
@@ -105,8 +117,7 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
 
 /// The first host with a reason that brings this guest, even if it cannot take it, and since when.
 fn host_that_wants(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Timestamp)> {
-    let mut preferred_hosts = guest.preferred_hosts().iter().chain([&guest.host]);
-    preferred_hosts.find_map(|host| {
+    guest.preferred_hosts().iter().chain([&guest.host]).find_map(|host| {
         let desired = ctx.desired_state(host).filter(|desired| desired.left_alone.is_none())?;
         let reasons = desired.reasons.iter().filter(|reason| reason.brings(guest.vmid));
         Some((host.clone(), reasons.map(|reason| reason.since).min()?))

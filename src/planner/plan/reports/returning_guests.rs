@@ -48,12 +48,14 @@ fn why_not_back(ctx: &PlanContext<'_>, guest: Guest<'_>, undrained: Timestamp) -
             || (guest.status == RunState::Unknown && ctx.should_run(guest));
         return is_due.then(|| not_started(guest, host));
     };
+
     // A container is restarted by its migration.
     let restarted = if guest.kind == GuestKind::Ct { guest.record.arrived() } else { None };
     let started = Some(run.at).max(restarted).filter(|started| *started >= undrained)?;
     if ctx.now < started + GUEST_SETTLING_TIME {
         return Some(format!("guest {vmid} has run on {host} for less than two minutes"));
     }
+
     match missing_for_readiness(ctx, guest, started, host) {
         Ok(missing) => missing.map(|missing| format!("guest {vmid} is not ready: {missing}")),
         Err(_unread) => Some(format!("spot is checking whether guest {vmid} is ready")),

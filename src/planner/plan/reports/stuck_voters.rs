@@ -22,9 +22,13 @@ pub(in crate::plan) fn report(ctx: &PlanContext<'_>, outlook: &VoteOutlook) -> V
 
     let ctx = &ctx.cached_only();
     let idle = voters.filter(|host| is_on_only_for_vote(ctx, host) && others_could_vote(ctx, host));
-    let carriers = ctx.policy.hosts().keys().filter(|host| only_carries_guests(ctx, host));
-    let carried = carriers.flat_map(|host| ctx.running_on(host));
-    let outdated = carried.filter_map(|guest| awaits_update(ctx, guest));
+    let outdated = ctx
+        .policy
+        .hosts()
+        .keys()
+        .filter(|host| only_carries_guests(ctx, host))
+        .flat_map(|host| ctx.running_on(host))
+        .filter_map(|guest| awaits_update(ctx, guest));
     idle.filter_map(|host| obstacle(ctx, host)).chain(outdated).collect()
 }
 
@@ -36,8 +40,13 @@ fn is_on_only_for_vote(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// Whether the hosts that nobody keeps off have enough votes without `host`.
 fn others_could_vote(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let quorum = &ctx.quorum_hosts;
-    let others = quorum.candidates.iter().filter(|other| *other != host && !kept_off(ctx, other));
-    others.map(|other| votes_of(ctx, other)).sum::<u32>() >= quorum.open_votes
+    let other_votes: u32 = quorum
+        .candidates
+        .iter()
+        .filter(|other| *other != host && !kept_off(ctx, other))
+        .map(|other| votes_of(ctx, other))
+        .sum();
+    other_votes >= quorum.open_votes
 }
 
 /// The block that keeps `host` from sleeping. There is none for a stay tag or a needed guest,
@@ -69,8 +78,10 @@ fn awaits_update(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
     if guest.pinned() || may_stop(ctx, guest) {
         return None;
     }
-    let targets = fallback_hosts(ctx, guest).filter(|(target, _)| ctx.is_always_on(target));
-    let obstacles: Option<Vec<_>> =
-        targets.map(|(target, _)| has_machine_version(ctx, guest, facts, target).err()).collect();
+
+    let obstacles: Option<Vec<_>> = fallback_hosts(ctx, guest)
+        .filter(|(target, _)| ctx.is_always_on(target))
+        .map(|(target, _)| has_machine_version(ctx, guest, facts, target).err())
+        .collect();
     Some(block_for_obstacle(guest, obstacles?.first()?))
 }

@@ -31,6 +31,7 @@ pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
             continue;
         }
         read_pools_and_certificates(ctx, host, settings);
+
         let record = ctx.ledger.host(host);
         // Only a host that sleeps misses its scrubs because of `spot`.
         if !ctx.is_always_on(host) && !record.power_offs.is_empty() {
@@ -60,6 +61,7 @@ fn read_pools_and_certificates(ctx: &PlanContext<'_>, host: &HostName, settings:
     if !is_settled || !ctx.seen.is_member(host) || ctx.state(host).in_transition() {
         return;
     }
+
     let read = |question: Question, is_awaited: bool| {
         let is_watched = is_awaited || ctx.seen.gap(&question).is_some();
         ctx.ask_every(question, if is_watched { SHORT_READ_INTERVAL } else { READ_INTERVAL });
@@ -74,6 +76,7 @@ fn read_pools_and_certificates(ctx: &PlanContext<'_>, host: &HostName, settings:
             awaits_scrub || health.suspended_pools().next().is_some(),
         );
     }
+
     let awaits_renewal = health.certificates.iter().any(|certificate| is_due(certificate, ctx.now));
     read(Question::Certificates(host.clone()), awaits_renewal);
 }
@@ -105,12 +108,16 @@ fn scrub_warning(
     let last_scrub = |pool: &PoolRecord| pool.scrubbed.unwrap_or(pool.first_seen);
     let is_scrubbing = record.health.running_scans().any(|(_, kind, _)| kind == ScanKind::Scrub);
     let has_given_up = settings.upkeep && is_given_up(record, Chore::Scrub, now) && !is_scrubbing;
-    let pools = record.health.pools.iter();
-    let overdue =
-        pools.filter(|(_, pool)| has_given_up || last_scrub(pool) + SCRUB_OVERDUE_AFTER <= now);
+
+    let overdue = record
+        .health
+        .pools
+        .iter()
+        .filter(|(_, pool)| has_given_up || last_scrub(pool) + SCRUB_OVERDUE_AFTER <= now);
     let date = format!("{:.0}", overdue.clone().map(|(_, pool)| last_scrub(pool)).max()?);
-    let pools = Vec::from_iter(overdue.map(|(name, _)| name.as_str()));
+    let pools: Vec<_> = overdue.map(|(name, _)| name.as_str()).collect();
     let names = pools.join(" ");
+
     if has_given_up {
         return Some(blocked!("scrub_overdue/in_vain", host, names));
     }
@@ -131,8 +138,13 @@ fn certificate_warning(
         certificate.ends <= now + EXPIRY_WARNED_BEFORE
             || (is_left_to_owner && is_due(certificate, now))
     };
-    let certificates = record.health.certificates.iter().filter(needs_owner);
-    let certificate = certificates.min_by_key(|certificate| certificate.ends)?;
+    let certificate = record
+        .health
+        .certificates
+        .iter()
+        .filter(needs_owner)
+        .min_by_key(|certificate| certificate.ends)?;
+
     if certificate.pinned
         && let Some(renewed) = certificate.renewed_from()
         && now < renewed
@@ -140,6 +152,7 @@ fn certificate_warning(
         let key = key_in_place_of_pins(certificate);
         return Some(blocked!("certificate_ends/pinned", host, date = renewed.strftime("%F"), key));
     }
+
     let date = certificate.ends.strftime("%F");
     let renewal = renewal(host, certificate);
     let wake_would_help = settings.tier != Tier::Low
@@ -177,6 +190,7 @@ fn renewal(host: &HostName, certificate: &Certificate) -> String {
             format!("upload a new one for {host} in PVE, under System, Certificates")
         }
     };
+
     if certificate.pinned {
         let key = key_in_place_of_pins(certificate);
         format!(
@@ -232,12 +246,15 @@ mod tests {
             running: None,
         };
         record.health.pools.insert("tank".into(), pool);
+
         assert_eq!(warned(&record, false, 69), "");
         assert!(warned(&record, false, 70).contains("`zpool scrub tank`"));
         // A full timestamp is shown in local time. Scrubs run at night, when the UTC date differs.
         assert!(warned(&record, false, 70).contains("since 1970-01-01T00:00:00Z"));
+
         record.tries.insert(Chore::Scrub, Tries { count: 3, until: day(60) });
         assert!(warned(&record, true, 60).contains("no longer wakes"));
+
         let mut health = record.health.clone();
         health.pools.insert("tank".into(), PoolRecord { scrubbed: Some(day(61)), ..pool });
         record.update(health);

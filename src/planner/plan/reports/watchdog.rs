@@ -27,12 +27,14 @@ fn no_spare_vote(ctx: &PlanContext<'_>) -> Option<Blocked> {
     if !ctx.seen.has_ha_guests() {
         return None;
     }
+
     let on = voters_when_others_sleep(ctx);
     let count = ctx.ledger.vote_count(&on, CountQDevice::Always)?;
     let spare_with_all_on = count.expected.checked_sub(count.needed)?;
     let spare_while_hosts_sleep = count.present.saturating_sub(count.needed);
     // The numbers of votes whose loss ends the quorum while hosts sleep, but not with all on.
     let fatal_losses = (spare_while_hosts_sleep + 1)..=spare_with_all_on;
+
     let mut voters = vec![(device_votes, "the QDevice")];
     // The failure of the only running host leaves none to be reset.
     if on.len() > 1 {

@@ -51,11 +51,13 @@ pub(super) fn judge_answer(
         ctx.ask(question);
         return Err(Blocker::AwaitingData);
     };
+
     let age = ctx.seen.turn_began.since(stamped.asked);
     let verdict = match &stamped.answer {
         Ok(answer) => judge(answer),
         Err(gap) => subject.unreadable(&gap.why),
     };
+
     let renewed_after = match (&stamped.answer, &verdict) {
         (Err(_), _) => FAILURE_RENEWED_AFTER,
         (Ok(_), Err(_)) => FINDING_RENEWED_AFTER,
@@ -64,6 +66,7 @@ pub(super) fn judge_answer(
     if age > renewed_after {
         ctx.ask(question);
     }
+
     let is_valid = match &verdict {
         Ok(()) => age <= ALL_CLEAR_VALID_FOR,
         // An outdated finding is not reported before the question was asked again. But a block that

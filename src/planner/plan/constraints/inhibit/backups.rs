@@ -37,6 +37,7 @@ pub fn move_misses_no_backup(
     if ctx.seen.age(&Question::BackupJobs).is_none() {
         return Err(Blocker::AwaitingData);
     }
+
     let jobs = &ctx.ledger.backups.jobs;
     let covers_guest =
         |job: &BackupJob| job.enabled && job.covers(host, vmid, guest.pool.as_deref());
@@ -50,6 +51,7 @@ pub fn move_misses_no_backup(
             "the backup running on {host} may not have reached it yet"
         )));
     }
+
     let imminent = next_run(ctx, jobs, BACKUP_AWAITED_IN_DRAIN_WITHIN, &covers_guest)
         .or_else(|| due_backup(ctx, Some(host), &covers_guest));
     if imminent.is_some() {
@@ -63,6 +65,7 @@ pub(super) fn no_backup_soon(ctx: &PlanContext<'_>, host: &HostName) -> PlanResu
     if ctx.guests_on(host).next().is_none() {
         return Ok(());
     }
+
     let covers_guests = |job: &BackupJob| covers_guests_of(ctx, host, job);
     let within = backups_awaited_within(ctx, host);
     let subject = Subject { host, what: "the backup jobs", code: BlockCode::BackupSoon };
@@ -100,12 +103,14 @@ pub fn waits_for_next_run(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJo
     if !is_on || !begins_within(BACKUP_AWAITED_WITHIN) {
         return false;
     }
+
     let serves_its_storage = job.storage.clone().is_some_and(|name| {
         settings.serves.contains(&Serves::Storage { name, busy_when: BusyWhen::Backups })
     });
     if serves_its_storage {
         return true;
     }
+
     // Otherwise the host waits only for a backup of its own guests.
     !settings.uninhibited.contains(&Inhibitor::Backups)
         && begins_within(backups_awaited_within(ctx, host))
@@ -117,6 +122,7 @@ pub fn backup_soon_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> 
     if ctx.policy.host(host)?.uninhibited.contains(&Inhibitor::Backups) {
         return None;
     }
+
     let within = at.duration_since(ctx.now).unsigned_abs() + BACKUP_AWAITED_WITHIN;
     let covers_guests = |job: &BackupJob| covers_guests_of(ctx, host, job);
     let (job, due) = next_run(ctx, &ctx.ledger.backups.jobs, within, &covers_guests)?;
@@ -132,8 +138,11 @@ pub(super) fn due_backup<'a>(
     is_relevant: JobFilter<'_>,
 ) -> Option<(&'a BackupJob, Timestamp)> {
     let has_begun = |due: Timestamp| {
-        let mut backups = ctx.seen.tasks.iter().filter(|task| task.kind == TaskKind::Backup);
-        backups.any(|task| Some(&task.host) == host && task.started + CLOCK_SKEW >= due)
+        ctx.seen
+            .tasks
+            .iter()
+            .filter(|task| task.kind == TaskKind::Backup)
+            .any(|task| Some(&task.host) == host && task.started + CLOCK_SKEW >= due)
     };
     ctx.ledger.backups.awaited(ctx.now).find(|(job, at)| is_relevant(job) && !has_begun(*at))
 }
@@ -145,8 +154,9 @@ pub(super) fn next_run<'a>(
     within: Duration,
     is_relevant: JobFilter<'_>,
 ) -> Option<(&'a BackupJob, Timestamp)> {
-    let runs = jobs.iter().filter(|job| job.enabled).filter_map(|job| Some((job, job.next_run?)));
-    let soon =
-        runs.filter(|(job, at)| ctx.now < *at && *at <= ctx.now + within && is_relevant(job));
-    soon.min_by_key(|(_, at)| *at)
+    jobs.iter()
+        .filter(|job| job.enabled)
+        .filter_map(|job| Some((job, job.next_run?)))
+        .filter(|(job, at)| ctx.now < *at && *at <= ctx.now + within && is_relevant(job))
+        .min_by_key(|(_, at)| *at)
 }

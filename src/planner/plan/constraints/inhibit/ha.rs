@@ -27,6 +27,7 @@ pub(super) fn ha_allows_power_off(
     if ctx.seen.in_maintenance.contains(host) {
         return blocked!("maintenance", host).lasting();
     }
+
     let subject = Subject { host, what: "the HA manager's view", code: BlockCode::Ha };
     judge_answer(ctx, Question::HaStatus, &subject, |answer| {
         let Answer::HaStatus(status) = answer else { return Ok(()) };
@@ -50,6 +51,7 @@ fn no_ha_service_remains(
     {
         return blocked!("ha/disarmed", host, mode, sids = immovable.join(", ")).lasting();
     }
+
     let remaining: Vec<&str> = status
         .ha_managed(host)
         .filter(|(sid, state)| remains_active(ctx, host, sid, state, phase))
@@ -61,18 +63,22 @@ fn no_ha_service_remains(
 
 /// Judges a host whose watchdog is armed. Its drain may go on, but its power-off waits.
 fn armed_watchdog(ctx: &PlanContext<'_>, host: &HostName, phase: DrainPhase) -> PlanResult {
-    let managed = ctx.guests_on(host).filter(|guest| guest.ha.is_some());
-    let (leaving, staying): (Vec<_>, Vec<_>) =
-        managed.partition(|guest| leaves_with_drain(ctx, *guest));
+    let (leaving, staying): (Vec<_>, Vec<_>) = ctx
+        .guests_on(host)
+        .filter(|guest| guest.ha.is_some())
+        .partition(|guest| leaves_with_drain(ctx, *guest));
+
     // A drain does not move a guest that the HA manager has given up. That is reported now, so that
     // no other guest is stopped in vain.
     let is_given_up = |guest: &Guest<'_>| matches!(guest.ha.as_deref(), Some("error" | "stopped"));
     if let Some(guest) = staying.into_iter().find(is_given_up) {
         return keeps_watchdog_armed(guest).lasting();
     }
+
     if phase == DrainPhase::Pending || !leaving.is_empty() {
         return Ok(());
     }
+
     ctx.ask_every(Question::HaStatus, FAILURE_RENEWED_AFTER);
     blocked!("ha/armed", host).until(disarmed_at(ctx, host)).temporary()
 }
@@ -90,12 +96,14 @@ fn remains_active(
     let Some(guest) = number.and_then(|number| ctx.guest(Vmid(number))) else {
         return phase == DrainPhase::Finished;
     };
+
     // The guest's own state is newer than the answer of the HA manager.
     let is_active = guest.ha.as_deref().is_some_and(|state| state != "stopped");
     let moves = matches!(state, "migrate" | "relocate");
     if guest.host != *host || !is_active || ctx.ledger.has_request_for(guest.vmid) {
         return false;
     }
+
     match phase {
         DrainPhase::Finished => true,
         DrainPhase::Pending => guest.is_plainly_stopped() && !moves,

@@ -100,6 +100,7 @@ pub fn storage_user<'a>(
             Some(Ok(_)) | None => unknown.push(guest.vmid),
         }
     }
+
     if unknown.is_empty() {
         return Ok(None);
     }
@@ -118,6 +119,7 @@ fn no_backup_uses(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> Plan
     if let Some(task) = elsewhere {
         return blocked!("serves_backups", host, storage, on = task.host).lasting();
     }
+
     let writes_to_storage = |job: &BackupJob| job.storage.as_deref() == Some(storage);
     let subject = Subject { host, what: "the backup jobs", code: BlockCode::ServesBackups };
     judge_answer(ctx, Question::BackupJobs, &subject, |answer| {
@@ -155,6 +157,7 @@ pub fn judge_other_mounts(
     if ctx.seen.standalone_is_off() {
         return Ok(());
     }
+
     read_since_hooks(ctx, host, &Question::Storages)?;
     let subject = Subject { host, what: "who mounts the storage", code: BlockCode::StorageMounted };
     judge_answer(ctx, Question::Storages, &subject, |answer| {
@@ -163,10 +166,13 @@ pub fn judge_other_mounts(
         if config.disabled || !MOUNTED.contains(&config.kind.as_str()) {
             return Ok(());
         }
+
         let members = ctx.seen.members();
-        let mut mounting = members.iter().filter(|member| {
-            *member != host && config.hosts.as_ref().is_none_or(|hosts| hosts.contains(*member))
-        });
-        mounting.try_for_each(|by| judge(by, &config.kind))
+        members
+            .iter()
+            .filter(|member| {
+                *member != host && config.hosts.as_ref().is_none_or(|hosts| hosts.contains(*member))
+            })
+            .try_for_each(|by| judge(by, &config.kind))
     })
 }

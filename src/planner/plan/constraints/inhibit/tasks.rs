@@ -64,6 +64,7 @@ fn moves_partner_along(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
 pub(super) fn no_machine_task(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let question = Question::MachineTasks(host.clone());
     ctx.ask_every(question.clone(), MACHINE_TASKS_READ_EVERY);
+
     let subject = Subject { host, what: "the task list", code: BlockCode::TaskRunning };
     judge_answer(ctx, question, &subject, |answer| {
         let Answer::MachineTasks(tasks) = answer else { return Ok(()) };

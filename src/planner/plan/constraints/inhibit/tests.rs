@@ -49,6 +49,7 @@ fn quiet() -> Observation {
         seen.hosts.insert(host.into(), observed);
     }
     *seen.guests = [(Vmid(101), guest("host1")), (Vmid(201), guest("host2"))].into();
+
     for vmid in [Vmid(101), Vmid(201)] {
         answer(&mut seen, Question::Guest(vmid), Answer::Guest(GuestFacts::default().into()));
     }
@@ -104,6 +105,7 @@ fn inhibitor_codes(more: &str, seen: &Observation, phase: DrainPhase) -> Option<
     let ctx = draft.context();
     let host = "host2".into();
     let settings = policy.host(&host).unwrap();
+
     let objections = inhibitors(&ctx, &host, settings, phase);
     let blocked: Vec<&Blocked> = objections.iter().filter_map(Blocker::blocked).collect();
     assert!(blocked.iter().all(|block| !block.remedy.is_empty()), "{blocked:?}");
@@ -133,6 +135,7 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, DrainPhase)> {
         let ceph = ObservedCeph { daemons: vec!["osd.2".into()], noout: false, needed };
         with(&|seen| answer(seen, Question::Ceph("host2".into()), Answer::Ceph(ceph.clone())))
     };
+
     let replicated = Answer::Replications(Replications {
         jobs: vec![ObservedReplication {
             guest: Vmid(101),
@@ -147,6 +150,7 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, DrainPhase)> {
     let enabled = StorageConfig { server: None, kind: "nfs".into(), disabled: false, hosts: None };
     let uses =
         spot_model::GuestFacts { storages: ["media".to_owned()].into(), ..Default::default() };
+
     vec![
         ("backups", "", with(&|seen| seen.tasks.push(task("host2", "vzdump", "201"))), Pending),
         ("backups", "", with(&|seen| answer(seen, Question::BackupJobs, due(201, "pbs"))), Pending),
@@ -235,9 +239,12 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, DrainPhase)> {
 
 #[test]
 fn every_inhibitor_has_its_own_code() {
-    let codes =
-        cases().into_iter().map(|(_, more, seen, phase)| inhibitor_codes(more, &seen, phase));
-    let codes: Vec<String> = codes.map(|codes| codes.expect("it is known").remove(0)).collect();
+    let codes: Vec<String> = cases()
+        .into_iter()
+        .map(|(_, more, seen, phase)| inhibitor_codes(more, &seen, phase))
+        .map(|codes| codes.expect("it is known").remove(0))
+        .collect();
+
     let expected = [
         "backup_running",
         "backup_soon",
@@ -279,9 +286,11 @@ fn each_inhibitor_is_disabled_only_by_its_own_key() {
 #[test]
 fn work_on_other_hosts_blocks_no_power_off() {
     assert_eq!(inhibitor_codes("", &quiet(), Pending), Some(vec![]));
+
     let mut seen = quiet();
     answer(&mut seen, Question::BackupJobs, due(101, "pbs"));
     assert_eq!(inhibitor_codes("", &seen, Pending), Some(vec![]), "a backup of a guest on host1");
+
     seen.tasks.push(task("host1", "imgcopy", ""));
     assert_eq!(inhibitor_codes("", &seen, Pending), Some(vec![]), "a task on host1");
 }
@@ -296,6 +305,7 @@ fn a_reported_block_stands_until_the_new_answer() {
     let before = PreviousTurn::default();
     let later = Moment { monotonic: now().monotonic + Duration::from_secs(540), ..now() };
     seen.turn_began = later;
+
     let code = "storage_mounted";
     let reported = Entry::Blocked {
         code: code.into(),
@@ -304,6 +314,7 @@ fn a_reported_block_stands_until_the_new_answer() {
         sentence: "it is mounted".into(),
         for_seconds: None,
     };
+
     let mut ledger = Ledger::default();
     for expected in [false, true] {
         {
@@ -332,9 +343,11 @@ fn unreadable_data_counts_as_active() {
         let codes = inhibitor_codes(&serves, &seen, Pending);
         assert!(codes.as_ref().is_some_and(|codes| !codes.is_empty()), "{question:?}: {codes:?}");
         unread.push(codes);
+
         seen.answers.remove(question);
         assert_eq!(inhibitor_codes(&serves, &seen, Pending), None, "{question:?}");
     }
+
     assert_eq!(unread.len(), 8);
 }
 
@@ -342,7 +355,8 @@ fn unreadable_data_counts_as_active() {
 fn the_absence_of_ceph_and_zfs_is_read_again_before_it_expires() {
     let host = HostName::from("host2");
     let policy = policy("");
-    let (ledger, before) = (Ledger::default(), PreviousTurn::default());
+    let ledger = Ledger::default();
+    let before = PreviousTurn::default();
 
     for question in [Question::Ceph(host.clone()), Question::Pools(host.clone())] {
         for (minutes, is_asked, is_valid) in [(8, false, true), (10, true, true), (12, true, false)]
@@ -368,6 +382,7 @@ fn a_reboot_does_not_count_on_a_hook_to_set_noout() {
     let policy = policy(hooked);
     let ledger = Ledger::default();
     let mut seen = quiet();
+
     for noout in [false, true] {
         let ceph = ObservedCeph { daemons: vec!["osd.2".into()], noout, needed: None };
         answer(&mut seen, Question::Ceph(host.clone()), Answer::Ceph(ceph));
@@ -386,13 +401,16 @@ fn a_reboot_waits_for_a_resilver_even_after_spot_down() {
     let mut seen = quiet();
     let down = Entry::pause(&host, "anna", None, None);
     crate::detect::apply(&mut ledger, now().civil, &down).unwrap();
+
     let scan = PoolScan::Running { kind: ScanKind::Resilver, since: Some(now().civil) };
     let pools = [("tank".to_owned(), ZfsPool { healthy: false, suspended: false, scan })].into();
     answer(&mut seen, Question::Pools(host.clone()), Answer::Pools(ObservedPools::Listed(pools)));
+
     let policy = policy("");
     let before = PreviousTurn::default();
     let draft = crate::plan::new_draft(&policy, &seen, &ledger, now().civil, &before);
     let ctx = draft.context();
+
     assert!(inhibitors(&ctx, &host, policy.host(&host).unwrap(), Finished).is_empty());
     assert_eq!(against_reboot(&ctx, &host).unwrap().blocked().unwrap().code, BlockCode::ZfsScan);
 }

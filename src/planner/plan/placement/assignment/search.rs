@@ -22,24 +22,27 @@ const MAX_WORKLOADS_TO_SEARCH: usize = 400;
 const MAX_POLISH_ROUNDS: u32 = 8;
 
 pub(super) fn best(
-    rooms: &[HostCapacity],
+    capacities: &[HostCapacity],
     workloads: &[Workload],
 ) -> Result<Vec<Place>, Shortfall> {
     let cheapest: Vec<Cost> = workloads.iter().map(lowest_cost).collect();
     let lower_bound = cheapest.iter().fold(Cost::default(), |sum, cost| sum.plus(*cost));
-    let mut draft = first_draft(rooms, workloads);
+
+    let mut draft = first_draft(capacities, workloads);
     let mut found = draft.cost().map(|cost| (cost, draft.places.clone()));
     if found.as_ref().is_some_and(|(cost, _)| *cost > lower_bound) {
         polish(&mut draft);
         found = draft.cost().map(|cost| (cost, draft.places.clone()));
     }
+
     let is_optimal = found.as_ref().is_some_and(|(cost, _)| *cost <= lower_bound);
     let limit = if found.is_none() { MAX_WORKLOADS_TO_SEARCH } else { MAX_WORKLOADS_TO_OPTIMISE };
     if !is_optimal && workloads.len() <= limit {
-        let mut search = Search::new(rooms, workloads, &cheapest, found);
+        let mut search = Search::new(capacities, workloads, &cheapest, found);
         search.explore(0, Cost::default());
         found = search.found;
     }
+
     match found {
         Some((_, places)) => Ok(places.into_iter().flatten().collect()),
         None => Err(draft.shortfall()),
@@ -69,10 +72,10 @@ fn by_size(workloads: &[Workload]) -> Vec<usize> {
 
 /// Puts each workload in its cheapest place and evicts others where it does not fit. The better
 /// result of two orders wins.
-fn first_draft<'a>(rooms: &'a [HostCapacity], workloads: &'a [Workload]) -> Draft<'a> {
+fn first_draft<'a>(capacities: &'a [HostCapacity], workloads: &'a [Workload]) -> Draft<'a> {
     let mut best: Option<Draft<'a>> = None;
     for order in [by_size(workloads), by_difficulty(workloads)] {
-        let mut draft = Draft::new(rooms, workloads);
+        let mut draft = Draft::new(capacities, workloads);
         let mut steps = MAX_EVICTION_STEPS;
         for workload in order {
             if let Some(place) = draft.cheapest(workload) {
@@ -81,6 +84,7 @@ fn first_draft<'a>(rooms: &'a [HostCapacity], workloads: &'a [Workload]) -> Draf
                 evict(&mut draft, workload, MAX_EVICTION_CHAIN, &mut steps);
             }
         }
+
         let unplaced = count_unplaced(&draft);
         if unplaced == 0 {
             return draft;
@@ -101,6 +105,7 @@ fn evict(draft: &mut Draft<'_>, workload: usize, chain: u32, steps: &mut u32) ->
     if chain == 0 {
         return false;
     }
+
     let workloads = draft.workloads;
     for choice in &workloads[workload].choices {
         let Place::Room(room) = choice.place else { continue };
@@ -112,6 +117,7 @@ fn evict(draft: &mut Draft<'_>, workload: usize, chain: u32, steps: &mut u32) ->
                 return false;
             }
             *steps -= 1;
+
             let Some(before) = draft.unassign(other) else { continue };
             if draft.admits(workload, choice.place) {
                 draft.assign(workload, choice.place);
@@ -167,7 +173,7 @@ struct Search<'a> {
 
 impl<'a> Search<'a> {
     fn new(
-        rooms: &'a [HostCapacity],
+        capacities: &'a [HostCapacity],
         workloads: &'a [Workload],
         cheapest: &[Cost],
         found: Option<(Cost, Vec<Option<Place>>)>,
@@ -185,8 +191,9 @@ impl<'a> Search<'a> {
             });
         }
         to_come.reverse();
+
         Search {
-            draft: Draft::new(rooms, workloads),
+            draft: Draft::new(capacities, workloads),
             order,
             to_come,
             found,
@@ -200,6 +207,7 @@ impl<'a> Search<'a> {
             return;
         }
         self.steps -= 1;
+
         let to_come = self.to_come[depth];
         let cannot_win =
             self.found.as_ref().is_some_and(|(known, _)| cost.plus(to_come.cost) >= *known);
@@ -210,13 +218,16 @@ impl<'a> Search<'a> {
             self.found = Some((cost, self.draft.places.clone()));
             return;
         };
-        let choices = self.draft.workloads[workload].choices.iter();
-        let mut open: Vec<(Cost, usize, Place)> = choices
+
+        let mut open: Vec<(Cost, usize, Place)> = self.draft.workloads[workload]
+            .choices
+            .iter()
             .enumerate()
             .filter(|(_, choice)| self.draft.admits(workload, choice.place))
             .map(|(index, choice)| (self.draft.price(workload, *choice), index, choice.place))
             .collect();
         open.sort();
+
         for (price, _, place) in open {
             self.draft.assign(workload, place);
             self.explore(depth + 1, cost.plus(price));

@@ -11,7 +11,7 @@ use super::*;
 const GIB: u64 = 1 << 30;
 
 /// Whether every place is one of the workload's choices and no capacity is used twice.
-fn holds_up(rooms: &[HostCapacity], workloads: &[Workload], places: &[Place]) -> bool {
+fn holds_up(capacities: &[HostCapacity], workloads: &[Workload], places: &[Place]) -> bool {
     let chosen = workloads
         .iter()
         .zip(places)
@@ -23,8 +23,9 @@ fn holds_up(rooms: &[HostCapacity], workloads: &[Workload], places: &[Place]) ->
         let there = move |place: &Place| *place == Place::Room(room) || *place == Place::Stay(room);
         workloads.iter().zip(places).filter(move |(_, place)| there(place))
     };
+
     chosen
-        && (0..rooms.len()).all(|room| {
+        && (0..capacities.len()).all(|room| {
             let memory: u64 = inside(room).map(|(workload, _)| workload.memory_bytes).sum();
             let mut disks: BTreeMap<&String, u64> = BTreeMap::new();
             for (workload, _) in inside(room) {
@@ -34,11 +35,12 @@ fn holds_up(rooms: &[HostCapacity], workloads: &[Workload], places: &[Place]) ->
             }
             let space = disks
                 .iter()
-                .all(|(name, bytes)| rooms[room].storages.get(*name).unwrap_or(&0) >= bytes);
+                .all(|(name, bytes)| capacities[room].storages.get(*name).unwrap_or(&0) >= bytes);
+
             let names: Vec<&String> =
                 around(room).filter_map(|(workload, _)| workload.apart.as_ref()).collect();
             let distinct: BTreeSet<&String> = names.iter().copied().collect();
-            memory <= rooms[room].free_bytes && space && names.len() == distinct.len()
+            memory <= capacities[room].free_bytes && space && names.len() == distinct.len()
         })
 }
 
@@ -56,7 +58,7 @@ fn cost(workloads: &[Workload], places: &[Place]) -> (u64, u64) {
 }
 
 /// The best assignment, found by trying all.
-fn best_of_all(rooms: &[HostCapacity], workloads: &[Workload]) -> Option<(u64, u64)> {
+fn best_of_all(capacities: &[HostCapacity], workloads: &[Workload]) -> Option<(u64, u64)> {
     let count: usize = workloads.iter().map(|workload| workload.choices.len()).product();
     let nth = |mut number: usize| -> Vec<Place> {
         let pick = |workload: &Workload| {
@@ -66,8 +68,12 @@ fn best_of_all(rooms: &[HostCapacity], workloads: &[Workload]) -> Option<(u64, u
         };
         workloads.iter().map(pick).collect()
     };
-    let sound = (0..count).map(nth).filter(|places| holds_up(rooms, workloads, places));
-    sound.map(|places| cost(workloads, &places)).min()
+
+    (0..count)
+        .map(nth)
+        .filter(|places| holds_up(capacities, workloads, places))
+        .map(|places| cost(workloads, &places))
+        .min()
 }
 
 /// Up to 6 guests on 4 hosts: tight rooms, local disks, `apart` groups, guests that may stay or be
@@ -80,7 +86,8 @@ fn drawn(rng: &mut Rng) -> (Vec<HostCapacity>, Vec<Workload>) {
         free_millicores: rng.u64(0..8000),
         storages: [("local".to_owned(), rng.u64(0..200) * GIB)].into(),
     };
-    let rooms: Vec<HostCapacity> = (0..hosts).map(|_| room(rng)).collect();
+    let capacities: Vec<HostCapacity> = (0..hosts).map(|_| room(rng)).collect();
+
     let workload = |rng: &mut Rng| {
         let mut choices = Vec::new();
         for room in 0..hosts {
@@ -97,6 +104,7 @@ fn drawn(rng: &mut Rng) -> (Vec<HostCapacity>, Vec<Workload>) {
         if rng.u8(..6) == 0 || choices.is_empty() {
             choices.push(PlaceOption { place: Place::Away, rank: 100 });
         }
+
         let disks = match rng.u8(..3) {
             0 => [("local".to_owned(), rng.u64(1..100) * GIB)].into(),
             _ => BTreeMap::new(),
@@ -109,8 +117,9 @@ fn drawn(rng: &mut Rng) -> (Vec<HostCapacity>, Vec<Workload>) {
             choices,
         }
     };
+
     let workloads = (0..rng.usize(0..=6)).map(|_| workload(rng)).collect();
-    (rooms, workloads)
+    (capacities, workloads)
 }
 
 #[test]
@@ -119,15 +128,17 @@ fn the_best_assignment_is_found_if_one_exists() {
     let mut impossible = 0;
     let mut ours = 0.0;
     let mut least = 0.0;
+
     for seed in 0..3000 {
         let mut rng = Rng::with_seed(seed);
-        let (rooms, workloads) = drawn(&mut rng);
-        match (assign(&rooms, &workloads), best_of_all(&rooms, &workloads)) {
+        let (capacities, workloads) = drawn(&mut rng);
+        match (assign(&capacities, &workloads), best_of_all(&capacities, &workloads)) {
             (Ok(places), Some(best)) => {
-                assert!(holds_up(&rooms, &workloads, &places), "seed {seed}: {places:?}");
+                assert!(holds_up(&capacities, &workloads, &places), "seed {seed}: {places:?}");
                 let paid = cost(&workloads, &places);
                 assert_eq!(paid.0, best.0, "seed {seed}: preferences come first");
-                (ours, least) = (ours + paid.1 as f64, least + best.1 as f64);
+                ours += paid.1 as f64;
+                least += best.1 as f64;
                 possible += 1;
             }
             (Err(short), None) => {
@@ -137,29 +148,32 @@ fn the_best_assignment_is_found_if_one_exists() {
             (ours, all) => panic!("seed {seed}: {ours:?}, and of all assignments {all:?}"),
         }
     }
+
     assert!(possible > 1000 && impossible > 300, "{possible} possible, {impossible} not");
     assert!(ours <= 1.1 * least, "{ours} bytes moved where {least} would do");
 }
 
 #[test]
 fn a_guest_is_not_moved_for_an_equal_one() {
-    let rooms = vec![HostCapacity { free_bytes: 64 * GIB, ..HostCapacity::default() }; 2];
+    let capacities = vec![HostCapacity { free_bytes: 64 * GIB, ..HostCapacity::default() }; 2];
     let stay = PlaceOption { place: Place::Stay(0), rank: 0 };
     let go = PlaceOption { place: Place::Room(1), rank: 0 };
     let workload = Workload { memory_bytes: GIB, choices: vec![go, stay], ..Workload::default() };
-    assert_eq!(assign(&rooms, &[workload]), Ok(vec![Place::Stay(0)]));
+
+    assert_eq!(assign(&capacities, &[workload]), Ok(vec![Place::Stay(0)]));
 }
 
 #[test]
 fn every_guest_without_a_place_names_the_missing_capacity() {
-    let rooms = vec![HostCapacity { free_bytes: 10 * GIB, ..HostCapacity::default() }];
+    let capacities = vec![HostCapacity { free_bytes: 10 * GIB, ..HostCapacity::default() }];
     let choices = vec![PlaceOption { place: Place::Room(0), rank: 0 }];
     let workload = |gib: u64| Workload {
         memory_bytes: gib * GIB,
         choices: choices.clone(),
         ..Workload::default()
     };
-    let short = assign(&rooms, &[workload(8), workload(3), workload(4)]).unwrap_err();
+
+    let short = assign(&capacities, &[workload(8), workload(3), workload(4)]).unwrap_err();
     assert_eq!(short.left_over, vec![1, 2]);
     let lack = |workload, gib| {
         let what = MissingResource::Memory { bytes: gib * GIB };
@@ -170,10 +184,12 @@ fn every_guest_without_a_place_names_the_missing_capacity() {
 
 #[test]
 fn a_volume_of_unknown_size_still_needs_its_storage() {
-    let rooms = [HostCapacity { free_bytes: GIB, ..HostCapacity::default() }];
+    let capacities = [HostCapacity { free_bytes: GIB, ..HostCapacity::default() }];
     let choices = vec![PlaceOption { place: Place::Room(0), rank: 0 }];
     let disks = BTreeMap::from([("media".to_owned(), 0)]);
-    let short = assign(&rooms, &[Workload { choices, disks, ..Workload::default() }]).unwrap_err();
+
+    let short =
+        assign(&capacities, &[Workload { choices, disks, ..Workload::default() }]).unwrap_err();
     let what = MissingResource::Storage { name: "media".into(), bytes: None };
     assert_eq!(short.lacks, [ResourceLack { workload: 0, room: 0, what }]);
 }
@@ -186,11 +202,12 @@ fn busy_processors_are_avoided_but_not_forbidden() {
         most_millicores: None,
         storages: BTreeMap::new(),
     };
-    let rooms = vec![room(1), room(8)];
+    let capacities = vec![room(1), room(8)];
     let choices = [0, 1].map(|room| PlaceOption { place: Place::Room(room), rank: 0 }).to_vec();
     let workload = Workload { memory_bytes: GIB, millicores: 4000, choices, ..Workload::default() };
-    assert_eq!(assign(&rooms, std::slice::from_ref(&workload)), Ok(vec![Place::Room(1)]));
-    assert!(assign(&rooms, &vec![workload; 9]).is_ok(), "slow is better than off");
+
+    assert_eq!(assign(&capacities, std::slice::from_ref(&workload)), Ok(vec![Place::Room(1)]));
+    assert!(assign(&capacities, &vec![workload; 9]).is_ok(), "slow is better than off");
 }
 
 /// Rooms with a known solution in which all workloads fit, with `slack` percent to spare.
@@ -201,12 +218,12 @@ fn planted(
     slack: u64,
 ) -> (Vec<HostCapacity>, Vec<Workload>) {
     let mut rng = Rng::with_seed(seed);
-    let mut rooms = vec![HostCapacity::default(); hosts];
+    let mut capacities = vec![HostCapacity::default(); hosts];
     let mut workloads = Vec::new();
     for _ in 0..guests {
         let home = rng.usize(..hosts);
         let memory_bytes = [1, 2, 2, 4, 4, 8, 16, 32][rng.usize(..8)] * GIB / 2;
-        rooms[home].free_bytes += memory_bytes;
+        capacities[home].free_bytes += memory_bytes;
         let mut choices = vec![PlaceOption { place: Place::Room(home), rank: rng.u32(0..2) }];
         for room in (0..hosts).filter(|room| *room != home) {
             if rng.u8(..3) > 0 {
@@ -215,10 +232,11 @@ fn planted(
         }
         workloads.push(Workload { memory_bytes, choices, ..Workload::default() });
     }
-    for room in &mut rooms {
-        room.free_bytes += room.free_bytes / 100 * slack;
+
+    for capacity in &mut capacities {
+        capacity.free_bytes += capacity.free_bytes / 100 * slack;
     }
-    (rooms, workloads)
+    (capacities, workloads)
 }
 
 proptest! {
@@ -228,25 +246,26 @@ proptest! {
     fn large_sets_that_fit_are_placed(
         seed in any::<u64>(), guests in 7usize..200, hosts in 2usize..16,
     ) {
-        let (rooms, workloads) = planted(seed, guests, hosts, 3);
-        let places = assign(&rooms, &workloads);
+        let (capacities, workloads) = planted(seed, guests, hosts, 3);
+        let places = assign(&capacities, &workloads);
         prop_assert!(places.is_ok(), "{places:?}");
         let places = places.unwrap();
-        prop_assert!(holds_up(&rooms, &workloads, &places));
-        prop_assert_eq!(Ok(places), assign(&rooms, &workloads));
+        prop_assert!(holds_up(&capacities, &workloads, &places));
+        prop_assert_eq!(Ok(places), assign(&capacities, &workloads));
     }
 
     #[test]
     fn no_capacity_is_assigned_twice(
         seed in any::<u64>(), guests in 7usize..80, hosts in 1usize..8,
     ) {
-        let (mut rooms, workloads) = planted(seed, guests, hosts, 0);
-        let lucky = assign(&rooms, &workloads);
-        prop_assert!(lucky.is_err() || holds_up(&rooms, &workloads, &lucky.unwrap()));
-        for room in &mut rooms {
-            room.free_bytes = room.free_bytes / 10 * 7;
+        let (mut capacities, workloads) = planted(seed, guests, hosts, 0);
+        let lucky = assign(&capacities, &workloads);
+        prop_assert!(lucky.is_err() || holds_up(&capacities, &workloads, &lucky.unwrap()));
+
+        for capacity in &mut capacities {
+            capacity.free_bytes = capacity.free_bytes / 10 * 7;
         }
-        let short = assign(&rooms, &workloads);
+        let short = assign(&capacities, &workloads);
         prop_assert!(short.is_err_and(|short| !short.lacks.is_empty()));
     }
 }

@@ -112,17 +112,23 @@ fn survey(
     reservations: &Reservations,
     candidates: &[Candidate<'_>],
 ) -> (Rooms, Vec<PlanResult<Workload>>) {
-    let hosts = candidates.iter().flat_map(|candidate| {
-        candidate.hosts.iter().map(|(host, _)| host).chain([&candidate.guest.host])
-    });
-    let names: Vec<HostName> =
-        hosts.collect::<BTreeSet<&HostName>>().into_iter().cloned().collect();
+    let names: Vec<HostName> = candidates
+        .iter()
+        .flat_map(|candidate| {
+            candidate.hosts.iter().map(|(host, _)| host).chain([&candidate.guest.host])
+        })
+        .collect::<BTreeSet<&HostName>>()
+        .into_iter()
+        .cloned()
+        .collect();
+
     let rules = RoomRules {
         keeps_reserve: !candidates.iter().all(|candidate| candidate.starts_in_place),
         preempts: !candidates.iter().any(|candidate| candidate.guest.preemptible()),
     };
     let capacities = names.iter().map(|host| room(ctx, reservations, host, rules)).collect();
     let rooms = Rooms { names, capacities };
+
     let group_hosts = hosts_of_apart_groups(ctx, reservations, candidates);
     let workloads = candidates
         .iter()
@@ -149,12 +155,14 @@ pub fn fit(
     if !unplaced.is_empty() {
         return Err(unplaced);
     }
+
     let capacities: Vec<HostCapacity> =
         rooms.capacities.iter().map(|capacity| capacity.clone().unwrap_or_default()).collect();
     let shortfall = match assign(&capacities, &workloads) {
         Ok(places) => return Ok(Fit { names: rooms.names, workloads, places }),
         Err(shortfall) => shortfall,
     };
+
     let has_others = candidates.len() > 1;
     for index in shortfall.left_over {
         let left_over = LeftOver {
@@ -183,9 +191,10 @@ pub fn demand(
             present_room,
         })
         .collect();
+
     Demand {
         names: rooms.names,
-        rooms: rooms.capacities.into_iter().map(Result::unwrap_or_default).collect(),
+        capacities: rooms.capacities.into_iter().map(Result::unwrap_or_default).collect(),
         workloads,
     }
 }
@@ -228,6 +237,7 @@ fn reserve_for(
     } else {
         workload.memory_bytes
     };
+
     reservations.reserve_memory(host, bytes);
     reservations.reserve_disks(host, &workload.disks);
     reservations.guests.entry(host.clone()).or_default().insert(candidate.guest.vmid);
@@ -261,8 +271,14 @@ fn workload(
 ) -> PlanResult<Workload> {
     let guest = candidate.guest;
     let memory_bytes = if candidate.had_capacity { 0 } else { needed_memory(ctx, candidate)? };
-    let moving = candidate.along.iter().chain([&guest]);
-    let millicores = moving.filter_map(|guest| guest.cpu).map(|cpu| cpu.used_millicores).sum();
+    let millicores = candidate
+        .along
+        .iter()
+        .chain([&guest])
+        .filter_map(|guest| guest.cpu)
+        .map(|cpu| cpu.used_millicores)
+        .sum();
+
     let mut choices = Vec::new();
     let mut unknown = None;
     let mut barred = None;
@@ -277,6 +293,7 @@ fn workload(
             Err(why) => unknown = Some(why.clone()),
         }
     }
+
     if let Some(rank) = candidate.stays {
         choices.push(PlaceOption { place: Place::Stay(rooms.index_of(&guest.host)), rank });
     }
@@ -288,6 +305,7 @@ fn workload(
     {
         return Err(why);
     }
+
     let disks = if candidate.local_disks {
         local_bytes(ctx, guest.vmid, candidate.hosts.iter().map(|(host, _)| host))
     } else {
@@ -309,8 +327,10 @@ fn conflict_on(
     {
         return Some(format!("another guest of `apart: {group}` runs on {host}"));
     }
-    let holders = holders(ctx, guest.vmid, host, reservations.guests_bound_for(host));
-    let holder = holders.into_iter().find(|holder| !gives_way(ctx, *holder, guest))?;
+
+    let holder = holders(ctx, guest.vmid, host, reservations.guests_bound_for(host))
+        .into_iter()
+        .find(|holder| !gives_way(ctx, *holder, guest))?;
     Some(format!("guest {} uses its PCI card on {host}", holder.vmid))
 }
 
@@ -324,15 +344,19 @@ fn hosts_of_apart_groups(
     if candidates.iter().all(|candidate| candidate.guest.apart().is_none()) {
         return BTreeMap::new();
     }
+
     let mut taken = reservations.apart.clone();
     let candidate_ids: BTreeSet<Vmid> =
         candidates.iter().map(|candidate| candidate.guest.vmid).collect();
-    let destination = |request: &Request| {
-        let Request::Migrate { guest, to, .. } = request else { return None };
-        Some((*guest, to.clone()))
-    };
-    let destinations: BTreeMap<Vmid, HostName> =
-        ctx.ledger.requested().filter_map(destination).collect();
+    let destinations: BTreeMap<Vmid, HostName> = ctx
+        .ledger
+        .requested()
+        .filter_map(|request| {
+            let Request::Migrate { guest, to, .. } = request else { return None };
+            Some((*guest, to.clone()))
+        })
+        .collect();
+
     for guest in ctx.guests() {
         if candidate_ids.contains(&guest.vmid) || !guest.status.may_run() {
             continue;
@@ -351,8 +375,10 @@ fn hosts_of_apart_groups(
 const ZFS_CACHE_HINT: &str = " (ZFS's cache counts as used there; `zfs_arc_max` limits it)";
 
 fn has_zfs(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let mut storages = ctx.seen.storages.iter();
-    storages.any(|storage| storage.host == *host && storage.kind.as_deref() == Some("zfspool"))
+    ctx.seen
+        .storages
+        .iter()
+        .any(|storage| storage.host == *host && storage.kind.as_deref() == Some("zfspool"))
 }
 
 /// A candidate for which the assignment has found no place.
@@ -374,6 +400,7 @@ impl LeftOver<'_> {
                 return why.clone();
             }
         }
+
         if self.lacks.is_empty() {
             let guests = self.with_partners();
             let mib = self.workload.memory_bytes >> 20;
@@ -381,6 +408,7 @@ impl LeftOver<'_> {
                 "no host has enough free memory for {guests} ({mib} MiB)"
             ));
         }
+
         let causes: Vec<String> = self
             .lacks
             .iter()
@@ -422,9 +450,12 @@ impl LeftOver<'_> {
 
     /// How a sentence refers to the guest and to those that move along with it.
     fn with_partners(&self) -> String {
-        let partners = self.candidate.along.iter();
-        let partners: Vec<String> =
-            partners.map(|partner| format!("{} {}", partner.kind, partner.vmid)).collect();
+        let partners: Vec<String> = self
+            .candidate
+            .along
+            .iter()
+            .map(|partner| format!("{} {}", partner.kind, partner.vmid))
+            .collect();
         if partners.is_empty() {
             return "it".to_owned();
         }

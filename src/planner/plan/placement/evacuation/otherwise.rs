@@ -58,6 +58,7 @@ pub(super) fn without_target(
         (Some(Blocker::Lasting(barred)), _) => Some(barred.sentence),
         (None, _) => None,
     };
+
     let causes: Vec<String> = lack_of_room.iter().map(Blocker::to_string).chain(barred).collect();
     let (why, not_moved) = if causes.is_empty() {
         ("no other host that stays on can take it".to_owned(), NotMoved::OtherHostsOff)
@@ -87,10 +88,12 @@ pub(super) fn apply_otherwise(
             return block_for_obstacle(guest, &blocker).lasting();
         }
     }
+
     let failed_hibernation = failed_stop(ctx, guest, AttemptKind::Hibernate);
     if rule.otherwise.hibernates() && failed_hibernation.is_none() && can_hibernate(ctx, guest)? {
         return Ok(Departure::Hibernate(decisive_cause(ctx, guest, not_moved)));
     }
+
     // A guest of the HA manager is not shut down, because the manager would start it again.
     if rule.otherwise.shuts_down() && guest.ha.is_none() {
         return match failed_stop(ctx, guest, AttemptKind::Stop) {
@@ -98,6 +101,7 @@ pub(super) fn apply_otherwise(
             Some(failure) => block_for_failed_stop(guest, AttemptKind::Stop, failure).lasting(),
         };
     }
+
     let could_migrate = matches!(not_moved, NotMoved::OtherHostsOff | NotMoved::NoHostTakesIt(_));
     let blocked = if could_migrate && rule.otherwise.shuts_down() {
         keeps_host_on(guest, phrase!(CAUSES, "ha"), phrase!(CAUSES, "remedy/ha", vmid))

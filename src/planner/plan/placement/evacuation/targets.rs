@@ -37,13 +37,14 @@ enum FoundPlace {
 pub(super) fn assign_targets(
     ctx: &PlanContext<'_>,
     reservations: &mut Reservations,
-    departures: &mut [GuestEvacuation<'_>],
+    evacuations: &mut [GuestEvacuation<'_>],
     goal: PlacementGoal,
 ) {
-    join_ha_partners(ctx, departures);
+    join_ha_partners(ctx, evacuations);
+
     let mut unassigned = Vec::new();
     let mut candidates = Vec::new();
-    for (index, (guest, departure)) in departures.iter().enumerate() {
+    for (index, (guest, departure)) in evacuations.iter().enumerate() {
         let Ok(Departure::Unassigned { local_disks, hosts, .. }) = departure else { continue };
         unassigned.push(index);
         candidates.push(Candidate {
@@ -53,9 +54,10 @@ pub(super) fn assign_targets(
             ..Candidate::new(*guest, hosts.clone())
         });
     }
+
     let places = find_places(ctx, reservations, candidates, goal);
     for (index, place) in unassigned.into_iter().zip(places) {
-        let (guest, departure) = &mut departures[index];
+        let (guest, departure) = &mut evacuations[index];
         let undecided = std::mem::replace(departure, Err(Blocker::AwaitingData));
         *departure = undecided
             .and_then(|unassigned| apply_place(ctx, reservations, *guest, unassigned, place, goal));
@@ -72,6 +74,7 @@ fn find_places(
     if let Some(placements) = place_within_limits(ctx, reservations, &candidates) {
         return placements.into_iter().map(FoundPlace::Placed).collect();
     }
+
     let mut places: Vec<_> = candidates.iter().map(|_| FoundPlace::OthersLackRoom).collect();
     // The candidates that are still tried, and the position of each in `places`.
     let (mut positions, mut candidates): (Vec<usize>, Vec<Candidate<'_>>) =
@@ -86,6 +89,7 @@ fn find_places(
             }
             Err(unplaced) => unplaced,
         };
+
         let mut without_place = BTreeSet::new();
         for (index, why) in unplaced {
             places[positions[index]] = FoundPlace::NoRoom(why);
@@ -94,6 +98,7 @@ fn find_places(
         if goal == PlacementGoal::AllOrNone || without_place.is_empty() {
             break;
         }
+
         (positions, candidates) = positions
             .into_iter()
             .zip(candidates)
@@ -115,11 +120,13 @@ fn place_within_limits(
     if !has_limits || kept_off(ctx, &candidates.first()?.guest.host) {
         return None;
     }
+
     let mut within_limits = reservations.clone().within_limits(Some(Margin::NONE));
     let placements = place_all(ctx, &mut within_limits, candidates).ok()?;
     if placements.contains(&Placement::Stopped) {
         return None;
     }
+
     *reservations = within_limits.within_limits(None);
     Some(placements)
 }
@@ -136,6 +143,7 @@ fn apply_place(
     let Departure::Unassigned { how, local_disks, hosts, if_unplaced } = departure else {
         return Ok(departure);
     };
+
     // While a guest arrives, its memory may count twice: in its new host's report, and as a
     // reservation. Such a false lack of room must neither stop a guest nor be reported as new.
     let needs_certain_room = match &place {
@@ -151,6 +159,7 @@ fn apply_place(
     if needs_certain_room && hosts.iter().any(|(host, _)| is_room_uncertain(ctx, guest, host)) {
         return Ok(Departure::Unassigned { how, local_disks, hosts, if_unplaced });
     }
+
     match place {
         FoundPlace::Placed(Placement::At(to)) => Ok(Departure::Migrate { to, how, local_disks }),
         FoundPlace::Placed(Placement::Stays | Placement::Stopped) => {
@@ -175,15 +184,18 @@ fn apply_place(
 
 /// Guests that the HA manager keeps together need one common target. The first of them chooses for
 /// all: a host that each may use, preferably one where a partner already runs.
-fn join_ha_partners(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) {
-    for first in 0..departures.len() {
-        let (guest, Ok(Departure::Unassigned { hosts, .. })) = &departures[first] else { continue };
+fn join_ha_partners(ctx: &PlanContext<'_>, evacuations: &mut [GuestEvacuation<'_>]) {
+    for first in 0..evacuations.len() {
+        let (guest, Ok(Departure::Unassigned { hosts, .. })) = &evacuations[first] else {
+            continue;
+        };
         let kept_together = kept_together(ctx, *guest);
         if kept_together.is_empty() {
             continue;
         }
+
         let mut hosts = hosts.clone();
-        for (partner, departure) in &mut departures[first + 1..] {
+        for (partner, departure) in &mut evacuations[first + 1..] {
             if let Ok(Departure::Unassigned { hosts: partner_targets, .. }) = departure
                 && kept_together.iter().any(|other| other.vmid == partner.vmid)
             {
@@ -191,12 +203,14 @@ fn join_ha_partners(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>
                 *departure = Ok(Departure::WithPartner);
             }
         }
+
         let partner_hosts: BTreeSet<&HostName> =
             kept_together.iter().map(|partner| &partner.host).collect();
         if hosts.iter().any(|(host, _)| partner_hosts.contains(host)) {
             hosts.retain(|(host, _)| partner_hosts.contains(host));
         }
-        if let Ok(Departure::Unassigned { hosts: open, .. }) = &mut departures[first].1 {
+
+        if let Ok(Departure::Unassigned { hosts: open, .. }) = &mut evacuations[first].1 {
             *open = hosts;
         }
     }

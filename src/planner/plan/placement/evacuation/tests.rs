@@ -95,6 +95,7 @@ guests:
 {quorum}
 "
     ));
+
     let mut seen = Observation::blank(now());
     seen.quorate = Some(true);
     seen.guests.insert(VMID, guest.observed.clone());
@@ -102,6 +103,7 @@ guests:
         let answer = Ok(Answer::Guest(facts.clone().into()));
         seen.answers.insert(Question::Guest(VMID), StampedAnswer { asked: now(), answer });
     }
+
     let mut ledger = Ledger::default();
     ledger.guests.insert(VMID, guest.record.clone());
     for host in ["host1", "host2"] {
@@ -110,8 +112,11 @@ guests:
             .insert(host.into(), ObservedHost { memory, ..ObservedHost::plain(host, Some(true)) });
         let record = ledger.hosts.entry(host.into()).or_default();
         let long_ago = Some(now().civil - Duration::from_hours(5));
-        (record.member, record.since, record.ready) = (true, long_ago, long_ago);
+        record.member = true;
+        record.since = long_ago;
+        record.ready = long_ago;
     }
+
     let draft = new_draft(&policy, &seen, &ledger, now().civil, &PreviousTurn::default());
     let ctx = draft.context();
     match decide(&ctx) {
@@ -253,7 +258,9 @@ fn cause_of_shutdown(guest: &TestGuest, keys: &str) -> String {
 #[test]
 fn a_shutdown_carries_its_cause() {
     let mut large = vm();
-    (large.observed.memory_bytes, large.observed.used_bytes) = (Some(24 << 30), None);
+    large.observed.memory_bytes = Some(24 << 30);
+    large.observed.used_bytes = None;
+
     for (guest, keys, cause) in [
         (large, "prefer: [host2, host1]", "host1 has too little free memory"),
         (vm_with_device("hostpci0"), "prefer: [host2, host1]", "has a PCI device"),

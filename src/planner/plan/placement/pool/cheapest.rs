@@ -15,6 +15,7 @@ pub fn cheapest(costs: &[u64], enough: impl Fn(&[bool]) -> bool) -> Vec<bool> {
         sets.sort_by_key(|set| cost(costs, set));
         return sets.into_iter().find(|set| enough(set)).unwrap_or_else(|| vec![true; hosts]);
     }
+
     // Add the cheapest hosts until the set is enough, then remove those that turn out not to be
     // needed.
     let mut set = vec![false; hosts];
@@ -23,6 +24,7 @@ pub fn cheapest(costs: &[u64], enough: impl Fn(&[bool]) -> bool) -> Vec<bool> {
         set[chosen] = true;
         chosen += 1;
     }
+
     for host in (0..chosen.saturating_sub(1)).rev() {
         set[host] = false;
         if !enough(&set) {

@@ -61,6 +61,7 @@ pub fn choose_carriers(
     let problem = PoolProblem::new(ctx, stays_on, |_| true);
     let on = problem.cheapest_without_wakes();
     let mut carriers = problem.carriers(&on);
+
     let mut replaced = Vec::new();
     let exchange = problem.exchange(&on).filter(|cheaper| problem.exchange_lasts(&on, cheaper));
     let needs_recent_answers = exchange.is_some();
@@ -72,6 +73,7 @@ pub fn choose_carriers(
         // The hosts that are on carry their guests until the others are ready.
         carriers.extend(next);
     }
+
     let PoolProblem { kept_on_anyway, certain, .. } = problem;
     let without_reason = BTreeSet::new();
     PoolChoice { without_reason, kept_on_anyway, carriers, replaced, needs_recent_answers, certain }
@@ -120,9 +122,16 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         if !problem.options.iter().any(|host| is_drain_stuck(host)) {
             return problem;
         }
+
         let chosen = problem.cheapest_without_wakes();
-        let spared = problem.options.iter().zip(chosen).filter(|(_, is_chosen)| !is_chosen);
-        let kept = spared.map(|(host, _)| *host).filter(|host| is_drain_stuck(host)).collect();
+        let kept = problem
+            .options
+            .iter()
+            .zip(chosen)
+            .filter(|(_, is_chosen)| !is_chosen)
+            .map(|(host, _)| *host)
+            .filter(|host| is_drain_stuck(host))
+            .collect();
         PoolProblem::keeping(ctx, &stays_on, &runs, &kept)
     }
 
@@ -133,13 +142,13 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         runs: &impl Fn(Guest<'_>) -> bool,
         kept: &BTreeSet<&HostName>,
     ) -> PoolProblem<'s, 'a> {
-        let hosts = ctx
+        let (on, off): (Vec<&HostName>, Vec<&HostName>) = ctx
             .policy
             .hosts()
             .keys()
-            .filter(|host| !ctx.left_alone(host) && !ctx.seen.is_machine(host));
-        let (on, off): (Vec<&HostName>, Vec<&HostName>) =
-            hosts.partition(|host| ctx.state(host).serves());
+            .filter(|host| !ctx.left_alone(host) && !ctx.seen.is_machine(host))
+            .partition(|host| ctx.state(host).serves());
+
         let mut base = BTreeSet::new();
         let mut kept_on_anyway = BTreeSet::new();
         let mut options = Vec::new();
@@ -154,6 +163,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
             }
         }
         options.extend(off.into_iter().filter(|host| may_wake(ctx, host)));
+
         PoolProblem { kept_on_anyway, ..PoolProblem::among(ctx, base, options, runs) }
     }
 
@@ -166,6 +176,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     ) -> PoolProblem<'s, 'a> {
         let (options, costs) = by_cost(ctx, options);
         let open = base.iter().chain(&options).copied().collect();
+
         let mut candidates: Vec<Candidate<'a>> = Vec::new();
         let mut guests = Vec::new();
         let mut certain = true;
@@ -179,12 +190,16 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
                 candidates.push(candidate_among(ctx, guest, &open));
             }
         }
+
         // Hosts are filled only to a margin below their limits. Otherwise they would be full at
         // once and wake their helper again.
-        let on = options.iter().filter(|host| ctx.seen.is_member(host));
-        let margins = on.filter_map(|host| margin_without(ctx, host));
+        let margins = options
+            .iter()
+            .filter(|host| ctx.seen.is_member(host))
+            .filter_map(|host| margin_without(ctx, host));
         let reservations = Reservations::in_flight(ctx).within_limits(margins.max());
         let demand = demand(ctx, &reservations, &candidates);
+
         PoolProblem {
             ctx,
             base,
@@ -199,7 +214,8 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
 
     /// Whether all guests have room if of the options only `hosts` are on.
     pub fn has_room(&self, hosts: &BTreeSet<&HostName>) -> bool {
-        self.fits(&Vec::from_iter(self.options.iter().map(|host| hosts.contains(*host))))
+        let set: OptionSet = self.options.iter().map(|host| hosts.contains(*host)).collect();
+        self.fits(&set)
     }
 
     fn fits(&self, set: &[bool]) -> bool {
@@ -222,6 +238,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
             }
             set
         };
+
         let costs: Vec<u64> = admitted.iter().map(|option| self.costs[*option]).collect();
         to_option_set(&cheapest(&costs, |chosen| self.fits(&to_option_set(chosen))))
     }
@@ -233,6 +250,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         if chosen.is_empty() || chosen.iter().any(|host| !may_take_guests(self.ctx, host)) {
             return None;
         }
+
         let best = self.cheapest_among(|_| true);
         saves_enough(cost(&self.costs, &best), cost(&self.costs, on)).then_some(best)
     }
@@ -261,9 +279,8 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
 
     /// The hosts of a set that the pool keeps on, with what each of them carries.
     pub fn carriers(&self, set: &[bool]) -> BTreeMap<HostName, CarriedGuests> {
-        let chosen = (0..set.len())
-            .filter(|option| set[*option] && may_take_guests(self.ctx, self.options[*option]));
-        chosen
+        (0..set.len())
+            .filter(|option| set[*option] && may_take_guests(self.ctx, self.options[*option]))
             .map(|option| (self.options[option].clone(), self.guests_relying_on(set, option)))
             .collect()
     }
@@ -275,6 +292,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let open = self.open_hosts(&without);
         let leaves = |guest: usize| !without[self.guests[guest].option];
         let lack = self.demand.lack(leaves, &open);
+
         let apart_group = |guest: usize| self.demand.workloads[guest].workload.apart.as_ref();
         let mut guests = BTreeSet::new();
         for left_over in lack.guests {
@@ -291,7 +309,8 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
                 .unwrap_or(left_over);
             guests.insert(self.guests[staying].vmid);
         }
-        CarriedGuests { guests: Vec::from_iter(guests), full: lack.hosts, bytes: lack.bytes }
+
+        CarriedGuests { guests: guests.into_iter().collect(), full: lack.hosts, bytes: lack.bytes }
     }
 
     /// The hosts that take guests if this set stays on.
@@ -301,13 +320,19 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     }
 
     fn hosts_in(&self, set: &[bool]) -> Vec<&'a HostName> {
-        let chosen = self.options.iter().zip(set).filter(|(_, is_chosen)| **is_chosen);
-        chosen.map(|(host, _)| *host).collect()
+        self.options
+            .iter()
+            .zip(set)
+            .filter(|(_, is_chosen)| **is_chosen)
+            .map(|(host, _)| *host)
+            .collect()
     }
 
     fn hosts_only_in(&self, set: &[bool], other: &[bool]) -> Vec<&'a HostName> {
-        let options = (0..self.options.len()).filter(|option| set[*option] && !other[*option]);
-        options.map(|option| self.options[option]).collect()
+        (0..self.options.len())
+            .filter(|option| set[*option] && !other[*option])
+            .map(|option| self.options[option])
+            .collect()
     }
 }
 
@@ -342,8 +367,11 @@ fn may_take_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// Whether `host` has had a block of this `kind` for at least [`LASTING_BLOCK`].
 fn has_lasted(ctx: &PlanContext<'_>, host: &HostName, kind: impl Fn(&BlockCode) -> bool) -> bool {
-    let mut blocks = ctx.ledger.blocked.iter().filter(|(key, _)| key.host.as_ref() == Some(host));
-    blocks.any(|(key, standing)| kind(&key.code) && standing.since + LASTING_BLOCK <= ctx.now)
+    ctx.ledger
+        .blocked
+        .iter()
+        .filter(|(key, _)| key.host.as_ref() == Some(host))
+        .any(|(key, standing)| kind(&key.code) && standing.since + LASTING_BLOCK <= ctx.now)
 }
 
 /// Whether something other than room keeps a host on.
@@ -372,6 +400,7 @@ fn may_wake(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         *attempt == AttemptKind::Arrival && ctx.now >= failure.until(*attempt)
     });
     let asleep = record.off.is_some_and(|off| !off.is_unwanted()) && !ctx.seen.is_member(host);
+
     asleep
         && !ctx.is_always_on(host)
         && record.memory_bytes.is_some()
@@ -395,6 +424,7 @@ fn by_cost<'a>(
         let is_going_off = ctx.ledger.draining(host) || !may_take_guests(ctx, host);
         running_costs[host] + if is_going_off { COST_OF_GOING_OFF } else { 0 }
     };
+
     hosts.sort_by_cached_key(|host| {
         let is_off = !ctx.seen.is_member(host);
         (
@@ -406,6 +436,7 @@ fn by_cost<'a>(
             *host,
         )
     });
+
     let costs = hosts.iter().map(|host| cost(host)).collect();
     (hosts, costs)
 }

@@ -29,8 +29,13 @@ pub fn reasons(ctx: &PlanContext<'_>) -> Vec<(HostName, Reason)> {
             reasons.push((host, reason));
         }
     }
-    let hosts = ctx.policy.hosts().keys();
-    reasons.extend(hosts.filter_map(|host| Some((host.clone(), reason_to_hand_over(ctx, host)?))));
+
+    reasons.extend(
+        ctx.policy
+            .hosts()
+            .keys()
+            .filter_map(|host| Some((host.clone(), reason_to_hand_over(ctx, host)?))),
+    );
     reasons
 }
 
@@ -41,6 +46,7 @@ fn reason_to_hand_over(ctx: &PlanContext<'_>, host: &HostName) -> Option<Reason>
     if is_going_off || record.hold.is_some() || ctx.wanted(host) {
         return None;
     }
+
     requests::waiting_on(ctx, host).find_map(|(to, lease)| {
         let guest = ctx.guest(lease.guest?)?;
         let would_be_down = !guest.status.may_run() || guest.may_sleep_with_host();
@@ -61,6 +67,7 @@ fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
     if guest.preemptible() || record.hold.is_some() || kept_off(ctx, host) || ctx.wanted(host) {
         return None;
     }
+
     let since = match cause {
         StopCause::WithHost => {
             // The guest is fetched only if a regular sleep of its host would have left it running,
@@ -76,6 +83,7 @@ fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
     if !ctx.should_run(guest) {
         return None;
     }
+
     let stopped_with_host = cause == StopCause::WithHost;
     let is_due = match (record.off, record.came_up) {
         // Only a host that was lost is woken, not one that was meant to go off.
@@ -85,6 +93,7 @@ fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
         // The host is back. A guest that does not start keeps it on only for a while.
         (None, came_up) => came_up.is_some_and(|at| stopped.at < at && ctx.now < at + FETCH_WITHIN),
     };
+
     let guests = if stopped_with_host { GuestScope::None } else { GuestScope::Only(guest.vmid) };
     let sentence = coded!(REASONS, "left_behind", guest = guest.vmid);
     is_due.then(|| Reason { guests, ..Reason::new(ReasonSource::Fetch, sentence, since) })
@@ -103,12 +112,16 @@ fn preferred_since(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp>
     let placed = guest.record.placed.as_ref().filter(|placed| placed.to == guest.host)?;
     let may_go_to_any =
         was_stay_unscheduled(ctx, guest, placed.at) && can_leave_running(ctx, guest);
-    let hosts = guest.preferred_hosts().iter();
-    let hosts = hosts.take_while(|other| may_go_to_any || **other != guest.host);
-    let mut ready = hosts.filter(|other| ctx.brings_guest(other, guest.vmid));
-    let target = ready.find(|other| has_room(ctx, &Reservations::in_flight(ctx), guest, other))?;
-    let reasons = ctx.reasons(target).iter().filter(|reason| reason.brings(guest.vmid));
-    reasons
+    let target = guest
+        .preferred_hosts()
+        .iter()
+        .take_while(|other| may_go_to_any || **other != guest.host)
+        .filter(|other| ctx.brings_guest(other, guest.vmid))
+        .find(|other| has_room(ctx, &Reservations::in_flight(ctx), guest, other))?;
+
+    ctx.reasons(target)
+        .iter()
+        .filter(|reason| reason.brings(guest.vmid))
         .map(|reason| reason.since)
         .filter(|since| *since <= ctx.now)
         .max()
@@ -130,8 +143,10 @@ fn can_leave_running(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 
 /// When the outage ended that stopped a guest, which would have run on otherwise.
 fn outage_ended(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp> {
-    let conditions = ctx.policy.guest_rest_conditions(guest.traits());
-    let ended =
-        conditions.filter_map(|(_, rest)| ctx.ledger.conditions.changed_at(&rest.is)).max()?;
+    let ended = ctx
+        .policy
+        .guest_rest_conditions(guest.traits())
+        .filter_map(|(_, rest)| ctx.ledger.conditions.changed_at(&rest.is))
+        .max()?;
     if may_stop(ctx, guest) { None } else { Some(ended) }
 }

@@ -99,6 +99,7 @@ fn while_needed(
     if let Some(period) = ctx.ledger.host(host).on_periods.open() {
         return PoolVerdict { on: on(period.from), ..PoolVerdict::default() };
     }
+
     let is_on = is_on(ctx, host);
     let delay = match need {
         PoolNeed::Full if !is_on_for_pool(ctx, host) => {
@@ -111,6 +112,7 @@ fn while_needed(
         let exchange_at = (need == PoolNeed::Room).then(|| since + EXCHANGE_AFTER);
         return PoolVerdict { exchange_at, ..PoolVerdict::default() };
     }
+
     if !is_on && !may_start(ctx, host) {
         return PoolVerdict { blocked: Some(out_of_starts(ctx, host)), ..PoolVerdict::default() };
     }
@@ -131,16 +133,19 @@ fn while_spare(
     let Some(period) = ctx.ledger.host(host).on_periods.last() else {
         return PoolVerdict::default();
     };
+
     let room_since = period.until.unwrap_or(since);
     let may_linger = may_linger(ctx, host, replaced);
     let until = gathers_at(ctx, host, room_since);
     let lingers = may_linger && ctx.set_timer(until).is_running();
+
     let period_is_open = period.until.is_none();
     // While the host lingers, the journal ends its period only once the room has lasted, so that a
     // short dip in the load does not count as a break.
     let awaits_lasting_room =
         || lingers && ctx.set_timer(room_since + ROOM_COUNTS_AFTER).is_running();
     let period_ends = period_is_open && !awaits_lasting_room();
+
     // If the host has been off since that period, it is now on for another reason.
     let stays_on = lingers && (period_is_open || is_on_for_pool(ctx, host));
     let on = OnForPool { need: PoolNeed::Past, since: period.from, until: Some(until) };
@@ -167,12 +172,14 @@ fn gathers_at(ctx: &PlanContext<'_>, host: &HostName, room_since: Timestamp) -> 
     if ctx.policy.when_full_rules(host).next().is_none() {
         return room_since + ROOM_COUNTS_AFTER;
     }
+
     let usual_break = ctx.ledger.host(host).on_periods.usual_break(room_since);
     // A host that has used its last start of the day could not be woken again, so it counts as
     // needed until the day ends.
     let day = local_day(ctx, room_since);
     let room_needed_until =
         if has_starts_left(ctx, host, day.start) { room_since + SAVING_LASTS } else { day.end };
+
     if usual_break.is_some_and(|length| room_since + length >= room_needed_until) {
         room_since + ROOM_COUNTS_AFTER
     } else if room_needed_until == day.end {

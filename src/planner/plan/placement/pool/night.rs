@@ -35,6 +35,7 @@ pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
             carriers.insert(host.clone(), carrying_stuck_guest(guest));
         }
     }
+
     let carrying: BTreeSet<HostName> = carriers.keys().cloned().collect();
     let stays_on = |host: &HostName| carrying.contains(host) || is_on_for_good(ctx, host);
     // Voters are checked too: a needed guest would keep one on even while another has the vote.
@@ -46,9 +47,15 @@ pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
             carriers.insert(host.clone(), carrying_stuck_guest(guest.vmid));
         }
     }
-    let carrier =
-        |(host, carries)| Carrier { obstacle: obstacle(ctx, &carries, &stays_on), host, carries };
-    carriers.into_iter().map(carrier).collect()
+
+    carriers
+        .into_iter()
+        .map(|(host, carries)| Carrier {
+            obstacle: obstacle(ctx, &carries, &stays_on),
+            host,
+            carries,
+        })
+        .collect()
 }
 
 /// Whether a host is always on, or has the vote with no end in sight.
@@ -91,14 +98,23 @@ fn migration_obstacle(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked
     if guest.pinned() {
         return None;
     }
+
     let preferred = unfit_preferred_hosts(ctx, guest).into_iter().find_map(intrinsic);
     let allowed = || fallback_hosts(ctx, guest).find_map(|(host, _)| obstacle_on(host));
     preferred.or_else(allowed).or_else(|| {
         // A guest of the HA manager can only migrate, so what prevents that matters under any rule.
         let is_bound_by_rule = guest.ha.is_some() && fallback_hosts(ctx, guest).next().is_none();
-        let others = ctx.policy.hosts().keys().filter(|host| **host != guest.host);
-        let mut targets = others.filter(|host| is_bound_by_rule && !ctx.seen.is_machine(host));
-        let obstacle = targets.find_map(obstacle_on)?;
+        if !is_bound_by_rule {
+            return None;
+        }
+
+        let obstacle = ctx
+            .policy
+            .hosts()
+            .keys()
+            .filter(|host| **host != guest.host && !ctx.seen.is_machine(host))
+            .find_map(obstacle_on)?;
+
         // The remedy for a container that may not restart names that key already.
         let needs_rule = may_restart(guest, true).is_ok();
         let rule = if needs_rule { "; also give its rule `otherwise: migrate`" } else { "" };

@@ -69,6 +69,7 @@ pub fn need(ctx: &PlanContext<'_>, host: &HostName) -> Option<PoolNeed> {
     if helper_rules(ctx, host).any(|when| would_relieve(ctx, host, when)) {
         return Some(PoolNeed::Full);
     }
+
     let record = ctx.ledger.host(host);
     let waits_to_run = |guest: Guest<'_>| ctx.should_run(guest) && !guest.preemptible();
     // While the guests of a lost host are stopped, nothing shows whether they would have room
@@ -78,6 +79,7 @@ pub fn need(ctx: &PlanContext<'_>, host: &HostName) -> Option<PoolNeed> {
     if lost && record.on_periods.open().is_some() {
         return Some(PoolNeed::Lost);
     }
+
     (is_helper(ctx, host) && !guests_can_return(ctx, host)).then_some(PoolNeed::Room)
 }
 
@@ -118,11 +120,16 @@ fn guests_can_return(ctx: &PlanContext<'_>, helper: &HostName) -> bool {
     if !is_on_for_pool(ctx, helper) || !ctx.seen.is_member(helper) {
         return true;
     }
-    let hosts = helper_rules(ctx, helper).flat_map(|when| &when.hosts);
-    let hosts: BTreeSet<&HostName> = hosts.filter(|host| ctx.open_to_guests(host)).collect();
-    let guests = guests_taken_over(ctx, helper, &hosts);
-    let candidates = guests.map(|guest| candidate_among(ctx, guest, &hosts));
-    let candidates: Vec<_> = candidates.filter(|candidate| !candidate.hosts.is_empty()).collect();
+
+    let hosts: BTreeSet<&HostName> = helper_rules(ctx, helper)
+        .flat_map(|when| &when.hosts)
+        .filter(|host| ctx.open_to_guests(host))
+        .collect();
+    let candidates: Vec<_> = guests_taken_over(ctx, helper, &hosts)
+        .map(|guest| candidate_among(ctx, guest, &hosts))
+        .filter(|candidate| !candidate.hosts.is_empty())
+        .collect();
+
     let reservations = Reservations::in_flight(ctx).within_limits(Some(Margin::RETURN));
     demand(ctx, &reservations, &candidates).fits(|_| true, &hosts)
 }

@@ -67,12 +67,15 @@ impl Stay {
         let independent_reasons: Vec<&Reason> =
             ctx.reasons(host).iter().filter(|reason| is_independent_of_vote(reason)).collect();
         let helping = stay_as_helper(ctx, host);
-        let by_reasons =
-            independent_reasons.iter().map(|reason| stay_for(ctx, host, reason, handover_time));
-        let longest = by_reasons.chain(helping).max();
+        let longest = independent_reasons
+            .iter()
+            .map(|reason| stay_for(ctx, host, reason, handover_time))
+            .chain(helping)
+            .max();
         if stays_indefinitely(ctx, host) {
             return Stay { expected: ExpectedStay::Indefinitely, until: None };
         }
+
         let is_inhibited = is_long_inhibited(ctx, host);
         let expected = match longest {
             Some(_) if is_inhibited => ExpectedStay::TwoHoursOrMore,
@@ -83,9 +86,12 @@ impl Stay {
         if helping.is_some() {
             return Stay { expected, until: None };
         }
-        let not_manual =
-            independent_reasons.into_iter().filter(|reason| !is_manual(ctx, host, reason));
-        let ends: Option<Vec<Timestamp>> = not_manual.map(fixed_end).collect();
+
+        let ends: Option<Vec<Timestamp>> = independent_reasons
+            .into_iter()
+            .filter(|reason| !is_manual(ctx, host, reason))
+            .map(fixed_end)
+            .collect();
         Stay { expected, until: ends.and_then(|ends| ends.into_iter().max()) }
     }
 }
@@ -93,9 +99,10 @@ impl Stay {
 /// Whether a host can never go off. A host that was switched on manually, or whose reason may end
 /// soon, does not count: a person may switch it off together with the guest that keeps it on.
 pub fn stays_indefinitely(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let mut independent_reasons =
-        ctx.reasons(host).iter().filter(|reason| is_independent_of_vote(reason));
-    independent_reasons.all(|reason| !is_manual(ctx, host, reason) && is_trusted(ctx, reason))
+    ctx.reasons(host)
+        .iter()
+        .filter(|reason| is_independent_of_vote(reason))
+        .all(|reason| !is_manual(ctx, host, reason) && is_trusted(ctx, reason))
         && lasting_obstacle(ctx, host).is_some()
 }
 
@@ -110,6 +117,7 @@ fn stay_for(
     let outlasts_handover = end.is_none_or(|end| ctx.set_timer(end - handover_time).is_running());
     let lasts_two_hours =
         end.is_none_or(|end| end >= ctx.now + SHORTEST_VOTE_TURN) && reason.lasts(ctx.now);
+
     if is_manual(ctx, host, reason) || was_rebooted_in(ctx, host, reason) {
         if outlasts_handover { ExpectedStay::PowerButton } else { ExpectedStay::Briefly }
     } else if lasts_two_hours && is_trusted(ctx, reason) {
@@ -128,6 +136,7 @@ fn stay_as_helper(ctx: &PlanContext<'_>, host: &HostName) -> Option<ExpectedStay
     if !is_helper(ctx, host) {
         return None;
     }
+
     let has_helped_for_long = ctx.set_timer(period.from + SHORTEST_VOTE_TURN).has_expired();
     Some(if has_helped_for_long {
         ExpectedStay::TwoHoursOrMore
@@ -207,6 +216,7 @@ pub fn lasting_obstacle<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<La
     if is_kept_by_tag(ctx, host, settings) {
         return Some(LastingObstacle::StayTag);
     }
+
     let guest = ctx.guest(stuck_guest(ctx, host)?)?;
     // A guest with windows of its own keeps its host on only until they close, unless another
     // one needs it.
@@ -225,6 +235,7 @@ fn is_long_inhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     if host_questions.iter().all(|question| ctx.seen.gap(question).is_some()) {
         return false;
     }
+
     ctx.ledger.blocked.iter().any(|(key, block)| {
         let is_no_inhibitor =
             matches!(key.code, Busy | GuestStays | RestInVain | VotesShort | ZfsScan);

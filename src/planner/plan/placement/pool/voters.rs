@@ -46,6 +46,7 @@ pub fn choose(draft: &mut PlanDraft<'_>, sleep_watches: &mut SleepWatches) -> St
     let Some(candidates) = Candidates::collect(&ctx.cached()) else {
         return StageOutput::default();
     };
+
     let choice = search::best_choice(&ctx.cached(), &candidates, sleep_watches);
     let output = record_choice(ctx, &candidates, &choice);
     let handovers: Vec<_> = choice
@@ -78,6 +79,7 @@ fn record_choice(
         choice.called.iter().partition(|host| is_called(ctx, host) || may_start(ctx, host));
     let mut output: StageOutput =
         without_starts.iter().map(|host| out_of_starts(ctx, host)).collect();
+
     let journaled = &ctx.ledger.voters;
     let missing = journaled.hosts.iter().filter(|host| is_missing_voter(ctx, candidates, host));
     let hosts: BTreeSet<HostName> = choice.voters.iter().copied().chain(missing).cloned().collect();

@@ -50,9 +50,13 @@ impl<'a> Candidates<'a> {
     pub fn collect(ctx: &PlanContext<'a>) -> Option<Candidates<'a>> {
         // Until it is known whether a QDevice votes, it is not known how many voters are needed.
         ctx.ledger.device?;
-        let in_policy = ctx.quorum_hosts.candidates.iter();
-        let by_cost: Vec<&'a HostName> =
-            in_policy.filter_map(|host| Some(ctx.policy.hosts().get_key_value(host)?.0)).collect();
+
+        let by_cost: Vec<&'a HostName> = ctx
+            .quorum_hosts
+            .candidates
+            .iter()
+            .filter_map(|host| Some(ctx.policy.hosts().get_key_value(host)?.0))
+            .collect();
         let on: Vec<&'a HostName> =
             by_cost.iter().copied().filter(|host| is_up_and_ready(ctx, host)).collect();
         let voters: Hosts<'a> =
@@ -60,6 +64,7 @@ impl<'a> Candidates<'a> {
         if !have_enough_votes(ctx, &voters) || !ctx.ledger.test_wakes.is_empty() {
             return None;
         }
+
         let mut candidates = Candidates {
             stand_ins: Hosts::new(),
             ready: BTreeMap::new(),
@@ -89,9 +94,10 @@ impl<'a> Candidates<'a> {
     /// are free. The other hosts remain candidates only if they may be called.
     fn weigh(&mut self, ctx: &PlanContext<'a>, on: &[&'a HostName]) {
         let turns_allowed = turns_are_safe(ctx);
-        let stays = on.iter().map(|&host| (host, Stay::foresee(ctx, host, self.handover_time)));
-        let stays = Vec::from_iter(stays);
+        let stays: Vec<_> =
+            on.iter().map(|&host| (host, Stay::foresee(ctx, host, self.handover_time))).collect();
         self.stand_ins = self.find_stand_ins(ctx, &stays);
+
         for (host, stay) in stays {
             match vote_cost(&self.describe(ctx, host, stay), turns_allowed) {
                 VoteCost::Unsuitable => continue,
@@ -102,6 +108,7 @@ impl<'a> Candidates<'a> {
             }
             self.ready.insert(host, stay);
         }
+
         self.by_cost.retain(|host| {
             self.ready.contains_key(host) || (!on.contains(host) && may_be_called(ctx, host))
         });
@@ -112,10 +119,15 @@ impl<'a> Candidates<'a> {
     /// usual voters that are back can replace with their votes.
     fn find_stand_ins(&self, ctx: &PlanContext<'_>, on: &[(&'a HostName, Stay)]) -> Hosts<'a> {
         let quorum = &ctx.quorum_hosts;
-        let returned = Vec::from_iter(on.iter().map(|(host, _)| *host).filter(|host| {
-            let stays_in_service = !kept_off(ctx, host) && !ctx.is_leaving(host);
-            quorum.is_usual(host) && !self.voters.contains(host) && stays_in_service
-        }));
+        let returned: Vec<_> = on
+            .iter()
+            .map(|(host, _)| *host)
+            .filter(|host| {
+                let stays_in_service = !kept_off(ctx, host) && !ctx.is_leaving(host);
+                quorum.is_usual(host) && !self.voters.contains(host) && stays_in_service
+            })
+            .collect();
+
         let mut expensive_voters = on.to_vec();
         expensive_voters.retain(|(host, _)| self.voters.contains(host) && !quorum.is_usual(host));
         // The most expensive host that could soon go off is relieved first. Of equally expensive
@@ -123,6 +135,7 @@ impl<'a> Candidates<'a> {
         expensive_voters.reverse();
         expensive_voters
             .sort_by_key(|(host, stay)| (stay.expected.is_long(), Reverse(self.costs[host])));
+
         let mut stand_ins = Hosts::new();
         let mut votes_given_back = 0;
         for (host, stay) in expensive_voters {
@@ -154,6 +167,7 @@ impl<'a> Candidates<'a> {
         } else {
             None
         };
+
         ReadyHost {
             role,
             is_usual_voter: ctx.quorum_hosts.is_usual(host),
@@ -196,6 +210,7 @@ pub fn turns_are_safe(ctx: &PlanContext<'_>) -> bool {
     {
         ctx.ask_every(Question::Evidence(host.clone()), OPTIONS_READ_EVERY);
     }
+
     ctx.ledger.plain_majority == Some(true)
         && !ctx.seen.has_ha_guests()
         && ctx.policy.quorum().rescue == Rescue::Wake

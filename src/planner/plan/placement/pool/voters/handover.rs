@@ -28,9 +28,12 @@ pub fn next_handover(
         let successors = list(choice.next_voters.difference(&choice.voters));
         return Some(Handover { at: successors_due(ctx, candidates, choice, own_end), successors });
     }
-    let mut others = candidates.by_cost.iter().filter(|host| !choice.voters.contains(**host));
-    let cheaper =
-        others.find(|host| saves_enough(candidates.costs[**host], candidates.costs[voter]))?;
+
+    let cheaper = candidates
+        .by_cost
+        .iter()
+        .filter(|host| !choice.voters.contains(**host))
+        .find(|host| saves_enough(candidates.costs[**host], candidates.costs[voter]))?;
     own_end.map(|end| Handover { at: Some(end), successors: cheaper.to_string() })
 }
 
@@ -44,8 +47,15 @@ fn successors_due(
     if choice.called.iter().any(|host| may_not_come(ctx, host)) {
         return None;
     }
-    let calls = choice.called.iter().filter_map(|host| ctx.ledger.voters.called.get(*host));
-    let ready_by = calls.copied().max().unwrap_or(ctx.now) + candidates.handover_time;
+
+    let called_at = choice
+        .called
+        .iter()
+        .filter_map(|host| ctx.ledger.voters.called.get(*host))
+        .copied()
+        .max()
+        .unwrap_or(ctx.now);
+    let ready_by = called_at + candidates.handover_time;
     // A handover that began in time does not move the end that has been announced.
     let announced = own_end.filter(|end| *end > ctx.now && ready_by <= *end + HANDOVER_MARGIN);
     let due = announced.map_or(ready_by, |end| end.min(ready_by));

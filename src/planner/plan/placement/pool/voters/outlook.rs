@@ -120,16 +120,20 @@ impl VoteOutlook {
         if !self.turns_allowed {
             return Vec::new();
         }
+
         let unhindered = self.clone().without_obstacles();
         // The intervals begin two hours ago. A host with less than two hours left would not be
         // given the vote now, but may have been due to get it earlier.
-        let intervals =
-            unhindered.intervals(ctx.policy, self.now - SHORTEST_VOTE_TURN, Ending::Early);
-        let present = intervals.take_while(|interval| interval.from <= self.now).last();
-        let due = present.map(|interval| interval.voters).unwrap_or_default();
+        let due = unhindered
+            .intervals(ctx.policy, self.now - SHORTEST_VOTE_TURN, Ending::Early)
+            .take_while(|interval| interval.from <= self.now)
+            .last()
+            .map(|interval| interval.voters)
+            .unwrap_or_default();
         if !due.iter().all(|host| ctx.open_to_guests(host) && ctx.wanted(host)) {
             return Vec::new();
         }
+
         self.present_voters()
             .filter(|host| ctx.quorum_hosts.is_usual(host) && !due.contains(host))
             .collect()
@@ -226,9 +230,12 @@ impl VoteOutlook {
         } else {
             self.now.min(at).max(at - 2 * SHORTEST_VOTE_TURN)
         };
-        let so_far =
-            self.intervals(policy, from, Ending::Early).take_while(|interval| interval.from <= at);
-        so_far.last().map(|interval| interval.on_for_vote).unwrap_or_default()
+
+        self.intervals(policy, from, Ending::Early)
+            .take_while(|interval| interval.from <= at)
+            .last()
+            .map(|interval| interval.on_for_vote)
+            .unwrap_or_default()
     }
 
     /// The periods between `from` and `until` in which a host is expected to be on for its vote.
@@ -264,12 +271,17 @@ impl VoteOutlook {
         from: Timestamp,
         ending: Ending,
     ) -> impl Iterator<Item = Interval<'a>> {
-        let on = self.hosts.iter().filter(|(_, outlook)| outlook.is_on).map(|(host, _)| host);
         let present = Interval {
             voters: self.present_voters().collect(),
-            on: on.collect(),
+            on: self
+                .hosts
+                .iter()
+                .filter(|(_, outlook)| outlook.is_on)
+                .map(|(host, _)| host)
+                .collect(),
             ..Interval::default()
         };
+
         let first = self.interval(policy, from, ending, &present);
         std::iter::successors(Some(first), move |last| {
             Some(self.interval(policy, last.until?, ending, last))
@@ -285,11 +297,12 @@ impl VoteOutlook {
         ending: Ending,
         before: &Interval<'_>,
     ) -> Interval<'_> {
-        let on_for_vote = Vec::from_iter(&self.named);
+        let on_for_vote = self.named.iter().collect();
         let mut interval = Interval { from: at, on_for_vote, ..Interval::default() };
         if self.open_votes == 0 {
             return interval;
         }
+
         let mut states = Vec::new();
         for FutureVoter { host, without_starts_until, .. } in &self.candidates {
             states.push(CandidateState {
@@ -305,15 +318,18 @@ impl VoteOutlook {
         }
         interval.until =
             states.iter().flat_map(|state| state.edges()).filter(|edge| *edge > at).min();
+
         let mut ranked = self.rank_candidates(&states);
         let on_anyway = ranked.iter().filter(|candidate| candidate.stay.has_reason_besides_vote());
         interval.on.extend(on_anyway.map(|candidate| &candidate.voter.host));
+
         // No host is woken to replace a voter that was sent off, but cannot go.
         let stuck = ranked.iter().filter(|candidate| candidate.is_stuck_after_being_sent_off());
         if stuck.map(|candidate| candidate.voter.votes).sum::<u32>() >= self.open_votes {
             ranked.retain(|candidate| candidate.stay.has_reason_besides_vote() || candidate.was_on);
         }
         ranked.sort_by(|left, right| left.priority.cmp(&right.priority));
+
         let mut votes = 0;
         for candidate in ranked {
             if votes >= self.open_votes {
@@ -348,6 +364,7 @@ impl VoteOutlook {
             cheaper_votes += voter.votes;
         }
         mark_stand_ins(&mut described);
+
         let mut ranked = Vec::new();
         let mut is_cheaper_voter_sent_off = false;
         for DescribedCandidate { voter, state, ready } in described {
@@ -355,6 +372,7 @@ impl VoteOutlook {
             let Some(mut priority) = state.priority(&ready, voter.cost, self.turns_allowed) else {
                 continue;
             };
+
             // `spot down` on a cheap voter is no reason to wake a more expensive host that would be
             // off.
             let stays_off = || !was_on && !ready.is_usual_voter && state.reasons().is_empty();
@@ -380,6 +398,7 @@ fn mark_stand_ins(cheapest_first: &mut [DescribedCandidate<'_, '_>]) {
             expensive_voters.push((voter.votes, ready));
         }
     }
+
     expensive_voters.sort_by_key(|(_, ready)| ready.stay.is_long());
     for (votes, ready) in expensive_voters {
         if returned_votes == 0 {
@@ -447,7 +466,7 @@ policies:
             without_starts_until: None,
         };
         let candidates = vec![candidate("host2", 40), candidate("host3", cost_of_host3)];
-        let pauses = Vec::from_iter(paused_until.map(|until| at(0)..at(until)));
+        let pauses = paused_until.into_iter().map(|until| at(0)..at(until)).collect();
         let host2 = HostOutlook { pauses, ..HostOutlook::default() };
         let hosts = [("host2".into(), host2), ("host3".into(), HostOutlook::default())].into();
         VoteOutlook {

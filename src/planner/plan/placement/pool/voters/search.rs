@@ -37,11 +37,13 @@ pub fn best_choice<'a>(
     // Once a host has been woken to take a vote over, an inhibitor or a guest in use on the present
     // voter does not cancel that handover.
     let handover_has_begun = !ctx.ledger.voters.called.is_empty();
+
     loop {
         let choice = VoteSearch::new(ctx, candidates, &free).choose();
         if handover_has_begun {
             return choice;
         }
+
         let mut relieved = candidates.voters.difference(&choice.next_voters).copied();
         let still_on = relieved.find(|host| {
             !free.contains(*host) && stays_on_without_vote(ctx, candidates, host, sleep_watches)
@@ -64,11 +66,13 @@ fn stays_on_without_vote(
     if !has_reason_besides_vote && !is_uninhibited(ctx, voter) {
         return true;
     }
+
     // The guests of this stand-in have gone quiet, so their use is about to end. If it kept the
     // vote, the usual voter would go off, only to be woken again a few minutes later.
     if candidates.stand_ins.contains(voter) && !is_used_now(ctx, voter) {
         return false;
     }
+
     defers_replacement(ctx, voter, sleep_watches)
 }
 
@@ -142,12 +146,16 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         candidates: &'s Candidates<'a>,
         free: &'s Hosts<'a>,
     ) -> VoteSearch<'s, 'a> {
-        let options = candidates.by_cost.iter().copied().filter(|host| !free.contains(host));
         VoteSearch {
             ctx,
             candidates,
             free,
-            options: options.collect(),
+            options: candidates
+                .by_cost
+                .iter()
+                .copied()
+                .filter(|host| !free.contains(host))
+                .collect(),
             room: OnceCell::new(),
             has_used_uncertain_room: Cell::new(false),
         }
@@ -159,10 +167,12 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         if possible_disk_users(self.ctx).into_iter().any(is_unread) {
             return self.unchanged();
         }
+
         let kept_on = self.best_of_ready_hosts();
         let voters = self.voters_among(&kept_on);
         let mut choice = VoterChoice { next_voters: voters.clone(), voters, called: Hosts::new() };
         self.call_cheaper_hosts(&kept_on, &mut choice);
+
         if self.has_used_uncertain_room.get() {
             return self.unchanged();
         }
@@ -192,8 +202,10 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
             if !self.is_worth_an_exchange(&cheaper, kept_on) || next_voters == choice.voters {
                 return;
             }
-            let awaited = cheaper.difference(&choice.voters).copied();
-            let called: Hosts<'a> = awaited
+
+            let called: Hosts<'a> = cheaper
+                .difference(&choice.voters)
+                .copied()
                 .filter(|host| !self.candidates.is_ready(host) || is_called(self.ctx, host))
                 .collect();
             let all_will_come =
@@ -208,8 +220,12 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
 
     fn unchanged(&self) -> VoterChoice<'a> {
         let Candidates { voters, by_cost, .. } = self.candidates;
-        let others = by_cost.iter().copied().filter(|host| !voters.contains(*host));
-        let called = others.filter(|host| is_called(self.ctx, host)).collect();
+        let called = by_cost
+            .iter()
+            .copied()
+            .filter(|host| !voters.contains(*host))
+            .filter(|host| is_called(self.ctx, host))
+            .collect();
         VoterChoice { voters: voters.clone(), next_voters: voters.clone(), called }
     }
 
@@ -229,6 +245,7 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         let mut open = self.options.clone();
         open.retain(|host| self.admits(eligible, host) && !kept.contains(host));
         open.sort_by_key(|host| self.weight(host));
+
         let costs: Vec<u64> = open.iter().map(|host| self.weight(host)).collect();
         let chosen = cheapest(&costs, |chosen| {
             let set = with_chosen(kept, &open, chosen);
@@ -269,6 +286,7 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         if left_out.all(|host| self.ctx.runs_no_guest(host)) {
             return true;
         }
+
         let room = self.room.get_or_init(|| self.measure_room());
         if !room.certain || is_any_guest_arriving(self.ctx) {
             self.has_used_uncertain_room.set(true);
@@ -277,8 +295,8 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
     }
 
     fn measure_room(&self) -> PoolProblem<'s, 'a> {
-        let hosts = self.ctx.policy.hosts().keys();
-        let base = hosts.filter(|host| self.takes_guests_anyway(host)).collect();
+        let base =
+            self.ctx.policy.hosts().keys().filter(|host| self.takes_guests_anyway(host)).collect();
         PoolProblem::among(self.ctx, base, self.options.clone(), &|guest: Guest<'_>| {
             // No host takes the vote for a guest that runs only until its window closes.
             !guest.has_schedule() || self.candidates.voters.contains(&guest.seen.host)
@@ -306,6 +324,7 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         let mut on = self.candidates.by_cost.clone();
         on.retain(|host| set.contains(*host) || self.free.contains(*host));
         on.sort_by_key(|host| self.precedence(host));
+
         let mut voters = Hosts::new();
         for host in on {
             if have_enough_votes(self.ctx, &voters) {
@@ -327,6 +346,10 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
 
 /// `kept`, and those of the `open` hosts that are `chosen`.
 fn with_chosen<'a>(kept: &Hosts<'a>, open: &[&'a HostName], chosen: &[bool]) -> Hosts<'a> {
-    let chosen = open.iter().zip(chosen).filter(|(_, chosen)| **chosen);
-    chosen.map(|(host, _)| *host).chain(kept.iter().copied()).collect()
+    open.iter()
+        .zip(chosen)
+        .filter(|(_, chosen)| **chosen)
+        .map(|(host, _)| *host)
+        .chain(kept.iter().copied())
+        .collect()
 }

@@ -71,22 +71,33 @@ impl CandidateState<'_> {
         let follows_routine = !self.is_paused() && (self.was_on || self.quiet_until().is_none());
         let window = policy
             .opening(host, at, &[])
-            .filter(|(name, _)| follows_routine && !outlook.awaits_prices(name, at));
-        let window = window.map(|(_, window)| {
-            let pauses = outlook.pauses.iter().map(|pause| pause.start).filter(|from| at < *from);
-            (pauses.chain(window.closes).min().unwrap_or(Timestamp::MAX), Trust::From(at))
-        });
-        let stays = outlook.stays.iter().filter(|stay| {
-            (stay.from..stay.end(ending)).contains(&at) && (follows_routine || !stay.is_routine)
-        });
-        stays.map(|stay| (stay.end(ending), stay.trust)).chain(window).collect()
+            .filter(|(name, _)| follows_routine && !outlook.awaits_prices(name, at))
+            .map(|(_, window)| {
+                let pauses =
+                    outlook.pauses.iter().map(|pause| pause.start).filter(|from| at < *from);
+                (pauses.chain(window.closes).min().unwrap_or(Timestamp::MAX), Trust::From(at))
+            });
+
+        outlook
+            .stays
+            .iter()
+            .filter(|stay| {
+                (stay.from..stay.end(ending)).contains(&at) && (follows_routine || !stay.is_routine)
+            })
+            .map(|stay| (stay.end(ending), stay.trust))
+            .chain(window)
+            .collect()
     }
 
     /// The facts by which [`vote_cost`] will decide.
     pub fn describe(&self, is_usual_voter: bool) -> ReadyHost {
         let reasons = self.reasons();
-        let stays = reasons.iter().map(|(end, trust)| self.expected_stay(*end, *trust));
-        let stay = stays.max().unwrap_or_default();
+        let stay = reasons
+            .iter()
+            .map(|(end, trust)| self.expected_stay(*end, *trust))
+            .max()
+            .unwrap_or_default();
+
         // As in `stays_indefinitely`, an obstacle does not count while a person may switch the host
         // off at any moment.
         let is_distrusted = reasons.iter().any(|(_, trust)| {
@@ -100,6 +111,7 @@ impl CandidateState<'_> {
         } else {
             None
         };
+
         ReadyHost {
             role: if self.was_voter { Role::Voter } else { Role::Bystander },
             is_usual_voter,
@@ -130,13 +142,20 @@ impl CandidateState<'_> {
         if self.is_paused() {
             return false;
         }
+
         let &CandidateState { policy, host, outlook, at, ending, .. } = self;
         let window = policy.next_opening(host, at, &[]).map(|(_, window)| window.opens);
-        let own_stays = outlook.stays.iter().filter(|stay| stay.trust != Trust::Ignored);
-        let mut openings = own_stays.map(|stay| stay.from).chain(window);
-        openings.any(|opens| {
-            at < opens && opens < at + SHORTEST_VOTE_TURN && !outlook.is_paused_at(opens, ending)
-        })
+        outlook
+            .stays
+            .iter()
+            .filter(|stay| stay.trust != Trust::Ignored)
+            .map(|stay| stay.from)
+            .chain(window)
+            .any(|opens| {
+                at < opens
+                    && opens < at + SHORTEST_VOTE_TURN
+                    && !outlook.is_paused_at(opens, ending)
+            })
     }
 
     /// `None` if it is off, and is not woken for its vote.
@@ -150,6 +169,7 @@ impl CandidateState<'_> {
         if is_on && host.instruction == Some(Instruction::GoOff) {
             return Some(VoterPriority::SentOff);
         }
+
         let vote_cost = vote_cost(host, turns_allowed);
         if vote_cost == VoteCost::Free {
             let claim = VoteClaim {
@@ -159,6 +179,7 @@ impl CandidateState<'_> {
             };
             return Some(VoterPriority::Free(claim.precedence()));
         }
+
         if host.instruction == Some(Instruction::LeaveAlone) {
             return Some(VoterPriority::Unsuitable);
         }
@@ -175,7 +196,7 @@ impl CandidateState<'_> {
     /// The times at which its priority may change. Some of them may be in the past.
     pub fn edges(&self) -> Vec<Timestamp> {
         let &CandidateState { policy, host, outlook, at, ending, .. } = self;
-        let mut edges = Vec::from_iter(outlook.stays.iter().map(|stay| stay.from));
+        let mut edges: Vec<_> = outlook.stays.iter().map(|stay| stay.from).collect();
         edges.extend(policy.next_opening(host, at, &[]).map(|(_, window)| window.opens));
         edges.extend(outlook.pauses_if(ending).flat_map(|pause| [pause.start, pause.end]));
         edges.extend(self.quiet_until());
@@ -187,6 +208,7 @@ impl CandidateState<'_> {
                 edges.push(trusted);
             }
         }
+
         // A reason without an end is stored as ending at `Timestamp::MAX`, which is no edge.
         edges.retain(|edge| *edge < Timestamp::MAX - SHORTEST_VOTE_TURN);
         edges
