@@ -1,0 +1,206 @@
+//! Backups that keep a host on, are at risk, or have failed.
+
+use crate::Row;
+
+pub(super) const ROWS: &[Row] = &[
+    (
+        "backups_unseen",
+        "{host} stays on for schedule {policy}, because the backup jobs cannot be read ({why})",
+        "spot asks again; `spot doctor` checks the connection and the API token",
+    ),
+    (
+        "backups_unseen/off",
+        "schedule {policy} may not wake {host} in time: the backup jobs cannot be read ({why})",
+        "spot asks again; `spot doctor` checks the connection and the API token",
+    ),
+    (
+        "backups_unseen/untimed",
+        "{host} stays on for schedule {policy}, because PVE shows no next run for job {id}",
+        "open {id} under Datacenter → Backup, check its schedule, and save it",
+    ),
+    (
+        "backup_lost",
+        "backup job {job} failed on {host}, where it covers {guests} ({time}): {status}",
+        "read the log of that task in PVE, then repeat the backup",
+    ),
+    (
+        "backup_lost/sleeper",
+        "backup job {job} failed on {host}, where it covers {guests} ({time}): {status}",
+        "PVE shows the log of that task only while {host} is on, so wake it if it sleeps; then repeat the backup",
+    ),
+    (
+        "backup_lost/server",
+        "backup job {job}, whose storage needs {host}, failed on {on} ({time}): {status}",
+        "if {host} was not ready, let a policy with `for_backups` wake it, or raise its `before`; then repeat the backup in PVE",
+    ),
+    (
+        "backup_lost/guest",
+        "backup job {job}, whose storage needs guest {guest}, failed on {on} ({time}): {status}",
+        "start that guest if it is stopped, or raise `before` under `for_backups` if it was still booting; then repeat the backup in PVE",
+    ),
+    (
+        "backup_lost/deleted",
+        "backup job {job} failed on {host} ({time}). It lists {guests}, which spot does not find in PVE",
+        "remove deleted guests from the job under Datacenter → Backup",
+    ),
+    (
+        "backup_lost/unfinished",
+        "backup job {job} did not begin on {host}, or was interrupted there ({time})",
+        "repeat the backup in PVE; if {host} was still starting at that time, raise `before` under `for_backups`",
+    ),
+    (
+        "backup_lost/skipped",
+        "backup job {job} left out the guests of {host}, which was off at that time ({time})",
+        "let a policy with `for_backups` wake {host}, or raise its `before`; then repeat the backup in PVE",
+    ),
+    (
+        "no_backup_job",
+        "no backup job writes to `{storage}`, so policy {policy} wakes no host for one",
+        "PVE's backup jobs write to {storages}",
+    ),
+    (
+        "no_backup_job/none",
+        "no backup job writes to `{storage}`, so policy {policy} wakes no host for one",
+        "no backup job is enabled: add one under Datacenter → Backup",
+    ),
+    (
+        "backup_running",
+        "a backup runs on {host}",
+        "wait until it has finished, or set `inhibit: {backups: false}` for {host}",
+    ),
+    (
+        "backup_stuck",
+        "a backup on {host} has been running since {since}, for more than 24 hours",
+        "read the log of that task in PVE and check its storage; if it hangs, stop the task",
+    ),
+    (
+        "backup_soon",
+        "a backup of guests on {host} starts soon ({job}, at {at})",
+        "wait until it has finished, or set `inhibit: {backups: false}` for {host}",
+    ),
+    (
+        "backup_missed",
+        "{host} is off when backup job {job} runs ({at}), so PVE does not back up {guests}",
+        "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
+    ),
+    (
+        "backup_missed/disks",
+        "{host} serves {served} and is off when backup job {job} runs ({time}). PVE then cannot read the disks of guest {stopped}",
+        "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
+    ),
+    (
+        "backup_missed/node",
+        "backup job {job} runs only on {host}. It skips {guests} after a migration to another host ({time})",
+        "under Datacenter → Backup, set the node of {job} to All",
+    ),
+    (
+        "backup_missed/disabled",
+        "storage {storage} is disabled, so backup job {job} fails unless a hook script enables it",
+        "run `pvesm set {storage} --disable 0`, or give {job} another storage",
+    ),
+    (
+        "backup_missed/hours",
+        "guest {guest} on {host} serves {storage}, and is off when backup job {job} runs ({time})",
+        "give that guest a window for the job, or run the job at another time",
+    ),
+    (
+        "backup_missed/untimed",
+        "PVE shows no next run for backup job {job}, so no host is kept on or woken for it",
+        "open {job} under Datacenter → Backup and save it once; that converts a job from before PVE 7.1",
+    ),
+    (
+        "backup_held_off/paused",
+        "backup job {job} ({time}) needs {host}, which was told to stay off at that time",
+        "to let it be woken for the backup: [spot undo {host}]",
+    ),
+    (
+        "backup_held_off/booked",
+        "backup job {job} ({time}) needs {host}, which is booked to be off at that time",
+        "if you need this backup, cancel that booking",
+    ),
+    (
+        "backup_held_off/rested",
+        "backup job {job} ({time}) needs {host}, which stays off while {condition}",
+        "to wake it anyway: [spot up {host}]",
+    ),
+    (
+        "backup_held_off/outage",
+        "backup job {job} ({time}) needs {host}, which stays off during the outage",
+        "if the outage lasts until then, repeat the backup in PVE afterwards",
+    ),
+    (
+        "backup_held_off/frozen",
+        "backup job {job} ({time}) needs {host}, which is frozen and off",
+        "[spot unfreeze {host}]",
+    ),
+    (
+        "backup_held_off/drained",
+        "backup job {job} ({time}) needs {host}, which is drained and off",
+        "[spot undrain {host}]",
+    ),
+    (
+        "backup_held_off/stopped",
+        "backup job {job} ({time}) needs guest {guest}, which was stopped manually or has crashed",
+        "start it before then, in PVE or with `spot up --guest {guest}`",
+    ),
+    (
+        "backup_held_off/server",
+        "backup job {job} ({time}) needs guest {guest}, which is stopped while {host} is drained",
+        "[spot undrain {host}]",
+    ),
+    (
+        "backup_failed",
+        "backup job {job} did not back up all its guests, because {host} was off ({time})",
+        "[spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
+    ),
+    (
+        "backup_failed/drained",
+        "backup job {job} did not back up all its guests, because {host} was off ({time})",
+        "when your work on {host} is done: [spot undrain {host}]; [spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
+    ),
+    (
+        "backup_failed/frozen",
+        "backup job {job} did not back up all its guests, because {host} was off ({time})",
+        "[spot unfreeze {host}] first; [spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
+    ),
+    (
+        "backup_hibernated/manually",
+        "backup job {job} ({time}) cannot back up guest {guest}. It was hibernated manually on {host}",
+        "resume that guest in PVE before the job, or shut it down instead of hibernating it",
+    ),
+    (
+        "backup_hibernated/stop_mode",
+        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}. It is not resumed, because job {stopper} has mode stop and would close its open work",
+        "under Datacenter → Backup, give {stopper} the mode Snapshot; or schedule it for a time when that guest runs",
+    ),
+    (
+        "backup_hibernated/catch_up",
+        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}. PVE repeats the job right after the next boot, before spot can resume the guest",
+        "let a policy with `for_backups` wake {host} for this job",
+    ),
+    (
+        "backup_hibernated/hours",
+        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}. It is outside its own `run` hours",
+        "give that guest a window for the job, or run the job at another time",
+    ),
+    (
+        "backup_hibernated",
+        "backup job {job} ({time}) cannot back up guest {guest}, which is hibernated on {host}. It is not resumed, because {why}",
+        "resume that guest in PVE before the job, or repeat the backup once it runs again",
+    ),
+    (
+        "backup_hibernated/failed",
+        "backup job {job} did not back up guest {guest} ({time}), which was hibernated on {host}",
+        "repeat the backup in PVE once that guest runs again",
+    ),
+    (
+        "backup_stops_guest",
+        "backup job {job} ({time}) will close the open work of hibernated guest {guest}. It has mode stop, and PVE resumes that guest when {host} boots",
+        "under Datacenter → Backup, give {job} the mode Snapshot; or turn off \"Start at boot\" for that guest",
+    ),
+    (
+        "backup_wake",
+        "{host} was shut down manually, but spot wakes it at {at} for a backup (schedule {policy})",
+        "to keep it off, for example while you work on it: [spot drain {host}]",
+    ),
+];

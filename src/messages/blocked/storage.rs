@@ -1,0 +1,46 @@
+//! Hosts that provide storage to others.
+
+use crate::Row;
+
+pub(super) const ROWS: &[Row] = &[
+    (
+        "storage_undeclared",
+        "{host} serves storage {storage}, but its policy does not say so. spot may power it off while other hosts use that storage",
+        "add `serves: [{ storage: {storage}, busy_when: {users} }]` to {host} in its policy",
+    ),
+    (
+        "serves_guests",
+        "{host} serves storage {storage}, which guest {guest} on {on} uses",
+        "stop guest {guest}, or move its disks to another storage",
+    ),
+    (
+        "serves_backups",
+        "{host} serves storage {storage}, and a backup on {on} may use it",
+        "wait until the backup has finished",
+    ),
+    (
+        "serves_backups/restore",
+        "{host} serves storage {storage}, and a restore on {on} may use it",
+        "wait until the restore has finished",
+    ),
+    (
+        "serves_backups/due",
+        "{host} serves storage {storage}, and a backup to it starts soon ({job}, at {at})",
+        "wait until the backup has finished",
+    ),
+    (
+        "storage_mounted",
+        "{host} serves storage {storage}, and {by} has it mounted ({kind})",
+        "before {host} goes off, `pvesm set {storage} --disable 1` and then `umount /mnt/pve/{storage}` on every other host (PVE does not unmount it); `--disable 0` when it is back",
+    ),
+    (
+        "ceph",
+        "Ceph needs {daemon} on {host}: {words}",
+        "wait until Ceph is healthy (`ceph -s`), move its daemons off {host}, or set `inhibit: {ceph: false}` for {host}",
+    ),
+    (
+        "ceph/flag",
+        "{host} runs {daemons} of Ceph, and the flag noout is not set",
+        "`ceph osd set noout` on any host, and `ceph osd unset noout` when {host} is back; spot sets no flags",
+    ),
+];
