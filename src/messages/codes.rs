@@ -16,6 +16,7 @@ macro_rules! codes {
             /// In two boxes, so that it is no larger than the reference to a known code.
             Other(Box<Box<str>>),
         }
+
         impl $name {
             /// All but `Other`.
             pub const KNOWN: &[$name] = &[$($name::$code),*];
@@ -27,11 +28,13 @@ macro_rules! codes {
                 }
             }
         }
+
         impl Default for $name {
             fn default() -> $name {
                 $name::Other(Box::default())
             }
         }
+
         impl From<&str> for $name {
             fn from(text: &str) -> $name {
                 match text {
@@ -40,26 +43,31 @@ macro_rules! codes {
                 }
             }
         }
+
         impl From<String> for $name {
             fn from(text: String) -> $name {
                 text.as_str().into()
             }
         }
+
         impl From<$name> for String {
             fn from(code: $name) -> String {
                 code.as_str().to_owned()
             }
         }
+
         impl std::fmt::Display for $name {
             fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
                 f.write_str(self.as_str())
             }
         }
+
         impl Ord for $name {
             fn cmp(&self, other: &$name) -> std::cmp::Ordering {
                 self.as_str().cmp(other.as_str())
             }
         }
+
         impl PartialOrd for $name {
             fn partial_cmp(&self, other: &$name) -> Option<std::cmp::Ordering> {
                 Some(self.cmp(other))

@@ -92,10 +92,12 @@ impl EntryKind {
         Held,
         Refused,
     ];
+
     /// The commands that may end earlier instructions.
     pub const COMMANDS: &[EntryKind] = &[LeaseGranted, EmptyingAsked, GuestStopRequested];
     /// The ends of such instructions.
     pub const ENDINGS: &[EntryKind] = &[LeaseEnded, ScheduleResumed, ShutdownEnded];
+
     /// What says how something was done, not what happened.
     pub const STEPS: &[EntryKind] = &[
         Progress,
@@ -130,6 +132,7 @@ impl EntryKind {
         PostponementEnded,
         HoldLifted,
     ];
+
     /// What tells a user how far a command is. The service's own sentences say the rest.
     pub const OF_COMMANDS: &[EntryKind] = &[
         HostReady,
@@ -140,6 +143,7 @@ impl EntryKind {
         GuestLeftAlone,
         StopFailed,
     ];
+
     /// What the timeline is computed from.
     pub const OF_TIMELINE: &[EntryKind] = &[
         BackupBegan,
@@ -163,5 +167,6 @@ impl EntryKind {
         Stopped,
         WakeFailed,
     ];
+
     pub const OF_BACKUPS: &[EntryKind] = &[BackupBegan, BackupOver];
 }

@@ -76,12 +76,14 @@ pub const TABLES: [(&str, &[Row]); 16] = [
 
 /// Whether a problem can have this code.
 pub fn is_problem_code(code: &str) -> bool {
-    let mut rows = [BLOCKED, REFUSALS, MACHINES, QUORUM].into_iter().flatten();
     BlockCode::KNOWN.contains(&code.into())
-        || rows.any(|(name, ..)| name.split('/').next() == Some(code))
+        || [BLOCKED, REFUSALS, MACHINES, QUORUM]
+            .into_iter()
+            .flatten()
+            .any(|(name, ..)| name.split('/').next() == Some(code))
 }
 
-/// What ends that reason for a host to be as it is, by its code; mostly a command.
+/// How to end the reason with this code. That is usually a command.
 pub fn remedy_for_reason(code: &ReasonCode, host: &dyn Display) -> Text {
     match REASONS.iter().find(|(name, ..)| *name == code.as_str()) {
         Some((_, _, remedy)) => sentence::offering(remedy, &[("host", text::Value::Plain(host))]),
@@ -118,15 +120,18 @@ pub fn about(length: Duration) -> String {
 /// A duration exact to the minute: `4 h 30 min`, `2 days 6 h`.
 pub fn exactly(length: Duration) -> String {
     const MINUTES_A_DAY: u64 = 24 * 60;
+
     if length.as_secs() < 120 {
         return about(length);
     }
-    // The largest unit is used only from two of it on: `90 min`, `36 h`.
+
+    // Days and hours are used only if there are at least two: `90 min`, `36 h`.
     let mut minutes = (length.as_secs() + 30) / 60;
     let days = if minutes < 2 * MINUTES_A_DAY { 0 } else { minutes / MINUTES_A_DAY };
     minutes -= days * MINUTES_A_DAY;
     let hours = if minutes < 120 && days == 0 { 0 } else { minutes / 60 };
     minutes -= hours * 60;
+
     let parts: Vec<String> = [(days, "days"), (hours, "h"), (minutes, "min")]
         .into_iter()
         .filter(|(number, _)| *number > 0)
@@ -141,6 +146,7 @@ pub fn takes(boot_seconds: u64, guests: u32, move_seconds: u64) -> String {
         0..120 => format!("{seconds} s"),
         _ => format!("{} min", seconds.div_ceil(60)),
     };
+
     let boot = format!("boot {}", rounded_up(boot_seconds));
     match guests {
         0 => boot,

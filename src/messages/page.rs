@@ -1,6 +1,6 @@
-//! What the page says: the buttons with what they do, and the sentences between its figures.
+//! The buttons and sentences of the web UI.
 //!
-//! A button's remedy is what it does.
+//! For a button, the remedy column describes its effect.
 
 use super::Row;
 

@@ -36,6 +36,7 @@ impl BlockCode {
         use Fault::*;
         use Flag::*;
         use Proof::*;
+
         match self {
             // The quorum.
             NoQuorum => urgent(Quorum, NEW_RING_WITHIN).fault(Always),
@@ -167,6 +168,7 @@ impl BlockCode {
     /// What `of` must name in an `accept` of this problem.
     pub fn subject(&self) -> Subject {
         use BlockCode::*;
+
         match self {
             AnotherSpot | ClockUnsure | DeadManFailing | KnockDeaf | NeverTogether | NoQuorum
             | PolicyRefused | PolicyUnreached | PoolHidden | ServiceCrashing | Trouble | Unseen => {
@@ -418,8 +420,12 @@ mod tests {
 
     #[test]
     fn every_block_has_a_definition_of_its_own() {
-        let names = crate::BLOCKED.iter().filter_map(|(name, ..)| name.split('/').next());
-        let undefined = names.filter(|name| matches!(BlockCode::from(*name), BlockCode::Other(_)));
-        assert_eq!(Vec::from_iter(undefined), [""; 0], "add these to `BlockCode`");
+        let undefined: Vec<_> = crate::BLOCKED
+            .iter()
+            .filter_map(|(name, ..)| name.split('/').next())
+            .filter(|name| matches!(BlockCode::from(*name), BlockCode::Other(_)))
+            .collect();
+
+        assert_eq!(undefined, [""; 0], "add these to `BlockCode`");
     }
 }

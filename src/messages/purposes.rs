@@ -30,8 +30,9 @@ impl Purpose {
 /// The displayed purpose of an operation: `rest host2` is to power off host2.
 pub fn purpose(code: &str) -> String {
     let (verb, what) = code.split_once(' ').unwrap_or((code, ""));
-    let found = ROWS.iter().find(|(name, ..)| *name == verb);
-    found.map_or_else(|| code.to_owned(), |row| fill(*row, &[("what", &what)]).1)
+    ROWS.iter()
+        .find(|(name, ..)| *name == verb)
+        .map_or_else(|| code.to_owned(), |row| fill(*row, &[("what", &what)]).1)
 }
 
 pub const ROWS: &[Row] = &[

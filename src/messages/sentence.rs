@@ -147,8 +147,10 @@ const fn checked(row: Row, fields: &[&str]) -> Row {
         assert!(used, "the sentence has no placeholder for one of these values");
         at += 1;
     }
+
     let filled = has_all_values(row.1, fields) && has_all_values(row.2, fields);
     assert!(filled, "a placeholder of the sentence has no value");
+
     offers_exist(row.1);
     offers_exist(row.2);
     row
@@ -198,6 +200,7 @@ const fn verb(text: &[u8], at: usize) -> Verb {
     if end_of_word(text, at, "undo {host} --from").is_some() {
         return Verb::CancelBooking;
     }
+
     let mut index = 0;
     while index < Verb::ALL.len() {
         if let Some(at) = end_of_word(text, at, Verb::ALL[index].cli_name())
@@ -307,12 +310,14 @@ pub(crate) fn offering(text: &str, values: &[(&str, Value<'_>)]) -> Text {
     let mut done = 0;
     while let Some(Offer { open, close, verb, until }) = next_offer(text, done) {
         write(&mut written, &text[done..open], values);
+
         let begins = written.text.len();
         write(&mut written, &text[open + 1..close], values);
         let command = SuggestedCommand { verb, host: filled("{host}", values), until };
         written.offers.push((begins..written.text.len(), command));
         done = close + 1;
     }
+
     write(&mut written, &text[done..], values);
     written.into()
 }
@@ -338,6 +343,7 @@ mod tests {
         let guests = text!(REPLIES, "up/drained", host = "nas");
         let end = ", until [spot down {host}] spot down nas";
         let said = text!(REPLIES, "up", host = "nas", length = "1 h", end, guests);
+
         let undrain = SuggestedCommand { verb: Verb::Undrain, host: "nas".into(), until: true };
         let first = format!("nas will be on for 1 h{end}, drained ");
         let pieces = [(&*first, None), ("until spot undrain nas", Some(&undrain)), ("", None)];
@@ -351,6 +357,7 @@ mod tests {
         let off = text!(REPLIES, "down", host = "nas", first = "", until);
         let sentence = text!(REPLIES, "booking/stays", booking = off, host = "nas", from = "now");
         assert!(sentence.contains("until 2026-11-23T18:00:00Z stays;"), "{sentence}");
+
         // The words lack the fraction, so this span does not come from reading them.
         let shown = sentence.reworded(|words, span| {
             if span == crate::Span::Time(until) { "six".into() } else { words.into() }
@@ -363,6 +370,7 @@ mod tests {
     fn a_value_is_shown_as_it_is() {
         let row = ("", "{by} woke {host}", "`{proven: true}` {host}");
         let with: [(&str, &dyn Display); 2] = [("by", &"{host}"), ("host", &"host1")];
+
         let (_, sentence, remedy) = fill(row, &with);
         assert_eq!(
             (sentence.as_str(), remedy.as_str()),

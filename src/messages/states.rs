@@ -35,8 +35,9 @@ codes! {
 impl StateCode {
     /// Its displayed name.
     pub fn word(&self) -> &str {
-        let known = ROWS.iter().find(|(code, ..)| *code == self.as_str());
-        known.map_or(self.as_str(), |(_, word, _)| word)
+        ROWS.iter()
+            .find(|(code, ..)| *code == self.as_str())
+            .map_or(self.as_str(), |(_, word, _)| word)
     }
 
     /// Whether the host is coming up or going down at this moment.

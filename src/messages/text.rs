@@ -145,13 +145,15 @@ impl Text {
             }
             start += piece.len();
         }
+
         written.into()
     }
 
     /// Whether it names this time, to the second.
     pub fn names_time(&self, time: Timestamp) -> bool {
-        let mut spans = self.spans_within(0..self.len()).into_iter();
-        spans.any(|(_, span)| matches!(span, Span::Time(at) if at.as_second() == time.as_second()))
+        self.spans_within(0..self.len())
+            .into_iter()
+            .any(|(_, span)| matches!(span, Span::Time(at) if at.as_second() == time.as_second()))
     }
 
     /// Whether it names this host or guest. `pve10` does not name `pve1`.

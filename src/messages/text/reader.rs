@@ -27,6 +27,7 @@ pub(super) fn read(text: &str) -> Vec<(&str, Span)> {
         if start < after || before.ends_with(char::is_alphanumeric) {
             continue;
         }
+
         let found = time(rest)
             .or_else(|| guest(before, rest))
             .or_else(|| unit_command(rest))
@@ -36,6 +37,7 @@ pub(super) fn read(text: &str) -> Vec<(&str, Span)> {
             after = start + length;
         }
     }
+
     parts.push((&text[after..], Span::Words));
     parts.retain(|(words, _)| !words.is_empty());
     parts
@@ -105,9 +107,15 @@ mod tests {
             ("guest 101a, systemctl stop spot@lab, /run/spot up, spot uploads, 2026→Z", &[]),
         ] {
             let parts = read(text);
-            assert_eq!(String::from_iter(parts.iter().map(|(words, _)| *words)), text);
-            let found = parts.into_iter().filter(|(_, span)| *span != Span::Words);
-            assert_eq!(Vec::from_iter(found.map(|(words, _)| words)), expected);
+            let joined: String = parts.iter().map(|(words, _)| *words).collect();
+            assert_eq!(joined, text);
+
+            let found: Vec<_> = parts
+                .into_iter()
+                .filter(|(_, span)| *span != Span::Words)
+                .map(|(words, _)| words)
+                .collect();
+            assert_eq!(found, expected);
         }
     }
 
