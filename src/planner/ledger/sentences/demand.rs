@@ -1,0 +1,97 @@
+//! Sentences about why hosts are needed: capacity, use and signals.
+
+use jiff::Timestamp;
+use spot_model::{HostName, Hours, Vmid};
+
+use crate::ledger::{OnCause, Sending};
+
+pub(super) fn on_for(host: &HostName, cause: &OnCause) -> String {
+    format!("{host} is on: {}", cause.sentence)
+}
+
+pub(super) fn host_wanted(host: &HostName, because: &str) -> String {
+    format!("{host} is in use ({because})")
+}
+
+pub(super) fn pool_needs(host: &HostName) -> String {
+    format!("{host} is needed for guests that no other host can take")
+}
+
+pub(super) fn pool_spares(host: &HostName) -> String {
+    format!("{host} is no longer needed for guests")
+}
+
+pub(super) fn guest_in_use(guest: Vmid, until: Timestamp) -> String {
+    format!(
+        "guest {guest} is in use, and is not stopped while that lasts, until \
+         {until:.0} at the latest"
+    )
+}
+
+pub(super) fn sending_changed(guest: Vmid, sending: Option<Sending>) -> String {
+    match sending {
+        Some(Sending::Alone(_)) => {
+            format!("guest {guest} counts as in use only because it sends data")
+        }
+        Some(Sending::Constant) => {
+            format!("guest {guest} never stops sending data, so that no longer counts as use")
+        }
+        None => format!("the data that guest {guest} sends counts as a normal sign of use again"),
+    }
+}
+
+pub(super) fn use_changed(
+    host: &HostName,
+    guest: Option<Vmid>,
+    quiet_since: Option<Timestamp>,
+) -> String {
+    let who = guest.map_or_else(|| host.to_string(), |guest| format!("guest {guest}"));
+    match quiet_since {
+        Some(since) => {
+            format!("{who} has been idle since {since:.0}")
+        }
+        None => format!("{who} is in use"),
+    }
+}
+
+pub(super) fn sleep_postponed(
+    host: &HostName,
+    guest: Vmid,
+    is_in_use: bool,
+    until: Timestamp,
+) -> String {
+    if is_in_use {
+        format!("{host} stays on while guest {guest} is in use, until {until:.0} at the latest")
+    } else {
+        format!("{host} stays on for some minutes, to see whether its guests are in use")
+    }
+}
+
+pub(super) fn postponement_ended(host: &HostName, stays_on: bool) -> String {
+    if stays_on {
+        format!("{host} now has another reason to be on, so its power-off is no longer due")
+    } else {
+        format!("the power-off of {host} no longer waits for a guest in use")
+    }
+}
+
+pub(super) fn condition_changed(condition: &str, counts: bool, reading: &str) -> String {
+    let signal = condition.split(' ').next().unwrap_or_default();
+    if counts {
+        format!("{signal} is {reading}: `{condition}` applies from now on")
+    } else {
+        format!("{signal} is {reading}: `{condition}` no longer applies")
+    }
+}
+
+pub(super) fn hours_chosen(hours: &Hours) -> String {
+    let Hours { policy, from, until, price, .. } = hours;
+    match price {
+        Some(price) => format!(
+            "schedule {policy} takes the cheapest hours: {from:.0} to {until:.0}, at {price}"
+        ),
+        None => format!(
+            "schedule {policy} has no prices, and keeps its hosts on from {from:.0} to {until:.0}"
+        ),
+    }
+}
