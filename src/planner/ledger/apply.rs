@@ -3,22 +3,24 @@
 //! Each step depends only on the ledger and one entry. So a snapshot and the entries after it give
 //! the same state as all entries.
 
+mod cluster;
+mod guests;
+mod hosts;
+mod migrations;
+mod operations;
+mod service;
+
 use jiff::Timestamp;
-use spot_messages::BlockCode;
-use spot_model::operation::{Operation, OperationEvent, OperationId, OperationStage, OutOfOrder};
-use spot_model::request::{Move, Request, RequestResult};
-use spot_model::{HostName, Hours, Vmid};
+use spot_model::operation::OutOfOrder;
+use spot_model::{HostName, Vmid};
 
 use super::effect::Effect;
-use super::entry::{Entry, StopCause};
+use super::entry::Entry;
 use super::failure::AttemptKind;
-use super::guest::{GuestRecord, GuestState, Home, RunOrigin, StopRequest};
+use super::guest::{GuestRecord, GuestState, LastGuestEvent};
 use super::host::HostRecord;
-use super::learned::{LastMigration, keep_sample};
-use super::lease::{Lease, LeaseOrigin};
-use super::maintenance::MaintenanceRun;
-use super::off_times::RECENT;
-use super::{BlockKey, BlockRecord, Ledger, PolicyRecord, QDevice, QUICK_RESTART, RunningBackup};
+use super::learned::keep_sample;
+use super::{BlockKey, Ledger, PolicyRecord, QDevice};
 
 impl Ledger {
     pub(super) fn host_mut(&mut self, host: &HostName) -> &mut HostRecord {
@@ -38,11 +40,13 @@ impl Ledger {
     ) -> Result<(), OutOfOrder> {
         let previous_entry_at = self.noted_at.replace(at);
         self.last_command = self.last_command.max(entry.command());
+
         self.apply_to_parts(at, entry);
         self.apply_entry(at, entry, previous_entry_at)?;
         for effect in effects {
             self.apply_effect(at, effect.clone());
         }
+
         self.count_off_time(at);
         Ok(())
     }
@@ -56,6 +60,7 @@ impl Ledger {
         self.conditions.apply(at, entry);
         self.uses.apply(at, entry);
         self.cut_plugs.apply(entry);
+
         self.evictions.apply(at, entry);
         if let Entry::GuestMoved { guest, from: source, .. }
         | Entry::GuestStopped { guest, host: source, .. } = entry
@@ -73,10 +78,35 @@ impl Ledger {
         previous_entry_at: Option<Timestamp>,
     ) -> Result<(), OutOfOrder> {
         match entry {
+            // The service, its clock and its policy.
             Entry::Started { term, alive, .. } => {
                 self.service_started(at, *term, previous_entry_at.max(*alive))
             }
             Entry::Stopped => self.watched = false,
+            Entry::ClockCorrected { correction } => self.correct_times(*correction),
+            Entry::ClockStepped { trusted_until, .. } => {
+                self.distrust_clock(trusted_until.unwrap_or(at), previous_entry_at)
+            }
+            Entry::ClockSettled => self.clock_stepped = None,
+            Entry::OtherInstanceSeen { upid, what, before_start } => {
+                self.other_instance_seen(at, upid, what, *before_start)
+            }
+            Entry::PolicyApplied { commit, author, subject, committed, changes, .. } => {
+                let record = PolicyRecord {
+                    author: author.clone(),
+                    subject: subject.clone(),
+                    committed: *committed,
+                    taken: at,
+                    changes: changes.clone(),
+                };
+                self.policy_applied(commit, record);
+            }
+            Entry::PolicyRefused { sentence } => self.policy_refused = Some(sentence.clone()),
+            Entry::PoliciesUnreached { .. } => self.policies_unreached = Some(at),
+            Entry::PoliciesReached => self.policies_unreached = None,
+            Entry::HoursChosen { hours } => self.replace_hours(at, hours),
+
+            // Hosts and their leases.
             Entry::LeaseOrPause { host, guest, origin, .. } => {
                 // A new request for a guest overrules a `spot down --guest`.
                 if let Some(guest) = guest
@@ -131,60 +161,21 @@ impl Ledger {
                 self.move_request(*guest, by, *booked_from, [from, to]);
             }
             Entry::PlugRestored { host, way } => self.plug_restored(at, host, way),
-            // `door_clients` applies these.
-            Entry::DoorCalled { .. }
-            | Entry::DoorUnanswered { .. }
-            | Entry::DoorReconnecting { .. } => {}
             Entry::LinkMade { link } => self.links.made(at, link),
             Entry::LinkUsed { digest, .. } => self.links.used(digest),
             Entry::DoorQuiet { door, .. } => self.end_door_leases(door),
-            // `conditions` applies this.
-            Entry::ConditionChanged { .. } => {}
-            // Only its effects change the ledger.
-            Entry::GuestLeftPaused { .. } => {}
-            Entry::HoursChosen { hours } => self.replace_hours(at, hours),
-            Entry::TestWakeRequested { host, by } => {
-                self.test_wakes.insert(host.clone(), at);
-                self.host_mut(host).tested_by = Some(by.clone());
-            }
-            Entry::TestWakeEnded { host, .. } => {
-                self.test_wakes.remove(host);
-                self.host_mut(host).tested_by = None;
-            }
+            Entry::TestWakeRequested { host, by } => self.begin_test_wake(at, host, by),
+            Entry::TestWakeEnded { host, .. } => self.end_test_wake(host),
             Entry::PowerWasOut { until, .. } => self.power_back = Some(*until),
-            Entry::GuestMoved { guest, from, to, .. } => {
-                let record = self.guest_moved(*guest, to);
-                record.placed = Some(LastMigration { from: from.clone(), to: to.clone(), at });
-                record.failures.remove(&AttemptKind::Guest);
-            }
-            Entry::GuestMovedAway { guest, to, .. } => {
-                let record = self.guest_moved(*guest, to);
-                record.home = Some(Home { host: to.clone(), since: Some(at) });
-                record.placed = None;
-                record.harms.remove(to);
-            }
-            Entry::GuestHarmed { guest, to, harm } => {
-                let record = self.guest_mut(*guest);
-                record.harms.insert(to.clone(), (**harm).clone());
-                // Forget the failed start, so that its retry pause does not delay moving the guest
-                // back.
-                if harm.start_failed {
-                    record.failures.remove(&AttemptKind::Guest);
-                }
-            }
+            Entry::EnergyCounted { month, used } => self.add_energy(month, used),
+
+            // Migrations.
+            Entry::GuestMoved { guest, from, to, .. } => self.moved_by_spot(at, *guest, from, to),
+            Entry::GuestMovedAway { guest, to, .. } => self.moved_by_others(at, *guest, to),
+            Entry::GuestHarmed { guest, to, harm } => self.guest_harmed(*guest, to, harm),
             Entry::GuestHarmDropped { guest, to } => drop(self.guest_mut(*guest).harms.remove(to)),
             Entry::GuestSurvived { host, .. } => {
                 self.host_mut(host).failures.remove(&AttemptKind::Arrival);
-            }
-            Entry::GuestStopped { guest, kind, host, how, beside, not_moved, stays_off } => {
-                let record = self.guest_mut(*guest);
-                record.kind = Some(*kind);
-                let what = GuestState::Stopped { how: *how, beside: beside.clone() };
-                record.set_state(at, host, what);
-                record.not_moved.clone_from(not_moved);
-                if *stays_off {
-                    record.run_origin = Some(RunOrigin::EndedRequest);
-                }
             }
             Entry::GuestNotMoved { guest, why } => {
                 self.guest_mut(*guest).not_moved = Some(why.clone());
@@ -192,139 +183,72 @@ impl Ledger {
             Entry::HostFenced { host, guest } => {
                 self.guest_mut(*guest).fenced_host = Some((host.clone(), at));
             }
-            Entry::GuestNameDecided { guest, means } => self.guest_mut(*guest).name_means = *means,
+
+            // Guests.
             Entry::GuestRunning { guest, host, by_others, .. } => {
                 self.guest_mut(*guest).started(at, host.as_ref(), *by_others);
             }
-            // `uses` applies these.
-            Entry::UseChanged { .. }
-            | Entry::SendingChanged { .. }
-            | Entry::SleepPostponed { .. }
-            | Entry::PostponementEnded { .. } => {}
+            Entry::GuestStopped { guest, kind, host, how, beside, not_moved, stays_off } => {
+                let what = GuestState::Stopped { how: *how, beside: beside.clone() };
+                let stop = LastGuestEvent { at, host: host.clone(), what };
+                self.guest_stopped(*guest, *kind, stop, not_moved.clone(), *stays_off);
+            }
+            Entry::GuestLeftAlone { guest, .. } => self.guest_left_alone(at, *guest),
+            Entry::GuestStopRequested { guest, by, returns, .. } => {
+                self.request_stop(at, *guest, by, *returns)
+            }
+            Entry::GuestStartFailed { guest, host, .. } => {
+                self.guest_mut(*guest).start_at_boot_failed(at, host);
+            }
             Entry::GuestResumedForBackup { guest, stays_off, .. } => {
-                let record = self.guest_mut(*guest);
-                record.resumed_for_backup = true;
-                if *stays_off {
-                    record.run_origin = Some(RunOrigin::Request);
-                }
+                self.resumed_for_backup(*guest, *stays_off)
             }
             Entry::GuestKeptAfterBackup { guest } => {
                 self.guest_mut(*guest).resumed_for_backup = false;
             }
             Entry::GuestMaintenanceBegan { guest, beside } => {
-                self.guest_mut(*guest).maintenance =
-                    Some(MaintenanceRun::Running { beside: beside.clone() });
+                self.begin_maintenance(*guest, beside)
             }
             Entry::GuestMaintenanceEnded { guest, how, .. } => {
                 self.guest_mut(*guest).end_maintenance(at, *how);
             }
-            Entry::GuestRestartedByHook { guest } => {
-                if let Some(run) = &mut self.guest_mut(*guest).earlier_run {
-                    run.ended = at;
-                }
-            }
-            Entry::GuestInUse { guest, .. } => {
-                if let Some(brought_up) = &mut self.guest_mut(*guest).brought_up {
-                    brought_up.used = true;
-                }
-            }
-            Entry::GuestStartFailed { guest, host, .. } => {
-                self.guest_mut(*guest).start_at_boot_failed(at, host);
-            }
-            Entry::GuestLeftAlone { guest, .. } => {
-                let record = self.guest_mut(*guest);
-                if let Some(host) = record.last.as_ref().map(|last| last.host.clone()) {
-                    record.set_state(at, &host, GuestState::Off);
-                }
-            }
-            Entry::GuestStopRequested { guest, by, returns, .. } => {
-                let request = StopRequest { by: by.clone(), since: at, returns: *returns };
-                self.guest_mut(*guest).stop_requested(request);
-                self.forget_replaced_leases(*guest);
-            }
+            Entry::GuestRestartedByHook { guest } => self.restarted_by_hook(at, *guest),
+            Entry::GuestInUse { guest, .. } => self.guest_used(*guest),
             Entry::GuestGone { guest } => self.forget_guest(*guest),
             Entry::GuestKnown { guest, name, memory_bytes } => {
-                let record = self.guest_mut(*guest);
-                record.name = name.clone();
-                record.memory_bytes = *memory_bytes;
+                self.guest_known(*guest, name.clone(), *memory_bytes)
             }
-            Entry::GuestCards { guest, macs, addresses } => {
-                let record = self.guest_mut(*guest);
-                record.macs = macs.clone();
-                record.addresses = addresses.clone();
-            }
+            Entry::GuestNameDecided { guest, means } => self.guest_mut(*guest).name_means = *means,
+            Entry::GuestCards { guest, macs, addresses } => self.set_nics(*guest, macs, addresses),
             Entry::GuestStateStorage { guest, storage } => {
                 self.guest_mut(*guest).state_storage.clone_from(storage);
             }
-            Entry::InventorySeen { inventory, .. } => {
-                self.inventory = Some(inventory.clone());
-                // The host is standalone now. Forget the votes, in case it was a cluster of one
-                // until now.
-                self.votes = None;
-                self.device = None;
-                self.config_version = None;
-            }
-            Entry::ConfigVersion { version } => {
-                // The age of a version is unknown when it is first seen, so it counts as changed
-                // now.
-                if self.config_version != Some(*version) {
-                    self.config_changed = Some(at);
-                }
-                self.config_version = Some(*version);
-            }
+
+            // The cluster.
+            Entry::InventorySeen { inventory, .. } => self.inventory_seen(inventory),
+            Entry::ConfigVersion { version } => self.config_version_seen(at, *version),
             Entry::VotesSeen { version, votes } => self.votes = Some((*version, votes.clone())),
             Entry::DeviceSeen { version, votes, cast, plain_majority } => {
-                let was_casting = self.device.is_some_and(|device| device.is_voting);
-                if was_casting && !cast && *votes > 0 {
-                    self.device_failed = Some(at);
-                }
-                self.device = Some(QDevice { version: *version, votes: *votes, is_voting: *cast });
-                self.plain_majority = plain_majority.or(self.plain_majority);
+                let device = QDevice { version: *version, votes: *votes, is_voting: *cast };
+                self.qdevice_seen(at, device, *plain_majority);
             }
-            Entry::VotersChosen { hosts, called } => {
-                self.voters.choose(at, hosts, called, |host| {
-                    self.hosts.get(host).filter(|record| record.member)?.since
-                });
-            }
+            Entry::VotersChosen { hosts, called } => self.voters_chosen(at, hosts, called),
+
+            // Backups.
             Entry::BackupDefaultsSeen { host, defaults } => {
                 self.backups.defaults.insert(host.clone(), *defaults);
             }
             Entry::BackupJobs { jobs } => self.backups.update_jobs(at, jobs),
             Entry::BackupBegan { host, upid, started, storages } => {
-                let backup = RunningBackup {
-                    host: host.clone(),
-                    started: *started,
-                    storages: storages.clone(),
-                };
-                self.backups.running.insert(upid.clone(), backup);
+                self.backups.began(upid, host, *started, storages)
             }
             Entry::BackupJudged { job, result } => {
                 self.backups.results.insert(job.clone(), (**result).clone());
             }
             Entry::BackupOver { upid, .. } => drop(self.backups.running.remove(upid)),
-            Entry::ClockCorrected { correction } => self.correct_times(*correction),
-            Entry::ClockStepped { trusted_until, .. } => {
-                self.clock_stepped = trusted_until.or(Some(at));
-                self.interrupt_off_time(previous_entry_at);
-            }
-            Entry::EnergyCounted { month, used } => {
-                for (host, energy) in used {
-                    self.host_mut(host).energy.add(month, energy);
-                }
-            }
-            // Only the history reads it.
-            Entry::OnFor { .. } => {}
-            Entry::ClockSettled => self.clock_stepped = None,
-            Entry::OtherInstanceSeen { upid, what, before_start } => {
-                self.tasks.remember(at, upid);
-                let last =
-                    if *before_start { &mut self.earlier_task } else { &mut self.other_instance };
-                *last = Some((at, what.clone()));
-            }
-            Entry::Begun { id, purpose, .. } => {
-                self.last_operation = self.last_operation.max(*id);
-                self.operations.insert(*id, Operation::begun(*id, purpose.clone(), at));
-            }
+
+            // Operations and blocks.
+            Entry::Begun { id, purpose, .. } => self.begin_operation(at, *id, purpose),
             Entry::Progress { id, event } => self.advance_operation(at, *id, event)?,
             Entry::Blocked { code, host, guest, sentence, .. } => {
                 let key = BlockKey { code: code.clone(), host: host.clone(), guest: *guest };
@@ -341,22 +265,20 @@ impl Ledger {
                 block.refused = true;
                 block.advice = advice.clone();
             }
-            Entry::PolicyApplied { commit, author, subject, committed, changes, .. } => {
-                self.policy = Some(commit.clone());
-                self.policy_refused = None;
-                self.policy_record = Some(PolicyRecord {
-                    author: author.clone(),
-                    subject: subject.clone(),
-                    committed: *committed,
-                    taken: at,
-                    changes: changes.clone(),
-                });
-            }
-            Entry::ConfigReloaded { .. } => {}
-            Entry::PolicyRefused { sentence } => self.policy_refused = Some(sentence.clone()),
-            Entry::PoliciesUnreached { .. } => self.policies_unreached = Some(at),
-            Entry::PoliciesReached => self.policies_unreached = None,
-            Entry::RestInVain { .. } => {}
+
+            // `apply_to_parts` has applied these.
+            Entry::DoorCalled { .. }
+            | Entry::DoorUnanswered { .. }
+            | Entry::DoorReconnecting { .. }
+            | Entry::ConditionChanged { .. }
+            | Entry::UseChanged { .. }
+            | Entry::SendingChanged { .. }
+            | Entry::SleepPostponed { .. }
+            | Entry::PostponementEnded { .. } => {}
+            // Only its effects change the ledger.
+            Entry::GuestLeftPaused { .. } => {}
+            // Only the history reads these.
+            Entry::OnFor { .. } | Entry::ConfigReloaded { .. } | Entry::RestInVain { .. } => {}
             // These entries of schema 1 are translated when they are read, and appear only in the
             // history.
             Entry::LeaseFollowed { .. }
@@ -366,6 +288,7 @@ impl Ledger {
             | Entry::GuestStartedLate { .. }
             | Entry::GuestUnlisted { .. } => {}
         }
+
         Ok(())
     }
 
@@ -391,12 +314,7 @@ impl Ledger {
                 keep_sample(&mut self.host_mut(&host).estimate_errors, seconds)
             }
             Effect::WentDown(host, went_down_at, guests) => {
-                for guest in &guests {
-                    let mut beside = guests.clone();
-                    beside.remove(guest);
-                    let what = GuestState::Stopped { how: StopCause::WithHost, beside };
-                    self.guest_mut(*guest).set_state(went_down_at, &host, what);
-                }
+                self.stopped_with_host(went_down_at, &host, &guests)
             }
             Effect::BroughtUp(guest, brought_up) => self.guest_mut(guest).brought_up = brought_up,
             Effect::StartedOnRequest(guest, on_request) => {
@@ -418,140 +336,5 @@ impl Ledger {
             Effect::Begun(job, due) => self.backups.mark_begun(&job, due),
             Effect::Watched(until) => self.noted_before = until,
         }
-    }
-
-    /// `last_alive` is the last sign of life of the previous service.
-    fn service_started(&mut self, at: Timestamp, term: u64, last_alive: Option<Timestamp>) {
-        let previous_run_crashed = self.watched;
-        self.crashes = self.recent_crashes(at) + u32::from(previous_run_crashed);
-        self.started = Some(at);
-        self.term = term.max(self.term);
-        self.backups.stop_watching();
-        for record in self.hosts.values_mut() {
-            record.hooks.running = None;
-        }
-        self.interrupt_off_time(last_alive);
-        if last_alive.is_some_and(|alive| alive + QUICK_RESTART < at) {
-            self.back_from_absence = Some(at);
-        }
-        self.watched = true;
-    }
-
-    fn plug_restored(&mut self, at: Timestamp, host: &HostName, way: &str) {
-        self.host_mut(host).plug_restored = Some(at);
-        for operation in self.operations.values_mut() {
-            if let Some(attempt) = operation.ways.last_mut()
-                && attempt.way == way
-            {
-                attempt.accepted_at.get_or_insert(at);
-            }
-        }
-    }
-
-    fn end_door_leases(&mut self, door: &str) {
-        for record in self.hosts.values_mut() {
-            record.leases.retain(|lease| lease.origin != LeaseOrigin::Door || lease.by != door);
-        }
-    }
-
-    /// The `chosen` hours replace those of the same window. Hours that are long past are dropped.
-    fn replace_hours(&mut self, at: Timestamp, chosen: &Hours) {
-        self.hours.retain(|earlier| {
-            let is_same_window = earlier.policy == chosen.policy && earlier.window == chosen.window;
-            !is_same_window && at < earlier.until + RECENT
-        });
-        self.hours.push(chosen.clone());
-    }
-
-    fn cancel_stop_request(&mut self, guest: Vmid) {
-        // `guest_mut` would create a record for a guest that was never seen.
-        if self.guest(guest).stop_request.is_some() {
-            self.guest_mut(guest).stop_request = None;
-        }
-    }
-
-    fn forget_guest(&mut self, guest: Vmid) {
-        self.guests.remove(&guest);
-        let is_for_another = |lease: &Lease| lease.guest != Some(guest);
-        for record in self.hosts.values_mut() {
-            record.leases.retain(is_for_another);
-            record.bookings.retain(is_for_another);
-        }
-        self.forget_replaced_leases(guest);
-    }
-
-    /// Removes the leases for `guest` from the undo logs, so that no undo brings back a lease for a
-    /// guest that was deleted or stopped on request.
-    fn forget_replaced_leases(&mut self, guest: Vmid) {
-        for replaced in self.hosts.values_mut().flat_map(|record| record.undo_log.records_mut()) {
-            replaced.leases.retain(|lease| lease.guest != Some(guest));
-        }
-    }
-
-    fn guest_moved(&mut self, guest: Vmid, to: &HostName) -> &mut GuestRecord {
-        let record = self.guest_mut(guest);
-        record.not_moved = None;
-        record.fenced_host = None;
-        if let Some(last) = &mut record.last {
-            last.host = to.clone();
-        }
-        record
-    }
-
-    fn note_blocked(&mut self, at: Timestamp, key: BlockKey, sentence: &str) -> &mut BlockRecord {
-        let block =
-            self.blocked.entry(key).or_insert(BlockRecord { since: at, ..BlockRecord::default() });
-        block.reported_at = at;
-        block.sentence = sentence.into();
-        block
-    }
-
-    fn lift_block(&mut self, at: Timestamp, key: &BlockKey) {
-        let Some(block) = self.blocked.remove(key) else { return };
-        if key.code == BlockCode::Unseen {
-            self.was_unseen = Some((block.since, at));
-            // A host that is still ready was on all along, so no wake of it has failed.
-            for record in self.hosts.values_mut().filter(|record| record.ready.is_some()) {
-                record.failures.remove(&AttemptKind::Wake);
-            }
-        }
-    }
-
-    fn advance_operation(
-        &mut self,
-        at: Timestamp,
-        id: OperationId,
-        event: &OperationEvent,
-    ) -> Result<(), OutOfOrder> {
-        let Some(before) = self.operations.remove(&id) else {
-            return Err(OutOfOrder { id, stage: OperationStage::Dropped, event: "progress" });
-        };
-        self.tasks.follow(at, &before, event);
-        match event {
-            OperationEvent::Intended { request_id, .. } => {
-                self.last_request = self.last_request.max(*request_id);
-            }
-            OperationEvent::Answered { request_id, answer: RequestResult::Sent { .. } } => {
-                if let Some(Request::Wake { host, .. }) =
-                    before.in_flight.get(request_id).map(|sent| &sent.request)
-                {
-                    self.host_mut(host).last_wake_packet = Some(at);
-                }
-            }
-            OperationEvent::Answered { .. }
-            | OperationEvent::Settled { .. }
-            | OperationEvent::Ended { .. } => {}
-        }
-        let after = before.after(event)?;
-        if let (OperationEvent::Ended { .. }, Move::Wake(host)) = (event, &after.purpose)
-            && self.host(host).off.is_some()
-        {
-            self.host_mut(host).ended_wakes.add(after.clone(), at);
-        }
-        // An operation is kept while it is open or has requests in flight.
-        if after.open() || !after.in_flight.is_empty() {
-            self.operations.insert(id, after);
-        }
-        Ok(())
     }
 }

@@ -117,10 +117,12 @@ impl Backups {
             let new = jobs.iter().find(|new| new.id == old.id && new.enabled);
             self.follow_job(now, old, new);
         }
+
         // A future run that is no longer announced was cancelled or postponed.
         self.slots.retain(|slot| {
             slot.has_fallen_due(now, &self.last_due) && slot.at + SLOTS_KEPT_FOR > now
         });
+
         for job in jobs {
             let (Some(storage), Some(at)) = (&job.storage, job.next_run) else { continue };
             if !self.slots.iter().any(|slot| slot.job == job.id && slot.at == at) {
@@ -133,6 +135,7 @@ impl Backups {
                 });
             }
         }
+
         self.slots.sort_by_key(|slot| slot.at);
         let excess = self.slots.len().saturating_sub(MAX_SLOTS);
         self.slots.drain(..excess);
@@ -144,6 +147,7 @@ impl Backups {
             self.last_due.remove(&old.id);
             self.results.remove(&old.id);
         }
+
         let Some(due) = old.next_run else { return };
         let Some(new) = new.filter(|new| new.schedule == old.schedule) else {
             // The run that the old schedule has announced will not begin any more.
@@ -157,10 +161,24 @@ impl Backups {
 
     /// The runs to which a backup belongs, by job and time.
     pub fn runs_of(&self, backup: &RunningBackup) -> Vec<(String, Timestamp)> {
-        let is_its_run = |slot: &&BackupSlot| {
-            backup.storages.contains(&slot.storage) && slot.fits(&backup.host, backup.started)
-        };
-        self.slots.iter().filter(is_its_run).map(|slot| (slot.job.clone(), slot.at)).collect()
+        self.slots
+            .iter()
+            .filter(|slot| {
+                backup.storages.contains(&slot.storage) && slot.fits(&backup.host, backup.started)
+            })
+            .map(|slot| (slot.job.clone(), slot.at))
+            .collect()
+    }
+
+    pub(super) fn began(
+        &mut self,
+        upid: &str,
+        host: &HostName,
+        started: Timestamp,
+        storages: &BTreeSet<String>,
+    ) {
+        let backup = RunningBackup { host: host.clone(), started, storages: storages.clone() };
+        self.running.insert(upid.to_owned(), backup);
     }
 
     pub(super) fn mark_begun(&mut self, job: &str, due: Timestamp) {
@@ -176,27 +194,32 @@ impl Backups {
         if self.watched.is_some_and(|watched| task.started < watched) {
             return self.jobs.iter().filter_map(|job| job.storage.clone()).collect();
         }
-        let slots = self.slots.iter().filter(|slot| slot.fits(&task.host, task.started));
-        slots.map(|slot| slot.storage.clone()).collect()
+
+        self.slots
+            .iter()
+            .filter(|slot| slot.fits(&task.host, task.started))
+            .map(|slot| slot.storage.clone())
+            .collect()
     }
 
     /// Whether a finished backup belongs to a run that was not seen to begin, because the whole
     /// backup lay between two observations.
     pub fn unseen(&self, task: &ObservedTask) -> bool {
         let watched = self.watched.is_some_and(|watched| task.started >= watched);
-        let fits = |slot: &BackupSlot| !slot.begun && slot.fits(&task.host, task.started);
-        watched && self.slots.iter().any(fits)
+        watched && self.slots.iter().any(|slot| !slot.begun && slot.fits(&task.host, task.started))
     }
 
     /// Jobs that are due and that PVE's scheduler may not have begun yet.
     pub fn awaited(&self, now: Timestamp) -> impl Iterator<Item = (&BackupJob, Timestamp)> {
-        let due = self.slots.iter().filter(move |slot| {
-            slot.has_fallen_due(now, &self.last_due) && now < slot.at + ALL_BEGUN_WITHIN
-        });
-        due.filter_map(|slot| {
-            let job = self.jobs.iter().find(|job| job.id == slot.job && job.enabled)?;
-            Some((job, slot.at))
-        })
+        self.slots
+            .iter()
+            .filter(move |slot| {
+                slot.has_fallen_due(now, &self.last_due) && now < slot.at + ALL_BEGUN_WITHIN
+            })
+            .filter_map(|slot| {
+                let job = self.jobs.iter().find(|job| job.id == slot.job && job.enabled)?;
+                Some((job, slot.at))
+            })
     }
 
     /// Whether `job` is about to begin or runs on `host`.
@@ -215,16 +238,22 @@ impl Backups {
     ) -> Vec<BackupRun> {
         let job_of = |slot: &BackupSlot| self.jobs.iter().find(|job| job.id == slot.job);
         let spares = |slot: &BackupSlot| job_of(slot).map(&spared_by).unwrap_or_default();
+
         let is_awaited = |slot: &&BackupSlot| !slot.begun || now < slot.at + ALL_BEGUN_WITHIN;
-        let due = self.slots.iter().filter(is_awaited).map(|slot| BackupRun {
-            storage: slot.storage.clone(),
-            stage: BackupStage::Due(slot.at),
-            schedule: job_of(slot)
-                .filter(|job| job.next_run == Some(slot.at))
-                .map(|job| job.schedule.clone()),
-            spares: spares(slot),
-        });
-        let mut runs = Vec::from_iter(due);
+        let mut runs: Vec<_> = self
+            .slots
+            .iter()
+            .filter(is_awaited)
+            .map(|slot| BackupRun {
+                storage: slot.storage.clone(),
+                stage: BackupStage::Due(slot.at),
+                schedule: job_of(slot)
+                    .filter(|job| job.next_run == Some(slot.at))
+                    .map(|job| job.schedule.clone()),
+                spares: spares(slot),
+            })
+            .collect();
+
         for backup in self.running.values() {
             for storage in &backup.storages {
                 let slots = self.slots.iter().filter(|slot| {
@@ -240,6 +269,7 @@ impl Backups {
                 });
             }
         }
+
         runs
     }
 }
@@ -294,12 +324,15 @@ mod tests {
     /// For example `pbs due 02:00`, `pbs runs 02:00`.
     fn describe(backups: &Backups, now: &str) -> Vec<String> {
         let time = |at: Timestamp| at.strftime("%H:%M").to_string();
-        let tell = |run: BackupRun| match run.stage {
-            BackupStage::Due(at) => format!("{} due {}", run.storage, time(at)),
-            BackupStage::Running { since } => format!("{} runs {}", run.storage, time(since)),
-            BackupStage::Ended { .. } => format!("{} is over", run.storage),
-        };
-        backups.runs(at(now), |_| BTreeSet::new()).into_iter().map(tell).collect()
+        backups
+            .runs(at(now), |_| BTreeSet::new())
+            .into_iter()
+            .map(|run| match run.stage {
+                BackupStage::Due(at) => format!("{} due {}", run.storage, time(at)),
+                BackupStage::Running { since } => format!("{} runs {}", run.storage, time(since)),
+                BackupStage::Ended { .. } => format!("{} is over", run.storage),
+            })
+            .collect()
     }
 
     #[test]
@@ -311,6 +344,7 @@ mod tests {
             let found: Vec<String> = backups.storages_of(&backup(started)).into_iter().collect();
             assert_eq!(found, storages, "{started}");
         }
+
         let mut anew = backups;
         anew.stop_watching();
         anew.update_jobs(at("03:00"), &[job("a", "pbs", "12:00"), job("b", "nas", "04:00")]);
@@ -322,25 +356,30 @@ mod tests {
     fn a_run_is_due_until_it_begins_and_runs_until_it_ends() {
         let mut backups = watched();
         assert_eq!(describe(&backups, "01:00"), ["pbs due 02:00", "nas due 04:00"]);
+
         let task = backup("02:01");
         let host = task.host.clone();
         let storages = backups.storages_of(&task);
         let running = RunningBackup { host, started: task.started, storages };
         backups.runs_of(&running).iter().for_each(|(job, at)| backups.mark_begun(job, *at));
         backups.running.insert(task.upid.clone(), running);
+
         // The other hosts may begin a little later.
         assert_eq!(
             describe(&backups, "02:02"),
             ["pbs due 02:00", "nas due 04:00", "pbs runs 02:00"]
         );
+
         // PVE's list already shows tomorrow's run; the running backup is remembered.
         backups.update_jobs(at("02:05"), &[job("a", "pbs", "23:00"), job("b", "nas", "04:00")]);
         assert_eq!(
             describe(&backups, "03:00"),
             ["nas due 04:00", "pbs due 23:00", "pbs runs 02:00"]
         );
+
         backups.running.clear();
         assert_eq!(describe(&backups, "03:30"), ["nas due 04:00", "pbs due 23:00"]);
+
         // A postponed or deleted job is no longer due.
         backups.update_jobs(at("03:40"), &[job("a", "pbs", "22:00")]);
         assert_eq!(describe(&backups, "03:45"), ["pbs due 22:00"]);
